@@ -46,7 +46,7 @@ SUITES = (
     Suite("nodes", "several nodes that are one broker, while some are killed or cut off, come and go",
           ((*_PYTHON, "check.py"), (*_PYTHON, "replicated.py"), (*_PYTHON, "streams.py"),
            (*_PYTHON, "membership.py"), (*_PYTHON, "operating.py"), (*_PYTHON, "upgrade.py"),
-           (*_PYTHON, "kills.py")),
+           (*_PYTHON, "seen.py"), (*_PYTHON, "kills.py")),
           _INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), own_brokers=True),
     Suite("go", "Go: streadway/amqp and amqp091-go", (("{cache}/bin/check",),),
           (("go", "build", "-o", "{cache}/bin/", "./..."),),

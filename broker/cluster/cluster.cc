@@ -16,7 +16,7 @@ namespace {
 constexpr char kAlarm = 0;
 constexpr char kCounts = '\x7F';
 // In place of the shard that a batch is for: a node of a cluster has no shard of this number.
-constexpr char kStatistics = '\xFF';
+constexpr char kForListener = '\xFF';
 
 std::string refusal(std::string reason) {
   return encode(EnrolmentAnswer{EnrolmentAnswer::Kind::kRefused, std::move(reason)});
@@ -59,12 +59,8 @@ Cluster::~Cluster() {
   stop();
 }
 
-StatsReceiver& Cluster::share(StatsReceiver& own) {
-  const auto send = [this](NodeNumber node, const std::string& bytes) {
-    mesh_->send(node, Lane::kMessages, std::string{0, kStatistics} + bytes);
-  };
-  statistics_ = std::make_unique<SharedStatistics>(own, self(), send);
-  return *statistics_;
+void Cluster::tell_listener(NodeNumber to, const std::string& message) {
+  mesh_->send(to, Lane::kMessages, std::string{0, kForListener} + message);
 }
 
 std::optional<std::string> Cluster::start(Topology& topology, const std::vector<Shard*>& shards) {
@@ -114,7 +110,7 @@ void Cluster::tell_shards(const Told& mail) {
 void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
   tell_shards({node, true, static_cast<unsigned>(peer.shards)});
   metadata_->connected(node, peer.member, peer.run);
-  if (statistics_) statistics_->connected(node);
+  if (listener_) listener_->link_changed(node, true);
   std::lock_guard lock(mutex_);
   if (!alarm_.empty()) send_metadata(node, kAlarm + alarm_);
   if (!counts_.empty()) send_metadata(node, kCounts + counts_);
@@ -124,7 +120,7 @@ void Cluster::disconnected(NodeNumber node) {
   tell_shards({node, false});
   metadata_->disconnected(node);
   limits_->set_elsewhere(node, {});
-  if (statistics_) statistics_->disconnected(node);
+  if (listener_) listener_->link_changed(node, false);
 }
 
 void Cluster::tell_shards(const PeerLinkMail& link) {
@@ -162,8 +158,8 @@ void Cluster::received(NodeNumber node, Lane lane, std::string message) {
     return counts ? limits_->set_elsewhere(node, std::move(*counts)) : void();
   }
   if (lane == Lane::kAgreement) return metadata_->receive(node, std::move(message));
-  if (message.size() > 1 && message[1] == kStatistics) {
-    if (statistics_) statistics_->receive(std::string_view(message).substr(2));
+  if (message.size() > 1 && message[1] == kForListener) {
+    if (listener_) listener_->received(node, message.substr(2));
     return;
   }
   const std::size_t shard =

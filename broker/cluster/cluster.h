@@ -14,7 +14,7 @@
 #include "broker/cluster/enrolment.h"
 #include "broker/cluster/mesh.h"
 #include "broker/cluster/metadata_log.h"
-#include "broker/cluster/shared_statistics.h"
+#include "broker/cluster/node_listener.h"
 #include "broker/config/config.h"
 #include "broker/connection/connection_limits.h"
 #include "broker/shard/peer_links.h"
@@ -51,8 +51,10 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
     return static_cast<std::uint32_t>(store_->identity().run) << 22;
   }
 
-  // What `own` wants to know the other nodes are told, too, and it hears of theirs. Before start().
-  StatsReceiver& share(StatsReceiver& own);
+  // Before start(). It outlives the links.
+  void listen(NodeListener& listener) { listener_ = &listener; }
+  // To the listener there; lost when there is no link. Any thread.
+  void tell_listener(NodeNumber to, const std::string& message);
 
   // The topology's changes go through the cluster from here on: it is to be started next. Both
   // outlive the links.
@@ -100,7 +102,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   Topology* topology_ = nullptr;
   ConnectionLimits* limits_ = nullptr;
   std::unique_ptr<Mesh> mesh_;
-  std::unique_ptr<SharedStatistics> statistics_;  // null: nobody wants to know
+  NodeListener* listener_ = nullptr;
   SystemClock clock_;
   std::unique_ptr<MetadataLog> metadata_;
 

@@ -1,22 +1,12 @@
 #include "broker/queue/call_coding.h"
 
-#include <algorithm>
-
 #include "broker/queue/peer_parts.h"
-#include "broker/steady_time.h"
 
 namespace coney {
 
 void visit_parts(auto& fields, Part<QueueStatistics> auto& one) {
   fields(one.counters);
   fields(one.gauges);
-  // Clocks differ: the oldest message has an age on the way.
-  const std::uint64_t oldest = one.gauges.oldest_ready_at;
-  std::uint64_t age = oldest == 0 ? 0 : steady_time() - std::min(steady_time(), oldest) + 1;
-  fields(age);
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(one)>>) {
-    if (age != 0) one.gauges.oldest_ready_at = steady_time() - std::min(steady_time(), age - 1);
-  }
 }
 
 namespace {

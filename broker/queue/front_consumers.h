@@ -20,15 +20,21 @@ class FrontConsumers {
 
   // Fills in the consumer's key here, and a gate of its own.
   void add(NodeNumber node, SubscribeCall& call);
-  bool contains(const ConsumerKey& key) const { return gates_.contains(key); }
-  void remove(const ConsumerKey& key) { gates_.erase(key); }
+  bool contains(const ConsumerKey& key) const { return known_.contains(key); }
+  // For who asks from outside: its key at its channel, with the number of that node.
+  ConsumerKey client_of(const ConsumerKey& key) const;
+  void remove(const ConsumerKey& key) { known_.erase(key); }
   void remove_all(NodeNumber node);
-  void clear() { gates_.clear(); }
+  void clear() { known_.clear(); }
   // So much of what it was sent has reached it. True: it waits for more.
   bool credit(const ConsumerKey& key, std::uint64_t bytes);
 
  private:
-  std::map<ConsumerKey, std::shared_ptr<ConsumerGate>> gates_;
+  struct Known {
+    std::shared_ptr<ConsumerGate> gate;
+    ConsumerKey client;
+  };
+  std::map<ConsumerKey, Known> known_;
 };
 
 }  // namespace coney

@@ -12,6 +12,13 @@ constexpr std::size_t kMostUnanswered = std::size_t{16} << 20;
 // Answers of the disk to a member that has left would be taken for those to the next one.
 constexpr std::uint64_t kUntilAnswered = 10'000;  // milliseconds
 
+// The leader names the node of every client; to that node itself its number is 0.
+void see_from(NodeNumber self, std::optional<ConsumerKey>& consumer) {
+  if (!consumer || node_of(consumer->connection.shard) != self) return;
+  ShardId& shard = consumer->connection.shard;
+  shard = local_shard(static_cast<std::size_t>(shard) % kMaxShards);
+}
+
 }  // namespace
 
 FrontQueue::FrontQueue(QueueHost& host, QueueJournal& journal, QueueId id,
@@ -202,6 +209,7 @@ void FrontQueue::receive(NodeNumber from, GroupMessage message) {
 }
 
 void FrontQueue::link_changed(NodeNumber node, bool is_linked) {
+  if (!is_linked && node == front_.leader()) touched();
   if (!is_linked) front_.disconnected(node);
   if (group()) is_linked ? group()->connected(node) : group()->node_lost(node);
   turn_ends();
@@ -377,7 +385,7 @@ Payload FrontQueue::wired(const SubscribeCall& call, Asked& asked) {
 
 // As the leader is to know it.
 Payload FrontQueue::subscription(FrontConsumer number, const Consumer& consumer) {
-  SubscribeCall call{{.number = number}, consumer.options, nullptr};
+  SubscribeCall call{{.number = number}, consumer.options, nullptr, consumer.key};
   if (consumer.reading) {
     call.options.prefetch = 0;
     call.reading = std::make_unique<const StreamReading>(*consumer.reading);
@@ -464,6 +472,10 @@ void FrontQueue::cancel_unanswered(Asked& asked) {
 
 void FrontQueue::browse(const BrowseCall& call, BrowseThen then) {
   if (going_) return then({.gone = true});
+  then = [self = links_.self().node, show = std::move(then)](BrowseSlice slice) {
+    for (BrowsedMessage& message : slice.messages) see_from(self, message.consumer);
+    show(std::move(slice));
+  };
   if (leads_here()) return member_->browse(call, std::move(then));
   asked_.emplace(front_.call(encode_call(call)), Asked{.caller = {}, .browse = std::move(then)});
   turn_ends();
@@ -537,6 +549,7 @@ QueueUpdate FrontQueue::report() {
   }
   QueueUpdate update = Queue::report();
   update.counters = statistics_.counters;
+  update.replicated = stored_id_;
   return update;
 }
 
@@ -545,6 +558,7 @@ void FrontQueue::measure(QueueGauges& gauges) {
   gauges = statistics_.gauges;
   gauges.restoring = restoring;
   gauges.leader = front_.leader();
+  see_from(links_.self().node, gauges.active_consumer);
 }
 
 // ---- for the member ----

@@ -436,7 +436,8 @@ void MessageQueue::measure(QueueGauges& gauges) {
   gauges.consumers = core_.consumer_count();
   gauges.serves = gauges.messages_ready == 0;
   gauges.paused = core_.is_paused();
-  if (const ConsumerKey* active = core_.active_consumer()) gauges.active_consumer = *active;
+  if (const ConsumerKey* active = core_.active_consumer())
+    gauges.active_consumer = client_of(*active);
   if (const Message* head = core_.head()) gauges.head_message_timestamp = timestamp_of(*head);
   measure_lanes(gauges);
 }

@@ -164,6 +164,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void forget_messages();
   MessageRef take_content(const PublishOperation& publish);
   void leave_group();
+  ConsumerKey client_of(const ConsumerKey& consumer) const;
   bool was_seen(QueuePosition position) const;
 
   // message_queue_fronts.cc

@@ -44,7 +44,7 @@ bool MessageQueue::look_at(const LaneCursor& at, QueuePosition position, const B
     message.state = how == QueueCore::Whose::kDead      ? MessageState::kDead
                     : how == QueueCore::Whose::kDelayed ? MessageState::kDelayed
                                                         : MessageState::kUnacked;
-    if (const ConsumerKey* consumer = core_.holder(entry)) message.consumer = *consumer;
+    if (const ConsumerKey* consumer = core_.holder(entry)) message.consumer = client_of(*consumer);
   }
   message.age = age_of(at.lane->arrivals().of(position), host_.uptime());
   slice.messages.push_back(std::move(message));

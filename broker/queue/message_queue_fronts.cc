@@ -64,6 +64,10 @@ void MessageQueue::attach(const FrontId& front, const AttachRequest& request) {
   changed();
 }
 
+ConsumerKey MessageQueue::client_of(const ConsumerKey& consumer) const {
+  return group_ ? group_->consumers.client_of(consumer) : consumer;
+}
+
 void MessageQueue::detach(const FrontId& front) {
   give_back(front.node, Settlement::kRequeue);
 }

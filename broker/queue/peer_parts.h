@@ -2,6 +2,7 @@
 // What nodes tell each other of queues, as bytes: one list for PeerWriter and PeerReader alike. New
 // fields come last.
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "broker/queue/peer_fields.h"
 #include "broker/queue/queue_host.h"
 #include "broker/stats/stats_event.h"
+#include "broker/steady_time.h"
 
 namespace coney {
 
@@ -72,6 +74,7 @@ void visit_parts(auto& fields, Part<SubscribeCall> auto& one) {
   fields(one.options.exclusive);
   fields(one.options.priority);
   fields(one.options.prefetch);
+  fields(one.client);
   bool reads = one.reading != nullptr;
   fields(reads);
   if (!reads) return;
@@ -204,9 +207,7 @@ void visit_parts(auto& fields, Part<BrowseSlice> auto& one) {
 
 // ---- statistics ----
 
-void visit_parts(auto& fields, Part<QueueCounters> auto& counters) {
-  fields(counters.publish);
-  auto& deliveries = counters.deliveries;
+void visit_parts(auto& fields, Part<DeliveryCounters> auto& deliveries) {
   fields(deliveries.deliver);
   fields(deliveries.deliver_no_ack);
   fields(deliveries.get);
@@ -214,6 +215,11 @@ void visit_parts(auto& fields, Part<QueueCounters> auto& counters) {
   fields(deliveries.get_empty);
   fields(deliveries.redeliver);
   fields(deliveries.ack);
+}
+
+void visit_parts(auto& fields, Part<QueueCounters> auto& counters) {
+  fields(counters.publish);
+  fields(counters.deliveries);
   for (auto& letters : counters.dead_letters) fields(letters);
 }
 
@@ -238,6 +244,14 @@ void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   fields(gauges.paused);
   fields(gauges.leader);
   fields(gauges.behind);
+  visit_optional(fields, gauges.active_consumer);
+  // Clocks differ: the oldest message has an age on the way.
+  const std::uint64_t now = steady_time(), oldest = gauges.oldest_ready_at;
+  std::uint64_t age = oldest == 0 ? 0 : now - std::min(now, oldest) + 1;
+  fields(age);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(gauges)>>) {
+    if (age != 0) gauges.oldest_ready_at = now - std::min(now, age - 1);
+  }
 }
 
 }  // namespace coney

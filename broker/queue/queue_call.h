@@ -26,6 +26,8 @@ struct SubscribeCall {
   ConsumerKey key;
   ConsumerOptions options;
   std::unique_ptr<const StreamReading> reading;  // of a stream
+  // From a front, which has a key of its own for the consumer: that of its channel.
+  ConsumerKey client{};
 };
 struct CancelCall {
   ConsumerKey key;

@@ -181,7 +181,6 @@ std::vector<Server::Step> Server::own_steps() {
       {"cluster", [this] { return open_cluster(); },
        [this] {
          context_.cluster = {};
-         context_.stats = own_stats_;
          cluster_.reset();
        }},
       {"shards", [this] { return make_shards(); },
@@ -267,7 +266,6 @@ Server::Failure Server::open_data_directory() {
 }
 
 Server::Failure Server::open_cluster() {
-  own_stats_ = context_.stats;
   if (context_.config.cluster.secret.empty()) {
     if (!std::filesystem::exists(data_directory_->cluster_path())) return std::nullopt;
     return "the node belongs to a cluster, and cluster.secret is not set";
@@ -277,7 +275,9 @@ Server::Failure Server::open_cluster() {
   context_.cluster = {cluster_->self(), cluster_->member(),           cluster_->run(),
                       cluster_.get(),   cluster_->first_generation(), cluster_->lost()};
   cluster_->share(limits_);
-  if (context_.stats) context_.stats = &cluster_->share(*context_.stats);
+  for (const auto& extension : extensions_) {
+    if (NodeListener* listener = extension->node_listener()) cluster_->listen(*listener);
+  }
   return std::nullopt;
 }
 
@@ -450,6 +450,10 @@ void Server::close_connection(ConnectionId id, std::string reason) {
   std::vector<Mail> batch;
   batch.emplace_back(CloseConnectionMail{id, std::move(reason)});
   shards_[shard]->deliver_mail(batch);
+}
+
+void Server::tell_node(NodeNumber node, const std::string& message) {
+  cluster_->tell_listener(node, message);
 }
 
 void Server::do_on(Shard& shard, std::function<void()> task) {

@@ -99,6 +99,8 @@ class Server {
   // Any thread. With 320 CONNECTION_FORCED; nothing when it is gone already.
   // REQUIRES: started and not stopped.
   void close_connection(ConnectionId id, std::string reason);
+  // Any thread. See NodeListener. REQUIRES: started and not stopped, in a cluster.
+  void tell_node(NodeNumber node, const std::string& message);
   // Maintenance: closes what listens for clients, and their connections with 320 CONNECTION_FORCED.
   // Any thread but a shard's, one at a time, as below. REQUIRES: started and not stopped.
   void turn_clients_away(const std::string& reason);
@@ -162,8 +164,7 @@ class Server {
   SharedResourceStatus resource_status_;
   bool disk_unknown_ = false;  // and said so
   std::atomic<bool> paused_{false};
-  StatsReceiver* own_stats_ = nullptr;  // without those of other nodes
-  bool starts_again_ = false;           // a step has found that the first ones have to be done anew
+  bool starts_again_ = false;  // a step has found that the first ones have to be done anew
   std::atomic<bool> lets_clients_in_{true};
 };
 

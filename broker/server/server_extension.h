@@ -11,6 +11,7 @@
 
 namespace coney {
 
+class NodeListener;
 class Server;
 class StatsReceiver;
 
@@ -28,6 +29,8 @@ class ServerExtension {
 
   // Who wants what the shards count; null: not this extension. Lives until the server has stopped.
   virtual StatsReceiver* stats_receiver() { return nullptr; }
+  // The same for what other nodes say by Server::tell_node().
+  virtual NodeListener* node_listener() { return nullptr; }
 
   // Main thread; everything else runs. Error: a sentence; stop() is called then, too.
   virtual std::optional<std::string> start(Server& server) = 0;

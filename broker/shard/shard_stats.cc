@@ -86,7 +86,8 @@ void ShardStats::end_collection() {
   drop_memory(queues_left_);
   drop_memory(connections_left_);
   if (collects_all_ && !told_restored_) tell_restored();
-  for (const auto& then : std::exchange(served_, {})) then();
+  // In a later turn: what leaders have to tell other nodes leaves at the end of this one.
+  for (auto& then : std::exchange(served_, {})) shard_.post(shard_.id(), TaskMail{std::move(then)});
   if (!waiting_.empty()) begin_collection();
 }
 

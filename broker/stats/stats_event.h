@@ -20,7 +20,6 @@ namespace coney {
 
 // ---- queues ----
 
-// Queues of other nodes are told of by these, too, without all that they have.
 // A queue has been declared; told at once.
 struct QueueOpened {
   QueueId id;
@@ -55,16 +54,13 @@ struct QueueUpdate {
   std::shared_ptr<const QueueRecord> record;
   QueueCounters counters;
   QueueGauges gauges;
+  // Of a replicated queue, which each node tells of under an id of its own; 0: it is none.
+  StoredQueueId replicated{};
 };
 struct QueueGone {
   QueueId id;
   std::shared_ptr<const QueueRecord> record;
   QueueCounters counters;
-};
-
-// What its queues hold is not known any more.
-struct NodeLost {
-  NodeNumber node{};
 };
 
 // What has come since the last time.
@@ -210,10 +206,11 @@ struct ShardUpdate {
   std::uint64_t disk_reads = 0;
 };
 
+// Between nodes the place in this list says what it is: new ones come last.
 using StatsEvent =
     std::variant<QueueOpened, QueueUpdate, QueueGone, ExchangeUpdate, ConnectionOpened,
                  ConnectionUpdate, ConnectionClosed, ChannelOpened, ChannelUpdate, ChannelClosed,
                  TrafficUpdate, UnroutableUpdate, ConsumerOpened, ConsumerClosed, ShardRestoring,
-                 ShardRestored, ShardUpdate, NodeLost>;
+                 ShardRestored, ShardUpdate>;
 
 }  // namespace coney

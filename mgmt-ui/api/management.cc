@@ -10,6 +10,7 @@
 #include <map>
 #include <thread>
 
+#include "broker/cluster/node_listener.h"
 #include "broker/log/log.h"
 #include "broker/server/server.h"
 #include "broker/shard/peer_links.h"
@@ -18,6 +19,7 @@
 #include "broker/storage/node_storage.h"
 #include "broker/topology/topology.h"
 #include "broker/transport/tls_credentials.h"
+#include "mgmt-ui/api/cluster/other_nodes.h"
 #include "mgmt-ui/api/local/local_door.h"
 #include "mgmt-ui/api/prometheus/metrics.h"
 #include "mgmt-ui/api/resources/resources.h"
@@ -65,7 +67,7 @@ class MetricsServices final : public Services {
   Config config_;
 };
 
-class Management final : public ServerExtension, private Services {
+class Management final : public ServerExtension, private Services, private NodeListener {
  public:
   Management(const LoadedConfig& loaded, LocalDoor* door)
       : config_(loaded.config),
@@ -88,10 +90,18 @@ class Management final : public ServerExtension, private Services {
   }
 
   StatsReceiver* stats_receiver() override { return &stats_inbox_; }
+  NodeListener* node_listener() override { return this; }
   std::optional<std::string> start(Server& server) override;
   void stop() override;
 
  private:
+  void link_changed(NodeNumber node, bool is_linked) override {
+    mailbox_->post([=, this] { others_->link_changed(node, is_linked); });
+  }
+  void received(NodeNumber node, std::string message) override {
+    mailbox_->post([this, node, message = std::move(message)] { others_->receive(node, message); });
+  }
+
   const Config& config() const override { return config_; }
   std::span<const AppliedSetting> settings() const override { return settings_; }
   void submit(TopologyCommand command, Then then) override;
@@ -101,6 +111,9 @@ class Management final : public ServerExtension, private Services {
   bool is_connected(NodeNumber node) const override {
     const ClusterContext& cluster = server_->context().cluster;
     return node == cluster.self || (cluster.links && cluster.links->is_connected(node));
+  }
+  void ask_node(NodeNumber node, const NodeRequest& request, ThenNode then) override {
+    others_ ? others_->ask(node, request, std::move(then)) : then(std::nullopt);
   }
   unsigned shards() const override {
     return static_cast<unsigned>(server_->context().shards.size());
@@ -148,6 +161,8 @@ class Management final : public ServerExtension, private Services {
                                         HttpServer& http, const TlsConfig& tls, HttpLimits limits);
   std::optional<std::string> listen_api();
   std::optional<std::string> listen_metrics();
+  void meet_other_nodes(NodeNumber self);
+  void refresh_own_statistics(std::function<void()> then);
   void open_door();
   void watch_certificates();
   void hand_on_log();
@@ -172,6 +187,7 @@ class Management final : public ServerExtension, private Services {
   Statistics statistics_{steady_time, wall_milliseconds, [this] { return probe(); }};
   StatsInbox stats_inbox_{
       [mailbox = mailbox_, this] { mailbox->post_steps(reading_of_statistics()); }};
+  std::unique_ptr<OtherNodes> others_;  // null: there is no cluster
   Api api_;
   LiveFeed live_feed_{
       [this](Request request, Respond respond) { answer(std::move(request), std::move(respond)); },
@@ -191,6 +207,8 @@ class Management final : public ServerExtension, private Services {
 
 std::optional<std::string> Management::start(Server& server) {
   server_ = &server;
+  if (const NodeNumber self = server.context().cluster.self; self != NodeNumber{})
+    meet_other_nodes(self);
   if (auto failure = listen_api()) return failure;
   if (auto failure = listen_metrics()) return failure;
   certificate_timer_ = std::make_unique<asio::steady_timer>(*io_);
@@ -206,6 +224,14 @@ std::optional<std::string> Management::start(Server& server) {
   return std::nullopt;
 }
 
+void Management::meet_other_nodes(NodeNumber self) {
+  statistics_.join_cluster(self);
+  OtherNodes::Ports ports{.send = std::bind_front(&Server::tell_node, server_),
+                          .answer = std::bind_front(&Api::answer_node, &api_),
+                          .refresh = std::bind_front(&Management::refresh_own_statistics, this)};
+  others_ = std::make_unique<OtherNodes>(self, statistics_, directory_.catalog(), std::move(ports));
+}
+
 void Management::stop() {
   if (door_) door_->release();
   mailbox_->close();
@@ -213,6 +239,7 @@ void Management::stop() {
   if (thread_.joinable()) thread_.join();
   worker_.stop();
   mailbox_->clear();
+  others_.reset();
   api_.stop();
   certificate_timer_.reset();
   statistics_timer_.reset();
@@ -376,6 +403,7 @@ Mailbox::Steps Management::reading_of_statistics() {
     const auto step =
         events.subspan(unread->done).first(std::min(kStep, events.size() - unread->done));
     statistics_.take(step);
+    if (others_) others_->share(step);
     unread->done += step.size();
     if (unread->done == events.size()) {
       unread->done = 0;
@@ -385,8 +413,14 @@ Mailbox::Steps Management::reading_of_statistics() {
   };
 }
 
-// What a shard has told lies in the mailbox before its word that this was all.
+// The others first: leaders there tell the shards here of their queues.
 void Management::refresh_statistics(std::function<void()> then) {
+  if (!others_) return refresh_own_statistics(std::move(then));
+  others_->refresh([this, then = std::move(then)] { refresh_own_statistics(then); });
+}
+
+// What a shard has told lies in the mailbox before its word that this was all.
+void Management::refresh_own_statistics(std::function<void()> then) {
   const auto told = [mailbox = mailbox_, left = std::make_shared<unsigned>(shards()),
                      then = std::move(then)] {
     mailbox->post([left, then] {
@@ -401,6 +435,7 @@ void Management::refresh_statistics(std::function<void()> then) {
 void Management::tick_statistics() {
   statistics_.tick(directory_.catalog());
   api_.tick();
+  if (others_) others_->tick();
   statistics_timer_->expires_after(kStatisticsTick);
   statistics_timer_->async_wait([this](boost::system::error_code error) {
     if (!error) tick_statistics();
@@ -410,7 +445,7 @@ void Management::tick_statistics() {
 NodeSample Management::probe() const {
   NodeSample sample = probe_process();
   sample.resources = server_->resources();
-  sample.sockets_used = statistics_.tables().connections().size();
+  sample.sockets_used = statistics_.own().connections().size();
   return sample;
 }
 

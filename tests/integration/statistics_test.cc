@@ -131,7 +131,6 @@ class Collector final : public StatsReceiver {
     restoring_.erase(event.id);
     is_restored_ = restoring_.empty();
   }
-  void note(const NodeLost&) {}
   void note(const ShardUpdate& event) { shards_[event.id] = event; }
 
   mutable std::mutex mutex_;

@@ -41,7 +41,7 @@ FLOORS = {
         ["listing"],
         ["routing"],
         ["access"],
-        ["browse", "directory"],
+        ["browse", "cluster", "directory"],
         ["services"],
         ["assets", "body", "events", "stats"],
         ["http", "work"],

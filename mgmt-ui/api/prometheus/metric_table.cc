@@ -200,7 +200,7 @@ constexpr Metric<ExchangeStats> kExchangeMetrics[] = {
 
 template <Column kColumn>
 double total(const Statistics& statistics) {
-  return number(statistics.tables().node().totals[kColumn]);
+  return number(statistics.own().node().totals[kColumn]);
 }
 template <NodeStats::Column kColumn>
 double node_value(const Statistics& statistics) {

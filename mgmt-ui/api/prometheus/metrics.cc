@@ -7,7 +7,7 @@
 #include "mgmt-ui/api/prometheus/metric_table.h"
 #include "mgmt-ui/api/prometheus/metrics_body.h"
 #include "mgmt-ui/api/prometheus/node_exposition.h"
-#include "mgmt-ui/api/routing/tables_of.h"
+#include "mgmt-ui/api/prometheus/scope.h"
 #include "mgmt-ui/api/stats/client_name.h"
 
 namespace coney::management {
@@ -79,19 +79,19 @@ void keep_top(std::vector<Object>& objects, std::size_t most, Amount amount) {
 std::vector<QueueObject> queues_of(const Call& call, const Selection& selection) {
   std::vector<QueueObject> queues;
   for (const QueueEntry& entry : call.directory.queues()) {
-    if (!selection.has(entry.vhost->record->name)) continue;
+    if (!selection.has(entry.vhost->record->name) || !is_scraped(call, *entry.queue)) continue;
     if (selection.queues && !selection.queues->matches(entry.queue->record->name)) continue;
     queues.push_back({entry.queue->record, entry.queue->id, entry.queue->settings->type});
   }
   keep_top(queues, selection.most, [&call](const QueueObject& each) {
-    const QueueGauges& gauges = stats_of(tables(call), each.id).gauges;
+    const QueueGauges& gauges = stats_of(scraped(call), each.id).gauges;
     return gauges.messages_ready + gauges.messages_unacknowledged;
   });
   return queues;
 }
 
 std::vector<ChannelObject> channels_of(const Call& call, const Selection& selection) {
-  auto channels = tables(call).channels();
+  auto channels = scraped(call).channels();
   std::erase_if(channels, [&](const ChannelStats* channel) {
     return !selection.has(channel->connection->facts->vhost);
   });
@@ -107,7 +107,7 @@ std::vector<ChannelObject> channels_of(const Call& call, const Selection& select
 
 std::vector<ConnectionObject> connections_of(const Call& call, const Selection& selection) {
   std::vector<const ConnectionStats*> connections;
-  for (const auto& [name, connection] : tables(call).connections()) {
+  for (const auto& [name, connection] : scraped(call).connections()) {
     if (selection.has(connection->facts->vhost)) connections.push_back(connection);
   }
   keep_top(connections, selection.most, [](const ConnectionStats* connection) {
@@ -177,8 +177,8 @@ void add_queues(MetricsBody& body, const Groups& groups, const Call& call,
   auto metrics = wanted(groups, queue_metrics());
   if (count && !groups.has("queue_metrics")) metrics.push_back(queue_metrics()[4]);
   metrics.push_back(kQueueInfo);
-  const auto line = [&all = tables(call)](Exposition& out, const Metric<QueueStats>& metric,
-                                          const QueueObject& queue) {
+  const auto line = [&all = scraped(call)](Exposition& out, const Metric<QueueStats>& metric,
+                                           const QueueObject& queue) {
     if (metric.name == kQueueInfo.name) return write_queue_info(out, queue);
     const QueueStats& stats = stats_of(all, queue.id);
     if (!applies(metric, queue, stats)) return;
@@ -191,8 +191,8 @@ void add_queues(MetricsBody& body, const Groups& groups, const Call& call,
 void add_channels(MetricsBody& body, const Groups& groups, const Call& call,
                   const Selection& selection) {
   if (!groups.any(channel_metrics())) return;
-  const auto line = [&all = tables(call)](Exposition& out, const Metric<ChannelStats>& metric,
-                                          const ChannelObject& channel) {
+  const auto line = [&all = scraped(call)](Exposition& out, const Metric<ChannelStats>& metric,
+                                           const ChannelObject& channel) {
     const ChannelStats* stats = all.find(channel.id);
     if (stats) out.sample({{"channel", channel.name}}, metric.value(*stats));
   };
@@ -204,8 +204,8 @@ void add_channels(MetricsBody& body, const Groups& groups, const Call& call,
 void add_connections(MetricsBody& body, const Groups& groups, const Call& call,
                      const Selection& selection) {
   if (!groups.any(connection_metrics())) return;
-  const auto line = [&all = tables(call)](Exposition& out, const Metric<ConnectionStats>& metric,
-                                          const ConnectionObject& connection) {
+  const auto line = [&all = scraped(call)](Exposition& out, const Metric<ConnectionStats>& metric,
+                                           const ConnectionObject& connection) {
     const ConnectionStats* stats = all.find(connection.id);
     if (stats) out.sample({{"channel", connection.facts->name}}, metric.value(*stats));
   };
@@ -220,8 +220,8 @@ void add_exchanges(MetricsBody& body, const Groups& groups, const Call& call,
   for (const ExchangeEntry& entry : call.directory.exchanges()) {
     if (selection.has(entry.vhost->record->name)) exchanges.push_back(entry.exchange->record);
   }
-  const auto line = [&all = tables(call)](Exposition& out, const Metric<ExchangeStats>& metric,
-                                          const std::shared_ptr<const ExchangeRecord>& record) {
+  const auto line = [&all = scraped(call)](Exposition& out, const Metric<ExchangeStats>& metric,
+                                           const std::shared_ptr<const ExchangeRecord>& record) {
     const ExchangeStats* stats = all.find_exchange(record->vhost, record->name);
     if (!stats) return;
     out.sample({{"vhost", record->vhost}, {"exchange", record->name}}, metric.value(*stats));
@@ -291,7 +291,7 @@ void write_sums(Exposition& out, const Call& call, std::span<const Metric<Object
   for_each([&](const Object& object) {
     for (std::size_t n = 0; n != metrics.size(); ++n) sums[n] += metrics[n].value(object);
   });
-  const Totals& totals = tables(call).node().totals;
+  const Totals& totals = scraped(call).node().totals;
   for (std::size_t n = 0; n != metrics.size(); ++n) {
     const Metric<Object>& metric = metrics[n];
     if (!metric.summed) continue;
@@ -301,14 +301,15 @@ void write_sums(Exposition& out, const Call& call, std::span<const Metric<Object
 }
 
 void write_all_sums(Exposition& out, const Call& call) {
-  write_sums(out, call, queue_metrics(), [&](auto&& visit) { tables(call).for_each_queue(visit); });
+  write_sums(out, call, queue_metrics(),
+             [&](auto&& visit) { scraped(call).for_each_queue(visit); });
   write_sums(out, call, channel_metrics(),
-             [&](auto&& visit) { tables(call).for_each_channel(visit); });
+             [&](auto&& visit) { scraped(call).for_each_channel(visit); });
   write_sums(out, call, connection_metrics(), [&](auto&& visit) {
-    for (const auto& [name, connection] : tables(call).connections()) visit(*connection);
+    for (const auto& [name, connection] : scraped(call).connections()) visit(*connection);
   });
   write_sums(out, call, exchange_metrics(),
-             [&](auto&& visit) { tables(call).for_each_exchange(visit); });
+             [&](auto&& visit) { scraped(call).for_each_exchange(visit); });
 }
 
 // ---- endpoints ----

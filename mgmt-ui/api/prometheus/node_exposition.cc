@@ -4,8 +4,8 @@
 
 #include <array>
 
+#include "mgmt-ui/api/prometheus/scope.h"
 #include "mgmt-ui/api/routing/cluster_name.h"
-#include "mgmt-ui/api/routing/tables_of.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
 namespace coney::management {
@@ -19,6 +19,14 @@ void write_one(Exposition& out, std::string_view name, Type type, std::string_vi
                double value, std::span<const Label> labels = {}) {
   out.family(name, type, help);
   out.sample_with(labels, value);
+}
+
+std::size_t queues_in_scope(const Call& call) {
+  if (&scraped(call) == &tables(call)) return call.directory.queues().size();
+  std::size_t count = 0;
+  for (const QueueEntry& entry : call.directory.queues())
+    count += is_scraped(call, *entry.queue) ? 1 : 0;
+  return count;
 }
 
 }  // namespace
@@ -36,13 +44,13 @@ std::string_view queue_type_label(QueueType type) {
 
 void write_object_counts(Exposition& out, const Call& call) {
   write_one(out, "rabbitmq_connections", Type::kGauge, "Open connections",
-            number(tables(call).connections().size()));
+            number(scraped(call).connections().size()));
   write_one(out, "rabbitmq_channels", Type::kGauge, "Open channels",
-            number(tables(call).channel_count()));
+            number(scraped(call).channel_count()));
   write_one(out, "rabbitmq_consumers", Type::kGauge, "Consumers of all queues",
-            number(tables(call).consumer_count()));
+            number(scraped(call).consumer_count()));
   write_one(out, "rabbitmq_queues", Type::kGauge, "Queues that exist",
-            number(call.directory.queues().size()));
+            number(queues_in_scope(call)));
 }
 
 void write_info(Exposition& out, const Call& call, std::string_view endpoint) {
@@ -129,7 +137,7 @@ void write_by_queue_type(Exposition& out, const Call& call) {
   for (const QueueTypeMetric& metric : kQueueTypeMetrics) {
     out.family(std::string("rabbitmq_global_").append(metric.name), Type::kCounter, metric.help);
     for (const QueueType type : kTypes) {
-      const QueueCounts& counts = tables(call).queue_type_totals(queue_type_name(type));
+      const QueueCounts& counts = scraped(call).queue_type_totals(queue_type_name(type));
       std::uint64_t sum = 0;
       for (std::size_t n = 0; n != metric.count; ++n) sum += counts[metric.columns[n]];
       out.sample({kProtocol, {"queue_type", queue_type_label(type)}}, number(sum));
@@ -143,7 +151,7 @@ void write_dead_letters(Exposition& out, const Call& call) {
       {"expired", "Dead letters that had become too old"},
       {"maxlen", "Dead letters of queues that were full"},
       {"delivery_limit", "Dead letters that had come back too often"}};
-  const auto& counts = tables(call).shard_totals().dead_lettered;
+  const auto& counts = scraped(call).shard_totals().dead_lettered;
   for (std::size_t reason = 0; reason != std::size(kReasons); ++reason) {
     const auto& [name, help] = kReasons[reason];
     out.family("rabbitmq_global_messages_dead_lettered_" + std::string(name) + "_total",
@@ -158,7 +166,7 @@ void write_dead_letters(Exposition& out, const Call& call) {
 }
 
 void write_message_sizes(Exposition& out, const Call& call) {
-  const ShardCounters& counters = tables(call).shard_totals();
+  const ShardCounters& counters = scraped(call).shard_totals();
   out.family("rabbitmq_message_size_bytes", Type::kHistogram,
              "Bytes of the bodies that were published");
   std::uint64_t below = 0;
@@ -195,13 +203,13 @@ void write_latency(Exposition& out, std::string_view name, std::string_view help
 void write_global(Exposition& out, const Call& call) {
   const std::array labels{kProtocol};
   write_one(out, "rabbitmq_global_consumers", Type::kGauge, "Consumers of all queues",
-            number(tables(call).consumer_count()), labels);
+            number(scraped(call).consumer_count()), labels);
   for (const ProtocolMetric& metric : kProtocolMetrics) {
     write_one(out, std::string("rabbitmq_global_").append(metric.name), Type::kCounter, metric.help,
-              number(metric.value(tables(call))), labels);
+              number(metric.value(scraped(call))), labels);
   }
   std::size_t publishers = 0;
-  tables(call).for_each_channel([&publishers](const ChannelStats& channel) {
+  scraped(call).for_each_channel([&publishers](const ChannelStats& channel) {
     publishers += channel.counts[kPublish] != 0 ? 1 : 0;
   });
   write_one(out, "rabbitmq_global_publishers", Type::kGauge, "Channels that have published",
@@ -209,7 +217,7 @@ void write_global(Exposition& out, const Call& call) {
   write_by_queue_type(out, call);
   write_dead_letters(out, call);
   write_message_sizes(out, call);
-  const ShardCounters& counters = tables(call).shard_totals();
+  const ShardCounters& counters = scraped(call).shard_totals();
   write_latency(out, "coney_time_in_queue_seconds",
                 "Time from a publish to its first delivery, of samples", counters.time_in_queue);
   write_latency(out, "coney_confirm_latency_seconds",
@@ -240,7 +248,7 @@ void write_alarms(Exposition& out, const Call& call) {
 
 void write_memory(Exposition& out, const Call& call) {
   std::uint64_t queues = 0, quorum = 0, streams = 0, messages = 0;
-  tables(call).for_each_queue([&](const QueueStats& queue) {
+  call.services.statistics().own().for_each_queue([&](const QueueStats& queue) {
     const std::uint64_t own =
         queue.gauges.memory - std::min(queue.gauges.memory, queue.gauges.message_bytes_ram);
     messages += queue.gauges.message_bytes_ram;

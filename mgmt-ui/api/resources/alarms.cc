@@ -2,6 +2,7 @@
 
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
 // GET /api/coney/alarms: what blocks publishers now, for every user. Monitoring systems ask
@@ -13,10 +14,10 @@ namespace json = boost::json;
 
 namespace {
 
-Reply list_alarms(Call& call) {
+// `raised`: on other nodes.
+Answer all_alarms(const Call& call, std::vector<json::object> raised) {
   const AlarmState alarms = call.services.alarms();
   const ResourceStatus& resources = call.services.statistics().node().last().resources;
-  std::vector<json::object> raised;
   const auto add = [&](std::string_view resource, std::uint64_t amount, std::uint64_t limit) {
     raised.push_back({{"name", resource},
                       {"node", call.config().node_name},
@@ -26,6 +27,12 @@ Reply list_alarms(Call& call) {
   if (alarms.memory) add("memory", resources.memory_used, resources.memory_limit);
   if (alarms.disk) add("disk", resources.disk_free, resources.disk_free_limit);
   return list(call.request, std::move(raised));
+}
+
+Reply list_alarms(Call& call) {
+  return with_other_nodes(
+      call, get_request(call, call.request.path),
+      [&call](const NodeAnswers& others) { return all_alarms(call, rows_in(others)); });
 }
 
 }  // namespace

@@ -48,10 +48,11 @@ Reply show_hash(Call& call) {
 }  // namespace
 
 void add_auth(RouteTable& table) {
-  table.add("/api/auth/attempts/{node}",
-            {get(Need::kMonitoring, list_attempts), del(Need::kAdministrator, reset_attempts)});
-  table.add("/api/auth/attempts/{node}/source", {get(Need::kMonitoring, list_attempts_by_source),
-                                                 del(Need::kAdministrator, reset_attempts)});
+  table.add("/api/auth/attempts/{node}", {of_node(get(Need::kMonitoring, list_attempts)),
+                                          of_node(del(Need::kAdministrator, reset_attempts))});
+  table.add("/api/auth/attempts/{node}/source",
+            {of_node(get(Need::kMonitoring, list_attempts_by_source)),
+             of_node(del(Need::kAdministrator, reset_attempts))});
   table.add_without_head("/api/auth/hash_password/{password}",
                          {get(Need::kAdministrator, show_hash)});
 }

@@ -3,6 +3,7 @@
 #include "broker/definitions/argument_json.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/traffic_rows.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 #include "mgmt-ui/api/stats/client_name.h"
 #include "mgmt-ui/api/stats/message_stats.h"
 #include "mgmt-ui/api/stats/statistics.h"
@@ -47,13 +48,14 @@ void put_tls(const std::optional<PeerIdentity>& tls, bool alone, json::object& t
   put("peer_cert_serial_number", tls ? &tls->serial_number : nullptr);
 }
 
-void put_facts(const Call& call, const ConnectionFacts& facts, const Columns& columns, bool alone,
-               json::object& to) {
+void put_facts(const Call& call, const ConnectionStats& connection, const Columns& columns,
+               bool alone, json::object& to) {
+  const ConnectionFacts& facts = *connection.facts;
   to["name"] = facts.name;
   to["user"] = facts.user;
   to["user_who_performed_action"] = facts.user;
   to["vhost"] = facts.vhost;
-  to["node"] = call.config().node_name;
+  to["node"] = node_name_of(call, connection.id);
   to["type"] = "network";
   to["protocol"] = "AMQP 0-9-1";
   to["auth_mechanism"] = facts.auth_mechanism;
@@ -107,7 +109,7 @@ json::object connection_details(const ConnectionStats& connection) {
 json::object connection_row(const Call& call, const ConnectionStats& connection,
                             const Columns& columns, bool alone) {
   json::object row;
-  put_facts(call, *connection.facts, columns, alone, row);
+  put_facts(call, connection, columns, alone, row);
   if (without_statistics(call)) return row;
   put_no_process(row, columns);
   put_traffic(call, connection, row);
@@ -123,7 +125,7 @@ json::object channel_details(const Call& call, const ConnectionStats& connection
   const ConnectionFacts& facts = *connection.facts;
   json::object details{{"connection_name", facts.name},
                        {"name", channel_name(connection, number)},
-                       {"node", call.config().node_name},
+                       {"node", node_name_of(call, connection.id)},
                        {"number", number},
                        {"peer_host", facts.peer_host},
                        {"peer_port", facts.peer_port},
@@ -146,7 +148,7 @@ json::object channel_row(const Call& call, const ChannelStats& channel, const Co
   const ChannelGauges& gauges = channel.gauges;
   json::object row{{"name", channel_name(*channel.connection, channel.id.number)},
                    {"number", channel.id.number},
-                   {"node", call.config().node_name},
+                   {"node", node_name_of(call, channel.id.connection)},
                    {"user", facts.user},
                    {"user_who_performed_action", facts.user},
                    {"vhost", facts.vhost},

@@ -5,6 +5,7 @@
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/change_log.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 #include "mgmt-ui/api/routing/tables_of.h"
 #include "mgmt-ui/api/stats/client_name.h"
 #include "mgmt-ui/api/stats/statistics.h"
@@ -126,6 +127,8 @@ void close(const Call& call, const ConnectionStats& connection) {
 Reply close_connection(Call& call) {
   const Found found = find(call);
   if (!found.connection) return found.refusal;
+  if (const ConnectionId id = found.connection->id; !is_here(id))
+    return pass_on(call, node_of(id.shard));
   close(call, *found.connection);
   return no_content();
 }
@@ -144,14 +147,17 @@ Reply list_user_connections(Call& call) {
     rows.push_back({{"name", connection->facts->name},
                     {"vhost", connection->facts->vhost},
                     {"user", connection->facts->user},
-                    {"node", call.config().node_name}});
+                    {"node", node_name_of(call, connection->id)}});
   }
   return list(call.request, std::move(rows));
 }
 
 Reply close_user_connections(Call& call) {
-  for (const ConnectionStats* connection : of_user(call)) close(call, *connection);
-  return no_content();
+  for (const ConnectionStats* connection : of_user(call)) {
+    if (is_here(connection->id)) close(call, *connection);
+  }
+  return with_other_nodes(call, same_request(call),
+                          [](const NodeAnswers&) { return no_content(); });
 }
 
 }  // namespace

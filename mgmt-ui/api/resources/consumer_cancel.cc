@@ -1,6 +1,7 @@
 #include "broker/shard/mail.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
 // DELETE /api/consumers/{vhost}/{name}/{tag}: cancels a consumer of a queue. Its client gets
@@ -9,10 +10,11 @@
 namespace coney::management {
 namespace {
 
+// Each node cancels those of its own clients.
 std::vector<ConsumerKey> consumers_of(const Call& call, const CatalogQueue& queue) {
   std::vector<ConsumerKey> keys;
   for (const ConsumerStats& one : call.services.statistics().tables().consumers_of(queue.id)) {
-    if (one.facts->tag == call.name("tag")) keys.push_back(one.key);
+    if (is_here(one.key.connection) && one.facts->tag == call.name("tag")) keys.push_back(one.key);
   }
   return keys;
 }
@@ -35,13 +37,18 @@ void cancel(Call& call, QueueId queue, std::vector<ConsumerKey> keys, Respond re
       });
 }
 
-Reply cancel_consumer(Call& call) {
+Reply cancel_here(Call& call, bool was_elsewhere) {
   const CatalogQueue* queue = queue_of_path(call);
-  if (!queue) return no_such_object();
-  auto keys = consumers_of(call, *queue);
-  if (keys.empty()) return no_such_object();
+  auto keys = queue ? consumers_of(call, *queue) : std::vector<ConsumerKey>();
+  if (keys.empty()) return was_elsewhere ? no_content() : no_such_object();
   return Later([&call, id = queue->id, keys = std::move(keys)](Respond respond) {
     cancel(call, id, keys, std::move(respond));
+  });
+}
+
+Reply cancel_consumer(Call& call) {
+  return with_other_nodes(call, same_request(call), [&call](const NodeAnswers& others) {
+    return cancel_here(call, !others.empty());
   });
 }
 

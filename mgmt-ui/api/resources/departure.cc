@@ -3,6 +3,8 @@
 #include "mgmt-ui/api/resources/affected.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
+#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/tables_of.h"
 
 // What would become of queues and connections if a node stopped now.
 
@@ -59,15 +61,16 @@ Reply show_departure(Call& call) {
       if (!type || queue->record->type == *type) judge(call, *queue, *node, departure);
     }
   }
-  const bool is_this = call.name("node") == call.config().node_name;
-  return json_answer(json::object{
-      {"node", call.name("node")},
-      {"without_majority", departure.without_majority.take()},
-      {"other_leader", departure.other_leader.take()},
-      {"away", departure.away.take()},
-      {"gone", departure.gone.take()},
-      // Each node knows its own.
-      {"connections", is_this ? json::value(call.services.connection_count()) : json::value()}});
+  const auto connections =
+      std::ranges::count_if(tables(call).connections(), [&call](const auto& each) {
+        return node_name_of(call, each.second->id) == call.name("node");
+      });
+  return json_answer(json::object{{"node", call.name("node")},
+                                  {"without_majority", departure.without_majority.take()},
+                                  {"other_leader", departure.other_leader.take()},
+                                  {"away", departure.away.take()},
+                                  {"gone", departure.gone.take()},
+                                  {"connections", connections}});
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "broker/transport/tls_context.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 
 // Health checks: 200 when all is well, 503 with the reason when not.
 
@@ -32,9 +33,9 @@ Reply check_nothing(Call&) {
 
 // ---- alarms ----
 
-Reply check_alarms(Call& call) {
+Answer judge_alarms(const Call& call, const std::vector<json::object>& elsewhere) {
   const AlarmState alarms = call.services.alarms();
-  if (!alarms.memory && !alarms.disk) return healthy();
+  if (!alarms.memory && !alarms.disk && elsewhere.empty()) return healthy();
   json::array raised;
   const auto add = [&](bool on, const char* resource) {
     if (on)
@@ -42,7 +43,20 @@ Reply check_alarms(Call& call) {
   };
   add(alarms.memory, "memory");
   add(alarms.disk, "disk");
+  for (const json::object& alarm : elsewhere) {
+    raised.push_back(json::object{{"node", alarm.at("node")}, {"resource", alarm.at("name")}});
+  }
   return unhealthy({{"alarms", std::move(raised)}}, "There are alarms in effect in the cluster");
+}
+
+Reply check_local_alarms(Call& call) {
+  return judge_alarms(call, {});
+}
+
+Reply check_alarms(Call& call) {
+  return with_other_nodes(
+      call, get_request(call, {"api", "coney", "alarms"}),
+      [&call](const NodeAnswers& others) { return judge_alarms(call, rows_in(others)); });
 }
 
 // ---- listeners ----
@@ -230,7 +244,7 @@ void add_health(RouteTable& table) {
   };
   static constexpr Check kChecks[] = {
       {"/api/health/checks/alarms", check_alarms},
-      {"/api/health/checks/local-alarms", check_alarms},
+      {"/api/health/checks/local-alarms", check_local_alarms},
       {"/api/health/checks/certificate-expiration/{within}/{unit}", check_certificates},
       {"/api/health/checks/port-listener/{port}", check_port},
       {"/api/health/checks/protocol-listener/{protocols}", check_protocols},
@@ -245,7 +259,7 @@ void add_health(RouteTable& table) {
        check_leaders_of_all},
       {"/api/health/checks/quorum-queues-without-elected-leaders/vhost/{vhost}/pattern/{pattern}",
        check_leaders_of_vhost},
-      {"/api/healthchecks/node", check_alarms},
+      {"/api/healthchecks/node", check_local_alarms},
   };
   for (const Check& check : kChecks) table.add(check.path, {get(Need::kManagement, check.handler)});
 }

@@ -11,6 +11,7 @@
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/change_log.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 #include "mgmt-ui/api/stats/message_stats.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
@@ -147,7 +148,7 @@ void put_node_statistics(const Call& call, json::object& to) {
       {"queue_created", kQueueCreated},
       {"queue_deleted", kQueueDeleted}};
   put_io_times(node, details, to);
-  const TotalStats& totals = statistics(call).tables().node();
+  const TotalStats& totals = statistics(call).own().node();
   for (const auto& [name, column] : kTotals) {
     to[name] = totals.totals[column];
     to[std::string(name) + "_details"] = details.of(&totals.history, column);
@@ -159,7 +160,7 @@ void put_node_statistics(const Call& call, json::object& to) {
 
 // What is known of it; the rest is other_system.
 json::object memory_parts(const Call& call) {
-  const StatsTables& tables = statistics(call).tables();
+  const StatsTables& tables = statistics(call).own();
   const std::uint64_t used = statistics(call).node().last().resources.memory_used;
   std::uint64_t queues = 0, messages = 0;
   tables.for_each_queue([&](const QueueStats& queue) {
@@ -239,8 +240,7 @@ bool is_this(const Call& call) {
   return call.name("node") == call.config().node_name;
 }
 
-// Another node is known by its name, and by whether there is a link to it. nullopt: there is none
-// of this name.
+// What is known of another node without its answer. nullopt: there is none of this name.
 std::optional<json::object> other_node_row(const Call& call, std::string_view name) {
   const auto& nodes = call.catalog().nodes();
   const auto node =
@@ -253,21 +253,36 @@ std::optional<json::object> other_node_row(const Call& call, std::string_view na
                       {"cluster_links", json::array()}};
 }
 
+// Each node is asked for its whole row: this one sorts and chooses.
 Reply list_nodes(Call& call) {
-  std::vector<json::object> rows;
-  rows.push_back(node_row(call));
-  for (const auto& [number, node] : call.catalog().nodes()) {
-    if (node->name != call.config().node_name) rows.push_back(*other_node_row(call, node->name));
-  }
-  std::ranges::sort(rows, {}, [](const json::object& row) { return row.at("name").as_string(); });
-  return list(call.request, std::move(rows));
+  if (call.is_passed_on) return json_answer(node_row(call));
+  return with_other_nodes(call, same_request(call), [&call](const NodeAnswers& answers) {
+    std::vector<json::object> rows;
+    rows.push_back(node_row(call));
+    for (const auto& [number, node] : call.catalog().nodes()) {
+      if (node->name == call.config().node_name) continue;
+      const auto told = answers.find(number);
+      rows.push_back(told != answers.end() ? told->second.as_object()
+                                           : *other_node_row(call, node->name));
+    }
+    std::ranges::sort(rows, {}, [](const json::object& row) { return row.at("name").as_string(); });
+    return list(call.request, std::move(rows));
+  });
+}
+
+Reply show_other_node(Call& call) {
+  const auto node = other_node(call, call.name("node"));
+  if (!node) return no_such_object();
+  return Later([&call, node, known = *other_node_row(call, call.name("node"))](Respond respond) {
+    call.services.ask_node(*node, same_request(call),
+                           [&call, known, respond](std::optional<Answer> answer) {
+                             respond(answer ? std::move(*answer) : show(call.request, known));
+                           });
+  });
 }
 
 Reply show_node(Call& call) {
-  if (!is_this(call)) {
-    auto other = other_node_row(call, call.name("node"));
-    return other ? show(call.request, std::move(*other)) : no_such_object();
-  }
+  if (!is_this(call)) return show_other_node(call);
   json::object row = node_row(call);
   if (call.request.flag("memory")) row["memory"] = memory_of(call);
   return show(call.request, std::move(row));
@@ -316,9 +331,10 @@ void add_nodes(RouteTable& table) {
   table.add("/api/coney/forget-node", {post(Need::kAdministrator, forget_node)});
   table.add("/api/nodes", {get(Need::kMonitoring, list_nodes)});
   table.add("/api/nodes/{node}", {get(Need::kMonitoring, show_node)});
-  table.add("/api/nodes/{node}/memory", {get(Need::kMonitoring, show_memory)});
-  table.add("/api/nodes/{node}/memory/relative", {get(Need::kMonitoring, show_relative_memory)});
-  table.add("/api/nodes/{node}/memory/ets", {get(Need::kMonitoring, show_tables)});
+  table.add("/api/nodes/{node}/memory", {of_node(get(Need::kMonitoring, show_memory))});
+  table.add("/api/nodes/{node}/memory/relative",
+            {of_node(get(Need::kMonitoring, show_relative_memory))});
+  table.add("/api/nodes/{node}/memory/ets", {of_node(get(Need::kMonitoring, show_tables))});
 }
 
 }  // namespace coney::management

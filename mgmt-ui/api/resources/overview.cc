@@ -7,6 +7,7 @@
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/cluster_name.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 #include "mgmt-ui/api/routing/tables_of.h"
 #include "mgmt-ui/api/stats/message_stats.h"
 #include "mgmt-ui/api/stats/statistics.h"
@@ -40,7 +41,7 @@ json::object basics(const Call& call) {
   return row;
 }
 
-// Monitoring users see the node's sums, others those of the vhosts that they may use.
+// Monitoring users see all sums, others those of the vhosts that they may use.
 struct Sums {
   Totals totals{};
   std::vector<const History*> histories;
@@ -72,7 +73,7 @@ constexpr std::pair<std::string_view, Column> kChurn[] = {
 constexpr std::pair<std::string_view, Column> kDisk[] = {{"disk_reads", kDiskReads},
                                                          {"disk_writes", kDiskWrites}};
 
-// Of the node, whoever asks.
+// Of all vhosts, whoever asks.
 void put_node_counts(const Call& call, std::span<const std::pair<std::string_view, Column>> counts,
                      json::object& to) {
   const TotalStats& node = tables(call).node();
@@ -124,18 +125,29 @@ json::object object_totals(const Call& call) {
   return totals;
 }
 
-Reply show_overview(Call& call) {
+json::array joined(json::array own, const std::vector<json::object>& others) {
+  own.insert(own.end(), others.begin(), others.end());
+  return own;
+}
+
+Answer overview(const Call& call, const NodeAnswers& others) {
   json::object row = basics(call);
   if (!without_statistics(call)) put_statistics(call, row);
   row["object_totals"] = object_totals(call);
   if (call.caller.is_monitoring()) {
     row["node"] = call.config().node_name;
     if (!without_statistics(call)) {
-      row["listeners"] = listeners(call);
-      row["contexts"] = contexts(call, true);
+      row["listeners"] = joined(listeners(call), rows_in(others, "listeners"));
+      row["contexts"] = joined(contexts(call, true), rows_in(others, "contexts"));
     }
   }
   return show(call.request, std::move(row));
+}
+
+Reply show_overview(Call& call) {
+  return with_other_nodes(call,
+                          get_request(call, call.request.path, {{"columns", "listeners,contexts"}}),
+                          [&call](const NodeAnswers& others) { return overview(call, others); });
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "mgmt-ui/api/resources/queue_order.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 
 namespace coney::management {
 
@@ -158,6 +159,7 @@ Reply put_queue(Call& call) {
   const auto node = body->optional_text("node");
   if (body->faults().any()) return bad_request(body->faults());
   if (node && *node != call.config().node_name) {
+    if (const auto other = other_node(call, *node)) return pass_on(call, *other);
     return bad_request(json::string("Node " + *node + " is not a cluster member"));
   }
   if (auto refusal = check_queue_declare(call, record)) return std::move(*refusal);

@@ -25,19 +25,21 @@ json::string text(std::string_view bytes) {
 void add_members(const Call& call, const QueueEntry& entry, const std::string& home,
                  json::object& row) {
   const CatalogQueue& queue = *entry.queue;
-  json::array members, online, mirrors;
+  json::array members, online, mirrors, synchronised;
   for (const MemberId member : queue.members) {
     const std::string name(call.catalog().node_name(node_of(member)));
     if (name.empty()) continue;
     members.emplace_back(name);
     if (!is_online(call, node_of(member))) continue;
     online.emplace_back(name);
-    if (name != home) mirrors.emplace_back(name);
+    if (name == home) continue;
+    mirrors.emplace_back(name);
+    if (has_replica(call, queue, node_of(member))) synchronised.emplace_back(name);
   }
   if (queue.record->type == "classic") {
     if (queue.members.empty()) return;
-    row["slave_nodes"] = mirrors;
-    row["synchronised_slave_nodes"] = std::move(mirrors);
+    row["slave_nodes"] = std::move(mirrors);
+    row["synchronised_slave_nodes"] = std::move(synchronised);
     return;
   }
   if (queue.members.empty()) {
@@ -67,6 +69,15 @@ void add_policies(const QueueEntry& entry, const Columns& columns, json::object&
   row["policy"] = name_or_null(explanation.policy);
   row["operator_policy"] = name_or_null(explanation.operator_policy);
   row["effective_policy_definition"] = table_to_json(explanation.effective_policy_definition);
+}
+
+// Every vhost runs on every node that does.
+json::object cluster_state(const Call& call) {
+  json::object state{{call.config().node_name, "running"}};
+  for (const auto& [number, node] : call.catalog().nodes()) {
+    state[node->name] = is_online(call, number) ? "running" : "nodedown";
+  }
+  return state;
 }
 
 }  // namespace
@@ -163,7 +174,7 @@ json::object vhost_row(const Call& call, const Vhost& vhost) {
                    {"protected_from_deletion", record.protected_from_deletion},
                    {"metadata", std::move(metadata)},
                    {"tracing", vhost.tracing},
-                   {"cluster_state", json::object{{call.config().node_name, "running"}}}};
+                   {"cluster_state", cluster_state(call)}};
   if (!without_statistics(call)) put_vhost_statistics(call, vhost, row);
   return row;
 }

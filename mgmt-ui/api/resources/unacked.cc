@@ -10,6 +10,7 @@
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 #include "mgmt-ui/api/stats/client_name.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
@@ -33,6 +34,15 @@ class Collecting : public std::enable_shared_from_this<Collecting> {
         wanted_(wanted),
         channels_(std::move(channels)),
         respond_(std::move(respond)) {}
+
+  // What other nodes have found of their channels.
+  void add(const NodeAnswers& others) {
+    for (const auto& [node, answer] : others) more_ = more_ || answer.at("more") == true;
+    for (json::object& found : rows_in(others, "messages")) {
+      if (rows_.size() == wanted_.most) return void(more_ = true);
+      rows_.push_back(std::move(found));
+    }
+  }
 
   void next() {
     if (at_ == channels_.size()) return finish(false);
@@ -107,14 +117,18 @@ class Collecting : public std::enable_shared_from_this<Collecting> {
   bool more_ = false;
 };
 
-Reply collect(Call& call, std::optional<QueueId> queue, std::vector<ChannelId> channels) {
+Reply collect(Call& call, std::optional<QueueId> queue, std::vector<ChannelId> channels,
+              const NodeAnswers& others = {}) {
   Faults faults;
   UnackedCall wanted{.queue = queue};
   wanted.most = static_cast<std::uint32_t>(
       read_number(call.request, "limit", kUsualRows, 1, kMostRows, faults));
   if (faults.any()) return bad_request(faults);
-  return Later([&call, wanted, channels = std::move(channels)](Respond respond) {
-    std::make_shared<Collecting>(call, wanted, channels, std::move(respond))->next();
+  return Later([&call, wanted, others, channels = std::move(channels)](Respond respond) {
+    const auto collecting =
+        std::make_shared<Collecting>(call, wanted, channels, std::move(respond));
+    collecting->add(others);
+    collecting->next();
   });
 }
 
@@ -135,7 +149,11 @@ Reply unacked_of_queue(Call& call) {
     if (channel.gauges.messages_unacknowledged == 0 || !channel.connection) return;
     if (channel.connection->facts->vhost == queue->record->vhost) channels.insert(channel.id);
   });
-  return collect(call, queue->id, {channels.begin(), channels.end()});
+  std::erase_if(channels, [](const ChannelId& channel) { return !is_here(channel.connection); });
+  return with_other_nodes(call, same_request(call),
+                          [&call, id = queue->id, channels](const NodeAnswers& others) {
+                            return collect(call, id, {channels.begin(), channels.end()}, others);
+                          });
 }
 
 Reply unacked_of_channel(Call& call) {
@@ -144,6 +162,8 @@ Reply unacked_of_channel(Call& call) {
   if (!sees(call, *channel->connection)) {
     return not_authorised("User not authorised to access object");
   }
+  if (const ConnectionId id = channel->id.connection; !is_here(id))
+    return pass_on(call, node_of(id.shard));
   return collect(call, std::nullopt, {channel->id});
 }
 

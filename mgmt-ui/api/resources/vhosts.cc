@@ -5,6 +5,7 @@
 #include "mgmt-ui/api/resources/json_parts.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 
 namespace coney::management {
 
@@ -93,7 +94,7 @@ Reply show_protection(Call& call) {
 Reply start_vhost(Call& call) {
   const std::string& node = call.name("node");
   if (!call.vhost()) return no_such_object();
-  if (node != call.config().node_name) {
+  if (node != call.config().node_name && !other_node(call, node)) {
     return bad_request(json::string("Unknown node: " + node));
   }
   return no_content();

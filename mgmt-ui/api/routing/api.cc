@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "broker/log/log.h"
+#include "mgmt-ui/api/routing/passing_on.h"
 
 namespace coney::management {
 namespace {
@@ -58,6 +59,11 @@ bool hides_vhost(const Call& call) {
     if (name == "vhost" && call.vhost()) return !call.sees(call.name("vhost"));
   }
   return false;
+}
+
+Reply pass_on_by_path(Call& call) {
+  const auto node = other_node(call, call.name("node"));
+  return node ? pass_on(call, *node) : no_such_object();
 }
 
 }  // namespace
@@ -150,7 +156,24 @@ std::variant<Answer, Api::Admitted> Api::admit_to(const Route& route, Request& r
   if (operation.need != Need::kNothing && hides_vhost(*call)) return not_found("Not Found");
   const bool wants_current = request.header("cache-control") == "no-cache";
   call->is_current = operation.is_current || (wants_current && is_safe(request.method));
-  return Admitted{std::move(call), operation.handler, operation.max_body, route.allow()};
+  const bool is_elsewhere = operation.is_of_node && other_node(*call, call->name("node"));
+  return Admitted{std::move(call), is_elsewhere ? pass_on_by_path : operation.handler,
+                  operation.max_body, route.allow()};
+}
+
+void Api::answer_node(NodeRequest asked, Respond respond) {
+  const Route* route = routes_.find(asked.request.path);
+  const Operation* operation = route ? route->find(asked.request.method) : nullptr;
+  if (!operation) return respond(no_such_object());
+  auto call = std::make_shared<Call>(
+      make_call(std::move(asked.request), directory_, services_, gate_, snapshots_));
+  call->caller = {std::move(asked.user), std::move(asked.tags),
+                  call->request.peer.local_user.has_value()};
+  if (!call->caller.meets(operation->need))
+    return respond(not_authorised(refusal_text(operation->need)));
+  call->is_passed_on = true;
+  bind_names(*route, *call);
+  carry_out({std::move(call), operation->handler, operation->max_body, {}}, std::move(respond));
 }
 
 void Api::carry_out(Admitted admitted, Respond respond) {

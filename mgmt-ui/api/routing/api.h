@@ -33,6 +33,8 @@ class Api {
   // Route, method, login, tags and vhost. `head`: all but path, query and body.
   std::variant<Answer, Admitted> admit(Request head);
   void carry_out(Admitted admitted, Respond respond);
+  // Both at once, for another node.
+  void answer_node(NodeRequest asked, Respond respond);
 
   // Once a second.
   void tick() { snapshots_.tick(); }

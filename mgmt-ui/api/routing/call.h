@@ -29,6 +29,8 @@ struct Call {
   // The statistics have all that had happened when the request came: a client that had connected is
   // there, one that had left is not.
   bool is_current = false;
+  // By another node: this one answers for itself alone, and asks no others.
+  bool is_passed_on = false;
 
   // What {name} in the pattern stands for. REQUIRES: it is in the pattern.
   const std::string& name(std::string_view name) const;

@@ -20,6 +20,7 @@ struct Operation {
   std::size_t max_body = kSmallBody;  // bytes
   bool any_type = false;              // answers whatever the client says that it accepts
   bool is_current = false;            // see Call
+  bool is_of_node = false;            // the {node} of the path answers it
 };
 
 // {vhost} in a pattern: for whom may not see the vhost it does not exist.
@@ -48,6 +49,11 @@ inline Operation del(Need need, Handler handler) {
 // Call::is_current, whatever the request says.
 inline Operation current(Operation operation) {
   operation.is_current = true;
+  return operation;
+}
+
+inline Operation of_node(Operation operation) {
+  operation.is_of_node = true;
   return operation;
 }
 

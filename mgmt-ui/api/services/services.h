@@ -22,6 +22,7 @@
 #include "broker/topology/topology.h"
 #include "mgmt-ui/api/events/live_feed.h"
 #include "mgmt-ui/api/events/log_feed.h"
+#include "mgmt-ui/api/services/node_request.h"
 
 namespace coney::management {
 
@@ -58,6 +59,8 @@ class Services {
 
   // Of the cluster's nodes.
   virtual bool is_connected(NodeNumber) const { return true; }
+  // `then` is called on the management's thread.
+  virtual void ask_node(NodeNumber, const NodeRequest&, ThenNode then) { then(std::nullopt); }
 
   // ---- queues and their shards ----
   virtual unsigned shards() const { return 1; }

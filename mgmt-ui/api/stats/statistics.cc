@@ -2,11 +2,33 @@
 
 namespace coney::management {
 
+void Statistics::join_cluster(NodeNumber self) {
+  self_ = self;
+  own_ = std::make_unique<StatsTables>(StatsTables::kHistoryBytes, StatsTables::Histories::kOfSums);
+}
+
+void Statistics::take(std::span<const StatsEvent> events) {
+  const Millisecond now = clock_();
+  tables_.apply(events, now);
+  if (!own_) return;
+  for (const StatsEvent& event : events) {
+    const auto* queue = std::get_if<QueueUpdate>(&event);
+    if (queue && queue->replicated != StoredQueueId{} && queue->gauges.leader != self_) {
+      own_->forget_gauges(queue->id);
+    } else {
+      own_->apply({&event, 1}, now);
+    }
+  }
+}
+
 void Statistics::tick(const Catalog& catalog) {
   const Millisecond now = clock_();
   tables_.sample(now);
+  if (own_) own_->sample(now);
   if (ticks_ % kTicksPerProbe == 0) node_.record(now / 1000, probe_());
-  if (++ticks_ % kTicksPerSweep == 0) tables_.sweep(catalog, now);
+  if (++ticks_ % kTicksPerSweep != 0) return;
+  tables_.sweep(catalog, now);
+  if (own_) own_->sweep(catalog, now);
 }
 
 // Clocks that are adjusted a little all the time make no difference.

@@ -31,17 +31,25 @@ class Statistics {
         probe_(std::move(probe)),
         started_at_(clock_()) {}
 
-  void take(std::span<const StatsEvent> events) { tables_.apply(events, clock_()); }
+  // Before anything is taken.
+  void join_cluster(NodeNumber self);
+  // Of this node's shards.
+  void take(std::span<const StatsEvent> events);
   // Once a second.
   void tick(const Catalog& catalog);
 
   // All histories begin anew.
   void reset() {
     tables_.forget_histories();
+    if (own_) own_->forget_histories();
     node_.forget_history();
   }
 
+  // Of all nodes.
   const StatsTables& tables() const { return tables_; }
+  StatsTables& tables() { return tables_; }
+  // Of this node's clients and of the queues that it has or leads: those of all nodes add up.
+  const StatsTables& own() const { return own_ ? *own_ : tables_; }
   const NodeStats& node() const { return node_; }
   Millisecond now() const { return clock_(); }
   // In milliseconds since 1970, as the clock on the wall has it by now.
@@ -64,6 +72,8 @@ class Statistics {
   unsigned ticks_ = 0;
   HistoryBudget node_budget_{std::size_t{1} << 20};
   StatsTables tables_;
+  NodeNumber self_{};
+  std::unique_ptr<StatsTables> own_;  // null: there is no cluster
   NodeStats node_{node_budget_};
 };
 

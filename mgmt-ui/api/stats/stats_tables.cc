@@ -15,8 +15,11 @@ std::string exchange_key(std::string_view vhost, std::string_view name) {
   return key;
 }
 
-bool is_elsewhere(QueueId id) {
-  return node_of(id.shard) != NodeNumber{};
+template <typename IsMeant>
+void erase_named(StatsTables::ConnectionsByName& all, std::string_view name, IsMeant is_meant) {
+  for (auto [at, end] = all.equal_range(name); at != end; ++at) {
+    if (is_meant(*at->second)) return void(all.erase(at));
+  }
 }
 
 bool all_zero(std::span<const std::uint64_t> values) {
@@ -32,6 +35,25 @@ void StatsTables::apply(std::span<const StatsEvent> events, Millisecond now) {
   }
 }
 
+void StatsTables::catch_up(std::span<const StatsEvent> events, Millisecond now) {
+  catches_up_ = true;
+  apply(events, now);
+  catches_up_ = false;
+}
+
+void StatsTables::forget(NodeNumber node) {
+  std::vector<StatsEvent> ends;
+  for (const auto& [id, queue] : queues_) {
+    if (node_of(id.shard) == node) ends.emplace_back(QueueGone{id, queue.record, {}});
+  }
+  for (const auto& [id, connection] : connections_) {
+    if (node_of(id.shard) == node)
+      ends.emplace_back(ConnectionClosed{id, connection->last.counters});
+  }
+  apply(ends, now_);
+  std::erase_if(shards_, [node](const auto& each) { return node_of(each.first) == node; });
+}
+
 // ---- sums ----
 
 TotalStats& StatsTables::vhost(std::string_view name) {
@@ -43,17 +65,19 @@ TotalStats& StatsTables::vhost(std::string_view name) {
 
 void StatsTables::add(std::string_view vhost_name, Column column, std::uint64_t before,
                       std::uint64_t now) {
-  if (before == now) return;
+  const bool is_length = column == kReady || column == kUnacknowledged;
+  if (before == now || (catches_up_ && !is_length)) return;
   vhost(vhost_name).totals[column] += now - before;
   node_.totals[column] += now - before;
 }
 
 void StatsTables::record(std::unique_ptr<History>& history, std::span<const std::uint64_t> values) {
   if (!history) {
-    if (all_zero(values)) return;
+    if (all_zero(values) || histories_ != Histories::kOfAll) return;
     history = std::make_unique<History>(kBasicPlan, values.size(), budget_);
   }
   history->record(seconds(), values);
+  if (catches_up_) history->forget_past();
 }
 
 void StatsTables::sample(Millisecond now) {
@@ -75,11 +99,9 @@ void StatsTables::sweep(const Catalog& catalog, Millisecond now) {
     if (history) history->trim(second);
   };
   for (auto& [key, exchange] : exchanges_) trim(exchange.history);
-  for (auto* queues : {&queues_, &elsewhere_}) {
-    for (auto& [id, queue] : *queues) {
-      trim(queue.history);
-      trim(queue.deaths);
-    }
+  for (auto& [id, queue] : queues_) {
+    trim(queue.history);
+    trim(queue.deaths);
   }
   for (auto& [id, connection] : connections_) trim(connection->history);
   for (auto& [id, channel] : channels_) trim(channel.history);
@@ -94,11 +116,9 @@ void StatsTables::forget_histories() {
     if (history) history->forget_past();
   };
   for (auto& [key, exchange] : exchanges_) forget(exchange.history);
-  for (auto* queues : {&queues_, &elsewhere_}) {
-    for (auto& [id, queue] : *queues) {
-      forget(queue.history);
-      forget(queue.deaths);
-    }
+  for (auto& [id, queue] : queues_) {
+    forget(queue.history);
+    forget(queue.deaths);
   }
   for (auto& [id, connection] : connections_) forget(connection->history);
   for (auto& [id, channel] : channels_) forget(channel.history);
@@ -126,9 +146,11 @@ void StatsTables::count(const QueueRecord& record, const QueueGauges& before,
 
 void StatsTables::count(const QueueRecord& record, const QueueCounts& before,
                         const QueueCounts& now) {
+  if (catches_up_) return;
   QueueCounts& totals = queue_types_[record.type];
   for (std::size_t column = 0; column != kMessageColumns; ++column) {
-    totals[column] += now[column] - before[column];
+    // The next leader of a queue has counted less.
+    totals[column] += now[column] - std::min(now[column], before[column]);
   }
 }
 
@@ -138,13 +160,13 @@ const QueueCounts& StatsTables::queue_type_totals(std::string_view type) const {
   return found == queue_types_.end() ? kNothing : found->second;
 }
 
-void StatsTables::take(const NodeLost& event) {
-  std::erase_if(elsewhere_,
-                [&event](const auto& each) { return node_of(each.first.shard) == event.node; });
+void StatsTables::forget_gauges(QueueId id) {
+  const auto found = queues_.find(id);
+  if (found == queues_.end()) return;
+  count(*found->second.record, std::exchange(found->second.gauges, {}), QueueGauges());
 }
 
 void StatsTables::take(const QueueUpdate& event) {
-  if (is_elsewhere(event.id)) return update(elsewhere_[event.id], event);
   vhost(event.record->vhost).had_queues = true;
   const auto [place, is_first] = queues_.try_emplace(event.id);
   if (is_first) opened_at_.erase(event.id);
@@ -169,7 +191,6 @@ void StatsTables::update(QueueStats& queue, const QueueUpdate& event) {
 }
 
 void StatsTables::take(const QueueGone& event) {
-  if (is_elsewhere(event.id)) return void(elsewhere_.erase(event.id));
   opened_at_.erase(event.id);
   traffic_.forget(event.id);
   const QueueCounts counts = queue_counts(event.counters, {});
@@ -181,9 +202,8 @@ void StatsTables::take(const QueueGone& event) {
 }
 
 const QueueStats* StatsTables::find(QueueId id) const {
-  const auto& queues = is_elsewhere(id) ? elsewhere_ : queues_;
-  const auto found = queues.find(id);
-  return found == queues.end() ? nullptr : &found->second;
+  const auto found = queues_.find(id);
+  return found == queues_.end() ? nullptr : &found->second;
 }
 
 std::optional<Millisecond> StatsTables::opened_at(QueueId id) const {
@@ -212,7 +232,7 @@ const ExchangeStats* StatsTables::find_exchange(std::string_view vhost,
 // ---- connections ----
 
 void StatsTables::take(const ConnectionOpened& event) {
-  ++node_.totals[kConnectionCreated];
+  if (!catches_up_) ++node_.totals[kConnectionCreated];
   vhost(event.facts->vhost).had_connections = true;
   auto& connection = connections_[event.id];
   connection = std::make_unique<ConnectionStats>();
@@ -220,7 +240,9 @@ void StatsTables::take(const ConnectionOpened& event) {
   connection->facts = event.facts;
   connection->changed_at = now_;
   // A port that is used again: the end of the one before it, on another shard, is still to come.
-  connections_by_name_.erase(event.facts->name);
+  erase_named(connections_by_name_, event.facts->name, [&event](const ConnectionStats& other) {
+    return node_of(other.id.shard) == node_of(event.id.shard);
+  });
   connections_by_name_.emplace(event.facts->name, connection.get());
 }
 
@@ -250,10 +272,8 @@ void StatsTables::take(const ConnectionClosed& event) {
     if (channel == channels_.end() || channel->first.connection != event.id) break;
     take(ChannelClosed{channel->first, {}});
   }
-  const auto named = connections_by_name_.find(connection.facts->name);
-  if (named != connections_by_name_.end() && named->second == &connection) {
-    connections_by_name_.erase(named);
-  }
+  erase_named(connections_by_name_, connection.facts->name,
+              [&event](const ConnectionStats& other) { return other.id == event.id; });
   connections_.erase(found);
 }
 
@@ -263,8 +283,11 @@ const ConnectionStats* StatsTables::find(ConnectionId id) const {
 }
 
 const ConnectionStats* StatsTables::find_connection(std::string_view name) const {
-  const auto found = connections_by_name_.find(name);
-  return found == connections_by_name_.end() ? nullptr : found->second;
+  const ConnectionStats* found = nullptr;  // that of this node, if there are several
+  for (auto [at, end] = connections_by_name_.equal_range(name); at != end; ++at) {
+    if (!found || at->second->id < found->id) found = at->second;
+  }
+  return found;
 }
 
 // ---- channels ----
@@ -272,7 +295,7 @@ const ConnectionStats* StatsTables::find_connection(std::string_view name) const
 void StatsTables::take(const ChannelOpened& event) {
   const ConnectionStats* connection = find(event.id.connection);
   if (!connection) return;
-  ++node_.totals[kChannelCreated];
+  if (!catches_up_) ++node_.totals[kChannelCreated];
   ChannelStats& channel = channels_[event.id];
   channel = {};
   channel.id = event.id;
@@ -292,7 +315,7 @@ void StatsTables::take(const ChannelUpdate& event) {
   const auto found = channels_.find(event.id);
   if (found == channels_.end()) return;
   ChannelStats& channel = found->second;
-  if (event.gauges.confirm) {
+  if (event.gauges.confirm && !catches_up_) {
     published_for_confirm_ += event.counters.publish - channel.counts[kPublish];
   }
   count(channel, message_counts(event.counters));
@@ -375,6 +398,25 @@ void StatsTables::take(const ConsumerClosed& event) {
   consumers_.erase(found);
 }
 
+std::shared_ptr<const ConsumerFacts> with_present_queue(
+    const std::shared_ptr<const ConsumerFacts>& facts, const Catalog& catalog) {
+  const Vhost* vhost = catalog.find_vhost(facts->vhost);
+  const CatalogQueue* queue = vhost ? vhost->find_queue(facts->queue_name) : nullptr;
+  if (!queue || queue->members.empty() || queue->id == facts->queue) return facts;
+  auto moved = std::make_shared<ConsumerFacts>(*facts);
+  moved->queue = queue->id;
+  return moved;
+}
+
+void StatsTables::find_queues_of_consumers(const Catalog& catalog) {
+  for (auto& [key, facts] : consumers_) {
+    const auto before = std::exchange(facts, with_present_queue(facts, catalog));
+    if (before == facts) continue;
+    consumers_by_queue_.erase({before->queue, key});
+    consumers_by_queue_.emplace(facts->queue, key);
+  }
+}
+
 std::vector<ConsumerStats> StatsTables::consumers() const {
   std::vector<ConsumerStats> found;
   found.reserve(consumers_.size());
@@ -413,6 +455,7 @@ std::vector<ConsumerStats> StatsTables::consumers_of(ChannelId channel) const {
 
 void StatsTables::take(const ShardUpdate& event) {
   ShardUpdate& before = shards_[event.id];
+  if (catches_up_) before = event;
   Totals& totals = node_.totals;
   totals[kQueueDeclared] += event.churn.queue_declared - before.churn.queue_declared;
   totals[kQueueCreated] += event.churn.queue_created - before.churn.queue_created;

@@ -63,6 +63,10 @@ struct ConsumerStats {
   const ConnectionStats* connection = nullptr;
 };
 
+// Of a replicated queue's consumer: with the id that the queue has on this node.
+std::shared_ptr<const ConsumerFacts> with_present_queue(
+    const std::shared_ptr<const ConsumerFacts>& facts, const Catalog& catalog);
+
 // Sums; they only grow but for kReady and kUnacknowledged.
 struct TotalStats {
   TotalStats(std::size_t width, HistoryBudget& budget) : history(kGlobalPlan, width, budget) {}
@@ -80,9 +84,20 @@ class StatsTables {
   // Unchanged for so long it is idle.
   static constexpr Millisecond kIdleAfter = 5000;
 
-  explicit StatsTables(std::size_t history_bytes = kHistoryBytes) : budget_(history_bytes) {}
+  enum class Histories : std::uint8_t { kOfAll, kOfSums };
+  explicit StatsTables(std::size_t history_bytes = kHistoryBytes,
+                       Histories histories = Histories::kOfAll)
+      : histories_(histories), budget_(history_bytes) {}
 
   void apply(std::span<const StatsEvent> events, Millisecond now);
+  // What another node had when its link came. It has not happened now: no rate shows it.
+  void catch_up(std::span<const StatsEvent> events, Millisecond now);
+  // Its queues and its clients.
+  void forget(NodeNumber node);
+  // What the queue holds counts no more; what it has done does.
+  void forget_gauges(QueueId id);
+  // A queue that becomes a replicated one gets another id on most nodes.
+  void find_queues_of_consumers(const Catalog& catalog);
   // Once a second: samples the sums.
   void sample(Millisecond now);
   // Once a minute or so: forgets what is not in the catalog any more, and long histories of what
@@ -92,8 +107,7 @@ class StatsTables {
   void forget_histories();
 
   // ---- queues and exchanges: null when there is nothing to tell ----
-  const QueueStats* find(QueueId id) const;  // also of other nodes
-  // Those of this node.
+  const QueueStats* find(QueueId id) const;
   template <typename Visit>
   void for_each_queue(Visit&& visit) const {
     for (const auto& [id, queue] : queues_) visit(queue);
@@ -106,7 +120,8 @@ class StatsTables {
   bool restoring() const { return !restoring_.empty(); }
 
   // ---- connections, channels, consumers: in the order of lists ----
-  using ConnectionsByName = std::map<std::string_view, const ConnectionStats*>;
+  // Those of different nodes may have the same name.
+  using ConnectionsByName = std::multimap<std::string_view, const ConnectionStats*>;
   const ConnectionsByName& connections() const { return connections_by_name_; }
   const ConnectionStats* find_connection(std::string_view name) const;
   const ConnectionStats* find(ConnectionId id) const;
@@ -164,14 +179,15 @@ class StatsTables {
   void take(const ChannelOpened& event);
   void take(const ChannelUpdate& event);
   void take(const ChannelClosed& event);
-  void take(const TrafficUpdate& event) { traffic_.take(event, seconds()); }
+  void take(const TrafficUpdate& event) {
+    if (histories_ == Histories::kOfAll) traffic_.take(event, seconds());
+  }
   void take(const UnroutableUpdate& event);
   void take(const ConsumerOpened& event);
   void take(const ConsumerClosed& event);
   void take(const ShardRestoring& event) { restoring_.insert(event.id); }
   void take(const ShardRestored& event) { restoring_.erase(event.id); }
   void take(const ShardUpdate& event);
-  void take(const NodeLost& event);
 
   void update(QueueStats& queue, const QueueUpdate& event);
   TotalStats& vhost(std::string_view name);
@@ -184,10 +200,11 @@ class StatsTables {
   void record(std::unique_ptr<History>& history, std::span<const std::uint64_t> values);
   Second seconds() const { return now_ / 1000; }
 
+  const Histories histories_;
+  bool catches_up_ = false;
   HistoryBudget budget_;
   Millisecond now_ = 0;
   std::unordered_map<QueueId, QueueStats, IdHash> queues_;
-  std::unordered_map<QueueId, QueueStats, IdHash> elsewhere_;   // on other nodes; in no sum
   std::unordered_map<QueueId, Millisecond, IdHash> opened_at_;  // of unused queues
   std::unordered_map<std::string, ExchangeStats> exchanges_;    // by vhost, a zero byte and name
   std::unordered_map<ConnectionId, std::unique_ptr<ConnectionStats>, IdHash> connections_;

@@ -53,6 +53,7 @@ Outcome list_rows(Context& context, const Listing& listing,
       if (row.is_object()) rows.push_back(std::move(row.get_object()));
     }
   }
+  if (listing.wants) std::erase_if(rows, std::not_fn(listing.wants));
   if (adjust) {
     for (json::object& row : rows) adjust(row);
   }

@@ -14,7 +14,8 @@ struct Listing {
   std::initializer_list<std::string_view> usual;
   // The fields that columns read, beside those that have their own name.
   std::string_view extra_fields{};
-  std::string_view integer = "long";  // in arguments
+  std::string_view integer = "long";                        // in arguments
+  std::function<bool(const boost::json::object&)> wants{};  // none: all rows
 };
 
 // Asks for the fields of the chosen columns and no others. A vhost that does not exist is a

@@ -31,8 +31,8 @@ std::string interface_of(const std::string& address) {
 }
 
 bool by_place(const json::object& one, const json::object& other) {
-  return std::pair(text_at(one, "interface"), number_at(one, "port")) <
-         std::pair(text_at(other, "interface"), number_at(other, "port"));
+  return std::tuple(text_at(one, "node"), text_at(one, "interface"), number_at(one, "port")) <
+         std::tuple(text_at(other, "node"), text_at(other, "interface"), number_at(other, "port"));
 }
 
 }  // namespace
@@ -55,15 +55,17 @@ std::string text_at(const json::object& row, std::string_view name) {
   return value.is_string() ? std::string(value.get_string()) : "";
 }
 
-Result<std::vector<json::object>> get_listeners(Context& context) {
+Result<std::vector<json::object>> get_listeners(Context& context, Of scope) {
   auto overview = context.node.get("/api/overview?columns=listeners");
   if (!overview) return overview.error();
   std::vector<json::object> listeners;
   const json::value found =
       overview->is_object() ? field_at(overview->get_object(), "listeners") : json::value();
   if (!found.is_array()) return listeners;
+  const std::string node = node_name(context);
   for (const json::value& value : found.get_array()) {
     const json::object& from = value.as_object();
+    if (scope == Of::kNode && text_at(from, "node") != node) continue;
     const std::string protocol = text_at(from, "protocol");
     listeners.push_back({{"node", text_at(from, "node")},
                          {"port", number_at(from, "port")},
@@ -106,25 +108,33 @@ Result<json::object> get_node_row(Context& context, bool with_memory) {
   return row->get_object();
 }
 
-std::vector<std::string> alarm_texts(const json::object& node_row) {
+Result<std::vector<json::object>> get_node_rows(Context& context, Of scope) {
+  if (scope == Of::kCluster) return context.node.list("/api/nodes");
+  auto row = get_node_row(context);
+  if (!row) return row.error();
+  return std::vector<json::object>(1, *row);
+}
+
+std::vector<std::string> alarm_texts(std::span<const json::object> node_rows) {
   std::vector<std::string> texts;
-  const std::string name = text_at(node_row, "name");
-  if (field_at(node_row, "mem_alarm") == true) texts.push_back("Memory alarm on node " + name);
-  if (field_at(node_row, "disk_free_alarm") == true) {
-    texts.push_back("Free disk space alarm on node " + name);
+  for (const json::value& alarm : alarms_json(node_rows)) {
+    texts.push_back(fmt::format("{} alarm on node {}",
+                                alarm.at("resource") == "memory" ? "Memory" : "Free disk space",
+                                text_at(alarm.get_object(), "node")));
   }
   return texts;
 }
 
-json::array alarms_json(const json::object& node_row) {
+json::array alarms_json(std::span<const json::object> node_rows) {
   json::array alarms;
-  const std::string name = text_at(node_row, "name");
-  const auto add = [&](std::string_view resource) {
-    alarms.push_back(
-        json::object{{"node", name}, {"type", "resource_limit"}, {"resource", resource}});
-  };
-  if (field_at(node_row, "mem_alarm") == true) add("memory");
-  if (field_at(node_row, "disk_free_alarm") == true) add("disk");
+  for (const json::object& row : node_rows) {
+    const auto add = [&](std::string_view resource) {
+      alarms.push_back(json::object{
+          {"node", text_at(row, "name")}, {"type", "resource_limit"}, {"resource", resource}});
+    };
+    if (field_at(row, "mem_alarm") == true) add("memory");
+    if (field_at(row, "disk_free_alarm") == true) add("disk");
+  }
   return alarms;
 }
 

@@ -1,4 +1,5 @@
 #include "mgmt-ui/cli/command/listing.h"
+#include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/pid.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
@@ -27,13 +28,13 @@ constexpr Column kColumns[] = {{"pid"},
                                {"state"}};
 
 Outcome list_channels(Context& context) {
-  const std::string node = node_name(context);
   return list_rows(context,
                    {.path = "/api/channels",
                     .columns = kColumns,
                     .usual = {"pid", "user", "consumer_count", "messages_unacknowledged"},
-                    .extra_fields = "name"},
-                   [&node](json::object& row) {
+                    .extra_fields = "name,node"},
+                   [](json::object& row) {
+                     const std::string node = text_at(row, "node");
                      const json::value name = field_at(row, "name");
                      if (name.is_string()) row["pid"] = pid_of(node, name.get_string());
                      const json::value connection = field_at(row, "connection_details.name");

@@ -47,12 +47,12 @@ Outcome is_booting(Context& context) {
 
 // ---- alarms ----
 
-Outcome alarms_or(Context& context, std::string_view none, bool is_check) {
-  auto row = get_node_row(context);
-  if (!row) return row.error();
-  const auto texts = alarm_texts(*row);
+Outcome alarms_or(Context& context, std::string_view none, bool is_check, Of scope = Of::kCluster) {
+  auto rows = get_node_rows(context, scope);
+  if (!rows) return rows.error();
+  const auto texts = alarm_texts(*rows);
   const json::object found{
-      {"node", node_name(context)}, {"result", "ok"}, {"alarms", alarms_json(*row)}};
+      {"node", node_name(context)}, {"result", "ok"}, {"alarms", alarms_json(*rows)}};
   if (texts.empty()) {
     return Document{found, fmt::format("Node {} reported {}", node_name(context), none)};
   }
@@ -70,7 +70,7 @@ Outcome check_alarms(Context& context) {
 }
 // A no-op of RabbitMQ's; here it checks.
 Outcome check_local_alarms(Context& context) {
-  Outcome outcome = alarms_or(context, "no local alarms", true);
+  Outcome outcome = alarms_or(context, "no local alarms", true, Of::kNode);
   if (auto* document = std::get_if<Document>(&outcome)) document->json = {{"result", "ok"}};
   return outcome;
 }

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "mgmt-ui/cli/command/listing.h"
+#include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/pid.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
@@ -56,13 +57,13 @@ constexpr Column kColumns[] = {{"pid"},
                                {"send_pend"}};
 
 Outcome list_connections(Context& context) {
-  const std::string node = node_name(context);
   return list_rows(context,
                    {.path = "/api/connections",
                     .columns = kColumns,
                     .usual = {"user", "peer_host", "peer_port", "state"},
-                    .extra_fields = "name"},
-                   [&node](json::object& row) {
+                    .extra_fields = "name,node"},
+                   [](json::object& row) {
+                     const std::string node = text_at(row, "node");
                      const json::value name = field_at(row, "name");
                      if (name.is_string()) row["pid"] = pid_of(node, name.get_string());
                    });
@@ -87,12 +88,11 @@ Outcome close_connection(Context& context) {
     return error(ExitCode::kUnavailable,
                  fmt::format("Error:\n{{:invalid_pid_syntax, \"{}\"}}", wanted));
   }
-  auto connections = context.node.list("/api/connections?columns=name");
+  auto connections = context.node.list("/api/connections?columns=name,node");
   if (!connections) return connections.error();
-  const std::string node = node_name(context);
   for (json::object& row : *connections) {
     const std::string name(row["name"].as_string());
-    if (pid_of(node, name) != wanted) continue;
+    if (pid_of(text_at(row, "node"), name) != wanted) continue;
     auto closed = close(context, name, reason);
     if (!closed) return closed.error();
   }
@@ -102,19 +102,21 @@ Outcome close_connection(Context& context) {
 struct Selection {
   std::string user{};   // empty: any
   std::string vhost{};  // empty: any
+  std::string node{};   // empty: any
   std::size_t limit = SIZE_MAX;
   std::chrono::milliseconds delay{};
 };
 
 Result<std::size_t> close_all(Context& context, const Selection& selection,
                               const std::string& reason) {
-  auto connections = context.node.list("/api/connections?columns=name,user,vhost");
+  auto connections = context.node.list("/api/connections?columns=name,user,vhost,node");
   if (!connections) return connections.error();
   std::size_t count = 0;
   for (json::object& row : *connections) {
     if (count == selection.limit) break;
     if (!selection.user.empty() && row["user"] != json::string(selection.user)) continue;
     if (!selection.vhost.empty() && row["vhost"] != json::string(selection.vhost)) continue;
+    if (!selection.node.empty() && text_at(row, "node") != selection.node) continue;
     if (count != 0) std::this_thread::sleep_for(selection.delay);
     auto closed = close(context, row["name"].as_string(), reason);
     if (!closed) return closed.error();
@@ -125,7 +127,7 @@ Result<std::size_t> close_all(Context& context, const Selection& selection,
 
 Outcome close_all_connections(Context& context) {
   const Arguments& arguments = context.arguments;
-  Selection selection;
+  Selection selection{.node = node_name(context)};  // as RabbitMQ: other nodes keep theirs
   if (!arguments.has("global")) selection.vhost = context.vhost();
   const auto limit = to_integer(arguments.text_or("limit", "0")).value_or(0);
   if (limit > 0) selection.limit = static_cast<std::size_t>(limit);

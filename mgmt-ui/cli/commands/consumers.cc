@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "mgmt-ui/cli/command/listing.h"
+#include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/pid.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
@@ -21,14 +22,15 @@ constexpr Column kColumns[] = {{"queue_name", "queue.name"},
                                {"consumer_timeout"}};
 
 Outcome list_consumers(Context& context) {
-  const std::string node = node_name(context);
   return list_rows(context,
                    {.path = api_path({"consumers", context.vhost()}),
                     .columns = kColumns,
                     .usual = {"queue_name", "channel_pid", "consumer_tag", "ack_required",
                               "prefetch_count", "active", "arguments"},
+                    .extra_fields = "channel_details.node",
                     .integer = "signedint"},
-                   [&node](json::object& row) {
+                   [](json::object& row) {
+                     const std::string node = text_at(row, "channel_details.node");
                      const json::value name = field_at(row, "channel_details.name");
                      if (!name.is_string()) return;
                      row["channel_details"] =

@@ -2,6 +2,7 @@
 
 #include "mgmt-ui/api/http/request.h"
 #include "mgmt-ui/cli/command/listing.h"
+#include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/pid.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
@@ -54,8 +55,8 @@ constexpr Column kColumns[] = {{"name"},
                                {"consumer_utilisation"},
                                {"consumer_capacity"},
                                {"memory"},
-                               {"slave_pids", "none"},
-                               {"synchronised_slave_pids", "none"},
+                               {"slave_pids", "slave_nodes"},
+                               {"synchronised_slave_pids", "synchronised_slave_nodes"},
                                {"state"},
                                {"type"},
                                {"vhost"},
@@ -83,19 +84,30 @@ void ask_for(json::object& row, const std::vector<const Column*>& columns) {
   }
 }
 
-// A queue is on the one node and works while that does.
 Outcome list_queues(Context& context) {
   Listing listing{.path = api_path({"queues", context.vhost()}),
                   .columns = kColumns,
-                  .usual = {"name", "messages"}};
-  if (context.arguments.has("offline")) return Table{.columns = {"name", "messages"}, .rows = {}};
-  const std::string node = node_name(context);
+                  .usual = {"name", "messages"},
+                  .extra_fields = "name,node,state"};
+  listing.wants = [&arguments = context.arguments,
+                   node = node_name(context)](const json::object& row) {
+    if (arguments.has("local") && text_at(row, "node") != node) return false;
+    const bool offline = arguments.has("offline");
+    return offline == arguments.has("online") || offline == (text_at(row, "state") == "down");
+  };
   const auto columns = chosen_columns(context.arguments, kColumns, listing.usual);
-  return list_rows(context, listing, [&node, &columns](json::object& row) {
+  return list_rows(context, listing, [&columns](json::object& row) {
     ask_for(row, columns);
     count_from_nothing(row);
     if (json::value* owner = row.if_contains("owner_pid_details"); owner && owner->is_object()) {
-      *owner = pid_of(node, std::string_view(field_at(owner->get_object(), "name").as_string()));
+      *owner = pid_of(text_at(row, "node"),
+                      std::string_view(field_at(owner->get_object(), "name").as_string()));
+    }
+    for (const char* field : {"slave_nodes", "synchronised_slave_nodes"}) {
+      json::value* nodes = row.if_contains(field);
+      if (!nodes || !nodes->is_array()) continue;
+      for (json::value& node : nodes->get_array())
+        node = pid_of(std::string(node.as_string()), text_at(row, "name"));
     }
     for (const char* name : {"policy", "operator_policy"}) {
       if (json::value* value = row.if_contains(name); value && value->is_null()) *value = "";

@@ -139,7 +139,7 @@ std::string status_text(const Context& context, const Facts& facts) {
                   fmt::format("Node data directory: {}\n", text_at(facts.node, "db_dir")));
   text += section("Config files", list_text(field_at(facts.self, "config_files")));
   text += section("Log file(s)", list_text(field_at(facts.node, "log_files")));
-  text += section("Alarms", lines(alarm_texts(facts.node)));
+  text += section("Alarms", lines(alarm_texts({&facts.node, 1})));
   text += section("Tags", "(none)\n");
   text += section("Memory", memory_text(context, facts));
   text += section("Free Disk Space",
@@ -166,7 +166,7 @@ json::object status_json(const Facts& facts) {
           {"os", "Linux"},
           {"net_ticktime", number_at(node, "net_ticktime")},
           {"config_files", field_at(facts.self, "config_files")},
-          {"alarms", alarms_json(node)},
+          {"alarms", alarms_json({&node, 1})},
           {"tags", json::array()},
           {"listeners", to_array(facts.listeners)},
           {"product_name", text_at(facts.self, "product_name")},
@@ -220,70 +220,72 @@ std::optional<std::string> check_unit(const Arguments& arguments) {
 // ---- cluster ----
 
 struct Cluster {
-  std::string name, node;
-  json::object row;
-  std::vector<json::object> listeners, flags;
-  std::string version, product_version;
-  std::vector<std::string> nodes, running;
-  std::vector<std::pair<std::string, std::string_view>> maintenance;  // of those that run
+  std::string name;
+  std::vector<std::string> nodes;
+  std::vector<json::object> running, listeners, flags;
 };
 
 Result<Cluster> get_cluster(Context& context) {
   Cluster cluster;
-  auto row = get_node_row(context);
-  if (!row) return row.error();
-  cluster.row = std::move(*row);
-  cluster.node = text_at(cluster.row, "name");
-  auto nodes = context.node.list("/api/nodes?columns=name,running,being_drained");
+  auto nodes = get_node_rows(context, Of::kCluster);
   if (!nodes) return nodes.error();
   for (const json::object& node : *nodes) {
     cluster.nodes.push_back(text_at(node, "name"));
-    if (field_at(node, "running") != json::value(true)) continue;
-    const bool drained = field_at(node, "being_drained") == json::value(true);
-    cluster.running.push_back(cluster.nodes.back());
-    cluster.maintenance.emplace_back(cluster.nodes.back(),
-                                     drained ? "marked for maintenance" : "not under maintenance");
+    if (field_at(node, "running") == true) cluster.running.push_back(node);
   }
   auto name = context.node.get("/api/cluster-name");
   if (!name) return name.error();
   cluster.name = text_at(name->as_object(), "name");
-  auto listeners = get_listeners(context);
+  auto listeners = get_listeners(context, Of::kCluster);
   if (!listeners) return listeners.error();
   cluster.listeners = std::move(*listeners);
   auto flags = context.node.list("/api/feature-flags");
   if (!flags) return flags.error();
   cluster.flags = std::move(*flags);
-  auto self = context.node.get("/api/coney/node");
-  if (!self) return self.error();
-  cluster.version = text_at(self->as_object(), "rabbitmq_version");
-  cluster.product_version = text_at(self->as_object(), "product_version");
   return cluster;
 }
 
+std::string_view maintenance_of(const json::object& node) {
+  return field_at(node, "being_drained") == true ? "marked for maintenance"
+                                                 : "not under maintenance";
+}
+
+// "Coney 0.1.0"
+std::string product_of(const json::object& node) {
+  const json::value applications = field_at(node, "applications");
+  if (!applications.is_array() || applications.get_array().empty()) return "no answer";
+  return text_at(applications.at(0).as_object(), "description");
+}
+
 std::string cluster_text(const Cluster& cluster) {
-  const std::uint64_t cores = number_at(cluster.row, "processors");
+  std::uint64_t all_cores = 0;
+  std::string running, versions, cores, maintenance;
+  for (const json::object& node : cluster.running) {
+    const std::string name = text_at(node, "name");
+    all_cores += number_at(node, "processors");
+    running += name + "\n";
+    versions += fmt::format("{}: RabbitMQ {} ({})\n", name, text_at(node, "rabbitmq_version"),
+                            product_of(node));
+    cores +=
+        fmt::format("Node: {}, available CPU cores: {}\n", name, number_at(node, "processors"));
+    maintenance += fmt::format("Node: {}, status: {}\n", name, maintenance_of(node));
+  }
   std::string text = section(
       "Basics", fmt::format("Cluster name: {}\nTotal CPU cores available cluster-wide: {}\n",
-                            cluster.name, cores));
+                            cluster.name, all_cores));
   text += section("Cluster Tags", "(none)\n");
   text += section("Disk Nodes", lines(cluster.nodes));
-  text += section("Running Nodes", lines(cluster.running));
-  text += section("Versions", fmt::format("{}: RabbitMQ {} (Coney {})\n", cluster.node,
-                                          cluster.version, cluster.product_version));
-  text +=
-      section("CPU Cores", fmt::format("Node: {}, available CPU cores: {}\n", cluster.node, cores));
-  std::string maintenance;
-  for (const auto& [node, status] : cluster.maintenance) {
-    maintenance += fmt::format("Node: {}, status: {}\n", node, status);
-  }
+  text += section("Running Nodes", running);
+  text += section("Versions", versions);
+  text += section("CPU Cores", cores);
   text += section("Maintenance status", maintenance);
-  text += section("Alarms", lines(alarm_texts(cluster.row)));
+  text += section("Alarms", lines(alarm_texts(cluster.running)));
   text += section("Network Partitions", "(none)\n");
   std::vector<std::string> listeners, flags;
   for (const json::object& each : cluster.listeners) {
     std::string line = listener_line(each);
     line[0] = 'i';
-    listeners.push_back(fmt::format("Node: {}, {}", cluster.node, line));
+    listeners.push_back(fmt::format("Node: {}, {}", text_at(each, "node"), line));
   }
   for (const json::object& flag : cluster.flags) {
     flags.push_back(
@@ -295,20 +297,29 @@ std::string cluster_text(const Cluster& cluster) {
 }
 
 json::object cluster_json(const Cluster& cluster) {
-  const std::string& node = cluster.node;
-  json::object maintenance;
-  for (const auto& [name, status] : cluster.maintenance) maintenance[name] = status;
-  return {{"alarms", alarms_json(cluster.row)},
+  json::array running;
+  json::object listeners, cores, versions, maintenance;
+  for (const json::object& node : cluster.running) {
+    const std::string name = text_at(node, "name");
+    running.emplace_back(name);
+    json::array& own = listeners[name].emplace_array();
+    for (const json::object& listener : cluster.listeners) {
+      if (text_at(listener, "node") == name) own.push_back(listener);
+    }
+    cores[name] = number_at(node, "processors");
+    versions[name] = json::object{{"erlang_version", text_at(node, "erlang_version")},
+                                  {"rabbitmq_name", "RabbitMQ"},
+                                  {"rabbitmq_version", text_at(node, "rabbitmq_version")}};
+    maintenance[name] = maintenance_of(node);
+  }
+  return {{"alarms", alarms_json(cluster.running)},
           {"cluster_tags", json::array()},
-          {"listeners", json::object{{node, to_array(cluster.listeners)}}},
-          {"cpu_cores", json::object{{node, number_at(cluster.row, "processors")}}},
+          {"listeners", std::move(listeners)},
+          {"cpu_cores", std::move(cores)},
           {"cluster_name", cluster.name},
           {"disk_nodes", json::array(cluster.nodes.begin(), cluster.nodes.end())},
-          {"running_nodes", json::array(cluster.running.begin(), cluster.running.end())},
-          {"versions", json::object{{node,
-                                     {{"erlang_version", text_at(cluster.row, "erlang_version")},
-                                      {"rabbitmq_name", "RabbitMQ"},
-                                      {"rabbitmq_version", cluster.version}}}}},
+          {"running_nodes", std::move(running)},
+          {"versions", std::move(versions)},
           {"partitions", json::object()},
           {"maintenance_status", std::move(maintenance)},
           {"feature_flags", to_array(cluster.flags)}};

@@ -82,6 +82,9 @@ export interface Queue {
   policy?: string | null;
   operator_policy?: string | null;
   node?: string;
+  members?: string[];
+  online?: string[];
+  slave_nodes?: string[];
   state?: string;
   messages?: number;
   messages_ready?: number;

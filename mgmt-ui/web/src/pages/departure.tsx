@@ -12,7 +12,7 @@ interface Departure {
   other_leader: AffectedQueues;
   away: AffectedQueues;
   gone: AffectedQueues;
-  connections: number | null; // null: that node knows
+  connections: number;
 }
 
 export function QueueLinks(props: { queues: AffectedQueues }) {
@@ -53,7 +53,7 @@ export function DeparturePanel(props: { node: string }) {
         <Effect queues={found.away} tone="warn" word="away" what="would be away, with all messages, until it is back" />
         <Effect queues={found.other_leader} tone="good" word="go on" what="would be led by another node" />
         {!queues && <li>No queue would notice.</li>}
-        {found.connections !== null && <li>{found.connections ? `${plural(found.connections, 'connection')} would end.` : 'No connection would end.'}</li>}
+        <li>{found.connections ? `${plural(found.connections, 'connection')} would end.` : 'No connection would end.'}</li>
       </ul>
     </Panel>
   );

@@ -17,6 +17,7 @@ import { EffectiveArguments } from './effective_arguments';
 import { Figures } from './figures';
 import { ConnectionLink } from './links';
 import { GetMessages } from './get_messages';
+import { isReplicated, Members } from './members';
 import { MessageExplorer } from './message_explorer';
 import { ObjectPage } from './object_page';
 import { PublishMessage } from './publish_message';
@@ -141,6 +142,7 @@ function QueueOverview(props: { queue: Queue }) {
         {!isStream && <ChartPanel title="Age of the oldest" series={agesOf(queue)} unit="seconds" />}
       </div>
       <DeadLetters queue={queue} />
+      {isReplicated(queue) && <Members queue={queue} />}
       <div class="panels">
         <Panel title="Details">
           <Details queue={queue} />

@@ -6,6 +6,7 @@ import type { Column } from '../ui/table';
 import { bytes, count, percent, rate, text } from '../ui/value';
 import { DeclareQueue } from './declare_queue';
 import { QueueLink, VhostBelow } from './links';
+import { isReplicated, MembersBadge } from './members';
 import { VhostList } from './vhost_list';
 
 // What RabbitMQ's list has as well, by the same letters.
@@ -30,6 +31,7 @@ export function QueueFeatures(props: { queue: Queue }) {
       {queue.durable && <Badge title="survives a restart">durable</Badge>}
       {queue.auto_delete && <Badge title="is deleted with its last consumer">auto-delete</Badge>}
       {queue.exclusive && <Badge title="belongs to one connection">exclusive</Badge>}
+      {isReplicated(queue) && <MembersBadge queue={queue} />}
       {kShort.map(([name, label]) => {
         const value = settingOf(queue, name);
         return value === undefined ? null : <Badge key={label} title={`${name}: ${text(value)}`}>{label}</Badge>;

@@ -53,18 +53,6 @@ class StatsTablesTest : public testing::Test {
   StatsTables tables_;
 };
 
-TEST_F(StatsTablesTest, QueuesOfOtherNodesAreFoundAndInNoSum) {
-  QueueUpdate there = holding(7);
-  there.id.shard = shard_of(NodeNumber{2}, 1);
-  tell(there);
-  ASSERT_TRUE(tables_.find(there.id));
-  EXPECT_EQ(tables_.find(there.id)->gauges.messages_ready, 7U);
-  EXPECT_EQ(tables_.node().totals[kReady], 0U);
-  tables_.for_each_queue([](const QueueStats&) { ADD_FAILURE(); });
-  tell(NodeLost{NodeNumber{2}});
-  EXPECT_FALSE(tables_.find(there.id));
-}
-
 TEST_F(StatsTablesTest, AConnectionIsFoundByNameUntilItIsClosed) {
   open();
   ASSERT_TRUE(tables_.find_connection("a:1 -> b:2"));
