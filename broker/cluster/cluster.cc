@@ -14,6 +14,7 @@ namespace {
 
 // In front of an alarm, where the metadata's messages have their kind.
 constexpr char kAlarm = 0;
+constexpr char kOvertakes = '\x7E';
 constexpr char kCounts = '\x7F';
 // In place of the shard that a batch is for: a node of a cluster has no shard of this number.
 constexpr char kForListener = '\xFF';
@@ -90,8 +91,13 @@ bool Cluster::was_forgotten() const {
 
 // --- links ---------------------------------------------------------------------------------------
 
-void Cluster::send(NodeNumber to, std::string batch) {
-  mesh_->send(to, Lane::kMessages, std::move(batch));
+void Cluster::send(NodeNumber to, std::vector<Parcel> batches) {
+  mesh_->send(to, Lane::kMessages, std::move(batches));
+}
+
+void Cluster::overtake(NodeNumber to, Parcel batch) {
+  batch.insert(batch.begin(), Payload::of({kOvertakes}));
+  mesh_->send(to, Lane::kAgreement, std::vector<Parcel>{std::move(batch)});
 }
 
 void Cluster::send_metadata(NodeNumber to, std::string message) {
@@ -148,26 +154,33 @@ void Cluster::tell_all(const std::string& message) {
   }
 }
 
+void Cluster::received(NodeNumber node, Lane lane, Payload message) {
+  if (lane == Lane::kMessages) return hand_to_shard(node, std::move(message));
+  const std::string_view rest = message->substr(1);
+  switch (message->front()) {
+    case kAlarm:
+      return tell_shards(AlarmMail{std::string(rest), node});
+    case kOvertakes:
+      return hand_to_shard(node, message.part(rest));
+    case kCounts:
+      if (auto counts = decode_counts(rest)) limits_->set_elsewhere(node, std::move(*counts));
+      return;
+    default:
+      return metadata_->receive(node, std::string(*message));
+  }
+}
+
 // A batch says for which shard it is.
-void Cluster::received(NodeNumber node, Lane lane, std::string message) {
-  if (lane == Lane::kAgreement && message.starts_with(kAlarm)) {
-    return tell_shards(AlarmMail{message.substr(1), node});
-  }
-  if (lane == Lane::kAgreement && message.starts_with(kCounts)) {
-    auto counts = decode_counts(std::string_view(message).substr(1));
-    return counts ? limits_->set_elsewhere(node, std::move(*counts)) : void();
-  }
-  if (lane == Lane::kAgreement) return metadata_->receive(node, std::move(message));
-  if (message.size() > 1 && message[1] == kForListener) {
-    if (listener_) listener_->received(node, message.substr(2));
-    return;
-  }
-  const std::size_t shard =
-      message.size() < 2 ? shards_.size() : static_cast<std::uint8_t>(message[1]);
+void Cluster::hand_to_shard(NodeNumber from, Payload batch) {
+  if (batch->size() < 2) return;
+  const char to = (*batch)[1];
+  if (to == kForListener && listener_)
+    return listener_->received(from, std::string(batch->substr(2)));
+  const auto shard = static_cast<std::uint8_t>(to);
   if (shard >= shards_.size()) return;
-  std::vector<Mail> batch;
-  batch.emplace_back(PeerBatchMail{node, std::move(message)});
-  shards_[shard]->deliver_mail(batch);
+  std::vector<Mail> mail;
+  mail.emplace_back(PeerBatchMail{from, std::move(batch)});
+  shards_[shard]->deliver_mail(mail);
 }
 
 // --- who comes and goes --------------------------------------------------------------------------

@@ -70,7 +70,8 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   bool was_forgotten() const;
 
   // PeerLinks
-  void send(NodeNumber to, std::string batch) override;
+  void send(NodeNumber to, std::vector<Parcel> batches) override;
+  void overtake(NodeNumber to, Parcel batch) override;
   bool is_connected(NodeNumber node) const override {
     return connected_[static_cast<std::size_t>(node)].load(std::memory_order_relaxed);
   }
@@ -78,7 +79,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   // MeshEvents
   void connected(NodeNumber node, const LinkGreeting& peer) override;
   void disconnected(NodeNumber node) override;
-  void received(NodeNumber node, Lane lane, std::string message) override;
+  void received(NodeNumber node, Lane lane, Payload message) override;
   void asked(std::string question, std::function<void(std::string)> answer) override;
 
   // MetadataLinks
@@ -88,6 +89,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
  private:
   Cluster(const Config& config, LinkPlace place, std::unique_ptr<MemberStore> store);
   void tell_shards(const PeerLinkMail& link);
+  void hand_to_shard(NodeNumber from, Payload batch);
   void tell_all(const std::string& message);  // REQUIRES: mutex_ is held
   template <typename Told>
   void tell_shards(const Told& mail);

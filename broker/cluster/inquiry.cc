@@ -57,10 +57,10 @@ class Inquiry::Impl final : public LinkOwner {
     node->answer.reset();
     trouble_ = reason;
   }
-  void link_received(Link& link, std::string message) override {
+  void link_received(Link& link, Payload message) override {
     Asked* node = node_of(link);
     if (!node) return link.send(encode(EnrolmentAnswer{EnrolmentAnswer::Kind::kUndecided}));
-    node->answer = decode_enrolment_answer(message);
+    node->answer = decode_enrolment_answer(*message);
     node->ask_again = true;
   }
 

@@ -4,8 +4,6 @@
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/ssl/context.hpp>
-#include <boost/asio/write.hpp>
-#include <cassert>
 #include <cstring>
 #include <utility>
 
@@ -17,10 +15,12 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::size_t kHead = sizeof(std::uint32_t);  // a frame's length
-constexpr std::size_t kBuffer = std::size_t{256} * 1024;
+constexpr std::size_t kBuffer = std::size_t{16} * 1024;
+constexpr std::size_t kMostPieces = 64;          // of one write
 constexpr std::size_t kLongestGreeting = 1'024;  // all that a stranger gets memory for
 constexpr std::size_t kLongestMessage = std::size_t{1} << 30;
-constexpr auto kSilence = 3s;
+// Longer than a leader counts on its members' word (RaftOptions::election), and two ticks.
+constexpr auto kSilence = 2250ms;
 
 }  // namespace
 
@@ -88,6 +88,7 @@ void Link::take_greeting(std::string_view message) {
   }
   const auto greeting = decode_greeting(theirs_);
   if (!greeting) return close("it does not speak as a node does");
+  if (greeting->version < LinkGreeting::kOldestVersion) return close("its program is too old");
   peer_ = *greeting;
   if (dials_) {
     send(link_proof(secret_, LinkSide::kDials, ours_, theirs_));
@@ -124,7 +125,7 @@ void Link::close(const std::string& reason) {
 
 void Link::tick() {
   if (std::chrono::steady_clock::now() > heard_ + kSilence) return close("it is silent");
-  if (state_ == State::kOpen && writing_.empty()) send({});
+  if (state_ == State::kOpen && !writes_) send({});
 }
 
 // --- messages ------------------------------------------------------------------------------------
@@ -136,71 +137,79 @@ void Link::read() {
     self->take(count);
     if (self->state_ != State::kClosed) self->read();
   };
-  const auto buffer = boost::asio::buffer(buffer_.data() + received_, buffer_.size() - received_);
-  tls_ ? tls_->async_read_some(buffer, std::move(came))
-       : socket_.async_read_some(buffer, std::move(came));
+  if (state_ == State::kOpen) buffer_.resize(kBuffer);
+  const std::array buffers{
+      boost::asio::buffer(message_.get() + (length_ - missing_), missing_),
+      boost::asio::buffer(buffer_.data() + received_, buffer_.size() - received_)};
+  tls_ ? tls_->async_read_some(buffers, std::move(came))
+       : socket_.async_read_some(buffers, std::move(came));
 }
 
 void Link::take(std::size_t count) {
   if (state_ == State::kOpen) heard_ = std::chrono::steady_clock::now();
-  received_ += count;
-  std::size_t at = 0, frame = 0;
-  while (state_ != State::kClosed && received_ - at >= kHead) {
-    const std::size_t length = encoding::load<std::uint32_t>(buffer_.data() + at);
-    if (length > (state_ == State::kOpen ? kLongestMessage : kLongestGreeting)) {
+  const std::size_t of_message = std::min(count, missing_);
+  missing_ -= of_message;
+  if (of_message != 0 && missing_ == 0) end_message();
+  std::string_view rest(buffer_.data(), received_ + count - of_message);
+  while (state_ != State::kClosed && rest.size() >= kHead) {
+    length_ = encoding::load<std::uint32_t>(rest.data());
+    if (length_ > (state_ == State::kOpen ? kLongestMessage : kLongestGreeting)) {
       return close("it does not speak as a node does");
     }
-    frame = kHead + length;
-    if (received_ - at < frame) break;
-    handle(std::string(buffer_.data() + at + kHead, length));
-    at += std::exchange(frame, 0);
+    message_ = std::make_unique_for_overwrite<char[]>(length_);
+    const std::size_t there = rest.copy(message_.get(), length_, kHead);
+    rest.remove_prefix(kHead + there);
+    missing_ = length_ - there;
+    if (missing_ == 0) end_message();
   }
-  if (state_ == State::kClosed) return;
-  received_ -= at;
-  std::memmove(buffer_.data(), buffer_.data() + at, received_);
-  make_room(frame);
+  received_ = rest.size();
+  std::memmove(buffer_.data(), rest.data(), received_);
 }
 
-// For the frame that has begun, and not for longer than it takes.
-void Link::make_room(std::size_t frame) {
-  const std::size_t room =
-      std::max(frame, state_ == State::kOpen ? kBuffer : kHead + kLongestGreeting);
-  if (room == buffer_.size()) return;
-  assert(received_ <= room);
-  ByteBuffer buffer(room);
-  std::memcpy(buffer.data(), buffer_.data(), received_);
-  buffer_ = std::move(buffer);
-}
-
-void Link::handle(std::string message) {
-  if (state_ == State::kGreeting) return take_greeting(message);
-  if (state_ == State::kProof) return take_proof(message);
-  if (!message.empty()) owner_.link_received(*this, std::move(message));
+void Link::end_message() {
+  const std::string_view bytes(message_.get(), std::exchange(length_, 0));
+  Payload message(std::move(message_), bytes);
+  if (state_ == State::kGreeting) return take_greeting(bytes);
+  if (state_ == State::kProof) return take_proof(bytes);
+  if (!bytes.empty()) owner_.link_received(*this, std::move(message));
 }
 
 void Link::send(std::string message) {
+  add({Payload::of(std::move(message))});
+  write();
+}
+
+void Link::add(Parcel message) {
   if (state_ == State::kClosed) return;
-  Frame frame{{}, std::move(message)};
-  encoding::store(frame.length.data(), static_cast<std::uint32_t>(frame.message.size()));
-  waiting_.push_back(std::move(frame));
-  if (writing_.empty()) write();
+  std::size_t length = 0;
+  for (const Payload& piece : message) length += piece->size();
+  std::string head(kHead, '\0');
+  encoding::store(head.data(), static_cast<std::uint32_t>(length));
+  unwritten_.push_back(Payload::of(std::move(head)));
+  std::ranges::move(message, std::back_inserter(unwritten_));
 }
 
 void Link::write() {
-  writing_.swap(waiting_);
-  std::vector<boost::asio::const_buffer> buffers;
-  for (const Frame& frame : writing_) {
-    buffers.emplace_back(frame.length.data(), frame.length.size());
-    buffers.emplace_back(frame.message.data(), frame.message.size());
-  }
-  auto done = [self = shared_from_this()](const auto& error, std::size_t) {
+  if (unwritten_.empty() || std::exchange(writes_, true)) return;
+  std::vector<boost::asio::const_buffer> buffers(std::min(unwritten_.size(), kMostPieces));
+  for (std::size_t n = 0; n != buffers.size(); ++n)
+    buffers[n] = {unwritten_[n]->data(), unwritten_[n]->size()};
+  auto done = [self = shared_from_this()](const auto& error, std::size_t count) {
     if (self->state_ == State::kClosed) return;
-    if (error) return self->close(error.message());
-    self->writing_.clear();
-    if (!self->waiting_.empty()) self->write();
+    error ? self->close(error.message()) : self->written(count);
   };
-  tls_ ? boost::asio::async_write(*tls_, buffers, std::move(done))
-       : boost::asio::async_write(socket_, buffers, std::move(done));
+  tls_ ? tls_->async_write_some(buffers, std::move(done))
+       : socket_.async_write_some(buffers, std::move(done));
+}
+
+void Link::written(std::size_t count) {
+  for (; !unwritten_.empty() && unwritten_.front()->size() <= count; unwritten_.pop_front()) {
+    count -= unwritten_.front()->size();
+  }
+  if (count != 0)
+    unwritten_.front() = {unwritten_.front().owner(), unwritten_.front()->substr(count)};
+  writes_ = false;
+  write();
 }
 
 }  // namespace coney

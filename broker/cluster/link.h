@@ -2,7 +2,6 @@
 // One connection to another node: the proofs of both sides, then messages in both directions. Used
 // on the mesh's thread.
 
-#include <array>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <chrono>
@@ -14,6 +13,7 @@
 #include <string_view>
 
 #include "broker/cluster/link_proof.h"
+#include "broker/message/parcel.h"
 #include "broker/transport/tls_credentials.h"
 #include "persistence/byte_buffer.h"
 
@@ -38,7 +38,7 @@ class LinkOwner {
   // May the other node have this link? Else it ends.
   virtual bool link_opened(const std::shared_ptr<Link>& link) = 0;
   virtual void link_closed(Link& link, const std::string& reason) = 0;
-  virtual void link_received(Link& link, std::string message) = 0;
+  virtual void link_received(Link& link, Payload message) = 0;
 };
 
 class Link final : public std::enable_shared_from_this<Link> {
@@ -50,6 +50,9 @@ class Link final : public std::enable_shared_from_this<Link> {
 
   void start();
   void send(std::string message);
+  // The same in two steps, so that several leave together.
+  void add(Parcel message);
+  void write();
   void close(const std::string& reason);
   // A few times a second: says that it is there, and closes a link whose other end does not, or
   // does not prove in time who it is.
@@ -60,21 +63,16 @@ class Link final : public std::enable_shared_from_this<Link> {
 
  private:
   enum class State : std::uint8_t { kConnecting, kGreeting, kProof, kOpen, kClosed };
-  struct Frame {
-    std::array<char, 4> length{};
-    std::string message;
-  };
 
   void begin();
   void make_secure();
   void read();
   void take(std::size_t count);
-  void make_room(std::size_t frame);
-  void handle(std::string message);
+  void end_message();
   void take_greeting(std::string_view message);
   void take_proof(std::string_view message);
   void open();
-  void write();
+  void written(std::size_t count);
 
   boost::asio::ip::tcp::socket socket_;
   std::unique_ptr<boost::asio::ssl::stream<boost::asio::ip::tcp::socket&>> tls_;  // around it
@@ -87,9 +85,13 @@ class Link final : public std::enable_shared_from_this<Link> {
   std::string ours_, theirs_;  // greetings
   LinkGreeting peer_;
 
-  ByteBuffer buffer_;  // what was received begins it
-  std::size_t received_ = 0;
-  std::deque<Frame> waiting_, writing_;
+  // The rest of a message that has begun is read into its own memory, what follows into the buffer.
+  std::shared_ptr<char[]> message_;
+  std::size_t length_ = 0, missing_ = 0;
+  ByteBuffer buffer_;
+  std::size_t received_ = 0;  // in it, of the next message's length
+  std::deque<Payload> unwritten_;
+  bool writes_ = false;
   std::chrono::steady_clock::time_point heard_ = std::chrono::steady_clock::now();
 };
 

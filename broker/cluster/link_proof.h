@@ -13,7 +13,9 @@
 namespace coney {
 
 struct LinkGreeting {
-  std::uint64_t version = 1;
+  // Of what is said on the links. Version 1 was in no release, and is not understood.
+  static constexpr std::uint64_t kOldestVersion = 2;
+  std::uint64_t version = 2;
   std::uint64_t lane = 0;
   MemberId member{};
   std::uint64_t run = 0;

@@ -23,7 +23,8 @@ using log::Category;
 using namespace std::chrono_literals;
 
 constexpr auto kTick = 250ms;
-constexpr auto kDialAgain = 2s;
+constexpr auto kDialAgain = 2s;  // when it has begun to answer
+constexpr std::size_t kMostCalls = 8;
 constexpr std::size_t kLanes = 2;
 constexpr std::size_t kNumbers = 256;
 
@@ -37,11 +38,11 @@ class Mesh::Impl final : public LinkOwner {
   void set_nodes(std::vector<NodeRecord> nodes);
   std::optional<std::string> start(unsigned shards);
   void stop();
-  void send(NodeNumber to, Lane lane, std::string message);
+  void send(NodeNumber to, Lane lane, std::vector<Parcel> messages);
 
   bool link_opened(const std::shared_ptr<Link>& link) override;
   void link_closed(Link& link, const std::string& reason) override;
-  void link_received(Link& link, std::string message) override;
+  void link_received(Link& link, Payload message) override;
 
  private:
   struct Peer {
@@ -49,14 +50,16 @@ class Mesh::Impl final : public LinkOwner {
     std::uint64_t session = 0;
     std::array<std::shared_ptr<Link>, kLanes> links;
     std::chrono::steady_clock::time_point next_dial{};
+    std::deque<std::shared_ptr<tcp::socket>> calls;  // that it has not answered
+    bool resolves = false;
     bool connected = false;
-    std::vector<std::pair<Lane, std::string>> early;  // before all of its links were there
-    std::string last_trouble;                         // is told once
+    std::vector<std::pair<Lane, Payload>> early;  // before all of its links were there
+    std::string last_trouble;                     // is told once
   };
   struct Outgoing {
     NodeNumber to{};
     Lane lane{};
-    std::string message;
+    std::vector<Parcel> messages;
   };
 
   NodeNumber self() const { return node_of(identity_.member); }
@@ -65,6 +68,8 @@ class Mesh::Impl final : public LinkOwner {
   void accept();
   void dial(NodeNumber node);
   void dial(NodeNumber node, const tcp::resolver::results_type& places, Lane lane);
+  void answered(NodeNumber node, tcp::socket socket, Lane lane);
+  static void hang_up(Peer& other, std::size_t kept);
   void trouble(NodeNumber node, const std::string& what);
   void drop(NodeNumber node, const std::string& reason);
   void tick();
@@ -128,34 +133,46 @@ void Mesh::Impl::accept() {
   });
 }
 
-// The node with the lower number does.
+// The node with the lower number does, with each tick: the system would try again after seconds.
 void Mesh::Impl::dial(NodeNumber node) {
-  Peer& other = peer(node);
   drop(node, "not all of its links came");
-  other.next_dial = std::chrono::steady_clock::now() + kDialAgain;
-  other.session = random_();
+  if (std::exchange(peer(node).resolves, true)) return;
   resolver_.async_resolve(host_of(name(node)), std::to_string(place_.port),
                           [this, node](const auto& error, const auto& places) {
+                            peer(node).resolves = false;
                             if (error) return trouble(node, error.message());
-                            dial(node, places, Lane::kAgreement);
-                            dial(node, places, Lane::kMessages);
+                            if (peer(node).session == 0) dial(node, places, Lane::kAgreement);
                           });
 }
 
+// The first call that is answered ends the others, and is followed by that for the second lane.
 void Mesh::Impl::dial(NodeNumber node, const tcp::resolver::results_type& places, Lane lane) {
-  auto socket = std::make_shared<tcp::socket>(context_);
-  const std::uint64_t session = peer(node).session;
+  hang_up(peer(node), kMostCalls - 1);
+  const auto socket = peer(node).calls.emplace_back(std::make_shared<tcp::socket>(context_));
   asio::async_connect(*socket, places, [=, this](const auto& error, const auto&) {
-    if (peer(node).session != session) return;
-    if (error) {
-      peer(node).session = 0;
-      peer(node).next_dial = {};
-      return trouble(node, error.message());
-    }
-    strangers_.push_back(
-        std::make_shared<Link>(std::move(*socket), *this, place_, greeting(lane, session), true));
-    strangers_.back()->start();
+    if (std::erase(peer(node).calls, socket) == 0) return;
+    if (error)
+      return lane == Lane::kAgreement ? trouble(node, error.message())
+                                      : drop(node, error.message());
+    answered(node, std::move(*socket), lane);
+    if (lane == Lane::kAgreement) dial(node, places, Lane::kMessages);
   });
+}
+
+void Mesh::Impl::answered(NodeNumber node, tcp::socket socket, Lane lane) {
+  Peer& other = peer(node);
+  hang_up(other, 0);
+  if (lane == Lane::kAgreement) other.session = random_();
+  other.next_dial = std::chrono::steady_clock::now() + kDialAgain;
+  strangers_.push_back(std::make_shared<Link>(std::move(socket), *this, place_,
+                                              greeting(lane, other.session), true));
+  strangers_.back()->start();
+}
+
+// All but the last so many.
+void Mesh::Impl::hang_up(Peer& other, std::size_t kept) {
+  boost::system::error_code ignored;
+  for (; other.calls.size() > kept; other.calls.pop_front()) other.calls.front()->close(ignored);
 }
 
 void Mesh::Impl::trouble(NodeNumber node, const std::string& what) {
@@ -204,6 +221,7 @@ void Mesh::Impl::drop(NodeNumber node, const std::string& reason) {
   Peer& other = peer(node);
   if (std::exchange(other.session, 0) == 0) return;
   other.next_dial = {};
+  hang_up(other, 0);
   other.early.clear();
   const bool was_connected = std::exchange(other.connected, false);
   for (auto& link : std::exchange(other.links, {})) {
@@ -260,14 +278,15 @@ void Mesh::Impl::set_nodes(std::vector<NodeRecord> nodes) {
 
 // --- messages ------------------------------------------------------------------------------------
 
-void Mesh::Impl::link_received(Link& link, std::string message) {
+void Mesh::Impl::link_received(Link& link, Payload message) {
   const LinkGreeting& from = link.peer();
   if (from.lane == kEnrolmentLane) {
-    return events_.asked(std::move(message), [this, to = link.weak_from_this()](std::string text) {
-      asio::post(context_, [to, text = std::move(text)]() mutable {
-        if (const auto asker = to.lock()) asker->send(std::move(text));
-      });
-    });
+    return events_.asked(std::string(*message),
+                         [this, to = link.weak_from_this()](std::string text) {
+                           asio::post(context_, [to, text = std::move(text)]() mutable {
+                             if (const auto asker = to.lock()) asker->send(std::move(text));
+                           });
+                         });
   }
   const NodeNumber node = node_of(from.member);
   const auto lane = static_cast<Lane>(from.lane);
@@ -275,12 +294,12 @@ void Mesh::Impl::link_received(Link& link, std::string message) {
   events_.received(node, lane, std::move(message));
 }
 
-void Mesh::Impl::send(NodeNumber to, Lane lane, std::string message) {
+void Mesh::Impl::send(NodeNumber to, Lane lane, std::vector<Parcel> messages) {
   bool is_first = false;
   {
     std::lock_guard lock(mutex_);
     is_first = outgoing_.empty();
-    outgoing_.push_back({to, lane, std::move(message)});
+    outgoing_.push_back({to, lane, std::move(messages)});
   }
   if (is_first) asio::post(context_, [this] { hand_out(); });
 }
@@ -293,9 +312,10 @@ void Mesh::Impl::hand_out() {
   }
   for (Outgoing& each : outgoing) {
     Peer& other = peer(each.to);
-    if (other.connected) {
-      other.links[static_cast<std::size_t>(each.lane)]->send(std::move(each.message));
-    }
+    if (!other.connected) continue;
+    Link& link = *other.links[static_cast<std::size_t>(each.lane)];
+    for (Parcel& message : each.messages) link.add(std::move(message));
+    link.write();
   }
 }
 
@@ -320,8 +340,8 @@ void Mesh::stop() {
   impl_->stop();
 }
 
-void Mesh::send(NodeNumber to, Lane lane, std::string message) {
-  impl_->send(to, lane, std::move(message));
+void Mesh::send(NodeNumber to, Lane lane, std::vector<Parcel> messages) {
+  impl_->send(to, lane, std::move(messages));
 }
 
 }  // namespace coney

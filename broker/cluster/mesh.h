@@ -26,7 +26,7 @@ class MeshEvents {
   virtual ~MeshEvents() = default;
   virtual void connected(NodeNumber node, const LinkGreeting& peer) = 0;
   virtual void disconnected(NodeNumber node) = 0;
-  virtual void received(NodeNumber node, Lane lane, std::string message) = 0;
+  virtual void received(NodeNumber node, Lane lane, Payload message) = 0;
   // By a node without links (enrolment.h). `answer`: any thread, once.
   virtual void asked(std::string question, std::function<void(std::string)> answer) = 0;
 };
@@ -42,7 +42,10 @@ class Mesh {
   std::optional<std::string> start(unsigned shards);
   void stop();
   // Any thread. In order; lost when there is no link.
-  void send(NodeNumber to, Lane lane, std::string message);
+  void send(NodeNumber to, Lane lane, std::vector<Parcel> messages);
+  void send(NodeNumber to, Lane lane, std::string message) {
+    send(to, lane, std::vector<Parcel>{Parcel{Payload::of(std::move(message))}});
+  }
 
  private:
   class Impl;

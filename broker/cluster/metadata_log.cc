@@ -442,7 +442,7 @@ void MetadataLog::propose() {
   FieldWriter fields(message);
   visit_origin(fields, origin);
   fields(applied_);
-  fields(*entry);
+  fields(std::string(*entry));
   links_.send_metadata(node_of(group_->leader()), std::move(message));
 }
 

@@ -7,25 +7,35 @@
 
 namespace coney {
 
+inline char* MessageBuilder::allocate(const Sizes& sizes, std::size_t blind_size, bool persistent) {
+  void* memory =
+      std::malloc(sizeof(Message) + sizes.routing + sizes.header + sizes.body + blind_size);
+  if (!memory) throw std::bad_alloc();
+  auto* message = new (memory) Message;
+  message->routing_size_ = static_cast<std::uint16_t>(sizes.routing);
+  message->header_size_ = static_cast<std::uint32_t>(sizes.header);
+  message->body_size_ = sizes.body;
+  message->blind_size_ = static_cast<std::uint32_t>(blind_size);
+  message->persistent_ = persistent;
+  message_.message_ = message;
+  return message->data();
+}
+
 MessageBuilder::MessageBuilder(std::string_view exchange, std::string_view routing_key,
                                std::string_view header, std::uint64_t body_size, bool persistent,
                                std::string_view blind_copies)
     : missing_(body_size) {
   const std::size_t routing_size = 2 + exchange.size() + routing_key.size();
-  void* memory =
-      std::malloc(sizeof(Message) + routing_size + header.size() + body_size + blind_copies.size());
-  if (!memory) throw std::bad_alloc();
-  auto* message = new (memory) Message;
-  message->routing_size_ = static_cast<std::uint16_t>(routing_size);
-  message->header_size_ = static_cast<std::uint32_t>(header.size());
-  message->body_size_ = body_size;
-  message->blind_size_ = static_cast<std::uint32_t>(blind_copies.size());
-  message->persistent_ = persistent;
-  char* to = amqp::wire::store_short_string(message->data(), exchange);
+  char* to = allocate({routing_size, header.size(), body_size}, blind_copies.size(), persistent);
+  to = amqp::wire::store_short_string(to, exchange);
   to = amqp::wire::store_short_string(to, routing_key);
   to = amqp::wire::store_bytes(to, header);
   if (!blind_copies.empty()) amqp::wire::store_bytes(to + body_size, blind_copies);
-  message_ = MessageRef(message);
+}
+
+MessageBuilder::MessageBuilder(std::string_view bytes, const Sizes& sizes, bool persistent) {
+  const std::size_t blind_size = bytes.size() - sizes.routing - sizes.header - sizes.body;
+  std::memcpy(allocate(sizes, blind_size, persistent), bytes.data(), bytes.size());
 }
 
 void MessageBuilder::append(std::string_view body_part) {

@@ -110,6 +110,11 @@ class MessageBuilder {
   // once, so the caller has checked its size.
   MessageBuilder(std::string_view exchange, std::string_view routing_key, std::string_view header,
                  std::uint64_t body_size, bool persistent, std::string_view blind_copies = {});
+  // A whole one, from what Message::bytes() has. REQUIRES: they are divided as `sizes` says.
+  struct Sizes {
+    std::uint64_t routing, header, body;
+  };
+  MessageBuilder(std::string_view bytes, const Sizes& sizes, bool persistent);
 
   bool active() const { return static_cast<bool>(message_); }
   std::uint64_t missing() const { return missing_; }
@@ -119,6 +124,8 @@ class MessageBuilder {
   void abandon() { message_.reset(); }
 
  private:
+  char* allocate(const Sizes& sizes, std::size_t blind_size, bool persistent);
+
   MessageRef message_;
   std::uint64_t missing_ = 0;
 };

@@ -47,11 +47,10 @@ StoredMessage::StoredMessage(const Message& message) : data_(message.bytes()) {
   std::memcpy(prefix_.data() + 5, &header, sizeof header);
 }
 
-std::shared_ptr<const std::string> StoredMessage::joined() const {
-  std::string bytes;
-  bytes.reserve(prefix_.size() + data_.size());
-  bytes.append(prefix()).append(data_);
-  return std::make_shared<const std::string>(std::move(bytes));
+MessageRef StoredMessage::as_persistent(MessageRef message) {
+  if (message->persistent()) return message;
+  const StoredMessage stored(*message);
+  return decode(std::string(stored.prefix()).append(stored.data()), true);
 }
 
 MessageRef StoredMessage::decode(std::string_view bytes, bool persistent) {
@@ -73,8 +72,7 @@ MessageRef StoredMessage::decode(std::string_view bytes, bool persistent) {
   const std::string_view blind_copies = rest.substr(content->body_size);
   const bool has_copies = version == kWithBlindCopies || version == kDiedWithBlindCopies;
   if (blind_copies.empty() == has_copies) return {};
-  MessageBuilder builder(*exchange, *key, header, content->body_size, persistent, blind_copies);
-  builder.append(rest.substr(0, content->body_size));
+  MessageBuilder builder(bytes, {routing_size, header_size, content->body_size}, persistent);
   const bool has_died = version != kAsPublished && version != kWithBlindCopies;
   if (has_died) builder.mark_died(version == kDiedWithNewKey);
   return builder.finish();

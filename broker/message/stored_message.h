@@ -25,11 +25,12 @@ class StoredMessage {
 
   explicit StoredMessage(const Message& message);
   std::string_view prefix() const { return {prefix_.data(), prefix_.size()}; }
-  std::string_view data() const { return data_; }     // lives as long as the message
-  std::shared_ptr<const std::string> joined() const;  // as decode() takes it
+  std::string_view data() const { return data_; }  // lives as long as the message
 
   // From prefix and data back to back, as a copy. Empty when the bytes are not a message.
   static MessageRef decode(std::string_view bytes, bool persistent);
+  // As it comes back from the disk, whatever its delivery mode says.
+  static MessageRef as_persistent(MessageRef message);
 
  private:
   std::array<char, kPrefixSize> prefix_;

@@ -133,21 +133,21 @@ void FrontQueue::end_turn() {
 
 bool FrontQueue::exchange_messages() {
   const NodeNumber self = links_.self().node, leader = front_.leader();
-  const auto to_leader = front_.take_messages();
-  for (const FrontMessage& message : to_leader) {
+  auto to_leader = front_.take_messages();
+  for (FrontMessage& message : to_leader) {
     if (leader != self) {
-      links_.send(leader, stored_id_, message);
+      links_.send(leader, stored_id_, std::move(message));
     } else if (group()) {
       group()->receive(message);
     }
   }
   if (!group()) return false;
-  const auto to_fronts = group()->take_messages();
-  for (const FrontedGroup::Outgoing& each : to_fronts) {
+  auto to_fronts = group()->take_messages();
+  for (FrontedGroup::Outgoing& each : to_fronts) {
     if (each.to == self) {
       hear(self, each.message);
     } else {
-      links_.send(each.to, stored_id_, each.message);
+      links_.send(each.to, stored_id_, std::move(each.message));
     }
   }
   return !to_leader.empty() || !to_fronts.empty();
@@ -217,40 +217,41 @@ void FrontQueue::link_changed(NodeNumber node, bool is_linked) {
 
 // ---- publishers ----
 
-Sequence FrontQueue::pass_on(const Message& message, const MessageFacts& facts) {
+void FrontQueue::pass_on(MessageRef message, const MessageFacts& facts,
+                         const Publisher& publisher) {
   turn_ends();
-  return front_.publish(StoredMessage(message).joined(), facts);
+  const Sequence sequence = front_.publish(StoredMessage::as_persistent(std::move(message)), facts);
+  if (publishers_.empty()) first_publisher_ = sequence;
+  publishers_.emplace_back(publisher);
 }
 
 PublishOutcome FrontQueue::publish(MessageRef message, const PublishId& id, BodyId,
                                    const MessageFacts& facts) {
   host_.check_thread();
   if (going_) return PublishOutcome::kTaken;
-  const Sequence sequence = pass_on(*message, facts);
+  pass_on(std::move(message), facts, id);
   if (front_.leader() != links_.self().node) host_.publishes_to(front_.leader(), id.connection);
-  if (id.sequence == 0) return PublishOutcome::kTaken;
-  publishers_.emplace(sequence, id);
-  return PublishOutcome::kLater;
+  return id.sequence == 0 ? PublishOutcome::kTaken : PublishOutcome::kLater;
 }
 
 bool FrontQueue::take_letter(const DeadLetterMail& letter) {
   if (going_) return false;
-  const Sequence sequence = pass_on(*letter.message, letter.facts);
-  if (letter.source.valid()) publishers_.emplace(sequence, Letter{letter.source, letter.position});
+  pass_on(letter.message, letter.facts, Letter{letter.source, letter.position});
   return true;
 }
 
 void FrontQueue::answered(Sequence sequence, bool stored) {
-  const auto found = publishers_.extract(sequence);
-  if (!found) return;
-  if (const auto* letter = std::get_if<Letter>(&found.mapped())) {
-    host_.answer_letter(letter->source, letter->position, id_, stored);
-  } else {
-    confirm(std::get<PublishId>(found.mapped()), stored);
-  }
+  if (sequence - first_publisher_ >= publishers_.size()) return;  // the queue is gone
+  const Publisher publisher =
+      *std::exchange(publishers_[sequence - first_publisher_], std::nullopt);
+  for (; !publishers_.empty() && !publishers_.front(); ++first_publisher_) publishers_.pop_front();
+  const auto* letter = std::get_if<Letter>(&publisher);
+  if (!letter) return confirm(std::get<PublishId>(publisher), stored);
+  if (letter->source.valid()) host_.answer_letter(letter->source, letter->position, id_, stored);
 }
 
 void FrontQueue::confirm(const PublishId& id, bool accepted) {
+  if (id.sequence == 0) return;
   if (!confirms_.empty()) {
     ConfirmMail& last = confirms_.back();
     const PublishId next{last.first.connection, last.first.channel,
@@ -306,8 +307,8 @@ void FrontQueue::deliver(const DeliveryNotice& delivery) {
   if (consumer->second.takes(delivery.position)) {
     consumer->second.waiting.push_back(delivery);
     serve(consumer->first, consumer->second);
-  } else if (const auto message = StoredMessage::decode(*delivery.message, true)) {
-    credit_of(consumer->first, consumer->second).bytes += message->size();
+  } else {
+    credit_of(consumer->first, consumer->second).bytes += delivery.message->size();
   }
 }
 
@@ -332,14 +333,14 @@ void FrontQueue::credit(const ConsumerKey& key, std::uint64_t count) {
 void FrontQueue::serve(FrontConsumer number, Consumer& consumer) {
   while (consumer.has_begun && !consumer.waiting.empty() && consumer.has_room() &&
          admits(consumer.options)) {
-    const DeliveryNotice next = std::move(consumer.waiting.front());
+    DeliveryNotice next = std::move(consumer.waiting.front());
     consumer.waiting.pop_front();
     DeliverMail mail{.consumer = consumer.key,
                      .queue = {},
                      .position = next.position,
                      .redelivered = next.redelivered,
                      .counts = next.counts,
-                     .message = StoredMessage::decode(*next.message, true)};
+                     .message = std::move(next.message)};
     credit_of(number, consumer).bytes += mail.message->size();
     ++consumer.unsettled;
     send(std::move(mail), consumer.options);
@@ -519,7 +520,7 @@ void FrontQueue::retire() {
       host_.answer(std::move(asked.caller), id_, {.status = QueueStatus::kGone});
     }
   }
-  while (!publishers_.empty()) answered(publishers_.begin()->first, true);
+  while (!publishers_.empty()) answered(first_publisher_, true);
   tell_publishers();
   if (member_) member_->retire();
 }
@@ -566,6 +567,13 @@ void FrontQueue::measure(QueueGauges& gauges) {
 void FrontQueue::change_settings(QueueSettingsPtr settings) {
   settings_ = settings;
   if (member_) member_->change_settings(std::move(settings));
+  wake_member();
+}
+
+// Something has happened to its queue that no front has asked for.
+void FrontQueue::wake_member() {
+  if (group()) group()->use();
+  turn_ends();
 }
 
 void FrontQueue::found() {
@@ -596,6 +604,7 @@ void FrontQueue::compact() {
 }
 void FrontQueue::dead_letter_arrived(QueuePosition position, QueueId by, bool accepted) {
   if (member_) member_->dead_letter_arrived(position, by, accepted);
+  wake_member();
 }
 void FrontQueue::retry_dead_letters() {
   if (member_) member_->retry_dead_letters();

@@ -11,10 +11,10 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <unordered_map>
 #include <variant>
 #include <vector>
 
+#include "broker/fifo.h"
 #include "broker/queue/call_coding.h"
 #include "broker/queue/message_queue.h"
 #include "broker/replication/queue_front.h"
@@ -108,7 +108,7 @@ class FrontQueue final : public Queue, private FrontClients {
   void told(const StatisticsNotice& notice) override;
   std::vector<Payload> consumers() const override;
 
-  Sequence pass_on(const Message& message, const MessageFacts& facts);
+  void pass_on(MessageRef message, const MessageFacts& facts, const Publisher& publisher);
   void confirm(const PublishId& id, bool accepted);
   void tell_publishers();
   Payload wired(const SubscribeCall& call, Asked& asked);
@@ -131,6 +131,7 @@ class FrontQueue final : public Queue, private FrontClients {
   void return_waiting(const Consumer& consumer);
   void open_or_close();
   void turn_ends();
+  void wake_member();
   std::unique_ptr<MemberQueue> make_member(std::uint64_t founders);
   void take_over(const MemberQueue::Clients& clients);
   void ask_who_leads();
@@ -150,7 +151,9 @@ class FrontQueue final : public Queue, private FrontClients {
   std::unique_ptr<MemberQueue> former_;  // it was one; the disk may still have answers for it
   std::uint64_t left_at_ = 0;            // QueueHost::uptime()
   QueueFront front_;
-  std::unordered_map<Sequence, Publisher> publishers_;
+  // One for each sequence from the first without an answer on; none: it has its answer.
+  Fifo<std::optional<Publisher>> publishers_;
+  Sequence first_publisher_ = 0;
   std::map<Sequence, Asked> asked_;
   std::map<FrontConsumer, Consumer> consumers_;
   std::map<ConsumerKey, FrontConsumer> numbers_;

@@ -24,7 +24,9 @@ class GroupLinks {
   virtual bool is_lost(MemberId /*member*/) const { return false; }
   // In maintenance: its members hand the lead over.
   virtual bool is_drained(NodeNumber /*node*/) const { return false; }
-  // In order; lost when there is no link. REQUIRES: another node.
+  // On this shard; at least 1.
+  virtual std::size_t group_count() const { return 1; }
+  // In order, but see RaftMessage::overtakes; lost when there is no link. REQUIRES: another node.
   virtual void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) = 0;
 };
 

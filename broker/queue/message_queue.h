@@ -65,6 +65,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
 
   // ---- for fronts: message_queue_fronts.cc ----
   QueueMember& group() override;
+  bool is_idle() override;
   Judgement judge(const PublishRequest& publish) override;
   void taken(QueuePosition position) override;
   void attach(const FrontId& front, const AttachRequest& request) override;

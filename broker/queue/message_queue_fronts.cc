@@ -1,6 +1,5 @@
 #include <algorithm>
 
-#include "broker/message/stored_message.h"
 #include "broker/queue/call_coding.h"
 #include "broker/queue/message_queue_group.h"
 
@@ -8,12 +7,20 @@
 
 namespace coney {
 
+// Nothing waits for a time, for the disk or for another queue.
+bool MessageQueue::is_idle() {
+  const bool waits_for_time = wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX;
+  const PendingLetters* letters = dead_letters_ ? dead_letters_->pending() : nullptr;
+  return !waits_for_time && waiting_calls_.empty() && !core_.is_stalled() &&
+         (!letters || letters->count() == 0);
+}
+
 // ---- publishers ----
 
 MessageQueue::Judgement MessageQueue::judge(const PublishRequest& publish) {
   count_publish();
-  MessageRef message = StoredMessage::decode(*publish.message, true);
-  if (!message || going_) return {.refused = !message};
+  if (going_) return {};
+  MessageRef message = publish.message;
   if (core_.is_timed() || core_.has_ttl(*message)) set_time();
   if (core_.refuses(message->body().size())) {
     core_.refuse(std::move(message));
@@ -117,15 +124,15 @@ void MessageQueue::deliver_to_front(const ConsumerKey& key, const ConsumerOption
                                     const MessageRef& message) {
   DeliveryNotice notice{.position = position,
                         .redelivered = facts.redelivered || was_seen(position),
-                        .message = StoredMessage(*message).joined(),
+                        .message = message,
                         .consumer = key.number,
                         .kept = !consumer.no_ack};
   group_->latest = std::max(group_->latest, position);
   if (core_.shows_counts()) notice.counts = facts.counts;
   consumer.gate->window->mailed(static_cast<std::int64_t>(message->size()));
   counters_.deliveries.delivered(consumer.no_ack, notice.redelivered);
+  if (!std::exchange(group_->decides, true)) host_.end_turn_later(id_);
   group_->member.send(FrontConsumers::node_of(key), std::move(notice));
-  host_.end_turn_later(id_);
 }
 
 void MessageQueue::credit(const FrontId& front, const CreditRequest& request) {

@@ -219,7 +219,7 @@ MessageRef MessageQueue::take_content(const PublishOperation& publish) {
 std::string MessageQueue::image() const {
   OperationWriter operations;
   for (const LaneStorage& lane : storages_) lane.storage->describe(operations);
-  return operations.empty() ? std::string() : *operations.take();
+  return std::string(*operations.take());
 }
 
 QueuePosition MessageQueue::end(QueueLevel level) {

@@ -1,12 +1,12 @@
 #pragma once
 // What a message queue remembers while it is replicated; for the queue's own files.
 
-#include <deque>
 #include <map>
 #include <memory>
 #include <utility>
 #include <vector>
 
+#include "broker/fifo.h"
 #include "broker/queue/front_consumers.h"
 #include "broker/queue/message_queue.h"
 
@@ -29,14 +29,14 @@ struct MessageQueue::Group {
       : member(queue, queue.host_, queue.journal_, queue.id_, queue.stored_id_, queue.place_) {}
 
   QueueMember member;
-  std::deque<UnderWay> under_way;
+  Fifo<UnderWay> under_way;
   std::uint64_t bytes = 0;   // of their bodies
   std::uint64_t placed = 0;  // so far
   bool decides = false;      // in this turn
   bool has_led = false;      // since its messages came from another
   bool has_applied = false;  // and nobody was told
   std::vector<ConfirmMail> confirms;
-  std::deque<Taken> taken;
+  Fifo<Taken> taken;
   std::vector<Taken> given;  // have left for certain
   // By level, while it leads: what stands in front of it other members may have delivered.
   std::map<QueueLevel, QueuePosition> seen;

@@ -2,9 +2,7 @@
 // The parts of mail as bytes for a shard of another node, and back. What belongs to a node has its
 // number on the way; to the node itself that is 0. On the way 0 stands for the id before.
 
-#include <array>
 #include <concepts>
-#include <cstring>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,6 +13,7 @@
 
 #include "broker/ids.h"
 #include "broker/message/message.h"
+#include "broker/message/parcel.h"
 #include "broker/message/stored_message.h"
 #include "broker/slot_fields.h"
 #include "persistence/message_facts.h"
@@ -27,7 +26,6 @@ concept Number = std::integral<T> && !std::same_as<T, bool>;
 // The last ids: mail of a turn is mostly for the same queue, from the same client.
 using PeerIds = std::tuple<QueueId, ConnectionId>;
 
-// Each message is a dozen small numbers, which are put together before they are appended.
 class PeerWriter {
  public:
   explicit PeerWriter(NodeNumber self) : self_(self) {}
@@ -35,22 +33,23 @@ class PeerWriter {
   PeerWriter& operator=(const PeerWriter&) = delete;
 
   // One of these stands in front of all that is sent at once.
-  void begin(std::uint8_t from, std::uint8_t to) { append(std::string{char(from), char(to)}); }
-  bool empty() const { return bytes_.empty() && next_ == numbers_.data(); }
-  std::size_t size() const { return bytes_.size(); }  // nearly
-  // All that was written; begins anew.
-  std::string take() {
-    flush();
-    usual_ = bytes_.size();
+  void begin(std::uint8_t from, std::uint8_t to) { bytes_.copy(std::string{char(from), char(to)}); }
+  bool empty() const { return size() == 0; }
+  std::size_t size() const { return bytes_.size(); }
+  ParcelWriter& bytes() { return bytes_; }
+  // Both: all that was written; begins anew.
+  Parcel take_parcel() {
     last_ = {};
-    return std::exchange(bytes_, {});
+    return bytes_.take();
+  }
+  std::string take() {
+    last_ = {};
+    return bytes_.take_joined();
   }
 
   template <Number T>
   void operator()(T number) {
-    next_ = encoding::store_varint(next_, static_cast<std::uint64_t>(number));
-    if (left() < encoding::kMaxVarint) [[unlikely]]
-      flush();
+    bytes_.number(static_cast<std::uint64_t>(number));
   }
   void operator()(bool value) { (*this)(std::uint8_t{value}); }
   template <typename T>
@@ -58,7 +57,7 @@ class PeerWriter {
   void operator()(T value) { (*this)(static_cast<std::uint64_t>(value)); }
   void operator()(const std::string& text) {
     (*this)(text.size());
-    append(text);
+    bytes_.copy(text);
   }
   template <typename Tag>
   void operator()(const SlotId<Tag>& id) {
@@ -73,11 +72,8 @@ class PeerWriter {
     (*this)(id.generation);
   }
   void operator()(const MessageRef& message) {
-    const StoredMessage stored(*message);
     (*this)(message->persistent());
-    (*this)(stored.prefix().size() + stored.data().size());
-    append(stored.prefix());
-    append(stored.data());
+    bytes_.message(message);
   }
   template <typename T>
   void operator()(const std::vector<T>& list) {
@@ -90,32 +86,9 @@ class PeerWriter {
   void operator()(const T& value) { visit_parts(*this, value); }
 
  private:
-  void append(std::string_view bytes) {
-    if (bytes.size() >= numbers_.size() - encoding::kMaxVarint) {
-      flush();
-      bytes_.append(bytes);
-      return;
-    }
-    if (bytes.size() + encoding::kMaxVarint > left()) flush();
-    std::memcpy(next_, bytes.data(), bytes.size());
-    next_ += bytes.size();
-  }
-  std::size_t left() const {
-    return static_cast<std::size_t>(numbers_.data() + numbers_.size() - next_);
-  }
-
-  void flush() {
-    if (bytes_.empty()) bytes_.reserve(usual_);
-    bytes_.append(numbers_.data(), next_);
-    next_ = numbers_.data();
-  }
-
   const NodeNumber self_;
-  std::string bytes_;
-  std::size_t usual_ = 0;  // the last one had so many
+  ParcelWriter bytes_;
   PeerIds last_;
-  std::array<char, 256> numbers_{};
-  char* next_ = numbers_.data();
 };
 
 class PeerReader {
@@ -125,6 +98,7 @@ class PeerReader {
   bool ok() const { return fields_.ok(); }
   bool at_end() const { return fields_.left() == 0; }
   void fail() { fields_.fail(); }
+  std::string_view take(std::uint64_t size) { return fields_.take(size); }
 
   template <Number T>
   void operator()(T& number) {

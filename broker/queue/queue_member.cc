@@ -15,7 +15,9 @@ constexpr Milliseconds kNextStep = 50;
 constexpr Milliseconds kAskAgain = 3000;
 constexpr RaftIndex kMuch = 256;  // entries; those on their way to a node are fewer
 // Thousands of groups have something to do several times a second: they do so together.
-constexpr Milliseconds kTogether = 100;
+constexpr Milliseconds kTogether = 100, kTogetherAtRest = 1000;
+// Bytes of entries that the groups of a shard keep for members that are away.
+constexpr std::size_t kKeptByAll = std::size_t{64} << 20;
 
 }  // namespace
 
@@ -66,6 +68,11 @@ RaftOptions QueueMember::options() const {
   options.heartbeat = 400;
   options.in_flight = 64;  // an entry has all that came in a turn
   options.install = 2000;  // then the state is sent again: the member may have been down
+  options.kept_when_shared = 4096;
+  options.rest_after = 2000;
+  // Mixed: the queues of a shard have ids with the same remainder.
+  options.succession =
+      static_cast<unsigned>(static_cast<std::uint64_t>(stored_id_) * 0x9E3779B9u >> 16);
   options.seed = static_cast<unsigned>(static_cast<std::uint64_t>(self()) * 0x9E3779B9u ^
                                        static_cast<std::uint64_t>(stored_id_));
   return options;
@@ -185,7 +192,8 @@ void QueueMember::arm() {
   Milliseconds next = raft_->next_tick();
   if (leads()) next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
   if (copy_) next = std::min(next, ask_again_at_);
-  if (!raft_->hurries()) next = (next + kTogether - 1) / kTogether * kTogether;
+  const Milliseconds step = raft_->rests() ? kTogetherAtRest : kTogether;
+  if (!raft_->hurries()) next = (next + step - 1) / step * step;
   if (next >= wakes_at_) return;
   wakes_at_ = next;
   host_.wake_queue_at_uptime(id_, next);
@@ -195,6 +203,7 @@ void QueueMember::on_time() {
   const Milliseconds now = host_.uptime();
   if (!place_.links || now < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
+  raft_->keep_at_most(std::min(RaftOptions().kept, kKeptByAll / place_.links->group_count()));
   if (now >= raft_->next_tick()) raft_->tick(now);
   if (leads() && now >= members_at_) look_after_members();
   if (copy_ && now >= ask_again_at_) ask_for_copy();
@@ -264,6 +273,7 @@ void QueueMember::set_nodes(std::vector<MemberId> nodes) {
   }
   place_.nodes = std::move(nodes);
   members_at_ = 0;
+  use();
   host_.end_turn_later(id_);
 }
 

@@ -17,8 +17,3 @@ add_library(coney_raft_engine STATIC engine.c)
 target_include_directories(coney_raft_engine PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_options(coney_raft_engine PRIVATE -std=gnu11 -Wall -Wextra)
 target_link_libraries(coney_raft_engine PRIVATE ${RAFT})
-
-file(GLOB sources CONFIGURE_DEPENDS *.cc)
-add_library(coney_replication STATIC ${sources})
-coney_in_batches(coney_replication)
-target_link_libraries(coney_replication PUBLIC coney_persistence PRIVATE coney_raft_engine)

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "broker/message/message.h"
 #include "broker/replication/settlement.h"
 #include "persistence/groups/queue_operations.h"
 
@@ -34,7 +35,7 @@ struct AttachRequest {
 struct PublishRequest {
   Sequence sequence = 0;
   Sequence answered = 0;
-  Payload message;
+  MessageRef message;
   MessageFacts facts;
 };
 // Of consecutive positions.
@@ -67,7 +68,8 @@ struct FrontMessage {
 struct LeadsNotice {};
 struct PublishedNotice {
   Sequence sequence = 0;
-  bool stored = false;  // else it was refused
+  bool stored = false;      // else it was refused
+  std::uint64_t count = 1;  // of consecutive ones
 };
 struct SettleAnswer {
   Sequence sequence = 0;  // all up to here are committed
@@ -79,7 +81,7 @@ struct CallAnswer {
 struct DeliveryNotice {
   QueuePosition position = 0;
   bool redelivered = false;
-  Payload message;
+  MessageRef message;
   FrontConsumer consumer = 0;
   bool kept = true;  // until it is settled
   DeliveryCounts counts;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/message/stored_message.h"
+
 namespace coney {
 namespace {
 
@@ -21,6 +23,8 @@ void FrontedGroup::stopped_leading() {
   waiting_.clear();
   attached_.clear();
   settled_.clear();
+  while_waking_.clear();
+  last_published_ = SIZE_MAX;
 }
 
 // Before all have attached the queue would give to others what consumers of a front have.
@@ -30,7 +34,13 @@ bool FrontedGroup::knows_consumers(Milliseconds now) {
 }
 
 void FrontedGroup::end_turn(RaftGroup& group, Milliseconds now) {
+  if (leads() && (std::exchange(is_used_, false) || !queue_.is_idle())) group.stay_awake(now);
   QueueGroup::end_turn(group, now);
+  has_rested_ = leads() && (group.rests() || (has_rested_ && !group.leads_alone(now)));
+  if (!has_rested_ && !while_waking_.empty()) {
+    for (const FrontMessage& message : std::exchange(while_waking_, {})) receive(message);
+    QueueGroup::end_turn(group, now);
+  }
   if (!leads()) return;
   if (const RaftIndex index = written_in(); index != 0) {
     for (auto& [node, attached] : attached_)
@@ -48,11 +58,15 @@ void FrontedGroup::answer_settlements() {
 // --- fronts --------------------------------------------------------------------------------------
 
 void FrontedGroup::connected(NodeNumber node) {
+  use();
   links_.insert(node);
   if (leads()) announce(node);
 }
 
 void FrontedGroup::disconnected(NodeNumber node) {
+  use();
+  last_published_ = SIZE_MAX;
+  std::erase_if(while_waking_, [node](const FrontMessage& one) { return one.from.node == node; });
   links_.erase(node);
   waiting_.erase(node);
   const auto attached = attached_.find(node);
@@ -66,6 +80,8 @@ void FrontedGroup::disconnected(NodeNumber node) {
 void FrontedGroup::receive(const FrontMessage& message) {
   if (leads() && message.term == 0) return announce(message.from.node);
   if (!leads() || (message.term != term() && keeps(RaftRule::kTerm))) return;
+  use();
+  if (has_rested_) return while_waking_.push_back(message);
   std::visit([&](const auto& what) { handle(message.from, what); }, message.what);
 }
 
@@ -98,7 +114,9 @@ void FrontedGroup::take(const FrontId& from, const PublishRequest& request) {
     if (!keeps(RaftRule::kRefusals)) return send(from, PublishedNotice{request.sequence, false});
     return log(RefuseOperation{origin});
   }
-  queue_.taken(publish(judgement.level, {0, origin, judgement.facts, {}, *request.message}));
+  const StoredMessage stored(*request.message);
+  queue_.taken(
+      publish(judgement.level, {0, origin, judgement.facts, stored.prefix(), stored.data()}));
 }
 
 void FrontedGroup::handle(const FrontId& from, const SettleRequest& request) {
@@ -126,7 +144,16 @@ void FrontedGroup::tell_all(const StatisticsNotice& statistics) {
 }
 
 void FrontedGroup::noted(const PublishOrigin& origin, bool stored) {
-  if (leads()) send(origin.front, PublishedNotice{origin.sequence, stored});
+  if (!leads() || !is_attached(origin.front)) return;
+  // Deliveries come in between; that its publisher hears of a message a little sooner does no harm.
+  Outgoing* last = last_published_ < messages_.size() ? &messages_[last_published_] : nullptr;
+  auto* run = last && last->to == origin.front.node
+                  ? std::get_if<PublishedNotice>(&last->message.what)
+                  : nullptr;
+  if (run && run->stored == stored && run->sequence + run->count == origin.sequence)
+    return void(++run->count);
+  last_published_ = messages_.size();
+  send(origin.front, PublishedNotice{origin.sequence, stored});
 }
 
 }  // namespace coney

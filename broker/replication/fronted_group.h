@@ -22,6 +22,8 @@ class FrontedQueue : public GroupedQueue {
     MessageFacts facts;
   };
 
+  // It has nothing to do until a front asks for something: its group may rest.
+  virtual bool is_idle() { return false; }
   // Of a publish that would be the next one.
   virtual Judgement judge(const PublishRequest& publish) = 0;
   // The one that was judged last, and not refused, has this position if it is ever committed.
@@ -52,10 +54,15 @@ class FrontedGroup : public QueueGroup {
   void connected(NodeNumber node);
   void disconnected(NodeNumber node);
   void receive(const FrontMessage& message);
+  // The queue may have something to do: a group that rests wakes at the end of the turn.
+  void use() { is_used_ = true; }
   void end_turn(RaftGroup& group, Milliseconds now);
   // When end_turn() has something to do without an event; 0: not by itself.
   Milliseconds next_turn() const { return waiting_.empty() ? 0 : wait_until_; }
-  std::vector<Outgoing> take_messages() { return std::exchange(messages_, {}); }
+  std::vector<Outgoing> take_messages() {
+    last_published_ = SIZE_MAX;
+    return std::exchange(messages_, {});
+  }
 
   bool has_messages() const { return !messages_.empty(); }
 
@@ -105,6 +112,11 @@ class FrontedGroup : public QueueGroup {
   std::map<NodeNumber, Attached> attached_;
   std::deque<Settled> settled_;
   std::vector<Outgoing> messages_;
+  std::size_t last_published_ = SIZE_MAX;  // among them
+  bool is_used_ = false;                   // in this turn
+  // After a rest the leader makes sure that it still is one; fronts wait for that.
+  bool has_rested_ = false;
+  std::vector<FrontMessage> while_waking_;
 };
 
 }  // namespace coney

@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "broker/message/stored_message.h"
 #include "persistence/fields.h"
 
 namespace coney {
@@ -16,25 +17,28 @@ concept Number = std::integral<T> && !std::same_as<T, bool>;
 
 class Writer {
  public:
-  explicit Writer(std::string& to) : fields_(to) {}
+  explicit Writer(ParcelWriter& to) : to_(to) {}
 
-  void operator()(Number auto number) { fields_(static_cast<std::uint64_t>(number)); }
-  void operator()(bool value) { fields_(value); }
+  void operator()(Number auto number) { to_.number(static_cast<std::uint64_t>(number)); }
+  void operator()(bool value) { to_.number(value ? 1 : 0); }
   template <typename T>
   requires std::is_enum_v<T>
-  void operator()(T value) { fields_(value); }
+  void operator()(T value) { to_.number(static_cast<std::uint64_t>(value)); }
   void operator()(const Payload& payload) {
-    fields_(payload != nullptr);
-    if (payload) fields_(*payload);
+    (*this)(payload != nullptr);
+    if (!payload) return;
+    to_.number(payload->size());
+    to_.share(payload);
   }
+  void operator()(const MessageRef& message) { to_.message(message); }
   template <typename T>
   void operator()(const std::vector<T>& list) {
-    fields_(std::uint64_t{list.size()});
+    to_.number(list.size());
     for (const T& each : list) (*this)(each);
   }
   template <typename... T>
   void operator()(const std::variant<T...>& one) {
-    fields_(std::uint64_t{one.index()});
+    to_.number(one.index());
     std::visit(*this, one);
   }
   template <typename T>
@@ -42,12 +46,12 @@ class Writer {
   void operator()(const T& value) { visit_parts(*this, value); }
 
  private:
-  FieldWriter fields_;
+  ParcelWriter& to_;
 };
 
 class Reader {
  public:
-  explicit Reader(std::string_view from) : fields_(from) {}
+  Reader(std::string_view from, const Payload& whole) : fields_(from), whole_(whole) {}
   bool ok() const { return fields_.ok(); }
   void fail() { fields_.fail(); }
 
@@ -62,11 +66,12 @@ class Reader {
   void operator()(T& value) { fields_(value); }
   void operator()(Payload& payload) {
     bool is_there = false;
-    std::string bytes;
     fields_(is_there);
-    if (!is_there) return;
-    fields_(bytes);
-    payload = std::make_shared<const std::string>(std::move(bytes));
+    if (is_there) payload = whole_.part(bytes());
+  }
+  void operator()(MessageRef& message) {
+    message = StoredMessage::decode(bytes(), true);
+    if (!message) fields_.fail();
   }
   template <typename T>
   void operator()(std::vector<T>& list) {
@@ -89,7 +94,14 @@ class Reader {
   void operator()(T& value) { visit_parts(*this, value); }
 
  private:
+  std::string_view bytes() {
+    std::uint64_t size = 0;
+    fields_(size);
+    return fields_.take(size);
+  }
+
   FieldReader fields_;
+  const Payload& whole_;
 };
 
 // ---- one list for both directions; new fields come last ----
@@ -121,6 +133,9 @@ void visit_parts(auto& fields, Is<RaftMessage> auto& one) {
   fields(one.list);
   fields(one.members);
   fields(one.state);
+  fields(one.shared);
+  fields(one.rests);
+  fields(one.overtakes);
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(one)>>) {
     one.entries = static_cast<unsigned>(one.list.size());
   }
@@ -174,6 +189,7 @@ void visit_parts(auto&, Is<LeadsNotice> auto&) {}
 void visit_parts(auto& fields, Is<PublishedNotice> auto& one) {
   fields(one.sequence);
   fields(one.stored);
+  fields(one.count);
 }
 void visit_parts(auto& fields, Is<SettleAnswer> auto& one) {
   fields(one.sequence);
@@ -219,49 +235,31 @@ void visit_parts(auto& fields, Is<CopyPart> auto& one) {
 
 void visit_parts(auto&, Is<DroppedNotice> auto&) {}
 
-// Of what may be large.
-std::size_t payload_size(const RaftMessage& message) {
-  std::size_t size = message.state ? message.state->size() : 0;
-  for (const RaftEntry& entry : message.list)
-    size += entry.payload ? entry.payload->size() + 16 : 16;
-  return size;
-}
-std::size_t payload_size(const GroupMessage& message) {
-  const auto* raft = std::get_if<RaftMessage>(&message);
-  return raft ? payload_size(*raft) : 0;
-}
-
 template <typename Message>
-std::string encode(const Message& message) {
-  constexpr std::size_t kUsual = 128;
-  std::string bytes;
-  bytes.reserve(kUsual + payload_size(message));
-  Writer writer(bytes);
-  writer(message);
-  return bytes;
-}
-
-template <typename Message>
-std::optional<Message> decode(std::string_view bytes) {
-  Reader reader(bytes);
-  Message message{};
-  reader(message);
-  return reader.ok() ? std::optional(std::move(message)) : std::nullopt;
+std::optional<Message> decode(std::string_view bytes, const Payload& whole) {
+  Reader reader(bytes, whole);
+  std::optional<Message> message(std::in_place);
+  reader(*message);
+  if (!reader.ok()) message.reset();
+  return message;
 }
 
 }  // namespace
 
 std::string encode_raft_message(const RaftMessage& message) {
-  return encode(message);
+  ParcelWriter bytes;
+  Writer{bytes}(message);
+  return bytes.take_joined();
 }
 std::optional<RaftMessage> decode_raft_message(std::string_view bytes) {
-  return decode<RaftMessage>(bytes);
+  const Payload whole = Payload::of(std::string(bytes));
+  return decode<RaftMessage>(*whole, whole);
 }
-std::string encode_group_message(const GroupMessage& message) {
-  return encode(message);
+void write_group_message(ParcelWriter& to, const GroupMessage& message) {
+  Writer{to}(message);
 }
-std::optional<GroupMessage> decode_group_message(std::string_view bytes) {
-  return decode<GroupMessage>(bytes);
+std::optional<GroupMessage> decode_group_message(std::string_view bytes, const Payload& whole) {
+  return decode<GroupMessage>(bytes, whole);
 }
 
 }  // namespace coney

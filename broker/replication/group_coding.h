@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/message/parcel.h"
 #include "broker/replication/group_message.h"
 
 namespace coney {
@@ -13,7 +14,8 @@ std::string encode_raft_message(const RaftMessage& message);
 // nullopt: this is none.
 std::optional<RaftMessage> decode_raft_message(std::string_view bytes);
 
-std::string encode_group_message(const GroupMessage& message);
-std::optional<GroupMessage> decode_group_message(std::string_view bytes);
+void write_group_message(ParcelWriter& to, const GroupMessage& message);
+// REQUIRES: the bytes are some of `whole`, which large entries go on to share.
+std::optional<GroupMessage> decode_group_message(std::string_view bytes, const Payload& whole);
 
 }  // namespace coney

@@ -2,7 +2,7 @@
 
 namespace coney {
 
-Sequence QueueFront::publish(Payload message, const MessageFacts& facts) {
+Sequence QueueFront::publish(MessageRef message, const MessageFacts& facts) {
   const Sequence sequence = next_++;
   bytes_ += message->size();
   publishes_.push_back({message, facts, false});
@@ -83,13 +83,19 @@ void QueueFront::attach() {
 }
 
 void QueueFront::receive(const PublishedNotice& answer) {
-  if (answer.sequence <= answered() || answer.sequence >= next_) return;
-  Publish& publish = publishes_[answer.sequence - answered() - 1];
+  const Sequence end = std::min(answer.sequence + answer.count, next_);
+  for (Sequence sequence = answer.sequence; sequence < end; ++sequence)
+    take_answer(sequence, answer.stored);
+}
+
+void QueueFront::take_answer(Sequence sequence, bool stored) {
+  if (sequence <= answered()) return;
+  Publish& publish = publishes_[sequence - answered() - 1];
   if (publish.answered) return;
   publish.answered = true;
   bytes_ -= publish.message->size();
   while (!publishes_.empty() && publishes_.front().answered) publishes_.pop_front();
-  clients_.answered(answer.sequence, answer.stored);
+  clients_.answered(sequence, stored);
 }
 
 void QueueFront::receive(const SettleAnswer& answer) {
@@ -102,7 +108,7 @@ void QueueFront::receive(const CallAnswer& answer) {
 }
 
 void QueueFront::receive(const DeliveryNotice& delivery) {
-  if (delivery.kept) held_.emplace(delivery.position, delivery.consumer);
+  if (delivery.kept) held_.emplace_hint(held_.end(), delivery.position, delivery.consumer);
   if (delivery.position >= latest_.position) latest_ = {delivery.position, delivery.consumer};
   clients_.deliver(delivery);
 }

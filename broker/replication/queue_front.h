@@ -3,11 +3,11 @@
 // what its consumers have. With it nothing is lost, doubled or out of order when the lead changes.
 // Pure; the shard's that its queue is on.
 
-#include <deque>
 #include <map>
 #include <utility>
 #include <vector>
 
+#include "broker/fifo.h"
 #include "broker/replication/front_messages.h"
 
 namespace coney {
@@ -32,7 +32,7 @@ class QueueFront {
  public:
   QueueFront(const FrontId& self, FrontClients& clients) : self_(self), clients_(clients) {}
 
-  Sequence publish(Payload message, const MessageFacts& facts = {});
+  Sequence publish(MessageRef message, const MessageFacts& facts = {});
   Sequence call(Payload call);
   // Nobody waits for its answer any more.
   void forget_call(Sequence number) { calls_.erase(number); }
@@ -61,7 +61,7 @@ class QueueFront {
 
  private:
   struct Publish {
-    Payload message;
+    MessageRef message;
     MessageFacts facts;
     bool answered = false;
   };
@@ -73,6 +73,7 @@ class QueueFront {
   void receive(const DeliveryNotice& delivery);
   void receive(const LostNotice& notice);
   void receive(const StatisticsNotice& notice) { clients_.told(notice); }
+  void take_answer(Sequence sequence, bool stored);
   void attach();
   void send(decltype(FrontMessage::what) what);
   Sequence answered() const { return next_ - publishes_.size() - 1; }
@@ -82,11 +83,11 @@ class QueueFront {
   NodeNumber leader_{};  // 0: not known, or no link to it
   RaftTerm term_ = 0;
   Sequence next_ = 1;
-  std::deque<Publish> publishes_;  // the last ones, from the first without an answer on
-  std::size_t bytes_ = 0;          // of those without one
+  Fifo<Publish> publishes_;  // the last ones, from the first without an answer on
+  std::size_t bytes_ = 0;    // of those without one
   std::map<Sequence, Payload> calls_;
   Sequence last_call_ = 0;
-  std::deque<SettleRequest> settlements_;  // not committed
+  Fifo<SettleRequest> settlements_;  // not committed
   Sequence next_settlement_ = 1;
   std::map<QueuePosition, FrontConsumer> held_;  // delivered and not settled
   HeldMessage latest_;                           // that was delivered

@@ -1,5 +1,7 @@
 #include "broker/replication/raft_group.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cassert>
 #include <new>
@@ -23,8 +25,6 @@ coney_engine_snapshot for_engine(const RaftSnapshot& snapshot,
 }
 
 constexpr RaftIndex kKeptAlone = 16;
-constexpr unsigned kHurry = 100;  // milliseconds
-constexpr unsigned kSpread = 80;  // within so many members stand for a leader that is gone
 
 bool from_leader(const RaftMessage& message) {
   return message.kind == kEngineAppend || message.kind == kEngineInstall;
@@ -82,7 +82,7 @@ void RaftGroup::start_engine(RaftTerm term, MemberId vote, const RaftSnapshot& s
   const auto list = for_engine(entries);
   const auto members = coney::for_engine(snapshot.members);
   const coney_engine_snapshot begin = coney::for_engine(snapshot, members);
-  carry_out(coney_engine_start(engine_, now, term, static_cast<std::uint64_t>(vote),
+  carry_out(coney_engine_start(engine_, clock_.at(now), term, static_cast<std::uint64_t>(vote),
                                snapshot.index > 0 ? &begin : nullptr, list.data(),
                                static_cast<unsigned>(list.size())),
             {}, now);
@@ -107,49 +107,25 @@ void RaftGroup::receive(RaftMessage message, Milliseconds now) {
   message.peer = static_cast<std::uint64_t>(message.from);
   if (keeps(RaftRule::kStale) && is_stale(message)) return;
   if (!keeps(RaftRule::kVersion)) message.version = 1;
+  if (message.kind == kEngineVoteRequest) hear_candidate(message, now);
   if (breaks_promise(message, now)) return;
   if (promise_ && message.kind == kEngineVoteRequest && !keeps(RaftRule::kPromise)) return;
-  if (message.kind == kEngineVoteRequest && message.term > term()) stands_at_ = UINT64_MAX;
   hear_leader(message, now);
   received_ = &message;
   if (message.kind == kEngineInstall && message.term >= term() && lacks(message))
     begin_install(message, now);
   if (promise_ && from_leader(message)) {
     hear_only(message);
-    carry_out(coney_engine_receive(engine_, now, &message, nullptr), {}, now);
+    carry_out(coney_engine_receive(engine_, clock_.at(now), &message, nullptr), {}, now);
   } else if (message.kind == kEngineAppend) {
     receive_entries(message, now);
   } else {
-    carry_out(coney_engine_receive(engine_, now, &message, nullptr), {}, now);
+    carry_out(coney_engine_receive(engine_, clock_.at(now), &message, nullptr), {}, now);
   }
   received_ = nullptr;
   if (message.kind == kEngineAppendResult) ask_successor(message, now);
   if (message.kind == kEngineAppendResult && message.commit != 0) hear_promise(message, now);
   calm_down();
-}
-
-// Each at a time of its own, or they would take each other's votes.
-void RaftGroup::lost(MemberId member, Milliseconds now) {
-  heard_by_.erase(member);
-  copying_.erase(member);
-  if (leads() || leader() != member || member == MemberId{}) return;
-  heard_ = 0;
-  stands_at_ = now + 1 + (options_.seed ^ (term() * 0x9E3779B9u)) % kSpread;
-  hurry(kHurry);
-}
-
-// Less with each attempt: a vote takes as long as disks do.
-void RaftGroup::hurry(unsigned election) {
-  hurry_ = std::min(election, options_.election);
-  coney_engine_set_election(engine_, hurry_);
-}
-
-// Somebody leads, and may be waited for again.
-void RaftGroup::calm_down() {
-  if (hurry_ == 0 || (!leads() && heard_ == 0)) return;
-  hurry_ = 0;
-  stands_at_ = UINT64_MAX;
-  coney_engine_set_election(engine_, options_.election);
 }
 
 // To the engine somebody asks for it who may: the leader, or nobody while there is none.
@@ -160,7 +136,7 @@ void RaftGroup::stand(Milliseconds now) {
   asked.index = last();
   asked.index_term = term_of(last());
   asked.peer = static_cast<std::uint64_t>(leader());
-  carry_out(coney_engine_receive(engine_, now, &asked, nullptr), {}, now);
+  carry_out(coney_engine_receive(engine_, clock_.at(now), &asked, nullptr), {}, now);
 }
 
 // The engine takes an entry below its log for one that it does not have, and notes the first of a
@@ -181,7 +157,7 @@ void RaftGroup::receive_entries(RaftMessage message, Milliseconds now) {
     rest = rest.subspan(count);
     message.entries = static_cast<unsigned>(part.size());
     const auto entries = for_engine(part);
-    carry_out(coney_engine_receive(engine_, now, &message, entries.data()), part, now);
+    carry_out(coney_engine_receive(engine_, clock_.at(now), &message, entries.data()), part, now);
     if (part.empty()) return;
     message.index += part.size();
     message.index_term = part.back().term;
@@ -211,10 +187,13 @@ void RaftGroup::hear_leader(RaftMessage& message, Milliseconds now) {
     const bool another = message.term > term() || message.from != leader();
     said_ = another ? message.said : std::max(said_, message.said);
     heard_ = now;
+    early_request_.reset();
+    shared_ = message.shared;
+    clock_.set_slowdown(message.rests ? options_.slowdown : 1, now);
   }
   if (message.kind == kEngineAppendResult && message.term == term() && leads())
     heard_by_[message.from] = std::max(heard_by_[message.from], message.said);
-  const bool silent = !leads() && now - heard_ >= options_.election;
+  const bool silent = !leads() && now - heard_ >= patience();
   if (message.kind == kEngineVoteRequest && silent && keeps(RaftRule::kAskedVotes))
     message.disrupt = true;
 }
@@ -222,14 +201,14 @@ void RaftGroup::hear_leader(RaftMessage& message, Milliseconds now) {
 // Before it stopped it may have promised a leader not to elect another.
 // And who has lost the leader may be the only one.
 bool RaftGroup::breaks_promise(const RaftMessage& message, Milliseconds now) const {
-  const bool hears_leader = leads() || (hurry_ == 0 && now - heard_ < options_.election);
+  const bool hears_leader = leads() || (hurry_ == 0 && now - heard_ < patience());
   if (message.kind == kEngineVoteRequest && message.rejected != 0 && hears_leader) return true;
   return message.kind == kEngineVoteRequest && !message.disrupt && keeps(RaftRule::kLease) &&
          now - started_ < options_.election;
 }
 
 bool RaftGroup::leads_alone(Milliseconds now) const {
-  if (!leads_surely()) return false;
+  if (!leads_surely() || rests()) return false;
   if (!keeps(RaftRule::kLease)) return true;
   // Whoever was told to take the lead may still do so, unless it lacks an entry by now.
   if (coney_engine_transferring(engine_) || (handed_over_ != 0 && applied_ <= handed_over_))
@@ -246,17 +225,6 @@ bool RaftGroup::leads_alone(Milliseconds now) const {
   return bound > voters / 2;
 }
 
-void RaftGroup::tick(Milliseconds now) {
-  if (now >= stands_at_) {
-    stands_at_ = UINT64_MAX;
-    stand(now);
-  }
-  carry_out(coney_engine_timeout(engine_, now), {}, now);
-  if (leads() && !coney_engine_transferring(engine_) && handed_over_ == last())
-    submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
-  calm_down();
-}
-
 std::optional<RaftIndex> RaftGroup::submit(Payload operations, Milliseconds now) {
   if (!leads()) return std::nullopt;
   const RaftIndex index = last() + 1;
@@ -266,33 +234,12 @@ std::optional<RaftIndex> RaftGroup::submit(Payload operations, Milliseconds now)
 }
 
 int RaftGroup::submit_entry(RaftEntry entry, Milliseconds now) {
+  stay_awake(now);
   const Given given(&entry, 1);
   const auto entries = for_engine(given);
-  const int error = coney_engine_submit(engine_, now, entries.data(), 1);
+  const int error = coney_engine_submit(engine_, clock_.at(now), entries.data(), 1);
   if (error != kEngineRefused) carry_out(error, given, now);
   return error;
-}
-
-// As the engine's heartbeats, which come later.
-void RaftGroup::tell_commit(Milliseconds now) {
-  if (!leads()) return;
-  for (const Member& member : members_) {
-    const auto id = static_cast<std::uint64_t>(member.id);
-    const RaftIndex match = member.id == self_ ? 0 : coney_engine_match(engine_, id);
-    if (match == 0 || term_of(match) == 0) continue;
-    RaftIndex& told = told_[member.id];
-    if (std::min(match, commit_) <= told) continue;
-    told = std::min(match, commit_);
-    RaftMessage heartbeat{};
-    heartbeat.kind = kEngineAppend;
-    heartbeat.peer = id;
-    heartbeat.term = term();
-    heartbeat.index = match;
-    heartbeat.index_term = term_of(match);
-    heartbeat.commit = commit_;
-    heartbeat.from = self_;
-    send(std::move(heartbeat), now);
-  }
 }
 
 void RaftGroup::logged(std::uint64_t records, Milliseconds now) {
@@ -306,7 +253,7 @@ void RaftGroup::logged(std::uint64_t records, Milliseconds now) {
   for (; !unsynced_.empty() && unsynced_.front().record <= synced_; unsynced_.pop_front())
     reached = std::max(reached, unsynced_.front().last);
   if (reached > coney_engine_stored(engine_))
-    carry_out(coney_engine_persisted(engine_, now, reached), {}, now);
+    carry_out(coney_engine_persisted(engine_, clock_.at(now), reached), {}, now);
 }
 
 void RaftGroup::say_again(Milliseconds now) {
@@ -315,20 +262,11 @@ void RaftGroup::say_again(Milliseconds now) {
   const RaftIndex needed = std::min(needed_from(), applied_);
   const auto trailing =
       static_cast<unsigned>(std::max<RaftIndex>(options_.trailing, applied_ - needed));
-  RaftSnapshot snapshot{applied_, snapshot_.term, members_index_, members_, nullptr};
-  if (applied_ > snapshot_.index) {
-    snapshot.term = at(applied_).term;
-    const auto members = coney::for_engine(members_);
-    const coney_engine_snapshot taken = coney::for_engine(snapshot, members);
-    carry_out(coney_engine_compacted(engine_, now, &taken, trailing), {}, now);
-    snapshot_ = snapshot;
-  }
-  snapshot.state = machine_.state();
+  if (applied_ > snapshot_.index) forget_applied(trailing, now);
+  RaftSnapshot snapshot{applied_, snapshot_.term, members_index_, members_, machine_.state()};
   if (applied_ > 0) write(StateRecord{std::move(snapshot)});
   for (RaftIndex index = applied_ + 1; index <= last(); ++index)
     write(EntryRecord{index, commit_, at(index)});
-  if (applied_ <= trailing) return;  // as the engine does
-  for (; first_ <= applied_ - trailing; ++first_) entries_.pop_front();
 }
 
 RaftIndex RaftGroup::match(MemberId member) const {
@@ -346,6 +284,10 @@ void RaftGroup::carry_out(int error, Given given, Milliseconds now) {
   if (error != 0) throw std::runtime_error("the Raft engine failed");
   const unsigned flags = coney_engine_flags(engine_);
   assert(!(flags & kEngineSnapshot));  // it never gets to see a state
+  if (flags & (kEngineVote | kEngineRole)) {
+    clock_.set_slowdown(1, now);
+    used_at_ = now;
+  }
   if (flags & kEngineVote) {
     write(VoteRecord{term(), MemberId{coney_engine_vote(engine_)}});
     vote_record_ = written_;
@@ -383,7 +325,7 @@ void RaftGroup::log_entries(Given given) {
   }
   for (RaftIndex index = first; index <= last(); ++index) {
     write(EntryRecord{index, commit_, at(index)});
-    if (at(index).payload) fresh_bytes_ += at(index).payload->size();
+    logged_bytes_ += at(index).payload->size();
   }
   unsynced_.push_back({written_, last()});
 }
@@ -400,12 +342,29 @@ void RaftGroup::apply(Milliseconds now) {
   }
   // With nobody else there to ask for them.
   if (members_.size() == 1 && applied_ >= first_ + kKeptAlone) return forget_applied(0, now);
-  if (fresh_bytes_ > options_.kept) forget_too_much(now);
+  if (logged_bytes_ > too_much_forgotten_at_ + options_.kept) forget_too_much(now);
+  if (options_.kept_when_shared != 0 && (logged_bytes_ > shared_forgotten_at_ + options_.kept_when_shared || rests()))
+    forget_shared(now);
+}
+
+RaftIndex RaftGroup::shared() const {
+  if (!leads()) return std::min(shared_, applied_);
+  RaftIndex least = applied_;
+  for (const Member& member : members_) least = std::min(least, match(member.id));
+  return least;
+}
+
+// Nobody will ask for them, whoever leads. The last one stays: the next entry is told by it.
+void RaftGroup::forget_shared(Milliseconds now) {
+  const RaftIndex last_shared = std::min(shared(), needed_from());
+  if (last_shared <= first_) return;
+  shared_forgotten_at_ = logged_bytes_;
+  forget_applied(static_cast<unsigned>(applied_ - last_shared + 1), now);
 }
 
 // Entries may be as large as what came in a turn.
 void RaftGroup::forget_too_much(Milliseconds now) {
-  fresh_bytes_ = 0;
+  too_much_forgotten_at_ = logged_bytes_;
   const RaftIndex needed = needed_from();
   unsigned trailing = 0;
   std::size_t bytes = 0;
@@ -439,7 +398,7 @@ void RaftGroup::forget_applied(unsigned trailing, Milliseconds now) {
   for (; first_ + trailing <= applied_; ++first_) entries_.pop_front();
   const auto members = coney::for_engine(members_);
   const coney_engine_snapshot taken = coney::for_engine(snapshot_, members);
-  carry_out(coney_engine_compacted(engine_, now, &taken, trailing), {}, now);
+  carry_out(coney_engine_compacted(engine_, clock_.at(now), &taken, trailing), {}, now);
 }
 
 void RaftGroup::members_committed(RaftIndex index, const RaftEntry& entry, Milliseconds now) {
@@ -447,7 +406,7 @@ void RaftGroup::members_committed(RaftIndex index, const RaftEntry& entry, Milli
   members_index_ = index;
   const auto list = coney::for_engine(members_);
   const coney_engine_members members{list.data(), static_cast<unsigned>(list.size()), index};
-  carry_out(coney_engine_members_committed(engine_, now, &members), {}, now);
+  carry_out(coney_engine_members_committed(engine_, clock_.at(now), &members), {}, now);
 }
 
 // --- messages ------------------------------------------------------------------------------------
@@ -462,6 +421,10 @@ void RaftGroup::send(RaftMessage message, Milliseconds now) {
   message.said = message.kind == kEngineAppendResult ? said_ : now;
   if (message.kind == kEngineVoteRequest && hurry_ != 0)
     message.rejected = 1;  // it has no other use
+  const bool is_vote = message.kind == kEngineVoteRequest || message.kind == kEngineVoteResult;
+  const bool answers_beat =
+      message.kind == kEngineAppendResult && received_ && received_->overtakes;
+  message.overtakes = message.overtakes || is_vote || answers_beat;
   fill(message);
   const bool refused = message.kind == kEngineVoteResult && message.pre_vote && !message.granted;
   // The engine repeats the candidate's term: who has the longest log would never learn a higher
@@ -475,9 +438,13 @@ void RaftGroup::send(RaftMessage message, Milliseconds now) {
 
 void RaftGroup::fill(RaftMessage& message) {
   if (message.kind == kEngineAppend) {
+    message.shared = shared();
+    message.rests = rests();
     if (message.entries == 0) return;
     if (message.index + 1 < first_ || message.index + message.entries > last())
-      throw std::runtime_error("the Raft engine sends entries that are not there");
+      throw std::runtime_error(
+          fmt::format("the Raft engine sends {} entries behind {}, and {} to {} are there",
+                      message.entries, message.index, first_, last()));
     const auto from = entries_.begin() + static_cast<std::ptrdiff_t>(message.index + 1 - first_);
     message.list.assign(from, from + message.entries);
   } else if (message.kind == kEngineInstall && keeps(RaftRule::kInstall)) {

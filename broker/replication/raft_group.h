@@ -20,6 +20,8 @@
 #include <utility>
 #include <vector>
 
+#include "broker/fifo.h"
+#include "broker/replication/engine_clock.h"
 #include "broker/replication/raft_rules.h"
 #include "broker/replication/raft_types.h"
 #include "persistence/groups/group_recovery.h"
@@ -50,6 +52,14 @@ struct RaftOptions {
   std::size_t kept = std::size_t{4} << 20;  // bytes of them, when they are more than in_flight
   // And while a member gets the state: what comes after that has to be there when it is done.
   std::size_t kept_for_copies = std::size_t{256} << 20;
+  // Entries that every member has are forgotten after so many bytes; 0: they are kept like others.
+  std::size_t kept_when_shared = 0;
+  // A leader that has had nothing to do for so long lets its group rest; 0: never. That it is gone
+  // the others then learn from lost(), or `slowdown` times later than they would.
+  unsigned rest_after = 0;
+  unsigned slowdown = 10;
+  // The same on all members, and another for each group: says who follows a leader that is lost.
+  unsigned succession = 0;
   unsigned seed = 1;
   RaftRules rules;
 };
@@ -72,9 +82,12 @@ class RaftGroup {
 
   void receive(RaftMessage message, Milliseconds now);
   void tick(Milliseconds now);
-  Milliseconds next_tick() const {
-    return std::min<Milliseconds>(coney_engine_next_timeout(engine_), stands_at_);
-  }
+  Milliseconds next_tick() const;
+  // Leader only: there is something to do. A leader that rests does not lead alone.
+  void stay_awake(Milliseconds now);
+  bool rests() const { return clock_.slowdown() != 1; }
+  // In place of RaftOptions::kept.
+  void keep_at_most(std::size_t bytes) { options_.kept = bytes; }
 
   // The link to a member has ended: a leader that is gone is not waited for, and what is gone has
   // promised nothing.
@@ -137,6 +150,8 @@ class RaftGroup {
 
   bool keeps(RaftRule rule) const { return options_.rules.keeps(rule); }
   const RaftEntry& at(RaftIndex index) const { return entries_[index - first_]; }
+  // With a leader that says nothing.
+  Milliseconds patience() const { return Milliseconds{options_.election} * clock_.slowdown(); }
   void stand_alone(GroupStart& start);
   void start_engine(RaftTerm term, MemberId vote, const RaftSnapshot& snapshot, Given entries,
                     Milliseconds now);
@@ -152,14 +167,22 @@ class RaftGroup {
   void forget_applied(unsigned trailing, Milliseconds now);
   void forget_too_much(Milliseconds now);
   RaftIndex needed_from();
-  void hurry(unsigned election);
-  void calm_down();
+  void forget_shared(Milliseconds now);
+  RaftIndex shared() const;
   void members_committed(RaftIndex index, const RaftEntry& entry, Milliseconds now);
 
   void receive_entries(RaftMessage message, Milliseconds now);
   void clip(RaftMessage& message) const;
   bool is_stale(const RaftMessage& message) const;
   void hear_leader(RaftMessage& message, Milliseconds now);
+
+  // raft_timing.cc
+  void hurry(unsigned election);
+  void calm_down();
+  void hear_candidate(const RaftMessage& request, Milliseconds now);
+  void look_at_members(Milliseconds now);
+  void beat(MemberId to, Milliseconds now);
+  void beat_all(Milliseconds now);
 
   // raft_install.cc
   bool lacks(const RaftMessage& state) const;
@@ -187,6 +210,7 @@ class RaftGroup {
   RaftOptions options_;
   GroupMachine& machine_;
   coney_engine* engine_ = nullptr;
+  EngineClock clock_;
   RaftOutput output_;
 
   std::deque<RaftEntry> entries_;  // from first_ on
@@ -202,10 +226,17 @@ class RaftGroup {
   std::uint64_t synced_ = 0;
   std::uint64_t vote_record_ = 0;  // the last with term and vote
   std::deque<Unsynced> unsynced_;
-  std::deque<Held> held_;
+  Fifo<Held> held_;
 
-  std::size_t fresh_bytes_ = 0;  // of entries since too much was forgotten
+  std::uint64_t logged_bytes_ = 0;  // of entries, ever
+  std::uint64_t too_much_forgotten_at_ = 0, shared_forgotten_at_ = 0;  // at so many of them
 
+  RaftIndex shared_ = 0;  // as the leader has said
+
+  Milliseconds used_at_ = 0;   // while it leads: see stay_awake()
+  Milliseconds looks_at_ = 0;  // the same, of look_at_members()
+  // Of a member that has lost the leader before this one did.
+  std::unique_ptr<RaftMessage> early_request_;
   const Milliseconds started_;
   Milliseconds heard_ = 0;  // when a leader of the present term last said something
   Milliseconds said_ = 0;   // its clock then

@@ -77,7 +77,8 @@ void RaftGroup::finish_install(Milliseconds now) {
   heard.index_term = snapshot_.term;
   start_engine(term(), MemberId{coney_engine_vote(engine_)}, snapshot_, {}, now);
   // The leader is told, as if it had asked.
-  if (heard.peer != 0) carry_out(coney_engine_receive(engine_, now, &heard, nullptr), {}, now);
+  if (heard.peer != 0)
+    carry_out(coney_engine_receive(engine_, clock_.at(now), &heard, nullptr), {}, now);
 }
 
 // What it was promised is committed, although who leads now may not know that yet, and could not

@@ -65,7 +65,7 @@ RaftGroup::Step RaftGroup::promote(MemberId member, Milliseconds now) {
   const auto id = static_cast<std::uint64_t>(member);
   if (coney_engine_catching_up(engine_, id)) return Step::kNotNow;
   if (!coney_engine_caught_up(engine_, id)) {
-    carry_out(coney_engine_catch_up(engine_, now, id), {}, now);
+    carry_out(coney_engine_catch_up(engine_, clock_.at(now), id), {}, now);
     // The engine looks at how far it is when it has got something more.
     submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
     return Step::kTaken;
@@ -94,7 +94,8 @@ bool RaftGroup::submit_members(const Members& members, Milliseconds now) {
 }
 
 bool RaftGroup::transfer(MemberId to, Milliseconds now) {
-  const int error = coney_engine_transfer(engine_, now, static_cast<std::uint64_t>(to));
+  stay_awake(now);
+  const int error = coney_engine_transfer(engine_, clock_.at(now), static_cast<std::uint64_t>(to));
   if (error == kEngineRefused) return false;
   handed_over_ = last();
   successor_ = to;

@@ -17,6 +17,10 @@ struct RaftMessage : coney_engine_message {
   std::vector<RaftEntry> list;  // kEngineAppend: as many as `entries` says
   Members members;              // kEngineInstall, as is `state`
   Payload state;
+  RaftIndex shared = 0;  // kEngineAppend: every member has the entries up to here
+  bool rests = false;    // kEngineAppend: the next heartbeat comes much later
+  // It is small, and is to pass whatever large is on its way to the same node.
+  bool overtakes = false;
 };
 
 }  // namespace coney

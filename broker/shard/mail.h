@@ -19,6 +19,7 @@
 #include "broker/stats/unacked_list.h"
 #include "broker/storage/storage_mail.h"
 #include "broker/topology/topology.h"
+#include "persistence/groups/payload.h"
 
 namespace coney {
 
@@ -180,13 +181,13 @@ struct PeerLinkMail {
 };
 struct PeerBatchMail {
   NodeNumber node{};
-  std::string batch;
+  Payload batch;
 };
 // Of a replicated queue that lives on another shard than other nodes think.
 struct GroupForwardMail {
   NodeNumber from{};
   StoredQueueId queue{};
-  std::string message;
+  Payload message;
 };
 
 // From who is no shard, for one of another node.

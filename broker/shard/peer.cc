@@ -12,11 +12,27 @@
 namespace coney {
 namespace {
 
-constexpr std::size_t kLargeBatch = std::size_t{16} << 20;  // leaves before the turn ends
+// The other node works on one while the next ones come, and has it in its cache.
+constexpr std::size_t kFullBatch = std::size_t{96} << 10;
 
 }  // namespace
 
 // ---- what leaves ----
+
+PeerWriter& Peer::batch_for(Batches& batches, ShardId to) {
+  const auto shard = static_cast<std::uint8_t>(static_cast<std::uint16_t>(to));
+  PeerWriter& batch = batches.try_emplace(shard, self_).first->second;
+  if (batch.empty()) batch.begin(static_cast<std::uint8_t>(index_of(shard_.id())), shard);
+  return batch;
+}
+
+template <typename... What>
+void Peer::write(ShardId to, What&&... what) {
+  if (!connected_) return;
+  PeerWriter& batch = batch_for(outgoing_, to);
+  write_peer_mail(batch, std::forward<What>(what)...);
+  if (batch.size() >= kFullBatch && open_parts_ == 0) full_.push_back(batch.take_parcel());
+}
 
 struct Peer::Posting {
   Peer& peer;
@@ -74,7 +90,7 @@ struct Peer::Posting {
   void operator()(TransactionMail&& mail) {
     if (!mail.begin) peer.parts_.insert(mail.id);
     if (!peer.connected_) return peer.end_questions();
-    peer.in_part_ = mail.begin;
+    peer.open_parts_ += mail.begin ? 1 : -1;
     peer.write(to, mail);
   }
   // Its part there has a transaction of its own.
@@ -112,17 +128,11 @@ void Peer::post(ShardId to, Mail&& mail) {
 }
 
 // Each node has a replicated queue on the shard that its stored id says.
-void Peer::post(const GroupMail& mail) {
-  write(shard_of(node_, shard_of_replicated(mail.queue, shards_)), mail);
-}
-
-void Peer::write(ShardId to, const PeerMail& mail) {
-  if (!connected_) return;
-  const auto shard = static_cast<std::uint8_t>(static_cast<std::uint16_t>(to));
-  PeerWriter& batch = outgoing_.try_emplace(shard, self_).first->second;
-  if (batch.empty()) batch.begin(static_cast<std::uint8_t>(index_of(shard_.id())), shard);
-  write_peer_mail(batch, mail);
-  if (batch.size() >= kLargeBatch && !in_part_) links_.send(node_, batch.take());
+void Peer::post(StoredQueueId queue, const GroupMessage& message) {
+  const ShardId to = shard_of(node_, shard_of_replicated(queue, shards_));
+  const auto* raft = std::get_if<RaftMessage>(&message);
+  if (!raft || !raft->overtakes) return write(to, queue, message);
+  if (connected_) write_peer_mail(batch_for(overtaking_, to), queue, message);
 }
 
 void Peer::limit(const DeliverMail& mail) {
@@ -133,13 +143,17 @@ void Peer::limit(const DeliverMail& mail) {
 }
 
 void Peer::end_turn() {
-  in_part_ = false;
+  open_parts_ = 0;
   if (!readers_.empty()) give_back_room();
   if (!held_credit_.empty() && shard_.alarm_.empty()) {
     for (const auto& [to, credit] : std::exchange(held_credit_, {})) write(to, credit);
   }
   for (auto& [shard, batch] : outgoing_) {
-    if (!batch.empty()) links_.send(node_, batch.take());
+    if (!batch.empty()) full_.push_back(batch.take_parcel());
+  }
+  if (!full_.empty()) links_.send(node_, std::exchange(full_, {}));
+  for (auto& [shard, batch] : overtaking_) {
+    if (!batch.empty()) links_.overtake(node_, batch.take_parcel());
   }
 }
 
@@ -204,8 +218,10 @@ void Peer::block(ConnectionId connection) {
 struct Peer::Receiving {
   Peer& peer;
   const ShardId from;
+  const Payload& batch;
 
   // For queues here.
+  void operator()(PublishMail& mail) { peer.shard_.handle_publish(mail); }
   void operator()(PeerCall& call) { peer.ask(from, std::move(call)); }
   void operator()(PeerRequest& request) {
     const auto then = [&peer = peer, from = from, number = request.number,
@@ -263,7 +279,7 @@ struct Peer::Receiving {
         });
   }
 
-  void operator()(GroupMail& mail) { peer.shard_.groups().receive(peer.node_, std::move(mail)); }
+  void operator()(GroupMail& mail) { peer.shard_.groups().receive(peer.node_, mail, batch); }
 
   // For clients here.
   void operator()(PeerAnswer& mail) {
@@ -315,12 +331,12 @@ struct Peer::Receiving {
   void handle(Mail mail) { peer.shard_.handle(mail); }
 };
 
-void Peer::receive(std::string_view batch) {
-  if (!connected_ || batch.size() < 2) return;
-  const ShardId from = shard_of(node_, static_cast<std::uint8_t>(batch[0]));
-  PeerReader reader(batch.substr(2), self_);
+void Peer::receive(const Payload& batch) {
+  if (!connected_ || batch->size() < 2) return;
+  const ShardId from = shard_of(node_, static_cast<std::uint8_t>(batch->front()));
+  PeerReader reader(batch->substr(2), self_);
   PeerMail mail;
-  while (read_peer_mail(reader, mail)) std::visit(Receiving{*this, from}, mail);
+  while (read_peer_mail(reader, mail)) std::visit(Receiving{*this, from, batch}, mail);
   if (reader.ok()) return;
   log::error(log::Category::kDefault, "mail of another node cannot be read: run the newer program");
 }
@@ -399,6 +415,8 @@ void Peer::lost() {
   set_alarm({});
   limited_.clear();
   outgoing_.clear();
+  overtaking_.clear();
+  full_.clear();
   held_credit_.clear();
   end_publishes();
   end_questions();

@@ -43,11 +43,11 @@ class Peer {
   void block(ConnectionId connection);
 
   void post(ShardId to, Mail&& mail);
-  void post(const GroupMail& mail);
+  void post(StoredQueueId queue, const GroupMessage& message);
   // The end of a turn: what was posted leaves.
   void end_turn();
-  // What one of its shards has sent in one turn.
-  void receive(std::string_view batch);
+  // What one of its shards has sent at once.
+  void receive(const Payload& batch);
 
  private:
   struct Posting;    // one function per kind of mail that leaves
@@ -86,7 +86,11 @@ class Peer {
     std::map<ChannelNumber, Prefetch> prefetches{};
   };
 
-  void write(ShardId to, const PeerMail& mail);
+  using Batches = std::map<std::uint8_t, PeerWriter>;  // by its shard
+
+  PeerWriter& batch_for(Batches& batches, ShardId to);
+  template <typename... What>
+  void write(ShardId to, What&&... what);
   void limit(const DeliverMail& mail);
   void give_back_room();
   void subscribe(ShardId to, const SubscribeCall& call);
@@ -104,8 +108,9 @@ class Peer {
   const NodeNumber self_, node_;
   bool connected_ = false;
   unsigned shards_ = 1;
-  std::uint64_t session_ = 0;                    // grows when the node is lost
-  std::map<std::uint8_t, PeerWriter> outgoing_;  // by its shard
+  std::uint64_t session_ = 0;  // grows when the node is lost
+  Batches outgoing_, overtaking_;
+  std::vector<Parcel> full_;  // batches of this turn
 
   // ---- of clients here ----
   OpenPublishes publishes_;
@@ -126,8 +131,8 @@ class Peer {
   std::set<std::pair<QueueId, QueuePosition>> gets_;
   // Deliveries that count against a channel's global prefetch.
   std::map<std::pair<QueueId, QueuePosition>, Limited> limited_;
-  TxId part_{};           // that is being received
-  bool in_part_ = false;  // that is being sent, in one batch
+  TxId part_{};         // that is being received
+  int open_parts_ = 0;  // that are being sent, each in one batch
   // Of publishers there, until there is memory or disk for more.
   std::vector<std::pair<ShardId, PublishCreditMail>> held_credit_;
 };

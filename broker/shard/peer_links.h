@@ -1,8 +1,9 @@
 #pragma once
 // How shards reach those of other nodes.
 
-#include <string>
+#include <vector>
 
+#include "broker/message/parcel.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {
@@ -11,7 +12,9 @@ class PeerLinks {
  public:
   virtual ~PeerLinks() = default;
   // Any thread. Batches of one shard for one other arrive in order, or the link is lost.
-  virtual void send(NodeNumber to, std::string batch) = 0;
+  virtual void send(NodeNumber to, std::vector<Parcel> batches) = 0;
+  // A small one that does not wait for those.
+  virtual void overtake(NodeNumber to, Parcel batch) = 0;
   virtual bool is_connected(NodeNumber node) const = 0;
 };
 

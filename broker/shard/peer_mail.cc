@@ -1,6 +1,9 @@
 #include "broker/shard/peer_mail.h"
 
+#include <boost/mp11/algorithm.hpp>
+
 #include "broker/queue/peer_parts.h"
+#include "broker/replication/group_coding.h"
 
 namespace coney {
 
@@ -127,14 +130,43 @@ void visit_parts(auto& fields, Part<PeerSlice> auto& one) {
   fields(one.slice);
 }
 
-void visit_parts(auto& fields, Part<GroupMail> auto& one) {
+// Its length has a fixed size, because it is filled in afterwards.
+void visit_parts(PeerReader& fields, GroupMail& one) {
   fields(one.queue);
-  fields(one.message);
+  const std::string_view length = fields.take(sizeof(std::uint32_t));
+  if (fields.ok()) one.message = fields.take(encoding::load<std::uint32_t>(length.data()));
+}
+
+template <typename Kind>
+constexpr std::uint8_t kPlaceOf = boost::mp11::mp_find<PeerMail, Kind>::value;
+
+void write_peer_mail(PeerWriter& to, StoredQueueId queue, const GroupMessage& message) {
+  to(kPlaceOf<GroupMail>);
+  to(queue);
+  char* const length = to.bytes().skip(sizeof(std::uint32_t));
+  const std::size_t before = to.size();
+  write_group_message(to.bytes(), message);
+  encoding::store(length, static_cast<std::uint32_t>(to.size() - before));
+}
+
+[[gnu::flatten]] void write_peer_mail(PeerWriter& to, const PublishMail& mail) {
+  to(kPlaceOf<PublishMail>);
+  to(mail);
+}
+
+[[gnu::flatten]] void write_peer_mail(PeerWriter& to, const DeliverMail& mail) {
+  to(kPlaceOf<DeliverMail>);
+  to(mail);
 }
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail) {
+  assert(!std::holds_alternative<GroupMail>(mail));
   to(static_cast<std::uint8_t>(mail.index()));
-  std::visit([&to](const auto& one) { to(one); }, mail);
+  std::visit(
+      [&to]<typename Kind>(const Kind& one) {
+        if constexpr (!std::is_same_v<Kind, GroupMail>) to(one);
+      },
+      mail);
 }
 
 bool read_peer_mail(PeerReader& from, PeerMail& into) {

@@ -8,6 +8,7 @@
 
 #include "broker/ids.h"
 #include "broker/queue/peer_fields.h"
+#include "broker/replication/group_message.h"
 #include "broker/shard/mail.h"
 
 namespace coney {
@@ -66,7 +67,7 @@ struct PeerPartEnded {
 // About a replicated queue, whose parts have different ids on each node.
 struct GroupMail {
   StoredQueueId queue{};
-  std::string message;  // of group_coding.h
+  std::string_view message;  // of group_coding.h, in the batch that it was read from
 };
 
 // The place in this list says on the way what it is: new ones come last.
@@ -78,6 +79,11 @@ using PeerMail =
                  PeerBrowse, PeerSlice, PeerPrefetch, GroupMail>;
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail);
+// The same for what there is most of, without making a PeerMail of it first.
+void write_peer_mail(PeerWriter& to, const PublishMail& mail);
+void write_peer_mail(PeerWriter& to, const DeliverMail& mail);
+// Is read as a GroupMail.
+void write_peer_mail(PeerWriter& to, StoredQueueId queue, const GroupMessage& message);
 // The next one. False: there is none, or it cannot be read; then the rest cannot either.
 bool read_peer_mail(PeerReader& from, PeerMail& into);
 

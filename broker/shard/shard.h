@@ -219,6 +219,7 @@ class Shard final : public QueueHost, private StorageHost {
 
   // Mail: shard_mail.cc
   void handle(Mail& mail);
+  void handle_publish(PublishMail& mail);
   void handle_call(QueueCallMail& mail);
   void handle_request(PublishRequestMail& mail);
   void wait_for(QueueId queue, Mail mail);

@@ -53,8 +53,8 @@ void ShardGroups::put(StoredQueueId stored, QueueId queue) {
   last_ = std::max(last_, stored);
   std::vector<Early> others;
   for (Early& each : std::exchange(early_, {})) {
-    if (each.mail.queue == stored) {
-      hand_on(queue, each.from, each.mail);
+    if (each.queue == stored) {
+      hand_on(queue, each.from, *each.message, each.message);
     } else {
       others.push_back(std::move(each));
     }
@@ -63,22 +63,23 @@ void ShardGroups::put(StoredQueueId stored, QueueId queue) {
 }
 
 void ShardGroups::send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) {
-  shard_.peer(to).post(GroupMail{queue, encode_group_message(message)});
+  shard_.peer(to).post(queue, message);
 }
 
-void ShardGroups::receive(NodeNumber from, GroupMail mail) {
+void ShardGroups::receive(NodeNumber from, const GroupMail& mail, const Payload& batch) {
   const auto queue = queues_.find(mail.queue);
-  if (queue != queues_.end()) return hand_on(queue->second, from, mail);
+  if (queue != queues_.end()) return hand_on(queue->second, from, mail.message, batch);
   if (const auto shard = elsewhere_.find(mail.queue); shard != elsewhere_.end()) {
-    return shard_.post(shard->second, GroupForwardMail{from, mail.queue, std::move(mail.message)});
+    return shard_.post(shard->second, GroupForwardMail{from, mail.queue, batch.part(mail.message)});
   }
   if (mail.queue <= last_) return;  // it is gone
   if (early_.size() >= kMostEarly) early_.erase(early_.begin(), early_.begin() + kMostEarly / 2);
-  early_.push_back({from, std::move(mail)});
+  early_.push_back({from, mail.queue, batch.part(mail.message)});
 }
 
-void ShardGroups::hand_on(QueueId id, NodeNumber from, const GroupMail& mail) {
-  auto message = decode_group_message(mail.message);
+void ShardGroups::hand_on(QueueId id, NodeNumber from, std::string_view bytes,
+                          const Payload& batch) {
+  auto message = decode_group_message(bytes, batch);
   Queue* queue = shard_.find(id);
   if (queue && message) return queue->receive(from, std::move(*message));
   if (queue) log::error(log::Category::kDefault, "another node speaks of a queue in a newer way");

@@ -22,7 +22,7 @@ class ShardGroups final : public GroupLinks {
   // It lives on another shard of this node.
   void put_elsewhere(StoredQueueId stored, ShardId shard) { elsewhere_[stored] = shard; }
   void forget_elsewhere(StoredQueueId stored) { elsewhere_.erase(stored); }
-  void receive(NodeNumber from, GroupMail mail);
+  void receive(NodeNumber from, const GroupMail& mail, const Payload& batch);
   void link_changed(NodeNumber node, bool is_linked);
 
   // ---- GroupLinks ----
@@ -31,16 +31,14 @@ class ShardGroups final : public GroupLinks {
   const std::set<NodeNumber>& nodes() const override { return nodes_; }
   MemberId member_of(NodeNumber node) const override;
   bool is_drained(NodeNumber node) const override;
+  std::size_t group_count() const override { return std::max<std::size_t>(queues_.size(), 1); }
   bool has_lost() const override;
   bool is_lost(MemberId member) const override;
   void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) override;
 
  private:
-  struct Early {
-    NodeNumber from{};
-    GroupMail mail;
-  };
-  void hand_on(QueueId queue, NodeNumber from, const GroupMail& mail);
+  using Early = GroupForwardMail;
+  void hand_on(QueueId queue, NodeNumber from, std::string_view bytes, const Payload& batch);
 
   Shard& shard_;
   std::set<NodeNumber> nodes_;

@@ -27,24 +27,7 @@ struct Shard::MailHandler {
 
   // ---- for a queue ----
 
-  void operator()(PublishMail& mail) {
-    const std::uint64_t bytes = mail.message->size();
-    bool behind = false;
-    // A queue that is gone has taken the message as well as one that was deleted right after.
-    PublishOutcome outcome = PublishOutcome::kTaken;
-    if (Queue* queue = shard.find(mail.queue)) {
-      if (queue->restoring()) return shard.wait_for(mail.queue, std::move(mail));
-      queue->count_publish();
-      outcome = queue->publish(std::move(mail.message), mail.id, mail.body);
-      behind = queue->behind();
-    }
-    const ConnectionId publisher = mail.id.connection;
-    if (!publisher.valid()) return;
-    shard.add_credit(publisher, bytes, behind);
-    if (mail.id.sequence == 0 || outcome == PublishOutcome::kLater) return;
-    shard.post(publisher.shard,
-               ConfirmMail{.first = mail.id, .accepted = outcome == PublishOutcome::kTaken});
-  }
+  void operator()(PublishMail& mail) { shard.handle_publish(mail); }
 
   // The queue's records are handed to the log before the answer leaves, so that what the source
   // logs because of it comes behind them.
@@ -172,7 +155,7 @@ struct Shard::MailHandler {
   void operator()(ForwardMail& mail) { shard.post(mail.to, std::move(mail.mail->mail)); }
   void operator()(PeerBatchMail& mail) { shard.peer(mail.node).receive(mail.batch); }
   void operator()(GroupForwardMail& mail) {
-    shard.groups().receive(mail.from, {mail.queue, std::move(mail.message)});
+    shard.groups().receive(mail.from, {mail.queue, *mail.message}, mail.message);
   }
   void operator()(PeerLinkMail& mail) {
     Peer& peer = shard.peer(mail.node);
@@ -197,6 +180,25 @@ struct Shard::MailHandler {
 
 void Shard::handle(Mail& mail) {
   std::visit(MailHandler{*this}, mail);
+}
+
+void Shard::handle_publish(PublishMail& mail) {
+  const std::uint64_t bytes = mail.message->size();
+  bool behind = false;
+  // A queue that is gone has taken the message as well as one that was deleted right after.
+  PublishOutcome outcome = PublishOutcome::kTaken;
+  if (Queue* queue = find(mail.queue)) {
+    if (queue->restoring()) return wait_for(mail.queue, std::move(mail));
+    queue->count_publish();
+    outcome = queue->publish(std::move(mail.message), mail.id, mail.body);
+    behind = queue->behind();
+  }
+  const ConnectionId publisher = mail.id.connection;
+  if (!publisher.valid()) return;
+  add_credit(publisher, bytes, behind);
+  if (mail.id.sequence == 0 || outcome == PublishOutcome::kLater) return;
+  post(publisher.shard,
+       ConfirmMail{.first = mail.id, .accepted = outcome == PublishOutcome::kTaken});
 }
 
 void Shard::handle_call(QueueCallMail& mail) {

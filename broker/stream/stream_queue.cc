@@ -133,7 +133,7 @@ bool StreamQueue::admit(const ConsumerOptions& consumer) {
 
 void StreamQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
                           QueuePosition offset, const MessageRef& message) {
-  if (member_) return deliver_to_front(key, consumer, offset, *message);
+  if (member_) return deliver_to_front(key, consumer, offset, message);
   DeliverMail mail;
   mail.consumer = key;
   mail.position = offset;

@@ -105,7 +105,7 @@ class StreamQueue final : public MemberQueue, private StreamSink {
   void join_group(QueuePlace place);
   void browse_tail(const BrowseCall& call, QueuePosition from, BrowseSlice& slice) const;
   void deliver_to_front(const ConsumerKey& key, const ConsumerOptions& consumer,
-                        QueuePosition offset, const Message& message);
+                        QueuePosition offset, const MessageRef& message);
 
   StreamCore core_;
   std::unique_ptr<QueueMember> member_;  // null: it is not replicated

@@ -75,7 +75,7 @@ std::string StreamQueue::image() const {
   if (core_.begin() != core_.end()) state.live.push_back({core_.begin(), core_.end() - 1});
   OperationWriter operations;
   operations.add(state);
-  return *operations.take();
+  return std::string(*operations.take());
 }
 
 // ---- the lead ----
@@ -142,16 +142,15 @@ void StreamQueue::credit(const FrontId& front, const CreditRequest& request) {
 }
 
 void StreamQueue::deliver_to_front(const ConsumerKey& key, const ConsumerOptions& consumer,
-                                   QueuePosition offset, const Message& message) {
-  consumer.gate->window->mailed(static_cast<std::int64_t>(message.size()));
+                                   QueuePosition offset, const MessageRef& message) {
+  consumer.gate->window->mailed(static_cast<std::int64_t>(message->size()));
   counters_.deliveries.delivered(consumer.no_ack, false);
-  member_->send(FrontConsumers::node_of(key),
-                DeliveryNotice{.position = offset,
-                               .redelivered = false,
-                               .message = StoredMessage(message).joined(),
-                               .consumer = key.number,
-                               .kept = false,
-                               .counts = {}});
+  member_->send(FrontConsumers::node_of(key), DeliveryNotice{.position = offset,
+                                                             .redelivered = false,
+                                                             .message = message,
+                                                             .consumer = key.number,
+                                                             .kept = false,
+                                                             .counts = {}});
   host_.end_turn_later(id_);
 }
 

@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "persistence/groups/payload.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {
@@ -23,9 +24,6 @@ struct Member {
   friend bool operator==(const Member&, const Member&) = default;
 };
 using Members = std::vector<Member>;
-
-// Encoded once: for the log, for the links, and to be applied.
-using Payload = std::shared_ptr<const std::string>;
 
 struct RaftEntry {
   // Copied: no entry, but messages that a member gets from another because it lacks what came

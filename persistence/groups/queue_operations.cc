@@ -7,6 +7,8 @@ namespace {
 
 enum class OperationKind : std::uint8_t { kPublish = 1, kRefuse, kSettle, kReturn, kState };
 
+constexpr std::size_t kLargeEntry = 4096;
+
 // The numbers of an operation.
 class Numbers {
  public:
@@ -160,10 +162,14 @@ std::optional<QueueOperation> read(OperationKind kind, encoding::Cursor& from) {
 }  // namespace
 
 void OperationWriter::add(const QueueOperation& operation) {
+  if (bytes_.size() > kLargeEntry)
+    bytes_.reserve(usual_ + usual_ / 8);  // growing by steps copies all twice
   std::visit([this](const auto& one) { append(bytes_, one); }, operation);
 }
 
 Payload OperationWriter::take() {
+  if (bytes_.size() > kLargeEntry) usual_ = bytes_.size();
+  if (bytes_.size() < bytes_.capacity() / 4) bytes_.shrink_to_fit();
   auto payload = std::make_shared<const std::string>(std::move(bytes_));
   bytes_.clear();
   return payload;

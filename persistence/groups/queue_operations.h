@@ -78,6 +78,7 @@ class OperationWriter {
 
  private:
   std::string bytes_;
+  std::size_t usual_ = 0;  // of the last entry that was large
 };
 
 class OperationReader {

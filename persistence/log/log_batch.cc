@@ -171,7 +171,8 @@ void LogBatch::put(StoredQueueId group, const VoteRecord& vote) {
 
 void LogBatch::put(StoredQueueId group, const EntryRecord& record) {
   const Payload& bytes = record.entry.payload;
-  const LogPayload payload{{}, bytes ? std::string_view(*bytes) : std::string_view(), bytes};
+  const LogPayload payload{
+      {}, bytes ? std::string_view(*bytes) : std::string_view(), bytes.owner()};
   char* to = start_group(RecordKind::kEntry, group, payload);
   to = store_varint(to, record.index);
   to = store_varint(to, record.commit);
@@ -184,7 +185,8 @@ void LogBatch::put(StoredQueueId group, const StateRecord& record) {
   const RaftSnapshot& snapshot = record.snapshot;
   const Payload members = encode_members(snapshot.members);
   const Payload& state = snapshot.state;
-  const LogPayload payload{*members, state ? std::string_view(*state) : std::string_view(), state};
+  const LogPayload payload{*members, state ? std::string_view(*state) : std::string_view(),
+                           state.owner()};
   char* to = start_group(RecordKind::kState, group, payload);
   to = store_varint(to, snapshot.index);
   to = store_varint(to, snapshot.term);

@@ -144,7 +144,9 @@ class LogMerge final : public LogVisitor {
     return queues_.find(queue);
   }
 
-  static Payload join(std::string_view prefix, std::string_view data) {
+  using Bytes = std::shared_ptr<const std::string>;
+
+  static Bytes join(std::string_view prefix, std::string_view data) {
     std::string bytes;
     bytes.reserve(prefix.size() + data.size());
     bytes.append(prefix).append(data);
@@ -155,8 +157,7 @@ class LogMerge final : public LogVisitor {
     return chunk.positions.last - chunk.positions.first >= chunk.count;
   }
 
-  static void put(Building& to, QueuePosition position, const MessageFacts& facts,
-                  Payload payload) {
+  static void put(Building& to, QueuePosition position, const MessageFacts& facts, Bytes payload) {
     to.messages[position] = {position, facts, std::move(payload)};
   }
 
@@ -176,7 +177,7 @@ class LogMerge final : public LogVisitor {
   const LogFileNumber member_since_;
   bool is_member_ = false;
   GroupMerge groups_{*this};
-  std::unordered_map<BodyId, Payload> bodies_;
+  std::unordered_map<BodyId, Bytes> bodies_;
 };
 
 class Recovering {

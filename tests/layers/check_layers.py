@@ -28,11 +28,11 @@ FLOORS = {
         ["stream"],
         ["queue"],
         ["topology"],
-        ["dead_letter", "definitions", "exchange", "trace"],
+        ["dead_letter", "definitions", "exchange", "replication", "trace"],
         ["message", "policy"],
         ["arguments", "auth", "stats"],
         ["config"],
-        [".", "log", "pattern", "replication", "transport"],
+        [".", "log", "pattern", "transport"],
     ],
     "mgmt-ui/api": [
         ["."],

@@ -72,7 +72,7 @@ void QueueService::answered(Sequence sequence, bool stored) {
 }
 
 void QueueService::deliver(const DeliveryNotice& delivery) {
-  const MessageNumber number = decode_number(*delivery.message);
+  const MessageNumber number = decode_number(delivery.message->body());
   world_.trace.say(static_cast<int>(self_.node), "message {} is delivered{}", number,
                    delivery.redelivered ? " again" : "");
   if (!ledger_.delivered.insert(number).second && !delivery.redelivered)

@@ -12,10 +12,10 @@ constexpr std::size_t kMaxLength = 30;
 
 }  // namespace
 
-Payload encode_number(MessageNumber number) {
+MessageRef encode_number(MessageNumber number) {
   std::string bytes(sizeof number, '\0');
   encoding::store(bytes.data(), number);
-  return std::make_shared<const std::string>(std::move(bytes));
+  return MessageBuilder(bytes, {0, 0, bytes.size()}, true).finish();
 }
 
 MessageNumber decode_number(std::string_view bytes) {

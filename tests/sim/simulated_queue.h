@@ -21,7 +21,7 @@ struct QueueLedger {
   std::map<FrontId, std::map<Sequence, QueuePosition>> order;
 };
 
-Payload encode_number(MessageNumber number);
+MessageRef encode_number(MessageNumber number);
 MessageNumber decode_number(std::string_view bytes);
 
 class SimulatedQueue final : public FrontedQueue {
@@ -35,6 +35,7 @@ class SimulatedQueue final : public FrontedQueue {
   void apply(const QueueOperation& operation) override;
   std::string image() const override;
   void restore(std::string_view image) override;
+  bool is_idle() override { return true; }
   Judgement judge(const PublishRequest& publish) override;
   QueuePosition end(QueueLevel) override { return end_; }
   void lead() override;

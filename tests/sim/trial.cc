@@ -63,6 +63,9 @@ class Trial {
     world.options.in_flight = 16;
     world.options.trailing = 24;
     world.options.kept = 300;
+    world.options.kept_when_shared = world.dice.one_in(2) ? 20 : 0;
+    world.options.rest_after = world.dice.one_in(2) ? 5 : 0;
+    world.options.slowdown = 3;
     world.options.rules = options.raft;
     return world;
   }

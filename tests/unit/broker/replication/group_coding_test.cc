@@ -2,8 +2,35 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/broker/queue/queue_ports.h"
+
 namespace coney {
 namespace {
+
+std::string bytes_of(const GroupMessage& message) {
+  ParcelWriter bytes;
+  write_group_message(bytes, message);
+  return bytes.take_joined();
+}
+
+std::optional<GroupMessage> message_of(const std::string& bytes) {
+  const Payload whole = Payload::of(bytes);
+  return decode_group_message(*whole, whole);
+}
+
+TEST(GroupCoding, LargeEntriesAreSharedAndSmallOnesKeepNoBatchAlive) {
+  RaftMessage message{};
+  message.list = {{1, RaftEntry::Kind::kOperations, Payload::of(std::string(100'000, 'x'))},
+                  {1, RaftEntry::Kind::kOperations, Payload::of("small")}};
+  ParcelWriter bytes;
+  write_group_message(bytes, message);
+  EXPECT_EQ(bytes.take().at(1).owner(), message.list[0].payload.owner());
+  const Payload whole = Payload::of(bytes_of(message));
+  const auto read = std::get<RaftMessage>(decode_group_message(*whole, whole).value());
+  EXPECT_EQ(*read.list[0].payload, *message.list[0].payload);
+  EXPECT_EQ(read.list[0].payload.owner(), whole.owner());
+  EXPECT_NE(read.list[1].payload.owner(), whole.owner());
+}
 
 TEST(GroupCoding, MessageIsReadAsItWasWritten) {
   RaftMessage message{};
@@ -38,19 +65,24 @@ TEST(GroupCoding, FrontsAndLeadersAreUnderstood) {
   const Payload text = std::make_shared<const std::string>("text");
   const std::vector<GroupMessage> all = {
       FrontMessage{{NodeNumber{3}, 7}, 9, AttachRequest{5, {text, text}, {{70'000, 2}, {1, 0}}}},
-      FrontMessage{{NodeNumber{3}, 7}, 9, PublishRequest{6, 5, text, {1, {2, 3}, true}}},
+      FrontMessage{{NodeNumber{3}, 7},
+                   9,
+                   PublishRequest{6, 5, test::queue_message("small"), {1, {2, 3}, true}}},
       FrontMessage{{NodeNumber{3}, 7}, 9, SettleRequest{1, 2, 3, Settlement::kGiveBack, true}},
-      LeaderMessage{9, DeliveryNotice{70'000, true, text, 4, false, {1, 2}}},
+      LeaderMessage{
+          9,
+          DeliveryNotice{
+              70'000, true, test::queue_message(std::string(100'000, 'x')), 4, false, {1, 2}}},
       LeaderMessage{9, CallAnswer{8, text}},
       CopyPart{1, text, false, 300}};
   for (const GroupMessage& message : all) {
-    const std::string bytes = encode_group_message(message);
-    const auto read = decode_group_message(bytes);
+    const std::string bytes = bytes_of(message);
+    const auto read = message_of(bytes);
     ASSERT_TRUE(read) << message.index();
     EXPECT_EQ(read->index(), message.index());
-    EXPECT_EQ(encode_group_message(*read), bytes) << message.index();
+    EXPECT_EQ(bytes_of(*read), bytes) << message.index();
   }
-  const auto read = decode_group_message(encode_group_message(all[0]));
+  const auto read = message_of(bytes_of(all[0]));
   const auto& attach = std::get<AttachRequest>(std::get<FrontMessage>(*read).what);
   EXPECT_EQ(attach.held, (std::vector<HeldMessage>{{70'000, 2}, {1, 0}}));
 }

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/broker/queue/queue_ports.h"
+
 namespace coney {
 namespace {
 
@@ -20,14 +22,15 @@ class Clients final : public FrontClients {
 
 class QueueFrontTest : public ::testing::Test {
  protected:
-  void publish(const char* text) { front_.publish(std::make_shared<const std::string>(text)); }
+  void publish(const char* text) { front_.publish(test::queue_message(text)); }
   // What goes to the leader: a for attach, the texts of publishes, s for settlements.
   std::string sent() {
     std::string text;
     for (const FrontMessage& message : front_.take_messages()) {
       if (std::holds_alternative<AttachRequest>(message.what)) text += "a";
       if (std::holds_alternative<SettleRequest>(message.what)) text += "s";
-      if (const auto* one = std::get_if<PublishRequest>(&message.what)) text += *one->message;
+      if (const auto* one = std::get_if<PublishRequest>(&message.what))
+        text += one->message->body();
     }
     return text;
   }
@@ -65,7 +68,7 @@ TEST_F(QueueFrontTest, AnswersClientsOnce) {
 
 TEST_F(QueueFrontTest, PassesOverWhoLedBefore) {
   front_.receive(kTwo, {2, LeadsNotice{}});
-  front_.receive(kOne, {1, DeliveryNotice{5, false, nullptr}});
+  front_.receive(kOne, {1, DeliveryNotice{5, false, {}}});
   front_.receive(kOne, {1, LeadsNotice{}});
   EXPECT_TRUE(clients_.delivered.empty());
   EXPECT_EQ(front_.leader(), kTwo);
@@ -73,8 +76,8 @@ TEST_F(QueueFrontTest, PassesOverWhoLedBefore) {
 
 TEST_F(QueueFrontTest, SaysAgainWhatIsHeldAndWhatWasSettled) {
   front_.receive(kOne, {1, LeadsNotice{}});
-  front_.receive(kOne, {1, DeliveryNotice{5, false, nullptr}});
-  front_.receive(kOne, {1, DeliveryNotice{6, false, nullptr}});
+  front_.receive(kOne, {1, DeliveryNotice{5, false, {}}});
+  front_.receive(kOne, {1, DeliveryNotice{6, false, {}}});
   front_.settle(5, 1, Settlement::kAcknowledge);
   sent();
   front_.receive(kTwo, {2, LeadsNotice{}});
@@ -87,7 +90,7 @@ TEST_F(QueueFrontTest, SaysAgainWhatIsHeldAndWhatWasSettled) {
 
 TEST_F(QueueFrontTest, WhatWasLostIsNotSettled) {
   front_.receive(kOne, {1, LeadsNotice{}});
-  front_.receive(kOne, {1, DeliveryNotice{5, false, nullptr}});
+  front_.receive(kOne, {1, DeliveryNotice{5, false, {}}});
   front_.receive(kOne, {1, LostNotice{5}});
   sent();
   front_.settle(5, 1, Settlement::kAcknowledge);

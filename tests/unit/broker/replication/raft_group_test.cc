@@ -1,4 +1,4 @@
-// A group of one. What takes several members is simulated by coney-sim.
+// A group of one, and when the members of three speak. What can go wrong is simulated by coney-sim.
 #include "broker/replication/raft_group.h"
 
 #include <gtest/gtest.h>
@@ -89,6 +89,113 @@ TEST_F(GroupOfOne, SaysAgainAllThatIsNeeded) {
 TEST_F(GroupOfOne, RefusesWhileItIsNotTheLeader) {
   start({});
   EXPECT_FALSE(group_->submit(word("a"), 0));
+}
+
+// Messages and syncs take no time. The first member leads.
+class GroupOfThree : public ::testing::Test {
+ protected:
+  struct Node {
+    Words words;
+    std::unique_ptr<RaftGroup> group;
+    std::uint64_t records = 0;
+  };
+
+  GroupOfThree() {
+    for (unsigned n = 0; n != 3; ++n) {
+      const RaftOptions options{.kept_when_shared = 1, .rest_after = 2000, .seed = n + 1};
+      nodes_[n].group = std::make_unique<RaftGroup>(
+          MemberId{n + 1}, options, nodes_[n].words,
+          found_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}}), now_);
+    }
+    member(1).stand(now_);
+    pass(10'000);
+  }
+
+  RaftGroup& member(std::uint64_t id) { return *nodes_[id - 1].group; }
+  // Says how many messages arrived meanwhile.
+  unsigned pass(Milliseconds time) {
+    unsigned messages = 0;
+    for (const Milliseconds end = now_ + time; now_ != end; ++now_) {
+      for (Node& node : nodes_) messages += turn(node);
+    }
+    return messages;
+  }
+  unsigned turn(Node& node) {
+    if (node.group->next_tick() <= now_) node.group->tick(now_);
+    RaftOutput output = node.group->take_output();
+    node.group->logged(node.records += output.records.size(), now_);
+    std::erase_if(output.messages, is_held_);
+    for (const RaftMessage& each : output.messages)
+      member(static_cast<std::uint64_t>(each.to)).receive(each, now_);
+    return static_cast<unsigned>(output.messages.size());
+  }
+  void cut_off(std::uint64_t id) {
+    is_held_ = [id](const RaftMessage& each) {
+      return each.from == MemberId{id} || each.to == MemberId{id};
+    };
+  }
+
+  Milliseconds now_ = 1;
+  std::array<Node, 3> nodes_;
+  std::function<bool(const RaftMessage&)> is_held_ = [](const RaftMessage&) { return false; };
+};
+
+TEST_F(GroupOfThree, SaysLittleAtRestAndKeepsItsLeader) {
+  const RaftTerm term = member(1).term();
+  EXPECT_LE(pass(60'000), 100U);  // awake: 960
+  EXPECT_TRUE(member(1).leads());
+  EXPECT_EQ(member(1).term(), term);
+}
+
+TEST_F(GroupOfThree, LeaderThatHasRestedAsksBeforeItLeadsAlone) {
+  cut_off(1);
+  pass(2000);
+  member(1).stay_awake(now_);
+  EXPECT_FALSE(member(1).leads_alone(now_));
+  cut_off(3);
+  pass(3);
+  EXPECT_TRUE(member(1).leads_alone(now_));
+}
+
+TEST_F(GroupOfThree, ElectsAtOnceAlsoWhenOneHearsOfTheLossLater) {
+  cut_off(1);
+  member(2).lost(MemberId{1}, now_);
+  pass(20);
+  member(3).lost(MemberId{1}, now_);
+  pass(10);
+  EXPECT_TRUE(member(2).leads_surely());
+}
+
+TEST_F(GroupOfThree, NobodyWaitsForASuccessorThatLacksEntries) {
+  cut_off(2);
+  member(1).submit(word("a"), now_);
+  pass(5);
+  cut_off(1);
+  for (const unsigned id : {2U, 3U}) member(id).lost(MemberId{1}, now_);
+  pass(20);
+  EXPECT_TRUE(member(3).leads());
+}
+
+TEST_F(GroupOfThree, KeepsItsLeaderWhileEntriesAreLongOnTheirWay) {
+  const RaftTerm term = member(1).term();
+  is_held_ = [](const RaftMessage& each) { return !each.overtakes; };
+  member(1).submit(word("large"), now_);
+  pass(20'000);
+  EXPECT_TRUE(member(1).leads_alone(now_));
+  EXPECT_EQ(member(1).term(), term);
+}
+
+TEST_F(GroupOfThree, ForgetsAnEntryWhenAllHaveItAndNotBefore) {
+  cut_off(3);
+  const Payload entry = word("first");
+  member(1).submit(entry, now_);
+  member(1).submit(word("second"), now_);
+  pass(1000);
+  EXPECT_GT(entry.owner().use_count(), 1);
+  cut_off(0);
+  pass(10'000);
+  EXPECT_EQ(nodes_[2].words.text, "firstsecond");
+  EXPECT_EQ(entry.owner().use_count(), 1);
 }
 
 // An acceptance would count as having all that the answer's index says.

@@ -47,7 +47,7 @@ TEST(QueueOperations, ComeBackAsTheyWere) {
 TEST(QueueOperations, KindsOfLaterVersionsArePassedOver) {
   OperationWriter writer;
   writer.add(SettleOperation{7, 1});
-  const std::string later = std::string("\x40\x02xy", 4) + *writer.take();
+  const std::string later = std::string("\x40\x02xy", 4).append(*writer.take());
   EXPECT_EQ(read_all(later).size(), 1U);
 }
 

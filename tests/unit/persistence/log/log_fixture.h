@@ -67,7 +67,9 @@ class RecordList : public LogVisitor {
 
  private:
   void add(std::string line) { lines.push_back(std::move(line)); }
-  static std::string text(const Payload& payload) { return payload ? *payload : "nothing"; }
+  static std::string text(const Payload& payload) {
+    return std::string(payload ? *payload : "nothing");
+  }
   static std::string text(const VoteRecord& vote) {
     return "vote " + number(vote.vote) + " in " + std::to_string(vote.term) + " of";
   }

@@ -1,0 +1,132 @@
+// When members speak unasked: sooner after a leader is lost, and seldom while a group rests.
+#include <algorithm>
+
+#include "broker/replication/raft_group.h"
+
+namespace coney {
+namespace {
+
+// Milliseconds.
+constexpr unsigned kHurry = 150;
+constexpr Milliseconds kNextInLine = 250;
+
+}  // namespace
+
+// Who waits for its turn to stand does not let the engine do so earlier.
+Milliseconds RaftGroup::next_tick() const {
+  if (stands_at_ != UINT64_MAX) return stands_at_;
+  const Milliseconds next = clock_.when(coney_engine_next_timeout(engine_));
+  return leads() && !rests() ? std::min(next, looks_at_) : next;
+}
+
+void RaftGroup::tick(Milliseconds now) {
+  if (stands_at_ != UINT64_MAX) {
+    if (now < stands_at_) return;
+    stands_at_ = UINT64_MAX;
+    stand(now);
+  }
+  carry_out(coney_engine_timeout(engine_, clock_.at(now)), {}, now);
+  if (leads() && !coney_engine_transferring(engine_) && handed_over_ == last())
+    submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
+  if (leads() && !rests()) look_at_members(now);
+  calm_down();
+}
+
+// --- a leader is lost ----------------------------------------------------------------------------
+
+// The others stand in an order that all know, or they would take each other's votes.
+void RaftGroup::lost(MemberId member, Milliseconds now) {
+  heard_by_.erase(member);
+  copying_.erase(member);
+  if (leads() || leader() != member || member == MemberId{}) return;
+  std::uint64_t left = 1, before = 0;
+  for (const Member& other : members_) {
+    if (!other.votes || other.id == member || other.id == self_) continue;
+    ++left;
+    before += other.id < self_ ? 1 : 0;
+  }
+  heard_ = 0;
+  clock_.set_slowdown(1, now);
+  stands_at_ = now + (before + options_.succession) % left * kNextInLine;
+  hurry(kHurry);
+  if (const auto request = std::move(early_request_)) receive(std::move(*request), now);
+}
+
+void RaftGroup::hear_candidate(const RaftMessage& request, Milliseconds now) {
+  if (leads()) return stay_awake(now);
+  if (request.from == leader()) clock_.set_slowdown(1, now);
+  if (!hurries() && request.rejected != 0 && request.disrupt)
+    early_request_ = std::make_unique<RaftMessage>(request);
+  if (stands_at_ == UINT64_MAX || request.term <= term()) return;
+  // One that lacks entries cannot win: the next in line need not wait for it.
+  const bool can_win =
+      std::pair(request.index_term, request.index) >= std::pair(term_of(last()), last());
+  stands_at_ = can_win ? UINT64_MAX : now;
+}
+
+// Less with each attempt: a vote takes as long as disks do.
+void RaftGroup::hurry(unsigned election) {
+  hurry_ = std::min(election, options_.election);
+  coney_engine_set_election(engine_, hurry_);
+}
+
+// Somebody leads, and may be waited for again.
+void RaftGroup::calm_down() {
+  if (hurry_ == 0 || (!leads() && heard_ == 0)) return;
+  hurry_ = 0;
+  stands_at_ = UINT64_MAX;
+  coney_engine_set_election(engine_, options_.election);
+}
+
+// --- heartbeats beside the engine's --------------------------------------------------------------
+
+// It names what the member is known to have, so that it may overtake entries.
+void RaftGroup::beat(MemberId to, Milliseconds now) {
+  const RaftIndex has = match(to);
+  if (to == self_ || has == 0 || term_of(has) == 0) return;
+  RaftMessage heartbeat{};
+  heartbeat.kind = kEngineAppend;
+  heartbeat.peer = static_cast<std::uint64_t>(to);
+  heartbeat.term = term();
+  heartbeat.index = has;
+  heartbeat.index_term = term_of(has);
+  heartbeat.commit = std::min(has, commit_);
+  heartbeat.from = self_;
+  heartbeat.overtakes = !rests();  // the word to rest has to be the last one
+  send(std::move(heartbeat), now);
+}
+
+void RaftGroup::beat_all(Milliseconds now) {
+  for (const Member& member : members_) beat(member.id, now);
+}
+
+void RaftGroup::tell_commit(Milliseconds now) {
+  if (!leads()) return;
+  for (const Member& member : members_) {
+    const RaftIndex committed = std::min(match(member.id), commit_);
+    if (std::exchange(told_[member.id], committed) < committed) beat(member.id, now);
+  }
+}
+
+void RaftGroup::look_at_members(Milliseconds now) {
+  looks_at_ = now + options_.heartbeat;
+  const bool is_unused = options_.rest_after != 0 && now >= used_at_ + options_.rest_after;
+  if (is_unused && shared() == last() && leads_alone(now)) {
+    clock_.set_slowdown(options_.slowdown, now);
+    return beat_all(now);
+  }
+  // What a silent member was sent may wait behind a large message.
+  for (const auto& [member, heard] : heard_by_) {
+    if (now > heard + options_.heartbeat * 3 / 2) beat(member, now);
+  }
+}
+
+void RaftGroup::stay_awake(Milliseconds now) {
+  used_at_ = now;
+  if (!rests() || !leads()) return;
+  clock_.set_slowdown(1, now);
+  looks_at_ = now + options_.heartbeat;
+  beat_all(now);
+}
+
+}  // namespace coney

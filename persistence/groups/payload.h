@@ -1,0 +1,42 @@
+#pragma once
+// Bytes that never change, shared by all who need them: an entry is encoded or received once, for
+// the log, for the links and to be applied. Used as a pointer to a string_view is, on any thread.
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace coney {
+
+class Payload {
+ public:
+  Payload() = default;
+  Payload(std::nullptr_t) {}
+  Payload(std::shared_ptr<const std::string> text)
+      : bytes_(text ? std::string_view(*text) : std::string_view()), owner_(std::move(text)) {}
+  // REQUIRES: `owner` keeps the bytes alive.
+  Payload(std::shared_ptr<const void> owner, std::string_view bytes)
+      : bytes_(bytes), owner_(std::move(owner)) {}
+  static Payload of(std::string text) {
+    return std::make_shared<const std::string>(std::move(text));
+  }
+
+  explicit operator bool() const { return owner_ != nullptr; }
+  bool operator==(std::nullptr_t) const { return !owner_; }
+  std::string_view operator*() const { return bytes_; }
+  const std::string_view* operator->() const { return &bytes_; }
+  const std::shared_ptr<const void>& owner() const { return owner_; }
+
+  // Some of its bytes. A small part is copied, or it would keep all the rest alive.
+  Payload part(std::string_view bytes) const {
+    return bytes.size() >= bytes_.size() / 4 ? Payload(owner_, bytes) : of(std::string(bytes));
+  }
+
+ private:
+  std::string_view bytes_;
+  std::shared_ptr<const void> owner_;
+};
+
+}  // namespace coney
