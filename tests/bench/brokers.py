@@ -84,6 +84,14 @@ class Coney(Broker):
         self.launch([binary, "--config", config, "--data-dir", self.directory / "data"])
 
 
+class Limit(Broker):
+    """No broker: one FIFO in memory, which marks what the machine can do."""
+
+    def __init__(self, bench):
+        super().__init__("limit")
+        self.launch([bench, "--uri", self.uri, "limit"])
+
+
 class RabbitMQ(Broker):
     """Debian's rabbitmq-server as it comes, without plugins; its node lives in our directory."""
 

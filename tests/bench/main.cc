@@ -13,6 +13,7 @@
 #include "tests/bench/latency.h"
 #include "tests/bench/load.h"
 #include "tests/bench/opening.h"
+#include "tests/bench/limit.h"
 
 namespace bench {
 namespace {
@@ -169,6 +170,7 @@ void complete(LoadOptions& load) {
 }
 
 Report run(CommandLine& line) {
+  if (line.app.got_subcommand("limit")) serve_limit(line.common.uri);
   if (line.app.got_subcommand("throughput")) {
     complete(line.load);
     return run_throughput(line.common, line.load);
@@ -206,6 +208,7 @@ int main(int argc, char** argv) {
   bench::add_latency(line);
   bench::add_connections(line);
   bench::add_definitions(line);
+  line.app.add_subcommand("limit", "Serve one FIFO in memory on the port of --uri: what this machine can do at all");
   CLI11_PARSE(line.app, argc, argv);
   bench::watch_for_interruption();
   try {

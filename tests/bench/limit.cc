@@ -1,0 +1,222 @@
+#include "tests/bench/limit.h"
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <unistd.h>
+
+#include <cstring>
+#include <map>
+
+#include "tests/bench/event_queue.h"
+#include "tests/bench/failure.h"
+#include "tests/bench/interruption.h"
+#include "tests/bench/method_frame.h"
+
+namespace bench {
+namespace {
+
+constexpr std::uint32_t kLimitFrame = 131'072;
+constexpr std::size_t kLimitRead = std::size_t{256} << 10;
+constexpr std::size_t kLimitBacklog = std::size_t{1} << 20;  // then publishers wait for consumers
+
+// Bytes that are appended at one end and taken from the other.
+class ByteFifo {
+ public:
+  std::string_view view() const { return {bytes_.data() + begin_, end_ - begin_}; }
+  std::size_t size() const { return end_ - begin_; }
+  char* room(std::size_t count) {
+    if (end_ + count > bytes_.size()) {
+      std::memmove(bytes_.data(), bytes_.data() + begin_, size());
+      end_ -= std::exchange(begin_, 0);
+      bytes_.resize(std::max(bytes_.size(), 4 * end_ + count));
+    }
+    return bytes_.data() + end_;
+  }
+  void grow(std::size_t count) { end_ += count; }
+  void append(std::string_view bytes) { grow(bytes.copy(room(bytes.size()), bytes.size())); }
+  void drop(std::size_t count) {
+    begin_ += count;
+    if (begin_ == end_) begin_ = end_ = 0;
+  }
+
+ private:
+  std::string bytes_;
+  std::size_t begin_ = 0, end_ = 0;
+};
+
+// A connection with channel 1.
+struct LimitClient {
+  ByteFifo in, out;
+  std::uint32_t events = EPOLLIN;
+  bool has_begun = false, confirms = false;
+  std::uint64_t published = 0, confirmed = 0;
+  std::string deliver;  // the frame; empty: it does not consume
+  std::uint64_t delivered = 0, acknowledged = 0, prefetch = 0;
+
+  void send(std::uint16_t channel, const auto& method) {
+    std::string frame;
+    append_method(frame, channel, method);
+    out.append(frame);
+  }
+  bool takes_more() const {
+    return !deliver.empty() && out.size() < kLimitRead && (prefetch == 0 || delivered - acknowledged < prefetch);
+  }
+};
+
+// Of the frames of a message's content that stand first; 0: they are not all there.
+std::size_t content_size(std::string_view bytes) {
+  amqp::FrameRead read = amqp::read_frame(bytes, kLimitFrame);
+  if (read.frame.payload.size() < 12) return 0;
+  std::size_t size = read.consumed;
+  for (auto missing = amqp::wire::load<std::uint64_t>(read.frame.payload.data() + 4); missing != 0;) {
+    read = amqp::read_frame(bytes.substr(size), kLimitFrame);
+    if (read.status != amqp::FrameStatus::kFrame) return 0;
+    missing -= std::min<std::uint64_t>(missing, read.size);
+    size += read.consumed;
+  }
+  return size;
+}
+
+class Limit {
+ public:
+  explicit Limit(int listener) : listener_(listener) { watch(listener); }
+
+  void turn() {
+    constexpr std::uint64_t kPause = 100'000'000;  // nanoseconds
+    for (const epoll_event& event : events_.wait(kPause)) {
+      const auto fd = static_cast<int>(event.data.u64);
+      if (event.events != EPOLLOUT) fd == listener_ ? accept() : read(fd);
+    }
+    bool has_consumers = false;
+    for (auto& [fd, client] : clients_) {
+      has_consumers = has_consumers || !client.deliver.empty();
+      deliver(client);
+    }
+    if (!has_consumers) fifo_.drop(fifo_.size());
+    for (auto& [fd, client] : clients_) write(fd, client);
+  }
+
+ private:
+  void watch(int fd) { events_.add(fd, EPOLLIN, static_cast<std::uint64_t>(fd)); }
+
+  void accept() {
+    const int fd = ::accept4(listener_, nullptr, nullptr, SOCK_NONBLOCK);
+    if (fd < 0) return;
+    clients_[fd];
+    watch(fd);
+  }
+
+  void read(int fd) {
+    LimitClient& client = clients_.at(fd);
+    const ssize_t count = ::recv(fd, client.in.room(kLimitRead), kLimitRead, 0);
+    if (count <= 0) {
+      ::close(fd);
+      return void(clients_.erase(fd));
+    }
+    client.in.grow(static_cast<std::size_t>(count));
+    while (const std::size_t taken = take(client, client.in.view())) client.in.drop(taken);
+  }
+
+  // What stands first; its size, or 0 when it is not complete.
+  std::size_t take(LimitClient& client, std::string_view bytes) {
+    if (bytes.size() < amqp::kProtocolHeader.size()) return 0;
+    if (!std::exchange(client.has_begun, true)) {
+      client.send(0, amqp::ConnectionStart{0, 9, {}, "PLAIN", "en_US"});
+      return amqp::kProtocolHeader.size();
+    }
+    const amqp::FrameRead first = amqp::read_frame(bytes, kLimitFrame);
+    if (first.status != amqp::FrameStatus::kFrame) return 0;
+    if (first.size < 4) return first.consumed;
+    const auto id = amqp::wire::load<std::uint32_t>(first.frame.payload.data());
+    if (id != amqp::BasicPublish::kMethod.id.packed()) {
+      answer(client, id, first.frame.payload.substr(4));
+      return first.consumed;
+    }
+    const std::size_t content = content_size(bytes.substr(first.consumed));
+    if (content == 0) return 0;
+    fifo_.append(bytes.substr(first.consumed, content));
+    ++client.published;
+    return first.consumed + content;
+  }
+
+  static void answer(LimitClient& client, std::uint32_t id, std::string_view arguments) {
+    switch (id) {
+      case amqp::BasicAck::kMethod.id.packed():
+        client.acknowledged = amqp::decode_arguments<amqp::BasicAck>(arguments).value().delivery_tag;
+        return;
+      case amqp::BasicQos::kMethod.id.packed():
+        client.prefetch = amqp::decode_arguments<amqp::BasicQos>(arguments).value().prefetch_count;
+        return client.send(1, amqp::BasicQosOk{});
+      case amqp::BasicConsume::kMethod.id.packed():
+        if (amqp::decode_arguments<amqp::BasicConsume>(arguments).value().no_ack) client.prefetch = 0;
+        client.deliver.clear();
+        append_method(client.deliver, 1, amqp::BasicDeliver{.consumer_tag = "c"});
+        return client.send(1, amqp::BasicConsumeOk{"c"});
+      case amqp::ConfirmSelect::kMethod.id.packed():
+        client.confirms = true;
+        return client.send(1, amqp::ConfirmSelectOk{});
+      case amqp::ConnectionStartOk::kMethod.id.packed():
+        return client.send(0, amqp::ConnectionTune{1, kLimitFrame, 0});
+      case amqp::ConnectionTuneOk::kMethod.id.packed():
+      case amqp::ConnectionCloseOk::kMethod.id.packed():
+        return;
+      case amqp::ConnectionOpen::kMethod.id.packed():
+        return client.send(0, amqp::ConnectionOpenOk{});
+      case amqp::ConnectionClose::kMethod.id.packed():
+        return client.send(0, amqp::ConnectionCloseOk{});
+      case amqp::ChannelOpen::kMethod.id.packed():
+        return client.send(1, amqp::ChannelOpenOk{});
+      case amqp::QueueDeclare::kMethod.id.packed():
+        return client.send(1, amqp::QueueDeclareOk{});
+      case amqp::QueueDelete::kMethod.id.packed():
+        return client.send(1, amqp::QueueDeleteOk{});
+      default:
+        return client.send(0, amqp::ConnectionClose{540, "NOT_IMPLEMENTED - the limit is one queue"});
+    }
+  }
+
+  void deliver(LimitClient& client) {
+    constexpr std::size_t kTagAt = amqp::kFrameHeaderSize + 4 + 2;  // behind method and consumer tag
+    while (fifo_.size() != 0 && client.takes_more()) {
+      amqp::wire::store(client.deliver.data() + kTagAt, ++client.delivered);
+      client.out.append(client.deliver);
+      const std::size_t size = content_size(fifo_.view());
+      client.out.append(fifo_.view().substr(0, size));
+      fifo_.drop(size);
+    }
+  }
+
+  void write(int fd, LimitClient& client) {
+    if (client.confirms && std::exchange(client.confirmed, client.published) != client.published) {
+      client.send(1, amqp::BasicAck{client.published, true});
+    }
+    if (client.out.size() != 0) {
+      const ssize_t count = ::send(fd, client.out.view().data(), client.out.size(), MSG_NOSIGNAL);
+      client.out.drop(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
+    }
+    std::uint32_t events = 0;
+    if (client.published == 0 || fifo_.size() < kLimitBacklog) events |= EPOLLIN;
+    if (client.out.size() != 0 || (fifo_.size() != 0 && client.takes_more())) events |= EPOLLOUT;
+    if (std::exchange(client.events, events) != events) events_.change(fd, events, static_cast<std::uint64_t>(fd));
+  }
+
+  const int listener_;
+  EventQueue events_;
+  std::map<int, LimitClient> clients_;
+  ByteFifo fifo_;  // the content frames of messages
+};
+
+}  // namespace
+
+void serve_limit(const Uri& uri) {
+  const int listener = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0), on = 1;
+  ::setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  ::setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  const sockaddr_in address{AF_INET, htons(static_cast<std::uint16_t>(std::stoi(uri.port))), {htonl(INADDR_LOOPBACK)}, {}};
+  if (::bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 || ::listen(listener, SOMAXCONN) != 0) {
+    throw Failure("cannot listen on port {}: {}", uri.port, std::strerror(errno));
+  }
+  for (Limit limit(listener);; limit.turn()) throw_if_interrupted();
+}
+
+}  // namespace bench
