@@ -138,7 +138,7 @@ void Publisher::send(MessageRef&& message, const std::vector<QueueId>& queues) {
   const PublishProgress progress =
       shard.publish(queues, std::move(message), id, client_.vhost_name());
   if (progress.mailed != 0) connection.mailed_publish(progress.mailed);
-  if (progress.behind) connection.yield_to_consumers();
+  if (progress.pace != Pace::kFree) connection.keep_pace(progress.pace);
   if (shard.storage().was_congested()) connection.wait_for_storage();
   if (confirm_mode_) await_confirm(progress);
   if (!uncommitted_.transactional) return;

@@ -12,10 +12,11 @@
 namespace coney {
 namespace {
 
-constexpr std::size_t kMaxCommands = 1024;             // in flight to the topology
-constexpr std::size_t kBite = 8 * 1024;                // read by a publisher that yields
-constexpr std::size_t kKeptCapacity = 4096;            // of unparsed_ while idle
-constexpr std::size_t kMaxPieces = 64;                 // per gathered write
+constexpr std::size_t kMaxCommands = 1024;    // in flight to the topology
+constexpr std::size_t kBite = 8 * 1024;       // read by a publisher that yields
+constexpr std::size_t kHeadroom = 16 * 1024;  // of the read buffer, for a frame that has begun
+constexpr std::size_t kKeptCapacity = 4096;   // of unparsed_ while idle
+constexpr std::size_t kMaxPieces = 64;        // per gathered write
 constexpr auto kLastWrites = std::chrono::seconds(5);  // to a client that has ended its side
 
 }  // namespace
@@ -85,8 +86,8 @@ void Connection::continue_tls_handshake() {
 void Connection::on_readable() {
   if (removed_) return;
   if (state_ == State::kTlsHandshake) return continue_tls_handshake();
-  std::span<char> buffer = shard_.read_buffer();
-  if (std::exchange(bite_, false)) buffer = buffer.first(kBite);
+  std::span<char> buffer = shard_.read_buffer().subspan(kHeadroom);
+  if (std::exchange(bite_, false) && in_flow_ == 0) buffer = buffer.first(kBite);
   IoResult result = transport_->read(buffer);
   switch (result.status) {
     case IoStatus::kOk:
@@ -107,21 +108,28 @@ void Connection::on_readable() {
   changed();
   // What other shards sent before these bytes were read is applied before they are parsed: the
   // client may have sent them because of it.
-  const std::string_view bytes(buffer.data(), result.bytes);
-  if (shard_.has_mail()) {
-    unparsed_.append(bytes);
-    shard_.drain_inbox();
-    if (removed_) return;
-    parse({});
-  } else {
-    parse(bytes);
-  }
+  parsing_ = true;
+  shard_.drain_inbox();
+  parsing_ = false;
+  if (removed_) return;
+  parse(behind_unparsed(buffer.first(result.bytes)));
   read_again();
+}
+
+// Most reads end within a frame. Its beginning is put in front of the next read, which spares a
+// copy of all that.
+std::string_view Connection::behind_unparsed(std::span<char> read) {
+  if (unparsed_.size() > kHeadroom) return {read.data(), read.size()};
+  char* const begin = read.data() - unparsed_.size();
+  const std::size_t size = unparsed_.copy(begin, kHeadroom) + read.size();
+  unparsed_.clear();
+  return {begin, size};
 }
 
 void Connection::read_again() {
   if (removed_ || state_ == State::kTlsHandshake) return;
   if (!may_parse() && state_ != State::kClosed) return;
+  if (waits_for_consumers() && state_ == State::kRunning) return;
   if (transport_->pending()) {
     shard_.run_later([this, id = id_, &shard = shard_] {
       if (shard.find(id) == this) on_readable();
@@ -451,6 +459,11 @@ void Connection::tick(Shard::Clock::time_point now) {
                                                  : "handshake timeout");
   }
   if (state_ != State::kRunning) return;
+  if (in_flow_ != 0 && --in_flow_ == 0) {
+    held_ = false;  // the queue's node may be gone
+    changed();
+    read_again();
+  }
   if (client_has_left()) return end_behind_output();
   if (shard_.ticks() >= next_timeout_look_) enforce_timeouts();
   if (identity_.heartbeat == 0) return;

@@ -119,8 +119,8 @@ class Connection final : public ShardClient {
   // Reading stops until the transaction is on disk; then `then` runs and reading goes on.
   void await_commit(TxId id, bool logged, std::vector<ShardId> others,
                     std::function<void(bool)> then);
-  // The consumers of a queue it publishes to cannot keep up: it reads in small bites for a while.
-  void yield_to_consumers() { bite_ = true; }
+  // A queue that it publishes to asks for it.
+  void keep_pace(Pace pace);
 
   // Reading stops until the answer is there; then `then` runs and reading goes on.
   using QueueThen = std::function<void(QueueAnswer&)>;
@@ -163,12 +163,16 @@ class Connection final : public ShardClient {
   // connection.cc: socket, frames, time
   void continue_tls_handshake();
   void limit_time(std::chrono::milliseconds limit);  // of a handshake; zero: none
+  std::string_view behind_unparsed(std::span<char> read);
   void read_again();
   void on_end_of_stream();
   void end_behind_output();
   bool awaits_answers() const;
   bool client_has_left() const;
   bool may_parse() const;
+  bool waits_for_consumers() const {
+    return held_ || (in_flow_ != 0 && publish_credit_used_ >= kCreditInFlow);
+  }
   void go_on();  // parses what waits, then reads again
   void parse(std::string_view bytes);
   std::size_t parse_one(std::string_view bytes);
@@ -230,6 +234,9 @@ class Connection final : public ShardClient {
   ConnectionState reported_state() const;
 
   static constexpr std::uint64_t kPublishCredit = 4 * 1024 * 1024;  // bytes mailed, not yet taken
+  // While queues hold it now and then; they stay short only if little is on its way to them.
+  static constexpr std::uint64_t kCreditInFlow = std::uint64_t{256} << 10;
+  static constexpr std::uint8_t kTicksInFlow = 4;  // after the last time
 
   Shard& shard_;
   const ConnectionId id_;
@@ -274,10 +281,13 @@ class Connection final : public ShardClient {
   bool blocked_ = false;  // it publishes during an alarm: it is not read until that is over
   bool removed_ = false;
   bool parsing_ = false;
-  bool bite_ = false;       // the next read is a small one
-  bool shut_down_ = false;  // our side of the stream has ended
-  bool counted_ = false;    // against the limits of node, user and vhost
-  bool listed_ = false;     // ShardStats knows of a change
+  bool held_ = false;         // by a queue: it is not read
+  std::uint8_t in_flow_ = 0;  // ticks that it counts as slowed for
+  bool consumes_ = false;     // it has got a delivery
+  bool bite_ = false;         // the next read is a small one
+  bool shut_down_ = false;    // our side of the stream has ended
+  bool counted_ = false;      // against the limits of node, user and vhost
+  bool listed_ = false;       // ShardStats knows of a change
   bool told_opened_ = false;
   ConnectionCounters counters_;
   std::string alarm_;            // reason while an alarm is on

@@ -85,10 +85,22 @@ void Connection::mailed_publish(std::uint64_t bytes) {
 }
 
 void Connection::on_publish_credit(const PublishCreditMail& mail) {
-  const bool stopped = !may_parse();
+  const bool stopped = !may_parse() || waits_for_consumers();
   publish_credit_used_ -= std::min(mail.bytes, publish_credit_used_);
-  if (mail.behind) yield_to_consumers();
+  if (mail.pace != Pace::kFree) keep_pace(mail.pace);
   if (stopped) go_on();
+}
+
+// One that consumes is never held: its acknowledgements come behind what it publishes.
+void Connection::keep_pace(Pace pace) {
+  if (pace == Pace::kReleased) {
+    held_ = false;
+  } else if (pace == Pace::kHeld && !consumes_) {
+    held_ = true;
+    in_flow_ = kTicksInFlow;
+  } else {
+    bite_ = true;
+  }
 }
 
 void Connection::wait_for_storage() {
@@ -180,6 +192,7 @@ void Connection::on_deliver(DeliverMail& mail) {
 }
 
 void Connection::deliver(DeliverMail& mail) {
+  consumes_ = true;
   Channel* channel = find_channel(mail.consumer.channel);
   if (channel && state_ == State::kRunning) return channel->deliver(mail);
   shard_.post(mail.queue.shard,

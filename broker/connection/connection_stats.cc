@@ -41,7 +41,7 @@ void Connection::tell_closed() {
 ConnectionState Connection::reported_state() const {
   if (blocked_) return ConnectionState::kBlocked;
   if (!alarm_.empty()) return ConnectionState::kBlocking;
-  const bool waits = publish_credit_used_ >= kPublishCredit || waits_for_storage_;
+  const bool waits = publish_credit_used_ >= kPublishCredit || waits_for_storage_ || in_flow_ != 0;
   return waits ? ConnectionState::kFlow : ConnectionState::kRunning;
 }
 

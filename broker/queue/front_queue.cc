@@ -269,7 +269,7 @@ bool FrontQueue::behind() const {
   if (leads_here()) return member_->behind();
   if (settings_->type == QueueType::kStream) return false;
   const QueueGauges& gauges = statistics_.gauges;
-  return gauges.messages_ready > MessageQueue::kBehindFrom && gauges.consumers != 0;
+  return gauges.messages_ready > Backlog::kBehindFrom && gauges.consumers != 0;
 }
 
 // ---- consumers ----

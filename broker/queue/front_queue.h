@@ -40,6 +40,9 @@ class FrontQueue final : public Queue, private FrontClients {
                          const MessageFacts& facts) override;
   bool take_letter(const DeadLetterMail& letter) override;
   bool behind() const override;
+  std::optional<Backlog> backlog() const override {
+    return leads_here() ? member_->backlog() : std::nullopt;
+  }
   void settle(QueuePosition first, std::uint64_t count, Settlement settlement, bool more) override;
   void credit(const ConsumerKey& consumer, std::uint64_t count) override;
   void node_lost(NodeNumber node) override;

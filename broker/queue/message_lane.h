@@ -10,12 +10,12 @@
 #include <algorithm>
 #include <cassert>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <optional>
 #include <queue>
 #include <vector>
 
+#include "broker/fifo.h"
 #include "broker/message/message.h"
 #include "broker/queue/arrival_times.h"
 #include "broker/queue/sparse_window.h"
@@ -302,7 +302,7 @@ class MessageLane {
   bool timed_ = false;
   bool two_steps_ = false;
   std::uint64_t leaving_ = 0;
-  std::deque<PagedRange> paged_;  // ascending
+  Fifo<PagedRange> paged_;  // ascending
   std::uint64_t paged_count_ = 0, paged_bytes_ = 0, paged_tracked_ = 0;
   std::vector<PositionRun> departures_;
   std::priority_queue<Returned, std::vector<Returned>, std::greater<>> returned_;

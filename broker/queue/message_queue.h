@@ -18,8 +18,6 @@ namespace coney {
 
 class MessageQueue final : public MemberQueue, private QueueSink {
  public:
-  static constexpr std::uint64_t kBehindFrom = 10'000;  // ready messages
-
   // `stored_id` 0: nothing of the queue outlives the broker. With links in its place it is one of
   // several members, and serves fronts (front_queue.h) alone.
   MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
@@ -31,7 +29,10 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   PublishOutcome publish(MessageRef message, const PublishId& id, BodyId body,
                          const MessageFacts& facts) override;
   bool behind() const override {
-    return core_.ready_count() > kBehindFrom && core_.consumer_count() != 0;
+    return backlog()->work() > Backlog::kBehindFrom && core_.consumer_count() != 0;
+  }
+  std::optional<Backlog> backlog() const override {
+    return Backlog{core_.ready_count(), core_.ready_bytes(), counters_.deliveries.deliver_get()};
   }
   void settle(QueuePosition first, std::uint64_t count, Settlement settlement, bool more) override;
   void resume(const ConsumerKey& consumer) override;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "broker/queue/backlog.h"
 #include "broker/queue/browsing.h"
 #include "broker/queue/disk_tenant.h"
 #include "broker/queue/group_links.h"
@@ -50,6 +51,8 @@ class Queue {
                                  const MessageFacts& facts = {}) = 0;
   // It has consumers and they have fallen behind: publishers should let them have their turn.
   virtual bool behind() const = 0;
+  // Then. None: this node does not know it exactly.
+  virtual std::optional<Backlog> backlog() const { return std::nullopt; }
   // `more`: the same settles others of its messages, in calls that follow at once.
   virtual void settle(QueuePosition first, std::uint64_t count, Settlement settlement,
                       bool more) = 0;

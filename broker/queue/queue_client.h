@@ -27,11 +27,18 @@ struct ConfirmMail {
   std::uint32_t count = 1;  // consecutive sequences
   bool accepted = true;     // false: basic.nack
 };
+// What a queue asks of a publisher.
+enum class Pace : std::uint8_t {
+  kFree,
+  kYields,    // the queue's consumers cannot keep up: they get more turns
+  kHeld,      // it waits for them (PublisherFlow)...
+  kReleased,  // ...until this comes
+};
 // So much of what the client mailed to queues has been taken.
 struct PublishCreditMail {
   ConnectionId publisher;
   std::uint64_t bytes = 0;
-  bool behind = false;  // the consumers of a queue that it publishes to cannot keep up
+  Pace pace = Pace::kFree;
 };
 struct QueueAnswerMail {
   ConnectionId caller;

@@ -9,11 +9,11 @@
 // memory, so whatever the disk does, nothing depends on it for order or content.
 
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <vector>
 
+#include "broker/fifo.h"
 #include "broker/queue/chunk_view.h"
 #include "broker/queue/message_lane.h"
 #include "broker/queue/queue_chunk.h"
@@ -126,7 +126,7 @@ class QueuePages {
 
     const QueueChunk::Bytes& bytes() const { return arrived ? arrived : chunk.bytes(); }
   };
-  using Chunks = std::deque<Page>;
+  using Chunks = Fifo<Page>;
   class Storing;
 
   bool lives(const Page& page, const ChunkEntry& entry);
@@ -155,7 +155,7 @@ class QueuePages {
   std::vector<PositionRun> departing_;
   QueuePosition delivered_ = 0;  // before the restart
   // What was put back and not delivered yet: last position and bytes.
-  std::deque<std::pair<QueuePosition, std::uint64_t>> ahead_;
+  Fifo<std::pair<QueuePosition, std::uint64_t>> ahead_;
   // Files that still hold chunks of which nothing lives.
   std::vector<std::weak_ptr<SegmentFile>> left_behind_;
   std::uint64_t ahead_bytes_ = 0;

@@ -2,10 +2,10 @@
 // What a lane of a queue keeps on disk: log records of its persistent messages, when the queue is
 // durable, and the messages that do not fit its window in memory. Used on the queue's shard.
 
-#include <deque>
 #include <vector>
 
 #include "broker/config/config.h"
+#include "broker/fifo.h"
 #include "broker/ids.h"
 #include "broker/queue/disk_tenant.h"
 #include "broker/queue/queue_journal.h"
@@ -111,7 +111,7 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   const Durability durability_;
   QueueMember* member_;
   QueuePages pages_;
-  std::deque<Label> labels_;
+  Fifo<Label> labels_;
   std::vector<OpenTransaction> open_transactions_;
   std::vector<PositionRun> removed_;  // that were paged out, and that the group has yet to settle
   std::vector<TxId> move_waits_for_;  // transactions in which messages had left when it began

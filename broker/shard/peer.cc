@@ -127,6 +127,14 @@ void Peer::post(ShardId to, Mail&& mail) {
   std::visit([&](auto& each) { Posting{*this, to}(std::move(each)); }, mail);
 }
 
+void Peer::post(ShardId to, PublishMail&& mail) {
+  Posting{*this, to}(std::move(mail));
+}
+
+void Peer::post(ShardId to, DeliverMail&& mail) {
+  Posting{*this, to}(std::move(mail));
+}
+
 // Each node has a replicated queue on the shard that its stored id says.
 void Peer::post(StoredQueueId queue, const GroupMessage& message) {
   const ShardId to = shard_of(node_, shard_of_replicated(queue, shards_));

@@ -43,6 +43,8 @@ class Peer {
   void block(ConnectionId connection);
 
   void post(ShardId to, Mail&& mail);
+  void post(ShardId to, PublishMail&& mail);
+  void post(ShardId to, DeliverMail&& mail);
   void post(StoredQueueId queue, const GroupMessage& message);
   // The end of a turn: what was posted leaves.
   void end_turn();

@@ -58,7 +58,7 @@ void visit_parts(auto& fields, Part<ConfirmMail> auto& one) {
 void visit_parts(auto& fields, Part<PublishCreditMail> auto& one) {
   fields(one.publisher);
   fields(one.bytes);
-  fields(one.behind);
+  fields(one.pace);
 }
 void visit_parts(auto& fields, Part<ConsumerCancelledMail> auto& one) {
   fields(one.consumer);

@@ -3,29 +3,26 @@
 #include <pthread.h>
 
 #include <algorithm>
-#include <boost/asio/post.hpp>
 #include <cassert>
 
 #include "broker/queue/queue.h"
+#include "broker/shard/event_loop.h"
 #include "broker/shard/for_each_connection.h"
 #include "broker/shard/free_memory.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/proxy_greeting.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_groups.h"
-#include "broker/shard/shard_loop.h"
 #include "broker/shard/shard_stats.h"
-#include "broker/shard/socket_watch.h"
 #include "broker/storage/shard_storage.h"
 
 namespace coney {
 namespace {
 
-namespace asio = boost::asio;
-
 // What has been read is worth so much work that others, and the mail it made, must not wait longer.
 constexpr std::size_t kBytesPerTurn = 128 * 1024;
-constexpr int kHandlersPerTurn = 64;                  // then the outputs are flushed
+constexpr std::chrono::microseconds kQuiet{200};  // of waiting before a turn
+constexpr std::size_t kLittleMail = 4;
 constexpr int kRoundsPerTurn = 8;                     // of flushing what flushing has brought about
 constexpr std::size_t kTicksPerCompaction = 40;       // each queue is visited every 10 s ...
 constexpr std::size_t kMaxCompactionsPerTick = 5000;  // ... unless there are very many
@@ -36,7 +33,7 @@ constexpr std::size_t kKeptMailCapacity = 16 * 1024;  // of an empty vector, in 
 Shard::Shard(ShardId id, const ServerContext& server)
     : QueueHost(id, server.config),
       server_(server),
-      loop_(std::make_unique<Loop>()),
+      loop_(std::make_unique<EventLoop>()),
       read_buffer_(kReadBufferSize),
       storage_(std::make_unique<ShardStorage>(id, static_cast<StorageHost&>(*this))) {
   if (server.cluster.self != NodeNumber{}) groups_ = std::make_unique<ShardGroups>(*this);
@@ -53,49 +50,69 @@ Topology& Shard::topology() const {
 }
 
 void Shard::start() {
-  loop_->thread = std::thread([this] { run(); });
+  own_thread_ = std::thread([this] { run(); });
 }
 
 void Shard::join() {
-  if (loop_->thread.joinable()) loop_->thread.join();
+  if (own_thread_.joinable()) own_thread_.join();
 }
 
 // ---- the loop ----
 
 void Shard::run() {
+  std::unique_lock owner(owner_);
   thread_ = std::this_thread::get_id();
   pthread_setname_np(pthread_self(), ("coney-" + std::to_string(int(id_))).c_str());
+  now_ = Clock::now();
   turn();  // what there was at the start is there before the first tick, whenever that comes
   schedule_tick();
-  while (!stopping()) {
-    loop_->context.run_one();
-    turn();
+  for (;;) {
     if (shutting_down_) say_farewell();
+    if (stopping()) break;
+    const Clock::time_point idle_since = Clock::now();
+    loop_->wait(owner);
+    now_ = Clock::now();
+    is_quiet_ = now_ - idle_since > kQuiet;
+    turn();
+    is_quiet_ = false;
+    for (Shard* other : to_stand_in_for_) other->stand_in();
+    to_stand_in_for_.clear();
   }
   drop_everything();
   hand_out();
   thread_ = {};
 }
 
+// On the thread of another shard.
+void Shard::stand_in() {
+  const std::unique_lock owner(owner_, std::try_to_lock);
+  if (!owner || !loop_->sleeps()) return wake();
+  const std::thread::id own = std::exchange(thread_, std::this_thread::get_id());
+  now_ = Clock::now();
+  drain_inbox();
+  end_turn();
+  thread_ = own;
+  if (shutting_down_) wake();
+}
+
 bool Shard::poll() {
-  if (loop_->context.poll_one() == 0) return false;
+  if (!loop_->poll()) return false;
+  now_ = Clock::now();
   turn();
   return true;
 }
 
-// What is ready beside the event that has begun it.
 void Shard::turn() {
-  now_ = Clock::now();
   bytes_this_turn_ = 0;
-  for (int n = 1; n < kHandlersPerTurn && bytes_this_turn_ < kBytesPerTurn; ++n) {
-    if (loop_->context.poll_one() == 0) break;
+  loop_->run_tasks(now_);
+  while (bytes_this_turn_ < kBytesPerTurn && loop_->serve_socket()) {
   }
   drain_inbox();
   end_turn();
 }
 
 void Shard::wake() {
-  asio::post(loop_->context, [] {});
+  loop_->wake();
 }
 
 bool Shard::stopping() const {
@@ -103,10 +120,7 @@ bool Shard::stopping() const {
 }
 
 void Shard::schedule_tick() {
-  loop_->tick_timer.expires_after(kTickInterval);
-  loop_->tick_timer.async_wait([this](const auto& error) {
-    if (!error) tick();
-  });
+  run_after(kTickInterval, [this] { tick(); });
 }
 
 void Shard::tick() {
@@ -129,18 +143,15 @@ void Shard::compact_some_queues() {
 }
 
 void Shard::run_later(std::function<void()> task) {
-  asio::post(loop_->context, std::move(task));
+  loop_->post(std::move(task));
 }
 
 void Shard::run_after(Clock::duration delay, std::function<void()> task) {
-  auto timer = std::make_shared<asio::steady_timer>(loop_->context, delay);
-  timer->async_wait([timer, task = std::move(task)](const auto& error) {
-    if (!error) task();
-  });
+  loop_->post_at(Clock::now() + delay, std::move(task));
 }
 
 std::unique_ptr<SocketWatch> Shard::watch(int fd, SocketHandler& handler) {
-  return make_socket_watch(loop_->context, fd, handler);
+  return loop_->watch(fd, handler);
 }
 
 // ---- queues that wait for a time ----
@@ -177,10 +188,7 @@ void Shard::start_wake_timer() {
   }
   if (next >= next_wake_) return;
   next_wake_ = next;
-  loop_->wake_timer.expires_after(std::chrono::milliseconds(next - std::min(next, now)));
-  loop_->wake_timer.async_wait([this](const auto& error) {
-    if (!error) wake_queues();
-  });
+  loop_->set_alarm(made_at_ + std::chrono::milliseconds(next), [this] { wake_queues(); });
 }
 
 void Shard::wake_queues() {
@@ -219,8 +227,9 @@ bool Shard::exists(ShardId shard) const {
   return index_of(shard) < server_.shards.size();
 }
 
-void Shard::post(ShardId to, Mail mail) {
+void Shard::post(ShardId to, Mail&& mail) {
   check_thread();
+  end_confirms();
   if (const auto node = static_cast<std::size_t>(node_of(to)); node != 0) [[unlikely]] {
     if (node < peers_.size()) peers_[node]->post(to, std::move(mail));
     return;
@@ -235,7 +244,12 @@ void Shard::send_mail() {
   const std::size_t count = std::min(outgoing_.size(), server_.shards.size());
   for (std::size_t n = 0; n != count; ++n) {
     if (outgoing_[n].empty()) continue;
-    server_.shards[n]->deliver_mail(outgoing_[n]);
+    Shard& to = *server_.shards[n];
+    if (!is_quiet_ || outgoing_[n].size() > kLittleMail || !to.loop_->sleeps()) {
+      to.deliver_mail(outgoing_[n]);
+    } else if (to.inbox_.append(outgoing_[n])) {
+      to_stand_in_for_.push_back(&to);
+    }
     if (outgoing_[n].capacity() > kKeptMailCapacity) std::vector<Mail>().swap(outgoing_[n]);
   }
   for (const auto& peer : peers_) peer->end_turn();
@@ -273,6 +287,8 @@ void Shard::hand_out() {
   for (QueueId id : std::exchange(ending_turns_, {})) {
     if (Queue* queue = find(id)) queue->end_turn();
   }
+  return_credit();
+  if (!flow_.empty()) release_publishers();
   storage_->submit();
   send_mail();
   storage_->after_mail();

@@ -5,6 +5,9 @@
 //
 // A turn of the loop: wait, handle what is ready, then flush: mail to the other shards first, bytes
 // to the sockets after it, so that nothing a client learns is ahead of the mail behind it.
+//
+// Waking a thread takes longer than delivering a message. So a shard with time to spare that has a
+// little mail for a sleeping one does that one's turn, as its owner for that long.
 
 #include <array>
 #include <atomic>
@@ -12,10 +15,12 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <queue>
 #include <span>
 #include <string>
+#include <thread>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -24,12 +29,14 @@
 #include "broker/queue/queue_host.h"
 #include "broker/shard/inbox.h"
 #include "broker/shard/mail.h"
+#include "broker/shard/publisher_flow.h"
 #include "broker/shard/shard_client.h"
 #include "broker/shard/socket_handler.h"
 #include "broker/storage/storage_host.h"
 
 namespace coney {
 
+class EventLoop;
 class FileDescriptor;
 class ProxyGreeting;
 class Queue;
@@ -46,7 +53,7 @@ struct ServerContext;  // what all shards share: broker/shard/server_context.h
 struct PublishProgress {
   std::uint32_t answers = 0;  // so many ConfirmMails will come
   bool refused = false;       // by a queue that is full
-  bool behind = false;        // the consumers of one of the queues cannot keep up
+  Pace pace = Pace::kFree;    // the slowest that one of the queues asks for
   std::uint64_t mailed = 0;   // bytes, which PublishCreditMails will give back
 };
 
@@ -83,7 +90,7 @@ class Shard final : public QueueHost, private StorageHost {
   // Mail to any shard, this one included; sent at the end of the turn. Mail to this shard is
   // handled in the next turn, never at once.
   // REQUIRES: exists(to), or it is of another node, where it may be lost.
-  void post(ShardId to, Mail mail);
+  void post(ShardId to, Mail&& mail);
   // Of another node: there is a link to it.
   bool exists(ShardId shard) const;
   bool has_mail() const { return inbox_.has_mail(); }
@@ -157,7 +164,6 @@ class Shard final : public QueueHost, private StorageHost {
  private:
   friend class Peer;         // which hands on the mail of another node
   friend class ShardGroups;  // and writes to it
-  struct Loop;               // Asio
   struct MailHandler;        // one function per kind of mail: shard_mail.cc
   struct ConnectionSlot {
     std::uint32_t generation = 0;
@@ -189,6 +195,7 @@ class Shard final : public QueueHost, private StorageHost {
 
   void run();
   void wake();
+  void stand_in();
   bool stopping() const;
   void tick();
   void schedule_tick();
@@ -202,6 +209,9 @@ class Shard final : public QueueHost, private StorageHost {
   void end_turn();
   void hand_out();
   void send_mail();
+  // As post(), for what there is one of for each message.
+  template <typename Kind>
+  void post_in_place(ShardId to, Kind&& mail);
   Peer& peer(NodeNumber node);  // in a cluster
   void restore_queues();
   void flush_connections();
@@ -213,6 +223,8 @@ class Shard final : public QueueHost, private StorageHost {
   void visit_queues(const std::function<void(Queue&)>& visit) override;
   void confirm_requests(const ConfirmMail& confirm);
   bool goes_by_mail(QueueId id);
+  Pace pace_of(Queue& queue, ConnectionId publisher);
+  void release_publishers();
   BodyId log_once(const MessageRef& message, std::span<const QueueId> queues);
   void end_transaction(ShardId shard, TxId id) override;
   void storage_news() override;
@@ -233,7 +245,9 @@ class Shard final : public QueueHost, private StorageHost {
   void forget_groups(const Change& change);
   std::unique_ptr<Queue> make_queue(const QueuePut& put);
   void retire_queue(QueueId id);
-  void add_credit(ConnectionId publisher, std::uint64_t bytes, bool behind);
+  void post_confirm(const ConfirmMail& confirm);
+  void end_confirms();
+  void add_credit(ConnectionId publisher, std::uint64_t bytes, Pace pace);
   void return_credit();
 
   // Connections: shard_connections.cc
@@ -251,7 +265,11 @@ class Shard final : public QueueHost, private StorageHost {
   void drop_everything();
 
   const ServerContext& server_;
-  std::unique_ptr<Loop> loop_;
+  std::unique_ptr<EventLoop> loop_;
+  std::thread own_thread_;
+  std::mutex owner_;                     // held by the thread that does a turn
+  bool is_quiet_ = false;                // it had time to spare before this turn
+  std::vector<Shard*> to_stand_in_for_;  // they have mail of this turn, and were not woken
   const Clock::time_point made_at_ = now_;
   std::unique_ptr<ShardStats> stats_;
   std::vector<char> read_buffer_;
@@ -264,8 +282,11 @@ class Shard final : public QueueHost, private StorageHost {
   std::vector<std::unique_ptr<Peer>> peers_;  // by NodeNumber, as they come
   std::unique_ptr<ShardGroups> groups_;       // null: there is no cluster
   std::vector<PublishCreditMail> credits_;    // of the mail being handled
+  std::optional<ConfirmMail> confirms_;       // the last consecutive ones of it
   std::unordered_map<PublishSequence, OpenRequest> requests_;
   PublishSequence last_request_ = 0;
+  PublisherFlow flow_;
+  bool looks_at_flow_ = false;  // a timer runs for that
 
   std::vector<QueueSlot> queues_;
   std::size_t next_to_compact_ = 0;

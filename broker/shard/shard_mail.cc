@@ -184,21 +184,20 @@ void Shard::handle(Mail& mail) {
 
 void Shard::handle_publish(PublishMail& mail) {
   const std::uint64_t bytes = mail.message->size();
-  bool behind = false;
+  Pace pace = Pace::kFree;
   // A queue that is gone has taken the message as well as one that was deleted right after.
   PublishOutcome outcome = PublishOutcome::kTaken;
   if (Queue* queue = find(mail.queue)) {
     if (queue->restoring()) return wait_for(mail.queue, std::move(mail));
     queue->count_publish();
     outcome = queue->publish(std::move(mail.message), mail.id, mail.body);
-    behind = queue->behind();
+    if (queue->behind()) pace = pace_of(*queue, mail.id.connection);
   }
   const ConnectionId publisher = mail.id.connection;
   if (!publisher.valid()) return;
-  add_credit(publisher, bytes, behind);
+  add_credit(publisher, bytes, pace);
   if (mail.id.sequence == 0 || outcome == PublishOutcome::kLater) return;
-  post(publisher.shard,
-       ConfirmMail{.first = mail.id, .accepted = outcome == PublishOutcome::kTaken});
+  post_confirm({.first = mail.id, .accepted = outcome == PublishOutcome::kTaken});
 }
 
 void Shard::handle_call(QueueCallMail& mail) {
@@ -281,15 +280,33 @@ void Shard::restored(QueueId queue) {
 }
 
 // A publisher's mails lie next to each other: one credit covers them.
-void Shard::add_credit(ConnectionId publisher, std::uint64_t bytes, bool behind) {
+void Shard::add_credit(ConnectionId publisher, std::uint64_t bytes, Pace pace) {
   if (credits_.empty() || credits_.back().publisher != publisher) {
-    credits_.push_back({publisher, 0, false});
+    credits_.push_back({publisher});
   }
   credits_.back().bytes += bytes;
-  credits_.back().behind = credits_.back().behind || behind;
+  credits_.back().pace = std::max(credits_.back().pace, pace);
+}
+
+void Shard::post_confirm(const ConfirmMail& confirm) {
+  if (confirms_) {
+    PublishId next = confirms_->first;
+    next.sequence += confirms_->count;
+    if (next == confirm.first && confirms_->accepted == confirm.accepted)
+      return void(++confirms_->count);
+  }
+  end_confirms();
+  confirms_ = confirm;
+}
+
+// Only messages may pass them: a client gets its confirms before the answers to what it sent later.
+void Shard::end_confirms() {
+  if (const auto run = std::exchange(confirms_, std::nullopt))
+    post(run->first.connection.shard, *run);
 }
 
 void Shard::return_credit() {
+  end_confirms();
   for (const PublishCreditMail& credit : credits_) post(credit.publisher.shard, credit);
   credits_.clear();
 }

@@ -2,11 +2,25 @@
 
 #include "broker/queue/consumer_gate.h"
 #include "broker/queue/queue.h"
+#include "broker/shard/peer.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/storage/shard_storage.h"
 
 namespace coney {
+
+template <typename Kind>
+void Shard::post_in_place(ShardId to, Kind&& mail) {
+  check_thread();
+  const auto node = static_cast<std::size_t>(node_of(to));
+  if (node == 0 && index_of(to) < outgoing_.size()) {
+    outgoing_[index_of(to)].emplace_back(std::forward<Kind>(mail));
+  } else if (node != 0 && node < peers_.size()) {
+    peers_[node]->post(to, std::forward<Kind>(mail));
+  } else {
+    post(to, std::forward<Kind>(mail));
+  }
+}
 
 // ---- for queues ----
 
@@ -20,7 +34,7 @@ void Shard::deliver(DeliverMail&& mail, const ConsumerOptions& consumer) {
     return;
   }
   consumer.gate->window->mailed(static_cast<std::int64_t>(mail.message->size()));
-  post(to.shard, std::move(mail));
+  post_in_place(to.shard, std::move(mail));
 }
 
 void Shard::answer(QueueCaller caller, QueueId queue, QueueAnswer answer) {
@@ -121,6 +135,26 @@ bool Shard::goes_by_mail(QueueId id) {
   return queue && queue->restoring();
 }
 
+// REQUIRES: it is behind.
+Pace Shard::pace_of(Queue& queue, ConnectionId publisher) {
+  const std::optional<Backlog> backlog = queue.backlog();
+  return backlog && publisher.valid() && flow_.holds(queue.id(), *backlog, publisher, now_)
+             ? Pace::kHeld
+             : Pace::kYields;
+}
+
+void Shard::release_publishers() {
+  const auto backlog_of = [this](QueueId id) {
+    const Queue* queue = find(id);
+    return queue && queue->behind() ? queue->backlog() : std::nullopt;
+  };
+  for (const ConnectionId publisher : flow_.release(backlog_of, now_)) {
+    post(publisher.shard, PublishCreditMail{publisher, 0, Pace::kReleased});
+  }
+  if (std::exchange(looks_at_flow_, true)) return;
+  run_after(PublisherFlow::kInterval / 4, [this] { looks_at_flow_ = false; });
+}
+
 // A message for several queues is logged once, in front of all that they log of it. 0: each queue
 // logs what it gets.
 BodyId Shard::log_once(const MessageRef& message, std::span<const QueueId> queues) {
@@ -148,13 +182,13 @@ PublishProgress Shard::publish(std::span<const QueueId> queues, MessageRef&& mes
     if (goes_by_mail(to)) {
       ++progress.answers;
       progress.mailed += each->size();
-      post(to.shard, PublishMail{to, std::move(each), id, body});
+      post_in_place(to.shard, PublishMail{to, std::move(each), id, body});
     } else if (Queue* queue = find(to)) {
       queue->count_publish();
       const PublishOutcome outcome = queue->publish(std::move(each), id, body);
       progress.answers += outcome == PublishOutcome::kLater ? 1 : 0;
       progress.refused = progress.refused || outcome == PublishOutcome::kRefused;
-      progress.behind = progress.behind || queue->behind();
+      if (queue->behind()) progress.pace = std::max(progress.pace, pace_of(*queue, id.connection));
     }
   };
   for (QueueId to : queues.first(queues.size() - 1)) send(to, message);
