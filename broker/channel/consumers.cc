@@ -66,6 +66,11 @@ Consumer Consumers::make(const amqp::BasicConsume& consume) {
 
 namespace {
 
+void note_beginning(const Consumer& consumer, const QueueAnswer& answer) {
+  if (consumer.elsewhere) consumer.elsewhere->has_begun = true;
+  if (answer.messages != SubscribeCall::kNotPlaced) consumer.reads_on_at(answer.messages);
+}
+
 // For the management. Null: nobody wants to know.
 std::shared_ptr<const ConsumerFacts> facts_of(ChannelClient& client, const Consumer& consumer,
                                               const amqp::BasicConsume& consume,
@@ -114,6 +119,11 @@ void Consumers::on(const amqp::BasicConsume& consume) {
   if (consumer.stream) {
     call.reading = std::make_unique<const StreamReading>(std::move(checked->reading));
   }
+  if (node_of(queue->id.shard) != NodeNumber{}) {
+    consumer.elsewhere = std::make_unique<Consumer::Subscription>(
+        Consumer::Subscription{queue->stored_id, call.options, {}});
+    if (call.reading) consumer.elsewhere->reading = *call.reading;
+  }
   auto facts = facts_of(client_, consumer, consume, std::move(*table), prefetch_);
   subscribe(std::move(consumer), std::move(call), consume.no_wait, std::move(facts));
 }
@@ -126,6 +136,7 @@ void Consumers::subscribe(Consumer consumer, SubscribeCall call, bool no_wait,
   client_.ask(queue, std::move(call),
               [this, number, no_wait, facts = std::move(facts)](QueueAnswer& answer) {
                 const Consumer* started = find(number);
+                if (started && answer.status == QueueStatus::kOk) note_beginning(*started, answer);
                 if (started) subscribed(*started, answer.status, no_wait, facts);
               });
 }
@@ -203,7 +214,33 @@ void Consumers::node_lost(NodeNumber node) {
   consumers_.visit([&](const Consumer& consumer) {
     if (node_of(consumer.queue.shard) == node) lost.push_back(consumer.number);
   });
-  for (const ConsumerNumber number : lost) cancelled_by_queue(number);
+  for (const ConsumerNumber number : lost) {
+    if (!subscribe_again(*find(number))) cancelled_by_queue(number);
+  }
+}
+
+// The queue has got mirrors since. What the consumer had is delivered again. False: it has none.
+bool Consumers::subscribe_again(Consumer& consumer) {
+  const auto before = std::move(consumer.elsewhere);
+  const Vhost* vhost = client_.catalog().find_vhost(client_.vhost_name());
+  const CatalogQueue* queue = vhost ? vhost->find_queue(consumer.queue_name) : nullptr;
+  if (!before || !queue || queue->stored_id != before->queue || queue->members.size() < 2)
+    return false;
+  if (!before->has_begun || before->options.cancel_on_failover) return false;
+  std::erase_if(held_,
+                [&consumer](const DeliverMail& mail) { return mail.consumer == consumer.key; });
+  consumer.queue = queue->id;
+  SubscribeCall call{consumer.key, before->options, nullptr};
+  if (before->reading) call.reading = std::make_unique<const StreamReading>(*before->reading);
+  // The client has asked nothing, so its connection does not wait; this runs on the queue's shard.
+  Shard* const there = client_.shard().server().shards[index_of(queue->id.shard)];
+  const auto then = [there,
+                     turn = ConsumerTurn{queue->id, consumer.key}](const QueueAnswer& answer) {
+    if (answer.status != QueueStatus::kOk) return there->cancel_consumer(turn.consumer);
+    there->post(turn.queue.shard, ResumeMail{{turn}});
+  };
+  client_.shard().tell(queue->id, std::move(call), {.then = then});
+  return true;
 }
 
 std::function<void()> Consumers::cancel_all(std::function<void()> then) {

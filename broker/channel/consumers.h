@@ -34,6 +34,18 @@ struct Consumer {
   std::optional<std::int64_t> timeout;  // x-consumer-timeout, milliseconds
   AckAllowance allowance;
   bool overdue = false;
+  // Of a queue on another node, which may get mirrors and then outlive that node.
+  struct Subscription {
+    StoredQueueId queue{};
+    ConsumerOptions options;
+    std::optional<StreamReading> reading;  // what it is to get next
+    bool has_begun = false;
+  };
+  std::unique_ptr<Subscription> elsewhere;
+
+  void reads_on_at(QueuePosition offset) const {
+    if (stream && elsewhere) elsewhere->reading->start = {StreamStart::Kind::kOffset, offset};
+  }
 };
 
 class Consumers {
@@ -116,6 +128,7 @@ class Consumers {
   void consume_direct_replies(const amqp::BasicConsume& consume);
   void subscribe(Consumer consumer, SubscribeCall call, bool no_wait,
                  std::shared_ptr<const ConsumerFacts> facts);
+  bool subscribe_again(Consumer& consumer);
   void subscribed(const Consumer& consumer, QueueStatus status, bool no_wait,
                   const std::shared_ptr<const ConsumerFacts>& facts);
   void resume(const Consumer& consumer);

@@ -35,7 +35,8 @@ void Deliveries::go_on() {
 }
 
 // Until it is settled.
-DeliveryTag Deliveries::remember(const Consumer& consumer, const DeliverMail& mail) {
+[[gnu::flatten]] DeliveryTag Deliveries::remember(const Consumer& consumer,
+                                                  const DeliverMail& mail) {
   ChannelLimit& limit = consumers_.limit();
   const bool late = limit.active() && !mail.limited;  // it was sent before there was a limit
   if (late) limit.count(1);
@@ -45,6 +46,7 @@ DeliveryTag Deliveries::remember(const Consumer& consumer, const DeliverMail& ma
 
 void Deliveries::send_stream_message(const Consumer& consumer, DeliveryTag tag,
                                      const DeliverMail& mail) {
+  consumer.reads_on_at(mail.position + 1);
   thread_local std::string header;
   write_stream_header(header, mail.message->header(), mail.position);
   send_delivery(client_, consumer.prefix, tag, false, mail.message, header);

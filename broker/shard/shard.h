@@ -123,8 +123,8 @@ class Shard final : public QueueHost, private StorageHost {
   std::optional<QueueAnswer> ask(QueueId queue, QueueCall call, ConnectionId caller);
   // The same: does a requester still take direct replies?
   std::optional<bool> ask(const DirectReplyAddress& requester, ConnectionId caller);
-  // Nobody waits for the answer. An auto-delete queue goes with its last consumer.
-  void tell(QueueId queue, QueueCall call);
+  // No connection waits for the answer. An auto-delete queue goes with its last consumer.
+  void tell(QueueId queue, QueueCall call, QueueCaller caller = {});
 
   // ---- QueueHost: shard.cc, shard_routes.cc ----
   std::uint64_t wall_time() const override;

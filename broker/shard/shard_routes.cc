@@ -137,6 +137,8 @@ bool Shard::goes_by_mail(QueueId id) {
 
 // REQUIRES: it is behind.
 Pace Shard::pace_of(Queue& queue, ConnectionId publisher) {
+  constexpr std::uint64_t kLooksAt = 17;  // one of so many; a prime, so that each publisher is met
+  if (queue.counters().publish % kLooksAt != 0) return Pace::kYields;
   const std::optional<Backlog> backlog = queue.backlog();
   return backlog && publisher.valid() && flow_.holds(queue.id(), *backlog, publisher, now_)
              ? Pace::kHeld
@@ -178,7 +180,7 @@ PublishProgress Shard::publish(std::span<const QueueId> queues, MessageRef&& mes
       ++progress.answers;
     }
   }
-  const auto send = [&](QueueId to, MessageRef each) {
+  const auto send = [&](const QueueId& to, MessageRef each) __attribute__((always_inline)) {
     if (goes_by_mail(to)) {
       ++progress.answers;
       progress.mailed += each->size();
@@ -252,8 +254,8 @@ std::optional<bool> Shard::ask(const DirectReplyAddress& requester, ConnectionId
   return std::nullopt;
 }
 
-void Shard::tell(QueueId id, QueueCall call) {
-  QueueCallMail mail{id, {}, std::move(call)};
+void Shard::tell(QueueId id, QueueCall call, QueueCaller caller) {
+  QueueCallMail mail{id, std::move(caller), std::move(call)};
   if (goes_by_mail(id)) return post(id.shard, std::move(mail));
   handle_call(mail);
 }

@@ -245,6 +245,54 @@ def becomes_mirrored():
         other.queue_delete("becomes")
 
 
+@check("a consumer that is older than its queue's mirrors goes on when the queue's first node is killed")
+def older_than_mirrors():
+    with channel_at(1) as channel:
+        with channel_at(0) as home:
+            home.queue_declare("older", durable=True)
+        channel.confirm_delivery()
+        deliveries = channel.consume("older", inactivity_timeout=PATIENCE)
+        channel.basic_publish("", "older", b"held", PERSISTENT)
+        expect(next(deliveries)[2], b"held")
+        coneyctl("set_policy", "older", "^older", '{"ha-mode": "all"}')
+        until("mirrors", lambda: [row["Membership"] for row in group("older")] == ["voter"] * 3)
+        with without(0):
+            channel.basic_publish("", "older", b"new", PERSISTENT)
+            again, new = next(deliveries), next(deliveries)
+            expect((again[2], again[0].redelivered, new[2]), (b"held", True, b"new"))
+        channel.queue_delete("older")
+
+
+@check("a queue that has rested delivers, keeps to a new limit and outlives its leader")
+def has_rested():
+    with channel_at(1) as channel:
+        channel.confirm_delivery()
+        for queue in ("rests.get", "rests.limit", "rests.lost"):
+            with channel_at(0) as home:
+                home.queue_declare(queue, durable=True, arguments=QUORUM)
+            for body in (b"1", b"2"):
+                channel.basic_publish("", queue, body)
+        time.sleep(3)    # nothing shows the rest: to ask ends it
+        expect(channel.basic_get("rests.get", auto_ack=True)[2], b"1")
+        coneyctl("set_policy", "rests", "^rests.limit", '{"max-length": 1}')
+        until("the limit", lambda: "rests.limit\t1" in coneyctl("list_queues"))
+        with without(0):
+            expect(channel.basic_get("rests.lost", auto_ack=True)[2], b"1")
+
+
+@check("a message that is on a link for seconds makes no queue elect another leader")
+def large_message():
+    with channel_at(0) as channel:
+        channel.confirm_delivery()
+        channel.queue_declare("large", durable=True, arguments=QUORUM)
+        channel.basic_publish("", "large", b"")
+        term = members("large")[0]["Term"]
+        with cluster.network.slowed(0, 60) if cluster.network else contextlib.nullcontext():
+            channel.basic_publish("", "large", bytes(15 << 20))
+        expect(members("large")[0]["Term"], term)
+        channel.queue_delete("large")
+
+
 @check("dead letters that must arrive do so, wherever their queues lead, also when the node is killed that sends them")
 def letters_arrive():
     count = 200

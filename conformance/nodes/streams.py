@@ -282,6 +282,10 @@ def older_than_cluster():
         channel = two.channel()
         channel.confirm_delivery()
         count = 300
+        reader = three.channel()
+        reader.basic_qos(prefetch_count=500)
+        reading = reader.consume("old", arguments={"x-stream-offset": "first"}, inactivity_timeout=PATIENCE)
+        expect(next(reading)[2], b"0")
         for node in (two, three):
             one.runs("add_member", "old", node.name)
             for _ in range(200):
@@ -292,6 +296,7 @@ def older_than_cluster():
         one.process.kill()
         one.process.wait()
         expect(read(three.channel(), "old", count), [(n, b"%d" % n) for n in range(count)])
+        expect([int(next(reading)[2]) for _ in range(1, count)], list(range(1, count)))
     finally:
         for node in nodes:
             node.kill()
