@@ -374,7 +374,10 @@ Server::Failure Server::open_storage() {
   std::vector<ShardStorage*> shards;
   for (const auto& shard : shards_) shards.push_back(&shard->storage());
   const LogFileNumber member_since = cluster_ ? cluster_->since() : LogFileNumber{};
-  auto storage = NodeStorage::open(storage_options_, *data_directory_, std::move(shards), queues,
+  // With each file that goes, groups write again what is under way; and their messages stay longer.
+  StorageOptions options = storage_options_;
+  if (cluster_) options.closed_log_files *= 2;
+  auto storage = NodeStorage::open(options, *data_directory_, std::move(shards), queues,
                                    next_queue_id_, member_since);
   if (!storage) return storage.error().message;
   storage_ = std::move(*storage);

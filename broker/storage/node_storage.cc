@@ -103,6 +103,7 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory,
   LogOptions log_options;
   log_options.directory = directory.wal_path();
   log_options.file_bytes = options_.log_file_bytes;
+  log_options.closed_files = options_.closed_log_files;
   auto log = Log::open(*options_.files, log_options, recovery.log.history, std::move(sinks));
   if (!log) return log.error();
   log_ = std::move(*log);

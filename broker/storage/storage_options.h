@@ -10,6 +10,7 @@ namespace coney {
 struct StorageOptions {
   FileSystem* files = &real_file_system();  // of messages: the log, segments, marks
   std::uint64_t log_file_bytes = 32 << 20;
+  std::size_t closed_log_files = 2;  // see LogOptions
   std::uint64_t segment_bytes = 32 << 20;
   std::uint64_t queue_window = 16 << 20;  // of ready messages that one queue keeps in memory
 };
