@@ -82,7 +82,7 @@ void Channel::on(const amqp::ChannelClose&) {
 // ---- content and confirms ----
 
 // In end_of_turn().
-inline void Channel::confirm_later() {
+void Channel::confirm_later() {
   if (publisher_.has_confirms() && !std::exchange(flush_marked_, true)) {
     client_.connection().flush_channel_later(*this);
   }

@@ -40,6 +40,12 @@ class Channel {
   void on_method(std::string_view payload);
   void on_header(std::string_view payload);
   void on_body(std::string_view payload);
+  // See Publisher::take_run().
+  std::size_t take_run(std::string_view bytes, std::uint32_t max_payload) {
+    const std::size_t taken = publisher_.take_run(bytes, max_payload);
+    if (taken != 0) confirm_later();
+    return taken;
+  }
   // A message has begun and is not complete.
   bool receives_content() const { return publisher_.receives_content(); }
 

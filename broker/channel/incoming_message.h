@@ -58,6 +58,21 @@ class IncomingMessage {
     if (missing_ == 0) stage_ = Stage::kNone;
     return std::nullopt;
   }
+  // The same for three frames at once. False, and nothing was done: they are not a whole message
+  // with the last one's method.
+  bool take_whole(std::string_view method, std::string_view header, std::string_view body,
+                  const Rules& rules) {
+    const auto content = amqp::decode_content_header(header);
+    if (!content || content->body_size != body.size() || body.empty() ||
+        body.size() > rules.max_size)
+      return false;
+    if (arriving() || method != method_ || !is_proper(*content)) return false;
+    size_ = body.size();
+    oversized_ = false;
+    take_properties(*content, rules.reply_address);
+    if (builder_.active()) builder_.append(body);
+    return true;
+  }
   void reset() { *this = {}; }
 
   // ---- once it has arrived; views hold until the next begins ----
@@ -89,7 +104,10 @@ class IncomingMessage {
                                                    << 20;  // RabbitMQ's hard limit
 
   bool expects(const amqp::ContentHeader& header) const {
-    return stage_ == Stage::kHeader && header.class_id == amqp::kBasicClass && header.weight == 0 &&
+    return stage_ == Stage::kHeader && is_proper(header);
+  }
+  static bool is_proper(const amqp::ContentHeader& header) {
+    return header.class_id == amqp::kBasicClass && header.weight == 0 &&
            header.body_size <= kMaxContentSize;
   }
   // Why a frame may not come now.

@@ -12,9 +12,42 @@
 
 namespace coney {
 
+std::size_t Publisher::take_run(std::string_view bytes, std::uint32_t max_payload) {
+  const IncomingMessage::Rules rules{client_.shard().config().max_message_size,
+                                     direct_replies_.address()};
+  std::string_view left = bytes;
+  // Empty: another frame is next.
+  const auto next = [&left, max_payload, channel = client_.channel() ](amqp::FrameType type)
+      __attribute__((always_inline)) {
+    const amqp::FrameRead read = amqp::read_frame(left, max_payload);
+    if (read.status != amqp::FrameStatus::kFrame || read.frame.channel != channel ||
+        read.frame.type != static_cast<std::uint8_t>(type))
+      return std::string_view();
+    left.remove_prefix(read.consumed);
+    return read.frame.payload;
+  };
+  std::size_t taken = 0;
+  while (!client_.closing() && client_.connection().takes_messages()) {
+    const std::string_view method = next(amqp::FrameType::kMethod);
+    if (method.empty()) break;
+    const std::string_view header = next(amqp::FrameType::kHeader);
+    if (!incoming_.take_whole(method, header, next(amqp::FrameType::kBody), rules)) break;
+    taken = bytes.size() - left.size();
+    take_message();
+  }
+  return taken;
+}
+
 // ---- where it goes ----
 
 void Publisher::take_message() {
+  const bool goes_the_same_way =
+      route_.version == client_.catalog().version() && incoming_.is_plain();
+  if (!goes_the_same_way || incoming_.oversized()) return check_and_route();
+  dispatch(incoming_.take(), {});
+}
+
+void Publisher::check_and_route() {
   client_.handles(amqp::BasicPublish::kMethod.id);
   if (incoming_.immediate()) {
     return client_.fail(connection_error(ReplyCode::kNotImplemented, "immediate=true"));
@@ -25,9 +58,6 @@ void Publisher::take_message() {
                       "message size " + std::to_string(incoming_.body_size()) +
                           " is larger than configured max size " +
                           std::to_string(client_.shard().config().max_message_size)));
-  }
-  if (route_.version == client_.catalog().version() && incoming_.is_plain()) {
-    return dispatch(incoming_.take(), {});
   }
   if (Exchange* exchange = find_exchange()) route(*exchange);
 }
@@ -131,7 +161,8 @@ void Publisher::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
 // ---- on its way ----
 
 // The connection reads more slowly when queues or the disk cannot keep up.
-void Publisher::send(MessageRef&& message, const std::vector<QueueId>& queues) {
+[[gnu::always_inline]] inline void Publisher::send(MessageRef&& message,
+                                                   const std::vector<QueueId>& queues) {
   Connection& connection = client_.connection();
   Shard& shard = connection.shard();
   const PublishId id{connection.id(), client_.channel(), wants_answers() ? last_sequence() + 1 : 0};

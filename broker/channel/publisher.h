@@ -48,6 +48,9 @@ class Publisher {
     take_frame(incoming_.on_header(payload, rules));
   }
   void on_body(std::string_view payload) { take_frame(incoming_.on_body(payload)); }
+  // Takes the messages that `bytes` begin with, as long as each is three frames of this channel and
+  // repeats the last basic.publish; returns their size.
+  std::size_t take_run(std::string_view bytes, std::uint32_t max_payload);
   void forget_content() { incoming_.reset(); }
 
   // ---- what was published in a transaction ----
@@ -92,6 +95,7 @@ class Publisher {
     if (!incoming_.arriving()) take_message();
   }
   void take_message();
+  void check_and_route();
   Exchange* find_exchange();
   bool check_properties(const amqp::PropertyList& list, std::vector<std::string_view>& keys);
   bool check_rights(const Exchange& exchange, const amqp::PropertyList& list,

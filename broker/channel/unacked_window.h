@@ -28,7 +28,12 @@ struct Unacked {
 class UnackedWindow {
  public:
   // Of a new delivery.
-  DeliveryTag add(const Unacked& delivery) { return window_.push_back(delivery) + 1; }
+  DeliveryTag add(const Unacked& delivery) {
+    const auto& [queue, delivered, position, consumer, limited, in_transaction, stream] = delivery;
+    return window_.emplace_back(queue, delivered, position, consumer, limited, in_transaction,
+                                stream) +
+           1;
+  }
   // Of one that needs no acknowledgement.
   DeliveryTag skip() {
     window_.skip();

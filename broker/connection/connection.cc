@@ -175,8 +175,7 @@ bool Connection::client_has_left() const {
 
 bool Connection::may_parse() const {
   const bool waits = !commands_.empty() && (put_off_ || commands_.size() >= kMaxCommands);
-  return awaited_.empty() && !waits && !commit_then_ && publish_credit_used_ < kPublishCredit &&
-         !blocked_ && !waits_for_storage_ && state_ != State::kClosed && !removed_;
+  return !waits && state_ != State::kClosed && waits_for_nothing();
 }
 
 void Connection::go_on() {
@@ -197,7 +196,8 @@ void Connection::parse(std::string_view bytes) {
   if (stashed) held.swap(unparsed_);
   std::string_view left = stashed ? std::string_view(held) : bytes;
   while (!left.empty() && may_parse()) {
-    const std::size_t consumed = parse_one(left);
+    std::size_t consumed = last_channel_ ? last_channel_->take_run(left, max_payload()) : 0;
+    if (consumed == 0) consumed = parse_one(left);
     if (consumed == 0) break;
     left.remove_prefix(consumed);
   }
@@ -359,9 +359,11 @@ void Connection::send_frame(amqp::FrameType type, ChannelNumber channel, std::st
   output_changed();
 }
 
-void Connection::output_changed() {
-  window_->grown_to(static_cast<std::int64_t>(output_.size()));
-  schedule_flush();
+void Connection::tell_window() {
+  told_buffered_ = output_.size();
+  window_->set_buffered(static_cast<std::int64_t>(told_buffered_));
+  if (untold_received_ != 0)
+    window_->received(static_cast<std::int64_t>(std::exchange(untold_received_, 0)));
 }
 
 void Connection::schedule_flush() {
@@ -408,7 +410,7 @@ void Connection::write_output() {
     if (writing_blocked_) watch_->wait_writable();
     break;
   }
-  window_->set_buffered(static_cast<std::int64_t>(output_.size()));
+  tell_window();
   if (window_->take_starved()) resume_consumers();
   if (state_ == State::kClosed && output_.empty() && !shut_down_) {
     shut_down_ = true;

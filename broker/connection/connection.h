@@ -101,7 +101,11 @@ class Connection final : public ShardClient {
   PublishSequence last_sequence() const { return last_sequence_; }
   const std::shared_ptr<DeliveryWindow>& delivery_window() const { return window_; }
   OutputBuffer& output() { return output_; }
-  void output_changed();  // after writing to output() directly
+  // After writing to output() directly.
+  void output_changed() {
+    if (output_.size() >= told_buffered_ + kWindowStep) tell_window();
+    if (!flush_scheduled_) schedule_flush();
+  }
 
   template <typename Method>
   void send(ChannelNumber channel, const Method& method) {
@@ -112,8 +116,12 @@ class Connection final : public ShardClient {
   }
   void send_frame(amqp::FrameType type, ChannelNumber channel, std::string_view payload);
 
+  // Nothing stands in the way of the next publish.
+  bool takes_messages() const {
+    return state_ == State::kRunning && alarm_.empty() && commands_.empty() && waits_for_nothing();
+  }
   // Publishes counts against the connection's credit towards other shards.
-  void mailed_publish(std::uint64_t bytes);
+  void mailed_publish(std::uint64_t bytes) { publish_credit_used_ += bytes; }
   // The disk cannot keep up: nothing is read until it has.
   void wait_for_storage();
   // Reading stops until the transaction is on disk; then `then` runs and reading goes on.
@@ -169,6 +177,10 @@ class Connection final : public ShardClient {
   void end_behind_output();
   bool awaits_answers() const;
   bool client_has_left() const;
+  bool waits_for_nothing() const {
+    return awaited_.empty() && !commit_then_ && publish_credit_used_ < kPublishCredit &&
+           !blocked_ && !waits_for_storage_ && !removed_;
+  }
   bool may_parse() const;
   bool waits_for_consumers() const {
     return held_ || (in_flow_ != 0 && publish_credit_used_ >= kCreditInFlow);
@@ -189,6 +201,7 @@ class Connection final : public ShardClient {
   void handle_frame(const amqp::Frame& frame);
   void take_outcome(HandshakeOutcome outcome, const std::string& out);
   void schedule_flush();
+  void tell_window();
   void write_output();
   void resume_consumers();
   // connection_methods.cc: methods, the ends of channels and of the connection
@@ -258,6 +271,9 @@ class Connection final : public ShardClient {
   std::string unparsed_;
   OutputBuffer output_;
   std::shared_ptr<DeliveryWindow> window_ = std::make_shared<DeliveryWindow>();
+  // Other shards read the window with each delivery: it is written in steps.
+  static constexpr std::size_t kWindowStep = 16 * 1024;
+  std::size_t told_buffered_ = 0, untold_received_ = 0;
   std::uint64_t publish_credit_used_ = 0;  // bytes mailed to other shards' queues
 
   // Answers of one queue come in the order of the calls.

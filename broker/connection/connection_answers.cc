@@ -80,10 +80,6 @@ void Connection::forget_answers() {
 
 // ---- publishing ----
 
-void Connection::mailed_publish(std::uint64_t bytes) {
-  publish_credit_used_ += bytes;
-}
-
 void Connection::on_publish_credit(const PublishCreditMail& mail) {
   const bool stopped = !may_parse() || waits_for_consumers();
   publish_credit_used_ -= std::min(mail.bytes, publish_credit_used_);
@@ -187,7 +183,8 @@ void Connection::tell_alarm() {
 // ---- deliveries ----
 
 void Connection::on_deliver(DeliverMail& mail) {
-  window_->received(static_cast<std::int64_t>(mail.message->size()));
+  untold_received_ += mail.message->size();
+  schedule_flush();
   deliver(mail);
 }
 

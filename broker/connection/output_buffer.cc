@@ -17,11 +17,6 @@ constexpr std::size_t kManyPieces = 64;
 
 }  // namespace
 
-char* OutputBuffer::reserve(std::size_t count) {
-  assert(count <= kChunkSize);
-  return end_of(writable_piece(count));
-}
-
 OutputBuffer::Piece& OutputBuffer::writable_piece(std::size_t count) {
   const std::size_t live = pieces_.size() - head_;
   if (live >= 1 && pieces_.back().chunk && room(pieces_.back()) >= count) return pieces_.back();

@@ -4,6 +4,7 @@
 
 #include <sys/uio.h>
 
+#include <cassert>
 #include <cstdint>
 #include <cstdlib>
 #include <memory>
@@ -24,7 +25,11 @@ class OutputBuffer {
 
   // Room for `count` contiguous bytes at the end; the caller writes them and calls commit().
   // REQUIRES: count <= kChunkSize.
-  char* reserve(std::size_t count);
+  char* reserve(std::size_t count) {
+    assert(count <= kChunkSize);
+    const bool fits = !pieces_.empty() && pieces_.back().chunk && room(pieces_.back()) >= count;
+    return end_of(fits ? pieces_.back() : writable_piece(count));
+  }
   void commit(std::size_t count) {
     pieces_.back().size += count;
     size_ += count;

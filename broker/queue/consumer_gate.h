@@ -23,8 +23,7 @@ class DeliveryWindow {
   void mailed(std::int64_t bytes) { in_mail_.fetch_add(bytes, std::memory_order_relaxed); }
 
   // Connection's side.
-  void received(std::int64_t bytes) { in_mail_.fetch_sub(bytes, std::memory_order_relaxed); }
-  void grown_to(std::int64_t bytes) { buffered_.store(bytes, std::memory_order_relaxed); }
+  void received(std::int64_t bytes) { in_mail_.fetch_sub(bytes, std::memory_order_seq_cst); }
   void set_buffered(std::int64_t bytes) { buffered_.store(bytes, std::memory_order_seq_cst); }
   // True once after a queue found the window closed, when half of it is free again.
   bool take_starved() {

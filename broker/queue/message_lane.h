@@ -311,14 +311,14 @@ class MessageLane {
 
 // What every message goes through stands here, so that it becomes part of the core's loops.
 
-inline QueuePosition MessageLane::append(MessageRef message, bool tracked,
-                                         const MessageFacts& facts) {
+[[gnu::flatten]] inline QueuePosition MessageLane::append(MessageRef message, bool tracked,
+                                                          const MessageFacts& facts) {
   ready_bytes_ += message->body().size();
   resident_bytes_ += message->size();
   timed_ = timed_ || facts.time != 0;
   tracked_ += tracked ? 1 : 0;
   ++fresh_;
-  return messages_.push_back(Entry(std::move(message), facts, tracked));
+  return messages_.emplace_back(std::move(message), facts, tracked);
 }
 
 inline bool MessageLane::has_next() {

@@ -219,7 +219,7 @@ void QueueCore::dispatch() {
 }
 
 // One message to the consumer whose turn it is, or the consumer out of the list.
-bool QueueCore::deliver_next(MessageLane& lane, Turns& turns) {
+[[gnu::flatten]] bool QueueCore::deliver_next(MessageLane& lane, Turns& turns) {
   const std::uint32_t index = turns.front;
   Consumer& consumer = consumers_[index];
   const bool no_ack = consumer.options.no_ack;

@@ -29,9 +29,14 @@ class SparseWindow {
   bool empty() const { return size_ == 0; }
 
   // Appends and returns its position.
-  std::uint64_t push_back(T element) {
+  std::uint64_t push_back(T element) { return emplace_back(std::move(element)); }
+  // Made in its place: to read at once what was just written field by field stalls the processor.
+  template <typename... Parts>
+  std::uint64_t emplace_back(Parts&&... parts) {
     Chunk& chunk = last_chunk();
-    chunk.elements[end_ % ChunkSize] = std::move(element);
+    T* const place = &chunk.elements[end_ % ChunkSize];
+    std::destroy_at(place);
+    new (place) T{std::forward<Parts>(parts)...};
     ++chunk.live;
     ++size_;
     return end_++;

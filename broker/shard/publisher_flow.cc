@@ -16,7 +16,7 @@ bool PublisherFlow::holds(QueueId queue, const Backlog& backlog, ConnectionId pu
 }
 
 // False: nobody publishes to it any more.
-bool PublisherFlow::follow(Behind& queue, const Backlog& backlog, Time now) const {
+bool PublisherFlow::follow(Behind& queue, const Backlog& backlog, Time now) {
   const std::uint64_t delivered =
       backlog.delivered - std::exchange(queue.delivered, backlog.delivered);
   const std::uint64_t done =
@@ -27,8 +27,12 @@ bool PublisherFlow::follow(Behind& queue, const Backlog& backlog, Time now) cons
                              : backlog.work();
   if (now < queue.judged_at + kInterval) return true;
   const std::chrono::duration<double> passed = now - std::exchange(queue.judged_at, now);
-  const double rate = static_cast<double>(std::exchange(queue.done, 0)) / passed.count();
-  queue.is_fast = rate >= static_cast<double>(std::max(kFast / queues_.size(), kFastEach));
+  rate_ -= queue.rate;
+  queue.rate = static_cast<std::uint64_t>(static_cast<double>(std::exchange(queue.done, 0)) /
+                                          passed.count());
+  rate_ += queue.rate;
+  // Not for the sake of other queues that are much faster.
+  queue.is_fast = rate_ >= kFast && queue.rate >= std::max(rate_ / queues_.size() / 4, kFastEach);
   return std::exchange(queue.is_fed, false) || !queue.held.empty();
 }
 
@@ -47,6 +51,7 @@ std::vector<ConnectionId> PublisherFlow::release(
       released.insert(released.end(), queue.held.begin(), queue.held.end());
       queue.held.clear();
     }
+    if (!stays) rate_ -= queue.rate;
     at = stays ? std::next(at) : queues_.erase(at);
   }
   return released;

@@ -22,7 +22,7 @@ class PublisherFlow {
   // In Backlog::work(). A queue may grow by so much before anybody waits.
   static constexpr std::uint64_t kSlack = 1000;
   // A second: of all queues that are behind together, and of each at least.
-  static constexpr std::uint64_t kFast = 200'000, kFastEach = 20'000;
+  static constexpr std::uint64_t kFast = 200'000, kFastEach = 5'000;
 
   bool empty() const { return queues_.empty(); }
   // After a publish to a queue that is behind. True: the publisher is to wait until it is released.
@@ -37,14 +37,16 @@ class PublisherFlow {
     std::uint64_t mark = 0;       // publishers go on at this much work
     std::uint64_t delivered = 0;  // at the last release()
     std::uint64_t done = 0;       // work, since it was judged
+    std::uint64_t rate = 0;       // a second, until then
     Time judged_at{};
     bool is_fast = true;
     bool is_fed = true;  // since then
     std::vector<ConnectionId> held{};
   };
-  bool follow(Behind& queue, const Backlog& backlog, Time now) const;
+  bool follow(Behind& queue, const Backlog& backlog, Time now);
 
   std::map<QueueId, Behind> queues_;
+  std::uint64_t rate_ = 0;  // of all of them
 };
 
 }  // namespace coney

@@ -63,6 +63,7 @@ def definitions(_, figures, nodes):
 def replicated(options, figures, nodes):
     """quorum queues of three members, confirms with a window of 1,000"""
     queue = ("--queue", *nodes.declare(0, 1, QUORUM))
+    nodes.bench(0, "throughput", "--time", 2, "--size", 1024, *queue, *CONFIRMED)  # the logs make their files
     twenty = ("--queue-type", "quorum", "--queues", 20, "--publishers", 20, "--consumers", 20)
     for size, goal in ((100, 130_000), (1024, 110_000)):
         load = ("--size", size, *CONFIRMED)
