@@ -237,8 +237,9 @@ void Mesh::Impl::tick() {
   for (std::size_t number = 1; number < peers_.size(); ++number) {
     const auto node = static_cast<NodeNumber>(number);
     Peer& other = peers_[number];
+    if (other.record.name.empty()) continue;
     const bool may_dial = std::chrono::steady_clock::now() >= other.next_dial;
-    if (node > self() && !other.record.name.empty() && !other.connected && may_dial) dial(node);
+    if (node > self() && !other.connected && may_dial) dial(node);
     for (const auto& link : std::array(other.links)) {
       if (link) link->tick();
     }

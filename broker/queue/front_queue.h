@@ -53,6 +53,7 @@ class FrontQueue final : public Queue, private FrontClients {
   void compact() override;
   void receive(NodeNumber from, GroupMessage message) override;
   void link_changed(NodeNumber node, bool is_linked) override;
+  void nodes_changed() override { wake_member(); }
   void end_turn() override;
   void found() override;
   QueueUpdate report() override;

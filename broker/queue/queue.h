@@ -69,6 +69,8 @@ class Queue {
   // Of a replicated queue: what other nodes say of it, and that there is a link to one, or is none.
   virtual void receive(NodeNumber /*from*/, GroupMessage /*message*/) {}
   virtual void link_changed(NodeNumber /*node*/, bool /*is_linked*/) {}
+  // A node has joined or left the cluster, or its maintenance begins or ends.
+  virtual void nodes_changed() {}
   // True: it answers by QueueHost::answer_letter() when the letter has arrived for certain.
   virtual bool take_letter(const DeadLetterMail& /*letter*/) { return false; }
   // A dead letter has reached `by`, one of the queues that it was sent to, or was refused there.

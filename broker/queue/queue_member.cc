@@ -70,6 +70,7 @@ RaftOptions QueueMember::options() const {
   options.install = 2000;  // then the state is sent again: the member may have been down
   options.kept_when_shared = 4096;
   options.rest_after = 2000;
+  options.slowdown = 15;
   // Mixed: the queues of a shard have ids with the same remainder.
   options.succession =
       static_cast<unsigned>(static_cast<std::uint64_t>(stored_id_) * 0x9E3779B9u >> 16);
@@ -190,7 +191,8 @@ void QueueMember::moved_out(LogEpoch up_to, bool whole) {
 void QueueMember::arm() {
   if (!place_.links) return;
   Milliseconds next = raft_->next_tick();
-  if (leads()) next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
+  if (leads() && !raft_->rests())
+    next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
   if (copy_) next = std::min(next, ask_again_at_);
   const Milliseconds step = raft_->rests() ? kTogetherAtRest : kTogether;
   if (!raft_->hurries()) next = (next + step - 1) / step * step;
@@ -224,6 +226,7 @@ void QueueMember::look_after_members() {
   if (wanted.empty()) return;
   if (raft_->change_members(wanted, now) != RaftGroup::Step::kDone) {
     members_at_ = now + kNextStep;
+    use();
     return;
   }
   for (const NodeNumber node : std::exchange(dropped_, {})) {

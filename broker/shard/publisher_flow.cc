@@ -9,31 +9,33 @@ bool PublisherFlow::holds(QueueId queue, const Backlog& backlog, ConnectionId pu
   const auto [place, is_new] = queues_.try_emplace(queue);
   Behind& behind = place->second;
   if (is_new) behind = {.mark = backlog.work(), .delivered = backlog.delivered, .judged_at = now};
-  behind.is_fed = true;
+  behind.behind_at = now;
   if (!behind.is_fast || backlog.work() <= behind.mark + kSlack) return false;
   if (behind.held.empty() || behind.held.back() != publisher) behind.held.push_back(publisher);
   return true;
 }
 
-// False: nobody publishes to it any more.
-bool PublisherFlow::follow(Behind& queue, const Backlog& backlog, Time now) {
-  const std::uint64_t delivered =
-      backlog.delivered - std::exchange(queue.delivered, backlog.delivered);
+void PublisherFlow::follow(Behind& queue, const Backlog& backlog, Time now) {
+  const std::uint64_t delivered = backlog.delivered - std::min(backlog.delivered, queue.delivered);
   const std::uint64_t done =
-      delivered * backlog.work() / std::max<std::uint64_t>(backlog.messages, 1);
+      backlog.messages == 0 ? delivered : delivered * backlog.work() / backlog.messages;
+  queue.delivered = backlog.delivered;
   queue.done += done;
+  if (done != 0) queue.delivered_at = now;
   // A little less comes in than goes out, so that a queue which has grown gets short again.
-  queue.mark = queue.is_fast ? std::min(queue.mark - std::min(queue.mark, done / 8), backlog.work())
-                             : backlog.work();
-  if (now < queue.judged_at + kInterval) return true;
+  const std::uint64_t lower =
+      queue.is_fast ? queue.mark - std::min(queue.mark, done / 4) : UINT64_MAX;
+  queue.mark = std::max(std::min(lower, backlog.work()), Backlog::kBehindFrom);
+  if (now < queue.judged_at + kInterval) return;
   const std::chrono::duration<double> passed = now - std::exchange(queue.judged_at, now);
+  const auto rate = static_cast<std::uint64_t>(static_cast<double>(std::exchange(queue.done, 0)) /
+                                               passed.count());
   rate_ -= queue.rate;
-  queue.rate = static_cast<std::uint64_t>(static_cast<double>(std::exchange(queue.done, 0)) /
-                                          passed.count());
+  queue.rate = (7 * queue.rate + rate) / 8;  // slow consumers take their messages in bursts, too
   rate_ += queue.rate;
   // Not for the sake of other queues that are much faster.
-  queue.is_fast = rate_ >= kFast && queue.rate >= std::max(rate_ / queues_.size() / 4, kFastEach);
-  return std::exchange(queue.is_fed, false) || !queue.held.empty();
+  const std::uint64_t enough = std::max(rate_ / queues_.size() / 4, kFastEach);
+  queue.is_fast = rate_ >= kFast && queue.rate >= enough && now < queue.delivered_at + kStopped;
 }
 
 std::vector<ConnectionId> PublisherFlow::release(
@@ -46,7 +48,8 @@ std::vector<ConnectionId> PublisherFlow::release(
       continue;
     }
     const std::optional<Backlog> backlog = backlog_of(at->first);
-    const bool stays = backlog && follow(queue, *backlog, now);
+    const bool stays = backlog && now < queue.behind_at + kForgotten;
+    if (stays) follow(queue, *backlog, now);
     if (!stays || !queue.is_fast || backlog->work() <= queue.mark) {
       released.insert(released.end(), queue.held.begin(), queue.held.end());
       queue.held.clear();

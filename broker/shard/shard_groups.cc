@@ -85,6 +85,12 @@ void ShardGroups::hand_on(QueueId id, NodeNumber from, std::string_view bytes,
   if (queue) log::error(log::Category::kDefault, "another node speaks of a queue in a newer way");
 }
 
+void ShardGroups::nodes_changed() {
+  for (const auto& [stored, id] : queues_) {
+    if (Queue* queue = shard_.find(id)) queue->nodes_changed();
+  }
+}
+
 void ShardGroups::link_changed(NodeNumber node, bool is_linked) {
   is_linked ? void(nodes_.insert(node)) : void(nodes_.erase(node));
   if (!is_linked) std::erase_if(early_, [node](const Early& each) { return each.from == node; });

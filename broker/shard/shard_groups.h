@@ -24,6 +24,7 @@ class ShardGroups final : public GroupLinks {
   void forget_elsewhere(StoredQueueId stored) { elsewhere_.erase(stored); }
   void receive(NodeNumber from, const GroupMail& mail, const Payload& batch);
   void link_changed(NodeNumber node, bool is_linked);
+  void nodes_changed();
 
   // ---- GroupLinks ----
   FrontId self() const override;

@@ -33,6 +33,9 @@ void Shard::apply(const Changes& changes) {
   for (const Change& change : changes) {
     if (groups_) forget_groups(change);
     catalog_.apply(change);
+    const bool is_of_node =
+        std::holds_alternative<NodePut>(change) || std::holds_alternative<NodeRemoved>(change);
+    if (groups_ && is_of_node) groups_->nodes_changed();
     if (const auto* put = std::get_if<QueuePut>(&change);
         put && put->id.valid() && put->id.shard == id_) {
       put_queue(*put);

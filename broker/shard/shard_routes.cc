@@ -148,13 +148,13 @@ Pace Shard::pace_of(Queue& queue, ConnectionId publisher) {
 void Shard::release_publishers() {
   const auto backlog_of = [this](QueueId id) {
     const Queue* queue = find(id);
-    return queue && queue->behind() ? queue->backlog() : std::nullopt;
+    return queue ? queue->backlog() : std::nullopt;
   };
   for (const ConnectionId publisher : flow_.release(backlog_of, now_)) {
     post(publisher.shard, PublishCreditMail{publisher, 0, Pace::kReleased});
   }
   if (std::exchange(looks_at_flow_, true)) return;
-  run_after(PublisherFlow::kInterval / 4, [this] { looks_at_flow_ = false; });
+  run_after(PublisherFlow::kInterval, [this] { looks_at_flow_ = false; });
 }
 
 // A message for several queues is logged once, in front of all that they log of it. 0: each queue

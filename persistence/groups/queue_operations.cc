@@ -178,7 +178,10 @@ Payload OperationWriter::take() {
 std::optional<QueueOperation> OperationReader::next() {
   while (cursor_.left() > 0) {
     const auto kind = static_cast<OperationKind>(cursor_.byte());
-    encoding::Cursor rest(cursor_.bytes(cursor_.varint()));
+    const std::string_view bytes = cursor_.bytes(cursor_.varint());
+    __builtin_prefetch(bytes.data() +
+                       bytes.size());  // an entry has left the cache when it is committed
+    encoding::Cursor rest(bytes);
     if (!cursor_.ok()) return std::nullopt;
     std::optional<QueueOperation> operation = read(kind, rest);
     if (!rest.ok()) return cursor_.fail(), std::nullopt;

@@ -12,7 +12,7 @@ import signal
 import statistics
 import time
 
-from cluster_nodes import Nodes, confirm_time, running, timed
+from cluster_nodes import Nodes, bench, confirm_time, running, timed
 from storage_broker import MB, Figures
 
 CONFIRMED = ("--persistent", "--confirms", "1000")
@@ -63,14 +63,18 @@ def definitions(_, figures, nodes):
 def replicated(options, figures, nodes):
     """quorum queues of three members, confirms with a window of 1,000"""
     queue = ("--queue", *nodes.declare(0, 1, QUORUM))
-    nodes.bench(0, "throughput", "--time", 2, "--size", 1024, *queue, *CONFIRMED)  # the logs make their files
-    twenty = ("--queue-type", "quorum", "--queues", 20, "--publishers", 20, "--consumers", 20)
+    nodes.bench(0, "throughput", "--messages", 400_000, "--size", 1024, *queue, *CONFIRMED)  # logs make their files
+    twenty = ("--queues", 20, "--publishers", 20, "--consumers", 20)
     for size, goal in ((100, 130_000), (1024, 110_000)):
-        load = ("--size", size, *CONFIRMED)
-        results = rates(options, nodes, (0, *queue, *load), (1, *queue, *load), (0, *twenty, *load))
-        for name, (rate, cpu) in zip(("at the leader", "at another node", "20 queues"), results, strict=True):
+        for name, number, where in (("at the leader", 0, queue), ("at another node", 1, queue),
+                                    ("20 queues", 0, twenty)):
+            load = (*where, "--queue-type", "quorum", "--size", size, *CONFIRMED)
+            [(rate, cpu)] = rates(options, nodes, (number, *load))
             figures.above(f"{size} B, {name}", rate, "/s", goal)
             figures.add(f"{size} B, {name}: CPU of all nodes", cpu, "us")
+            if options.peer:
+                theirs = bench(options.peer[number], "throughput", "--time", options.runs * options.time, *load)
+                figures.above(f"{size} B, {name}: to the peer", rate / theirs["delivered_per_second"], "x", 15)
 
 
 def idle(_, figures, nodes):
@@ -171,6 +175,8 @@ def main():
     parser.add_argument("--time", type=float, default=2, help="seconds of one run (2)")
     parser.add_argument("--rounds", type=int, default=50, help="of failover (50)")
     parser.add_argument("--gigabytes", type=float, default=1, help="of mirroring (1)")
+    parser.add_argument("--peer", nargs=2, metavar="URI",
+                        help="two nodes of another cluster, beside `replicated`; its queue q0 is used, and stays")
     parser.add_argument("--json", type=pathlib.Path, help="write the figures to this file")
     options, figures = parser.parse_args(), Figures()
     for name in options.only or PARTS:

@@ -25,6 +25,11 @@ def timed(action):
     return time.monotonic() - began
 
 
+def bench(uri, *words):
+    command = [binary().parent / "coney-bench", "--uri", uri, "--json", "-", *map(str, words)]
+    return json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
+
+
 def confirm_time(channel):
     """Seconds until every queue has confirmed a message."""
     return timed(lambda: channel.basic_publish("amq.fanout", "", b"x", pika.BasicProperties(delivery_mode=2), True))
@@ -37,9 +42,7 @@ class Nodes(Cluster):
 
     def bench(self, number, *words):
         node = self.nodes[number]
-        command = [binary().parent / "coney-bench", "--uri", f"amqp://{node.host}:{node.port}", "--json", "-",
-                   *map(str, words)]
-        return json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
+        return bench(f"amqp://{node.host}:{node.port}", *words)
 
     @contextlib.contextmanager
     def publisher(self, number):
