@@ -13,6 +13,7 @@ constexpr MemberId kAlone{1};
 constexpr Milliseconds kLookAfterMembers = 1000;
 constexpr Milliseconds kNextStep = 50;
 constexpr Milliseconds kAskAgain = 3000;
+constexpr std::size_t kUnloggedParts = 4;
 constexpr RaftIndex kMuch = 256;  // entries; those on their way to a node are fewer
 // Thousands of groups have something to do several times a second: they do so together.
 constexpr Milliseconds kTogether = 100, kTogetherAtRest = 1000;
@@ -166,6 +167,7 @@ void QueueMember::logged(bool durable) {
   if (failed_) return journal_.retry_soon();
   epoch_ = turn.epoch;
   raft_->logged(turn.records, host_.uptime());
+  if (copy_ && ask_again_at_ <= host_.uptime() + 1) ask_for_copy();
   host_.end_turn_later(id_);
 }
 
@@ -329,7 +331,12 @@ void QueueMember::receive(NodeNumber from, const CopyRequest& request) {
       request, [this, from](const CopyPart& part) { place_.links->send(from, stored_id_, part); });
 }
 
+// No faster than the disk takes it, or the whole queue would wait for that in memory.
 void QueueMember::ask_for_copy() {
+  if (journal_.congested() || turns_.size() > kUnloggedParts) {
+    ask_again_at_ = host_.uptime() + 1;
+    return;
+  }
   ask_again_at_ = host_.uptime() + kAskAgain;
   const NodeNumber leader = node_of(raft_->leader());
   if (leader != NodeNumber{}) place_.links->send(leader, stored_id_, *copy_);
