@@ -211,7 +211,8 @@ struct Config {
   ResourceLimit memory_high_watermark{std::nullopt, 0.6};
   std::optional<uint64_t> total_memory;  // bytes that shares are taken of; unset: what there is
   ResourceLimit disk_free_limit{50'000'000, std::nullopt};
-  std::string default_queue_type = "classic";                            // classic, quorum, stream
+  bool spreads_leaders = false;                // of queues that name no locator
+  std::string default_queue_type = "classic";  // classic, quorum, stream
   std::optional<std::chrono::milliseconds> consumer_timeout{1'800'000};  // unset: no limit
 
   // Quorum queues and mirrored ones run through a group of nodes, which so far is this node.

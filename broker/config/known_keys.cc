@@ -77,8 +77,6 @@ constexpr std::string_view kKnown[] = {
     "runtime_parameters.limits.$category",
 
     // Queues and storage
-    "queue_master_locator",
-    "queue_leader_locator",
     "queue_index_embed_msgs_below",
     "message_store_shutdown_timeout",
     "classic_queue.default_version",

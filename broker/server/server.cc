@@ -340,6 +340,7 @@ Server::Failure Server::load_topology() {
                             cluster_->first_generation() + 1);
   }
   topology_->set_vhost_defaults(context_.config.vhost_defaults);
+  if (context_.config.spreads_leaders) topology_->spread_leaders();
   context_.topology = topology_.get();
   context_.make_client = make_connection;
   return topology_->load();

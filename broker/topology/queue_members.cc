@@ -117,8 +117,8 @@ bool contains(const std::vector<MemberId>& nodes, MemberId node) {
 
 }  // namespace
 
-std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self,
-                                     const QueuePut& queue) {
+std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, const QueuePut& queue,
+                                     bool spreads_leaders) {
   const QueueRecord& record = *queue.record;
   const std::string_view size_argument = size_argument_of(queue.settings->type);
   const bool is_replicated = !size_argument.empty() || queue.settings->mirrored;
@@ -141,7 +141,7 @@ std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self,
                                                          "queue-master-locator"};
   const amqp::Value* locator = asked_for(record, policies, kLocators);
   const bool is_local =
-      !locator || !locator->as_string() || *locator->as_string() == "client-local";
+      locator && locator->as_string() ? *locator->as_string() == "client-local" : !spreads_leaders;
   if (!is_local && !all.empty()) {
     begin_at(all, queue.stored_id);
     put_drained_last(all, catalog);

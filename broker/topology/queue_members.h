@@ -10,8 +10,8 @@ namespace coney {
 
 // Of a new queue. The first is to lead. Empty: the queue lives on the node that declares it alone.
 // REQUIRES: its settings and its stored id are there.
-std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self,
-                                     const QueuePut& queue);
+std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, const QueuePut& queue,
+                                     bool spreads_leaders = false);
 
 // Of a classic queue that is there: what is asked for now. Those that have it keep it where they
 // may, and where it lives alone begins. Empty: it stays there.

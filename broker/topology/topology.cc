@@ -368,6 +368,10 @@ void Topology::set_vhost_defaults(const VhostDefaults& defaults) {
   thread_->state().new_vhosts() = NewVhostRules(defaults);
 }
 
+void Topology::spread_leaders() {
+  thread_->state().spread_leaders();
+}
+
 std::optional<std::string> Topology::load() {
   auto fault = load_stored(thread_->state());
   if (!fault) thread_->publish();

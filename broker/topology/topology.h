@@ -146,6 +146,8 @@ class Topology {
 
   // Every vhost that is made from here on gets what is in it for its name. Before start().
   void set_vhost_defaults(const VhostDefaults& defaults);
+  // Of new queues that name no leader locator. Before start().
+  void spread_leaders();
 
   // Before start(): load(), then the others as wanted. Each hands what it adds to the sink by
   // publish() on the calling thread before it returns. Error: a sentence; the object is then of no

@@ -31,6 +31,7 @@ class TopologyState {
   QueueSlots& slots() { return slots_; }
   DefinitionStore* store() { return store_.store(); }
   NewVhostRules& new_vhosts() { return new_vhosts_; }
+  void spread_leaders() { spreads_leaders_ = true; }
 
   // This node is one of several. Before anything is applied.
   void join_cluster(NodeNumber self, std::uint32_t first_generation) {
@@ -95,6 +96,7 @@ class TopologyState {
   QueueSlots slots_;
   SettingsPool settings_;
   NewVhostRules new_vhosts_;
+  bool spreads_leaders_ = false;
   std::map<ConnectionId, std::set<std::pair<std::string, std::string>>> exclusive_;
   StoredQueueId last_queue_id_{};  // that a queue has or had
 

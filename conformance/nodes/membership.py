@@ -71,6 +71,22 @@ def nodes(*made):
             node.kill()
 
 
+@check("queue_leader_locator spreads the leaders of queues that do not say otherwise")
+def leader_locator():
+    links = free_port()
+    settings = ("cluster.secret = conformance", "queue_leader_locator = balanced")
+    with nodes(Node(1, links, settings), Node(2, links)) as (one, two):
+        two.joins(one)
+        with one.channel() as channel:
+            for name, arguments in (("any", {}), ("here", {"x-queue-leader-locator": "client-local"})):
+                for number in range(2):
+                    channel.queue_declare(f"{name}{number}", durable=True,
+                                          arguments={"x-queue-type": "quorum", **arguments})
+                    channel.queue_purge(f"{name}{number}")    # answered by its leader
+        leaders = one.does("list_queues", "leader", "-s").split()
+        expect((sorted(leaders[:2]), leaders[2:]), ([one.name, two.name], [one.name] * 2))
+
+
 @check("a node joins another one, which keeps what it had, and is forgotten when it is down")
 def join_and_forget():
     links = free_port()

@@ -11,6 +11,10 @@ using namespace setting;
 constexpr std::string_view kQueueTypes =
     "classic|quorum|stream|rabbit_classic_queue|rabbit_quorum_queue|rabbit_stream_queue";
 
+void set_locator(Draft& draft, const Name&, const Value& value) {
+  draft.config.spreads_leaders = value.text != "client-local";
+}
+
 void set_queue_type(Draft& draft, const Name&, const Value& value) {
   constexpr std::array<std::string_view, 3> kTypes = {"classic", "quorum", "stream"};
   draft.config.default_queue_type = kTypes[value.choice % kTypes.size()];
@@ -66,6 +70,18 @@ constexpr ConfigKey kQueueKeys[] = {
          "node this has no use but to try it.",
      .coneys_own = true,
      .set = [](Draft& d, const Name&, const Value& v) { d.config.replicates_queues = v.boolean; }},
+    {.key = "queue_leader_locator",
+     .section = Section::kQueues,
+     .value = {.type = Type::kText},
+     .fallback = "client-local",
+     .help = "Which node leads a new replicated queue whose arguments and policy do not say: with "
+             "`client-local` the one that declares it, with `balanced` or any other each in turn.",
+     .set = set_locator},
+    {.key = "queue_master_locator",
+     .section = Section::kQueues,
+     .value = {.type = Type::kText},
+     .help = "The older name of `queue_leader_locator`.",
+     .set = set_locator},
     {.key = "default_queue_type",
      .section = Section::kQueues,
      .value = {.type = Type::kChoice, .choices = kQueueTypes},
