@@ -147,6 +147,15 @@ def lost():
                    ["stays"])
 
 
+@check("queues are sorted by their node, and say when they have no majority")
+def minority():
+    rows = get(0, "queues?sort=node&page=1&page_size=9")["items"]
+    expect([row["node"] for row in rows], nodes_of(rows))
+    with without(1, 2):
+        until("the state", lambda: get(0, "queues/%2F/quorum")["state"] == "minority")
+    everywhere("nodes", lambda rows: ["mem_used" in row for row in rows], [True] * 3)
+
+
 @check("pages are answered while a node stands still")
 def still():
     cluster.nodes[2].process.send_signal(signal.SIGSTOP)

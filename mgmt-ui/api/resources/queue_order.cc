@@ -129,6 +129,8 @@ constexpr QueueOrder::Field QueueOrder::kFields[] = {
     {"policy", &QueueOrder::policy},
     {"operator_policy", &QueueOrder::operator_policy},
     {"effective_policy_definition", &QueueOrder::effective_policy},
+    {"node", &QueueOrder::node},
+    {"state", &QueueOrder::state},
     {"leader", &QueueOrder::leader},
     {"members", &QueueOrder::members},
     {"online", &QueueOrder::members},
@@ -216,6 +218,12 @@ SortKey QueueOrder::effective_policy(const QueueEntry& entry) {
 
 SortKey QueueOrder::leader(const QueueEntry& entry) {
   return is(QueueType::kClassic, entry) ? SortKey(0.0) : SortKey(home_of(call_, *entry.queue));
+}
+SortKey QueueOrder::node(const QueueEntry& entry) {
+  return home_of(call_, *entry.queue);
+}
+SortKey QueueOrder::state(const QueueEntry& entry) {
+  return std::string(queue_state(call_, *entry.queue));
 }
 SortKey QueueOrder::members(const QueueEntry& entry) {
   return leader(entry);  // there is one

@@ -42,6 +42,8 @@ class QueueOrder {
   SortKey operator_policy(const QueueEntry& entry);
   SortKey effective_policy(const QueueEntry& entry);
   SortKey leader(const QueueEntry& entry);
+  SortKey node(const QueueEntry& entry);
+  SortKey state(const QueueEntry& entry);
   SortKey members(const QueueEntry& entry);
   SortKey delivery_limit(const QueueEntry& entry);
   SortKey delayed_retry(const QueueEntry& entry);

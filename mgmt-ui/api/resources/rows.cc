@@ -103,6 +103,16 @@ bool is_online(const Call& call, NodeNumber node) {
   return found->second->name == call.config().node_name || call.services.is_connected(node);
 }
 
+std::string_view queue_state(const Call& call, const CatalogQueue& queue) {
+  if (!queue.id.valid()) return "down";
+  std::size_t known = 0, online = 0;
+  for (const MemberId member : queue.members) {
+    known += call.catalog().nodes().contains(node_of(member)) ? 1 : 0;
+    online += is_online(call, node_of(member)) ? 1 : 0;
+  }
+  return queue.members.empty() || 2 * online > known ? "running" : "minority";
+}
+
 bool has_replica(const Call& call, const CatalogQueue& queue, NodeNumber node) {
   const QueueStats* stats = call.services.statistics().tables().find(queue.id);
   return is_online(call, node) && (!stats || stats->gauges.behind != node);
@@ -119,7 +129,7 @@ json::object queue_row(const Call& call, const QueueEntry& entry, const Columns&
                    {"exclusive", record.exclusive},
                    {"arguments", table_to_json(record.arguments)},
                    {"node", home},
-                   {"state", entry.queue->id.valid() ? "running" : "down"},
+                   {"state", queue_state(call, *entry.queue)},
                    {"internal", false},
                    {"internal_owner", false}};
   add_policies(entry, columns, row);

@@ -14,6 +14,8 @@ namespace coney::management {
 // A queue as it is defined, with what policies make of it.
 // The node that a queue lives on, or that leads it.
 std::string home_of(const Call& call, const CatalogQueue& queue);
+// "running", "down", or "minority" when most of its nodes are.
+std::string_view queue_state(const Call& call, const CatalogQueue& queue);
 // Of a replicated queue; 0: nobody does.
 NodeNumber leader_of(const Call& call, const CatalogQueue& queue);
 bool is_online(const Call& call, NodeNumber node);

@@ -87,7 +87,9 @@ Result<Facts> get_facts(Context& context) {
   facts.listeners = std::move(*listeners);
   auto overview = context.node.get("/api/overview?columns=object_totals");
   if (!overview) return overview.error();
-  facts.connections = number_at(overview->as_object(), "object_totals.connections");
+  auto departure = context.node.get(api_path({"coney", "nodes", node_name(context), "departure"}));
+  if (!departure) return departure.error();
+  facts.connections = number_at(departure->as_object(), "connections");  // of this node
   facts.queues = number_at(overview->as_object(), "object_totals.queues");
   auto vhosts = context.node.list("/api/vhosts?columns=name");
   if (!vhosts) return vhosts.error();

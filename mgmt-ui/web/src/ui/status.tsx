@@ -17,6 +17,7 @@ export function Badge(props: { tone?: Tone; title?: string | undefined; children
 }
 
 const kTones: Record<string, Tone> = {
+  minority: 'bad',
   running: 'good',
   idle: 'quiet',
   flow: 'warn',
