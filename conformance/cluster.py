@@ -91,9 +91,8 @@ class Cluster:
             self.nodes.append(Broker(definitions, own, **place))
         self.port, self.management_port, self.resting = free_port(), free_port(), None
         self.balancer = Balancer(self.port, lambda: [(node.host, node.port) for node in self._serving()])
-        # What a client of the HTTP API has been told of connections holds for the same node only.
         self.management_balancer = Balancer(
-            self.management_port, lambda: [(node.host, node.management_port) for node in self._serving()[:1]])
+            self.management_port, lambda: [(node.host, node.management_port) for node in self._serving()])
 
     def _serving(self):
         return [node for number, node in enumerate(self.nodes) if node.alive() and number != self.resting]

@@ -13,7 +13,8 @@ bool is_lost(MemberId member) {
 
 TEST(LostMembers, WhoIsLeftVotesAloneAndKeepsEveryEntry) {
   GroupStart start = found_group({{kOne, true}, {kTwo, true}, {kThree, true}});
-  start.entries.push_back({2, RaftEntry::Kind::kOperations, std::make_shared<std::string>("x")});
+  start.entries.push_back(
+      {2, RaftEntry::Kind::kOperations, std::make_shared<const std::string>("x")});
   EXPECT_TRUE(forget_members(start, kOne, is_lost));
   EXPECT_EQ(start.newest_members(), (Members{{kOne, true}}));
   EXPECT_EQ(start.entries.size(), 2u);
@@ -39,7 +40,7 @@ TEST(LostMembers, LogOfATimeBeforeTheMemberCameIsItsOwnNow) {
 
 TEST(LostMembers, RecordsLeadToTheSameStart) {
   GroupStart start = found_group({{kOne, true}});
-  start.snapshot = {7, 2, 3, {{kOne, true}}, std::make_shared<std::string>("state")};
+  start.snapshot = {7, 2, 3, {{kOne, true}}, std::make_shared<const std::string>("state")};
   start.term = 4;
   start.vote = kTwo;
   start.commit = 7;

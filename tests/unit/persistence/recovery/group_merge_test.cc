@@ -39,7 +39,7 @@ GroupRecord state(RaftIndex index, const Members& members,
   std::string bytes;
   PublishSessions().append_to(bytes);
   return StateRecord{
-      {index, 1, 1, members, std::make_shared<const std::string>(bytes + *bytes_of(image))}};
+      {index, 1, 1, members, std::make_shared<const std::string>(bytes.append(*bytes_of(image)))}};
 }
 
 QueuePosition nothing_stored(StoredQueueId) {
