@@ -25,7 +25,10 @@ void RaftGroup::tick(Milliseconds now) {
     stands_at_ = UINT64_MAX;
     stand(now);
   }
-  carry_out(coney_engine_timeout(engine_, clock_.at(now)), {}, now);
+  // Called before its time the engine finds members silent that it has asked nothing, and then
+  // sends them entries only with heartbeats.
+  if (clock_.at(now) >= coney_engine_next_timeout(engine_))
+    carry_out(coney_engine_timeout(engine_, clock_.at(now)), {}, now);
   if (leads() && !coney_engine_transferring(engine_) && handed_over_ == last())
     submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
   if (leads() && !rests()) look_at_members(now);
