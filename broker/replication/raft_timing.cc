@@ -25,10 +25,16 @@ void RaftGroup::tick(Milliseconds now) {
     stands_at_ = UINT64_MAX;
     stand(now);
   }
-  // Called before its time the engine finds members silent that it has asked nothing, and then
-  // sends them entries only with heartbeats.
-  if (clock_.at(now) >= coney_engine_next_timeout(engine_))
+  // At each of its ticks the engine takes a member for silent that has said nothing since the last
+  // one, asked or not, and then sends it entries only with heartbeats. So it ticks only when it has
+  // to, and then everybody is asked.
+  if (clock_.at(now) >= coney_engine_next_timeout(engine_)) {
     carry_out(coney_engine_timeout(engine_, clock_.at(now)), {}, now);
+    for (const auto& [member, heard] : heard_by_) {
+      if (leads() && std::ranges::count(output_.messages, member, &RaftMessage::to) == 0)
+        beat(member, now);
+    }
+  }
   if (leads() && !coney_engine_transferring(engine_) && handed_over_ == last())
     submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
   if (leads() && !rests()) look_at_members(now);

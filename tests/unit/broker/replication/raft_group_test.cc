@@ -185,6 +185,16 @@ TEST_F(GroupOfThree, KeepsItsLeaderWhileEntriesAreLongOnTheirWay) {
   EXPECT_EQ(member(1).term(), term);
 }
 
+TEST_F(GroupOfThree, CommitsWithoutWaitingForAHeartbeatWhileAMemberIsAway) {
+  cut_off(3);
+  for (const Milliseconds pause : {100U, 600U, 330U, 900U, 550U, 3000U, 420U}) {
+    pass(pause);
+    const auto index = member(1).submit(word("a"), now_);
+    pass(5);
+    EXPECT_EQ(member(1).applied(), index) << pause;
+  }
+}
+
 TEST_F(GroupOfThree, ForgetsAnEntryWhenAllHaveItAndNotBefore) {
   cut_off(3);
   const Payload entry = word("first");
