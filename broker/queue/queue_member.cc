@@ -164,7 +164,10 @@ void QueueMember::logged(bool durable) {
   turns_.pop_front();
   if (turn.number < said_again_in_) return;
   failed_ = failed_ || !durable;
-  if (failed_) return journal_.retry_soon();
+  if (failed_) {
+    said_in_ = {};  // that may be among what is lost, and the old files all that there is
+    return journal_.retry_soon();
+  }
   epoch_ = turn.epoch;
   raft_->logged(turn.records, host_.uptime());
   if (copy_ && ask_again_at_ <= host_.uptime() + 1) ask_for_copy();

@@ -83,7 +83,7 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   // ---- DiskTenant ----
   bool logs() const override { return true; }
   void move_out(LogEpoch) override {}
-  bool has_moved_out(LogEpoch) override { return true; }
+  bool has_moved_out(LogEpoch) override { return !failed_; }
   void moved_out(LogEpoch up_to, bool whole) override;
   void leave(const std::shared_ptr<SegmentFile>&) override {}
   bool is_leaving(const std::shared_ptr<SegmentFile>&) const override { return false; }

@@ -159,7 +159,7 @@ def starts():
         for number in range(20):
             if number == 10:
                 time.sleep(2.1)  # timestamps count seconds
-                half = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(seconds=1)
+                half = datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=1)
             headers = {"x-stream-filter-value": "even"} if number % 2 == 0 else {}
             channel.basic_publish("", "starts", b"%d" % number,
                                   pika.BasicProperties(delivery_mode=2, headers=headers))

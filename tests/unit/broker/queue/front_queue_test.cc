@@ -38,6 +38,27 @@ TEST_F(FrontQueueTest, WhoAsksIsToldAfterAMinuteThatThereIsNoMajority) {
   EXPECT_EQ(status, QueueStatus::kNoLeader);
 }
 
+TEST_F(FrontQueueTest, OldLogFilesStayWhileTheGroupCouldNotBeWrittenAgain) {
+  Node& full = node(2);
+  // As the shard does it: is the log told that its first epoch may go, with nothing written for
+  // that?
+  const auto lets_go_for_nothing = [&full] {
+    bool has_moved = true;
+    full.queue->visit_tenants(
+        [&](DiskTenant& each) { has_moved &= each.has_moved_out(LogEpoch{1}); });
+    if (has_moved)
+      full.queue->visit_tenants([](DiskTenant& each) { each.moved_out(LogEpoch{1}, false); });
+    return has_moved && !full.journal.submit();
+  };
+  full.journal.begin_epoch(LogEpoch{5});
+  ASSERT_FALSE(lets_go_for_nothing());
+  full.queue->logged(false);
+  EXPECT_FALSE(lets_go_for_nothing());
+  full.queue->retry_disk();
+  run();
+  EXPECT_TRUE(lets_go_for_nothing());
+}
+
 TEST_F(FrontQueueTest, NoConsumerIsLeftOfOneThatWasToldSo) {
   lose(2);
   lose(3);

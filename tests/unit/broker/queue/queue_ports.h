@@ -70,6 +70,7 @@ class FakeJournal final : public QueueJournal {
     }
     return records;
   }
+  void begin_epoch(LogEpoch epoch) { epoch_ = epoch; }
   // The end of a turn. Whether somebody is to be told of its records.
   bool submit() {
     ++turn_;
