@@ -378,7 +378,7 @@ Payload FrontQueue::wired(const SubscribeCall& call, Asked& asked) {
   asked.consumer = ++last_consumer_;
   Consumer consumer{.key = call.key, .options = call.options};
   if (call.reading) consumer.reading = *call.reading;
-  const Payload bytes = subscription(asked.consumer, consumer);
+  Payload bytes = subscription(asked.consumer, consumer);
   consumers_.emplace(asked.consumer, std::move(consumer));
   numbers_[call.key] = asked.consumer;
   return bytes;
