@@ -47,6 +47,11 @@ void RaftGroup::tick(Milliseconds now) {
 void RaftGroup::lost(MemberId member, Milliseconds now) {
   heard_by_.erase(member);
   copying_.erase(member);
+  // It was given up before its link was, and that election has found nobody.
+  if (leader() == MemberId{} && heard_ != 0 && now - heard_ >= options_.election) {
+    heard_ = 0;
+    return hurry(kHurry);
+  }
   if (leads() || leader() != member || member == MemberId{}) return;
   std::uint64_t left = 1, before = 0;
   for (const Member& other : members_) {

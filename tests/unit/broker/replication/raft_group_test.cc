@@ -166,6 +166,17 @@ TEST_F(GroupOfThree, ElectsAtOnceAlsoWhenOneHearsOfTheLossLater) {
   EXPECT_TRUE(member(2).leads_surely());
 }
 
+TEST_F(GroupOfThree, AnElectionThatFoundNobodyIsRepeatedSoonWhenTheLinkEnds) {
+  member(1).stay_awake(now_);
+  pass(5);
+  is_held_ = [](const RaftMessage&) { return true; };
+  pass(3100);
+  cut_off(1);
+  for (const unsigned id : {2U, 3U}) member(id).lost(MemberId{1}, now_);
+  pass(700);
+  EXPECT_TRUE(member(2).leads() || member(3).leads());
+}
+
 TEST_F(GroupOfThree, NobodyWaitsForASuccessorThatLacksEntries) {
   cut_off(2);
   member(1).submit(word("a"), now_);
