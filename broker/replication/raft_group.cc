@@ -343,7 +343,8 @@ void RaftGroup::apply(Milliseconds now) {
   // With nobody else there to ask for them.
   if (members_.size() == 1 && applied_ >= first_ + kKeptAlone) return forget_applied(0, now);
   if (logged_bytes_ > too_much_forgotten_at_ + options_.kept) forget_too_much(now);
-  if (options_.kept_when_shared != 0 && (logged_bytes_ > shared_forgotten_at_ + options_.kept_when_shared || rests()))
+  if (options_.kept_when_shared != 0 &&
+      (logged_bytes_ > shared_forgotten_at_ + options_.kept_when_shared || rests()))
     forget_shared(now);
 }
 

@@ -228,7 +228,7 @@ class RaftGroup {
   std::deque<Unsynced> unsynced_;
   Fifo<Held> held_;
 
-  std::uint64_t logged_bytes_ = 0;  // of entries, ever
+  std::uint64_t logged_bytes_ = 0;                                     // of entries, ever
   std::uint64_t too_much_forgotten_at_ = 0, shared_forgotten_at_ = 0;  // at so many of them
 
   RaftIndex shared_ = 0;  // as the leader has said

@@ -59,7 +59,8 @@ struct LimitClient {
     out.append(frame);
   }
   bool takes_more() const {
-    return !deliver.empty() && out.size() < kLimitRead && (prefetch == 0 || delivered - acknowledged < prefetch);
+    return !deliver.empty() && out.size() < kLimitRead &&
+           (prefetch == 0 || delivered - acknowledged < prefetch);
   }
 };
 
@@ -68,7 +69,8 @@ std::size_t content_size(std::string_view bytes) {
   amqp::FrameRead read = amqp::read_frame(bytes, kLimitFrame);
   if (read.frame.payload.size() < 12) return 0;
   std::size_t size = read.consumed;
-  for (auto missing = amqp::wire::load<std::uint64_t>(read.frame.payload.data() + 4); missing != 0;) {
+  for (auto missing = amqp::wire::load<std::uint64_t>(read.frame.payload.data() + 4);
+       missing != 0;) {
     read = amqp::read_frame(bytes.substr(size), kLimitFrame);
     if (read.status != amqp::FrameStatus::kFrame) return 0;
     missing -= std::min<std::uint64_t>(missing, read.size);
@@ -142,13 +144,15 @@ class Limit {
   static void answer(LimitClient& client, std::uint32_t id, std::string_view arguments) {
     switch (id) {
       case amqp::BasicAck::kMethod.id.packed():
-        client.acknowledged = amqp::decode_arguments<amqp::BasicAck>(arguments).value().delivery_tag;
+        client.acknowledged =
+            amqp::decode_arguments<amqp::BasicAck>(arguments).value().delivery_tag;
         return;
       case amqp::BasicQos::kMethod.id.packed():
         client.prefetch = amqp::decode_arguments<amqp::BasicQos>(arguments).value().prefetch_count;
         return client.send(1, amqp::BasicQosOk{});
       case amqp::BasicConsume::kMethod.id.packed():
-        if (amqp::decode_arguments<amqp::BasicConsume>(arguments).value().no_ack) client.prefetch = 0;
+        if (amqp::decode_arguments<amqp::BasicConsume>(arguments).value().no_ack)
+          client.prefetch = 0;
         client.deliver.clear();
         append_method(client.deliver, 1, amqp::BasicDeliver{.consumer_tag = "c"});
         return client.send(1, amqp::BasicConsumeOk{"c"});
@@ -171,12 +175,14 @@ class Limit {
       case amqp::QueueDelete::kMethod.id.packed():
         return client.send(1, amqp::QueueDeleteOk{});
       default:
-        return client.send(0, amqp::ConnectionClose{540, "NOT_IMPLEMENTED - the limit is one queue"});
+        return client.send(0,
+                           amqp::ConnectionClose{540, "NOT_IMPLEMENTED - the limit is one queue"});
     }
   }
 
   void deliver(LimitClient& client) {
-    constexpr std::size_t kTagAt = amqp::kFrameHeaderSize + 4 + 2;  // behind method and consumer tag
+    constexpr std::size_t kTagAt =
+        amqp::kFrameHeaderSize + 4 + 2;  // behind method and consumer tag
     while (fifo_.size() != 0 && client.takes_more()) {
       amqp::wire::store(client.deliver.data() + kTagAt, ++client.delivered);
       client.out.append(client.deliver);
@@ -197,7 +203,8 @@ class Limit {
     std::uint32_t events = 0;
     if (client.published == 0 || fifo_.size() < kLimitBacklog) events |= EPOLLIN;
     if (client.out.size() != 0 || (fifo_.size() != 0 && client.takes_more())) events |= EPOLLOUT;
-    if (std::exchange(client.events, events) != events) events_.change(fd, events, static_cast<std::uint64_t>(fd));
+    if (std::exchange(client.events, events) != events)
+      events_.change(fd, events, static_cast<std::uint64_t>(fd));
   }
 
   const int listener_;
@@ -212,8 +219,12 @@ void serve_limit(const Uri& uri) {
   const int listener = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0), on = 1;
   ::setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   ::setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  const sockaddr_in address{AF_INET, htons(static_cast<std::uint16_t>(std::stoi(uri.port))), {htonl(INADDR_LOOPBACK)}, {}};
-  if (::bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 || ::listen(listener, SOMAXCONN) != 0) {
+  const sockaddr_in address{AF_INET,
+                            htons(static_cast<std::uint16_t>(std::stoi(uri.port))),
+                            {htonl(INADDR_LOOPBACK)},
+                            {}};
+  if (::bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+      ::listen(listener, SOMAXCONN) != 0) {
     throw Failure("cannot listen on port {}: {}", uri.port, std::strerror(errno));
   }
   for (Limit limit(listener);; limit.turn()) throw_if_interrupted();

@@ -11,9 +11,9 @@
 #include "tests/bench/failure.h"
 #include "tests/bench/interruption.h"
 #include "tests/bench/latency.h"
+#include "tests/bench/limit.h"
 #include "tests/bench/load.h"
 #include "tests/bench/opening.h"
-#include "tests/bench/limit.h"
 
 namespace bench {
 namespace {
@@ -208,7 +208,8 @@ int main(int argc, char** argv) {
   bench::add_latency(line);
   bench::add_connections(line);
   bench::add_definitions(line);
-  line.app.add_subcommand("limit", "Serve one FIFO in memory on the port of --uri: what this machine can do at all");
+  line.app.add_subcommand(
+      "limit", "Serve one FIFO in memory on the port of --uri: what this machine can do at all");
   CLI11_PARSE(line.app, argc, argv);
   bench::watch_for_interruption();
   try {
