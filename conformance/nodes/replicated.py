@@ -417,7 +417,7 @@ def confirmed_is_kept():
                 channel.basic_qos(prefetch_count=20)
                 for method, _, body in channel.consume(f"kept.{queue}", inactivity_timeout=1):
                     if method is None:
-                        if until_empty:
+                        if until_empty or ended.is_set():
                             return
                         continue
                     if int(body) in got[queue] and not method.redelivered:
@@ -427,7 +427,8 @@ def confirmed_is_kept():
                     if ended.is_set() and not until_empty:
                         break
 
-    clients = [threading.Thread(target=part, args=(queue,)) for part in (publish, consume) for queue in range(queues)]
+    clients = [threading.Thread(target=part, args=(queue,), daemon=True) for part in (publish, consume)
+               for queue in range(queues)]
     for client in clients:
         client.start()
     try:
@@ -439,7 +440,8 @@ def confirmed_is_kept():
     finally:
         ended.set()
     for client in clients:
-        client.join()
+        client.join(PATIENCE)
+    expect([client.name for client in clients if client.is_alive()], [])
     for queue in range(queues):
         consume(queue, until_empty=True)
     expect([sorted(confirmed[queue] - got[queue]) for queue in range(queues)], [[]] * queues)
