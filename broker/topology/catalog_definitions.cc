@@ -39,13 +39,16 @@ void add(const User& user, DefinitionRecords& all) {
   }
 }
 
+// Lists find those of a vhost or of an exchange by searching; hashes need each exchange's order.
 void sort_bindings(DefinitionRecords& all) {
   std::vector<std::pair<BindingNumber, BindingPtr>> numbered;
   numbered.reserve(all.bindings.size());
   for (std::size_t n = 0; n != all.bindings.size(); ++n) {
     numbered.emplace_back(all.binding_numbers[n], std::move(all.bindings[n]));
   }
-  std::ranges::sort(numbered, {}, [](const auto& one) { return one.first; });
+  std::ranges::sort(numbered, {}, [](const auto& one) {
+    return std::tie(one.second->vhost, one.second->source, one.first);
+  });
   for (std::size_t n = 0; n != numbered.size(); ++n) {
     all.bindings[n] = std::move(numbered[n].second);
   }

@@ -36,6 +36,16 @@ TEST_F(TopologyApiTest, DefaultExchangeHasANameInPaths) {
   EXPECT_EQ(body_of("/api/exchanges/%2F/amq.default/bindings/source").as_array().size(), 1u);
 }
 
+TEST_F(TopologyApiTest, BindingsAreListedWhereTheyBelongInWhateverOrderTheyWereMade) {
+  put("/api/vhosts/z", "{}");
+  put("/api/queues/z/q", R"({"durable":true})");
+  for (const std::string source : {"z/e/amq.topic", "%2F/e/x", "z/e/amq.direct", "%2F/e/amq.topic"})
+    ASSERT_EQ(post("/api/bindings/" + source + "/q/q", "{}").status, 201u);
+  for (const std::string source : {"z/amq.topic", "%2F/x", "z/amq.direct", "%2F/amq.topic"})
+    EXPECT_EQ(body_of("/api/exchanges/" + source + "/bindings/source").as_array().size(), 1u);
+  EXPECT_EQ(body_of("/api/bindings/z").as_array().size(), 3u);
+}
+
 TEST_F(TopologyApiTest, PermissionsAreThoseOverAmqp) {
   execute_now(SetPermissions{{"mgr", "/", "^own", "^own", "^own"}});
   as("mgr");
