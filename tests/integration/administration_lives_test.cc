@@ -38,6 +38,7 @@ class Administration : public BrokerOfManyLives {
     return refusal([&] {
       client.publish("amq.topic", key, "m");
       client.flush();
+      client.close();  // the user has one channel only
     });
   }
 };
