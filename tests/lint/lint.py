@@ -65,23 +65,42 @@ def folder_flags(build: pathlib.Path) -> dict[str, list[str]]:
     return flags
 
 
+def as_one(folders: list[list[str]], build: pathlib.Path) -> pathlib.Path:
+    together = build / "lint" / (re.sub(r"\W", "_", folders[0][0]) + ".cc")
+    together.write_text("".join(f'#include "{name}"\n' for folder in folders for name in folder))
+    return together
+
+
+def units(folders: list[list[str]], flags: tuple[str, ...], build: pathlib.Path) -> list[pathlib.Path]:
+    """Few files that include them all. Local names are unique within a folder only: those that clash go apart."""
+    together = as_one(folders, build)
+    if len(folders) == 1:
+        return [together]
+    tried = subprocess.run(["clang++-14", "-fsyntax-only", "-ferror-limit=0", *flags, together], cwd=build,
+                           capture_output=True, text=True, check=False)
+    if tried.returncode == 0:
+        return [together]
+    faulty = " ".join(re.findall(r"\S+(?=: error:)", tried.stderr))
+    apart = [folder for folder in folders[1:] if any(name in faulty for name in folder)] or folders[1::2]
+    return units([folder for folder in folders if folder not in apart], flags, build) + units(apart, flags, build)
+
+
 def tidy(names: list[str], build: pathlib.Path) -> bool:
-    """The new files of a folder together, so that their headers are read once."""
-    folders = collections.defaultdict(list)
-    for name in ends(names, ".cc"):
-        folders[str(pathlib.Path(name).parent)].append(name)
-    flags = folder_flags(build)
+    """The new files of a target together, since most of the time goes into the libraries' headers."""
+    sources = ends(names, ".cc")
+    targets = collections.defaultdict(list)
+    # A folder without flags has a program that this build has not, such as a fuzzer.
+    for folder, flags in sorted(folder_flags(build).items()):
+        if own := [name for name in sources if os.path.dirname(name) == folder]:
+            targets[tuple(flags)].append(own)
     only = "(" + "|".join(re.escape(name) for name in ends(names, ".cc", ".h")) + ")$"
 
-    def check(folder: str) -> bool:
-        together = build / "lint" / (re.sub(r"\W", "_", folder) + ".cc")
-        together.write_text("".join(f'#include "{name}"\n' for name in folders[folder]))
-        return passes("clang-tidy-14", "--quiet", f"--config-file={ROOT / '.clang-tidy'}",
-                      f"--header-filter={only}", together, "--", *flags[folder], cwd=build)
+    def check(flags: tuple[str, ...]) -> list[bool]:
+        return [passes("clang-tidy-14", "--quiet", f"--config-file={ROOT / '.clang-tidy'}", f"--header-filter={only}",
+                       unit, "--", *flags, cwd=build) for unit in units(targets[flags], flags, build)]
 
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        # A folder without flags has a program that this build has not, such as a fuzzer.
-        return all(list(pool.map(check, [folder for folder in folders if folder in flags])))
+        return all(map(all, list(pool.map(check, targets))))
 
 
 def main() -> int:
@@ -97,6 +116,8 @@ def main() -> int:
     if script := [name.removeprefix(web) for name in ends(names, ".ts", ".tsx", ".js", ".mjs")
                   if name.startswith(web)]:
         clean &= passes("npm", "run", "--silent", "lint", "--", *script, cwd=ROOT / web)
+    if script := [name for name in ends(names, ".js", ".mjs") if not name.startswith(web)]:
+        clean &= passes(ROOT / web / "node_modules/.bin/eslint", "--config", web + "eslint.config.js", *script)
     clean &= tidy(names, build)
     print(f"{len(names)} new files, " + ("nothing found" if clean else "see above"))
     return 0 if clean else 1
