@@ -1,8 +1,9 @@
-"""Three brokers that form one cluster, behind one port: each connection goes to the next node."""
+"""Three brokers that form one cluster, behind one port: each connection goes to a random node."""
 
 import asyncio
 import collections
 import contextlib
+import random
 import threading
 
 from .broker import Broker, BrokerFailed, free_port
@@ -11,10 +12,10 @@ SIZE = 3
 
 
 class Balancer:
-    """Passes the connections of a port on to the places that `targets` returns, one after the other."""
+    """Passes the connections of a port on to the places that `targets` returns, at random. Also a context."""
 
     def __init__(self, port, targets):
-        self.port, self.targets, self.count = port, targets, 0
+        self.port, self.targets, self.chance = port, targets, random.Random(1)
         self.open = collections.Counter()    # connections of each place; the loop's
         self.loop = asyncio.new_event_loop()
         self.thread = threading.Thread(target=self.loop.run_forever, daemon=True)
@@ -24,8 +25,18 @@ class Balancer:
         serving = asyncio.start_server(self._serve, "localhost", self.port)
         asyncio.run_coroutine_threadsafe(serving, self.loop).result(10)
 
-    def stop(self):
+    def __enter__(self):
+        self.start()
+        return self
+
+    def __exit__(self, *_):
+        self.stop()
+
+    def drop_connections(self):
         asyncio.run_coroutine_threadsafe(self._drop_connections(), self.loop).result(10)
+
+    def stop(self):
+        self.drop_connections()
         self.loop.call_soon_threadsafe(self.loop.stop)
         self.thread.join()
 
@@ -45,8 +56,9 @@ class Balancer:
 
     async def _serve(self, reader, writer):
         targets = self.targets()
-        self.count += 1
-        place = targets[self.count % len(targets)]
+        if not targets:
+            return writer.close()
+        place = self.chance.choice(targets)
         self.open[place] += 1
         try:
             with contextlib.suppress(asyncio.CancelledError):    # asyncio would complain of it
@@ -63,12 +75,10 @@ class Balancer:
 
     @staticmethod
     async def _pass_on(source, target):
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(OSError), contextlib.closing(target):
             while part := await source.read(1 << 16):
                 target.write(part)
                 await target.drain()
-        with contextlib.suppress(OSError):
-            target.close()
 
 
 class Cluster:

@@ -3,7 +3,6 @@
 import dataclasses
 import hashlib
 import os
-import shutil
 import subprocess
 import threading
 import time
@@ -58,10 +57,8 @@ def _fingerprint(suite):
 
 def install(suite):
     """Puts the client's library into the cache unless it is there. InstallFailed with the output."""
-    for need in suite.needs:
-        program, package = need.split(":")
-        if not shutil.which(program):
-            raise InstallFailed(f"{program} is missing (Debian package {package})")
+    if missing := suite.missing_packages():
+        raise InstallFailed(f"Debian packages are missing: {' '.join(missing)}")
     mark, due = cache_of(suite) / "installed", _fingerprint(suite)
     if mark.exists() and mark.read_text() == due:
         return
@@ -72,11 +69,11 @@ def install(suite):
 
 def _install_step(suite, words):
     for patience in (5, 20, None):    # seconds until it is tried again: a registry may be busy
-        process = _start(suite, words)
+        process = start(suite, words)
         try:
             output = process.communicate()[0]
         finally:
-            _kill_group(process)
+            kill_group(process)
         if process.returncode == 0:
             return
         if patience is None:
@@ -84,18 +81,19 @@ def _install_step(suite, words):
         time.sleep(patience)
 
 
-def _start(suite, words, url=None, management=None):
-    """In a process group of its own, for _kill_group."""
+def start(suite, words, url=None, management=None, has_input=False):
+    """In a process group of its own, for kill_group."""
     return subprocess.Popen(_command(words, suite), cwd=HERE / suite.name, text=True,
-                            env=_environment(suite, url, management), stdin=subprocess.DEVNULL,
+                            env=_environment(suite, url, management),
+                            stdin=subprocess.PIPE if has_input else subprocess.DEVNULL,
                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                             start_new_session=True)
 
 
 def _program(suite, words, url, management=None):
     """Checks of one program, as they come."""
-    process = _start(suite, words, url, management)
-    timer = threading.Timer(suite.patience, _kill_group, (process,))
+    process = start(suite, words, url, management)
+    timer = threading.Timer(suite.patience, kill_group, (process,))
     parser = Parser()
     try:
         timer.start()
@@ -106,13 +104,13 @@ def _program(suite, words, url, management=None):
         code = process.wait()
     finally:  # also when the run is interrupted
         timer.cancel()
-        _kill_group(process)
+        kill_group(process)
     end = parser.end(code)
     if end:
         yield end
 
 
-def _kill_group(process):
+def kill_group(process):
     try:
         os.killpg(process.pid, 9)
     except ProcessLookupError:
@@ -137,7 +135,7 @@ def _programs_during_outages(suite, cluster, kills):
                 outages.wrong)
 
 
-def run(suite, uri=None, kind=Broker, kills=0):
+def run(suite, uri=None, kind=Broker, kills=0, management=None):
     """Yields the Checks of a suite, against the broker at `uri` or one of its own, which is of this kind.
 
     `kills`: so many nodes of it, which is a Cluster then, are killed meanwhile.
@@ -149,7 +147,7 @@ def run(suite, uri=None, kind=Broker, kills=0):
         return
     if uri or suite.own_brokers:
         for words in suite.check:
-            yield from _program(suite, words, uri)
+            yield from _program(suite, words, uri, management)
         return
     try:
         broker = kind().start()

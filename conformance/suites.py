@@ -6,6 +6,8 @@ the files in `pins`. check: commands that print TAP, run in the suite's folder. 
 """
 
 import dataclasses
+import os
+import shutil
 
 
 @dataclasses.dataclass(frozen=True)
@@ -15,22 +17,30 @@ class Suite:
     check: tuple                 # commands, each a tuple of words
     install: tuple = ()
     pins: tuple = ()             # files whose change asks for a new install
-    needs: tuple = ()            # programs, with the Debian package that has them: "mvn:maven"
+    needs: tuple = ()            # programs or paths, with the Debian package that has them: "mvn:maven"
     environment: tuple = ()      # (name, value) pairs
-    patience: int = 240          # seconds for one check command
+    patience: int = 400          # seconds for one check command
     own_brokers: bool = False    # its checks start brokers themselves, with no AMQP_URL
+    is_quick: bool = True        # to install
+
+    def missing_packages(self):
+        return [package for need, package in (each.split(":") for each in self.needs)
+                if not (os.path.exists(need) if os.path.isabs(need) else shutil.which(need))]
 
 
-_PYTHON = ("{cache}/venv/bin/python",)
-_NODE = (("NODE_PATH", "{cache}/node_modules"),)
+PYTHON = ("{cache}/venv/bin/python",)
+NODE = (("NODE_PATH", "{cache}/node_modules"),)
 _GO = (("GOMODCACHE", "{cache}/mod"), ("GOCACHE", "{cache}/build"), ("GOTOOLCHAIN", "local"),
        ("GOFLAGS", "-mod=readonly"))
-_INSTALL_PYTHON = (("python3", "-m", "venv", "--clear", "{cache}/venv"),
-                   (*_PYTHON, "-m", "pip", "install", "--quiet", "--disable-pip-version-check",
-                    "-r", "requirements.txt"))
+INSTALL_PYTHON = (("python3", "-m", "venv", "--clear", "{cache}/venv"),
+                  (*PYTHON, "-m", "pip", "install", "--quiet", "--disable-pip-version-check",
+                   "-r", "requirements.txt"))
 
-_INSTALL_NODE = (("cp", "package.json", "package-lock.json", "{cache}/"),
-                 ("npm", "ci", "--silent", "--no-audit", "--no-fund", "--prefix", "{cache}"))
+INSTALL_NODE = (("cp", "package.json", "package-lock.json", "{cache}/"),
+                ("npm", "ci", "--silent", "--no-audit", "--no-fund", "--prefix", "{cache}"))
+INSTALL_MAVEN = ("mvn", "--quiet", "--batch-mode", "-Dmaven.repo.local={cache}/m2", "dependency:copy-dependencies",
+                 "-DoutputDirectory={cache}/lib")
+NEEDS_JAVA = ("java:default-jdk-headless", "javac:default-jdk-headless", "mvn:maven")
 
 SUITES = (
     Suite("coneyctl", "the command line tool over the local socket", (("python3", "check.py"),),
@@ -41,30 +51,27 @@ SUITES = (
           needs=("rabbitmq-server:rabbitmq-server",), own_brokers=True),
     Suite("prometheus", "a Prometheus server that scrapes us", (("python3", "check.py"),),
           needs=("prometheus:prometheus",), own_brokers=True),
-    Suite("pika", "Python: pika", ((*_PYTHON, "check.py"),), _INSTALL_PYTHON,
+    Suite("pika", "Python: pika", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
           ("requirements.txt",), ("python3:python3-venv",)),
     Suite("nodes", "several nodes that are one broker, while some are killed or cut off, come and go",
-          ((*_PYTHON, "check.py"), (*_PYTHON, "replicated.py"), (*_PYTHON, "streams.py"),
-           (*_PYTHON, "membership.py"), (*_PYTHON, "operating.py"), (*_PYTHON, "upgrade.py"),
-           (*_PYTHON, "seen.py"), (*_PYTHON, "kills.py")),
-          _INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), own_brokers=True),
+          ((*PYTHON, "check.py"), (*PYTHON, "replicated.py"), (*PYTHON, "streams.py"),
+           (*PYTHON, "membership.py"), (*PYTHON, "operating.py"), (*PYTHON, "upgrade.py"),
+           (*PYTHON, "seen.py"), (*PYTHON, "kills.py")),
+          INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), own_brokers=True),
     Suite("go", "Go: streadway/amqp and amqp091-go", (("{cache}/bin/check",),),
           (("go", "build", "-o", "{cache}/bin/", "./..."),),
           ("go.mod", "go.sum", "."), ("go:golang-go",), _GO),
     Suite("node", "Node: amqplib", (("node", "check.js"),),
-          _INSTALL_NODE, ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), _NODE),
+          INSTALL_NODE, ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE),
     Suite("http-go", "Go: the HTTP API through rabbit-hole", (("{cache}/bin/check",),),
           (("go", "build", "-o", "{cache}/bin/", "./..."),),
           ("go.mod", "go.sum", "."), ("go:golang-go",), _GO),
     Suite("http-node", "Node: the HTTP API through http-rabbitmq-manager", (("node", "check.js"),),
-          _INSTALL_NODE, ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), _NODE),
+          INSTALL_NODE, ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE),
     Suite("amqp-tools", "C: the command line tools of rabbitmq-c", (("./check",),),
           needs=("amqp-publish:amqp-tools",)),
     Suite("java", "Java: amqp-client", (("java", "-cp", "{cache}/classes:{cache}/lib/*", "Check"),),
-          (("mvn", "--quiet", "--batch-mode", "-Dmaven.repo.local={cache}/m2",
-            "dependency:copy-dependencies", "-DoutputDirectory={cache}/lib"),
-           ("./compile", "{cache}")),
-          ("pom.xml", "."), ("java:default-jdk-headless", "javac:default-jdk-headless", "mvn:maven")),
-    Suite("celery", "Python: Celery over amqp://", ((*_PYTHON, "check.py"),), _INSTALL_PYTHON,
+          (INSTALL_MAVEN, ("./compile", "{cache}")), ("pom.xml", "."), NEEDS_JAVA),
+    Suite("celery", "Python: Celery over amqp://", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
           ("requirements.txt",), ("python3:python3-venv",)),
 )

@@ -10,7 +10,7 @@ _PLAN = re.compile(r"^1\.\.(\d+)\s*$")
 @dataclasses.dataclass(frozen=True)
 class Check:
     name: str
-    outcome: str        # passed, failed, skipped
+    outcome: str        # passed, failed, skipped; on the scoreboard also expected, cannot
     reason: str = ""
 
 

@@ -9,7 +9,7 @@ import os
 from celery import Celery
 
 LASTING = os.environ.get("CELERY_QUEUES") == "lasting"
-URL = os.environ.get("AMQP_URL", "amqp://guest:guest@localhost:5672/").rstrip("/") + "//"
+URL = os.environ.get("AMQP_URL", "amqp://guest:guest@localhost:5672/")
 
 app = Celery("tasks", broker=URL, backend="rpc://")
 app.conf.update(broker_connection_retry_on_startup=True, worker_send_task_events=True,

@@ -17,6 +17,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from checks import check, expect, run_all
 
 from conformance.broker import Broker, free_port
+from conformance.certificates import certificate
 
 PATIENCE = 20.0
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
@@ -141,19 +142,6 @@ def cookie():
         expect(one.members(), [one.name, two.name])
         three.does("stop_app")
         expect("cluster's secret" in three.run("join_cluster", one.name)[1], True)
-
-
-def certificate(folder, name, issuer=None):
-    """Makes NAME.pem and NAME.key; without an issuer it is an authority."""
-    def openssl(*words):
-        subprocess.run(["openssl", *words], cwd=folder, check=True, capture_output=True)
-    if not issuer:
-        return openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}",
-                       "-keyout", f"{name}.key", "-out", f"{name}.pem")
-    openssl("req", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}", "-keyout", f"{name}.key",
-            "-out", f"{name}.csr")
-    return openssl("x509", "-req", "-in", f"{name}.csr", "-CA", f"{issuer}.pem", "-CAkey", f"{issuer}.key",
-                   "-CAcreateserial", "-days", "2", "-out", f"{name}.pem")
 
 
 def secure(folder, name, authority):

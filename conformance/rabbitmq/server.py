@@ -7,7 +7,7 @@ import signal
 import subprocess
 import tempfile
 
-from conformance.broker import free_port
+from conformance.broker import free_port, serves
 from conformance.node import becomes_true
 from conformance.replay import management
 
@@ -22,20 +22,22 @@ def program():
 class RabbitMQ:
     """Started as a context."""
 
-    def __init__(self):
+    def __init__(self, settings=(), plugins=()):
         self._folder = tempfile.TemporaryDirectory(prefix="coney-rabbitmq-", ignore_cleanup_errors=True)
         self.host, self.port, self.management_port = "127.0.0.1", free_port(), free_port()
         folder = pathlib.Path(self._folder.name)
         (folder / "rabbitmq.conf").write_text(
-            f"listeners.tcp.default = {self.port}\nmanagement.tcp.port = {self.management_port}\n")
+            f"listeners.tcp.default = {self.port}\nmanagement.tcp.port = {self.management_port}\n"
+            + "".join(f"{line}\n" for line in settings))
         (folder / "enabled_plugins").write_text(
-            "[rabbitmq_management,rabbitmq_consistent_hash_exchange].\n")
+            f"[{','.join(['rabbitmq_management', 'rabbitmq_consistent_hash_exchange', *plugins])}].\n")
         self._environment = {
             **os.environ, "HOME": str(folder), "RABBITMQ_NODENAME": f"exchange{self.port}@localhost",
             "RABBITMQ_CONFIG_FILE": str(folder / "rabbitmq"),
             "RABBITMQ_MNESIA_BASE": str(folder / "mnesia"), "RABBITMQ_LOG_BASE": str(folder / "log"),
             "RABBITMQ_ENABLED_PLUGINS_FILE": str(folder / "enabled_plugins"),
             "RABBITMQ_PID_FILE": str(folder / "pid"), "RABBITMQ_DIST_PORT": str(free_port()),
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "+sbwt none +sbwtdcpu none +sbwtdio none",  # no busy waiting
             "ERL_EPMD_PORT": str(free_port())}
         self._output = open(folder / "output", "wb")
         self._process = None
@@ -51,6 +53,11 @@ class RabbitMQ:
             raise
         return self
 
+    def restart(self):
+        self._process.terminate()
+        self._process.wait(60)
+        self.__enter__()
+
     def __exit__(self, *_):
         try:
             os.killpg(self._process.pid, signal.SIGKILL)
@@ -63,7 +70,7 @@ class RabbitMQ:
 
     def _serves(self):
         try:
-            return management.request(self, {"path": "/api/overview"})[0]["status"] == 200
+            return management.request(self, {"path": "/api/overview"})[0]["status"] == 200 and serves(self.port)
         except OSError:
             return False
 

@@ -1,4 +1,4 @@
-"""Plays the recordings against three nodes, each connection at the next of them. No client may notice."""
+"""Plays the recordings against three nodes, each connection at any of them. No client may notice."""
 
 import pathlib
 import tempfile

@@ -1,0 +1,116 @@
+"""Which suites run against which brokers, for the options of `run`."""
+
+import contextlib
+import unittest
+
+from . import runner, scoreboard_page, scoreboard_test, targets
+from .broker import BrokerFailed
+from .clients import trial
+from .clients.table import LIBRARIES
+from .cluster import Cluster
+from .management_api import __main__ as management_api
+from .programs import search
+from .replay import __main__ as replay
+from .replay import in_cluster, rules_test
+from .scoreboard import Scoreboard, attempt
+from .suites import SUITES
+from .tap import Check
+from .wire import rules
+
+ABOUT = {"wire": "the specification and RabbitMQ's extensions, rule by rule, and the replay",
+         "rules": "the same without the replay",
+         "replay": "recorded answers of a RabbitMQ node",
+         "clients": f"{len(LIBRARIES)} client libraries, capability by capability",
+         "random": "random programs, answered as by the broker of --against",
+         "management": "recorded answers of RabbitMQ's management API",
+         **{suite.name: suite.about for suite in SUITES}}
+
+
+class Plan:
+    def __init__(self, chosen):
+        self.chosen, self.board = chosen, Scoreboard()
+        self.names = set(chosen.names or ABOUT)
+        if "wire" in self.names:
+            self.names |= {"rules", "replay"}
+
+    def of_any_broker(self, target):
+        board, chosen = self.board, self.chosen
+        print(f"== {target.title}", flush=True)
+        for row, check in rules.run(target) if "rules" in self.names else ():
+            board.add(target, row, check)
+        if "replay" in self.names and target.own:
+            self.replay(target)
+        libraries = [each for each in LIBRARIES if (each.language.is_quick or not chosen.quick)
+                     and each.name in (chosen.client or [each.name])]
+        for row, check in trial.run(libraries, target, board.versions) if "clients" in self.names else ():
+            board.add(target, row, check)
+        for suite in SUITES:
+            # Those of the HTTP API change users and vhosts: not at somebody's own broker, unless they are named.
+            may = target.own or not suite.name.startswith("http-") or suite.name in chosen.names
+            if suite.name in self.names and may and not suite.own_brokers:
+                for check in self.checks_of(suite, target):
+                    board.add(target, f"suite {suite.name}", check)
+
+    def checks_of(self, suite, target):
+        if not target.own:
+            return runner.run(suite, target.uri(), management=target.management)
+        return runner.run(suite, kind=type(target.own), kills=self.chosen.kills * isinstance(target.own, Cluster))
+
+    def add_counts(self, target, row, passed, different, failed, skipped):
+        """Of those that print their cases themselves."""
+        reason = "Differences on purpose, each with its reason and the answer that is due, in conformance/replay."
+        for outcome, count in {"passed": passed, "expected": different, "failed": failed, "skipped": skipped}.items():
+            for _ in range(count):
+                self.board.add(target, row, Check("recorded answers", outcome, reason), shown=False)
+
+    def replay(self, target):
+        is_cluster = isinstance(target.own, Cluster)
+        for report in in_cluster.plays(self.chosen.kills) if is_cluster else [replay.play(replay.arguments([]))]:
+            self.add_counts(target, "wire, as RabbitMQ 4.3.6 was recorded", report.total("passed"),
+                            report.total("different"), report.failed(), report.total("skipped"))
+
+    def of_coney_alone(self):
+        """These start brokers of their own."""
+        for module in (rules_test, scoreboard_test) if "replay" in self.names else ():
+            for case in (case for group in unittest.defaultTestLoader.loadTestsFromModule(module) for case in group):
+                self.board.add(None, "the judges", attempt(case.id(), case.debug))
+        for suite in SUITES:
+            for check in runner.run(suite) if suite.name in self.names and suite.own_brokers else ():
+                self.board.add(None, suite.name, check)
+        if "management" in self.names:
+            verdicts = management_api.play()
+            self.add_counts(None, "management",
+                            *(verdicts[each] for each in ("passed", "different", "failed", "later")))
+
+    def run(self):
+        chosen = self.chosen
+        with targets.rabbitmq() if chosen.against == "rabbitmq" else contextlib.nullcontext(chosen.against) as other:
+            for nodes in chosen.nodes or [1]:
+                with contextlib.nullcontext(chosen.broker) if chosen.broker else targets.coney(nodes) as target:
+                    self.of_any_broker(target)
+                    for check in search.run((target, other), chosen.seeds) if other and "random" in self.names else ():
+                        self.board.add(target, "random programs", check)
+            if other:
+                self.of_any_broker(other)
+        if not chosen.broker:
+            self.of_coney_alone()
+
+
+def run(chosen):
+    """The exit code."""
+    plan = Plan(chosen)
+    board = plan.board
+    for given in (chosen.broker, chosen.against):
+        if isinstance(given, targets.Target):
+            board.add(None, f"{given.host}:{given.port}", attempt("lets us in", lambda one=given: one.properties))
+    try:
+        if not board.counts["failed"]:
+            plan.run()
+    except BrokerFailed as failure:
+        board.add(None, "the broker", Check("starts, and stops without alarm", "failed", str(failure)))
+    if board.brokers:
+        print("", *scoreboard_page.tables(board), sep="\n")
+    if chosen.write:
+        scoreboard_page.write(board, chosen.write)
+    print(board.summary())
+    return 1 if board.counts["failed"] or not board.counts["passed"] else 0

@@ -1,0 +1,35 @@
+"""What brokers answer differently on purpose. Each entry says why, and takes it out of an answer."""
+
+
+def _headers(answer):
+    return answer.get("properties", {}).get("headers", {})
+
+
+def _time_of_death(answer):
+    for death in _headers(answer).get("x-death", []):
+        del death["time"]
+
+
+def _last_death(answer):
+    for part in ("queue", "reason", "exchange"):
+        _headers(answer).pop(f"x-last-death-{part}", None)
+
+
+def _redelivered_letter(answer):
+    if "x-death" in _headers(answer):
+        answer.pop("redelivered", None)
+
+
+# Kinds of brokers (none: all), reason, what is done about it.
+DIFFERENCES = (
+    ((), "a dead letter has the second in which it died", _time_of_death),
+    (("rabbitmq-3",), "x-last-death-* came with RabbitMQ 3.13", _last_death),
+    (("rabbitmq-3",), "with RabbitMQ 4.3 a dead letter may keep its mark as redelivered", _redelivered_letter),
+)
+
+
+def comparable(answers, kinds):
+    for those, _, take_out in DIFFERENCES:
+        for answer in answers if not those or set(those) & set(kinds) else ():
+            take_out(answer)
+    return answers

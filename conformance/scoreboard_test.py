@@ -1,0 +1,36 @@
+"""What judges the brokers is tested itself."""
+
+import unittest
+
+from .programs.program import program
+from .programs.search import shortest
+from .scoreboard import Scoreboard
+from .tap import Check
+
+
+class ExpectedFailures(unittest.TestCase):
+    def outcome(self, kind, name, outcome):
+        board = Scoreboard([{"brokers": ["coney"], "checks": ["row: known*"], "reason": "why"}])
+        return board.judged(kind, "row", Check(name, outcome)).outcome
+
+    def test_one_that_is_listed_does_not_fail(self):
+        self.assertEqual(self.outcome("coney", "known rule", "failed"), "expected")
+
+    def test_one_that_begins_to_pass_fails(self):
+        self.assertEqual(self.outcome("coney", "known rule", "passed"), "failed")
+
+    def test_other_brokers_and_checks_are_not_excused(self):
+        self.assertEqual(self.outcome("rabbitmq-3", "known rule", "failed"), "failed")
+        self.assertEqual(self.outcome("coney", "new rule", "failed"), "failed")
+
+
+class RandomPrograms(unittest.TestCase):
+    def test_a_seed_gives_the_same_program_again(self):
+        self.assertEqual(program(7), program(7))
+        self.assertNotEqual(program(7), program(8))
+
+    def test_only_the_steps_that_matter_are_left(self):
+        def differs(steps):
+            return (steps, "one", "other") if {3, 17, 29} <= set(steps) else None
+
+        self.assertEqual(shortest(differs(list(range(30))), differs)[0], [3, 17, 29])

@@ -1,0 +1,159 @@
+"""The brokers that the scoreboard is about: one that runs already, or one that is started here, and may be stopped."""
+
+import base64
+import concurrent.futures
+import contextlib
+import functools
+import json
+import pathlib
+import subprocess
+import tempfile
+import urllib.parse
+import urllib.request
+
+from .broker import Broker, BrokerFailed, binary, free_port
+from .certificates import tls_settings
+from .cluster import Balancer, Cluster
+from .rabbitmq.server import RabbitMQ
+from .wire.client import Client
+
+
+class NotHere(Exception):
+    """A check needs what this broker, or this run, does not give; the text says what."""
+
+
+def quoted(text):
+    return urllib.parse.quote(text, safe="")
+
+
+class Target:
+    """`certificates`: a folder with ca.pem, client.pem and client.key."""
+
+    own: Broker | Cluster | None = None  # a Coney that was started here
+
+    def __init__(self, uri, management=None, tls_port=None, certificates=None):
+        parts = urllib.parse.urlsplit(uri)
+        if parts.scheme != "amqp" or not parts.hostname:
+            raise ValueError("expected amqp://user:password@host:port/vhost")
+        self.host, self.port = parts.hostname, parts.port or 5672
+        self.user, self.password = (urllib.parse.unquote(part or "guest") for part in (parts.username, parts.password))
+        self.vhost = urllib.parse.unquote(parts.path[1:]) or "/"
+        self.management, self.tls_port, self.certificates = management, tls_port, certificates
+
+    def uri(self, scheme="amqp", host=None, port=None):
+        host = host or self.host
+        place = f"[{host}]" if ":" in host else host
+        login = f"{quoted(self.user)}:{quoted(self.password)}"
+        return f"{scheme}://{login}@{place}:{port or self.port}/{quoted(self.vhost)}"
+
+    @functools.cached_property
+    def properties(self):
+        with Client(self) as client:
+            return client.start.server_properties
+
+    @property
+    def kind(self):
+        """As expected_failures.toml names it: coney, rabbitmq-3, rabbitmq-4."""
+        if self.properties.get("platform") == "Coney":
+            return "coney"
+        return f"{self.properties.get('product')}-{self.properties.get('version', '').split('.')[0]}".lower()
+
+    @property
+    def title(self):
+        if self.kind == "coney":
+            return f"Coney at {self.host}:{self.port}"
+        return f"{self.properties.get('product')} {self.properties.get('version')}"
+
+    def http(self, method, *path, body=None):
+        """The body of an answer that says success; `path` is below /api."""
+        if not self.management:
+            raise NotHere("needs --management")
+        login = base64.b64encode(f"{self.user}:{self.password}".encode()).decode()
+        request = urllib.request.Request("/".join([self.management.rstrip("/"), "api", *map(quoted, path)]),
+                                         None if body is None else json.dumps(body).encode(),
+                                         {"Authorization": f"Basic {login}", "Content-Type": "application/json"},
+                                         method=method)
+        with urllib.request.urlopen(request, timeout=60) as answer:
+            return json.loads(answer.read() or "null")
+
+    def first_place(self):
+        """Host and port of the node that without_first_node() takes, while it is there."""
+        return self.host, self.port
+
+    def restart(self):
+        raise NotHere("needs a broker that is started here")
+
+    def without_first_node(self):
+        raise NotHere("needs --nodes 3")
+
+
+class OwnTarget(Target):
+    def __init__(self, broker, tls_port, certificates):
+        super().__init__(f"amqp://localhost:{broker.port}", f"http://localhost:{broker.management_port}", tls_port,
+                         certificates)
+        self.broker = broker
+
+    def restart(self):
+        self.broker.restart()
+
+
+class OwnConey(OwnTarget):
+    def __init__(self, broker, *tls):
+        super().__init__(broker, *tls)
+        self.own, self.nodes = broker, getattr(broker, "nodes", [broker])
+
+    @functools.cached_property
+    def title(self):
+        version = subprocess.check_output([binary(), "--version"], text=True).split()[1]
+        return f"Coney {version}" + (f", {len(self.nodes)} nodes" if len(self.nodes) > 1 else "")
+
+    def first_place(self):
+        return next(((node.host, node.port) for node in self.nodes if node.alive()), (self.host, self.port))
+
+    def restart(self):
+        if complaints := [complaint for node in self.nodes for complaint in node.terminate()]:
+            raise BrokerFailed("\n".join(complaints))
+        with concurrent.futures.ThreadPoolExecutor() as pool:  # they wait for each other
+            list(pool.map(Broker.restart, self.nodes))
+
+    @contextlib.contextmanager
+    def without_first_node(self):
+        if len(self.nodes) == 1:
+            super().without_first_node()
+        self.broker.kill_node(0)
+        try:
+            yield
+        finally:
+            self.broker.restart_node(0)
+
+
+@contextlib.contextmanager
+def _with_certificates():
+    with tempfile.TemporaryDirectory(prefix="coney-certificates-") as name:
+        yield pathlib.Path(name), tls_settings(pathlib.Path(name))
+
+
+@contextlib.contextmanager
+def coney(nodes=1, settings=()):
+    """BrokerFailed also when it does not stop as it should."""
+    with _with_certificates() as (folder, tls), contextlib.ExitStack() as stack:
+        broker = (Cluster if nodes > 1 else Broker)(settings=[*tls, *settings])
+        stack.callback(broker.kill)
+        target = OwnConey(broker, free_port(), folder)
+        places = [(node.host, free_port()) for node in target.nodes]
+        for node, (_, port) in zip(target.nodes, places, strict=True):
+            node.config.write_text(f"{node.config.read_text()}listeners.ssl.default = {port}\n")
+        stack.enter_context(Balancer(target.tls_port, lambda: places))
+        broker.start()
+        yield target
+        if complaints := broker.stop():
+            raise BrokerFailed("\n".join(complaints))
+
+
+@contextlib.contextmanager
+def rabbitmq(plugins=()):
+    port = free_port()
+    with _with_certificates() as (folder, tls), \
+            RabbitMQ([*tls, f"listeners.ssl.default = {port}", "collect_statistics_interval = 1000"],
+                     plugins) as broker:
+        yield OwnTarget(broker, port, folder)

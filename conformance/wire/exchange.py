@@ -1,0 +1,157 @@
+from conformance.checks import expect
+
+from .client import until
+from .rules import Chapter
+
+chapter = Chapter()
+rule, refusal = chapter.rule, chapter.refusal
+
+
+def routed(s, kind, key, published):
+    """Those of the routing keys that a binding gets."""
+    exchange = s.exchange(kind)
+    queue = s.bound(exchange, key)
+    for each in published:
+        s.publish(each, each.encode(), exchange)
+    return [body.decode() for body in s.drain(queue)]
+
+
+@rule("3.1.3.1 MUST have the type direct, which routes by the whole key")
+def _(s):
+    expect(routed(s, "direct", "a.b", ["a", "a.b", "A.B", "a.b.c"]), ["a.b"])
+
+
+@rule("3.1.3.2 MUST have the type fanout, which routes whatever the key")
+def _(s):
+    expect(routed(s, "fanout", "a", ["a", "b", ""]), ["a", "b", ""])
+
+
+@rule("3.1.3.3 SHOULD have the type topic: * is one word, # any number")
+def _(s):
+    expect(routed(s, "topic", "*.b.#", ["a.b", "b", "a.b.c.d", "a.a.b"]), ["a.b", "a.b.c.d"])
+
+
+@rule("3.1.3.4 SHOULD have the type headers, with all, any, and fields without a value")
+def _(s):
+    exchange = s.exchange("headers")
+    queues = [s.bound(exchange, arguments={"x-match": match, "a": 1, "b": None, "x-other": 1})
+              for match in ("all", "any")]
+    for body, headers in {b"both": {"a": 1, "b": 2}, b"one": {"a": 1}, b"none": {"a": 2}}.items():
+        s.publish("", body, exchange, headers=headers)
+    expect([s.drain(queue) for queue in queues], [[b"both"], [b"both", b"one"]])
+
+
+@rule("exchange MUST be there for each standard type, named amq.TYPE")
+def _(s):
+    for name in ("direct", "fanout", "topic", "headers", "match"):
+        assert s.exists("exchange", f"amq.{name}"), name
+
+
+@rule("exchange MUST be there without a name, and have each queue bound by its name")
+def _(s):
+    message = s.get(queue := s.queue(b"x"))
+    expect((message.exchange, message.routing_key), ("", queue))
+
+
+@refusal("exchange MUST NOT let the nameless one be declared", "channel", 403)
+def _(s):
+    s.call("exchange.declare", type="direct", durable=True)
+
+
+@refusal("exchange MUST NOT let the nameless one be deleted", "channel", 403)
+def _(s):
+    s.call("exchange.delete")
+
+
+@rule("exchange.declare SHOULD take 16 exchanges at least, durable and transient")
+def _(s):
+    assert all(s.exists("exchange", name) for name in [s.exchange(durable=n % 2) for n in range(16)])
+
+
+@refusal("exchange.declare MUST refuse a new name with amq. by 403", "channel", 403)
+def _(s):
+    s.call("exchange.declare", exchange="amq.conformance", type="direct")
+
+
+@rule("exchange.declare MUST take a name with amq. that is there")
+def _(s):
+    s.call("exchange.declare", exchange="amq.direct", type="direct", durable=True)
+
+
+@refusal("exchange.declare MUST refuse a name with other than letters, digits and -_.: by 406", "channel", 406)
+def _(s):
+    s.exchange(exchange=s.name("exchange", " ?"))
+
+
+@refusal("exchange.declare MUST refuse another type than the exchange has", "channel connection", 406, 530)
+def _(s):
+    s.exchange("fanout", exchange=s.exchange())
+
+
+@refusal("exchange.declare MUST refuse an unknown type by 503", "connection", 503)
+def _(s):
+    s.exchange("x-conformance")
+
+
+@refusal("exchange.declare MUST answer a passive one of a missing exchange with 404", "channel", 404)
+def _(s):
+    s.exchange(passive=True)
+
+
+@rule("exchange.declare MUST look at the name alone when it is passive")
+def _(s):
+    s.exchange("fanout", exchange=s.exchange(), passive=True, durable=False)
+
+
+@rule("exchange.declare MUST take the same again, and keep the bindings")
+def _(s):
+    queue = s.bound(exchange := s.exchange())
+    s.exchange(exchange=exchange)
+    s.publish("", exchange=exchange)
+    s.get(queue)
+
+
+@refusal("exchange.declare MUST refuse another durability by 406", "channel", 406)
+def _(s):
+    s.exchange(exchange=s.exchange(), durable=False)
+
+
+@rule("exchange.declare SHOULD keep an auto-delete exchange until it has been bound and is no more")
+def _(s):
+    queue = s.bound(exchange := s.exchange(auto_delete=True))
+    s.call("queue.delete", queue=queue)
+    until("its end", lambda: not s.exists("exchange", exchange))
+
+
+@rule("exchange.declare MUST NOT be answered with no-wait, nor other methods that have it")
+def _(s):
+    exchange, queue = s.name("exchange"), s.name()
+    s.send("exchange.declare", exchange=exchange, type="direct", nowait=True)
+    for method, more in (("queue.declare", {"durable": True}), ("queue.bind", {"exchange": exchange}),
+                         ("queue.purge", {}), ("basic.consume", {"consumer_tag": "a"})):
+        s.send(method, queue=queue, nowait=True, **more)
+    s.send("basic.cancel", consumer_tag="a", nowait=True)
+    s.send("queue.delete", queue=queue, nowait=True)
+    s.send("exchange.delete", exchange=exchange, nowait=True)
+    s.call("basic.qos")
+    expect(list(s.unasked), [])
+
+
+@refusal("exchange.delete MUST answer a missing exchange with 404", "channel", 404)
+def _(s):
+    s.call("exchange.delete", exchange=s.name("exchange"))
+
+
+@refusal("exchange.delete MUST NOT delete one with bindings when if-unused is set", "channel", 406)
+def _(s):
+    s.bound(exchange := s.exchange())
+    s.call("exchange.delete", exchange=exchange, if_unused=True)
+
+
+@rule("exchange.delete MUST take the bindings with it")
+def _(s):
+    queue = s.bound(exchange := s.exchange())
+    s.call("exchange.delete", exchange=exchange)
+    s.exchange(exchange=exchange)
+    s.publish("", exchange=exchange)
+    expect(s.drain(queue), [])

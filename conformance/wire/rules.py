@@ -1,0 +1,46 @@
+"""The rules of the wire suite, by chapter. Each is a function of a Scene, and fails by an exception."""
+
+import concurrent.futures
+import importlib
+
+from conformance.scoreboard import attempt
+
+from .scene import Scene, closes
+
+CHAPTERS = {"framing": "framing", "connection": "connection", "channel": "channel", "exchange": "exchange",
+            "queues": "queue", "basic": "basic", "tx": "tx", "extensions_3": "extensions of 3.10",
+            "extensions_4": "extensions of 4.3"}
+
+
+class Chapter(dict):
+    """Rules by name. A name begins with its place: a section of the specification, or a class or method of its XML."""
+
+    def rule(self, name):
+        assert name not in self, name
+        return lambda function: self.setdefault(name, function)
+
+    def refusal(self, name, scope, *codes):
+        """The function does what the broker has to answer by closing."""
+        def register(function):
+            def check(scene):
+                with closes(scope, *codes):
+                    function(scene)
+                    scene.sync()
+            return self.rule(name)(check)
+        return register
+
+
+def run(target):
+    """Yields row and Check."""
+    def one(name, function):
+        def check():
+            with Scene(target) as scene:
+                function(scene)
+        return attempt(name, check)
+
+    rules = [(title, *rule) for module, title in CHAPTERS.items()
+             for rule in importlib.import_module(f"{__package__}.{module}").chapter.items()]
+    restarts = [rule for rule in rules if "restart" in rule[1]]  # nothing may run beside these
+    for workers, some in ((6, [rule for rule in rules if rule not in restarts]), (1, restarts)):
+        with concurrent.futures.ThreadPoolExecutor(workers) as pool:
+            yield from pool.map(lambda rule: (f"wire, {rule[0]}", one(*rule[1:])), some)
