@@ -7,6 +7,8 @@
 #include <optional>
 #include <string>
 
+#include "broker/arguments/deduplication.h"
+#include "broker/arguments/queue_purpose.h"
 #include "broker/arguments/queue_type.h"
 
 namespace coney {
@@ -45,6 +47,14 @@ struct QueueSettings {
   std::optional<std::int64_t> max_age;
   std::optional<std::int64_t> max_segment_bytes;
   std::optional<std::int64_t> filter_bytes;
+
+  std::optional<Deduplication> deduplication;
+  QueuePurpose purpose = QueuePurpose::kClients;
+  bool is_of_exchange() const { return purpose != QueuePurpose::kClients; }
+  // Its messages go on through its exchange.
+  bool relays() const {
+    return purpose == QueuePurpose::kDeduplication || purpose == QueuePurpose::kDelay;
+  }
 
   // As in RabbitMQ, which cannot give up the oldest of what must arrive.
   bool dead_letters_must_arrive() const {

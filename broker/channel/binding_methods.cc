@@ -3,6 +3,7 @@
 #include "broker/channel/client_checks.h"
 #include "broker/channel/declared_name.h"
 #include "broker/message/direct_reply.h"
+#include "broker/shard/history_replay.h"
 
 namespace coney {
 namespace {
@@ -53,14 +54,31 @@ bool check_binding(ChannelClient& client, const BindingRecord& binding) {
          check_access(client, Access::kRead, "exchange", binding.source);
 }
 
+// What the client publishes after the answer comes behind the history.
+void after_history(ChannelClient& client, const BindingRecord& binding,
+                   const std::function<void()>& then) {
+  const Exchange* source = client.vhost().find_exchange(binding.source);
+  if (!source || !source->has_queue_for(QueuePurpose::kHistory)) return then();
+  Shard& shard = client.shard();
+  const QueueId nobody{shard.id(), 0, 0};
+  client.connection().await_answer(nobody, [then](QueueAnswer&) { then(); });
+  replay_history(shard, binding, [&shard, nobody, caller = client.id().connection] {
+    shard.post(shard.id(), QueueAnswerMail{caller, nobody, {}});
+  });
+}
+
 // `Command`: Bind or Unbind. Answered with `Answer`.
 template <typename Command, typename Answer>
 void change(ChannelClient& client, std::optional<BindingRecord> binding, bool no_wait) {
   if (!binding || !check_binding(client, *binding)) return;
-  client.command(Command{std::move(*binding), client.user(), client.id().connection,
+  client.command(Command{*binding, client.user(), client.id().connection,
                          client.connection().identity().client_id},
-                 [&client, no_wait](bool) {
-                   if (!no_wait) client.send(Answer{});
+                 [&client, no_wait, record = *binding](bool existed) {
+                   const auto answer = [&client, no_wait] {
+                     if (!no_wait) client.send(Answer{});
+                   };
+                   std::is_same_v<Command, Bind> && !existed ? after_history(client, record, answer)
+                                                             : answer();
                  });
 }
 

@@ -2,6 +2,7 @@
 
 #include <cassert>
 
+#include "broker/connection/client_events.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/stats/fingerprint.h"
 
@@ -57,6 +58,7 @@ void ChannelStats::report(std::vector<StatsEvent>& events, const ChannelGauges& 
 }
 
 void ChannelStats::tell_closed() {
+  announce_channel("channel.closed", client_.connection(), client_.channel());
   ShardStats* stats = client_.shard().stats();
   if (!stats) return;
   tell_unroutable();

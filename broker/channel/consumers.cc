@@ -7,6 +7,7 @@
 #include "broker/channel/client_checks.h"
 #include "broker/channel/content_frames.h"
 #include "broker/channel/declared_name.h"
+#include "broker/connection/client_events.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
 
@@ -26,10 +27,17 @@ void Consumers::add(Consumer added) {
   has_new_holder_ = true;
 }
 
+void Consumers::announce_end(const Consumer& consumer) {
+  if (consumer.is_announced)
+    announce_consumer_deleted(client_.connection(), client_.channel(), consumer.tag,
+                              consumer.queue_name);
+}
+
 void Consumers::remove(ConsumerNumber number) {
   const Consumer* consumer = find(number);
   if (!consumer) return;
   if (ShardStats* stats = client_.shard().stats()) stats->tell(ConsumerClosed{consumer->key});
+  announce_end(*consumer);
   tags_.erase(consumer->tag);
   if (!consumer->no_ack) add_other_holder(consumer->queue, consumer->queue_name);
   consumers_.erase(number);
@@ -135,13 +143,13 @@ void Consumers::subscribe(Consumer consumer, SubscribeCall call, bool no_wait,
   add(std::move(consumer));
   client_.ask(queue, std::move(call),
               [this, number, no_wait, facts = std::move(facts)](QueueAnswer& answer) {
-                const Consumer* started = find(number);
+                Consumer* started = find(number);
                 if (started && answer.status == QueueStatus::kOk) note_beginning(*started, answer);
                 if (started) subscribed(*started, answer.status, no_wait, facts);
               });
 }
 
-void Consumers::subscribed(const Consumer& consumer, QueueStatus status, bool no_wait,
+void Consumers::subscribed(Consumer& consumer, QueueStatus status, bool no_wait,
                            const std::shared_ptr<const ConsumerFacts>& facts) {
   if (status != QueueStatus::kOk) {
     const std::string text = queue_text(consumer.queue_name, client_.vhost_name());
@@ -156,7 +164,11 @@ void Consumers::subscribed(const Consumer& consumer, QueueStatus status, bool no
     }
     return client_.fail(channel_error(ReplyCode::kNotFound, "no " + text));
   }
-  if (facts) client_.shard().stats()->tell(ConsumerOpened{consumer.key, facts});
+  if (facts) {
+    client_.shard().stats()->tell(ConsumerOpened{consumer.key, facts});
+    announce_consumer_created(client_.connection(), client_.channel(), *facts);
+    consumer.is_announced = true;
+  }
   if (!no_wait) client_.send(amqp::BasicConsumeOk{.consumer_tag = consumer.tag});
   resume(consumer);
 }
@@ -252,6 +264,7 @@ std::function<void()> Consumers::cancel_all(std::function<void()> then) {
   tags_.clear();
   const auto consumers = std::exchange(consumers_, {});
   consumers.visit([&](const Consumer& consumer) {
+    announce_end(consumer);
     if (consumer.direct_reply) return;
     if (!waits) return client_.shard().tell(consumer.queue, CancelCall{consumer.key});
     ++*left;

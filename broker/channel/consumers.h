@@ -34,6 +34,7 @@ struct Consumer {
   std::optional<std::int64_t> timeout;  // x-consumer-timeout, milliseconds
   AckAllowance allowance;
   bool overdue = false;
+  bool is_announced = false;  // to the event exchange
   // Of a queue on another node, which may get mirrors and then outlive that node.
   struct Subscription {
     StoredQueueId queue{};
@@ -129,7 +130,8 @@ class Consumers {
   void subscribe(Consumer consumer, SubscribeCall call, bool no_wait,
                  std::shared_ptr<const ConsumerFacts> facts);
   bool subscribe_again(Consumer& consumer);
-  void subscribed(const Consumer& consumer, QueueStatus status, bool no_wait,
+  void announce_end(const Consumer& consumer);
+  void subscribed(Consumer& consumer, QueueStatus status, bool no_wait,
                   const std::shared_ptr<const ConsumerFacts>& facts);
   void resume(const Consumer& consumer);
   const std::shared_ptr<ConsumerGate>& gate();

@@ -102,6 +102,7 @@ bool Publisher::check_properties(const amqp::PropertyList& list,
 // False: failed.
 bool Publisher::check_rights(const Exchange& exchange, const amqp::PropertyList& list,
                              std::span<const std::string_view> keys) {
+  if (client_.connection().identity().is_broker()) return true;
   const TopicUser user{client_.user(), client_.connection().identity().client_id};
   std::optional<ProtocolError> refused;
   for (const std::string_view key : keys) {
@@ -262,7 +263,7 @@ void Publisher::send_confirms() {
       },
       [this](PublishSequence sequence, bool multiple) {
         client_.send(
-            amqp::BasicNack{.delivery_tag = sequence, .multiple = multiple, .requeue = false});
+            amqp::BasicNack{.delivery_tag = sequence, .multiple = multiple, .requeue = true});
       });
 }
 

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "amqp/table.h"
 #include "broker/log/log_config.h"
 
 namespace coney {
@@ -227,6 +228,14 @@ struct Config {
   std::map<std::string, Durability, std::less<>> vhost_durability;  // of vhosts with their own
   std::string server_product = "RabbitMQ";
   std::string server_version = "4.3.6";
+
+  // Shovels and events
+  std::map<std::string, amqp::Table> static_shovels;  // with the keys of a dynamic one
+  bool shovels_are_predeclared = false;
+  std::optional<std::string> event_exchange_vhost;
+  const std::string& event_vhost() const {
+    return event_exchange_vhost ? *event_exchange_vhost : defaults.vhost;
+  }
 
   ClusterConfig cluster;
   ManagementConfig management;

@@ -28,9 +28,10 @@ enum class Section : uint8_t {
   kLogging,
   kNode,
   kCluster,
+  kShovels,
   kRefused,
 };
-inline constexpr std::array<std::string_view, 12> kSectionNames = {"Listeners",
+inline constexpr std::array<std::string_view, 13> kSectionNames = {"Listeners",
                                                                    "TLS",
                                                                    "Connections",
                                                                    "Access control",
@@ -41,6 +42,7 @@ inline constexpr std::array<std::string_view, 12> kSectionNames = {"Listeners",
                                                                    "Logging",
                                                                    "Node",
                                                                    "Cluster",
+                                                                   "Shovels and events",
                                                                    "Not supported and refused"};
 
 // Orders "1", "2", "10" by number and other names by text, numbers first.

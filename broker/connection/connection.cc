@@ -1,10 +1,12 @@
 #include "broker/connection/connection.h"
 
 #include "broker/channel/channel.h"
+#include "broker/connection/client_events.h"
 #include "broker/connection/connection_limits.h"
 #include "broker/connection/handshake.h"
 #include "broker/log/log.h"
 #include "broker/shard/server_context.h"
+#include "broker/topology/cluster_name.h"
 #include "broker/transport/socket_peer.h"
 
 // Socket, frames, time limits.
@@ -34,7 +36,8 @@ Connection::Connection(Shard& shard, ConnectionId id, std::unique_ptr<Transport>
     : shard_(shard), id_(id), listener_(listener), transport_(std::move(transport)) {
   identity_.client = client;
   identity_.server = server;
-  identity_.name = connection_name(client, server);
+  identity_.is_direct = transport_->is_in_memory();
+  identity_.name = identity_.is_direct ? pid_of(*this) : connection_name(client, server);
 }
 
 Connection::~Connection() {
@@ -72,9 +75,12 @@ void Connection::continue_tls_handshake() {
       return lose(result.error);
   }
   handshake_ = std::make_unique<Handshake>(
-      Handshake::Environment{shard_.config(), shard_.catalog(), *shard_.server().limits,
-                             *shard_.server().live, transport_->peer_identity(),
-                             shard_.server().node_name},
+      Handshake::Environment{
+          shard_.config(), shard_.catalog(), *shard_.server().limits, *shard_.server().live,
+          transport_->peer_identity(), cluster_name(shard_.catalog(), shard_.config()),
+          [this](const auto& refusal) {
+            announce_login(*this, transport_->peer_identity() != nullptr, refusal);
+          }},
       identity_);
   state_ = State::kProtocolHeader;
   limit_time(shard_.config().handshake_timeout);
@@ -86,6 +92,7 @@ void Connection::continue_tls_handshake() {
 void Connection::on_readable() {
   if (removed_) return;
   if (state_ == State::kTlsHandshake) return continue_tls_handshake();
+  if (!output_.empty() && !writing_blocked_) schedule_flush();  // a write may have waited for this
   std::span<char> buffer = shard_.read_buffer().subspan(kHeadroom);
   if (std::exchange(bite_, false) && in_flow_ == 0) buffer = buffer.first(kBite);
   IoResult result = transport_->read(buffer);

@@ -57,6 +57,9 @@ struct ConnectionIdentity {
   std::uint16_t channel_max = 0;
   std::uint32_t frame_max = 0;  // 0: no limit
   std::uint16_t heartbeat = 0;  // seconds
+  bool is_direct = false;       // a shovel or link of this node, without a socket
+  // Such a one whose URI names no user: no permission is asked for.
+  bool is_broker() const { return is_direct && user == kInternalUser; }
 };
 
 class Connection final : public ShardClient {
@@ -135,6 +138,8 @@ class Connection final : public ShardClient {
   using TopologyThen = std::function<void(TopologyAnswer&)>;
   // Asks the queue: directly when it lives here (then `then` runs before this returns).
   void ask(QueueId queue, QueueCall call, QueueThen then);
+  // The same for an answer that is on its way already.
+  void await_answer(QueueId queue, QueueThen then) { awaited_.push_back({queue, std::move(then)}); }
   // With a chain further commands may be sent before the answer, see the head of this file.
   void ask_topology(TopologyCommand command, std::shared_ptr<CommandChain> chain,
                     TopologyThen then);

@@ -19,7 +19,7 @@ void Connection::ask_topology(TopologyCommand command, std::shared_ptr<CommandCh
                               TopologyThen then) {
   put_off_ = !chain;
   commands_.push_back(std::move(then));
-  shard_.topology().submit(id_, std::move(command), std::move(chain));
+  shard_.topology().submit(id_, std::move(command), std::move(chain), identity_.user);
 }
 
 void Connection::ask_direct_reply(const DirectReplyAddress& address,

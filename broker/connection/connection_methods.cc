@@ -1,4 +1,5 @@
 #include "broker/channel/channel.h"
+#include "broker/connection/client_events.h"
 #include "broker/connection/connection.h"
 #include "broker/connection/connection_limits.h"
 #include "broker/connection/handshake.h"
@@ -152,6 +153,7 @@ void Connection::open_channel(ChannelNumber number) {
   ++opened_channels_;
   channels_.emplace(number, std::make_unique<Channel>(*this, number));
   if (ShardStats* stats = shard_.stats()) stats->tell(ChannelOpened{{id_, number}});
+  announce_channel("channel.created", *this, number);
   send(number, amqp::ChannelOpenOk{});
 }
 

@@ -1,4 +1,5 @@
 #include "broker/channel/channel.h"
+#include "broker/connection/client_events.h"
 #include "broker/connection/connection.h"
 #include "broker/shard/shard_stats.h"
 
@@ -30,12 +31,15 @@ void Connection::tell_opened() {
   facts->connected_at = shard_.wall_time();
   facts->client_properties = identity_.client_properties;
   if (const PeerIdentity* tls = transport_->peer_identity()) facts->tls = *tls;
+  announce_connection_created(*this, *facts);
   stats->tell(ConnectionOpened{id_, std::move(facts)});
   told_opened_ = true;
 }
 
 void Connection::tell_closed() {
-  if (std::exchange(told_opened_, false)) shard_.stats()->tell(ConnectionClosed{id_, counters_});
+  if (!std::exchange(told_opened_, false)) return;
+  announce_connection_closed(*this);
+  shard_.stats()->tell(ConnectionClosed{id_, counters_});
 }
 
 ConnectionState Connection::reported_state() const {

@@ -171,6 +171,7 @@ HandshakeOutcome Handshake::on_method(ChannelNumber channel, std::string_view pa
 
 // EXTERNAL needs a certificate that was verified; without verify_peer it is nothing but a claim.
 bool Handshake::offers(SaslMechanism mechanism) const {
+  if (identity_.is_direct) return mechanism == SaslMechanism::kPlain;
   const Config& config = environment_.config;
   const auto& names = config.auth_mechanisms;
   if (std::find(names.begin(), names.end(), to_string(mechanism)) == names.end()) return false;
@@ -260,7 +261,9 @@ HandshakeOutcome Handshake::authenticate(std::string_view response, amqp::Method
     state_ = State::kSecuring;
     return {};
   }
-  if (const auto refused = log_in(step)) return refuse_login(*refused);
+  const auto refused = log_in(step);
+  environment_.on_login(refused);
+  if (refused) return refuse_login(*refused);
   send_tune(out);
   state_ = State::kTuning;
   return {};
@@ -271,7 +274,8 @@ std::optional<std::string> Handshake::log_in(const SaslStep& step) {
   std::optional<std::string> refused;
   if (const auto* login = std::get_if<PasswordLogin>(&step)) {
     identity_.user = login->username;
-    refused = check_password(*login);
+    if (identity_.is_broker()) return std::nullopt;
+    if (!identity_.is_direct || !login->password.empty()) refused = check_password(*login);
   } else if (std::holds_alternative<CertificateLogin>(step)) {
     identity_.user = certificate_user(*environment_.tls_peer, config);  // offers() has looked
     if (identity_.user.empty()) refused = "the certificate has no such name";
@@ -366,7 +370,8 @@ std::optional<std::string> Handshake::enter_vhost(std::string_view name) {
   const bool node_counted = limits.add_node_connection(node_limit);
   const bool vhost_counted = node_counted && limits.add_vhost_connection(name, vhost_limit);
   const bool user_counted = vhost_counted && limits.add_user_connection(identity_.user, user_limit);
-  if (user_counted && environment_.catalog.has_access(identity_.user, name)) return std::nullopt;
+  const bool may = identity_.is_broker() || environment_.catalog.has_access(identity_.user, name);
+  if (user_counted && may) return std::nullopt;
 
   if (user_counted) limits.remove_user_connection(identity_.user);
   if (vhost_counted) limits.remove_vhost_connection(name);

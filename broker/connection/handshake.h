@@ -5,6 +5,7 @@
 // except a refused login of a client that does not expect one. Used by the connection's shard.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -52,6 +53,8 @@ class Handshake {
     const LiveSettings& live;
     const PeerIdentity* tls_peer = nullptr;
     std::string cluster_name;
+    // Of each attempt; with the reason when it has failed.
+    std::function<void(const std::optional<std::string>&)> on_login = [](const auto&) {};
   };
 
   // `identity` has the addresses and the name already; the rest is filled in on the way.

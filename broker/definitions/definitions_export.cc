@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "broker/arguments/queue_purpose.h"
 #include "broker/auth/password_hash.h"
 #include "broker/definitions/argument_json.h"
 #include "broker/definitions/policy_json.h"
@@ -16,8 +17,9 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::array<std::string_view, 7> kPredeclared = {
-    "", "amq.direct", "amq.fanout", "amq.headers", "amq.match", "amq.topic", "amq.rabbitmq.trace"};
+constexpr std::array<std::string_view, 8> kPredeclared = {
+    "",          "amq.direct", "amq.fanout",         "amq.headers",
+    "amq.match", "amq.topic",  "amq.rabbitmq.trace", "amq.rabbitmq.event"};
 
 bool is_predeclared(const ExchangeRecord& exchange) {
   return std::find(kPredeclared.begin(), kPredeclared.end(), exchange.name) != kPredeclared.end();
@@ -145,7 +147,8 @@ bool is_users(const PolicyRecord& policy) {
   return !policy.is_operator;
 }
 bool is_shared(const QueueRecord& queue) {
-  return !queue.exclusive;
+  return !queue.exclusive &&
+         purpose_of(queue.name, queue.type == "quorum") == QueuePurpose::kClients;
 }
 
 json::object head_of(std::string_view version, std::string_view format, std::string_view origin,

@@ -4,12 +4,14 @@
 #include <string>
 
 #include "broker/exchange/consistent_hash_exchange.h"
+#include "broker/exchange/delayed_exchange.h"
 #include "broker/exchange/direct_exchange.h"
 #include "broker/exchange/fanout_exchange.h"
 #include "broker/exchange/federation_exchange.h"
 #include "broker/exchange/headers_exchange.h"
 #include "broker/exchange/modulus_hash_exchange.h"
 #include "broker/exchange/random_exchange.h"
+#include "broker/exchange/recent_history_exchange.h"
 #include "broker/exchange/regex_exchange.h"
 #include "broker/exchange/topic_exchange.h"
 
@@ -31,7 +33,9 @@ constexpr ExchangeType kTypes[] = {
     {"x-random", RandomExchange::make},
     {"x-local-random", RandomExchange::make, nullptr, check_local_random_binding},
     {"x-regex", RegexExchange::make, nullptr, check_regex_binding},
-    {"x-federation-upstream", nullptr, check_federation_declare},
+    {"x-federation-upstream", make_federation_index, check_federation_declare},
+    {kDelayedType, make_delayed_index, check_delayed_declare},
+    {kRecentHistoryType, FanoutExchange::make, check_recent_history_declare},
 };
 
 // RabbitMQ says "invalid" instead of "unknown" when the name is an atom of its runtime. These are.
@@ -50,6 +54,11 @@ const ExchangeType* find_exchange_type(std::string_view name) {
   return nullptr;
 }
 
+const ExchangeType* routing_type_of(const ExchangeRecord& exchange) {
+  return exchange.type == kDelayedType ? delayed_type_of(exchange.arguments)
+                                       : find_exchange_type(exchange.type);
+}
+
 ArgumentFault unknown_exchange_type(std::string_view name) {
   bool invalid = std::ranges::find(kInvalidTypes, name) != std::end(kInvalidTypes);
   return precondition_failed((invalid ? "invalid exchange type '" : "unknown exchange type '") +
@@ -58,11 +67,7 @@ ArgumentFault unknown_exchange_type(std::string_view name) {
 
 std::optional<ArgumentFault> check_exchange_declare(const ExchangeType& type,
                                                     const amqp::Table& exchange_arguments) {
-  if (type.check_declare) {
-    if (auto fault = type.check_declare(exchange_arguments)) return fault;
-  }
-  if (type.implemented()) return std::nullopt;
-  return not_implemented("exchange type '" + std::string(type.name) + "'");
+  return type.check_declare ? type.check_declare(exchange_arguments) : std::nullopt;
 }
 
 std::optional<ArgumentFault> check_binding(const ExchangeType& type, const BindingCheck& binding) {

@@ -8,7 +8,7 @@
 
 namespace coney {
 
-class FanoutExchange final : public BindingIndex {
+class FanoutExchange : public BindingIndex {
  public:
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
 

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "amqp/properties.h"
+#include "broker/arguments/queue_purpose.h"
 
 namespace coney {
 
@@ -12,6 +13,8 @@ struct RoutedMessage {
   std::span<const std::string_view> keys;          // the routing key, then those of CC and BCC
   std::string_view headers;                        // encoded table without its length
   const amqp::PropertyList* properties = nullptr;  // null: none of them is set
+  // It comes out of this queue of the exchange, and has passed those in front of it.
+  QueuePurpose passed = QueuePurpose::kClients;
 };
 
 }  // namespace coney

@@ -35,6 +35,7 @@ QueueSettings effective_settings(QueueType type, const Table& arguments,
   if (has_policy && type == QueueType::kClassic) {
     settings.mirrored = choose_value(*find_policy_key("ha-mode"), nullptr, policies).value;
   }
+  if (type != QueueType::kStream) settings.deduplication = deduplication_of(arguments);
   limit(settings.message_ttl);
   limit(settings.expires);
   limit(settings.consumer_timeout);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "broker/arguments/queue_purpose.h"
 #include "broker/policy/policy_key.h"
 
 namespace coney {
@@ -55,6 +56,7 @@ CompiledPolicy::CompiledPolicy(PolicyPtr record)
     : record_(std::move(record)), pattern_(compile(record_->pattern)), types_(types_of(*record_)) {}
 
 bool CompiledPolicy::matches_queue(std::string_view name, QueueType type) const {
+  if (purpose_of(name, type == QueueType::kQuorum) != QueuePurpose::kClients) return false;
   return (types_ & bit(type)) != 0 && pattern_.matches(name);
 }
 

@@ -22,7 +22,7 @@ class CompiledPolicy {
   explicit CompiledPolicy(PolicyPtr record);
 
   const PolicyPtr& record() const { return record_; }
-  // A type that does not support one of its keys is not matched.
+  // A type that does not support one of its keys is not matched, nor is an exchange's queue.
   bool matches_queue(std::string_view name, QueueType type) const;
   bool matches_exchange(std::string_view name) const;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/message/stored_message.h"
+#include "broker/message/waiting_message.h"
 
 namespace coney {
 namespace {
@@ -217,9 +218,12 @@ void FrontQueue::link_changed(NodeNumber node, bool is_linked) {
 
 // ---- publishers ----
 
-void FrontQueue::pass_on(MessageRef message, const MessageFacts& facts,
-                         const Publisher& publisher) {
+void FrontQueue::pass_on(MessageRef message, MessageFacts facts, const Publisher& publisher) {
   turn_ends();
+  if (settings_->relays()) [[unlikely]] {
+    facts = {.time = host_.wall_time()};
+    message = begin_wait(*message, settings_->purpose, facts.time);
+  }
   const Sequence sequence = front_.publish(StoredMessage::as_persistent(std::move(message)), facts);
   if (publishers_.empty()) first_publisher_ = sequence;
   publishers_.emplace_back(publisher);

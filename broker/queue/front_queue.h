@@ -112,7 +112,7 @@ class FrontQueue final : public Queue, private FrontClients {
   void told(const StatisticsNotice& notice) override;
   std::vector<Payload> consumers() const override;
 
-  void pass_on(MessageRef message, const MessageFacts& facts, const Publisher& publisher);
+  void pass_on(MessageRef message, MessageFacts facts, const Publisher& publisher);
   void confirm(const PublishId& id, bool accepted);
   void tell_publishers();
   Payload wired(const SubscribeCall& call, Asked& asked);

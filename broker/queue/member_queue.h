@@ -34,10 +34,10 @@ class MemberQueue : public Queue, public CopiedQueue {
 
   // Not called any more once the queue is gone: the disk may take longer.
   template <typename Then>
-  BrowseThen while_here(Then then) {
+  auto while_here(Then then) {
     if (!life_) life_ = std::make_shared<char>();
-    return [life = std::weak_ptr<const void>(life_), then = std::move(then)](BrowseSlice slice) {
-      if (!life.expired()) then(std::move(slice));
+    return [life = std::weak_ptr<const void>(life_), then = std::move(then)](auto answer) {
+      if (!life.expired()) then(std::move(answer));
     };
   }
 

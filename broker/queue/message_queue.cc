@@ -40,6 +40,8 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
                                      const MessageFacts& facts) {
   host_.check_thread();
   if (going_) return PublishOutcome::kTaken;
+  if (relay_) [[unlikely]]
+    return publish_to_relay(*message, id);
   if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
     set_time();
   if (core_.refuses(message->body().size())) [[unlikely]] {
@@ -49,6 +51,8 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
   }
   if (group_) [[unlikely]]
     return publish_to_group(std::move(message), id, facts);
+  if (duplicates_ && is_duplicate(*message)) [[unlikely]]
+    return confirm_behind_log(id);
   if (!logs() || !keeps(*message)) {
     note_arrival(core_.publish(std::move(message), false, facts));
     changed();
@@ -63,6 +67,14 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
   if (!stays || id.sequence == 0 || storage.durability() == Durability::kNone)
     return PublishOutcome::kTaken;
   journal_.confirm_when(storage.durability(), id);
+  return PublishOutcome::kLater;
+}
+
+// Also of a duplicate: the first of them may not be on disk yet.
+PublishOutcome MessageQueue::confirm_behind_log(const PublishId& id) {
+  const Durability durability = host_.config().durability_of(record_->vhost);
+  if (!logs() || id.sequence == 0 || durability == Durability::kNone) return PublishOutcome::kTaken;
+  journal_.confirm_when(durability, id);
   return PublishOutcome::kLater;
 }
 
@@ -146,6 +158,7 @@ void MessageQueue::on_time() {
   if (core_.is_held() && uptime >= held_until_) let_go();
   core_.expire();
   if (!core_.leads()) return changed();
+  if (relay_) relay();
   if (is_unused() && uptime >= last_used_ + expiry()) {
     going_ = true;
     host_.delete_queue(id_);
@@ -172,7 +185,7 @@ void MessageQueue::arm_timer() {
       [[likely]]
     return;
   if (going_) return;
-  if (const auto next = core_.next_expiry(); next && *next < wakes_at_) {
+  if (const auto next = relay_ ? next_relay() : core_.next_expiry(); next && *next < wakes_at_) {
     wakes_at_ = *next;
     host_.wake_queue_at(id_, *next);
   }
@@ -253,6 +266,7 @@ MessageLane& MessageQueue::lane_of(QueueLevel level) {
 
 void MessageQueue::compact() {
   core_.compact();
+  if (core_.settings().is_of_exchange()) go_if_forgotten();
   if (dead_letters_ && dead_letters_->pending()) dead_letters_->pending()->lane().compact();
 }
 
@@ -503,7 +517,7 @@ QueueAnswer MessageQueue::answer(const SubscribeCall& call) {
   ConsumerOptions options = call.options;
   // Quorum queues know no exclusive consumers, a single active one rules them out.
   if (core_.settings().type == QueueType::kQuorum) options.exclusive = false;
-  if (core_.has_exclusive_consumer() ||
+  if (core_.has_exclusive_consumer() || core_.settings().is_of_exchange() ||
       (options.exclusive &&
        (core_.consumer_count() != 0 || core_.settings().single_active_consumer))) {
     return {.status = QueueStatus::kExclusiveUse};

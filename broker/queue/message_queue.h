@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "broker/queue/dead_letter_publisher.h"
+#include "broker/queue/duplicate_cache.h"
 #include "broker/queue/member_queue.h"
 #include "broker/queue/queue_core.h"
 #include "broker/queue/queue_storage.h"
@@ -123,6 +124,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void store_changes();
   void requeue(QueuePosition first, std::uint64_t count, Return how, bool more);
   bool keeps(const Message& message) const;
+  PublishOutcome confirm_behind_log(const PublishId& id);
   void set_time();
   void arm_timer();
   void arm_uptime_timer();
@@ -178,6 +180,19 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void give_back(NodeNumber node, Settlement how);
   bool has(NodeNumber node, QueuePosition position);
 
+  // message_queue_relay.cc
+  struct Relay;
+  const Exchange* own_exchange();
+  bool is_duplicate(const Message& message);
+  PublishOutcome publish_to_relay(const Message& message, const PublishId& id);
+  void let_wait(const MessageRef& waiting, std::uint64_t since);
+  bool may_relay() const;
+  std::optional<std::uint64_t> next_relay();
+  void relay();
+  void pass_on(const Exchange& exchange, const QueueDelivery& due);
+  void passed_on(std::uint64_t number, const std::string& queue, bool is_taken);
+  void go_if_forgotten();
+
   // message_queue_browse.cc
   struct LaneCursor;
   bool look_forward(LaneCursor& at, const BrowseCall& call, BrowseSlice& slice);
@@ -200,8 +215,10 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   std::unique_ptr<DeadLetterPublisher> dead_letters_;  // once a message has died
   std::vector<WaitingCall> waiting_calls_;             // in their order
   QueuePlace place_;
-  std::unique_ptr<Group> group_;         // null: it is not replicated
-  std::uint64_t wakes_at_ = UINT64_MAX;  // for its messages; milliseconds since 1970
+  std::unique_ptr<Relay> relay_;                // null: its messages are for consumers
+  std::unique_ptr<DuplicateCache> duplicates_;  // null: it takes them
+  std::unique_ptr<Group> group_;                // null: it is not replicated
+  std::uint64_t wakes_at_ = UINT64_MAX;         // for its messages; milliseconds since 1970
   // Milliseconds of QueueHost::uptime().
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
   std::uint64_t last_used_ = 0;  // for its expiry

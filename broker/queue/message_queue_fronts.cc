@@ -12,6 +12,7 @@ bool MessageQueue::is_idle() {
   const bool waits_for_time = wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX;
   const PendingLetters* letters = dead_letters_ ? dead_letters_->pending() : nullptr;
   return !waits_for_time && waiting_calls_.empty() && !core_.is_stalled() &&
+         !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
          (!letters || letters->count() == 0);
 }
 
@@ -21,7 +22,7 @@ MessageQueue::Judgement MessageQueue::judge(const PublishRequest& publish) {
   count_publish();
   if (going_) return {};
   MessageRef message = publish.message;
-  if (core_.is_timed() || core_.has_ttl(*message)) set_time();
+  if (relay_ || core_.is_timed() || core_.has_ttl(*message)) set_time();
   if (core_.refuses(message->body().size())) {
     core_.refuse(std::move(message));
     changed();

@@ -1,6 +1,7 @@
 #include "broker/queue/message_queue_group.h"
 
 #include "broker/message/stored_message.h"
+#include "broker/queue/message_queue_relay.h"
 
 // A replicated queue: a message is there, and is delivered, once its group has it for certain.
 
@@ -13,7 +14,10 @@ MessageQueue::MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
     : MemberQueue(host, journal, id, std::move(record), stored_id),
       core_(*this, std::move(settings)),
       place_(std::move(place)) {
-  used();
+  if (core_.settings().relays()) relay_ = std::make_unique<Relay>();
+  if (const auto& rules = core_.settings().deduplication)
+    duplicates_ = std::make_unique<DuplicateCache>(*rules);
+  last_used_ = host_.uptime();
   arm_timer();
 }
 
@@ -48,6 +52,7 @@ void MessageQueue::follow() {
   core_.lead(false);
   core_.start_over();
   waiting_calls_.clear();
+  if (relay_) *relay_ = {.last_sent = relay_->last_sent};
   group_->taken.clear();
   group_->given.clear();
   group_->seen.clear();
@@ -61,6 +66,7 @@ void MessageQueue::follow() {
 
 QueueAnswer MessageQueue::answer(const StatusCall&) {
   QueueAnswer answer = counts();
+  answer.wants_more = core_.wants_more();
   if (group_) answer.group = group_->member.status();
   return answer;
 }
@@ -193,6 +199,9 @@ bool MessageQueue::keep(const PublishOperation& publish) {
   if (!message) return false;
   if (level == PendingLetters::kLevel) {
     lane_of(level).append(std::move(message), true, publish.facts);
+  } else if (is_duplicate(*message) && group_->member.leads()) {
+    // All members remember what they have seen, for when they lead.
+    core_.place_and_remove(level, std::move(message), publish.facts);
   } else {
     core_.place(level, std::move(message), publish.facts);
     note_arrival(publish.position);

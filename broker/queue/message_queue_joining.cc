@@ -31,6 +31,7 @@ void MessageQueue::found() {
 
 // What is under way to the disk or to a dead letter exchange would be done in both ways.
 bool MessageQueue::may_be_replicated() {
+  if (relay_ && core_.unacked_count() != 0) return false;
   const auto is_open = [](const LaneStorage& lane) {
     return lane.storage->has_open_transactions();
   };

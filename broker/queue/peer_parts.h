@@ -158,6 +158,7 @@ void visit_parts(auto& fields, Part<QueueAnswer> auto& one) {
   fields(one.consumers);
   fields(one.delete_now);
   fields(one.group);
+  fields(one.wants_more);
   bool delivers = one.delivery.has_value();
   fields(delivers);
   if (!delivers) return;

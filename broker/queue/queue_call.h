@@ -60,7 +60,7 @@ struct LetGoCall {
   std::uint64_t hold = 0;  // QueueAnswer::messages of the HoldCall
 };
 
-// Of a replicated queue: how its members are.
+// How its consumers are, and the members of a replicated queue. It does not count as a use.
 struct StatusCall {};
 // Another node's member is to lead. kInUse: it cannot now, or is none.
 struct TransferCall {
@@ -107,7 +107,8 @@ struct QueueAnswer {
   // Whoever gets the answer has the topology delete the queue: it is going, or it was auto-delete
   // and has lost its last consumer.
   bool delete_now = false;
-  GroupStatus group{};  // of StatusCall
+  GroupStatus group{};      // of StatusCall
+  bool wants_more = false;  // the same: QueueCore::wants_more()
 };
 
 // Who waits for an answer: a connection, or whoever gave a function, which is called on the queue's

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/queue/delay_ladder.h"
+
 namespace coney {
 namespace {
 
@@ -17,6 +19,7 @@ QueueCore::QueueCore(QueueSink& sink, QueueSettingsPtr settings)
       settings_(std::move(settings)),
       quorum_(settings_->type == QueueType::kQuorum),
       single_active_(settings_->single_active_consumer),
+      relays_(settings_->relays()),
       lane_(*this) {
   take_settings(settings_);
 }
@@ -68,6 +71,7 @@ QueueCore::Level QueueCore::lane_level(const MessageLane& lane) const {
 }
 
 QueueCore::Level QueueCore::level_for(const Message& message) const {
+  if (settings_->is_of_exchange()) return 0;
   if (quorum_) return std::min(message_priority(message).value_or(kQuorumUsual), kQuorumHighest);
   if (settings_->max_priority == 0) return 0;
   const std::int64_t priority = message_priority(message).value_or(0);
@@ -160,12 +164,21 @@ QueuePosition QueueCore::publish(MessageRef message, bool tracked, MessageFacts 
 }
 
 QueueCore::Level QueueCore::judge(const Message& message, MessageFacts& facts) const {
+  if (relays_) {
+    const DelayStep step = next_delay_step(wait_of(message), facts.time, now_);
+    facts.time = step.until;
+    return step.level;
+  }
   facts.time = expiry_of(message);
   return level_for(message);
 }
 
 QueuePosition QueueCore::place(Level level, MessageRef message, const MessageFacts& facts) {
   return append(lane(level), level, std::move(message), true, facts);
+}
+
+void QueueCore::place_and_remove(Level level, MessageRef message, const MessageFacts& facts) {
+  remove(level, {{.position = lane(level).append(std::move(message), true, facts)}});
 }
 
 // In RabbitMQ's order, which decides of what a message has died that is too much and too old.
@@ -254,7 +267,7 @@ void QueueCore::dispatch() {
 
 std::optional<QueueDelivery> QueueCore::get(bool no_ack, bool even_paused) {
   expire();
-  if (idle_ || (paused_ && !even_paused)) return std::nullopt;
+  if (idle_ || settings_->is_of_exchange() || (paused_ && !even_paused)) return std::nullopt;
   MessageLane* lane = next_lane();
   if (!lane) return std::nullopt;
   QueueDelivery delivery;

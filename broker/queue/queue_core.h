@@ -107,6 +107,9 @@ class QueueCore final : private LaneOwner {
   std::uint64_t unacked_count() const;
   std::uint64_t ready_bytes() const;
   std::uint32_t consumer_count() const { return consumer_count_; }
+  // Nothing is ready, and a consumer has room whose priority is not below 0, as that of a
+  // federation link is.
+  bool wants_more() const;
   bool has_exclusive_consumer() const { return exclusive_; }
   // The one that gets the messages of a queue with a single active consumer.
   const ConsumerKey* active_consumer() const;
@@ -124,6 +127,8 @@ class QueueCore final : private LaneOwner {
   // `facts`; then that it is there.
   Level judge(const Message& message, MessageFacts& facts) const;
   QueuePosition place(Level level, MessageRef message, const MessageFacts& facts);
+  // Instead, of a duplicate: it has its position, and leaves before anybody gets it.
+  void place_and_remove(Level level, MessageRef message, const MessageFacts& facts);
   // Messages between the two steps count where publishes are refused.
   void set_under_way(std::uint64_t count, std::uint64_t bytes) {
     under_way_ = count;
@@ -144,6 +149,11 @@ class QueueCore final : private LaneOwner {
   // basic.get. With `no_ack` the message leaves the queue. nullopt also when the next message is
   // paged out.
   std::optional<QueueDelivery> get(bool no_ack, bool even_paused = false);
+
+  // Of a queue that relays, where the time of a message is the end of its step (delay_ladder.h):
+  // one whose time has come, as get() with an acknowledgement.
+  std::optional<QueueDelivery> take_due();
+  std::optional<std::uint64_t> next_due();
 
   // Settling of `count` consecutive positions; positions that are not unacked are passed over.
   void acknowledge(QueuePosition first, std::uint64_t count);
@@ -280,6 +290,7 @@ class QueueCore final : private LaneOwner {
   MessageLane* next_lane();
   MessageLane* next_upper_lane();
   MessageLane* first_returned();
+  MessageLane* first_due();
   Level lane_level(const MessageLane& lane) const;
   void take_settings(QueueSettingsPtr settings);
   std::uint64_t expiry_of(const Message& message) const;
@@ -321,7 +332,7 @@ class QueueCore final : private LaneOwner {
 
   QueueSink& sink_;
   QueueSettingsPtr settings_;
-  const bool quorum_, single_active_;
+  const bool quorum_, single_active_, relays_;
   bool limited_ = false;  // the settings limit the length
   bool plain_ = false;    // one priority, and no TTL but messages' own
   std::int64_t delivery_limit_ = -1;

@@ -74,6 +74,12 @@ void QueueCore::resume(const ConsumerKey& key) {
   dispatch();
 }
 
+bool QueueCore::wants_more() const {
+  return !paused_ && ready_count() == 0 && std::ranges::any_of(turns_, [](const auto& each) {
+    return each.first >= 0 && !each.second.empty();
+  });
+}
+
 std::vector<ConsumerKey> QueueCore::consumers() const {
   std::vector<ConsumerKey> keys;
   for (const Consumer& consumer : consumers_) {

@@ -50,7 +50,7 @@ void QueueCore::release_dead(QueuePosition position) {
 void QueueCore::expire() {
   if (!delayed_.empty()) [[unlikely]]
     try_delayed_again();
-  if (idle_) [[unlikely]]
+  if (idle_ || relays_) [[unlikely]]
     return;
   MessageLane* lane = next_lane();
   for (; lane && lane->is_timed() && is_expired(*lane, now_); lane = next_lane()) {
@@ -59,10 +59,38 @@ void QueueCore::expire() {
 }
 
 std::optional<std::uint64_t> QueueCore::next_expiry() {
-  MessageLane* lane = idle_ ? nullptr : next_lane();
+  MessageLane* lane = idle_ || relays_ ? nullptr : next_lane();
   if (!lane || !lane->is_timed()) return std::nullopt;
   const std::uint64_t time = lane->find(lane->peek())->time();
   return time == 0 ? std::nullopt : std::optional(time);
+}
+
+// ---- waiting to be passed on ----
+
+// Lower lanes come first: their messages are nearer to their time.
+MessageLane* QueueCore::first_due() {
+  MessageLane* first = nullptr;
+  std::uint64_t earliest = UINT64_MAX;
+  for_each_lane([&](Level, MessageLane& lane) {
+    if (stopped_ || !lane.has_next()) return;
+    const std::uint64_t time = std::max(lane.find(lane.peek())->time(), now_);
+    if (time <= earliest) std::tie(first, earliest) = std::pair(&lane, time);
+  });
+  return first;
+}
+
+std::optional<std::uint64_t> QueueCore::next_due() {
+  MessageLane* lane = first_due();
+  return lane ? std::optional(lane->find(lane->peek())->time()) : std::nullopt;
+}
+
+std::optional<QueueDelivery> QueueCore::take_due() {
+  MessageLane* lane = first_due();
+  if (!lane || !is_expired(*lane, now_)) return std::nullopt;
+  QueuePosition place = 0;
+  Entry& entry = lane->take(place);
+  lane->set_unacked(entry, kNobody);
+  return QueueDelivery{entry.message, at_level(lane_level(*lane), place), entry.facts()};
 }
 
 // ---- another try, later ----

@@ -70,6 +70,12 @@ class QueueHost {
   virtual void deliver(DeliverMail&& mail, const ConsumerOptions& consumer) = 0;
   virtual void cancel_consumer(const ConsumerKey& consumer) = 0;
   virtual void send_dead_letter(DeadLetterMail mail) = 0;
+  // `then` is called in a later turn, once what the queue took is as safe as a confirm would say.
+  using ThenPublished = std::function<void(PublishAnswer)>;
+  virtual void publish_to(QueueId /*queue*/, std::vector<MessageRef>&& /*messages*/,
+                          const ThenPublished& /*then*/) {}
+  // The node stops: what is begun now may not be finished.
+  virtual bool is_ending() const { return false; }
   // See Queue::take_letter().
   virtual void answer_letter(QueueId /*source*/, QueuePosition /*position*/, QueueId /*by*/,
                              bool /*accepted*/) {}

@@ -8,6 +8,7 @@
 #include <future>
 #include <system_error>
 
+#include "broker/bridge/bridges.h"
 #include "broker/cluster/cluster.h"
 #include "broker/connection/connection.h"
 #include "broker/definitions/definition_sources.h"
@@ -113,13 +114,19 @@ int wait_for_signal(std::chrono::milliseconds time) {
 
 class Server::Mailer final : public TopologySink {
  public:
-  Mailer(const std::vector<Shard*>& shards,
+  Mailer(const std::vector<Shard*>& shards, Bridges& bridges,
          const std::vector<std::unique_ptr<ServerExtension>>& extensions)
-      : shards_(shards), extensions_(extensions) {}
+      : shards_(shards), bridges_(bridges), extensions_(extensions) {}
 
   void publish(std::shared_ptr<const Changes> changes) override {
     for (Shard* shard : shards_) send(*shard, ChangesMail{changes});
     for (const auto& extension : extensions_) extension->apply(changes);
+    bridges_.apply(*changes);
+  }
+  void announce(const std::vector<BrokerEvent>& events) override {
+    shards_.front()->deliver_task([shard = shards_.front(), events] {
+      for (const BrokerEvent& event : events) shard->announce(event);
+    });
   }
   void answer(ConnectionId to, TopologyAnswer answer) override {
     send(of(to.shard), TopologyAnswerMail{to, std::move(answer)});
@@ -134,6 +141,7 @@ class Server::Mailer final : public TopologySink {
   }
 
   const std::vector<Shard*>& shards_;
+  Bridges& bridges_;
   const std::vector<std::unique_ptr<ServerExtension>>& extensions_;
   std::vector<Mail> batch_;
 };
@@ -219,6 +227,13 @@ std::vector<Server::Step> Server::own_steps() {
          return Failure();
        },
        [] {}},
+      {"static shovels",
+       [this] {
+         Failure failure = check_static_shovels(context_.config);
+         if (!failure) bridges_->start();
+         return failure;
+       },
+       [this] { bridges_->stop(); }},
   };
 }
 
@@ -332,7 +347,8 @@ Server::Failure Server::load_topology() {
   const auto next_queue = (*store)->next_queue_id();
   if (!next_queue) return next_queue.error().message;
   next_queue_id_ = *next_queue;
-  mailer_ = std::make_unique<Mailer>(context_.shards, extensions_);
+  bridges_ = std::make_unique<Bridges>(context_);
+  mailer_ = std::make_unique<Mailer>(context_.shards, *bridges_, extensions_);
   topology_ = std::make_unique<Topology>(std::move(*store), static_cast<unsigned>(shards_.size()),
                                          *mailer_);
   if (cluster_) {
@@ -340,6 +356,7 @@ Server::Failure Server::load_topology() {
                             cluster_->first_generation() + 1);
   }
   topology_->set_vhost_defaults(context_.config.vhost_defaults);
+  topology_->set_event_vhost(context_.config.event_vhost());
   if (context_.config.spreads_leaders) topology_->spread_leaders();
   context_.topology = topology_.get();
   context_.make_client = make_connection;
@@ -460,21 +477,15 @@ void Server::tell_node(NodeNumber node, const std::string& message) {
   cluster_->tell_listener(node, message);
 }
 
-void Server::do_on(Shard& shard, std::function<void()> task) {
-  std::vector<Mail> batch;
-  batch.emplace_back(TaskMail{std::move(task)});
-  shard.deliver_mail(batch);
-}
-
 // Who was accepted before the listeners have gone lies in a shard's inbox before the word to close
 // the connections.
 void Server::turn_clients_away(const std::string& reason) {
   if (!lets_clients_in_.exchange(false)) return;
   std::promise<void> closed;
-  do_on(*shards_.front(), [this, &reason, &closed] {
+  shards_.front()->deliver_task([this, &reason, &closed] {
     shards_.front()->stop_listening();
     for (Shard* shard : context_.shards) {
-      do_on(*shard, [shard, reason] { shard->close_connections(reason); });
+      shard->deliver_task([shard, reason] { shard->close_connections(reason); });
     }
     closed.set_value();
   });
@@ -489,7 +500,7 @@ std::optional<std::string> Server::let_clients_in() {
     if (!opened) return opened.error().reason;
     sockets->push_back(std::move(opened->front()));
   }
-  do_on(*shards_.front(), [this, sockets] {
+  shards_.front()->deliver_task([this, sockets] {
     Shard& first = *shards_.front();
     for (std::uint32_t index = 0; index != sockets->size(); ++index) {
       first.keep_listening(std::make_unique<Acceptor>(first, std::move((*sockets)[index]), index));
@@ -563,11 +574,18 @@ void Server::look_at_resources() {
   if (cluster_) cluster_->tell_alarm(reason);
 }
 
+void Server::announce_alarm(const char* source, AlarmTransition transition) {
+  if (transition == AlarmTransition::kNone) return;
+  mailer_->announce({{transition == AlarmTransition::kRaised ? "alarm.set" : "alarm.cleared",
+                      with_fields({{"source", source}, {"node", context_.node_name}})}});
+}
+
 // True when the alarm has gone on or off.
 bool Server::check_memory() {
   const std::uint64_t used = probe_.used_memory();
   if (storage_) storage_->memory_used(used, alarms_.memory.limit());
   const AlarmTransition transition = alarms_.memory.update(used);
+  announce_alarm("memory", transition);
   resource_status_.set_memory(used, alarms_.memory);
   const double limit = mebibytes(alarms_.memory.limit());
   if (transition == AlarmTransition::kRaised) {
@@ -597,6 +615,7 @@ bool Server::check_disk() {
 bool Server::check_disk_space(std::optional<std::uint64_t> known, const std::string& directory) {
   const AlarmTransition transition = known ? alarms_.disk.update(*known) : alarms_.disk.update();
   const std::uint64_t free = known.value_or(resource_status_.read().disk_free);
+  announce_alarm("disk", transition);
   resource_status_.set_disk(free, alarms_.disk);
   const double limit = mebibytes(alarms_.disk.limit());
   if (transition == AlarmTransition::kRaised) {

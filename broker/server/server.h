@@ -45,6 +45,7 @@ struct ResourceProbe {
 };
 ResourceProbe system_resources();
 
+class Bridges;
 class Cluster;
 class NodeStorage;
 class Shard;
@@ -94,6 +95,7 @@ class Server {
   // Where commands of those go who manage the broker; submit() from any thread.
   // REQUIRES: started and not stopped.
   Topology& topology() { return *topology_; }
+  Bridges& bridges() { return *bridges_; }
   const ServerContext& context() const { return context_; }
   const Alarms& alarms() const { return alarms_; }
   // Any thread. With 320 CONNECTION_FORCED; nothing when it is gone already.
@@ -134,7 +136,7 @@ class Server {
   Failure load_credentials();
   Failure open_listeners();
   Failure open_listener(const Listener& listener, bool tls);
-  static void do_on(Shard& shard, std::function<void()> task);
+  void announce_alarm(const char* source, AlarmTransition transition);
   void start_shards();
   void stop_shards();
   void reload_credentials();
@@ -151,6 +153,7 @@ class Server {
   std::unique_ptr<Cluster> cluster_;  // null: the node is on its own
   std::vector<std::unique_ptr<Shard>> shards_;
   std::vector<std::unique_ptr<ServerExtension>> extensions_;
+  std::unique_ptr<Bridges> bridges_;
   std::unique_ptr<Mailer> mailer_;
   std::unique_ptr<Topology> topology_;
   StoredQueueId next_queue_id_{};  // no queue has had this id before this start

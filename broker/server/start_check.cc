@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 
+#include "broker/bridge/bridge_plan.h"
 #include "broker/config/conf_reader.h"
 #include "broker/definitions/definitions_file.h"
 #include "broker/server/server.h"
@@ -39,6 +40,7 @@ class StartCheck {
     const ManagementConfig& management = config_.management;
     check_data_directory();
     check_definitions();
+    if (const auto fault = check_static_shovels(config_)) fail("shovel.static", *fault);
     if (!config_.tls_listeners.empty()) check_tls("ssl_options", config_.tls);
     if (management.tls_listener) check_tls("management", management.tls);
     if (management.prometheus_tls_listener) check_tls("prometheus", management.prometheus_tls);

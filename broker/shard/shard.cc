@@ -212,6 +212,12 @@ void Shard::deliver_mail(std::vector<Mail>& batch) {
   if (!batch.empty() && inbox_.append(batch)) wake();
 }
 
+void Shard::deliver_task(std::function<void()> task) {
+  std::vector<Mail> batch;
+  batch.emplace_back(TaskMail{std::move(task)});
+  deliver_mail(batch);
+}
+
 Peer& Shard::peer(NodeNumber node) {
   const ClusterContext& cluster = server_.cluster;
   while (peers_.size() <= static_cast<std::size_t>(node)) {

@@ -43,6 +43,7 @@ class Queue;
 class SocketAddress;
 class Peer;
 class Topology;
+class Transport;
 class Shard;
 class ShardGroups;
 class ShardStats;
@@ -74,6 +75,17 @@ class Shard final : public QueueHost, private StorageHost {
   bool poll();
   // Takes an accepted socket; it counts as a connection from now on.
   void hand_over(AcceptedMail accepted);
+  // The same of a client in this process.
+  void hand_over(std::unique_ptr<Transport> transport);
+  // On this shard's thread, behind the mail that is there.
+  void deliver_task(std::function<void()> task);
+  // A function for any thread that has `then` called on this shard's.
+  template <typename Answer>
+  std::function<void(Answer)> back_here(std::function<void(Answer)> then) {
+    return [this, then = std::move(then)](Answer answer) {
+      deliver_task([then, answer = std::move(answer)] { then(answer); });
+    };
+  }
   std::uint32_t connection_count() const {
     return connection_count_.load(std::memory_order_relaxed);
   }
@@ -126,6 +138,10 @@ class Shard final : public QueueHost, private StorageHost {
   // No connection waits for the answer. An auto-delete queue goes with its last consumer.
   void tell(QueueId queue, QueueCall call, QueueCaller caller = {});
 
+  // ---- the event exchange ----
+  bool has_event_listeners();
+  void announce(const BrokerEvent& event);
+
   // ---- QueueHost: shard.cc, shard_routes.cc ----
   std::uint64_t wall_time() const override;
   std::uint64_t uptime() const override;
@@ -135,6 +151,9 @@ class Shard final : public QueueHost, private StorageHost {
   void answer(QueueCaller caller, QueueId queue, QueueAnswer answer) override;
   void cancel_consumer(const ConsumerKey& consumer) override;
   void send_dead_letter(DeadLetterMail mail) override;
+  void publish_to(QueueId queue, std::vector<MessageRef>&& messages,
+                  const ThenPublished& then) override;
+  bool is_ending() const override { return shutting_down_; }
   void tell_of_room(QueueId source) override;
   void answer_letter(QueueId source, QueuePosition position, QueueId by, bool accepted) override;
   void publishes_to(NodeNumber node, ConnectionId publisher) override;
@@ -255,6 +274,8 @@ class Shard final : public QueueHost, private StorageHost {
   void await_greeting(FileDescriptor socket, std::uint32_t listener);
   void open_connection(FileDescriptor socket, std::uint32_t listener, SocketAddress client,
                        SocketAddress server);
+  void open_connection(std::unique_ptr<Transport> transport, const SocketAddress& client,
+                       const SocketAddress& server, const std::string& listener);
   ConnectionId take_connection_slot();
   void connection_gone() { connection_count_.fetch_sub(1, std::memory_order_relaxed); }
   template <typename Visit>

@@ -28,6 +28,16 @@ void Shard::hand_over(AcceptedMail accepted) {
   deliver_mail(batch);
 }
 
+void Shard::hand_over(std::unique_ptr<Transport> transport) {
+  connection_count_.fetch_add(1, std::memory_order_relaxed);
+  deliver_task([this, held = std::make_shared<std::unique_ptr<Transport>>(std::move(transport))] {
+    static const std::string kListener = "direct";
+    if (shutting_down_) return connection_gone();
+    const SocketAddress here = *SocketAddress::parse("127.0.0.1", 0);
+    open_connection(std::move(*held), here, here, kListener);
+  });
+}
+
 void Shard::accept(const AcceptedMail& mail) {
   FileDescriptor socket(mail.socket);
   if (shutting_down_) return connection_gone();
@@ -70,9 +80,14 @@ void Shard::open_connection(FileDescriptor socket, std::uint32_t listener, Socke
   } else {
     transport = std::make_unique<TcpTransport>(std::move(socket));
   }
+  open_connection(std::move(transport), client, server, context.name);
+}
+
+void Shard::open_connection(std::unique_ptr<Transport> transport, const SocketAddress& client,
+                            const SocketAddress& server, const std::string& listener) {
   const ConnectionId id = take_connection_slot();
   auto& slot = connections_[id.slot];
-  slot.client = server_.make_client(*this, id, std::move(transport), client, server, context.name);
+  slot.client = server_.make_client(*this, id, std::move(transport), client, server, listener);
   ShardClient& made = *slot.client;
   made.start();
   if (!alarm_.empty()) made.on_alarm(alarm_);

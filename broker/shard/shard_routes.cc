@@ -6,6 +6,8 @@
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/storage/shard_storage.h"
+#include "broker/topology/change_events.h"
+#include "broker/topology/exchange_queues.h"
 
 namespace coney {
 
@@ -57,6 +59,12 @@ void Shard::send_dead_letter(DeadLetterMail mail) {
   post(to, std::move(mail));
 }
 
+void Shard::publish_to(QueueId queue, std::vector<MessageRef>&& messages,
+                       const ThenPublished& then) {
+  if (!queue.valid() || !exists(queue.shard)) return back_here(then)({.gone = true});
+  post(queue.shard, PublishRequestMail{queue, std::move(messages), back_here(then)});
+}
+
 void Shard::tell_of_room(QueueId source) {
   post(source.shard, DeadLetterRoomMail{source});
 }
@@ -77,6 +85,22 @@ void Shard::delete_queue(QueueId id) {
   const QueueRecord& record = queue->record();
   const StoredQueueId stored = catalog().stored_id(record.vhost, record.name, id);
   topology().submit({}, DeleteQueue{record.vhost, record.name, stored});
+}
+
+// ---- the event exchange ----
+
+bool Shard::has_event_listeners() {
+  return bound_event_exchange(catalog_, config().event_vhost()) != nullptr;
+}
+
+void Shard::announce(const BrokerEvent& event) {
+  const Exchange* exchange = bound_event_exchange(catalog_, config().event_vhost());
+  if (!exchange) return;
+  const MessageRef message = event.message(wall_time());
+  for (const CatalogQueue* queue : queues_for(catalog_, *exchange, *message)) {
+    if (queue->id.valid())
+      post(queue->id.shard, PublishMail{.queue = queue->id, .message = message});
+  }
 }
 
 // ---- for the disk ----

@@ -88,6 +88,8 @@ struct ConnectionFacts {
   std::uint64_t connected_at = 0;  // milliseconds since 1970
   std::shared_ptr<const amqp::Table> client_properties;
   std::optional<PeerIdentity> tls;
+  // Of a shovel or a link of this node, whose name has no addresses.
+  bool is_direct() const { return name.starts_with('<'); }
 };
 enum class ConnectionState : std::uint8_t {
   kRunning,

@@ -108,6 +108,24 @@ std::string text(std::string_view shown, std::string_view fault) {
          erlang_string(shown) + "}";
 }
 
+std::string shown_of(const Parts& parts) {
+  const std::string shown = std::string(parts.scheme) + "://" + std::string(parts.host);
+  return parts.vhost.empty() ? shown : shown + "/" + std::string(parts.vhost);
+}
+
+std::string percent_decoded(std::string_view text) {
+  std::string out;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    unsigned byte = 0;
+    const bool is_encoded =
+        text[at] == '%' && at + 2 < text.size() &&
+        std::from_chars(&text[at + 1], text.data() + at + 3, byte, 16).ptr == text.data() + at + 3;
+    out += is_encoded ? static_cast<char>(byte) : text[at];
+    if (is_encoded) at += 2;
+  }
+  return out;
+}
+
 }  // namespace
 
 std::optional<std::string> amqp_uri_fault(std::string_view uri) {
@@ -115,9 +133,35 @@ std::optional<std::string> amqp_uri_fault(std::string_view uri) {
   if (!parts) return text(uri, "{unable_to_parse_uri,no_scheme}");
   const auto fault = fault_of(*parts);
   if (!fault) return std::nullopt;
-  std::string shown = std::string(parts->scheme) + "://" + std::string(parts->host);
-  if (!parts->vhost.empty()) shown += "/" + std::string(parts->vhost);
-  return text(shown, *fault);
+  return text(shown_of(*parts), *fault);
+}
+
+std::optional<AmqpUri> parse_amqp_uri(std::string_view text) {
+  auto parts = split(text);
+  if (!parts || fault_of(*parts)) return std::nullopt;
+  AmqpUri uri{.tls = lower(parts->scheme) == "amqps", .shown = shown_of(*parts)};
+  uri.user = percent_decoded(take_until(parts->user, ":"));
+  uri.password = percent_decoded(parts->user);
+  if (parts->host.starts_with('[')) uri.host = take_until(parts->host, "]").substr(1);
+  uri.host += percent_decoded(take_until(parts->host, ":"));
+  if (uri.host.empty() && !parts->host.empty()) uri.host = "localhost";
+  uri.port = static_cast<std::uint16_t>(number(parts->host).value_or(uri.tls ? 5671 : 5672));
+  uri.vhost = parts->vhost.empty() ? "/" : percent_decoded(parts->vhost);
+  while (!parts->options.empty()) {
+    std::string_view value = take_until(parts->options, "&");
+    const std::string_view name = take_until(value, "=");
+    uri.options.emplace(name, percent_decoded(value));
+  }
+  return uri;
+}
+
+std::string AmqpUri::option(std::string_view name) const {
+  const auto found = options.find(name);
+  return found == options.end() ? std::string() : found->second;
+}
+
+std::optional<std::int64_t> AmqpUri::number_option(std::string_view name) const {
+  return number(option(name));
 }
 
 }  // namespace coney

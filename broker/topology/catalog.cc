@@ -2,6 +2,7 @@
 
 #include "broker/arguments/exchange_arguments.h"
 #include "broker/exchange/exchange_type.h"
+#include "broker/topology/exchange_queues.h"
 
 namespace coney {
 namespace {
@@ -31,7 +32,7 @@ std::string alternate_of(const ExchangeRecord& record) {
 std::unique_ptr<BindingIndex> make_index(const ExchangeRecord& record) {
   if (record.name.empty()) return nullptr;
   const ExchangeType* type = find_exchange_type(record.type);
-  return type && type->implemented() ? type->make_index(record.arguments) : nullptr;
+  return type ? type->make_index(record.arguments) : nullptr;
 }
 
 // Where a binding leads, as the index and the destination know it.
@@ -65,6 +66,11 @@ Exchange* Vhost::find_exchange(std::string_view name) const {
 
 CatalogQueue* Vhost::find_queue(std::string_view name) const {
   return find_in(queues, name);
+}
+
+CatalogQueue* Vhost::find_queue(QueuePurpose purpose, std::string_view exchange) const {
+  CatalogQueue* queue = find_queue(queue_of_exchange(purpose, exchange));
+  return queue && queue->is_of_exchange() ? queue : nullptr;
 }
 
 Catalog::Catalog() = default;
@@ -255,6 +261,7 @@ void Catalog::put(const ExchangePut& change) {
   if (!exchange) {
     exchange = std::make_unique<Exchange>();
     exchange->index = make_index(*change.record);
+    exchange->purposes = purposes_of(*change.record);
     exchange->destination = add_destination(exchange.get(), nullptr);
   }
   exchange->record = change.record;

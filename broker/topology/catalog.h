@@ -7,6 +7,7 @@
 // Pointers and references returned stay valid until the object is removed by apply(); version()
 // grows with every apply(), so what was looked up may be kept while it does not.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -59,6 +60,10 @@ struct Exchange {
   BindingSet incoming;
   std::shared_ptr<ExchangeCounters> counters;  // this thread's; null before the first publish
   std::string alternate;                       // of its arguments and policies; empty: none
+  std::vector<QueuePurpose> purposes;          // of the queues that it has
+  bool has_queue_for(QueuePurpose purpose) const {
+    return std::ranges::count(purposes, purpose) != 0;
+  }
   bool is_default() const { return record->name.empty(); }
 };
 
@@ -74,6 +79,7 @@ struct CatalogQueue {
   QueueSettingsPtr settings;
   DestinationIndex destination = 0;
   BindingSet incoming;
+  bool is_of_exchange() const { return settings && settings->is_of_exchange(); }
 };
 
 using ParameterKey = std::pair<std::string, std::string>;  // component, name
@@ -87,6 +93,7 @@ struct Vhost {
   std::map<ParameterKey, std::shared_ptr<const ParameterRecord>> parameters;
   Exchange* find_exchange(std::string_view name) const;
   CatalogQueue* find_queue(std::string_view name) const;
+  CatalogQueue* find_queue(QueuePurpose purpose, std::string_view exchange) const;
 };
 
 enum class Access : std::uint8_t { kConfigure, kWrite, kRead };
@@ -168,6 +175,8 @@ class Catalog {
              std::vector<QueueId>& out);
   // The queues that route() found last. REQUIRES: nothing was applied since.
   std::span<const CatalogQueue* const> last_routed() const { return routed_; }
+  // And those that bindings lead to, but whose node is away.
+  std::span<const CatalogQueue* const> last_missed() const { return missed_; }
   void route(const Vhost& vhost, const Exchange& exchange, std::span<const std::string_view> keys,
              std::string_view headers, std::vector<QueueId>& out) {
     route(vhost, exchange, {.keys = keys, .headers = headers}, out);
@@ -218,6 +227,8 @@ class Catalog {
                      std::vector<QueueId>& out);
   bool route_one(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
                  std::vector<QueueId>& out);
+  bool route_to_own_queues(const Vhost& vhost, const Exchange& exchange,
+                           const RoutedMessage& message, std::vector<QueueId>& out);
 
   ByName<std::unique_ptr<Vhost>> vhosts_;
   ByName<User> users_;
@@ -229,7 +240,7 @@ class Catalog {
   std::uint64_t version_ = 1;
   std::uint64_t route_number_ = 0;
   std::size_t traced_vhosts_ = 0;
-  std::vector<const CatalogQueue*> routed_;
+  std::vector<const CatalogQueue*> routed_, missed_;
   std::vector<DestinationIndex> matches_;  // of one exchange; kept for its memory
   std::vector<const Exchange*> to_visit_;
 };

@@ -1,13 +1,25 @@
 // Catalog::route(): runs for every message, so it allocates only until its vectors have grown.
 
+#include "broker/message/message_draft.h"
+#include "broker/message/waiting_message.h"
 #include "broker/topology/catalog.h"
 
 namespace coney {
+namespace {
+
+bool is_meant_for(const QueueSettings& queue, std::string_view headers) {
+  if (queue.deduplication) return !amqp::find_encoded(headers, queue.deduplication->header).empty();
+  if (queue.purpose == QueuePurpose::kDelay) return delay_in(headers) != 0;
+  return header_in(headers, "x-recent-history-no-store").as_bool() != true;
+}
+
+}  // namespace
 
 bool Catalog::route(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
                     std::vector<QueueId>& out) {
   out.clear();
   routed_.clear();
+  missed_.clear();
   ++route_number_;
   if (exchange.is_default()) {
     route_by_name(vhost, message.keys, out);
@@ -19,7 +31,7 @@ bool Catalog::route(const Vhost& vhost, const Exchange& exchange, const RoutedMe
   while (!to_visit_.empty()) {
     const Exchange* next = to_visit_.back();
     to_visit_.pop_back();
-    by_keys &= route_one(vhost, *next, message, out);
+    by_keys &= route_one(vhost, *next, {message.keys, message.headers, message.properties}, out);
   }
   return by_keys;
 }
@@ -35,7 +47,8 @@ void Catalog::route_by_name(const Vhost& vhost, std::span<const std::string_view
                             std::vector<QueueId>& out) {
   for (std::string_view key : keys) {
     const CatalogQueue* queue = vhost.find_queue(key);
-    if (!queue || !queue->id.valid() || !visit(queue->destination)) continue;
+    if (!queue || !queue->id.valid() || queue->is_of_exchange() || !visit(queue->destination))
+      continue;
     out.push_back(queue->id);
     routed_.push_back(queue);
   }
@@ -47,6 +60,8 @@ bool Catalog::route_one(const Vhost& vhost, const Exchange& exchange, const Rout
   matches_.clear();
   if (exchange.index) exchange.index->route(message, matches_);
   const bool by_keys = !exchange.index || exchange.index->decided_by_keys();
+  if (!exchange.purposes.empty() && route_to_own_queues(vhost, exchange, message, out))
+    return by_keys;
   if (matches_.empty() && !exchange.alternate.empty()) {
     const Exchange* alternate = vhost.find_exchange(exchange.alternate);
     if (alternate && visit(alternate->destination)) to_visit_.push_back(alternate);
@@ -60,9 +75,28 @@ bool Catalog::route_one(const Vhost& vhost, const Exchange& exchange, const Rout
     } else if (destination.queue->id.valid()) {
       out.push_back(destination.queue->id);
       routed_.push_back(destination.queue);
+    } else {
+      missed_.push_back(destination.queue);
     }
   }
   return by_keys;
+}
+
+// True: one of them has the message, and will pass it on.
+bool Catalog::route_to_own_queues(const Vhost& vhost, const Exchange& exchange,
+                                  const RoutedMessage& message, std::vector<QueueId>& out) {
+  const bool is_unroutable = matches_.empty() && exchange.alternate.empty() &&
+                             exchange.purposes.back() == QueuePurpose::kDeduplication;
+  if (is_unroutable) return false;
+  for (const QueuePurpose purpose : exchange.purposes) {
+    if (purpose <= message.passed) continue;
+    const CatalogQueue* queue = vhost.find_queue(purpose, exchange.record->name);
+    if (!queue || !is_meant_for(*queue->settings, message.headers)) continue;
+    (queue->id.valid() ? routed_ : missed_).push_back(queue);
+    if (queue->id.valid()) out.push_back(queue->id);
+    if (queue->settings->relays()) return true;
+  }
+  return false;
 }
 
 }  // namespace coney

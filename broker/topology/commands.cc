@@ -85,6 +85,8 @@ TopologyAnswer Execution::operator()(const DeclareExchange& command) {
   if (auto fault = check_exchange_declare(*type, record.arguments)) {
     return failed(from_fault(*fault));
   }
+  if (auto fault = check_deduplication(record.arguments, exchange_text(record.name, record.vhost)))
+    return failed(from_fault(*fault));
   state_.apply(ExchangePut{share(record)});
   return {};
 }
@@ -112,6 +114,8 @@ TopologyAnswer Execution::operator()(const DeclareQueue& command) {
     const bool same_owner = existing->owner == command.owner;
     return existed(check_queue_equivalence(*existing->record, record, same_owner));
   }
+  if (auto fault = check_deduplication(record.arguments, queue_text(record.name, record.vhost)))
+    return failed(from_fault(*fault));
   auto limit = vhost->record->max_queues;
   if (limit && *limit >= 0 && vhost->queues.size() >= static_cast<std::uint64_t>(*limit)) {
     return failed(channel_error(ReplyCode::kPreconditionFailed,
@@ -141,7 +145,8 @@ TopologyAnswer Execution::operator()(const DeleteExclusiveQueues& command) {
 
 TopologyAnswer Execution::operator()(const Bind& command) {
   if (auto error = check(command)) return failed(std::move(*error));
-  if (!catalog_.has_binding(command.record)) state_.apply(BindingPut{share(command.record)});
+  if (catalog_.has_binding(command.record)) return {.existed = true};
+  state_.apply(BindingPut{share(command.record)});
   return {};
 }
 
@@ -294,7 +299,7 @@ std::optional<ProtocolError> Execution::check(const Bind& command) const {
   const bool to_queue = binding.destination_kind == DestinationKind::kQueue;
   const std::string_view queue_type =
       to_queue ? vhost->find_queue(binding.destination)->record->type : std::string_view();
-  const ExchangeType* type = find_exchange_type(source->record->type);
+  const ExchangeType* type = routing_type_of(*source->record);
   auto fault = check_binding(*type, {binding.routing_key, binding.arguments, queue_type});
   if (fault) return from_fault(*fault);
   return std::nullopt;
@@ -308,8 +313,11 @@ std::optional<ProtocolError> Execution::check_destination(const Vhost& vhost,
     if (exchange->is_default()) return default_exchange().error;
     return std::nullopt;
   }
-  if (vhost.find_queue(binding.destination)) return std::nullopt;
-  return not_found(queue_text(binding.destination, binding.vhost)).error;
+  const CatalogQueue* queue = vhost.find_queue(binding.destination);
+  if (queue && !queue->is_of_exchange()) return std::nullopt;
+  const std::string text = queue_text(binding.destination, binding.vhost);
+  if (!queue) return not_found(text).error;
+  return channel_error(ReplyCode::kAccessRefused, text + " belongs to an exchange");
 }
 
 std::optional<ProtocolError> Execution::check_owner(const Vhost& vhost,

@@ -26,6 +26,7 @@ class Import {
 
   Fault run(const Definitions& all) {
     for (const auto& record : all.vhosts) add(record);
+    state_.provide_event_exchange();
     const std::vector<PermissionRecord> first = of_new_users(all.first_permissions);
     for (const auto& record : all.users) add(record);
     for (const auto& record : all.global_parameters) {
@@ -124,7 +125,6 @@ class Import {
     if (auto fault = check_policy(record)) {
       return *fault + " (vhost: \"" + record.vhost + "\" key: \"" + record.name + "\")";
     }
-    if (auto reason = why_without_effect(record)) warnings_.push_back(*reason);
     state_.apply(PolicyPut{share(record)});
     return std::nullopt;
   }
@@ -150,9 +150,6 @@ class Import {
     if (!type) return leave_out(record);
     auto fault = check_alternate_exchange(record.vhost, record.name, record.arguments);
     if (!fault) fault = check_exchange_declare(*type, record.arguments);
-    if (fault && !type->implemented() && fault->reply_code == kNotImplemented) {
-      return leave_out(record);
-    }
     if (fault) return text + ": " + fault->text;
     state_.apply(ExchangePut{share(record)});
     return std::nullopt;
@@ -164,6 +161,8 @@ class Import {
   }
 
   Fault add(const QueueRecord& record) {
+    if (purpose_of(record.name, true) != QueuePurpose::kClients)
+      return std::nullopt;  // made with its exchange
     if (catalog_.find_vhost(record.vhost)->find_queue(record.name)) return std::nullopt;
     const std::string text = queue_text(record.name, record.vhost);
     auto type = parse_queue_type(record.type);
@@ -198,7 +197,7 @@ class Import {
     if (source.is_default() || (!to_queue && record.destination.empty())) return std::nullopt;
     std::string_view queue_type =
         to_queue ? vhost.find_queue(record.destination)->record->type : std::string_view();
-    const ExchangeType* type = find_exchange_type(source.record->type);
+    const ExchangeType* type = routing_type_of(*source.record);
     if (auto fault = check_binding(*type, {record.routing_key, record.arguments, queue_type})) {
       return binding_text(record) + ": " + fault->text;
     }
@@ -219,8 +218,6 @@ class Import {
     if (catalog_.find_user(name)) return std::nullopt;
     return "there is no user '" + name + "'";
   }
-
-  static constexpr std::uint16_t kNotImplemented = 540;
 
   TopologyState& state_;
   const Catalog& catalog_;

@@ -76,7 +76,7 @@ class Loading {
 
   void load(const ExchangeRecord& record) {
     const ExchangeType* type = find_exchange_type(record.type);
-    if (!catalog_.find_vhost(record.vhost) || !type || !type->implemented()) {
+    if (!catalog_.find_vhost(record.vhost) || !type) {
       log::warning(log::Category::kTopology, "{} of type '{}' left out: vhost or type missing",
                    exchange_text(record.name, record.vhost), record.type);
       return;

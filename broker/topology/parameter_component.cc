@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/definitions/argument_json.h"
 #include "broker/topology/parameter_value.h"
 
 namespace coney {
@@ -230,6 +231,49 @@ Limits limits_from_json(std::string_view value) {
     limits[std::string(key)] = limit.as_int64();
   }
   return limits;
+}
+
+amqp::Value parameter_value_of(const ParameterRecord& parameter) {
+  boost::system::error_code ignored;
+  json::object whole;
+  whole["value"] = json::parse(parameter.value, ignored);
+  JsonErrors errors;
+  const amqp::Table table = table_from_json(whole, JsonPlace(), errors);
+  return table.empty() ? amqp::Value{} : table.begin()->second;
+}
+
+bool speaks_amqp10(const amqp::Value& shovel) {
+  return shovel.as_table() && std::ranges::any_of(*shovel.as_table(), [](const auto& entry) {
+           return entry.first.ends_with("-protocol") && entry.second == amqp::Value::text("amqp10");
+         });
+}
+
+std::vector<AmqpUri> uris_in(const amqp::Table& definition, const std::string& end) {
+  const amqp::Value* given = definition.find(end + "uri");
+  const amqp::Value* protocol = definition.find(end + "protocol");
+  std::vector<AmqpUri> uris;
+  if (!given) return uris;
+  for (const amqp::Value& each : given->as_array() ? *given->as_array() : amqp::Array{*given}) {
+    auto uri = each.as_string() ? parse_amqp_uri(*each.as_string()) : std::nullopt;
+    if (uri && protocol && *protocol == amqp::Value::text("local")) uri->host.clear();
+    if (uri) uris.push_back(std::move(*uri));
+  }
+  return uris;
+}
+
+amqp::Value without_secrets(const amqp::Value& value) {
+  if (const amqp::Table* table = value.as_table()) {
+    amqp::Table shown;
+    for (const auto& [key, each] : *table) shown.append(key, without_secrets(each));
+    return amqp::Value::table(std::move(shown));
+  }
+  if (const amqp::Array* array = value.as_array()) {
+    amqp::Array shown;
+    std::ranges::transform(*array, std::back_inserter(shown), without_secrets);
+    return amqp::Value::array(std::move(shown));
+  }
+  const auto uri = value.as_string() ? parse_amqp_uri(*value.as_string()) : std::nullopt;
+  return uri ? amqp::Value::text(uri->shown) : value;
 }
 
 }  // namespace coney

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "broker/topology/administration.h"
+#include "broker/topology/amqp_uri.h"
 
 namespace coney {
 
@@ -17,5 +18,14 @@ std::optional<std::string> check_parameter(const ParameterRecord& parameter);
 
 // Of a vhost-limits parameter that check_parameter() has let through.
 Limits limits_from_json(std::string_view value);
+
+// Its JSON with the types of argument tables; void when it is none.
+amqp::Value parameter_value_of(const ParameterRecord& parameter);
+// At one end of a shovel.
+bool speaks_amqp10(const amqp::Value& shovel);
+// Those of `end`, "src-" or "dest-" of a shovel and "" of an upstream, that are well-formed.
+std::vector<AmqpUri> uris_in(const amqp::Table& definition, const std::string& end);
+// The value without users, passwords and options in its URIs.
+amqp::Value without_secrets(const amqp::Value& value);
 
 }  // namespace coney

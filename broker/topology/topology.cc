@@ -39,6 +39,7 @@ class Topology::Thread {
     TopologyCommand command;
     std::shared_ptr<CommandChain> chain{};  // may be null
     Then then{};                            // in place of reply_to
+    std::string user;
   };
   void submit(Submitted submitted);
   void wake();
@@ -132,6 +133,7 @@ bool Topology::Thread::catch_up() {
 void Topology::Thread::publish() {
   Changes changes = state_.take_changes();
   if (!changes.empty()) sink_.publish(std::make_shared<const Changes>(std::move(changes)));
+  if (auto events = state_.take_events(); !events.empty()) sink_.announce(events);
 }
 
 void Topology::Thread::wake() {
@@ -207,7 +209,7 @@ bool Topology::Thread::is_import(const Submitted& one) {
 void Topology::Thread::execute_import(const Submitted& one) {
   TopologyAnswer answer;
   auto failed = commit([&] {
-    answer = execute(state_, one.command);
+    answer = execute_one(one);
     if (answer.refused) state_.rollback();
   });
   if (failed) answer = {.error = std::move(failed)};
@@ -221,7 +223,7 @@ void Topology::Thread::execute_import(const Submitted& one) {
 std::optional<ProtocolError> Topology::Thread::commit(const std::function<void()>& execute) {
   for (;;) {
     execute();
-    state_.place_mirrors();
+    state_.complete();
     const auto outcome = log_->commit(state_.changes());
     if (outcome == ChangeLog::Outcome::kCommitted) {
       auto failed = state_.commit(log_->entry());
@@ -310,6 +312,7 @@ ProtocolError Topology::Thread::about(const TopologyCommand& command, ProtocolEr
 
 TopologyAnswer Topology::Thread::execute_one(const Submitted& one) {
   if (one.chain && one.chain->failed) return {.skipped = true};
+  state_.act_for(one.user);
   TopologyAnswer answer = execute(state_, one.command);
   if (answer.error) fail_chain(one.chain.get());
   return answer;
@@ -368,6 +371,10 @@ void Topology::set_vhost_defaults(const VhostDefaults& defaults) {
   thread_->state().new_vhosts() = NewVhostRules(defaults);
 }
 
+void Topology::set_event_vhost(std::string name) {
+  thread_->state().set_event_vhost(std::move(name));
+}
+
 void Topology::spread_leaders() {
   thread_->state().spread_leaders();
 }
@@ -413,12 +420,15 @@ void Topology::stop() {
 }
 
 void Topology::submit(ConnectionId reply_to, TopologyCommand command,
-                      std::shared_ptr<CommandChain> chain) {
-  thread_->submit({reply_to, std::move(command), std::move(chain)});
+                      std::shared_ptr<CommandChain> chain, std::string_view user) {
+  thread_->submit({reply_to, std::move(command), std::move(chain), {}, std::string(user)});
 }
 
-void Topology::submit(TopologyCommand command, Then then) {
-  thread_->submit({.reply_to = {}, .command = std::move(command), .then = std::move(then)});
+void Topology::submit(TopologyCommand command, Then then, std::string_view user) {
+  thread_->submit({.reply_to = {},
+                   .command = std::move(command),
+                   .then = std::move(then),
+                   .user = std::string(user)});
 }
 
 std::uint64_t Topology::last_entry() const {

@@ -23,6 +23,7 @@
 #include "broker/topology/catalog.h"
 #include "broker/topology/change_log.h"
 #include "broker/topology/protocol_error.h"
+#include "broker/trace/broker_event.h"
 #include "persistence/definitions/definition_store.h"
 
 namespace coney {
@@ -107,7 +108,7 @@ using TopologyCommand =
 struct TopologyAnswer {
   std::optional<ProtocolError> error{};
   std::optional<Refusal> refused{};  // administration commands
-  // Declare: it was there already, as it was to be declared. Put: it has replaced another.
+  // Declare and bind: it was there already, as it was to be declared. Put: it has replaced another.
   bool existed = false;
   bool skipped = false;  // not executed, see CommandChain
   // An import: what of it was left out, and what it has brought that does nothing here.
@@ -126,6 +127,8 @@ class TopologySink {
   virtual ~TopologySink() = default;
   // To every shard, in order.
   virtual void publish(std::shared_ptr<const Changes> changes) = 0;
+  // Of the commands that were given to this node, behind their changes.
+  virtual void announce(const std::vector<BrokerEvent>& /*events*/) {}
   virtual void answer(ConnectionId to, TopologyAnswer answer) = 0;
   // To the queue's shard, after the answers: the queue is out of all catalogs, drop it.
   virtual void retire(QueueId queue) = 0;
@@ -148,6 +151,8 @@ class Topology {
   void set_vhost_defaults(const VhostDefaults& defaults);
   // Of new queues that name no leader locator. Before start().
   void spread_leaders();
+  // Where the event exchange is. Before start().
+  void set_event_vhost(std::string name);
 
   // Before start(): load(), then the others as wanted. Each hands what it adds to the sink by
   // publish() on the calling thread before it returns. Error: a sentence; the object is then of no
@@ -177,13 +182,13 @@ class Topology {
   std::optional<std::chrono::steady_clock::time_point> turn();
 
   // Any thread. `reply_to` invalid: nobody waits for the answer. The answers to one connection come
-  // in the order of its commands.
+  // in the order of its commands. `user`: whom events name.
   void submit(ConnectionId reply_to, TopologyCommand command,
-              std::shared_ptr<CommandChain> chain = nullptr);
+              std::shared_ptr<CommandChain> chain = nullptr, std::string_view user = kInternalUser);
   // For those who are no connection: `then` is called on the topology thread, must not wait there,
   // and finds the change in every shard's inbox.
   using Then = std::function<void(TopologyAnswer)>;
-  void submit(TopologyCommand command, Then then);
+  void submit(TopologyCommand command, Then then, std::string_view user = kInternalUser);
 
   // Of the cluster's log of changes, that the definitions have. After load(), before start().
   std::uint64_t last_entry() const;

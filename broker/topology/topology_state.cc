@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/policy/effective_settings.h"
+#include "broker/topology/exchange_queues.h"
 #include "broker/topology/queue_members.h"
 
 namespace coney {
@@ -27,6 +28,9 @@ TopologyState::TopologyState(std::unique_ptr<DefinitionStore> store, unsigned sh
 
 void TopologyState::apply(Change change) {
   fill_in(change);
+  if (acting_user_ && event_vhost_ && bound_event_exchange(catalog_, *event_vhost_)) {
+    describe_change(catalog_, change, *acting_user_, events_);
+  }
   undo_.remember(change);
   store_.put(change);
   if (const auto* queue = std::get_if<QueueRemoved>(&change)) retire(queue->id);
@@ -49,6 +53,7 @@ std::optional<StorageError> TopologyState::commit(std::uint64_t entry) {
     undo_all();
     changes_.clear();
     retired_.clear();
+    events_.clear();
   }
   undo_.clear();
   for (QueueId id : retired_) slots_.release(id);
@@ -60,6 +65,7 @@ void TopologyState::rollback() {
   undo_all();
   changes_.clear();
   retired_.clear();
+  events_.clear();
   changed_policies_.clear();
 }
 
@@ -70,7 +76,9 @@ QueueSettingsPtr TopologyState::settings_of(const QueueRecord& queue) {
   const QueueType type = type_of(queue);
   const PolicyMatch policies =
       vhost ? vhost->policies.match_queue(queue.name, type) : PolicyMatch{};
-  return settings_.share(effective_settings(type, queue.arguments, policies));
+  QueueSettings settings = effective_settings(type, queue.arguments, policies);
+  settings.purpose = purpose_of(queue.name, type == QueueType::kQuorum);
+  return settings_.share(std::move(settings));
 }
 
 void TopologyState::skip_queue_ids(StoredQueueId up_to) {
@@ -142,6 +150,23 @@ void TopologyState::note_policy(const Change& change) {
   if (put) changed.emplace_back(put->record);
   const PolicyPtr* before = list.find(put ? put->record->name : removed->name);
   if (before) changed.emplace_back(*before);
+}
+
+void TopologyState::complete() {
+  provide_event_exchange();
+  provide_exchange_queues(*this, std::exchange(is_first_commit_, false) || reviews_mirrors_);
+  place_mirrors();
+  acting_user_.reset();
+}
+
+void TopologyState::provide_event_exchange() {
+  const Vhost* vhost = event_vhost_ ? catalog_.find_vhost(*event_vhost_) : nullptr;
+  if (!vhost || vhost->find_exchange(kEventExchange)) return;
+  apply(ExchangePut{share(ExchangeRecord{.vhost = *event_vhost_,
+                                         .name = std::string(kEventExchange),
+                                         .type = "topic",
+                                         .durable = true,
+                                         .internal = true})});
 }
 
 void TopologyState::place_mirrors() {

@@ -15,6 +15,7 @@
 #include "broker/policy/settings_pool.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/change.h"
+#include "broker/topology/change_events.h"
 #include "broker/topology/change_store.h"
 #include "broker/topology/queue_slots.h"
 #include "broker/topology/undo_log.h"
@@ -52,9 +53,14 @@ class TopologyState {
   void apply_stored(Change change);
   // What was applied since the last commit.
   const Changes& changes() const { return changes_; }
-  // Before what was applied is told to other nodes: what policies for mirrors, and nodes that come
-  // and go, mean to queues that are there.
-  void place_mirrors();
+  // Before what was applied is told to other nodes: what follows from it. Exchanges get
+  // their queues, and queues the mirrors that policies and nodes ask for.
+  void complete();
+  // The vhost that has the event exchange; without this call none has.
+  void set_event_vhost(std::string name) { event_vhost_ = std::move(name); }
+  void provide_event_exchange();
+  // What is applied from here on, up to complete(), was asked of this node by this user.
+  void act_for(std::string_view user) { acting_user_ = user; }
   // The next time of all queues: this node was away, and has queues that wait for it.
   void review_mirrors() { reviews_mirrors_ = true; }
   // Queues and exchanges whose policies have changed do what these ask for from here on. `entry`:
@@ -68,6 +74,7 @@ class TopologyState {
 
   // What commit() made final, and the queues that are gone with it; taking empties them.
   Changes take_changes() { return std::exchange(changes_, {}); }
+  std::vector<BrokerEvent> take_events() { return std::exchange(events_, {}); }
   std::vector<QueueId> take_retired() { return std::exchange(retired_, {}); }
 
   // Vhost and name of the queues that are exclusive to the connection.
@@ -79,6 +86,7 @@ class TopologyState {
   void settle_down(QueuePut& queue);
   QueueId slot_for(const QueuePut& queue);
   QueueId replicated_slot_for(const CatalogQueue& queue);
+  void place_mirrors();
   void place_mirrors(const Vhost& vhost, const std::vector<CompiledPolicy>* changed);
   void note_policy(const Change& change);
   void apply_policies();
@@ -97,6 +105,8 @@ class TopologyState {
   SettingsPool settings_;
   NewVhostRules new_vhosts_;
   bool spreads_leaders_ = false;
+  bool is_first_commit_ = true;
+  std::optional<std::string> event_vhost_;
   std::map<ConnectionId, std::set<std::pair<std::string, std::string>>> exclusive_;
   StoredQueueId last_queue_id_{};  // that a queue has or had
 
@@ -105,6 +115,8 @@ class TopologyState {
   UndoLog undo_{catalog_};
   std::map<std::string, std::vector<CompiledPolicy>> changed_policies_;  // as before, as now
   std::vector<QueueId> retired_;
+  std::optional<std::string> acting_user_;
+  std::vector<BrokerEvent> events_;
   bool reviews_mirrors_ = false;
 };
 

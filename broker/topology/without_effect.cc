@@ -1,6 +1,6 @@
 #include "broker/topology/without_effect.h"
 
-#include <algorithm>
+#include "broker/topology/parameter_component.h"
 
 namespace coney {
 namespace {
@@ -13,28 +13,13 @@ std::string named(std::string_view what, const std::string& name, const std::str
 
 std::optional<std::string> why_without_effect(const ParameterRecord& parameter) {
   const std::string& component = parameter.component;
-  if (component == "vhost-limits") return std::nullopt;
-  if (component == "shovel") {
+  if (component == "shovel" && speaks_amqp10(parameter_value_of(parameter))) {
     return named("shovel", parameter.name, parameter.vhost) +
-           " does not run: this broker has no shovels, its messages are not moved";
+           " does not run: this broker does not speak AMQP 1.0";
   }
-  if (component == "federation-upstream" || component == "federation-upstream-set") {
-    return named(component == "federation-upstream" ? "federation upstream"
-                                                    : "federation upstream set",
-                 parameter.name, parameter.vhost) +
-           " is not used: this broker has no federation, nothing comes from there";
-  }
+  if (is_parameter_component(component)) return std::nullopt;
   return named("parameter", parameter.name, parameter.vhost) + " has no effect: component " +
          component + " is not known here";
-}
-
-std::optional<std::string> why_without_effect(const PolicyRecord& policy) {
-  const bool federates = std::ranges::any_of(policy.definition, [](const auto& entry) {
-    return entry.first.starts_with("federation-upstream");
-  });
-  if (!federates) return std::nullopt;
-  return named("policy", policy.name, policy.vhost) +
-         " federates nothing: this broker has no federation";
 }
 
 }  // namespace coney

@@ -10,6 +10,5 @@ namespace coney {
 
 // A sentence that names it and says why; none: it has an effect.
 std::optional<std::string> why_without_effect(const ParameterRecord& parameter);
-std::optional<std::string> why_without_effect(const PolicyRecord& policy);
 
 }  // namespace coney

@@ -8,6 +8,7 @@
 #include "amqp/table.h"
 #include "amqp/wire.h"
 #include "broker/message/cc_header.h"
+#include "broker/message/message_draft.h"
 
 namespace coney {
 namespace {
@@ -38,11 +39,6 @@ void add_headers(Table& table, const std::optional<std::string_view>& encoded) {
   if (auto headers = amqp::decode_table(*encoded)) {
     table.append("headers", Value::table(std::move(*headers)));
   }
-}
-
-amqp::PropertyList properties_of(const Message& message) {
-  const auto list = amqp::PropertyList::decode(message.header().substr(amqp::kContentHeaderSize));
-  return list ? *list : amqp::PropertyList{};
 }
 
 Value to_table(const amqp::PropertyList& list) {
@@ -105,14 +101,14 @@ MessageRef copy_of(const Message& message, const std::string& key, Table headers
 MessageRef trace_publish(const Message& message, const TracePlace& place,
                          std::span<const std::string_view> routing_keys,
                          std::span<const std::string_view> routed_queues) {
-  Table headers = describe(message, properties_of(message), place, routing_keys);
+  Table headers = describe(message, property_list_of(message), place, routing_keys);
   headers.append("routed_queues", texts(routed_queues));
   return copy_of(message, key_of("publish.", message.exchange()), std::move(headers));
 }
 
 MessageRef trace_delivery(const Message& message, const TracePlace& place, std::string_view queue,
                           bool redelivered) {
-  const amqp::PropertyList properties = properties_of(message);
+  const amqp::PropertyList properties = property_list_of(message);
   std::vector<std::string_view> keys{message.routing_key()};
   if (properties.headers) {
     if (const auto copies = read_carbon_copies(*properties.headers)) {

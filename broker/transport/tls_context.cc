@@ -103,6 +103,22 @@ SetupResult<std::shared_ptr<const TlsContext>> TlsContext::load(const TlsOptions
   return std::shared_ptr<const TlsContext>(new TlsContext(std::move(context)));
 }
 
+SetupResult<std::shared_ptr<const TlsContext>> TlsContext::load_for_client(
+    const TlsOptions& options) {
+  Handle context(SSL_CTX_new(TLS_client_method()));
+  if (!context) return SetupError{"cannot make a TLS context: " + take_openssl_error()};
+  set_behaviour(context.get());
+  auto done = set_versions_and_ciphers(context.get(), options);
+  if (done && !options.certificate_file.empty()) done = use_own_certificate(context.get(), options);
+  if (done) done = use_authorities(context.get(), options);
+  if (!done) return done.error();
+  if (options.verify_peer && options.ca_certificate_file.empty()) {
+    SSL_CTX_set_default_verify_paths(context.get());
+    SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
+  }
+  return std::shared_ptr<const TlsContext>(new TlsContext(std::move(context)));
+}
+
 std::chrono::system_clock::time_point TlsContext::certificate_expiry() const {
   std::tm expiry{};
   ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(native())), &expiry);

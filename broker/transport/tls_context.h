@@ -18,6 +18,9 @@ class TlsContext {
  public:
   // Reads the files. Errors name the file and OpenSSL's reason, never the password.
   static SetupResult<std::shared_ptr<const TlsContext>> load(const TlsOptions& options);
+  // The same for who connects. It needs no certificate, and without authorities it trusts the
+  // system's.
+  static SetupResult<std::shared_ptr<const TlsContext>> load_for_client(const TlsOptions& options);
 
   ssl_ctx_st* native() const { return context_.get(); }
   // When the server's own certificate expires.

@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "broker/transport/openssl_error.h"
+#include "broker/transport/socket_address.h"
 #include "broker/transport/socket_bio.h"
 #include "broker/transport/tls_identity.h"
 
@@ -87,6 +88,14 @@ TlsTransport::TlsTransport(FileDescriptor socket, const TlsContext& context)
 }
 
 TlsTransport::~TlsTransport() = default;
+
+void TlsTransport::be_client_of(const std::string& server) {
+  if (!session_) return;
+  SSL_set_connect_state(session_.get());
+  if (server.empty()) return;
+  broken_ = SSL_set1_host(session_.get(), server.c_str()) != 1;
+  if (!SocketAddress::parse(server, 0)) SSL_set_tlsext_host_name(session_.get(), server.c_str());
+}
 
 IoResult TlsTransport::handshake() {
   if (!session_ || broken_) return {IoStatus::kError, 0, "no TLS session"};

@@ -1,5 +1,6 @@
 #pragma once
-// The server's side of a TLS connection, by OpenSSL. An idle session holds no record buffers.
+// One side of a TLS connection, the server's unless said, by OpenSSL. An idle session holds no
+// record buffers.
 
 #include <memory>
 #include <string_view>
@@ -17,6 +18,10 @@ class TlsTransport final : public Transport {
   // REQUIRES: `socket` is connected and non-blocking.
   TlsTransport(FileDescriptor socket, const TlsContext& context);
   ~TlsTransport() override;
+
+  // Before the handshake. `server`: the name or address that its certificate has to have, if that
+  // is verified; empty: any.
+  void be_client_of(const std::string& server);
 
   IoResult handshake() override;
   IoResult read(std::span<char> into) override;

@@ -42,7 +42,7 @@ class Transport {
   virtual IoResult read(std::span<char> into) = 0;
 
   // Sends the buffers in order. kOk: `bytes` were taken; when that is not all, call again at once.
-  // kWantWrite (TLS also kWantRead): `bytes`, maybe 0, were taken, wait before sending the rest.
+  // kWantWrite (or kWantRead): `bytes`, maybe 0, were taken, wait before sending the rest.
   // REQUIRES: after that the next write begins with the bytes that were not taken, and has at
   // least as many (they may lie at another address).
   virtual IoResult write(std::span<const iovec> from) = 0;
@@ -55,6 +55,8 @@ class Transport {
   virtual void shut_down() = 0;
 
   virtual int fd() const = 0;
+  // Its other end is in this process.
+  virtual bool is_in_memory() const { return false; }
 
   // What TLS tells about the peer and the session, null for TCP and before the handshake is done.
   // Lives as long as the transport.

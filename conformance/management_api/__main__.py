@@ -18,6 +18,7 @@ import tempfile
 import time
 
 from conformance.broker import Broker
+from conformance.wire.client import until
 
 from . import compare, recordings, surroundings
 
@@ -152,6 +153,8 @@ def play(only="", verbose=False):
         replay.await_statistics()
         for request in recordings.load():
             entry = differences.get(request["id"])
+            if request["id"] == "GET /api/shovels":
+                until("the shovel to run", lambda asked=request: "starting" not in replay.ask(asked).text)
             found = compare.faults(request, replay.ask(request))
             verdict, lines = judge(request, found, entry)
             if not re.search(only, request["id"]):

@@ -10,9 +10,11 @@
 #include <map>
 #include <thread>
 
+#include "broker/bridge/bridges.h"
 #include "broker/cluster/node_listener.h"
 #include "broker/log/log.h"
 #include "broker/server/server.h"
+#include "broker/shard/history_replay.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/shard.h"
 #include "broker/steady_time.h"
@@ -104,7 +106,10 @@ class Management final : public ServerExtension, private Services, private NodeL
 
   const Config& config() const override { return config_; }
   std::span<const AppliedSetting> settings() const override { return settings_; }
-  void submit(TopologyCommand command, Then then) override;
+  void submit(TopologyCommand command, Then then) override {
+    submit_for(std::string(kInternalUser), std::move(command), std::move(then));
+  }
+  void submit_for(const std::string& user, TopologyCommand command, Then then) override;
   void calculate(std::function<void()> work, std::function<void(bool)> then) override;
   LiveValues live_settings() const override { return server_->live_settings().read(); }
   void change_settings(const LiveValues& values) override { server_->change_settings(values); }
@@ -128,6 +133,15 @@ class Management final : public ServerExtension, private Services, private NodeL
              std::vector<QueueId>& queues) override {
     directory_.router().route(vhost, exchange, message, queues);
   }
+  RelayRoute route_delayed(const Exchange& exchange, const Message& message) override {
+    return route_after_wait(directory_.router(), exchange, QueuePurpose::kDelay, message);
+  }
+  void replay_history(const BindingRecord& binding) override {
+    Shard* shard = server_->context().shards.front();
+    shard->deliver_task([shard, binding] { coney::replay_history(*shard, binding, [] {}); });
+  }
+  void report_bridges(const ThenBridges& then) override;
+  void restart_bridge(const std::string& id) override { server_->bridges().restart(id); }
   EventFeed* events() override { return &events_; }
   std::shared_ptr<EventSubscription> follow_log(LogFilter filter, std::uint64_t backlog) override;
   std::shared_ptr<EventSubscription> follow_views(LiveRequest request) override;
@@ -450,11 +464,13 @@ NodeSample Management::probe() const {
 }
 
 // The changes of the command lie in the mailbox before its answer does.
-void Management::submit(TopologyCommand command, Then then) {
-  server_->topology().submit(std::move(command),
-                             [mailbox = mailbox_, then = std::move(then)](TopologyAnswer answer) {
-                               mailbox->post([then, answer = std::move(answer)] { then(answer); });
-                             });
+void Management::submit_for(const std::string& user, TopologyCommand command, Then then) {
+  server_->topology().submit(
+      std::move(command),
+      [mailbox = mailbox_, then = std::move(then)](TopologyAnswer answer) {
+        mailbox->post([then, answer = std::move(answer)] { then(answer); });
+      },
+      user);
 }
 
 // What they hold is let go of on the management's thread, too.
@@ -484,6 +500,10 @@ std::function<void(Answered)> back_to(const std::shared_ptr<Mailbox>& mailbox,
     auto shared = std::make_shared<Answered>(std::move(answer));
     mailbox->post([then, shared] { then(std::move(*shared)); });
   };
+}
+
+void Management::report_bridges(const ThenBridges& then) {
+  server_->bridges().report(back_to(mailbox_, then));
 }
 
 void Management::ask(QueueId queue, QueueCall call, ThenQueue then) {

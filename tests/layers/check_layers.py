@@ -21,7 +21,7 @@ LAYERS = {
 FLOORS = {
     "broker": [
         ["server"],
-        ["cluster"],
+        ["bridge", "cluster"],
         [("connection", "channel")],
         ["shard"],
         ["storage"],

@@ -17,7 +17,8 @@ std::span<const ConfigKey> management_keys();     // The HTTP API and metrics.
 std::span<const ConfigKey> web_keys();            // Their listeners: TLS, limits.
 std::span<const ConfigKey> logging_keys();        // What is logged, and where to.
 std::span<const ConfigKey> node_keys();           // The node itself.
-std::span<const ConfigKey> cluster_keys();        // Other nodes.
-std::span<const ConfigKey> refused_keys();        // What nobody may believe to be in effect.
+std::span<const ConfigKey> cluster_keys();
+std::span<const ConfigKey> shovel_keys();   // Other nodes.
+std::span<const ConfigKey> refused_keys();  // What nobody may believe to be in effect.
 
 }  // namespace coney

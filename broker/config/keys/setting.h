@@ -2,6 +2,7 @@
 // What rows are written with: short names, and values as the fields of Config have them. For the
 // files of this folder.
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -30,5 +31,12 @@ template <typename T>
 std::optional<T> limit(const Value& value) {
   return value.infinite ? std::nullopt : std::optional<T>(static_cast<T>(value.integer));
 }
+
+template <std::size_t size>
+struct Text {
+  // NOLINTNEXTLINE(google-explicit-constructor): a template's argument is written as a literal
+  constexpr Text(const char (&from)[size]) { std::copy_n(from, size, text); }
+  char text[size]{};
+};
 
 }  // namespace coney::setting

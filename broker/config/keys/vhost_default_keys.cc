@@ -56,12 +56,6 @@ constexpr ConfigKey of_user(std::string_view key, ValueRules value, std::string_
 }
 
 // A row for a key of the policy's definition, whose name is in the help.
-template <std::size_t size>
-struct Text {
-  // NOLINTNEXTLINE(google-explicit-constructor): a template's argument is written as a literal
-  constexpr Text(const char (&from)[size]) { std::copy_n(from, size, text); }
-  char text[size]{};
-};
 template <Text name>
 constexpr ConfigKey of_policy(std::string_view key, ValueRules value) {
   return {.key = key,

@@ -20,7 +20,7 @@ void Mover::next_batch() {
   waiting_.clear();
   batch_bytes_ = 0;
   const AlarmState alarms = services_.alarms();
-  if (alarms.memory || alarms.disk) stop("alarm");
+  if ((alarms.memory || alarms.disk) && order_.publishes) stop("alarm");
   if (!at_ || is_spent() || !outcome_.stopped.empty()) {
     outcome_.next = at_;
     outcome_.scan_limited = at_ && outcome_.stopped.empty() && outcome_.matched < order_.count;
@@ -100,7 +100,7 @@ bool Mover::visit(const BrowsedMessage& browsed) {
 // A message that would come back stays.
 void Mover::choose(const BrowsedMessage& browsed, MoveRoute route) {
   const auto& queues = route.queues;
-  if (queues.empty() || std::ranges::find(queues, source_) != queues.end()) {
+  if ((queues.empty() && !route.is_dropped) || std::ranges::find(queues, source_) != queues.end()) {
     ++outcome_.unroutable;
     return;
   }
@@ -120,7 +120,7 @@ void Mover::choose(const BrowsedMessage& browsed, MoveRoute route) {
 
 void Mover::publish() {
   if (order_.dry_run) return next_batch();
-  if (waiting_.empty()) return end_batch();
+  if (waiting_.empty()) return published();
   answers_ = waiting_.size();
   std::vector<std::pair<QueueId, std::vector<MessageRef>>> copies;
   for (auto& each : waiting_) copies.emplace_back(each.first, std::move(each.second.messages));

@@ -21,6 +21,7 @@ struct MoveRoute {
   Fault fault = Fault::kNone;     // there is no such destination any more, or the mover may not
   MessageRef message{};           // as it is to arrive
   std::vector<QueueId> queues{};  // none: it stays
+  bool is_dropped = false;        // instead: it leaves for nowhere
 };
 
 struct MoveOutcome {
@@ -44,6 +45,7 @@ class Mover : public std::enable_shared_from_this<Mover> {
     std::uint64_t scan = 0;   // messages that may be looked at
     std::uint64_t count = 0;  // and moved
     bool dry_run = false;     // nothing is moved; `moved` says what would be
+    bool publishes = true;    // else an alarm does not stop it
   };
 
   // `services` and `filter` outlive it.

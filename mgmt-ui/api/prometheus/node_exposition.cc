@@ -4,8 +4,8 @@
 
 #include <array>
 
+#include "broker/topology/cluster_name.h"
 #include "mgmt-ui/api/prometheus/scope.h"
-#include "mgmt-ui/api/routing/cluster_name.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
 namespace coney::management {
@@ -61,7 +61,7 @@ void write_info(Exposition& out, const Call& call, std::string_view endpoint) {
                                     {"erlang_version", "0.0"}}};
   write_one(out, "rabbitmq_build_info", Type::kUntyped,
             "Which broker this is and what it is compatible with", 1, build);
-  const std::string cluster = cluster_name(call);
+  const std::string cluster = cluster_name(call.catalog(), call.config());
   const std::array<Label, 4> identity{{{"rabbitmq_node", config.node_name},
                                        {"rabbitmq_cluster", cluster},
                                        {"rabbitmq_cluster_permanent_id", cluster},

@@ -280,8 +280,9 @@ Reply bind(Call& call) {
   if (auto refusal = check_binding_access(call, record)) return std::move(*refusal);
   std::string location =
       percent_encode(call.name("destination")) + "/" + percent_encode(binding_key(record));
-  return carry_out(call, Bind{std::move(record), call.caller.name, {}, {}},
-                   [location = std::move(location)](const TopologyAnswer&) {
+  return carry_out(call, Bind{record, call.caller.name, {}, {}},
+                   [&call, record, location = std::move(location)](const TopologyAnswer& bound) {
+                     if (!bound.existed) call.services.replay_history(record);
                      Answer answer = empty_answer(201);
                      answer.headers.emplace_back("location", location);
                      return answer;

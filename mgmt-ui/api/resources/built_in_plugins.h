@@ -15,14 +15,19 @@ struct KnownPlugin {
 inline std::span<const KnownPlugin> known_plugins() {
   static constexpr KnownPlugin kPlugins[] = {{"rabbitmq_amqp1_0"},
                                              {"rabbitmq_consistent_hash_exchange", true},
-                                             {"rabbitmq_federation"},
+                                             {"rabbitmq_delayed_message_exchange", true},
+                                             {"rabbitmq_event_exchange", true},
+                                             {"rabbitmq_federation", true},
+                                             {"rabbitmq_federation_management", true},
                                              {"rabbitmq_management", true},
                                              {"rabbitmq_management_agent", true},
                                              {"rabbitmq_mqtt"},
                                              {"rabbitmq_prometheus", true},
                                              {"rabbitmq_random_exchange", true},
+                                             {"rabbitmq_recent_history_exchange", true},
                                              {"rabbitmq_sharding"},
-                                             {"rabbitmq_shovel"},
+                                             {"rabbitmq_shovel", true},
+                                             {"rabbitmq_shovel_management", true},
                                              {"rabbitmq_stomp"},
                                              {"rabbitmq_stream"}};
   return kPlugins;

@@ -56,8 +56,8 @@ void put_facts(const Call& call, const ConnectionStats& connection, const Column
   to["user_who_performed_action"] = facts.user;
   to["vhost"] = facts.vhost;
   to["node"] = node_name_of(call, connection.id);
-  to["type"] = "network";
-  to["protocol"] = "AMQP 0-9-1";
+  to["type"] = facts.is_direct() ? "direct" : "network";
+  to["protocol"] = facts.is_direct() ? "Direct 0-9-1" : "AMQP 0-9-1";
   to["auth_mechanism"] = facts.auth_mechanism;
   to["host"] = facts.host;
   to["port"] = facts.port;

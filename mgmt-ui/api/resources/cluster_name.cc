@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/routing/cluster_name.h"
+#include "broker/topology/cluster_name.h"
 
 #include <boost/json.hpp>
 
@@ -13,7 +13,7 @@ namespace json = boost::json;
 namespace {
 
 Reply show_name(Call& call) {
-  return show(call.request, {{"name", cluster_name(call)}});
+  return show(call.request, {{"name", cluster_name(call.catalog(), call.config())}});
 }
 
 Reply put_name(Call& call) {

@@ -4,6 +4,7 @@
 #include "broker/definitions/definitions_export.h"
 #include "broker/definitions/definitions_file.h"
 #include "broker/topology/catalog_definitions.h"
+#include "broker/topology/cluster_name.h"
 #include "broker/topology/definitions_import.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/body/query_values.h"
@@ -11,7 +12,6 @@
 #include "mgmt-ui/api/http/multipart.h"
 #include "mgmt-ui/api/resources/json_parts.h"
 #include "mgmt-ui/api/resources/resources.h"
-#include "mgmt-ui/api/routing/cluster_name.h"
 
 // Definitions of the broker or of one vhost, out and in. An import is one change, all or nothing;
 // with ?dry_run=true it tells what it would do and does not, with ?warnings=true what it left out.
@@ -58,7 +58,7 @@ class ExportBody final : public LongBody {
 // The name's vhost alone, if there is one; the answer when that is not in it.
 Answer exported(const Call& call, Snapshot snapshot, const std::optional<std::string>& vhost) {
   if (!snapshot) return out_of_memory();
-  const std::string name = cluster_name(call);
+  const std::string name = cluster_name(call.catalog(), call.config());
   const DefinitionsExportHeader header = header_of(call, name);
   std::shared_ptr<LongBody> body;
   if (vhost) {

@@ -1,3 +1,5 @@
+#include "mgmt-ui/api/resources/move_messages.h"
+
 #include <boost/json.hpp>
 
 #include "amqp/properties.h"
@@ -30,30 +32,18 @@ struct Destination {
   std::optional<std::string> routing_key;  // none: each message keeps its own
 };
 
-struct Wanted {
-  Destination destination;
-  std::int64_t count = kMostMoved;
-  bool dry_run = false;
-};
-
-Wanted read(JsonBody& body) {
-  Wanted wanted;
+Destination read_destination(JsonBody& body) {
   const auto queue = body.optional_text("destination_queue");
   const auto exchange = body.optional_text("exchange");
-  wanted.destination = {queue.value_or(""), exchange.value_or(""),
-                        body.optional_text("routing_key")};
+  Destination destination{queue.value_or(""), exchange.value_or(""),
+                          body.optional_text("routing_key")};
   if (queue.has_value() == exchange.has_value() || (queue && queue->empty())) {
     body.faults().report("", "name a destination_queue or an exchange");
   }
-  const auto& key = wanted.destination.routing_key;
+  const auto& key = destination.routing_key;
   if (queue && key) body.faults().report("/routing_key", "goes with an exchange");
   if (key && key->size() > 255) body.faults().report("/routing_key", "is too long");
-  wanted.count = body.optional_integer("count").value_or(kMostMoved);
-  if (wanted.count < 1 || wanted.count > kMostMoved) {
-    body.faults().report("/count", "not a number from 1 to 100000");
-  }
-  wanted.dry_run = body.flag("dry_run", false);
-  return wanted;
+  return destination;
 }
 
 // ---- where to ----
@@ -128,7 +118,8 @@ std::optional<Answer> check_destination(const Call& call, const CatalogQueue& so
   }
   const CatalogQueue* queue = call.vhost()->find_queue(destination.queue);
   if (!queue) return not_found("queue_not_found");
-  if (!call.allowed(vhost, Access::kWrite, destination.queue)) return access_refused();
+  if (queue->is_of_exchange() || !call.allowed(vhost, Access::kWrite, destination.queue))
+    return access_refused();
   if (queue->owner.valid()) return locked(*queue);
   return std::nullopt;
 }
@@ -159,6 +150,19 @@ Reply move(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
   const CatalogQueue* queue = queue_of_path(call);
+  if (auto refusal = check_move_source(call, queue)) return std::move(*refusal);
+  Destination destination = read_destination(*body);
+  const MoveRequest request = read_move(call, *body);
+  if (body->faults().any()) return bad_request(body->faults());
+  if (auto refusal = check_destination(call, *queue, destination)) return std::move(*refusal);
+  return start_move(call, queue->id, request, [&call, destination](const MessageRef& message) {
+    return route(call, destination, message);
+  });
+}
+
+}  // namespace
+
+std::optional<Answer> check_move_source(const Call& call, const CatalogQueue* queue) {
   if (!queue) return no_such_object();
   for (Access access : {Access::kRead, Access::kConfigure}) {
     if (!call.allowed(queue->record->vhost, access, queue->record->name)) return access_refused();
@@ -167,37 +171,36 @@ Reply move(Call& call) {
     return bad_request("messages of a stream cannot be moved");
   }
   if (queue->owner.valid()) return locked(*queue);
-  Wanted wanted = read(*body);
-  const BrowseOrder order = read_order(call.request, body->faults());
-  if (order.call.backward) body->faults().report("/direction", "is forward");
-  if (!order.call.ready) body->faults().report("/state", "only ready messages can be moved");
-  MessageFilter filter = MessageFilter::parse(call.request, body->faults());
-  if (body->faults().any()) return bad_request(body->faults());
-  if (auto refusal = check_destination(call, *queue, wanted.destination)) {
-    return std::move(*refusal);
-  }
-  // Without a word about it all that may be moved may be looked at.
-  const bool says_scan = call.request.parameter("scan").has_value();
-  const Mover::Order moves{.from = order.call.from.value_or(MessagePlace{UINT8_MAX, 0}),
-                           .scan = says_scan ? order.scan : static_cast<std::uint64_t>(kMostMoved),
-                           .count = static_cast<std::uint64_t>(wanted.count),
-                           .dry_run = wanted.dry_run};
-  return Later(
-      [&call, id = queue->id, moves, destination = wanted.destination,
-       filter = std::make_shared<const MessageFilter>(std::move(filter))](Respond respond) {
-        std::make_shared<Mover>(
-            call.services, id, moves, *filter,
-            [&call, destination](const MessageRef& message) {
-              return route(call, destination, message);
-            },
-            [filter, respond = std::move(respond)](const MoveOutcome& outcome) {
-              respond(outcome_answer(outcome));
-            })
-            ->start();
-      });
+  return std::nullopt;
 }
 
-}  // namespace
+MoveRequest read_move(const Call& call, JsonBody& body) {
+  const std::int64_t count = body.optional_integer("count").value_or(kMostMoved);
+  if (count < 1 || count > kMostMoved)
+    body.faults().report("/count", "not a number from 1 to 100000");
+  const bool dry_run = body.flag("dry_run", false);
+  const BrowseOrder order = read_order(call.request, body.faults());
+  if (order.call.backward) body.faults().report("/direction", "is forward");
+  if (!order.call.ready) body.faults().report("/state", "only ready messages can be moved");
+  // Without a word about it all that may be moved may be looked at.
+  const bool says_scan = call.request.parameter("scan").has_value();
+  return {{.from = order.call.from.value_or(MessagePlace{UINT8_MAX, 0}),
+           .scan = says_scan ? order.scan : static_cast<std::uint64_t>(kMostMoved),
+           .count = static_cast<std::uint64_t>(count),
+           .dry_run = dry_run},
+          std::make_shared<const MessageFilter>(MessageFilter::parse(call.request, body.faults()))};
+}
+
+Reply start_move(Call& call, QueueId source, const MoveRequest& request,
+                 const Mover::Route& route) {
+  return Later([&call, source, request, route](Respond respond) {
+    std::make_shared<Mover>(call.services, source, request.order, *request.filter, route,
+                            [request, respond = std::move(respond)](const MoveOutcome& outcome) {
+                              respond(outcome_answer(outcome));
+                            })
+        ->start();
+  });
+}
 
 void add_move_messages(RouteTable& table) {
   table.add("/api/coney/queues/{vhost}/{name}/move", {post(Need::kManagement, move)});

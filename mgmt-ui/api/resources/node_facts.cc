@@ -21,6 +21,8 @@ std::string_view description_of(std::string_view exchange_type) {
       {"x-random", "Picks one binding (queue) at random to route via (to)."},
       {"x-local-random", "Picks one random local binding (queue) to route via (to)."},
       {"x-regex", "Routing keys by regular expressions"},
+      {"x-delayed-message", "Routes a message when its x-delay has passed"},
+      {"x-recent-history", "Gives its last messages to what is bound later"},
   };
   for (const auto& [name, text] : kTexts) {
     if (name == exchange_type) return text;
@@ -55,7 +57,7 @@ json::value socket_options(const Config& config, const ActiveListener& listener)
 json::array exchange_types() {
   json::array types;
   for (const ExchangeType& type : coney::exchange_types()) {
-    if (!type.implemented()) continue;
+    if (description_of(type.name).empty()) continue;  // for links alone
     types.push_back(
         {{"name", type.name}, {"description", description_of(type.name)}, {"enabled", true}});
   }

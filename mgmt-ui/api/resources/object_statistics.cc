@@ -281,8 +281,15 @@ void put_no_lengths(json::object& to) {
 
 }  // namespace
 
+std::uint64_t messages_delayed(const Call& call, const CatalogQueue& queue) {
+  const QueueStats* stats = call.services.statistics().tables().find(queue.id);
+  return stats ? stats->gauges.messages_ready + stats->gauges.messages_unacknowledged : 0;
+}
+
 void put_exchange_statistics(const Call& call, const Vhost& vhost, const Exchange& exchange,
                              json::object& to) {
+  if (const CatalogQueue* queue = vhost.find_queue(QueuePurpose::kDelay, exchange.record->name))
+    to["messages_delayed"] = messages_delayed(call, *queue);
   const ExchangeStats* stats =
       call.services.statistics().tables().find_exchange(vhost.record->name, exchange.record->name);
   if (!stats) return;

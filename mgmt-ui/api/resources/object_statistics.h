@@ -45,4 +45,7 @@ void put_exchange_statistics(const Call& call, const Vhost& vhost, const Exchang
                              boost::json::object& to);
 void put_vhost_statistics(const Call& call, const Vhost& vhost, boost::json::object& to);
 
+// In the queue of a delayed exchange.
+std::uint64_t messages_delayed(const Call& call, const CatalogQueue& queue);
+
 }  // namespace coney::management

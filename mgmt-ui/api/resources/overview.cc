@@ -1,12 +1,12 @@
 #include <boost/json.hpp>
 
+#include "broker/topology/cluster_name.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/json_parts.h"
 #include "mgmt-ui/api/resources/node_facts.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
-#include "mgmt-ui/api/routing/cluster_name.h"
 #include "mgmt-ui/api/routing/passing_on.h"
 #include "mgmt-ui/api/routing/tables_of.h"
 #include "mgmt-ui/api/stats/message_stats.h"
@@ -29,7 +29,7 @@ json::object basics(const Call& call) {
       {"exchange_types", exchange_types()},
       {"product_version", config.server_version},
       {"product_name", config.server_product},
-      {"cluster_name", cluster_name(call)},
+      {"cluster_name", cluster_name(call.catalog(), call.config())},
       {"cluster_tags", json::object()},
       {"node_tags", json::object()},
       {"disable_stats", without_statistics(call)},

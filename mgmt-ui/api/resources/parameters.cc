@@ -1,6 +1,7 @@
 #include <boost/json.hpp>
 
 #include "broker/definitions/policy_json.h"
+#include "broker/topology/parameter_component.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/json_parts.h"
@@ -83,15 +84,31 @@ Reply show_parameter(Call& call) {
   return found ? show(call.request, std::move(*found)) : no_such_object();
 }
 
+// A URI without a host needs no password, so it may name only vhosts that the caller may use.
+std::optional<std::string> forbidden_vhost(const Call& call, const ParameterRecord& record) {
+  const amqp::Value value = parameter_value_of(record);
+  if (call.caller.is_administrator() || !value.as_table()) return std::nullopt;
+  for (const char* end : {"src-", "dest-", ""}) {
+    for (const AmqpUri& uri : uris_in(*value.as_table(), end)) {
+      if (uri.host.empty() && !call.catalog().has_access(call.caller.name, uri.vhost))
+        return uri.vhost;
+    }
+  }
+  return std::nullopt;
+}
+
 Reply put_parameter(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
   const json::value& value = body->any("value");
   if (body->faults().any()) return bad_request(body->faults());
-  return carry_out(call, PutParameter{{.vhost = call.name("vhost"),
-                                       .component = call.name("component"),
-                                       .name = call.name("name"),
-                                       .value = json::serialize(value)}});
+  ParameterRecord record{call.name("vhost"), call.name("component"), call.name("name"),
+                         json::serialize(value)};
+  if (const auto vhost = forbidden_vhost(call, record)) {
+    return bad_request(json::string("Validation failed\n\nuser \"" + call.caller.name +
+                                    "\" may not connect to vhost \"" + *vhost + "\"\n"));
+  }
+  return carry_out(call, PutParameter{std::move(record)});
 }
 
 Reply delete_parameter(Call& call) {

@@ -26,14 +26,16 @@ bool Call::allowed(std::string_view vhost, Access access, std::string_view resou
 }
 
 void submit_logged(Call& call, TopologyCommand command, Services::Then then) {
-  call.services.submit(command, [&call, command, then = std::move(then)](TopologyAnswer answer) {
-    const std::string change =
-        answer.refused || answer.error ? "" : change_text(command, answer.existed);
-    if (!change.empty()) {
-      log::info(log::Category::kTopology, "{} has {}", who(call.caller, call.request.peer), change);
-    }
-    then(std::move(answer));
-  });
+  call.services.submit_for(
+      call.caller.name, command, [&call, command, then = std::move(then)](TopologyAnswer answer) {
+        const std::string change =
+            answer.refused || answer.error ? "" : change_text(command, answer.existed);
+        if (!change.empty()) {
+          log::info(log::Category::kTopology, "{} has {}", who(call.caller, call.request.peer),
+                    change);
+        }
+        then(std::move(answer));
+      });
 }
 
 Reply submit(Call& call, TopologyCommand command, MakeAnswer make) {

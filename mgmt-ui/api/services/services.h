@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "broker/bridge/bridge_status.h"
 #include "broker/cluster/recovering.h"
 #include "broker/config/config.h"
 #include "broker/config/config_loader.h"
@@ -19,6 +20,7 @@
 #include "broker/server/alarms.h"
 #include "broker/shard/mail.h"
 #include "broker/storage/storage_space.h"
+#include "broker/topology/exchange_queues.h"
 #include "broker/topology/topology.h"
 #include "mgmt-ui/api/events/live_feed.h"
 #include "mgmt-ui/api/events/log_feed.h"
@@ -53,6 +55,10 @@ class Services {
   // `then` is called on the management's thread, once the directory has what the command changed.
   using Then = std::function<void(TopologyAnswer)>;
   virtual void submit(TopologyCommand command, Then then) = 0;
+  // The same; events name the user.
+  virtual void submit_for(const std::string& /*user*/, TopologyCommand command, Then then) {
+    submit(std::move(command), std::move(then));
+  }
   // Does `work`, which uses what is its own alone, elsewhere and one after the other; then calls
   // `then` on the management's thread. False: it has thrown.
   virtual void calculate(std::function<void()> work, std::function<void(bool done)> then);
@@ -87,6 +93,15 @@ class Services {
   virtual void unacked(ConnectionId, ChannelNumber, UnackedCall, ThenUnacked then) { then({}); }
   // Catalog::route().
   virtual void route(const Vhost&, const Exchange&, const RoutedMessage&, std::vector<QueueId>&) {}
+  // See broker/topology/exchange_queues.h, and broker/shard/history_replay.h.
+  virtual RelayRoute route_delayed(const Exchange&, const Message&) { return {}; }
+  virtual void replay_history(const BindingRecord&) {}
+
+  // ---- shovels and federation links of this node ----
+  // `then` is called on the management's thread.
+  using ThenBridges = std::function<void(std::vector<BridgeStatus>)>;
+  virtual void report_bridges(const ThenBridges& then) { then({}); }
+  virtual void restart_bridge(const std::string& /*id*/) {}
 
   // Null: there are none to listen to.
   virtual EventFeed* events() { return nullptr; }

@@ -4,7 +4,8 @@
 #include "mgmt-ui/cli/command/waiting.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
-// Messages of a queue to another one or to an exchange, request after request.
+// Messages of a queue to another one or to an exchange, and delayed ones on their way or away,
+// request after request.
 
 namespace coney::cli::move_messages {
 
@@ -14,16 +15,17 @@ namespace {
 
 constexpr std::int64_t kAtOnce = 20'000;  // by one request
 
+// The first four are not for delayed messages.
 constexpr Option kOptions[] = {{"exchange"},
                                {"routing-key"},
+                               {"min-age"},
+                               {"max-age"},
                                {"count"},
                                {"key"},
                                {"header"},
                                {"property"},
                                {"body"},
                                {"regex", 0, Option::Kind::kFlag},
-                               {"min-age"},
-                               {"max-age"},
                                {"dry-run", 0, Option::Kind::kFlag}};
 
 struct Filter {
@@ -33,8 +35,12 @@ constexpr Filter kFilters[] = {{"key", "routing_key"},   {"header", "header"},
                                {"property", "property"}, {"body", "body"},
                                {"min-age", "min_age"},   {"max-age", "max_age"}};
 
-std::string path_of(const Context& context) {
-  std::string path = api_path({"coney", "queues", context.vhost(), context.argument(0), "move"});
+// How the report begins.
+struct Verb {
+  std::string_view done, dry;
+};
+
+std::string with_filters(const Context& context, std::string path) {
   path += "?scan=100000";
   for (const Filter& each : kFilters) {
     const auto text = context.arguments.text(each.option);
@@ -70,9 +76,10 @@ const char* reason_text(std::string_view stopped) {
   return "the destination may not be published to";
 }
 
-Outcome report(const Context& context, const json::object& total, std::string_view stopped) {
+Outcome report(const Context& context, Verb verb, const json::object& total,
+               std::string_view stopped) {
   const bool dry = context.arguments.has("dry-run");
-  std::string text = fmt::format("{} {} of {} messages", dry ? "Would move" : "Moved",
+  std::string text = fmt::format("{} {} of {} messages", dry ? verb.dry : verb.done,
                                  number_in(total, "moved"), number_in(total, "matched"));
   const auto add = [&](const char* count, std::string_view what) {
     if (number_in(total, count) != 0) text += fmt::format(", {} {}", number_in(total, count), what);
@@ -85,7 +92,7 @@ Outcome report(const Context& context, const json::object& total, std::string_vi
                  total};
 }
 
-Outcome move_messages(Context& context) {
+Outcome repeat(Context& context, Verb verb, const std::string& request) {
   std::int64_t left = to_integer(context.arguments.text_or("count", "")).value_or(INT64_MAX);
   json::object body = destination_of(context), total;
   for (const char* count : kCounts) total[count] = 0;
@@ -93,7 +100,7 @@ Outcome move_messages(Context& context) {
   Waiting waiting(context.progress, "Moving messages", context.interactive);
   while (left > 0) {
     body["count"] = std::min(left, kAtOnce);
-    std::string path = path_of(context);
+    std::string path = with_filters(context, request);
     if (!from.empty()) path += "&from=" + management::percent_encode(from);
     auto moved = context.node.post(path, body);
     if (!moved) return moved.error();
@@ -105,24 +112,46 @@ Outcome move_messages(Context& context) {
     left -= number_in(counts, "matched");
     const json::value* stopped = counts.if_contains("stopped");
     if (stopped && stopped->is_string()) {
-      return report(context, total, std::string_view(stopped->get_string()));
+      return report(context, verb, total, std::string_view(stopped->get_string()));
     }
     const json::value* next = counts.if_contains("next");
     if (!next || !next->is_string()) break;
     from = std::string(next->get_string());
   }
-  return report(context, total, {});
+  return report(context, verb, total, {});
+}
+
+Outcome move_messages(Context& context) {
+  return repeat(context, {"Moved", "Would move"},
+                api_path({"coney", "queues", context.vhost(), context.argument(0), "move"}));
+}
+Outcome send_delayed(Context& context) {
+  return repeat(context, {"Sent", "Would send"},
+                api_path({"coney", "delayed", context.vhost(), context.argument(0), "send"}));
+}
+Outcome cancel_delayed(Context& context) {
+  return repeat(context, {"Cancelled", "Would cancel"},
+                api_path({"coney", "delayed", context.vhost(), context.argument(0), "cancel"}));
+}
+Outcome list_delayed(Context& context) {
+  auto rows = context.node.list(api_path({"coney", "delayed", context.vhost()}));
+  if (!rows) return rows.error();
+  return Table{{"exchange", "messages", "queue"}, std::move(*rows)};
+}
+
+std::optional<std::string> check_count(const Arguments& arguments) {
+  const auto count = arguments.text("count");
+  if (!count) return std::nullopt;
+  const auto number = to_integer(*count);
+  if (number && *number > 0) return std::nullopt;
+  return "--count is a positive number";
 }
 
 std::optional<std::string> check(const Arguments& arguments) {
   if (arguments.positional().size() == 2 ? arguments.has("exchange") : !arguments.has("exchange")) {
     return "name a queue or an --exchange to move the messages to";
   }
-  const auto count = arguments.text("count");
-  if (!count) return std::nullopt;
-  const auto number = to_integer(*count);
-  if (number && *number > 0) return std::nullopt;
-  return "--count is a positive number";
+  return check_count(arguments);
 }
 
 std::string announce(const Context& context) {
@@ -133,7 +162,32 @@ std::string announce(const Context& context) {
                      context.vhost(), to);
 }
 
+constexpr Command of_delayed(std::string_view name, std::string_view help,
+                             Outcome (*run)(Context&)) {
+  return {.name = name,
+          .usage =
+              "[--vhost <vhost>] <exchange> [--count <number>] [--key <routing key>] [--header "
+              "<name[=value]>] [--property <name[=value]>] [--body <text>] [--regex] [--dry-run] "
+              "[--timeout <timeout>]",
+          .help = help,
+          .min_arguments = 1,
+          .max_arguments = 1,
+          .run = run,
+          .options = std::span(kOptions).subspan(4),
+          .check = check_count,
+          .timeout = 600};
+}
+
 constexpr Command kCommands[] = {
+    {.name = "list_delayed",
+     .usage = "[--vhost <vhost>] [--no-table-headers]",
+     .help = "Counts the delayed messages of each exchange, and names the queue to browse",
+     .run = list_delayed},
+    of_delayed("send_delayed",
+               "Routes the delayed messages of an exchange, or those that match, at once",
+               send_delayed),
+    of_delayed("cancel_delayed", "Drops the delayed messages of an exchange, or those that match",
+               cancel_delayed),
     {.name = "move_messages",
      .usage = "[--vhost <vhost>] <queue> <destination_queue> | --exchange <exchange> "
               "[--routing-key <key>] [--count <number>] [--key <routing key>] "

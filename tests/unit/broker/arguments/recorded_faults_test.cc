@@ -37,7 +37,8 @@ bool accepted_on_purpose(std::string_view text) {
          text.find("'x-delivery-limit' for queue 'q' in vhost '/' of queue type rabbit_classic") !=
              text.npos ||
          text.find("unsupported queue version '1'") != text.npos ||
-         text == "invalid exchange type 'x-random'";
+         text == "invalid exchange type 'x-random'" ||
+         text == "unknown exchange type 'x-recent-history'";
 }
 
 // Faults about something else than arguments.
@@ -115,7 +116,7 @@ class Model {
     }
     if (auto fault = check_alternate_exchange(kVhost, record.name, record.arguments)) return fault;
     auto fault = check_exchange_declare(*type, record.arguments);
-    if (fault && (fault->reply_code != 540 || type->implemented())) return fault;
+    if (fault) return fault;
     exchanges_[record.name] = record;
     return std::nullopt;
   }
@@ -192,6 +193,8 @@ void replay(const json::object& recorded_case, Count& count) {
   Model model;
   for (const auto& step : recorded_case.at("steps").as_array()) {
     Fault expected = recorded_fault(step.at("got").as_array());
+    if (expected && expected->text == "unknown exchange type 'x-delayed-message'")  // built in here
+      expected->text = "Invalid argument, 'x-delayed-type' must be an existing exchange type";
     bool ends_here = expected && accepted_on_purpose(expected->text);
     if (ends_here) expected.reset();
     if (expected && !is_about_arguments(expected->reply_code, expected->text)) return;

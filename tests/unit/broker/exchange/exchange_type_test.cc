@@ -27,17 +27,12 @@ TEST(ExchangeTypes, NamesAreUnique) {
 
 TEST(ExchangeTypes, ImplementedTypesMakeAnEmptyIndex) {
   for (auto name : {"direct", "fanout", "topic", "headers", "x-consistent-hash", "x-modulus-hash",
-                    "x-random", "x-local-random", "x-regex"}) {
+                    "x-random", "x-local-random", "x-regex", "x-recent-history"}) {
     const ExchangeType* type = find_exchange_type(name);
-    ASSERT_TRUE(type && type->implemented()) << name;
+    ASSERT_TRUE(type) << name;
     EXPECT_TRUE(type->make_index({})->empty()) << name;
     EXPECT_FALSE(declare(name)) << name;
   }
-}
-
-TEST(ExchangeTypes, TypesWithoutRoutingAreNotImplemented) {
-  EXPECT_EQ(declare("x-federation-upstream", {{"x-max-hops", Value::int64(1)}}),
-            not_implemented("exchange type 'x-federation-upstream'"));
 }
 
 TEST(ExchangeTypes, NamesThatAreNotTypes) {
@@ -46,7 +41,7 @@ TEST(ExchangeTypes, NamesThatAreNotTypes) {
     EXPECT_EQ(unknown_exchange_type(name),
               precondition_failed("invalid exchange type '" + std::string(name) + "'"));
   }
-  for (auto name : {"x-recent-history", "x-delayed-message", "bogus", "Direct"}) {
+  for (auto name : {"bogus", "Direct"}) {
     EXPECT_FALSE(find_exchange_type(name));
     EXPECT_EQ(unknown_exchange_type(name),
               precondition_failed("unknown exchange type '" + std::string(name) + "'"));

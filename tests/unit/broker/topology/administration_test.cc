@@ -417,10 +417,8 @@ TEST(Administration, ImportNamesWhatDoesNothingHere) {
       {"/", "of-a-plugin", "p", "5"}};
   const TopologyAnswer answer = broker.run(import(all));
   ASSERT_FALSE(answer.refused) << answer.refused->text;
-  ASSERT_EQ(answer.warnings.size(), 3u);
-  EXPECT_TRUE(answer.warnings[0].starts_with("shovel 'move' in vhost '/' does not run"));
-  EXPECT_TRUE(answer.warnings[1].starts_with("federation upstream 'up' in vhost '/' is not used"));
-  EXPECT_TRUE(answer.warnings[2].starts_with("parameter 'p' in vhost '/' has no effect"));
+  ASSERT_EQ(answer.warnings.size(), 1u);
+  EXPECT_TRUE(answer.warnings[0].starts_with("parameter 'p' in vhost '/' has no effect"));
   EXPECT_EQ(definitions_of(broker.sink.shard()).parameters.size(), 3u) << "to be exported again";
 
   all.parameters = {{"/", "shovel", "s", R"({"src-uri":"amqp://","dest-uri":"amqp://b"})"}};

@@ -57,11 +57,12 @@ TEST_F(DefinitionsApiTest, DryRunTellsAndDoesNothing) {
             "Please create virtual host \"nosuch\" prior to importing definitions.");
 }
 
-// A shovel and an exchange of a plugin's type.
+// A shovel of AMQP 1.0 and an exchange of a plugin's type.
 constexpr auto kForeign = R"({"exchanges":[{"name":"x","vhost":"/","type":"x-of-a-plugin"}],
   "bindings":[{"source":"x","vhost":"/","destination":"q","destination_type":"queue"}],
   "parameters":[{"vhost":"/","component":"shovel","name":"s","value":{
-    "src-uri":"amqp://","src-queue":"a","dest-uri":"amqp://u:secret@partner"}}]})";
+    "src-uri":"amqp://","src-queue":"a","dest-protocol":"amqp10","dest-address":"b",
+    "dest-uri":"amqp://u:secret@partner"}}]})";
 
 TEST_F(DefinitionsApiTest, WhatHasNoEffectHereIsTold) {
   const json::value preview = json_of(post("/api/definitions?dry_run=true", kForeign));
@@ -77,7 +78,7 @@ TEST_F(DefinitionsApiTest, WhatHasNoEffectHereIsTold) {
   EXPECT_EQ(idle.at(0).at("name"), "s");
   EXPECT_EQ(json::serialize(idle).find("secret"), std::string::npos);
   put("/api/policies/%2F/f", R"({"pattern":"x","definition":{"federation-upstream-set":"all"}})");
-  EXPECT_EQ(body_of("/api/coney/without-effect").at(1).at("component"), "policy");
+  EXPECT_EQ(body_of("/api/coney/without-effect").as_array().size(), 1u);
 }
 
 TEST_F(DefinitionsApiTest, APreviewDoesNotMindWhatIsThereAlready) {

@@ -126,11 +126,11 @@ TEST_F(CliTest, AnImportTellsAllThatIsWrongAndWhatHasNoEffect) {
   for (const char* place : {"/queues/0/name", "/queues/0/vhost", "/queues/1/name"}) {
     EXPECT_NE(wrong.errors.find(place), std::string::npos) << wrong.errors;
   }
-  const std::string upstream = R"({"parameters":[{"vhost":"/","component":"federation-upstream",
+  const std::string foreign = R"({"parameters":[{"vhost":"/","component":"of-a-plugin",
                                    "name":"up","value":{"uri":"amqp://a"}}]})";
-  const Ran told = run("coneyctl import_definitions", upstream);
+  const Ran told = run("coneyctl import_definitions", foreign);
   EXPECT_EQ(told.code, ExitCode::kOk);
-  EXPECT_TRUE(told.errors.starts_with("Warning: federation upstream 'up'")) << told.errors;
+  EXPECT_TRUE(told.errors.starts_with("Warning: parameter 'up'")) << told.errors;
 }
 
 TEST_F(CliTest, ANodeThatDoesNotAnswerIsToldFirst) {

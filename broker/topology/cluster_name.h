@@ -3,13 +3,14 @@
 
 #include <string>
 
-#include "mgmt-ui/api/routing/call.h"
+#include "broker/config/config.h"
+#include "broker/topology/catalog.h"
 
-namespace coney::management {
+namespace coney {
 
 inline constexpr const char* kClusterNameParameter = "cluster_name";
 
 // The global parameter of this name, else the configured one, else that of its first node.
-std::string cluster_name(const Call& call);
+std::string cluster_name(const Catalog& catalog, const Config& config);
 
-}  // namespace coney::management
+}  // namespace coney

@@ -1,0 +1,104 @@
+#pragma once
+// What shovels and federation links have in common: they consume at one connection, publish at
+// another, and acknowledge what has arrived. Each end is connected again by itself. Used on the
+// bridges' thread.
+
+#include "broker/bridge/bridge_end.h"
+#include "broker/bridge/bridge_plan.h"
+#include "broker/bridge/transit.h"
+#include "broker/shard/server_context.h"
+
+namespace coney {
+
+struct BridgeContext {
+  const ServerContext& server;
+  std::shared_ptr<EventLoop> loop;
+  // Has Bridge::turn() called soon.
+  std::function<void()> wake;
+};
+
+class Bridge : private SessionListener {
+ public:
+  using Clock = EventLoop::Clock;
+
+  ~Bridge() override = default;
+
+  // After it has asked for it, and every Bridges::kTick.
+  void turn(Clock::time_point now);
+  // REQUIRES: it continues the present one.
+  virtual void update(const BridgePlan& /*plan*/) {}
+  // It takes nothing new, and ends once what it has is through, or at the deadline. `for_good`:
+  // what it has made at the source goes.
+  void stop(bool for_good, Clock::time_point deadline);
+  bool is_stopping() const { return phase_ != Phase::kRunning; }
+  bool has_ended() const { return phase_ == Phase::kEnded; }
+
+  const BridgePlan& plan() const { return plan_; }
+  BridgeStatus::State state() const { return state_; }
+  const std::string& error() const { return error_; }
+  // See BridgeStatus::fields.
+  virtual amqp::Table fields() = 0;
+
+ protected:
+  struct Ends {
+    std::string name;
+    std::vector<AmqpUri> source, destination;
+  };
+  // What it consumes, and where that goes.
+  struct Route {
+    std::string queue, consumer_tag;
+    amqp::Table consumer_arguments;
+    std::int64_t prefetch = 0;
+    std::optional<std::string> exchange, routing_key;  // none: that of the message
+    bool mandatory = false;
+  };
+
+  Bridge(const BridgeContext& context, BridgePlan plan, Ends ends);
+
+  // Of each new connection: the calls that declare what is needed there.
+  virtual void prepare_source(ClientSession& source) = 0;
+  virtual void prepare_destination(ClientSession& /*destination*/) {}
+  // Asked in each turn in which both ends are ready.
+  virtual bool wants_messages(Clock::time_point now) = 0;
+  // Else it goes back to its queue in the end.
+  virtual bool takes_one_more() const { return true; }
+  // What is to be published; null: nothing.
+  virtual MessageRef convert(MessageRef message, bool redelivered) = 0;
+  virtual void clean_up(ClientSession& /*source*/) {}
+
+  // Only if it is not there: one that is may have other arguments.
+  static void provide_queue(ClientSession& at, const QueueRecord& queue,
+                            const ClientSession::Then& then = {});
+
+  const BridgeContext context_;
+  BridgePlan plan_;
+  Route route_;
+  Transit transit_;
+  BridgeEnd source_, destination_;
+
+ private:
+  enum class Phase : std::uint8_t { kRunning, kDraining, kClosing, kEnded };
+  enum class Stage : std::uint8_t { kConnecting, kPreparing, kTuning, kReady };
+
+  void on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) override;
+  void on_confirm(PublishSequence sequence, bool multiple, bool accepted) override;
+  BridgeEnd::Setup setup_of(std::vector<AmqpUri> uris, const std::string& name) const;
+  void notice_losses(Clock::time_point now);
+  static std::optional<Stage> advance(BridgeEnd& end, Stage& stage);
+  void get_ready(Clock::time_point now);
+  void consume(bool on);
+  void forward(Clock::time_point now);
+  void wind_down(Clock::time_point now);
+
+  const bool acknowledges_, awaits_confirms_;
+  Phase phase_ = Phase::kRunning;
+  Stage source_stage_ = Stage::kConnecting, destination_stage_ = Stage::kConnecting;
+  BridgeStatus::State state_ = BridgeStatus::State::kStarting;
+  std::string error_;
+  std::uint64_t deliveries_ =
+      0;  // of all connections; for tags where there are no acknowledgements
+  bool consumes_ = false, ends_for_good_ = false;
+  Clock::time_point retry_at_, deadline_;
+};
+
+}  // namespace coney

@@ -1,0 +1,101 @@
+#include "broker/bridge/bridge_end.h"
+
+#include "broker/transport/memory_transport.h"
+
+namespace coney {
+
+void BridgeEnd::connect_if_due(Clock::time_point now) {
+  if (session_ || now < retry_at_) return;
+  heard_at_ = spoke_at_ = now;
+  session_.emplace(uri(), setup_.name, listener_);
+  if (!uri().host.empty())
+    return void(dialer_.emplace(setup_.loop, uri(), std::bind_front(&BridgeEnd::connected, this)));
+  auto ends = make_memory_transports();
+  if (!ends[0]) return connected(SetupError{"too many files are open"});
+  setup_.serve(std::move(ends[1]));
+  connected(std::move(ends[0]));
+}
+
+void BridgeEnd::connected(SetupResult<std::unique_ptr<Transport>> transport) {
+  setup_.wake();
+  if (!transport) return session_->fail(transport.error().reason);
+  transport_ = std::move(*transport);
+  watch_ = setup_.loop->watch(transport_->fd(), *this);
+}
+
+std::optional<std::string> BridgeEnd::check(Clock::time_point now) {
+  if (session_) watch_time(now);
+  if (!session_ || session_->error().empty()) return std::nullopt;
+  flush(false);
+  std::string reason = uri().shown + ": " + session_->error();
+  watch_.reset();
+  transport_.reset();
+  dialer_.reset();
+  session_.reset();
+  unparsed_.clear();
+  written_ = 0;
+  // The others are tried at once, then there is a pause.
+  next_uri_ = (next_uri_ + 1) % setup_.uris.size();
+  if (setup_.reconnect_delay.count() != 0 && now > retry_at_ + 2 * setup_.reconnect_delay)
+    failures_ = 0;
+  retry_at_ = now;
+  if (++failures_ % setup_.uris.size() != 0) return reason;
+  retry_at_ =
+      setup_.reconnect_delay.count() == 0 ? Clock::time_point::max() : now + setup_.reconnect_delay;
+  return reason;
+}
+
+void BridgeEnd::watch_time(Clock::time_point now) {
+  using std::chrono::milliseconds;
+  const auto silence = std::chrono::duration_cast<milliseconds>(now - heard_at_);
+  if (!session_->is_open()) {
+    const std::int64_t patience = uri().number_option("connection_timeout").value_or(0);
+    if (silence.count() > (patience > 0 ? patience : 10'000)) session_->fail("no answer in time");
+    return;
+  }
+  const milliseconds interval = std::chrono::seconds(session_->heartbeat());
+  if (interval.count() == 0) return;
+  if (silence > 2 * interval) session_->fail("missed heartbeats");
+  if (now - spoke_at_ > interval / 2 && session_->output().empty())
+    amqp::append_frame(session_->output(), amqp::FrameType::kHeartbeat, 0, {});
+}
+
+void BridgeEnd::on_readable() {
+  thread_local std::vector<char> buffer(kCongestedFrom);
+  setup_.wake();
+  do {
+    const IoResult result = transport_->read(buffer);
+    if (result.status == IoStatus::kEof)
+      return session_->fail("the server has closed the connection");
+    if (result.status == IoStatus::kError) return session_->fail(result.error);
+    if (result.bytes == 0) return;
+    heard_at_ = Clock::now();
+    unparsed_.append(buffer.data(), result.bytes);
+    unparsed_.erase(0, session_->receive(unparsed_));
+  } while (transport_->pending() && session_->error().empty());
+}
+
+void BridgeEnd::flush(bool reads_on) {
+  if (!transport_) return;
+  // Heartbeats that are not read are not missed.
+  reads_on ? watch_->wait_readable() : void(heard_at_ = Clock::now());
+  std::string& output = session_->output();
+  while (written_ != output.size()) {
+    const iovec rest{output.data() + written_, output.size() - written_};
+    const IoResult result = transport_->write({&rest, 1});
+    written_ += result.bytes;
+    spoke_at_ = Clock::now();
+    if (result.status == IoStatus::kWantWrite) watch_->wait_writable();
+    if (result.status == IoStatus::kError) {
+      on_readable();  // the server may have said why
+      session_->fail(result.error);
+    }
+    if (result.status != IoStatus::kOk) return;
+  }
+  if (is_congested()) setup_.wake();
+  written_ = 0;
+  output.clear();
+  if (output.capacity() > 4 * kCongestedFrom) output.shrink_to_fit();
+}
+
+}  // namespace coney

@@ -1,0 +1,61 @@
+#pragma once
+// One end of a bridge: a connection to one of several URIs, made again when it is lost. Used on the
+// bridges' thread.
+
+#include <optional>
+
+#include "broker/bridge/client_session.h"
+#include "broker/bridge/dialer.h"
+
+namespace coney {
+
+class BridgeEnd final : private SocketHandler {
+ public:
+  using Clock = EventLoop::Clock;
+
+  struct Setup {
+    std::shared_ptr<EventLoop> loop;
+    // Hands the other end of a direct connection to a shard.
+    std::function<void(std::unique_ptr<Transport>)> serve;
+    // Something has happened: check() and flush() are to be called, in a later turn.
+    std::function<void()> wake;
+    std::vector<AmqpUri> uris;  // at least one
+    std::string name;
+    Clock::duration reconnect_delay{};  // 0: each URI is tried once
+  };
+  BridgeEnd(Setup setup, SessionListener& listener)
+      : setup_(std::move(setup)), listener_(listener) {}
+
+  // Null: there is no connection.
+  ClientSession* session() { return session_ ? &*session_ : nullptr; }
+  const AmqpUri& uri() const { return setup_.uris[next_uri_]; }
+  bool has_given_up() const { return retry_at_ == Clock::time_point::max(); }
+  // Much waits to be written.
+  bool is_congested() { return session_ && session_->output().size() > kCongestedFrom; }
+
+  void connect_if_due(Clock::time_point now);
+  // The reason, when the connection is lost; the session is gone then.
+  std::optional<std::string> check(Clock::time_point now);
+  void flush(bool reads_on);
+
+ private:
+  static constexpr std::size_t kCongestedFrom = std::size_t{256} << 10;
+
+  void connected(SetupResult<std::unique_ptr<Transport>> transport);
+  void watch_time(Clock::time_point now);
+  void on_readable() override;
+  void on_writable() override { setup_.wake(); }
+
+  const Setup setup_;
+  SessionListener& listener_;
+  std::size_t next_uri_ = 0, failures_ = 0;
+  Clock::time_point retry_at_, heard_at_, spoke_at_;
+  std::optional<ClientSession> session_;
+  std::optional<Dialer> dialer_;
+  std::unique_ptr<Transport> transport_;
+  std::unique_ptr<SocketWatch> watch_;
+  std::string unparsed_;
+  std::size_t written_ = 0;  // of the session's output
+};
+
+}  // namespace coney

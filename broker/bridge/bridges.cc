@@ -1,0 +1,218 @@
+#include "broker/bridge/bridges.h"
+
+#include <pthread.h>
+
+#include "broker/bridge/federation_link.h"
+#include "broker/bridge/shovel.h"
+#include "broker/log/log.h"
+#include "broker/shard/peer_links.h"
+#include "broker/shard/shard.h"
+
+namespace coney {
+namespace {
+
+// For what is under way, when one bridge ends and when the node does.
+constexpr std::chrono::milliseconds kGraceOfOne{5000}, kGraceOfAll{700};
+
+template <typename... Kinds>
+bool has_change_of(const Changes& changes) {
+  return std::ranges::any_of(
+      changes, [](const Change& each) { return (std::holds_alternative<Kinds>(each) || ...); });
+}
+
+std::string title_of(const BridgePlan& plan) {
+  if (plan.vhost.empty()) return fmt::format("static shovel '{}'", plan.name);
+  if (plan.kind == BridgeKind::kShovel)
+    return fmt::format("shovel '{}' in vhost '{}'", plan.name, plan.vhost);
+  return fmt::format("link of '{}' in vhost '{}' to upstream '{}'",
+                     plan.queue ? plan.queue->name : plan.exchange->name, plan.vhost, plan.name);
+}
+
+}  // namespace
+
+Bridges::Bridges(const ServerContext& server) : server_(server) {}
+
+Bridges::~Bridges() {
+  stop();
+}
+
+void Bridges::start() {
+  thread_ = std::thread([this] { run(); });
+}
+
+void Bridges::stop() {
+  if (!thread_.joinable()) return;
+  loop_->post([this] {
+    is_stopping_ = true;
+    for (const auto& [id, running] : running_) end(id, false);
+  });
+  thread_.join();
+}
+
+void Bridges::apply(const Changes& changes) {
+  has_new_objects_ = true;
+  if (!has_change_of<ParameterPut, ParameterRemoved, GlobalParameterPut, GlobalParameterRemoved,
+                     PolicyPut, PolicyRemoved, VhostRemoved, NodePut, NodeRemoved>(changes))
+    return;
+  has_new_rules_ = true;
+  loop_->wake();
+}
+
+void Bridges::report(const std::function<void(std::vector<BridgeStatus>)>& then) {
+  loop_->post([this, then] {
+    std::vector<BridgeStatus> all;
+    for (const auto& [id, running] : running_) {
+      Bridge& bridge = *running.bridge;
+      all.push_back({id, bridge.plan().kind, bridge.plan().vhost, bridge.state(), running.since,
+                     bridge.fields()});
+    }
+    then(std::move(all));
+  });
+}
+
+void Bridges::restart(const std::string& id) {
+  loop_->post([this, id] {
+    if (running_.contains(id)) end(id, false);
+  });
+}
+
+// ---- the thread ----
+
+void Bridges::run() {
+  ::pthread_setname_np(::pthread_self(), "coney-bridges");
+  std::mutex unshared;  // no other thread ever has the loop
+  std::unique_lock owner(unshared);
+  while (!is_stopping_ || !running_.empty()) {
+    ask_for_plans();
+    const bool has_work =
+        has_new_rules_ || plans_.federates || !plans_.by_id.empty() || !running_.empty();
+    if (has_work && !std::exchange(ticks_, true))
+      loop_->post_at(Clock::now() + kTick, [this] { tick(); });
+    if (!woken_.empty()) loop_->wake();
+    loop_->wait(owner);
+    loop_->run_tasks(Clock::now());
+    while (loop_->serve_socket()) {
+    }
+    for (const std::string& id : std::exchange(woken_, {})) turn(id);
+  }
+}
+
+void Bridges::tick() {
+  ticks_ = false;
+  if (able_nodes() != nodes_) follow_plans();
+  for (const auto& [id, running] : running_) woken_.insert(woken_.end(), id);
+}
+
+// A shard has the catalog. Whatever changes, it spends a twentieth of its time on this at most.
+void Bridges::ask_for_plans() {
+  if (!has_new_rules_ && !(plans_.federates && has_new_objects_)) return;
+  if (Clock::now() < may_plan_at_ || is_stopping_) return;
+  has_new_rules_ = has_new_objects_ = false;
+  may_plan_at_ = Clock::time_point::max();
+  Shard* shard = server_.shards.back();
+  shard->deliver_task([this, shard] {
+    const Clock::time_point began = Clock::now();
+    BridgePlans plans = plan_bridges(shard->catalog(), shard->config());
+    loop_->post(
+        [this, plans = std::move(plans), next = began + 20 * (Clock::now() - began)]() mutable {
+          may_plan_at_ = next;
+          plans_ = std::move(plans);
+          follow_plans();
+        });
+  });
+}
+
+std::vector<NodeNumber> Bridges::able_nodes() const {
+  std::vector<NodeNumber> nodes;
+  const ClusterContext& cluster = server_.cluster;
+  for (const auto& [number, node] : plans_.nodes) {
+    if (!node->drained &&
+        (number == cluster.self || (cluster.links && cluster.links->is_connected(number))))
+      nodes.push_back(number);
+  }
+  return nodes;
+}
+
+// Each bridge has an order of nodes of its own, so that only those of a lost node move.
+bool Bridges::is_for_here(const std::string& id, const BridgePlan& plan) const {
+  if (server_.cluster.self == NodeNumber{} || plan.vhost.empty()) return true;
+  const auto liking = [seed = std::stoull(id, nullptr, 16)](NodeNumber node) {
+    const std::uint64_t mixed = (seed + static_cast<std::uint64_t>(node)) * 0x9E3779B97F4A7C15u;
+    return (mixed ^ mixed >> 32) * 0xBF58476D1CE4E5B9u;
+  };
+  return !nodes_.empty() && std::ranges::max(nodes_, {}, liking) == server_.cluster.self;
+}
+
+void Bridges::follow_plans() {
+  nodes_ = able_nodes();
+  for (const auto& [id, running] : running_) {
+    const auto plan = plans_.by_id.find(id);
+    const bool is_gone = plan == plans_.by_id.end();
+    const bool goes_on =
+        !is_gone && is_for_here(id, plan->second) && plan->second.continues(running.bridge->plan());
+    goes_on ? running.bridge->update(plan->second) : end(id, is_gone);
+  }
+  for (const auto& [id, plan] : plans_.by_id) begin(id);
+}
+
+// If it is to run here, and does not.
+void Bridges::begin(const std::string& id) {
+  const auto found = plans_.by_id.find(id);
+  if (is_stopping_ || running_.contains(id) || found == plans_.by_id.end() ||
+      !is_for_here(id, found->second))
+    return;
+  const BridgePlan& plan = found->second;
+  const auto make = plan.exchange ? make_exchange_link : plan.queue ? make_queue_link : make_shovel;
+  Running& running = running_[id];
+  running.bridge = make({server_, loop_, [this, id] { woken_.insert(id); }}, plan);
+  tell_of_state(running);
+  woken_.insert(id);
+}
+
+void Bridges::end(const std::string& id, bool for_good) {
+  Running& running = running_.at(id);
+  running.leaves = true;
+  running.bridge->stop(for_good, Clock::now() + (is_stopping_ ? kGraceOfAll : kGraceOfOne));
+  woken_.insert(id);
+}
+
+void Bridges::turn(const std::string& id) {
+  const auto found = running_.find(id);
+  if (found == running_.end()) return;
+  Running& running = found->second;
+  running.bridge->turn(Clock::now());
+  tell_of_state(running);
+  if (!running.leaves || !running.bridge->has_ended()) return;
+  announce(*running.bridge, "removed");
+  running_.erase(found);
+  begin(id);
+}
+
+// ---- who is told ----
+
+void Bridges::tell_of_state(Running& running) {
+  Bridge& bridge = *running.bridge;
+  if (running.state == bridge.state() && running.error == bridge.error()) return;
+  running.state = bridge.state();
+  running.error = bridge.error();
+  running.since =
+      static_cast<std::uint64_t>(std::chrono::system_clock::to_time_t(server_.wall_clock()));
+  const auto category = bridge.plan().kind == BridgeKind::kShovel ? log::Category::kShovel
+                                                                  : log::Category::kFederation;
+  if (running.state == BridgeStatus::State::kRunning)
+    log::info(category, "{} runs", title_of(bridge.plan()));
+  if (running.state == BridgeStatus::State::kFailed)
+    log::warning(category, "{}: {}", title_of(bridge.plan()), running.error);
+  announce(bridge, "status");
+}
+
+void Bridges::announce(Bridge& bridge, const char* what) {
+  const bool is_shovel = bridge.plan().kind == BridgeKind::kShovel;
+  BrokerEvent event{std::string(is_shovel ? "shovel.worker." : "federation.link.") + what,
+                    bridge.fields()};
+  if (is_shovel) event.headers.set("status", *event.headers.find("state"));
+  Shard* shard = server_.shards.front();
+  shard->deliver_task([shard, event = std::move(event)] { shard->announce(event); });
+}
+
+}  // namespace coney

@@ -1,0 +1,122 @@
+#pragma once
+// The client's side of an AMQP connection with one channel, without socket and clock: bytes come
+// in, bytes and calls of the listener go out. Whatever the server says, it ends in error() at
+// worst.
+
+#include <deque>
+#include <functional>
+
+#include "amqp/frame.h"
+#include "amqp/methods.h"
+#include "amqp/table.h"
+#include "broker/ids.h"
+#include "broker/message/message.h"
+#include "broker/topology/amqp_uri.h"
+
+namespace coney {
+
+class SessionListener {
+ public:
+  virtual ~SessionListener() = default;
+  virtual void on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) = 0;
+  virtual void on_confirm(PublishSequence sequence, bool multiple, bool accepted) = 0;
+};
+
+// As a method has it.
+std::string encoded_arguments(const amqp::Table& table);
+
+class ClientSession {
+ public:
+  // `name`: what the server shows as the connection's.
+  ClientSession(AmqpUri uri, std::string name, SessionListener& listener);
+
+  // Handles the whole frames at the front, and returns their size.
+  std::size_t receive(std::string_view bytes);
+  // What is to be sent; the caller takes it away.
+  std::string& output() { return output_; }
+
+  const AmqpUri& uri() const { return uri_; }
+  // Why it has ended, without secrets; empty: it has not.
+  const std::string& error() const { return error_; }
+  void fail(std::string reason);
+  // The channel is open, and every call has its answer.
+  bool is_idle() const { return calls_.empty() && error_.empty(); }
+  bool is_open() const { return is_open_; }
+  bool is_blocked() const { return is_blocked_; }
+  std::uint16_t heartbeat() const { return heartbeat_; }  // seconds
+  const amqp::Value& cluster_name() const { return cluster_name_; }
+
+  // Sent when the calls before it are answered; `then` gets the arguments of the answer. If the
+  // server says 404 and there is a `missing`, that is called, with a new channel.
+  using Then = std::function<void(std::string_view)>;
+  template <typename Method>
+  void call(const Method& method, Then then = {}, std::function<void()> missing = {}) {
+    calls_.push_back({frame_of(method), std::move(then), std::move(missing)});
+    send_next_call();
+  }
+  // These two at once. REQUIRES: it has been idle.
+  void acknowledge(DeliveryTag tag, bool multiple) {
+    output_ += frame_of(amqp::BasicAck{tag, multiple});
+  }
+  // A mandatory message that comes back ends the session.
+  void publish(std::string_view exchange, std::string_view key, bool mandatory,
+               const Message& message);
+  // Behind the calls; it has ended when the server has answered.
+  void close();
+
+ private:
+  static constexpr std::uint32_t kLargestFrame = 131'072;
+
+  struct Call {
+    std::string frame;  // empty: sent
+    Then then;
+    std::function<void()> missing;
+  };
+
+  template <typename Method>
+  static std::string frame_of(const Method& method) {
+    std::string payload, frame;
+    amqp::encode_method(payload, method);
+    const bool is_of_connection =
+        Method::kMethod.id.class_id == amqp::ConnectionOpen::kMethod.id.class_id;
+    amqp::append_frame(frame, amqp::FrameType::kMethod, is_of_connection ? 0 : 1, payload);
+    return frame;
+  }
+  template <typename... Methods>
+  bool dispatch(amqp::MethodId id, std::string_view arguments);
+  void send_next_call();
+  void take_method(std::string_view payload);
+  void take_content(const amqp::Frame& frame);
+  void log_in(std::string_view arguments);
+  void tune(std::string_view arguments);
+  void on(const amqp::BasicDeliver& deliver);
+  void on(const amqp::BasicAck& ack) { listener_.on_confirm(ack.delivery_tag, ack.multiple, true); }
+  void on(const amqp::BasicNack& nack) {
+    listener_.on_confirm(nack.delivery_tag, nack.multiple, false);
+  }
+  void on(const amqp::BasicReturn&) { fail("the queue is gone, or its node is"); }
+  void on(const amqp::BasicCancel&) { fail("the server has cancelled the consumer"); }
+  void on(const amqp::ConnectionBlocked&) { is_blocked_ = true; }
+  void on(const amqp::ConnectionUnblocked&) { is_blocked_ = false; }
+  void on(const amqp::ChannelFlow& flow);
+  void on(const amqp::ChannelClose& close);
+  void on(const amqp::ConnectionClose& close);
+
+  const AmqpUri uri_;
+  const std::string name_;
+  SessionListener& listener_;
+  std::string output_, error_, method_;
+  std::deque<Call> calls_;
+  amqp::Value cluster_name_;
+  std::uint32_t frame_max_ = kLargestFrame;
+  std::uint16_t heartbeat_ = 0;
+  bool is_open_ = false, is_blocked_ = false;
+
+  // The delivery that arrives; tag 0: none.
+  DeliveryTag tag_ = 0;
+  bool redelivered_ = false;
+  std::string exchange_, routing_key_;
+  MessageBuilder content_;
+};
+
+}  // namespace coney

@@ -1,0 +1,40 @@
+#pragma once
+// From a URI to a byte stream, without waiting: looks the host up, tries its addresses in turn, and
+// makes the TLS handshake. Used on the thread of its loop.
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "broker/shard/event_loop.h"
+#include "broker/topology/amqp_uri.h"
+#include "broker/transport/setup_error.h"
+#include "broker/transport/socket_address.h"
+#include "broker/transport/transport.h"
+
+namespace coney {
+
+class Dialer final : private SocketHandler {
+ public:
+  // Called once, in a later turn, unless the dialer has gone by then.
+  using Then = std::function<void(SetupResult<std::unique_ptr<Transport>>)>;
+
+  Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, Then then);
+
+ private:
+  void on_readable() override { shake_hands(); }
+  void on_writable() override;
+  void try_next_address(const std::string& last_error);
+  void shake_hands();
+
+  EventLoop& loop_;
+  const AmqpUri uri_;
+  const Then then_;
+  const std::shared_ptr<Dialer*> self_ = std::make_shared<Dialer*>(this);
+  std::vector<SocketAddress> addresses_;  // not tried yet
+  FileDescriptor socket_;
+  std::unique_ptr<Transport> transport_;
+  std::unique_ptr<SocketWatch> watch_;
+};
+
+}  // namespace coney

@@ -1,0 +1,179 @@
+#include "broker/bridge/shovel.h"
+
+#include "broker/message/message_draft.h"
+#include "broker/topology/parameter_component.h"
+
+namespace coney {
+namespace {
+
+constexpr const char* kShovelPlaces[] = {"src-queue",  "src-exchange",  "src-exchange-key",
+                                         "dest-queue", "dest-exchange", "dest-exchange-key"};
+
+// Views into `given`.
+void override_properties(const amqp::Table& given, amqp::PropertyList& list) {
+  using List = amqp::PropertyList;
+  constexpr std::pair<std::string_view, std::optional<std::string_view> List::*> kTexts[] = {
+      {"app_id", &List::app_id},
+      {"cluster_id", &List::cluster_id},
+      {"content_encoding", &List::content_encoding},
+      {"content_type", &List::content_type},
+      {"correlation_id", &List::correlation_id},
+      {"expiration", &List::expiration},
+      {"message_id", &List::message_id},
+      {"reply_to", &List::reply_to},
+      {"type", &List::type},
+      {"user_id", &List::user_id}};
+  for (const auto& [key, value] : given) {
+    const auto number = static_cast<std::uint64_t>(value.as_integer().value_or(0));
+    if (key == "delivery_mode") list.delivery_mode = static_cast<std::uint8_t>(number);
+    if (key == "priority") list.priority = static_cast<std::uint8_t>(number);
+    if (key == "timestamp") list.timestamp = number;
+    for (const auto& [name, member] : kTexts) {
+      if (key == name) list.*member = *value.as_string();
+    }
+  }
+}
+
+class Shovel final : public Bridge {
+ public:
+  Shovel(const BridgeContext& context, const BridgePlan& plan)
+      : Bridge(context, plan,
+               {"Shovel " + plan.name, uris_in(plan.definition, "src-"),
+                uris_in(plan.definition, "dest-")}) {
+    const auto queue = plan.text("dest-queue");
+    route_.consumer_tag = plan.text("src-consumer-name").value_or(route_.consumer_tag);
+    route_.consumer_arguments = plan.table("src-consumer-args");
+    route_.exchange = queue ? "" : plan.text("dest-exchange");
+    route_.routing_key = queue ? queue : plan.text("dest-exchange-key");
+    route_.mandatory = queue.has_value();
+    if (const auto count = plan.number("src-delete-after")) limit_to(*count);
+  }
+
+  amqp::Table fields() override {
+    amqp::Table all = with_fields({{"name", plan_.name}, {"type", type()}});
+    if (plan_.parameter) all.set("vhost", amqp::Value::text(plan_.vhost));
+    if (state() == BridgeStatus::State::kStarting)
+      return with_fields({{"state", "starting"}}, std::move(all));
+    if (state() == BridgeStatus::State::kFailed)
+      return with_fields({{"state", "terminated"}, {"reason", error()}}, std::move(all));
+    for (const auto& [key, value] : places()) {
+      std::string name = key;
+      std::ranges::replace(name, '-', '_');
+      all.set(name, value);
+    }
+    const ClientSession* to = destination_.session();
+    return with_fields({{"state", "running"},
+                        {"blocked_status", to && to->is_blocked()  ? "blocked"
+                                           : transit_.is_refused() ? "flow"
+                                                                   : "running"},
+                        {"src_protocol", plan_.text("src-protocol").value_or("amqp091")},
+                        {"dest_protocol", plan_.text("dest-protocol").value_or("amqp091")},
+                        {"forwarded", transit_.arrived()},
+                        {"pending", transit_.size()},
+                        {"remaining", left_after(transit_.arrived())},
+                        {"remaining_unacked", left_after(transit_.arrived() + transit_.size())}},
+                       std::move(all));
+  }
+
+ private:
+  void prepare_source(ClientSession& source) override {
+    const auto declared = [this, &source](std::string_view answer) {
+      const auto queue = amqp::decode_arguments<amqp::QueueDeclareOk>(answer);
+      if (!queue) return source.fail("queue.declare-ok cannot be read");
+      route_.queue = queue->queue;
+      if (!limit_ && plan_.text("src-delete-after") == "queue-length")
+        limit_to(queue->message_count);
+    };
+    const auto exchange = plan_.text("src-exchange");
+    if (!exchange) return declare(source, "src-", declared);
+    source.call(amqp::QueueDeclare{.exclusive = true}, [this, &source, declared,
+                                                        exchange](std::string_view answer) {
+      declared(answer);
+      source.call(amqp::QueueBind{.queue = route_.queue,
+                                  .exchange = *exchange,
+                                  .routing_key = plan_.text("src-exchange-key").value_or("")});
+    });
+  }
+
+  void prepare_destination(ClientSession& destination) override {
+    if (route_.mandatory) return declare(destination, "dest-", {});
+    if (route_.exchange && !route_.exchange->empty())
+      destination.call(amqp::ExchangeDeclare{.exchange = *route_.exchange, .passive = true});
+  }
+
+  void declare(ClientSession& at, const std::string& end, const ClientSession::Then& then) const {
+    const QueueRecord queue{.name = *plan_.text(end + "queue"),
+                            .durable = true,
+                            .arguments = plan_.table(end + "queue-args")};
+    if (!plan_.flag(end + "predeclared").value_or(context_.server.config.shovels_are_predeclared))
+      return provide_queue(at, queue, then);
+    at.call(amqp::QueueDeclare{.queue = queue.name, .passive = true}, then);
+  }
+
+  bool wants_messages(Clock::time_point now) override {
+    const auto age = std::chrono::duration_cast<std::chrono::seconds>(now - began_);
+    const bool is_done =
+        (limit_ && transit_.arrived() >= *limit_) || (lifetime_ && age.count() >= *lifetime_);
+    if (is_done && !std::exchange(is_deleted_, true))
+      context_.server.topology->submit({}, DeleteParameter{plan_.vhost, "shovel", plan_.name});
+    return !is_done && takes_one_more();
+  }
+
+  bool takes_one_more() const override {
+    return !limit_ || transit_.arrived() + transit_.size() < *limit_;
+  }
+
+  MessageRef convert(MessageRef message, bool /*redelivered*/) override {
+    if (!tells_origin_ && !tells_time_ && properties_.empty()) return message;
+    MessageDraft draft(*message);
+    override_properties(properties_, draft.properties);
+    if (tells_time_)
+      draft.headers.set(
+          "x-shovelled-timestamp",
+          amqp::Value::int64(std::chrono::system_clock::to_time_t(context_.server.wall_clock())));
+    if (tells_origin_) {
+      draft.prepend("x-shovelled", with_fields({{"shovelled-by", plan_.cluster},
+                                                {"shovel-type", type()},
+                                                {"shovel-name", plan_.name},
+                                                {"shovel-vhost", plan_.vhost}},
+                                               places()));
+    }
+    return draft.finish();
+  }
+
+  void limit_to(std::int64_t count) {
+    limit_ = static_cast<std::uint64_t>(count);
+    route_.prefetch = route_.prefetch == 0 ? count : std::min(route_.prefetch, count);
+  }
+  amqp::Value left_after(std::uint64_t count) const {
+    return limit_
+               ? amqp::Value::int64(static_cast<std::int64_t>(*limit_ - std::min(*limit_, count)))
+               : amqp::Value::text("unlimited");
+  }
+  const char* type() const { return plan_.parameter ? "dynamic" : "static"; }
+  amqp::Table places() const {
+    amqp::Table all =
+        with_fields({{"src-uri", source_.uri().shown}, {"dest-uri", destination_.uri().shown}});
+    for (const char* key : kShovelPlaces) {
+      if (const amqp::Value* value = plan_.find(key)) all.append(key, *value);
+    }
+    return all;
+  }
+
+  const amqp::Table properties_ = plan_.table("dest-publish-properties");
+  const bool tells_origin_ = plan_.flag("dest-add-forward-headers") == true;
+  const bool tells_time_ = plan_.flag("dest-add-timestamp-header") == true;
+  const std::optional<std::int64_t> lifetime_ =
+      plan_.number("src-delete-after-duration");  // seconds
+  const Clock::time_point began_ = Clock::now();
+  std::optional<std::uint64_t> limit_;  // messages
+  bool is_deleted_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Bridge> make_shovel(const BridgeContext& context, const BridgePlan& plan) {
+  return std::make_unique<Shovel>(context, plan);
+}
+
+}  // namespace coney

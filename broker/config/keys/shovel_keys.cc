@@ -1,0 +1,91 @@
+#include <sstream>
+
+#include "broker/config/keys/keys.h"
+#include "broker/config/keys/setting.h"
+
+namespace coney {
+namespace {
+
+using namespace setting;
+
+amqp::Value text_value(const Value& value) {
+  return amqp::Value::text(value.text);
+}
+amqp::Value integer_value(const Value& value) {
+  return amqp::Value::int64(value.integer);
+}
+amqp::Value flag_value(const Value& value) {
+  return amqp::Value::boolean(value.boolean);
+}
+amqp::Value uris_value(const Value& value) {
+  amqp::Array uris;
+  std::istringstream words(value.text);
+  for (std::string uri; words >> uri;) uris.push_back(amqp::Value::text(uri));
+  return amqp::Value::array(std::move(uris));
+}
+
+// `field`: its name in a dynamic shovel.
+template <Text field, amqp::Value (*convert)(const Value&)>
+constexpr ConfigKey of_shovel(std::string_view key, ValueRules value, std::string_view help) {
+  return {.key = key,
+          .section = Section::kShovels,
+          .value = value,
+          .help = help,
+          .secret = key.ends_with("_uri"),
+          .coneys_own = true,
+          .set = [](Draft& d, const Name& n, const Value& v) {
+            d.config.static_shovels[n].set(field.text, convert(v));
+          }};
+}
+
+constexpr ConfigKey kShovelKeys[] = {
+    of_shovel<"src-uri", uris_value>("shovel.static.$name.src_uri", {},
+                                     "Where a shovel of this node takes messages from: URIs, "
+                                     "separated by spaces. `amqp://` is this broker."),
+    of_shovel<"src-queue", text_value>("shovel.static.$name.src_queue", {}, "The queue there."),
+    of_shovel<"src-exchange", text_value>("shovel.static.$name.src_exchange", {},
+                                          "Or the exchange."),
+    of_shovel<"src-exchange-key", text_value>("shovel.static.$name.src_exchange_key", {},
+                                              "The key that is bound to it."),
+    of_shovel<"src-prefetch-count", integer_value>(
+        "shovel.static.$name.src_prefetch_count", {.type = Type::kInteger, .maximum = 65535},
+        "Messages under way at most; 1000 when not set."),
+    of_shovel<"dest-uri", uris_value>("shovel.static.$name.dest_uri", {}, "Where it brings them."),
+    of_shovel<"dest-queue", text_value>("shovel.static.$name.dest_queue", {}, "The queue there."),
+    of_shovel<"dest-exchange", text_value>("shovel.static.$name.dest_exchange", {},
+                                           "Or the exchange; with neither, that of each message."),
+    of_shovel<"dest-exchange-key", text_value>("shovel.static.$name.dest_exchange_key", {},
+                                               "A routing key for all messages."),
+    of_shovel<"dest-add-forward-headers", flag_value>(
+        "shovel.static.$name.dest_add_forward_headers", {.type = Type::kBoolean},
+        "Whether they get the header `x-shovelled`."),
+    of_shovel<"dest-add-timestamp-header", flag_value>(
+        "shovel.static.$name.dest_add_timestamp_header", {.type = Type::kBoolean},
+        "Whether they get `x-shovelled-timestamp`."),
+    of_shovel<"ack-mode", text_value>(
+        "shovel.static.$name.ack_mode",
+        {.type = Type::kChoice, .choices = "on-confirm|on-publish|no-ack"},
+        "When the source lets a message go; `on-confirm` when not set."),
+    of_shovel<"reconnect-delay", integer_value>(
+        "shovel.static.$name.reconnect_delay", {.type = Type::kInteger, .maximum = 86400},
+        "Seconds until it tries again; 5 when not set, 0 for never."),
+    {.key = "shovel.topology.predeclared",
+     .section = Section::kShovels,
+     .value = {.type = Type::kBoolean},
+     .fallback = "false",
+     .help = "Shovels wait for their queues, and declare none.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.shovels_are_predeclared = v.boolean; }},
+    {.key = "event_exchange.vhost",
+     .section = Section::kShovels,
+     .help = "The vhost that has `amq.rabbitmq.event`; `default_vhost` when not set.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.event_exchange_vhost = v.text; }},
+};
+
+}  // namespace
+
+std::span<const ConfigKey> shovel_keys() {
+  return kShovelKeys;
+}
+
+}  // namespace coney

@@ -1,0 +1,34 @@
+#pragma once
+// The values of a header that a queue has seen last, to tell a message that comes again. In memory;
+// each takes about 100 bytes, however long it is. Pure.
+
+#include <array>
+#include <deque>
+#include <map>
+
+#include "broker/arguments/deduplication.h"
+#include "broker/message/message.h"
+
+namespace coney {
+
+class DuplicateCache {
+ public:
+  explicit DuplicateCache(Deduplication rules) : rules_(std::move(rules)) {}
+
+  // Remembers it otherwise. `now`: milliseconds of a clock that nobody sets.
+  bool has_seen(const Message& message, std::uint64_t now);
+
+ private:
+  using Digest = std::array<unsigned char, 32>;
+  struct Seen {
+    std::uint64_t until = 0;
+    std::uint32_t listed = 0;  // times in order_: again when it had expired
+  };
+  using Values = std::map<Digest, Seen>;
+
+  const Deduplication rules_;
+  Values values_;
+  std::deque<Values::iterator> order_;  // the oldest first
+};
+
+}  // namespace coney

@@ -1,0 +1,104 @@
+"""Federated exchanges and queues, between our brokers and with a RabbitMQ at either end."""
+
+from conformance.checks import check, expect
+from conformance.wire.client import until
+
+from .stage import Stage, coney, crash, rabbitmq
+
+
+def pairs():
+    """Upstream and downstream."""
+    return (rabbitmq(), coney()), (coney(), rabbitmq()), (coney(), coney(3))
+
+
+def federate(down, up, name, **upstream):
+    down.parameter("federation-upstream", name, uri=up.target.uri(), reconnect_delay=1, **upstream)
+    down.put("policies", down.target.vhost, name,
+             body={"pattern": f"^{name}$", "definition": {"federation-upstream": name}})
+
+
+def wait_for_keys(up, exchange, keys):
+    path = ("exchanges", up.target.vhost, exchange, "bindings", "source")
+    until(f"the bindings {keys}", lambda: keys == {each["routing_key"] for each in up.target.http("GET", *path)
+                                                   if each["destination_type"] == "exchange"})
+
+
+@check("a federated exchange gets what is bound downstream, from a RabbitMQ, at one, and at a cluster")
+def exchanges():
+    for upstream, downstream in pairs():
+        with Stage(upstream) as up, Stage(downstream) as down:
+            down.exchange("topic", exchange=(name := up.exchange("topic")))
+            queue = down.bound(name, "a.*")
+            federate(down, up, name)
+            wait_for_keys(up, name, {"a.*"})
+            up.publish("a.1", b"1", name)
+            expect(down.get(queue).properties["headers"]["x-received-from"][0]["exchange"], name)
+            down.bound(name, "b", queue=queue)
+            down.call("queue.unbind", queue=queue, exchange=name, routing_key="a.*")
+            wait_for_keys(up, name, {"b"})
+            up.fill("b", range(2000), exchange=name)
+            assert down.numbers(queue, 2000) == list(range(2000))
+
+
+@check("a federated queue fetches for its consumers, from a RabbitMQ, at one, and at a cluster")
+def queues():
+    for upstream, downstream in pairs():
+        with Stage(upstream) as up, Stage(downstream) as down:
+            down.queue(queue=(name := up.queue()))
+            up.fill(name, range(2000))
+            federate(down, up, name)
+            if downstream.own:
+                down.row("federation-links", queue=name, status="running")
+                expect(up.count(name), 2000)
+            expect(sorted(down.numbers(name, 2000)), list(range(2000)))
+
+
+@check("a RabbitMQ and a Coney that federate each other get each message once")
+def mutual():
+    with Stage(rabbitmq()) as one, Stage(coney()) as other:
+        other.exchange(exchange=(name := one.exchange()))
+        bound = {s: s.bound(name) for s in (one, other)}
+        for down, up in ((one, other), (other, one)):
+            federate(down, up, name)
+            wait_for_keys(up, name, {""})
+        for number, at in enumerate((one, other, one, other)):
+            at.fill("", [number], exchange=name)
+            expect([int(s.get(queue).body) for s, queue in bound.items()], [number, number])
+
+
+@check("a message goes as far as max-hops")
+def hops():
+    for most, first_at_the_end in ((1, b"near"), (2, b"far")):
+        with Stage(coney()) as far, Stage(far.vhost()) as near, Stage(far.vhost()) as end:
+            name = far.exchange()
+            for down, up in ((near, far), (end, near)):
+                down.exchange(exchange=name)
+                down.bound(name, queue=down.queue(queue="q"))
+                federate(down, up, name, max_hops=most)
+                wait_for_keys(up, name, {""})
+            far.publish("", b"far", name)
+            near.get("q")
+            near.publish("", b"near", name)
+            expect(end.get("q").body, first_at_the_end)
+
+
+@check("a link of an upstream set loses nothing by restart and kill -9, and tidies up when its policy goes")
+def restarted():
+    with Stage(rabbitmq()) as up, Stage(coney()) as down:
+        theirs, ours = up.exchange(), down.exchange()
+        queue = down.bound(ours)
+        down.parameter("federation-upstream", "old", uri=up.target.uri())
+        down.put("parameters", "federation-upstream-set", "/", "set",
+                 body={"value": [{"upstream": "old", "exchange": theirs}]})
+        down.put("policies", "/", "p", body={"pattern": f"^{ours}$", "definition": {"federation-upstream-set": "set"}})
+        link = down.row("federation-links", upstream_exchange=theirs, status="running")
+        assert link["id"] in down.ctl("federation_status")
+        wait_for_keys(up, theirs, {""})
+        down.ctl("restart_federation_link", link["id"])
+        for turn in range(4):
+            up.fill("", range(500 * turn, 500 * (turn + 1)), exchange=theirs)
+            crash(down.target.own)
+        expect(set(down.numbers(queue, 2000)), set(range(2000)))
+        down.row("federation-links", id=link["id"], status="running")
+        down.ctl("clear_policy", "p")
+        wait_for_keys(up, theirs, set())

@@ -1,0 +1,123 @@
+#include <fmt/chrono.h>
+
+#include <boost/json.hpp>
+
+#include "broker/definitions/argument_json.h"
+#include "broker/topology/parameter_component.h"
+#include "mgmt-ui/api/listing/listing.h"
+#include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/resources/rows.h"
+#include "mgmt-ui/api/routing/passing_on.h"
+
+// Shovels and federation links of all nodes: how they are, and restarts.
+
+namespace coney::management {
+
+namespace json = boost::json;
+
+namespace {
+
+// By what its pattern has of vhost, name and id, and by "state/down".
+bool is_meant_by_path(const Call& call, const BridgeStatus& bridge, bool only_down) {
+  const bool of_shovels = call.request.path[1] == "shovels";
+  if (of_shovels != (bridge.kind == BridgeKind::kShovel) || !call.sees(bridge.vhost)) return false;
+  if (only_down && bridge.state == BridgeStatus::State::kRunning) return false;
+  return std::ranges::all_of(call.names, [&](const auto& part) {
+    const amqp::Value* value = bridge.fields.find(part.first);
+    return part.first == "node" || (value && *value == amqp::Value::text(call.name(part.first)));
+  });
+}
+
+using UseBridges = std::function<Reply(const std::vector<BridgeStatus>&, const NodeAnswers&)>;
+
+// Those of this node that the path means, and what the others have answered to the same path.
+Reply with_bridges(Call& call, bool only_down, const UseBridges& use) {
+  NodeRequest request = same_request(call);
+  request.request.query = {};
+  return with_other_nodes(
+      call, std::move(request), [&call, only_down, use](const NodeAnswers& others) {
+        return Later([&call, only_down, use, others](const Respond& respond) {
+          call.services.report_bridges(
+              [&call, only_down, use, others, respond](std::vector<BridgeStatus> own) {
+                std::erase_if(own, [&](const BridgeStatus& each) {
+                  return !is_meant_by_path(call, each, only_down);
+                });
+                Reply reply = use(own, others);
+                if (auto* answer = std::get_if<Answer>(&reply)) return respond(std::move(*answer));
+                std::get<Later>(reply)(respond);
+              });
+        });
+      });
+}
+
+template <bool only_down>
+Reply list_bridges(Call& call) {
+  if (!call.names.empty() && !call.vhost()) return no_such_object();
+  return with_bridges(call, only_down, [&call](const auto& own, const NodeAnswers& others) {
+    std::vector<json::object> rows = rows_in(others);
+    for (const BridgeStatus& bridge : own) {
+      json::object& row = rows.emplace_back(table_to_json(bridge.fields));
+      row["node"] = call.config().node_name;
+      row["timestamp"] =
+          fmt::format("{:%F %T}", fmt::localtime(static_cast<std::time_t>(bridge.since)));
+    }
+    std::ranges::sort(rows, {}, [](const json::object& row) {
+      std::string order;
+      for (const char* field : {"vhost", "name", "exchange", "queue", "upstream", "node"}) {
+        if (const json::value* value = row.if_contains(field)) order += json::serialize(*value);
+      }
+      return order;
+    });
+    return list(call.request, std::move(rows));
+  });
+}
+
+Reply restart_bridge(Call& call) {
+  if (call.names.size() < 2) return no_such_object();
+  return with_bridges(call, false, [&call](const auto& own, const NodeAnswers& others) {
+    for (const BridgeStatus& bridge : own) call.services.restart_bridge(bridge.id);
+    return own.empty() && others.empty() ? no_such_object() : no_content();
+  });
+}
+
+const ParameterRecord* shovel_of_path(const Call& call) {
+  const Vhost* vhost = call.vhost();
+  const ParameterKey key{"shovel", call.name("name")};
+  return vhost && vhost->parameters.contains(key) ? vhost->parameters.at(key).get() : nullptr;
+}
+
+Reply show_shovel(Call& call) {
+  const ParameterRecord* shovel = shovel_of_path(call);
+  if (!shovel) return no_such_object();
+  return show(call.request,
+              table_to_json(with_fields({{"value", without_secrets(parameter_value_of(*shovel))},
+                                         {"vhost", shovel->vhost},
+                                         {"component", "shovel"},
+                                         {"name", shovel->name}})));
+}
+
+Reply delete_shovel(Call& call) {
+  if (!shovel_of_path(call)) return no_such_object();
+  return carry_out(call, DeleteParameter{call.name("vhost"), "shovel", call.name("name")},
+                   without_content);
+}
+
+}  // namespace
+
+void add_bridges(RouteTable& table) {
+  const Operation all = get(Need::kMonitoring, list_bridges<false>);
+  const Operation down = get(Need::kMonitoring, list_bridges<true>);
+  const Operation restart = del(Need::kPolicymaker, restart_bridge);
+  table.add("/api/shovels", {all});
+  table.add("/api/shovels/{vhost}", {all});
+  table.add("/api/shovels/vhost/{vhost}/{name}",
+            {get(Need::kMonitoring, show_shovel), del(Need::kPolicymaker, delete_shovel)});
+  table.add("/api/shovels/vhost/{vhost}/{name}/restart", {restart});
+  table.add("/api/federation-links", {all, restart});
+  table.add("/api/federation-links/{vhost}", {all, restart});
+  table.add("/api/federation-links/state/down", {down});
+  table.add("/api/federation-links/{vhost}/state/down", {down});
+  table.add("/api/federation-links/vhost/{vhost}/{id}/{node}/restart", {restart});
+}
+
+}  // namespace coney::management

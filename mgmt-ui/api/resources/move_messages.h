@@ -1,0 +1,21 @@
+#pragma once
+// What requests have in common that take the ready messages of a queue elsewhere.
+
+#include "mgmt-ui/api/body/json_body.h"
+#include "mgmt-ui/api/browse/mover.h"
+#include "mgmt-ui/api/routing/call.h"
+
+namespace coney::management {
+
+// Why the caller may not; `queue` null: there is none.
+std::optional<Answer> check_move_source(const Call& call, const CatalogQueue* queue);
+
+struct MoveRequest {
+  Mover::Order order;
+  std::shared_ptr<const MessageFilter> filter;
+};
+// The query, and `count` and `dry_run` of the body, which gets the faults.
+MoveRequest read_move(const Call& call, JsonBody& body);
+Reply start_move(Call& call, QueueId source, const MoveRequest& request, const Mover::Route& route);
+
+}  // namespace coney::management

@@ -1,0 +1,164 @@
+#include <fmt/format.h>
+
+#include "mgmt-ui/cli/command/listing.h"
+#include "mgmt-ui/cli/commands/commands.h"
+
+// Shovels and federation links, of all nodes.
+
+namespace coney::cli::bridges {
+
+namespace json = boost::json;
+
+namespace {
+
+struct Field {
+  const char* column;
+  const char* of_api = column;
+};
+
+Outcome status_table(Context& context, const std::string& path,
+                     std::initializer_list<Field> fields) {
+  auto rows = context.node.list(path);
+  if (!rows) return rows.error();
+  Table table;
+  for (const Field& field : fields) table.columns.emplace_back(field.column);
+  for (const json::object& row : *rows) {
+    json::object& shown = table.rows.emplace_back();
+    for (const Field& field : fields)
+      shown[field.column] = row.contains(field.of_api) ? row.at(field.of_api) : "";
+  }
+  return table;
+}
+
+Outcome shovel_status(Context& context) {
+  return status_table(context, "/api/shovels",
+                      {{"name"},
+                       {"type"},
+                       {"state"},
+                       {"source", "src_uri"},
+                       {"destination", "dest_uri"},
+                       {"vhost"},
+                       {"last_changed", "timestamp"},
+                       {"termination_reason", "reason"},
+                       {"source_protocol", "src_protocol"},
+                       {"source_queue", "src_queue"},
+                       {"source_exchange", "src_exchange"},
+                       {"source_exchange_key", "src_exchange_key"},
+                       {"destination_protocol", "dest_protocol"},
+                       {"destination_queue", "dest_queue"},
+                       {"destination_exchange", "dest_exchange"},
+                       {"destination_exchange_key", "dest_exchange_key"},
+                       {"pending"},
+                       {"remaining"},
+                       {"remaining_unacked"},
+                       {"forwarded"},
+                       {"node"}});
+}
+
+Outcome federation_status(Context& context) {
+  return status_table(context,
+                      context.arguments.has("only-down") ? "/api/federation-links/state/down"
+                                                         : "/api/federation-links",
+                      {{"id"},
+                       {"type"},
+                       {"status"},
+                       {"vhost"},
+                       {"exchange"},
+                       {"queue"},
+                       {"upstream"},
+                       {"upstream_exchange"},
+                       {"upstream_queue"},
+                       {"uri"},
+                       {"last_changed", "timestamp"},
+                       {"error"},
+                       {"node"}});
+}
+
+Outcome remove_at_shovel(Context& context, const char* below) {
+  const auto found = context.node.remove(
+      api_path({"shovels", "vhost", context.vhost(), context.argument(0)}) + below);
+  if (!found) return found.error();
+  if (*found) return Done{};
+  return error(ExitCode::kUnavailable,
+               fmt::format("Shovel with the given name was not found on the target node '{}' and / "
+                           "or virtual host '{}'",
+                           node_name(context), context.vhost()));
+}
+
+Outcome restart_link(Context& context) {
+  auto links = context.node.list("/api/federation-links");
+  if (!links) return links.error();
+  for (json::object& link : *links) {
+    if (link["id"] != json::string(context.argument(0)) || !link["vhost"].is_string() ||
+        !link["node"].is_string())
+      continue;
+    const auto found =
+        context.node.remove(api_path({"federation-links", "vhost", link["vhost"].get_string(),
+                                      context.argument(0), link["node"].get_string(), "restart"}));
+    if (!found) return found.error();
+    if (*found) return Done{};
+  }
+  return error(ExitCode::kUnavailable, "Link with the given ID was not found");
+}
+
+constexpr Option kOnlyDown[] = {{"only-down", 0, Option::Kind::kFlag}};
+constexpr Option kForce[] = {{"force", 0, Option::Kind::kFlag}};
+
+constexpr Command kCommands[] = {
+    {.name = "shovel_status",
+     .help = "Says how each shovel is",
+     .run = shovel_status,
+     .announce =
+         [](const Context& context) { return "Shovel status on node " + node_name(context); }},
+    {.name = "restart_shovel",
+     .usage = "[--vhost <vhost>] <name>",
+     .help = "Has a dynamic shovel connect anew",
+     .min_arguments = 1,
+     .max_arguments = 1,
+     .run = [](Context& context) { return remove_at_shovel(context, "/restart"); },
+     .announce =
+         [](const Context& context) {
+           return fmt::format("Restarting dynamic Shovel {} in virtual host {} on node {}",
+                              context.argument(0), context.vhost(), node_name(context));
+         }},
+    {.name = "delete_shovel",
+     .usage = "[--vhost <vhost>] [--force] <name>",
+     .help = "Deletes a dynamic shovel",
+     .min_arguments = 1,
+     .max_arguments = 1,
+     .run = [](Context& context) { return remove_at_shovel(context, ""); },
+     .announce =
+         [](const Context& context) {
+           return fmt::format("Deleting shovel {} in vhost {}", context.argument(0),
+                              context.vhost());
+         },
+     .options = kForce},
+    {.name = "federation_status",
+     .usage = "[--only-down]",
+     .help = "Says how each federation link is",
+     .run = federation_status,
+     .announce =
+         [](const Context& context) {
+           return "Listing federation links on node " + node_name(context) + "...";
+         },
+     .options = kOnlyDown},
+    {.name = "restart_federation_link",
+     .usage = "<link_id>",
+     .help = "Has a federation link connect anew",
+     .min_arguments = 1,
+     .max_arguments = 1,
+     .run = restart_link,
+     .announce =
+         [](const Context& context) {
+           return fmt::format("Restarting federation link {} on node {}", context.argument(0),
+                              node_name(context));
+         }},
+};
+
+}  // namespace
+
+}  // namespace coney::cli::bridges
+
+std::span<const coney::cli::Command> coney::cli::bridge_commands() {
+  return bridges::kCommands;
+}
