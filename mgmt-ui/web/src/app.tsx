@@ -16,6 +16,7 @@ import { Exchanges } from './pages/exchanges';
 import { Limits } from './pages/limits';
 import { Logs } from './pages/logs';
 import { Messages, MessagesPage } from './pages/messages';
+import { MovingIn } from './pages/moving_in';
 import { NodePage, Nodes } from './pages/nodes';
 import { Now } from './pages/now';
 import { Overview } from './pages/overview';
@@ -23,6 +24,7 @@ import { Parameters } from './pages/parameters';
 import { Policies } from './pages/policies';
 import { QueuePage } from './pages/queue';
 import { Queues } from './pages/queues';
+import { Shovels } from './pages/shovels';
 import { Streams } from './pages/streams';
 import { UserPage } from './pages/user';
 import { Users } from './pages/users';
@@ -91,6 +93,7 @@ const kPlaces: Place[] = [
     page: ({ path }) =>
       path[1] && path[2] ? <MessagesPage key={path.join('/')} vhost={path[1]} name={path[2]} /> : <Messages />,
   },
+  { id: 'shovels', label: 'Shovels', group: 'Messages', allowed: isMonitoring, page: () => <Shovels /> },
   {
     id: 'nodes',
     label: 'Nodes',
@@ -124,6 +127,7 @@ const kPlaces: Place[] = [
   { id: 'limits', label: 'Limits', group: 'Admin', allowed: isAdministrator, page: () => <Limits /> },
   { id: 'parameters', label: 'Parameters', group: 'Admin', allowed: isPolicymaker, page: () => <Parameters /> },
   { id: 'definitions', label: 'Definitions', group: 'Admin', allowed: isAdministrator, page: () => <Definitions /> },
+  { id: 'moving', label: 'Move in', group: 'Admin', allowed: isAdministrator, page: () => <MovingIn /> },
 ];
 
 // How many things need attention, beside the page that shows them.

@@ -123,8 +123,43 @@ export interface Queue {
   readers?: Record<string, number>;
 }
 
+// The broker keeps it for an exchange; it has no consumers.
+export const isOfExchange = (queue: { name: string }): boolean => /^amq\.(delayed|deduplicated|history)\./.test(queue.name);
+
+export interface Shovel {
+  name: string;
+  vhost?: string; // a static one has none
+  node: string;
+  state: string;
+  blocked_status?: string;
+  reason?: string;
+  src_uri?: string;
+  src_queue?: string;
+  src_exchange?: string;
+  dest_uri?: string;
+  dest_queue?: string;
+  dest_exchange?: string;
+  forwarded?: number;
+  pending?: number;
+}
+
+export interface FederationLink {
+  id: string;
+  vhost: string;
+  node: string;
+  type: string;
+  exchange?: string;
+  queue?: string;
+  upstream: string;
+  uri: string;
+  status: string;
+  error?: string;
+  forwarded: number;
+}
+
 export interface Exchange {
   name: string;
+  messages_delayed?: number;
   vhost: string;
   type: string;
   durable: boolean;

@@ -1,6 +1,6 @@
 // What is wrong with a queue: who should read it and does not, and what dies in it. Pure.
 
-import { numberOf, type Queue, rateOf, settingOf, type UnackedMessage } from '../api/types';
+import { isOfExchange, numberOf, type Queue, rateOf, settingOf, type UnackedMessage } from '../api/types';
 import { link } from '../route/route';
 import { count, duration, plural, rate, text } from '../ui/value';
 import { howToSpeedUp, isSilent } from './consumers_pace';
@@ -121,7 +121,7 @@ export function queueFindings(one: ReadQueue): Finding[] {
     return [findingOf(queue, { kind: `queue ${queue.state}`, tone: 'bad', weight: 800, title: `Queue ${nameOf(queue)} is ${queue.state}`, many: (n) => `${n} queues are ${queue.state}`,
       reason: ['Its messages cannot be reached.'], fix: 'Look at the log of the node that it lives on.' })];
   }
-  if (queue.type === 'stream') return [];
+  if (queue.type === 'stream' || isOfExchange(queue)) return [];
   const reading = ofReading(one);
   const deaths = deathsOf(queue);
   if (!deaths.length) return reading ? [findingOf(queue, reading)] : [];

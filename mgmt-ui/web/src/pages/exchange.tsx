@@ -13,6 +13,7 @@ import { Empty, Facts, Panel, Table, YesNo } from '../ui/status';
 import { Tabs } from '../ui/tabs';
 import { count, plural, rate } from '../ui/value';
 import { AddBinding, BindingsTable } from './bindings';
+import { DelayedMessages, delayQueueOf } from './delayed';
 import { EffectiveArguments } from './effective_arguments';
 import { Figures } from './figures';
 import { exchangeTitle } from './links';
@@ -146,6 +147,9 @@ export function ExchangePage(props: { vhost: string; name: string }) {
                 ...(isDefault
                   ? []
                   : [{ id: 'bindings', label: 'Bindings', count: bindings, body: () => <Bindings exchange={exchange} from={from.data} to={to.data} /> }]),
+                ...(exchange.messages_delayed !== undefined && may('read', vhost, delayQueueOf(exchange))
+                  ? [{ id: 'delayed', label: 'Delayed', count: exchange.messages_delayed, body: () => <DelayedMessages exchange={exchange} /> }]
+                  : []),
                 ...(may('write', vhost, name) && !exchange.internal
                   ? [{ id: 'publish', label: 'Publish', body: () => <Panel title="Publish"><PublishMessage vhost={vhost} exchange={name} /></Panel> }]
                   : []),

@@ -13,7 +13,7 @@ import { DialogButton } from '../ui/dialog';
 import { ActionForm } from '../ui/form';
 import { Badge, Empty, Failure, type Tone } from '../ui/status';
 import { say } from '../ui/toast';
-import { bytes, count, duration, plural } from '../ui/value';
+import { bytes, count, duration, plural, time } from '../ui/value';
 import { ChannelLink, exchangeTitle } from './links';
 import { FilterForm, filterQuery, isFiltered, type MessageFilter, useMessageFilter } from './message_filter';
 import { MessageView, saveBody } from './message_view';
@@ -25,6 +25,11 @@ const kTones: Record<BrowsedMessage['state'], Tone> = { ready: 'good', unacked: 
 const kWords: Record<BrowsedMessage['state'], string> = { ready: 'ready', unacked: 'with a consumer', delayed: 'delayed', dead: 'dead letter on its way' };
 
 const ageOf = (message: BrowsedMessage) => (message.age === null ? '–' : duration(message.age * 1000));
+
+function MessageState({ queue, message }: { queue: string; message: BrowsedMessage }) {
+  const due = queue.startsWith('amq.delayed.') && (message.properties as { headers?: Record<string, unknown> }).headers?.['x-delayed-until'];
+  return typeof due === 'number' ? <Badge tone="info">due {time(due)}</Badge> : <Badge tone={kTones[message.state]}>{kWords[message.state]}</Badge>;
+}
 
 export const browsePath = (vhost: string, queue: string): string => '/coney/queues' + path(vhost, queue) + '/browse';
 
@@ -79,7 +84,7 @@ function Opened(props: { vhost: string; queue: string; message: BrowsedMessage }
         title={`Message ${message.position}`}
         message={shown}
         save={() => void save()}
-        badges={<Badge tone={kTones[shown.state]}>{kWords[shown.state]}</Badge>}
+        badges={<MessageState queue={props.queue} message={shown} />}
         facts={[
           ['age', ageOf(shown)],
           ['deliveries', count(shown.delivery_count)],
@@ -129,7 +134,7 @@ function Rows(props: { vhost: string; queue: string; rows: BrowsedMessage[] }) {
                 </button>
               </td>
               <td>
-                <Badge tone={kTones[message.state]}>{kWords[message.state]}</Badge>
+                <MessageState queue={props.queue} message={message} />
                 {message.redelivered && <Badge tone="warn">redelivered</Badge>}
               </td>
               <td class="number">{ageOf(message)}</td>

@@ -11,7 +11,7 @@ import { Failure } from '../ui/status';
 import { bytes, plural } from '../ui/value';
 import { exchangeSegment } from '../route/route';
 
-interface Moved {
+export interface Moved {
   matched: number;
   bytes: number;
   moved: number;
@@ -24,7 +24,13 @@ interface Moved {
 
 type Destination = { destination_queue: string } | { exchange: string; routing_key?: string };
 
-const kBatch = 1_000; // messages that one request moves
+export interface Batch {
+  count?: number;
+  dry_run?: boolean;
+  from?: string | null;
+}
+
+export const kBatch = 1_000; // messages that one request moves
 
 const kStops: Record<string, string> = {
   rejected: 'The destination takes no more: it is full, or it refuses.',
@@ -35,7 +41,7 @@ const kStops: Record<string, string> = {
   access_refused: 'You may not publish there any more.',
 };
 
-function moveAction(queue: Queue, destination: Destination, more: { count?: number; dry_run?: boolean; from?: string | null }): Action {
+function moveAction(queue: Queue, destination: Destination, more: Batch): Action {
   const { from, ...rest } = more;
   const isQueue = 'destination_queue' in destination;
   const names = isQueue ? [queue.name, destination.destination_queue] : [queue.name];
@@ -50,7 +56,7 @@ function moveAction(queue: Queue, destination: Destination, more: { count?: numb
 const kNothing = { moved: 0, unroutable: 0, rejected: 0, left_meanwhile: 0 };
 
 // Goes on until all have been looked at, something stops it, or it is left.
-function Moving(props: { queue: Queue; destination: Destination; first: Moved; matched: number; most: number; close: () => void }) {
+export function Moving(props: { next: (batch: Batch) => Action; verb: string; first: Moved; matched: number; most: number; close: () => void }) {
   const [sum, setSum] = useState(kNothing);
   const [end, setEnd] = useState<string>();
   const [error, setError] = useState<ApiError>();
@@ -65,7 +71,7 @@ function Moving(props: { queue: Queue; destination: Destination; first: Moved; m
         if (answer.next === null || total.moved >= props.most) return 'Done.';
         if (isLeft.current) return 'Stopped.';
         const count = Math.min(kBatch, props.most - total.moved);
-        answer = await request<Moved>(moveAction(props.queue, props.destination, { count, from: answer.next }));
+        answer = await request<Moved>(props.next({ count, from: answer.next }));
       }
     };
     run().then(setEnd, (failure: unknown) => setError(failure instanceof ApiError ? failure : new ApiError(0, String(failure)))).finally(refreshAll);
@@ -75,7 +81,7 @@ function Moving(props: { queue: Queue; destination: Destination; first: Moved; m
   return (
     <div>
       <p role="status">
-        <strong>{plural(sum.moved, 'message')}</strong> of {plural(Math.min(props.matched, props.most), 'message')} moved. {end}
+        <strong>{plural(sum.moved, 'message')}</strong> of {plural(Math.min(props.matched, props.most), 'message')} {props.verb}. {end}
       </p>
       {sum.unroutable > 0 && <p class="muted">{plural(sum.unroutable, 'message fits no binding and stays', 'messages fit no binding and stay')}.</p>}
       {sum.rejected > 0 && <p class="muted">{plural(sum.rejected, 'message was refused and stays', 'messages were refused and stay')}.</p>}
@@ -102,7 +108,7 @@ export function MoveForm(props: { queue: Queue; close: () => void }) {
   const destination: Destination =
     kind === 'queue' ? { destination_queue: name } : { exchange: name === exchangeSegment('') ? '' : name, ...(key && { routing_key: key }) };
   const most = some ? Number(some) : Infinity;
-  if (first && found) return <Moving queue={queue} destination={destination} first={first} matched={found.matched} most={most} close={close} />;
+  if (first && found) return <Moving next={(batch) => moveAction(queue, destination, batch)} verb="moved" first={first} matched={found.matched} most={most} close={close} />;
   if (found) {
     const all = moveAction(queue, destination, some ? { count: most } : {});
     const goes = (found.next === null ? '' : 'at least ') + plural(Math.min(found.matched, most), 'message');

@@ -27,6 +27,7 @@ const kTones: Record<string, Tone> = {
   stopped: 'bad',
   crashed: 'bad',
   terminated: 'bad',
+  error: 'bad',
   paused: 'warn',
 };
 

@@ -1,0 +1,83 @@
+// Leads through the move from a RabbitMQ, as docs/moving.md does. A queue has one shovel at most: two
+// that face each other would pass the same messages round.
+
+import { useState } from 'preact/hooks';
+import { path } from '../api/client';
+import { useLive } from '../api/live';
+import { isOfExchange, type Queue, type Shovel } from '../api/types';
+import { link } from '../route/route';
+import { DialogButton } from '../ui/dialog';
+import { TextField } from '../ui/form';
+import { Heading, Panel } from '../ui/status';
+import { ServerTable } from '../ui/table';
+import { count } from '../ui/value';
+import { QueueLink } from './links';
+import { ShovelForm } from './shovel_form';
+import { ShovelActions, shovelState } from './shovels';
+
+const nameOf = (queue: Queue) => `move ${queue.name}`;
+const kBroker = /^(amqps?:\/\/[^/?]+)[^?]*(.*)$/;
+
+function Start({ queue, broker }: { queue: Queue; broker: string }) {
+  const parts = kBroker.exec(broker.trim());
+  if (!parts || queue.exclusive || queue.type === 'stream' || isOfExchange(queue)) return null;
+  const uri = `${parts[1]}${path(queue.vhost)}${parts[2]}`;
+  const draft = { vhost: queue.vhost, name: nameOf(queue), queue: queue.name };
+  return (
+    <>
+      <DialogButton label="Fetch" title="Fetch from RabbitMQ" tone="small">{(close) => <ShovelForm draft={{ ...draft, from: uri }} close={close} />}</DialogButton>
+      <DialogButton label="Send back" title="Send to RabbitMQ" tone="small">{(close) => <ShovelForm draft={{ ...draft, to: uri }} close={close} />}</DialogButton>
+    </>
+  );
+}
+
+function QueuesToMove({ broker }: { broker: string }) {
+  const shovels = useLive<Shovel[]>('/shovels').data ?? [];
+  const ofShovel = (cell: (shovel: Shovel) => preact.ComponentChildren) => (queue: Queue) => {
+    const shovel = shovels.find((one) => one.vhost === queue.vhost && one.name === nameOf(queue));
+    return shovel && cell(shovel);
+  };
+  const actions = ofShovel((shovel) => <ShovelActions shovel={shovel} />);
+  return (
+    <ServerTable<Queue> name="moving" label="queues" path="/queues" sort="name" rowKey={(queue) => `${queue.vhost}\n${queue.name}`}
+      empty="There are no queues yet: import the definitions first."
+      columns={[
+        { id: 'vhost', label: 'Virtual host', sort: 'vhost', cell: (queue) => queue.vhost },
+        { id: 'name', label: 'Queue', sort: 'name', cell: (queue) => <QueueLink vhost={queue.vhost} name={queue.name} /> },
+        { id: 'consumers', label: 'Consumers here', sort: 'consumers', number: true, cell: (queue) => count(queue.consumers) },
+        { id: 'shovel', label: 'Shovel', cell: ofShovel(shovelState) },
+        { id: 'way', label: 'Way', cell: ofShovel((one) => one.src_uri && (kBroker.test(one.src_uri) ? 'from RabbitMQ' : 'to RabbitMQ')) },
+        { id: 'moved', label: 'Moved', number: true, cell: ofShovel((one) => count(one.forwarded)) },
+        { id: 'actions', label: '', cell: (queue) => actions(queue) ?? <Start queue={queue} broker={broker} /> },
+      ]} />
+  );
+}
+
+export function MovingIn() {
+  const [broker, setBroker] = useState('');
+  return (
+    <>
+      <Heading title="Move from RabbitMQ" />
+      <Panel title="1. Definitions">
+        <p>
+          Run <code>rabbitmqctl export_definitions definitions.json</code> there. Shovels and federation in that file begin to run here at
+          once: take out those that should not. Then import it.
+        </p>
+        <a href={link(['definitions'])}>Import definitions</a>
+      </Panel>
+      <Panel title="2. Shovels">
+        <p>Messages go to where a queue&apos;s consumers are: fetch them when these are here, send them back while these are still there.</p>
+        <div class="fields">
+          <TextField label="Address of RabbitMQ" value={broker} set={setBroker} hint="amqp://user:password@host:5672" wide />
+        </div>
+        <QueuesToMove broker={broker} />
+      </Panel>
+      <Panel title="3. Clients">
+        <p>
+          Point them here, application by application. When a queue&apos;s consumers move, delete its shovel and fetch. When RabbitMQ has no
+          clients and no messages left, delete all shovels and stop it.
+        </p>
+      </Panel>
+    </>
+  );
+}
