@@ -23,7 +23,7 @@ class Balancer:
     def start(self):
         self.thread.start()
         serving = asyncio.start_server(self._serve, "localhost", self.port)
-        asyncio.run_coroutine_threadsafe(serving, self.loop).result(10)
+        self.server = asyncio.run_coroutine_threadsafe(serving, self.loop).result(10)
 
     def __enter__(self):
         self.start()
@@ -36,9 +36,11 @@ class Balancer:
         asyncio.run_coroutine_threadsafe(self._drop_connections(), self.loop).result(10)
 
     def stop(self):
+        self.loop.call_soon_threadsafe(self.server.close)
         self.drop_connections()
         self.loop.call_soon_threadsafe(self.loop.stop)
         self.thread.join()
+        self.loop.close()
 
     @staticmethod
     async def _drop_connections():
