@@ -2,17 +2,6 @@
 
 namespace amqp {
 
-Result<ContentHeader> decode_content_header(std::string_view payload) {
-  Decoder decoder(payload);
-  ContentHeader header;
-  header.class_id = decoder.u16();
-  header.weight = decoder.u16();
-  header.body_size = decoder.u64();
-  header.properties = decoder.rest();
-  if (!decoder.ok() || header.properties.size() < 2) return DecodeError::kTruncated;
-  return header;
-}
-
 Result<PropertyList> PropertyList::decode(std::string_view bytes) {
   PropertyList list;
   Decoder decoder(bytes);

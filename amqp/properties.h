@@ -44,7 +44,13 @@ inline constexpr std::size_t kContentHeaderSize = 12;  // bytes in front of `pro
 
 // kTruncated when the payload has not even the fixed part and the flags. The properties are not
 // looked at: PropertyList::decode does that.
-Result<ContentHeader> decode_content_header(std::string_view payload);
+inline Result<ContentHeader> decode_content_header(std::string_view payload) {
+  if (payload.size() < kContentHeaderSize + 2) return DecodeError::kTruncated;
+  return ContentHeader{.class_id = wire::load<std::uint16_t>(payload.data()),
+                       .weight = wire::load<std::uint16_t>(payload.data() + 2),
+                       .body_size = wire::load<std::uint64_t>(payload.data() + 4),
+                       .properties = payload.substr(kContentHeaderSize)};
+}
 
 // All properties of a message; absent ones are nullopt. Views into the bytes given to decode().
 struct PropertyList {

@@ -35,9 +35,29 @@ char* store(char* to, T value) {
   return to + sizeof value;
 }
 
-inline char* store_bytes(char* to, std::string_view bytes) {
-  std::memcpy(to, bytes.data(), bytes.size());
-  return to + bytes.size();
+// Most fields are so short that a call would take longer than the copy: their first and their last
+// bytes are all of them.
+[[gnu::always_inline]] inline char* store_bytes(char* to, std::string_view bytes) {
+  const char* const from = bytes.data();
+  const std::size_t size = bytes.size();
+  const auto both_ends = [&](std::size_t each) __attribute__((always_inline)) {
+    std::memcpy(to, from, each);
+    std::memcpy(to + size - each, from + size - each, each);
+  };
+  if (size > 32) {
+    std::memcpy(to, from, size);
+  } else if (size >= 16) {
+    both_ends(16);
+  } else if (size >= 8) {
+    both_ends(8);
+  } else if (size >= 4) {
+    both_ends(4);
+  } else if (size >= 2) {
+    both_ends(2);
+  } else if (size == 1) {
+    *to = *from;
+  }
+  return to + size;
 }
 
 // REQUIRES: text.size() <= 255.

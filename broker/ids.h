@@ -68,6 +68,11 @@ struct PublishId {
   ChannelNumber channel = 0;
   PublishSequence sequence = 0;
   friend bool operator==(const PublishId&, const PublishId&) = default;
+
+  // Of the message that is published so many later.
+  PublishId after(std::uint64_t count) const {
+    return {connection, channel, sequence == 0 ? 0 : sequence + count};
+  }
 };
 
 using ConsumerNumber = std::uint32_t;  // the channel's own number of a consumer

@@ -109,11 +109,11 @@ void AcknowledgementTimeouts::cancel(const std::vector<ConsumerNumber>& overdue)
     client_.send(amqp::BasicCancel{.consumer_tag = consumer.tag, .no_wait = true});
     client_.shard().tell(consumer.queue, CancelCall{consumer.key});
   }
-  std::vector<Unacked> taken;
+  UnackedRuns taken;
   unacked_.visit(0, [&](DeliveryTag tag, const Unacked& unacked) {
     const Consumer* consumer = consumers_.find(unacked.consumer);
     if (!unacked.in_transaction && consumer && consumer->overdue) {
-      taken.push_back(unacked_.take_overdue(tag));
+      taken.add(unacked_.take_overdue(tag));
     }
   });
   for (ConsumerNumber number : overdue) consumers_.remove(number);

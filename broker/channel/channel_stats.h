@@ -19,13 +19,14 @@ class ChannelStats {
   explicit ChannelStats(ChannelClient& client) : client_(client) {}
 
   // ---- messages of the client ----
-  // One was published to the exchange, and from there to so many queues.
-  void published(const std::shared_ptr<ExchangeCounters>& exchange, std::size_t queues) {
-    ++counters_.publish;
+  // Some were published to the exchange, and from there to so many queues.
+  void published(const std::shared_ptr<ExchangeCounters>& exchange, std::size_t queues,
+                 std::uint64_t count) {
+    counters_.publish += count;
     if (exchange->publish_in == exchange->told_in) [[unlikely]]
       announce(exchange);
-    ++exchange->publish_in;
-    exchange->publish_out += queues;
+    exchange->publish_in += count;
+    exchange->publish_out += queues * count;
   }
   // Which way those have gone that were published since the last call.
   void published_by(const std::shared_ptr<ExchangeCounters>& exchange,
@@ -34,9 +35,9 @@ class ChannelStats {
   void unroutable(const Message& message, bool returned);
 
   // ---- messages for the client ----
-  void delivered(QueueId queue, bool no_ack, bool redelivered) {
-    counters_.deliveries.delivered(no_ack, redelivered);
-    traffic().of(queue).delivered(no_ack, redelivered);
+  void delivered(QueueId queue, bool no_ack, bool redelivered, std::uint64_t count) {
+    counters_.deliveries.delivered(no_ack, redelivered, count);
+    traffic().of(queue).delivered(no_ack, redelivered, count);
   }
   void got(QueueId queue, bool no_ack, bool redelivered) {
     counters_.deliveries.got(no_ack, redelivered);
@@ -46,9 +47,9 @@ class ChannelStats {
     ++counters_.deliveries.get_empty;
     ++traffic().of(queue).get_empty;
   }
-  void acknowledged(QueueId queue) {
-    ++counters_.deliveries.ack;
-    ++traffic().of(queue).ack;
+  void acknowledged(QueueId queue, std::uint64_t count) {
+    counters_.deliveries.ack += count;
+    traffic().of(queue).ack += count;
   }
 
   // ---- telling ----

@@ -23,7 +23,7 @@ void publish_trace(ChannelClient& client, const MessageRef& trace) {
   std::vector<QueueId> queues;
   client.catalog().route(vhost, *exchange, {.keys = {&key, 1}}, queues);
   for (QueueId queue : queues) {
-    client.shard().post(queue.shard, PublishMail{.queue = queue, .message = trace});
+    client.shard().post(queue.shard, PublishMail{.queue = queue, .messages = trace});
   }
 }
 

@@ -16,21 +16,21 @@ namespace coney {
 
 class ConfirmTracker {
  public:
-  // The next publish; `answers` are to come for it, 0: it is settled already.
-  PublishSequence publish(std::uint32_t answers) {
-    accepted_ += answers == 0 ? 1 : 0;
-    if (answers == 0 && open_.empty() && nacks_ == 0) {
-      open_.skip();
-      return contiguous_ = ++last_;
-    }
-    if (answers == 0) {
-      open_.skip();
-      single_.push_back({++last_, true});
+  // The next publishes; `answers` are to come for each, 0: they are settled already. Returns the
+  // first.
+  PublishSequence publish(std::uint32_t answers, std::uint32_t count = 1) {
+    const PublishSequence first = last_ + 1;
+    last_ += count;
+    if (answers != 0)
+      return open_.append(count, [answers](std::size_t) { return Open{answers, true}; }) + 1;
+    accepted_ += count;
+    open_.skip_to(last_);
+    if (open_.empty() && nacks_ == 0) {
+      contiguous_ = last_;
     } else {
-      open_.push_back({answers, true});
-      ++last_;
+      for (PublishSequence each = first; each <= last_; ++each) single_.push_back({each, true});
     }
-    return last_;
+    return first;
   }
   PublishSequence last() const { return last_; }
   // Were all answers to it there? REQUIRES: it was published.
@@ -54,6 +54,19 @@ class ConfirmTracker {
       if (contiguous_ >= sequence) return;
     }
     single_.push_back({sequence, all_accepted});
+  }
+
+  // The same for all in [first, end). Mostly they are the oldest, and it is their last answer.
+  void settle(PublishSequence first, PublishSequence end, bool accepted) {
+    if (accepted && nacks_ == 0 && first == contiguous_ + 1) {
+      const PublishSequence done = open_.erase_while(contiguous_, end - 1, [](const Open& open) {
+        return open.answers == 1 && open.accepted;
+      });
+      accepted_ += done - contiguous_;
+      contiguous_ = open_.next(done);
+      first = done + 1;
+    }
+    for (; first < end; ++first) settle(first, accepted);
   }
 
   bool pending() const { return contiguous_ != told_ || !single_.empty(); }

@@ -312,6 +312,7 @@ void Consumers::resume_all() {
 
 bool Consumers::hold_back(const Consumer& consumer, DeliverMail& mail) {
   if (consumer.no_ack || consumer.stream || !limit_->active()) return false;
+  assert(mail.messages.size() == 1);
   if (mail.limited) return false;
   mail.limited = held_.empty() && limit_->take();
   if (mail.limited) return false;

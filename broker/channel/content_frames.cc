@@ -17,6 +17,25 @@ char* store_frame_end(char* to) {
   return to;
 }
 
+char* store_frame(char* to, amqp::FrameType type, ChannelNumber channel, std::string_view payload) {
+  to = store_frame_start(to, type, channel, payload.size());
+  return store_frame_end(amqp::wire::store_bytes(to, payload));
+}
+
+struct DeliverMethod {
+  std::string_view prefix;
+  DeliveryTag tag;
+  bool redelivered;
+  std::string_view routing;
+
+  std::size_t size() const { return prefix.size() + sizeof tag + 1 + routing.size(); }
+  char* operator()(char* to) const {
+    to = amqp::wire::store(amqp::wire::store_bytes(to, prefix), tag);
+    *to++ = redelivered ? 1 : 0;
+    return amqp::wire::store_bytes(to, routing);
+  }
+};
+
 // In frames of at most `piece` bytes; what is large goes out by reference.
 void send_body(Connection& connection, ChannelNumber channel, const MessageRef& message,
                std::size_t piece) {
@@ -59,12 +78,8 @@ void send_frames(ChannelClient& client, std::size_t method_size, const MessageRe
     char* const start = output.reserve(front + inline_body);
     char* to = store_frame_start(start, amqp::FrameType::kMethod, channel, method_size);
     to = store_frame_end(store_method(to));
-    to = store_frame_start(to, amqp::FrameType::kHeader, channel, header.size());
-    to = store_frame_end(amqp::wire::store_bytes(to, header));
-    if (inline_body != 0) {
-      to = store_frame_start(to, amqp::FrameType::kBody, channel, body.size());
-      to = store_frame_end(amqp::wire::store_bytes(to, body));
-    }
+    to = store_frame(to, amqp::FrameType::kHeader, channel, header);
+    if (inline_body != 0) to = store_frame(to, amqp::FrameType::kBody, channel, body);
     output.commit(static_cast<std::size_t>(to - start));
     if (in_one) return connection.output_changed();
   }
@@ -88,16 +103,46 @@ std::string delivery_prefix(std::string_view consumer_tag) {
   return prefix;
 }
 
-void send_delivery(ChannelClient& client, std::string_view prefix, DeliveryTag tag,
-                   bool redelivered, const MessageRef& message, std::string_view header) {
-  const std::string_view routing = message->routing();
-  const std::size_t method_size = prefix.size() + 9 + routing.size();
-  send_frames(client, method_size, message, header, [&](char* to) {
-    to = amqp::wire::store_bytes(to, prefix);
-    to = amqp::wire::store(to, tag);
-    *to++ = redelivered ? 1 : 0;
-    return amqp::wire::store_bytes(to, routing);
-  });
+[[gnu::noinline]] void send_delivery(ChannelClient& client, std::string_view prefix,
+                                     DeliveryTag tag, bool redelivered, const MessageRef& message,
+                                     std::string_view header) {
+  const DeliverMethod method{prefix, tag, redelivered, message->routing()};
+  send_frames(client, method.size(), message, header, method);
+}
+
+// Small ones fit any client's frames, and are written back to back.
+[[gnu::flatten]] void send_deliveries(ChannelClient& client, std::string_view prefix,
+                                      DeliveryTag tag, bool redelivered,
+                                      std::span<const MessageRef> messages) {
+  const ChannelNumber channel = client.channel();
+  OutputBuffer& output = client.connection().output();
+  const std::size_t framing =
+      3 * amqp::kFrameOverhead + DeliverMethod{prefix, tag, false, {}}.size();
+  const auto size_of = [framing](const Message& message) {
+    return message.body().empty() ? SIZE_MAX : framing + message.bytes().size();
+  };
+  for (auto next = messages.begin(); next != messages.end();) {
+    if (size_of(**next) > amqp::kFrameMinSize) {
+      send_delivery(client, prefix, tag++, redelivered, *next, (*next)->header());
+      ++next;
+      continue;
+    }
+    const std::span<char> room = output.reserve_at_least(size_of(**next));
+    std::size_t used = 0;
+    for (; next != messages.end() &&
+           size_of(**next) <= std::min<std::size_t>(room.size() - used, amqp::kFrameMinSize);
+         ++next) {
+      const DeliverMethod method{prefix, tag++, redelivered, (*next)->routing()};
+      const std::string_view header = (*next)->header(), body = (*next)->body();
+      char* to =
+          store_frame_start(room.data() + used, amqp::FrameType::kMethod, channel, method.size());
+      to = store_frame(store_frame_end(method(to)), amqp::FrameType::kHeader, channel, header);
+      used = static_cast<std::size_t>(store_frame(to, amqp::FrameType::kBody, channel, body) -
+                                      room.data());
+    }
+    output.commit(used);
+  }
+  client.connection().output_changed();
 }
 
 }  // namespace coney

@@ -19,4 +19,8 @@ std::string delivery_prefix(std::string_view consumer_tag);
 void send_delivery(ChannelClient& client, std::string_view prefix, DeliveryTag tag,
                    bool redelivered, const MessageRef& message, std::string_view header);
 
+// The same of several with their own headers; `tag` is the first one's.
+void send_deliveries(ChannelClient& client, std::string_view prefix, DeliveryTag tag,
+                     bool redelivered, std::span<const MessageRef> messages);
+
 }  // namespace coney

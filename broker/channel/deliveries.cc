@@ -15,19 +15,30 @@ void Deliveries::deliver(DeliverMail& mail) {
   const Consumer* consumer = consumers_.find(mail.consumer.number);
   if (!consumer) {  // cancelled meanwhile
     if (mail.limited) consumers_.limit().give_back(1);
-    return client_.shard().settle({mail.queue, mail.position, 1, Settlement::kReturnUnseen});
+    return client_.shard().settle(unseen(mail));
   }
   const bool is_remote = node_of(mail.queue.shard) != NodeNumber{};
-  if (is_remote && consumers_.hold_back(*consumer, mail)) [[unlikely]]
+  if (!is_remote || !consumers_.limit().active()) return send(*consumer, mail);
+  for (std::uint32_t n = 0; n != mail.messages.size(); ++n) {
+    DeliverMail one = mail.one(n);
+    if (!consumers_.hold_back(*consumer, one)) send(*consumer, one);
+  }
+}
+
+void Deliveries::send(const Consumer& consumer, DeliverMail& mail) {
+  const std::uint32_t count = mail.messages.size();
+  stats_.delivered(mail.queue, consumer.no_ack, mail.redelivered, count);
+  const DeliveryTag tag = consumer.no_ack ? unacked_.skip(count) : remember(consumer, mail);
+  if (consumer.stream) return send_stream_message(consumer, tag, mail);
+  const std::span<MessageRef> messages = mail.messages.all();
+  if (mail.counts.acquired != 0) {
+    for (MessageRef& message : messages) message = counted_message(*message, mail.counts);
+  }
+  send_deliveries(client_, consumer.prefix, tag, mail.redelivered, messages);
+  if (!client_.catalog().tracing()) [[likely]]
     return;
-  stats_.delivered(mail.queue, consumer->no_ack, mail.redelivered);
-  const DeliveryTag tag = consumer->no_ack ? unacked_.skip() : remember(*consumer, mail);
-  if (consumer->stream) return send_stream_message(*consumer, tag, mail);
-  if (mail.counts.acquired != 0) mail.message = counted_message(*mail.message, mail.counts);
-  send_delivery(client_, consumer->prefix, tag, mail.redelivered, mail.message,
-                mail.message->header());
-  if (client_.catalog().tracing()) [[unlikely]]
-    trace_delivered(client_, *mail.message, consumer->queue_name, mail.redelivered);
+  for (const MessageRef& message : messages)
+    trace_delivered(client_, *message, consumer.queue_name, mail.redelivered);
 }
 
 void Deliveries::go_on() {
@@ -39,17 +50,19 @@ void Deliveries::go_on() {
                                                   const DeliverMail& mail) {
   ChannelLimit& limit = consumers_.limit();
   const bool late = limit.active() && !mail.limited;  // it was sent before there was a limit
-  if (late) limit.count(1);
+  if (late) limit.count(static_cast<std::int32_t>(mail.messages.size()));
   return unacked_.add({mail.queue, client_.shard().ticks(), mail.position, consumer.number,
-                       mail.limited || late, false, consumer.stream});
+                       mail.limited || late, false, consumer.stream},
+                      mail.messages.size());
 }
 
 void Deliveries::send_stream_message(const Consumer& consumer, DeliveryTag tag,
                                      const DeliverMail& mail) {
+  assert(mail.messages.size() == 1);
   consumer.reads_on_at(mail.position + 1);
   thread_local std::string header;
-  write_stream_header(header, mail.message->header(), mail.position);
-  send_delivery(client_, consumer.prefix, tag, false, mail.message, header);
+  write_stream_header(header, mail.messages.front()->header(), mail.position);
+  send_delivery(client_, consumer.prefix, tag, false, mail.messages.front(), header);
 }
 
 void Deliveries::deliver(const DirectReplyMail& mail) {

@@ -35,6 +35,7 @@ class Deliveries {
   void on(const amqp::BasicQos& qos);
 
  private:
+  void send(const Consumer& consumer, DeliverMail& mail);
   DeliveryTag remember(const Consumer& consumer, const DeliverMail& mail);
   void send_stream_message(const Consumer& consumer, DeliveryTag tag, const DeliverMail& mail);
   bool check_get(const CatalogQueue& queue);

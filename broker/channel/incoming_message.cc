@@ -30,6 +30,13 @@ ProtocolError no_body_before() {
                        "expected content body, got non content body frame instead");
 }
 
+bool are_plain(const amqp::PropertyList& list) {
+  if (list.user_id || list.expiration || list.reply_to == kDirectReplyQueue) return false;
+  if (!list.headers) return true;
+  const auto copies = read_carbon_copies(*list.headers);
+  return copies && copies->routing_keys.empty() && !copies->has_bcc;
+}
+
 }  // namespace
 
 void IncomingMessage::begin(std::string_view method, const amqp::BasicPublish& publish) {
@@ -69,7 +76,6 @@ ProtocolError IncomingMessage::header_error(std::string_view payload) const {
 // Decides the bytes under which the header is kept and takes memory for the message.
 void IncomingMessage::take_properties(const amqp::ContentHeader& header,
                                       std::string_view reply_address) {
-  flags_ = amqp::wire::load<std::uint16_t>(header.properties.data());
   // The same properties as last time (most publishers repeat theirs) need no second look.
   if (header.properties == properties_ && !header_.empty()) {
     amqp::wire::store(header_.data() + 4, header.body_size);
@@ -78,6 +84,7 @@ void IncomingMessage::take_properties(const amqp::ContentHeader& header,
     header_.clear();
     auto list = amqp::PropertyList::decode(properties_);
     malformed_ = !list || (list->headers && !amqp::inspect_table(*list->headers));
+    plain_ = !malformed_ && are_plain(*list);
     if (malformed_) return;
     persistent_ = list->delivery_mode == 2;
     header_ = kept_header(*list, header.body_size, reply_address);

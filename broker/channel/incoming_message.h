@@ -84,14 +84,9 @@ class IncomingMessage {
   bool oversized() const { return oversized_; }  // there is no message
   bool malformed() const { return malformed_; }  // its properties are; there is no message
   std::string_view properties() const { return properties_; }
-  // Nothing but exchange and routing key decides where it goes, and there is nothing to check.
-  bool is_plain() const {
-    using amqp::Property, amqp::has_property;
-    return !malformed_ && !has_property(flags_, Property::kHeaders) &&
-           !has_property(flags_, Property::kUserId) &&
-           !has_property(flags_, Property::kExpiration) &&
-           !has_property(flags_, Property::kReplyTo);
-  }
+  // Its properties name no further routing keys, and there is nothing to check about them.
+  bool is_plain() const { return plain_; }
+  bool persistent() const { return persistent_; }
   // REQUIRES: it has arrived, once; neither oversized() nor malformed().
   MessageRef take() {
     assert(!arriving() && builder_.active());
@@ -126,7 +121,7 @@ class IncomingMessage {
   bool oversized_ = false;
   bool malformed_ = false;
   bool persistent_ = false;
-  std::uint16_t flags_ = 0;
+  bool plain_ = false;
   MessageBuilder builder_;
   std::uint64_t missing_ = 0;  // body bytes to come
   std::uint64_t size_ = 0;

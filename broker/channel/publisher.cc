@@ -12,6 +12,30 @@
 
 namespace coney {
 
+namespace {
+
+// Many stay in the processor's cache; the connection's credit is looked at in between.
+std::size_t longest_run(std::size_t queues) {
+  constexpr std::size_t kMessages = 256, kCopies = 8192;
+  return queues * kMessages <= kCopies ? kMessages : kCopies / queues + 1;
+}
+
+// Frames that are the same as `frames`, the last message's, but for the bytes of the body need no
+// second look. Adds such messages from the beginning of `bytes`, and drops them there.
+void take_twins(std::string_view frames, std::string_view& bytes, MessageRun& run,
+                std::size_t most) {
+  const Message& last = *run.all().back();
+  const std::size_t size = last.body().size();
+  const std::string_view front = frames.substr(0, frames.size() - size - 1);
+  while (run.size() < most && bytes.size() >= frames.size() &&
+         bytes[frames.size() - 1] == frames.back() && bytes.starts_with(front)) {
+    run.add(MessageBuilder::like(last, {bytes.data() + front.size(), size}));
+    bytes.remove_prefix(frames.size());
+  }
+}
+
+}  // namespace
+
 std::size_t Publisher::take_run(std::string_view bytes, std::uint32_t max_payload) {
   const IncomingMessage::Rules rules{client_.shard().config().max_message_size,
                                      direct_replies_.address()};
@@ -27,23 +51,35 @@ std::size_t Publisher::take_run(std::string_view bytes, std::uint32_t max_payloa
     return read.frame.payload;
   };
   std::size_t taken = 0;
+  MessageRun run;
   while (!client_.closing() && client_.connection().takes_messages()) {
     const std::string_view method = next(amqp::FrameType::kMethod);
     if (method.empty()) break;
     const std::string_view header = next(amqp::FrameType::kHeader);
     if (!incoming_.take_whole(method, header, next(amqp::FrameType::kBody), rules)) break;
+    const std::string_view frames = bytes.substr(taken, bytes.size() - left.size() - taken);
+    if (goes_the_same_way() && !route_.queues.empty() && !uncommitted_.transactional) {
+      if (!run.empty() && run.front()->persistent() != incoming_.persistent()) end_run(run);
+      const std::size_t before = run.size(), most = longest_run(route_.queues.size());
+      if (before == 0) run.reserve(std::min(most, 1 + left.size() / frames.size()));
+      run.add(incoming_.take());
+      take_twins(frames, left, run, most);
+      client_.shard().counters().count_messages(incoming_.body_size(), run.size() - before);
+      if (run.size() == most) end_run(run);
+    } else {
+      end_run(run);
+      take_message();
+    }
     taken = bytes.size() - left.size();
-    take_message();
   }
+  end_run(run);
   return taken;
 }
 
 // ---- where it goes ----
 
 void Publisher::take_message() {
-  const bool goes_the_same_way =
-      route_.version == client_.catalog().version() && incoming_.is_plain();
-  if (!goes_the_same_way || incoming_.oversized()) return check_and_route();
+  if (!goes_the_same_way()) return check_and_route();
   dispatch(incoming_.take(), {});
 }
 
@@ -162,25 +198,33 @@ void Publisher::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
 // ---- on its way ----
 
 // The connection reads more slowly when queues or the disk cannot keep up.
-[[gnu::always_inline]] inline void Publisher::send(MessageRef&& message,
-                                                   const std::vector<QueueId>& queues) {
+void Publisher::send(MessageRun&& messages, const std::vector<QueueId>& queues) {
   Connection& connection = client_.connection();
   Shard& shard = connection.shard();
+  const std::uint32_t count = messages.size();
   const PublishId id{connection.id(), client_.channel(), wants_answers() ? last_sequence() + 1 : 0};
   const PublishProgress progress =
-      shard.publish(queues, std::move(message), id, client_.vhost_name());
+      shard.publish(queues, std::move(messages), id, client_.vhost_name());
   if (progress.mailed != 0) connection.mailed_publish(progress.mailed);
   if (progress.pace != Pace::kFree) connection.keep_pace(progress.pace);
   if (shard.storage().was_congested()) connection.wait_for_storage();
-  if (confirm_mode_) await_confirm(progress);
-  if (!uncommitted_.transactional) return;
-  ++committed_;
-  awaited_ += progress.answers;
+  if (confirm_mode_) await_confirms(progress.answers, count);
+  if (uncommitted_.transactional) {
+    committed_ += count;
+    awaited_ += std::uint64_t{progress.answers} * count;
+  }
+  for (const ConfirmMail& confirm : progress.at_once) settle(confirm);
+}
+
+void Publisher::end_run(MessageRun& run) {
+  if (run.empty()) return;
+  stats_.published(route_.exchange, route_.queues.size(), run.size());
+  send(std::exchange(run, {}), route_.queues);
 }
 
 void Publisher::dispatch(MessageRef&& message, Requesters requesters) {
-  stats_.published(route_.exchange, route_.queues.size());
-  client_.shard().counters().count_message(message->body().size());
+  stats_.published(route_.exchange, route_.queues.size(), 1);
+  client_.shard().counters().count_messages(message->body().size(), 1);
   if (uncommitted_.transactional) {
     uncommitted_.publishes.push_back({std::move(message),
                                       route_.queues,
@@ -199,13 +243,12 @@ void Publisher::publish(Uncommitted::Publish& work) {
   send_to_no_queue(work.message, work.requesters, work.mandatory);
 }
 
-void Publisher::await_confirm(const PublishProgress& progress) {
-  const PublishSequence sequence = confirms_.publish(progress.answers + (progress.refused ? 1 : 0));
+void Publisher::await_confirms(std::uint32_t answers, std::uint32_t count) {
+  const PublishSequence sequence = confirms_.publish(answers, count);
   if (watched_ == 0) {
     watched_ = sequence;
     watched_since_ = client_.shard().now();
   }
-  if (progress.refused) confirms_.settle(sequence, false);
 }
 
 void Publisher::send_to_no_queue(const MessageRef& message, Requesters requesters, bool mandatory) {
@@ -246,12 +289,12 @@ void Publisher::on(const amqp::ConfirmSelect& select) {
 
 void Publisher::settle(const ConfirmMail& mail) {
   const PublishSequence end = mail.first.sequence + mail.count;
-  for (auto at = std::max(mail.first.sequence, before_ + 1); at < end; ++at) {
-    if (uncommitted_.transactional) {
-      --awaited_;
-    } else {
-      confirms_.settle(at - before_, mail.accepted);
-    }
+  const PublishSequence first = std::max(mail.first.sequence, before_ + 1);
+  if (first >= end) return;
+  if (uncommitted_.transactional) {
+    awaited_ -= end - first;
+  } else {
+    confirms_.settle(first - before_, end - before_, mail.accepted);
   }
 }
 

@@ -49,7 +49,7 @@ class Publisher {
   }
   void on_body(std::string_view payload) { take_frame(incoming_.on_body(payload)); }
   // Takes the messages that `bytes` begin with, as long as each is three frames of this channel and
-  // repeats the last basic.publish; returns their size.
+  // repeats the last basic.publish; returns their size. Those that go the same way do so together.
   std::size_t take_run(std::string_view bytes, std::uint32_t max_payload);
   void forget_content() { incoming_.reset(); }
 
@@ -94,7 +94,12 @@ class Publisher {
       return fail(std::move(*error));
     if (!incoming_.arriving()) take_message();
   }
+  bool goes_the_same_way() {
+    return route_.version == client_.catalog().version() && incoming_.is_plain() &&
+           !incoming_.oversized();
+  }
   void take_message();
+  void end_run(MessageRun& run);
   void check_and_route();
   Exchange* find_exchange();
   bool check_properties(const amqp::PropertyList& list, std::vector<std::string_view>& keys);
@@ -103,9 +108,9 @@ class Publisher {
   void route(Exchange& exchange);
   void take_route(const std::shared_ptr<ExchangeCounters>& exchange);
   void dispatch(MessageRef&& message, Requesters requesters);
-  void send(MessageRef&& message, const std::vector<QueueId>& queues);
+  void send(MessageRun&& messages, const std::vector<QueueId>& queues);
   bool wants_answers() const { return confirm_mode_ || uncommitted_.transactional; }
-  void await_confirm(const PublishProgress& progress);
+  void await_confirms(std::uint32_t answers, std::uint32_t count);
   void send_to_no_queue(const MessageRef& message, Requesters requesters, bool mandatory);
   void send_direct_replies(const MessageRef& message, Requesters requesters);
   void return_unroutable(const MessageRef& message);

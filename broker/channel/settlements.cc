@@ -16,13 +16,12 @@ void Settlements::settle(DeliveryTag tag, bool multiple, Settlement settlement) 
   }
   if (uncommitted_.transactional) return settle_at_commit(tag, multiple, settlement);
   // Queues may deliver, and end in here again, while they are told.
-  std::vector<Unacked> settled = std::move(settled_);
-  settled.clear();
+  UnackedRuns settled = std::move(settled_);
+  settled.runs.clear();
   if (multiple) {
-    unacked_.visit(
-        tag, [&](DeliveryTag each, const Unacked&) { settled.push_back(unacked_.take(each)); });
+    unacked_.take_up_to(tag, settled);
   } else if (outstanding) {
-    settled.push_back(unacked_.take(tag));
+    settled.add(unacked_.take(tag));
   }
   tell_queues(settled, settlement);
   settled_ = std::move(settled);
@@ -38,9 +37,9 @@ void Settlements::settle_at_commit(DeliveryTag tag, bool multiple, Settlement se
 }
 
 void Settlements::requeue_all(Settlement how) {
-  std::vector<Unacked> settled;
+  UnackedRuns settled;
   unacked_.visit(0, [&](DeliveryTag each, const Unacked& delivery) {
-    if (!delivery.in_transaction) settled.push_back(unacked_.take(each));
+    if (!delivery.in_transaction) settled.add(unacked_.take(each));
   });
   tell_queues(settled, how);
 }
@@ -63,70 +62,35 @@ void Settlements::on(const amqp::BasicRecoverAsync& recover) {
 
 // ---- queues ----
 
-namespace {
-
-// Sends settled positions to their queues, consecutive ones of a queue as one. A queue is told when
-// more follow: what comes back together is in its order again before any of it is delivered.
-struct SettledRun {
-  Shard& shard;
-  Settlement settlement;
-  QueueId queue{};
-  QueuePosition first = 0;
-  std::uint64_t count = 0;
-
-  void add(const Unacked& unacked) {
-    if (count != 0 && unacked.queue == queue && unacked.position == first + count) {
-      ++count;
-      return;
+// A queue is told when more follow: what comes back together is in its order again before any of it
+// is delivered. Whatever became of the messages of a stream, they stay there.
+void Settlements::tell_queues(UnackedRuns& settled, Settlement settlement) {
+  auto& runs = settled.runs;
+  std::uint64_t limited = 0;
+  for (const auto& [first, count] : runs) {
+    limited += first.limited ? count : 0;
+    if (settlement == Settlement::kAcknowledge) stats_.acknowledged(first.queue, count);
+  }
+  if (limited != 0) consumers_.limit().give_back(static_cast<std::int32_t>(limited));
+  if (settlement != Settlement::kAcknowledge && runs.size() > 1) {
+    std::ranges::stable_sort(runs, {}, [](const UnackedRuns::Run& run) { return run.first.queue; });
+  }
+  std::uint64_t untold = 0;  // positions in front of this run, of other consumers
+  for (std::size_t at = 0; at != runs.size(); ++at) {
+    const auto& [first, count] = runs[at];
+    const bool more = at + 1 != runs.size() && runs[at + 1].first.queue == first.queue;
+    if (first.stream) {
+      const ConsumerKey consumer{client_.id().connection, client_.channel(), first.consumer};
+      client_.shard().give_credit({first.queue, consumer, count});
+    } else if (more && runs[at + 1].first.position == first.position + count) {
+      untold += count;
+    } else {
+      client_.shard().settle(
+          {first.queue, first.position - untold, untold + count, settlement, more});
+      untold = 0;
     }
-    flush(unacked.queue == queue);
-    queue = unacked.queue;
-    first = unacked.position;
-    count = 1;
   }
-  void flush(bool more) {
-    if (count != 0) shard.settle({queue, first, count, settlement, more});
-    count = 0;
-  }
-};
-
-}  // namespace
-
-void Settlements::tell_queues(std::vector<Unacked>& settled, Settlement settlement) {
-  std::int32_t limited = 0;
-  bool streams = false;
-  for (const Unacked& unacked : settled) {
-    limited += unacked.limited ? 1 : 0;
-    streams = streams || unacked.stream;
-  }
-  if (limited != 0) consumers_.limit().give_back(limited);
-  if (settlement == Settlement::kAcknowledge) {
-    for (const Unacked& unacked : settled) stats_.acknowledged(unacked.queue);
-  } else if (settled.size() > 1) {
-    std::stable_sort(settled.begin(), settled.end(),
-                     [](const Unacked& a, const Unacked& b) { return a.queue < b.queue; });
-  }
-  SettledRun run{client_.shard(), settlement};
-  for (const Unacked& unacked : settled) {
-    if (!unacked.stream) run.add(unacked);
-  }
-  run.flush(false);
-  if (streams) give_credit(settled);
   if (limited != 0 && consumers_.limit().take_starved()) consumers_.resume_all();
-}
-
-// So many of one consumer after the other; whatever became of them, they stay in the stream.
-void Settlements::give_credit(const std::vector<Unacked>& settled) {
-  for (std::size_t at = 0; at != settled.size();) {
-    const Unacked& first = settled[at];
-    std::uint64_t count = 0;
-    for (; at != settled.size() && settled[at].consumer == first.consumer; ++at) {
-      count += settled[at].stream ? 1 : 0;
-    }
-    if (count == 0) continue;
-    const ConsumerKey consumer{client_.id().connection, client_.channel(), first.consumer};
-    client_.shard().give_credit({first.queue, consumer, count});
-  }
 }
 
 }  // namespace coney

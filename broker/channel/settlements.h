@@ -40,21 +40,20 @@ class Settlements {
 
   // Tells the queues of what has been taken out of the window; queues may deliver at once. Sorts
   // `settled`.
-  void tell_queues(std::vector<Unacked>& settled, Settlement settlement);
+  void tell_queues(UnackedRuns& settled, Settlement settlement);
   // All but what an open transaction has settled.
   void requeue_all(Settlement how);
 
  private:
   void settle(DeliveryTag tag, bool multiple, Settlement settlement);
   void settle_at_commit(DeliveryTag last, bool multiple, Settlement settlement);
-  void give_credit(const std::vector<Unacked>& settled);
 
   ChannelClient& client_;
   ChannelStats& stats_;
   UnackedWindow& unacked_;
   Uncommitted& uncommitted_;
   Consumers& consumers_;
-  std::vector<Unacked> settled_;  // scratch
+  UnackedRuns settled_;  // scratch
 };
 
 }  // namespace coney

@@ -71,9 +71,9 @@ std::vector<ShardId> Transaction::other_shards(const Uncommitted& work) {
 
 void Transaction::carry_out(Uncommitted& work) {
   for (Uncommitted::Publish& publish : work.publishes) publisher_.publish(publish);
-  std::vector<Unacked> one(1);
+  UnackedRuns one;
   for (const auto& [tag, settlement] : work.settled) {
-    one[0] = unacked_.take(tag);
+    one.runs.assign(1, {unacked_.take(tag), 1});
     settlements_.tell_queues(one, settlement);
   }
 }

@@ -2,6 +2,16 @@
 
 namespace coney {
 
+[[gnu::flatten]] void UnackedWindow::take_up_to(DeliveryTag last, UnackedRuns& taken) {
+  const std::uint64_t end = last == 0 ? window_.end() : std::min(last, window_.end());
+  for (auto at = window_.next(0); at < end; at = window_.next(at)) {
+    at = window_.erase_while(at, end, [&taken](const Unacked& each) {
+      taken.add(each);
+      return true;
+    });
+  }
+}
+
 UnackedList UnackedWindow::list(const UnackedCall& call, TickCount now,
                                 std::chrono::milliseconds tick) {
   UnackedList list;

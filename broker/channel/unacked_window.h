@@ -6,6 +6,7 @@
 #include <cassert>
 #include <chrono>
 #include <cstdint>
+#include <vector>
 
 #include "broker/channel/acknowledgement_deadline.h"
 #include "broker/ids.h"
@@ -25,19 +26,39 @@ struct Unacked {
   bool present() const { return queue.valid(); }
 };
 
+// Deliveries that are settled together. Those of one consumer at consecutive positions are one.
+struct UnackedRuns {
+  struct Run {
+    Unacked first;
+    std::uint64_t count = 0;
+  };
+
+  void add(const Unacked& next) {
+    if (!runs.empty()) {
+      auto& [first, count] = runs.back();
+      if (next.position == first.position + count && next.consumer == first.consumer &&
+          next.queue == first.queue && next.limited == first.limited)
+        return void(++count);
+    }
+    runs.push_back({next, 1});
+  }
+
+  std::vector<Run> runs;
+};
+
 class UnackedWindow {
  public:
-  // Of a new delivery.
-  DeliveryTag add(const Unacked& delivery) {
-    const auto& [queue, delivered, position, consumer, limited, in_transaction, stream] = delivery;
-    return window_.emplace_back(queue, delivered, position, consumer, limited, in_transaction,
-                                stream) +
-           1;
+  // Of new deliveries, at consecutive positions: the first.
+  DeliveryTag add(const Unacked& first, std::uint32_t count = 1) {
+    return 1 + window_.append(count, [first](std::size_t n) {
+      return Unacked{first.queue,   first.delivered,      first.position + n, first.consumer,
+                     first.limited, first.in_transaction, first.stream};
+    });
   }
-  // Of one that needs no acknowledgement.
-  DeliveryTag skip() {
-    window_.skip();
-    return window_.end();
+  // Of those that need no acknowledgement.
+  DeliveryTag skip(std::uint32_t count = 1) {
+    window_.skip_to(window_.end() + count);
+    return window_.end() - count + 1;
   }
 
   std::size_t size() const { return window_.size(); }
@@ -57,6 +78,8 @@ class UnackedWindow {
     overdue_up_to_ = std::max(overdue_up_to_, tag);
     return take(tag);
   }
+  // All up to tag `last`, 0: all.
+  void take_up_to(DeliveryTag last, UnackedRuns& taken);
   // May it be of a delivery that was overdue? Then its acknowledgement is passed over.
   bool may_be_late(DeliveryTag tag) const { return tag != 0 && tag <= overdue_up_to_; }
 

@@ -114,7 +114,8 @@ void Cluster::tell_shards(const Told& mail) {
 }
 
 void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
-  tell_shards({node, true, static_cast<unsigned>(peer.shards)});
+  tell_shards(
+      {node, true, static_cast<unsigned>(peer.shards), peer.version >= LinkGreeting::kWithRuns});
   metadata_->connected(node, peer.member, peer.run);
   if (listener_) listener_->link_changed(node, true);
   std::lock_guard lock(mutex_);

@@ -15,7 +15,8 @@ namespace coney {
 struct LinkGreeting {
   // Of what is said on the links. Version 1 was in no release, and is not understood.
   static constexpr std::uint64_t kOldestVersion = 2;
-  std::uint64_t version = 2;
+  static constexpr std::uint64_t kWithRuns = 3;  // mail may have several messages
+  std::uint64_t version = 3;
   std::uint64_t lane = 0;
   MemberId member{};
   std::uint64_t run = 0;

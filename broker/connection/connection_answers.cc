@@ -183,7 +183,7 @@ void Connection::tell_alarm() {
 // ---- deliveries ----
 
 void Connection::on_deliver(DeliverMail& mail) {
-  untold_received_ += mail.message->size();
+  untold_received_ += mail.messages.bytes();
   schedule_flush();
   deliver(mail);
 }
@@ -192,8 +192,7 @@ void Connection::deliver(DeliverMail& mail) {
   consumes_ = true;
   Channel* channel = find_channel(mail.consumer.channel);
   if (channel && state_ == State::kRunning) return channel->deliver(mail);
-  shard_.post(mail.queue.shard,
-              SettleMail{mail.queue, mail.position, 1, Settlement::kReturnUnseen});
+  shard_.post(mail.queue.shard, unseen(mail));
 }
 
 void Connection::on_consumer_cancelled(const ConsumerKey& consumer) {

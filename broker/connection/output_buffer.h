@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <cstdlib>
 #include <memory>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -29,6 +30,11 @@ class OutputBuffer {
     assert(count <= kChunkSize);
     const bool fits = !pieces_.empty() && pieces_.back().chunk && room(pieces_.back()) >= count;
     return end_of(fits ? pieces_.back() : writable_piece(count));
+  }
+  // The same, and all that there is behind it.
+  std::span<char> reserve_at_least(std::size_t count) {
+    char* const begin = reserve(count);
+    return {begin, room(pieces_.back())};
   }
   void commit(std::size_t count) {
     pieces_.back().size += count;

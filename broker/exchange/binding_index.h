@@ -48,7 +48,7 @@ class BindingIndex {
   virtual void route(const RoutedMessage& message, std::vector<DestinationIndex>& out) const {
     for (std::string_view key : message.keys) match(key, message.headers, out);
   }
-  // Do all messages with equal keys and without headers go the same way?
+  // Do all messages with equal keys go the same way?
   virtual bool decided_by_keys() const { return true; }
   virtual bool empty() const = 0;
 };

@@ -41,9 +41,7 @@ class ConsistentHashExchange final : public BindingIndex {
   void match(std::string_view routing_key, std::string_view headers,
              std::vector<DestinationIndex>& out) const override;
   void route(const RoutedMessage& message, std::vector<DestinationIndex>& out) const override;
-  bool decided_by_keys() const override {
-    return source_ == Source::kRoutingKey || source_ == Source::kHeader;
-  }
+  bool decided_by_keys() const override { return source_ == Source::kRoutingKey; }
   bool empty() const override { return shares_.empty(); }
 
  private:

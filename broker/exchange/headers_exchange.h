@@ -34,6 +34,7 @@ class HeadersExchange final : public BindingIndex {
               DestinationIndex destination) override;
   void match(std::string_view routing_key, std::string_view headers,
              std::vector<DestinationIndex>& out) const override;
+  bool decided_by_keys() const override { return false; }
   bool empty() const override { return by_arguments_.empty(); }
 
  private:

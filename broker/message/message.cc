@@ -38,10 +38,19 @@ MessageBuilder::MessageBuilder(std::string_view bytes, const Sizes& sizes, bool 
   std::memcpy(allocate(sizes, blind_size, persistent), bytes.data(), bytes.size());
 }
 
+MessageRef MessageBuilder::like(const Message& other, std::string_view body) {
+  assert(body.size() == other.body_size_ && other.blind_size_ == 0 && !other.has_died());
+  MessageBuilder builder;
+  char* to = builder.allocate({other.routing_size_, other.header_size_, body.size()}, 0,
+                              other.persistent_);
+  amqp::wire::store_bytes(amqp::wire::store_bytes(to, other.envelope()), body);
+  return builder.finish();
+}
+
 void MessageBuilder::append(std::string_view body_part) {
   Message& message = *message_.message_;
   char* end = message.data() + message.routing_size_ + message.header_size_ + message.body_size_;
-  std::memcpy(end - missing_, body_part.data(), body_part.size());
+  amqp::wire::store_bytes(end - missing_, body_part);
   missing_ -= body_part.size();
 }
 

@@ -31,6 +31,8 @@ class Message {
   std::string_view blind_copies() const {
     return {data() + routing_size_ + header_size_ + body_size_, blind_size_};
   }
+  // What stands in front of the body.
+  std::string_view envelope() const { return {data(), std::size_t{routing_size_} + header_size_}; }
   // All of the above, back to back.
   std::string_view bytes() const { return {data(), size() - sizeof *this}; }
   // Bytes of memory that the message takes.
@@ -115,6 +117,10 @@ class MessageBuilder {
     std::uint64_t routing, header, body;
   };
   MessageBuilder(std::string_view bytes, const Sizes& sizes, bool persistent);
+
+  // Another one that differs in the bytes of its body alone.
+  // REQUIRES: they are as many; it is as published, and has no blind copies.
+  static MessageRef like(const Message& other, std::string_view body);
 
   bool active() const { return static_cast<bool>(message_); }
   std::uint64_t missing() const { return missing_; }

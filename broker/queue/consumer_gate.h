@@ -3,6 +3,7 @@
 // queue's shard and the connection's shard share. Lock-free; whoever finds a gate closed leaves a
 // mark, and the connection sends a resume when it sees the mark and has room again.
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <memory>
@@ -19,6 +20,9 @@ class DeliveryWindow {
     if (has_room()) return true;
     starved_.store(true, std::memory_order_seq_cst);
     return on_the_way() < kLimit;  // again, now that the mark is visible
+  }
+  std::uint64_t room() const {
+    return static_cast<std::uint64_t>(kLimit - std::min(on_the_way(), kLimit));
   }
   void mailed(std::int64_t bytes) { in_mail_.fetch_add(bytes, std::memory_order_relaxed); }
 

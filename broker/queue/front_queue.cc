@@ -256,13 +256,8 @@ void FrontQueue::answered(Sequence sequence, bool stored) {
 
 void FrontQueue::confirm(const PublishId& id, bool accepted) {
   if (id.sequence == 0) return;
-  if (!confirms_.empty()) {
-    ConfirmMail& last = confirms_.back();
-    const PublishId next{last.first.connection, last.first.channel,
-                         last.first.sequence + last.count};
-    if (next == id && last.accepted == accepted) return void(++last.count);
-  }
-  confirms_.push_back({.first = id, .accepted = accepted});
+  const ConfirmMail next{.first = id, .accepted = accepted};
+  if (confirms_.empty() || !confirms_.back().join(next)) confirms_.push_back(next);
 }
 
 void FrontQueue::tell_publishers() {
@@ -344,8 +339,8 @@ void FrontQueue::serve(FrontConsumer number, Consumer& consumer) {
                      .position = next.position,
                      .redelivered = next.redelivered,
                      .counts = next.counts,
-                     .message = std::move(next.message)};
-    credit_of(number, consumer).bytes += mail.message->size();
+                     .messages = std::move(next.message)};
+    credit_of(number, consumer).bytes += mail.messages.bytes();
     ++consumer.unsettled;
     send(std::move(mail), consumer.options);
   }

@@ -17,6 +17,7 @@
 
 #include "broker/fifo.h"
 #include "broker/message/message.h"
+#include "broker/message/message_run.h"
 #include "broker/queue/arrival_times.h"
 #include "broker/queue/sparse_window.h"
 #include "persistence/message_facts.h"
@@ -100,6 +101,7 @@ class MessageLane {
       returned_ = static_cast<std::uint16_t>(std::min(counts.returned, kMostCounted));
       acquired_ = static_cast<std::uint16_t>(std::min(counts.acquired, kMostCounted));
     }
+    bool is_new() const { return !redelivered() && returned_ == 0 && acquired_ == 0; }
     MessageFacts facts() const { return {time(), counts(), redelivered()}; }
 
     MessageRef message;
@@ -196,6 +198,21 @@ class MessageLane {
   // Gives back memory that an idle lane does not need.
   void compact();
 
+  // ---- many at once: message_lane_runs.cc ----
+
+  // Messages without facts, which it takes out of `messages`; the position of the first.
+  QueuePosition append(std::span<MessageRef> messages, bool tracked);
+  // Several are next that take_run() may take. REQUIRES: as peek().
+  bool has_run() {
+    return fresh_ > 1 && returned_.empty() && !timed_ && !two_steps_ && find(next_fresh_)->is_new();
+  }
+  // Consecutive ones from peek() on that nobody has had: at least one, and no further one beyond
+  // `most` or `bytes`. They are unacked and the holder's; without one they leave. REQUIRES:
+  // has_run()
+  MessageRun take_run(std::uint64_t most, std::uint64_t bytes, std::optional<std::uint32_t> holder);
+  // Those at the beginning of `run` that the holder has leave; says how many.
+  std::uint64_t acknowledge(const PositionRun& run, std::uint32_t holder);
+
   // ---- looking at it: message_lane_look.cc ----
 
   // What was just appended came in this tick. To be called for the first of a tick at least.
@@ -286,6 +303,11 @@ class MessageLane {
     bool operator>(const Returned& other) const { return turn > other.turn; }
   };
   void departed(QueuePosition position);
+  void note_departure(QueuePosition position, const Entry& entry) {
+    if (!entry.on_disk()) return;
+    departed(position);
+    tracked_ -= entry.tracked() ? 1 : 0;
+  }
   void take_out(const Entry& entry);
   void keep_places();
   void add_paged(const PagedRange& range);
@@ -358,14 +380,11 @@ inline void MessageLane::departed(QueuePosition position) {
 }
 
 inline void MessageLane::erase(QueuePosition position, Entry& entry) {
-  if (entry.on_disk()) {
-    departed(position);
-    tracked_ -= entry.tracked() ? 1 : 0;
-    if (two_steps_) [[unlikely]] {
-      entry.set_state(State::kLeaving);
-      ++leaving_;
-      return;
-    }
+  note_departure(position, entry);
+  if (two_steps_ && entry.on_disk()) [[unlikely]] {
+    entry.set_state(State::kLeaving);
+    ++leaving_;
+    return;
   }
   messages_.erase(position);
 }

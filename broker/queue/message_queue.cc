@@ -66,7 +66,7 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
   changed();
   if (!stays || id.sequence == 0 || storage.durability() == Durability::kNone)
     return PublishOutcome::kTaken;
-  journal_.confirm_when(storage.durability(), id);
+  journal_.confirm_when(storage.durability(), {id});
   return PublishOutcome::kLater;
 }
 
@@ -74,7 +74,7 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
 PublishOutcome MessageQueue::confirm_behind_log(const PublishId& id) {
   const Durability durability = host_.config().durability_of(record_->vhost);
   if (!logs() || id.sequence == 0 || durability == Durability::kNone) return PublishOutcome::kTaken;
-  journal_.confirm_when(durability, id);
+  journal_.confirm_when(durability, {id});
   return PublishOutcome::kLater;
 }
 
@@ -377,7 +377,7 @@ void MessageQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consum
   mail.position = position;
   mail.redelivered = facts.redelivered;
   if (core_.shows_counts()) mail.counts = facts.counts;
-  mail.message = std::move(message);
+  mail.messages.add(std::move(message));
   send(std::move(mail), consumer);
 }
 

@@ -29,6 +29,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void change_settings(QueueSettingsPtr settings) override;
   PublishOutcome publish(MessageRef message, const PublishId& id, BodyId body,
                          const MessageFacts& facts) override;
+  Published publish_some(std::span<MessageRef> messages, const PublishId& id, BodyId body) override;
   bool behind() const override {
     return backlog()->work() > Backlog::kBehindFrom && core_.consumer_count() != 0;
   }
@@ -106,6 +107,9 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   bool admit(const ConsumerOptions& consumer) override;
   void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition position,
                const MessageFacts& facts, MessageRef message) override;
+  std::uint64_t room_for_run(const ConsumerOptions& consumer) override;
+  void deliver_run(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition first,
+                   MessageRun&& messages) override;
   void dead_letter(DeadLetter letter) override;
   void measure(QueueGauges& gauges) override;
   void measure_lanes(QueueGauges& gauges);
@@ -124,6 +128,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void store_changes();
   void requeue(QueuePosition first, std::uint64_t count, Return how, bool more);
   bool keeps(const Message& message) const;
+  std::uint32_t run_among(std::span<const MessageRef> messages);
   PublishOutcome confirm_behind_log(const PublishId& id);
   void set_time();
   void arm_timer();

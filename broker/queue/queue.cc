@@ -21,6 +21,10 @@ bool Queue::admits(const ConsumerOptions& consumer) {
   return !limited_ || gate.limit->take();
 }
 
+std::uint64_t Queue::room_of(const ConsumerOptions& consumer) const {
+  return limited_ ? 0 : consumer.gate->window->room();
+}
+
 // ---- statistics ----
 
 void Queue::list_change() {

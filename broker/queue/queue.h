@@ -27,6 +27,12 @@ enum class PublishOutcome : std::uint8_t {
   kLater,    // the publisher is sent a ConfirmMail
 };
 
+// So many of a run, which have all had the same outcome.
+struct Published {
+  std::uint32_t count = 0;
+  PublishOutcome outcome{};
+};
+
 class Queue {
  public:
   virtual ~Queue() = default;
@@ -49,6 +55,11 @@ class Queue {
   // `facts`: of a message that comes from another queue.
   virtual PublishOutcome publish(MessageRef message, const PublishId& id, BodyId body = {},
                                  const MessageFacts& facts = {}) = 0;
+  // The same with the first of `messages`, and as many more as it can take at once. `id` and `body`
+  // are the first one's.
+  virtual Published publish_some(std::span<MessageRef> messages, const PublishId& id, BodyId body) {
+    return {1, publish(std::move(messages.front()), id, body)};
+  }
   // It has consumers and they have fallen behind: publishers should let them have their turn.
   virtual bool behind() const = 0;
   // Then. None: this node does not know it exactly.
@@ -89,7 +100,7 @@ class Queue {
 
   // ---- statistics ----
   // A channel publishes to it: publish() follows.
-  void count_publish() { ++counters_.publish; }
+  void count_publish(std::uint64_t count = 1) { counters_.publish += count; }
   const QueueCounters& counters() const { return counters_; }
   virtual QueueUpdate report();
 
@@ -126,17 +137,19 @@ class Queue {
   // Is there room for one more delivery on the consumer's connection and channel? REQUIRES: send()
   // follows when there is.
   bool admits(const ConsumerOptions& consumer);
+  // Then, see QueueSink. A channel's prefetch is taken message by message.
+  std::uint64_t room_of(const ConsumerOptions& consumer) const;
   virtual void measure(QueueGauges& gauges) = 0;
   // Something is different from what was told of it.
   void touched() {
     if (!listed_) [[unlikely]]
       list_change();
   }
-  // Takes consumer, position and message of the mail; the rest is filled in.
+  // Takes consumer, position and messages of the mail; the rest is filled in.
   void send(DeliverMail&& mail, const ConsumerOptions& consumer) {
     mail.queue = id_;
     mail.limited = limited_;
-    counters_.deliveries.delivered(consumer.no_ack, mail.redelivered);
+    counters_.deliveries.delivered(consumer.no_ack, mail.redelivered, mail.messages.size());
     host_.deliver(std::move(mail), consumer);
   }
   void end_restore();

@@ -6,12 +6,13 @@
 
 #include "broker/ids.h"
 #include "broker/message/message.h"
+#include "broker/message/message_run.h"
 #include "broker/queue/queue_call.h"
 #include "persistence/message_facts.h"
 
 namespace coney {
 
-// A message for a consumer.
+// Messages for a consumer, from `position` on. All that is said holds for each.
 struct DeliverMail {
   ConsumerKey consumer;
   QueueId queue;
@@ -19,13 +20,24 @@ struct DeliverMail {
   bool redelivered = false;
   bool limited = false;   // took one of the channel's global prefetch
   DeliveryCounts counts;  // shown to the client when it was acquired before
-  MessageRef message;
+  MessageRun messages;
+
+  DeliverMail one(std::uint32_t n) const {
+    return {consumer, queue, position + n, redelivered, limited, counts, messages.all()[n]};
+  }
 };
 // What became of messages that the client published.
 struct ConfirmMail {
   PublishId first;
   std::uint32_t count = 1;  // consecutive sequences
   bool accepted = true;     // false: basic.nack
+
+  // True: `next` follows it, and is a part of it now.
+  bool join(const ConfirmMail& next) {
+    if (first.after(count) != next.first || accepted != next.accepted) return false;
+    count += next.count;
+    return true;
+  }
 };
 // What a queue asks of a publisher.
 enum class Pace : std::uint8_t {

@@ -163,6 +163,18 @@ QueuePosition QueueCore::publish(MessageRef message, bool tracked, MessageFacts 
   return append(*to, level, std::move(message), tracked, facts);
 }
 
+QueuePosition QueueCore::publish_run(std::span<MessageRef> messages, bool tracked) {
+  assert(takes_runs());
+  const QueuePosition first = lane_.append(messages, tracked);
+  dispatch();
+  return first;
+}
+
+bool QueueCore::gives_away() {
+  const Turns* turns = next_turns();
+  return turns && consumers_[turns->front].options.no_ack;
+}
+
 QueueCore::Level QueueCore::judge(const Message& message, MessageFacts& facts) const {
   if (relays_) {
     const DelayStep step = next_delay_step(wait_of(message), facts.time, now_);
@@ -231,16 +243,37 @@ void QueueCore::dispatch() {
   }
 }
 
-// One message to the consumer whose turn it is, or the consumer out of the list.
-[[gnu::flatten]] bool QueueCore::deliver_next(MessageLane& lane, Turns& turns) {
+// To a consumer that takes turns with no other.
+[[gnu::noinline]] void QueueCore::deliver_run(MessageLane& lane, std::uint32_t index,
+                                              std::uint64_t bytes) {
+  constexpr std::uint32_t kLongest = 256;  // they stay in the processor's cache
+  Consumer& consumer = consumers_[index];
+  const ConsumerOptions& options = consumer.options;
+  const QueuePosition first = at_level(lane_level(lane), lane.peek());
+  if (options.no_ack) {
+    return sink_.deliver_run(consumer.key, options, first,
+                             lane.take_run(kLongest, bytes, std::nullopt));
+  }
+  const std::uint32_t room = options.prefetch == 0 ? kLongest : options.prefetch - consumer.unacked;
+  MessageRun run = lane.take_run(std::min(room, kLongest), bytes, index);
+  consumer.unacked += run.size();
+  if (!consumer.has_room()) unlist(index);
+  sink_.deliver_run(consumer.key, options, first, std::move(run));
+}
+
+// Something to the consumer whose turn it is, or the consumer out of the list.
+[[gnu::flatten]] void QueueCore::deliver_next(MessageLane& lane, Turns& turns) {
   const std::uint32_t index = turns.front;
   Consumer& consumer = consumers_[index];
   const bool no_ack = consumer.options.no_ack;
   if (!sink_.admit(consumer.options)) {
     consumer.paused = true;
     consumer.listed = false;
-    remove_turn(turns, index);
-    return false;
+    return remove_turn(turns, index);
+  }
+  if (consumer.next_turn == index && lane.has_run()) {
+    if (const std::uint64_t bytes = sink_.room_for_run(consumer.options))
+      return deliver_run(lane, index, bytes);
   }
   QueuePosition place;
   Entry& entry = lane.take(place);
@@ -250,8 +283,7 @@ void QueueCore::dispatch() {
     MessageRef message = lane.take_content(entry);
     lane.erase(place, entry);
     turns.front = consumer.next_turn;
-    sink_.deliver(consumer.key, consumer.options, position, facts, std::move(message));
-    return true;
+    return sink_.deliver(consumer.key, consumer.options, position, facts, std::move(message));
   }
   lane.set_unacked(entry, index);
   ++consumer.unacked;
@@ -262,7 +294,6 @@ void QueueCore::dispatch() {
     remove_turn(turns, index);
   }
   sink_.deliver(consumer.key, consumer.options, position, facts, entry.message);
-  return true;
 }
 
 std::optional<QueueDelivery> QueueCore::get(bool no_ack, bool even_paused) {
@@ -332,10 +363,10 @@ void QueueCore::unlist(std::uint32_t index) {
 
 // ---- settling ----
 
-void QueueCore::settled(std::uint32_t index) {
+void QueueCore::settled(std::uint32_t index, std::uint64_t count) {
   if (index == kNobody) return;
   Consumer& consumer = consumers_[index];
-  --consumer.unacked;
+  consumer.unacked -= static_cast<std::uint32_t>(count);
   if (!consumer.alive) {
     if (consumer.unacked == 0) release_consumer(index);
     return;
@@ -352,18 +383,27 @@ void QueueCore::for_each_unacked(QueuePosition first, std::uint64_t count, Visit
   const QueuePosition end = place_of(first) + count;
   for (QueuePosition at = place_of(first); at != end; ++at) {
     Entry* entry = lane->find(at);
-    if (!entry || entry->state() != State::kUnacked || is_nobodys(entry->holder)) continue;
+    if (!is_with_client(entry)) continue;
     const std::uint32_t holder = entry->holder;
     lane->settled(*entry);
     visit(*lane, at, *entry);
-    settled(holder);
+    settled(holder, 1);
   }
 }
 
 void QueueCore::acknowledge(QueuePosition first, std::uint64_t count) {
-  for_each_unacked(first, count, [](MessageLane& lane, QueuePosition place, Entry& entry) {
-    lane.erase(place, entry);
-  });
+  MessageLane* lane = find_lane(level_of(first));
+  const QueuePosition end = place_of(first) + count;
+  for (QueuePosition at = place_of(first); lane && at != end;) {
+    const Entry* entry = lane->find(at);
+    std::uint64_t done = 1;
+    if (is_with_client(entry)) {
+      const std::uint32_t holder = entry->holder;
+      done = lane->acknowledge({at, end - at}, holder);
+      settled(holder, done);
+    }
+    at += done;
+  }
   dispatch();
 }
 

@@ -66,6 +66,11 @@ class QueueSink {
   virtual bool admit(const ConsumerOptions& consumer) = 0;
   virtual void deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
                        QueuePosition position, const MessageFacts& facts, MessageRef message) = 0;
+  // After admit(): bytes up to which it may be sent a run in place of one message; 0: none.
+  virtual std::uint64_t room_for_run(const ConsumerOptions& /*consumer*/) { return 0; }
+  // Consecutive messages that nobody has had before.
+  virtual void deliver_run(const ConsumerKey& /*key*/, const ConsumerOptions& /*consumer*/,
+                           QueuePosition /*first*/, MessageRun&& /*messages*/) {}
   // Only while the settings name a dead letter exchange.
   virtual void dead_letter(DeadLetter letter) = 0;
 };
@@ -123,7 +128,13 @@ class QueueCore final : private LaneOwner {
   // A tracked message is one that the disk has as well: see MessageLane::departures(). `facts`:
   // what it brings along from another queue; its time is set here.
   QueuePosition publish(MessageRef message, bool tracked = false, MessageFacts facts = {});
-  // The same in two steps, tracked: which level it belongs to and when it expires, which goes into
+  // Nothing is to be decided about a message that has no time to live of its own.
+  bool takes_runs() const { return plain_ && !limited_ && !is_timed(); }
+  // As publish() for each of them. REQUIRES: takes_runs(), and none has one.
+  QueuePosition publish_run(std::span<MessageRef> messages, bool tracked);
+  // A consumer that does not acknowledge waits for the next message.
+  bool gives_away();
+  // publish() in two steps, tracked: which level it belongs to and when it expires, which goes into
   // `facts`; then that it is there.
   Level judge(const Message& message, MessageFacts& facts) const;
   QueuePosition place(Level level, MessageRef message, const MessageFacts& facts);
@@ -262,6 +273,9 @@ class QueueCore final : private LaneOwner {
   static constexpr std::uint32_t kDelayed = 0xFFFFFFFD;  // until it is tried again
 
   static bool is_nobodys(std::uint32_t holder) { return holder == kDead || holder == kDelayed; }
+  static bool is_with_client(const Entry* entry) {
+    return entry && entry->state() == State::kUnacked && !is_nobodys(entry->holder);
+  }
 
   // Consumers of one priority that may be sent something: a ring of Consumer::next_turn.
   struct Turns {
@@ -314,13 +328,14 @@ class QueueCore final : private LaneOwner {
 
   // Consumers
   Turns* next_turns();
-  bool deliver_next(MessageLane& lane, Turns& turns);
+  void deliver_next(MessageLane& lane, Turns& turns);
+  void deliver_run(MessageLane& lane, std::uint32_t index, std::uint64_t bytes);
   void push_turn(Turns& turns, std::uint32_t index);
   void remove_turn(Turns& turns, std::uint32_t index);
   void list(std::uint32_t index);
   void unlist(std::uint32_t index);
   std::uint32_t find_consumer(const ConsumerKey& key) const;
-  void settled(std::uint32_t consumer);
+  void settled(std::uint32_t consumer, std::uint64_t count);
   void release_consumer(std::uint32_t index);
   void choose_active();
   std::uint32_t best_consumer() const;

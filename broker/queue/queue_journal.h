@@ -10,6 +10,7 @@
 #include "broker/config/config.h"
 #include "broker/ids.h"
 #include "broker/message/message.h"
+#include "broker/queue/queue_client.h"
 #include "broker/queue/queue_pages.h"
 #include "persistence/deliveries/delivery_map.h"
 #include "persistence/log/log_batch.h"
@@ -42,7 +43,7 @@ class QueueJournal {
   std::uint64_t turn() const { return turn_; }
   // The publisher is told that it is taken once all records of this turn are that durable, or that
   // it is not when they are lost. REQUIRES: not kNone.
-  virtual void confirm_when(Durability durability, const PublishId& id) = 0;
+  virtual void confirm_when(Durability durability, const ConfirmMail& confirm) = 0;
   // Queue::logged() is called once all records of this turn are that durable, or lost. To be asked
   // for once a turn. REQUIRES: not kNone.
   virtual void tell_when(Durability durability, QueueId queue) = 0;

@@ -40,12 +40,7 @@ bool QueueStorage::published(QueuePosition position, const MessageRef& message, 
     departures.pop_back();
     return false;
   }
-  label(journal_.epoch(), position);
-  if (OpenTransaction* open = open_transaction(); open && open->first_published > position) {
-    open->first_published = position;
-    keep_published();
-  }
-  ++journal_.traffic().written;
+  note_logged({position, 1});
   const MessageLane::Entry* entry = lane_.find(position);
   const MessageFacts facts = entry ? entry->facts() : MessageFacts{};
   if (body != BodyId{}) {
@@ -60,6 +55,29 @@ bool QueueStorage::published(QueuePosition position, const MessageRef& message, 
     journal_.log().publish(stored_id_, position, QueueJournal::payload(stored, message), facts);
   }
   return true;
+}
+
+void QueueStorage::will_append(std::span<const MessageRef> messages, BodyId body) {
+  assert(!member_);
+  const QueuePosition first = lane_.end();
+  note_logged({first, messages.size()});
+  for (std::size_t n = 0; n != messages.size(); ++n) {
+    if (body != BodyId{}) {
+      journal_.log().enqueue(stored_id_, first + n, body_after(body, n));
+    } else {
+      const StoredMessage stored(*messages[n]);
+      journal_.log().publish(stored_id_, first + n, QueueJournal::payload(stored, messages[n]));
+    }
+  }
+}
+
+void QueueStorage::note_logged(const PositionRun& run) {
+  label(journal_.epoch(), run.first);
+  if (OpenTransaction* open = open_transaction(); open && open->first_published > run.first) {
+    open->first_published = run.first;
+    keep_published();
+  }
+  journal_.traffic().written += run.count;
 }
 
 void QueueStorage::label(LogEpoch epoch, QueuePosition position) {

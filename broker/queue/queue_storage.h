@@ -34,7 +34,9 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   // A tracked message was appended to the lane. `body` 0: it is logged here. False: it has left
   // already and needs no log.
   bool published(QueuePosition position, const MessageRef& message, BodyId body);
-  // The same in a replicated queue, whose group has the message already.
+  // The same before they are appended, of messages without facts. REQUIRES: it is not replicated.
+  void will_append(std::span<const MessageRef> messages, BodyId body);
+  // As published() in a replicated queue, whose group has the message already.
   void placed(QueuePosition position);
   // The group has it for certain that these have left.
   void left(const PositionRun& run);
@@ -99,6 +101,7 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void say_settled(const PositionRun& run);
   void say_returned(const PositionRun& run, DeliveryCounts counts);
   void label(LogEpoch epoch, QueuePosition position);
+  void note_logged(const PositionRun& run);
   void mark_delivered();
   OpenTransaction* open_transaction();
   void keep_published();

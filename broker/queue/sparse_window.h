@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace coney {
@@ -40,6 +41,56 @@ class SparseWindow {
     ++chunk.live;
     ++size_;
     return end_++;
+  }
+
+  // Appends make(0) to make(number - 1), and returns the position of the first.
+  template <typename Make>
+  std::uint64_t append(std::size_t number, Make&& make) {
+    for (std::size_t made = 0; made != number;) {
+      Chunk& chunk = last_chunk();
+      const std::size_t part = std::min(number - made, ChunkSize - end_ % ChunkSize);
+      for (T& place : std::span(chunk.elements).subspan(end_ % ChunkSize, part)) {
+        new (&place) T(make(made++));  // what is not present holds nothing
+      }
+      chunk.live += static_cast<std::uint32_t>(part);
+      size_ += part;
+      end_ += part;
+    }
+    return end_ - number;
+  }
+
+  // Calls visit(T&) for the elements in [position, limit) up to the first gap, or until it says
+  // false. Returns the position where it has stopped.
+  template <typename Visit>
+  std::uint64_t visit_while(std::uint64_t position, std::uint64_t limit, Visit&& visit) {
+    while (position < limit) {
+      T* element = find(position);
+      if (!element) break;
+      for (const auto stop = std::min(limit, end_of_chunk(position)); position != stop;
+           ++position, ++element) {
+        if (!element->present() || !visit(*element)) return position;
+      }
+    }
+    return position;
+  }
+  // The same, and erases those of which it says true.
+  template <typename Visit>
+  std::uint64_t erase_while(std::uint64_t position, std::uint64_t limit, Visit&& visit) {
+    for (;;) {
+      const std::uint64_t first = position, chunk_end = end_of_chunk(first);
+      position = visit_while(first, std::min(limit, chunk_end), [&visit](T& element) {
+        if (!visit(element)) return false;
+        element = T{};
+        return true;
+      });
+      if (position == first) return position;
+      const std::uint64_t index = first / ChunkSize - first_;
+      Chunk& chunk = *chunks_[head_ + index];
+      chunk.live -= static_cast<std::uint32_t>(position - first);
+      size_ -= position - first;
+      if (chunk.live == 0 && end_ >= chunk_end) release(index);
+      if (position != chunk_end) return position;
+    }
   }
 
   // Positions from `position` on keep their places although nothing may live there, so that
@@ -72,19 +123,7 @@ class SparseWindow {
     keep_place(begin);
   }
 
-  // Uses up a position without an element.
-  void skip() {
-    if (size_ == 0 && kept_ == kNone) {
-      if (count() != 0) compact_at(end_);
-      first_ = ++end_ / ChunkSize;
-      return;
-    }
-    const bool unused = last_chunk().live == 0;
-    const std::uint64_t index = end_ / ChunkSize - first_;
-    if (++end_ % ChunkSize == 0 && unused) release(index);
-  }
-
-  // The same with all in front of `position`. REQUIRES: end() <= position.
+  // Uses up the positions in front of `position`, without elements. REQUIRES: end() <= position.
   void skip_to(std::uint64_t position) {
     assert(end_ <= position);
     if (size_ == 0 && kept_ == kNone) return compact_at(position);
@@ -123,7 +162,7 @@ class SparseWindow {
       const std::uint64_t index = position / ChunkSize - first_;
       if (index >= count()) return end_;
       const Chunk* chunk = chunks_[head_ + index].get();
-      const std::uint64_t chunk_end = (position / ChunkSize + 1) * ChunkSize;
+      const std::uint64_t chunk_end = end_of_chunk(position);
       if (!chunk || chunk->live == 0) {
         position = chunk_end;
         continue;
@@ -169,6 +208,9 @@ class SparseWindow {
     std::uint32_t live = 0;
   };
 
+  static std::uint64_t end_of_chunk(std::uint64_t position) {
+    return (position / ChunkSize + 1) * ChunkSize;
+  }
   std::uint64_t count() const { return chunks_.size() - head_; }
 
   void compact_at(std::uint64_t end) {

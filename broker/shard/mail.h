@@ -25,11 +25,16 @@ namespace coney {
 
 // ---- connection's shard -> queue's shard ----
 
+// Id and body are those of the first message.
 struct PublishMail {
   QueueId queue;
-  MessageRef message;
+  MessageRun messages;
   PublishId id;   // answered by ConfirmMail when it has a sequence
   BodyId body{};  // in the log already, when not 0
+
+  PublishMail one(std::uint32_t n) const {
+    return {queue, messages.all()[n], id.after(n), body_after(body, n)};
+  }
 };
 struct SettleMail {
   QueueId queue;
@@ -38,6 +43,11 @@ struct SettleMail {
   Settlement settlement{};
   bool more = false;  // see Queue::settle()
 };
+
+// Of messages that have not reached their consumer.
+inline SettleMail unseen(const DeliverMail& mail) {
+  return {mail.queue, mail.position, mail.messages.size(), Settlement::kReturnUnseen};
+}
 struct DeadLetterArrivedMail {
   QueueId source;
   QueuePosition position = 0;
@@ -178,6 +188,7 @@ struct PeerLinkMail {
   NodeNumber node{};
   bool connected = false;
   unsigned shards = 0;  // of that node
+  bool reads_runs = false;
 };
 struct PeerBatchMail {
   NodeNumber node{};

@@ -6,13 +6,14 @@
 
 namespace coney {
 
-void OpenPublishes::add(const PublishId& id) {
-  std::deque<Publish>& publishes = channels_[{id.connection, id.channel}];
-  if (publishes.empty() || publishes.back().sequence != id.sequence) {
-    assert(publishes.empty() || publishes.back().sequence < id.sequence);
-    publishes.push_back({id.sequence, 0});
+void OpenPublishes::add(const PublishId& first, std::uint32_t count) {
+  std::deque<Publish>& publishes = channels_[{first.connection, first.channel}];
+  if (publishes.empty() || publishes.back().sequence < first.sequence) {
+    for (std::uint32_t n = 0; n != count; ++n) publishes.push_back({first.sequence + n, 1});
+    return;
   }
-  ++publishes.back().answers;
+  assert(publishes.size() >= count && (publishes.end() - count)->sequence == first.sequence);
+  std::for_each(publishes.end() - count, publishes.end(), [](Publish& each) { ++each.answers; });
 }
 
 void OpenPublishes::answered(const PublishId& first, std::uint32_t count) {

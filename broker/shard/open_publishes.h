@@ -13,8 +13,8 @@ namespace coney {
 
 class OpenPublishes {
  public:
-  // REQUIRES: those of a channel come in their order.
-  void add(const PublishId& id);
+  // REQUIRES: those of a channel come in their order, or are the last ones again.
+  void add(const PublishId& first, std::uint32_t count = 1);
   // Of `count` consecutive ones.
   void answered(const PublishId& first, std::uint32_t count);
   // All of them, each as often as an answer is missing.

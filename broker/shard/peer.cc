@@ -34,17 +34,23 @@ void Peer::write(ShardId to, What&&... what) {
   if (batch.size() >= kFullBatch && open_parts_ == 0) full_.push_back(batch.take_parcel());
 }
 
+template <typename Kind>
+void Peer::write_run(ShardId to, const Kind& mail) {
+  if (reads_runs_) return write(to, mail);
+  for (std::uint32_t n = 0; n != mail.messages.size(); ++n) write(to, mail.one(n));
+}
+
 struct Peer::Posting {
   Peer& peer;
   const ShardId to;
 
   void operator()(PublishMail&& mail) {
-    peer.publish_credit_[mail.id.connection] += mail.message->size();
-    if (mail.id.sequence != 0) peer.publishes_.add(mail.id);
+    peer.publish_credit_[mail.id.connection] += mail.messages.bytes();
+    if (mail.id.sequence != 0) peer.publishes_.add(mail.id, mail.messages.size());
     if (!peer.connected_) return peer.end_publishes();
     if (!peer.alarm_.empty()) [[unlikely]]
       peer.block(mail.id.connection);
-    peer.write(to, std::move(mail));
+    peer.write_run(to, mail);
   }
   void operator()(QueueCallMail&& mail) {
     const bool nobody_waits = mail.caller.is_nobody();
@@ -105,7 +111,7 @@ struct Peer::Posting {
   void operator()(DeliverMail&& mail) {
     if (std::exchange(mail.limited, false)) [[unlikely]]
       peer.limit(mail);
-    peer.write(to, std::move(mail));
+    peer.write_run(to, mail);
   }
   void operator()(PublishCreditMail&& mail) {
     if (peer.shard_.alarm_.empty()) return peer.write(to, mail);
@@ -144,6 +150,7 @@ void Peer::post(StoredQueueId queue, const GroupMessage& message) {
 }
 
 void Peer::limit(const DeliverMail& mail) {
+  assert(mail.messages.size() == 1);
   const auto client = clients_.find(mail.consumer.connection);
   if (client == clients_.end()) return;
   limited_.emplace(std::pair(mail.queue, mail.position),
@@ -309,9 +316,9 @@ struct Peer::Receiving {
   void operator()(DeliverMail& mail) {
     const ConnectionId connection = mail.consumer.connection;
     const auto reader = peer.readers_.find(connection);
-    if (reader != peer.readers_.end()) reader->second.received[from] += mail.message->size();
+    if (reader != peer.readers_.end()) reader->second.received[from] += mail.messages.bytes();
     if (ShardClient* client = peer.shard_.find(connection)) return client->deliver(mail);
-    peer.write(from, SettleMail{mail.queue, mail.position, 1, Settlement::kReturnUnseen});
+    peer.write(from, unseen(mail));
   }
   void operator()(ConfirmMail& mail) {
     peer.publishes_.answered(mail.first, mail.count);
@@ -330,6 +337,10 @@ struct Peer::Receiving {
     handle(mail);
   }
 
+  template <typename Kind>
+  void operator()(PeerRun<Kind>& run) {
+    (*this)(run.mail);
+  }
   template <typename Other>
   void operator()(Other& mail) {
     handle(std::move(mail));

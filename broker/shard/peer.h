@@ -32,7 +32,8 @@ class Peer {
 
   bool is_connected() const { return connected_; }
   // `shards`: so many the other node has.
-  void connected(unsigned shards) {
+  void connected(unsigned shards, bool reads_runs) {
+    reads_runs_ = reads_runs;
     connected_ = true;
     shards_ = std::max(shards, 1u);
   }
@@ -93,6 +94,8 @@ class Peer {
   PeerWriter& batch_for(Batches& batches, ShardId to);
   template <typename... What>
   void write(ShardId to, What&&... what);
+  template <typename Kind>
+  void write_run(ShardId to, const Kind& mail);
   void limit(const DeliverMail& mail);
   void give_back_room();
   void subscribe(ShardId to, const SubscribeCall& call);
@@ -109,6 +112,7 @@ class Peer {
   PeerLinks& links_;
   const NodeNumber self_, node_;
   bool connected_ = false;
+  bool reads_runs_ = false;
   unsigned shards_ = 1;
   std::uint64_t session_ = 0;  // grows when the node is lost
   Batches outgoing_, overtaking_;

@@ -12,10 +12,61 @@ void visit_parts(auto& fields, Part<ConsumerTurn> auto& one) {
   fields(one.consumer);
 }
 
+// The first; the others stand at the end of a PeerRun.
+void visit_parts(PeerWriter& fields, const MessageRun& run) {
+  fields(run.front());
+}
+void visit_parts(PeerReader& fields, MessageRun& run) {
+  MessageRef first;
+  fields(first);
+  if (first) run = std::move(first);
+}
+
+namespace {
+
+bool has_twins(const Message& message) {
+  constexpr std::size_t kLargest = 4096;  // larger ones need not be copied
+  return message.size() <= kLargest && !message.has_died() && message.blind_copies().empty();
+}
+
+// Of a twin, which differs from the one before in the bytes of its body alone, only these.
+void write_others(PeerWriter& fields, std::span<const MessageRef> run) {
+  fields(run.size() - 1);
+  for (std::size_t n = 1; n != run.size(); ++n) {
+    const Message &before = *run[n - 1], &next = *run[n];
+    const bool is_twin = has_twins(before) && has_twins(next) &&
+                         before.persistent() == next.persistent() &&
+                         before.envelope() == next.envelope();
+    fields(is_twin);
+    is_twin ? fields.bytes().copy(next.body()) : fields(run[n]);
+  }
+}
+
+void read_others(PeerReader& fields, MessageRun& run) {
+  std::uint16_t count = 0;
+  fields(count);
+  run.reserve(count + 1u);
+  for (; count != 0 && fields.ok(); --count) {
+    const Message& before = *run.all().back();
+    bool is_twin = false;
+    fields(is_twin);
+    MessageRef next;
+    if (!is_twin) {
+      fields(next);
+    } else if (const auto body = fields.take(before.body().size());
+               fields.ok() && has_twins(before)) {
+      next = MessageBuilder::like(before, body);
+    }
+    next ? run.add(std::move(next)) : fields.fail();
+  }
+}
+
+}  // namespace
+
 // The log has a message where it was published, which is not where it is read.
 void visit_parts(auto& fields, Part<PublishMail> auto& one) {
   fields(one.queue);
-  fields(one.message);
+  fields(one.messages);
   fields(one.id);
 }
 void visit_parts(auto& fields, Part<SettleMail> auto& one) {
@@ -48,7 +99,7 @@ void visit_parts(auto& fields, Part<DeliverMail> auto& one) {
   fields(one.position);
   fields(one.redelivered);
   fields(one.counts);
-  fields(one.message);
+  fields(one.messages);
 }
 void visit_parts(auto& fields, Part<ConfirmMail> auto& one) {
   fields(one.first);
@@ -130,6 +181,12 @@ void visit_parts(auto& fields, Part<PeerSlice> auto& one) {
   fields(one.slice);
 }
 
+template <typename Kind>
+[[gnu::flatten]] void visit_parts(PeerReader& fields, PeerRun<Kind>& run) {
+  fields(run.mail);
+  read_others(fields, run.mail.messages);
+}
+
 // Its length has a fixed size, because it is filled in afterwards.
 void visit_parts(PeerReader& fields, GroupMail& one) {
   fields(one.queue);
@@ -149,22 +206,34 @@ void write_peer_mail(PeerWriter& to, StoredQueueId queue, const GroupMessage& me
   encoding::store(length, static_cast<std::uint32_t>(to.size() - before));
 }
 
-[[gnu::flatten]] void write_peer_mail(PeerWriter& to, const PublishMail& mail) {
-  to(kPlaceOf<PublishMail>);
+template <typename Kind>
+void write_with_messages(PeerWriter& to, const Kind& mail) {
+  assert(mail.messages.size() <= UINT16_MAX);
+  const bool is_run = mail.messages.size() > 1;
+  to(is_run ? kPlaceOf<PeerRun<Kind>> : kPlaceOf<Kind>);
   to(mail);
+  if (is_run) write_others(to, mail.messages.all());
+}
+
+[[gnu::flatten]] void write_peer_mail(PeerWriter& to, const PublishMail& mail) {
+  write_with_messages(to, mail);
 }
 
 [[gnu::flatten]] void write_peer_mail(PeerWriter& to, const DeliverMail& mail) {
-  to(kPlaceOf<DeliverMail>);
-  to(mail);
+  write_with_messages(to, mail);
 }
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail) {
-  assert(!std::holds_alternative<GroupMail>(mail));
-  to(static_cast<std::uint8_t>(mail.index()));
   std::visit(
       [&to]<typename Kind>(const Kind& one) {
-        if constexpr (!std::is_same_v<Kind, GroupMail>) to(one);
+        if constexpr (std::is_same_v<Kind, PublishMail> || std::is_same_v<Kind, DeliverMail>) {
+          write_peer_mail(to, one);
+        } else if constexpr (std::is_same_v<Kind, GroupMail> || requires { one.mail; }) {
+          assert(!"it is only read as that");
+        } else {
+          to(kPlaceOf<Kind>);
+          to(one);
+        }
       },
       mail);
 }

@@ -70,13 +70,20 @@ struct GroupMail {
   std::string_view message;  // of group_coding.h, in the batch that it was read from
 };
 
+// How mail with more than one message is read.
+template <typename Kind>
+struct PeerRun {
+  Kind mail;
+};
+
 // The place in this list says on the way what it is: new ones come last.
 using PeerMail =
     std::variant<PublishMail, SettleMail, StreamCreditMail, ResumeMail, PeerCall, PeerAnswer,
                  DeliverMail, ConfirmMail, PublishCreditMail, ConsumerCancelledMail, DeliveryCredit,
                  DeadLetterMail, DeadLetterArrivedMail, DeadLetterRoomMail, DirectReplyMail,
                  PeerReplyQuery, TransactionMail, PeerPartEnded, PeerRequest, PeerRequestAnswer,
-                 PeerBrowse, PeerSlice, PeerPrefetch, GroupMail>;
+                 PeerBrowse, PeerSlice, PeerPrefetch, GroupMail, PeerRun<PublishMail>,
+                 PeerRun<DeliverMail>>;
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail);
 // The same for what there is most of, without making a PeerMail of it first.

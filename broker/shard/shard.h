@@ -50,12 +50,12 @@ class ShardStats;
 class ShardStorage;
 struct ServerContext;  // what all shards share: broker/shard/server_context.h
 
-// What became at once of a message that a client has published.
+// What became at once of messages that a client has published.
 struct PublishProgress {
-  std::uint32_t answers = 0;  // so many ConfirmMails will come
-  bool refused = false;       // by a queue that is full
-  Pace pace = Pace::kFree;    // the slowest that one of the queues asks for
-  std::uint64_t mailed = 0;   // bytes, which PublishCreditMails will give back
+  std::uint32_t answers = 0;         // so many ConfirmMails are about each of them...
+  std::vector<ConfirmMail> at_once;  // ...with these
+  Pace pace = Pace::kFree;           // the slowest that one of the queues asks for
+  std::uint64_t mailed = 0;          // bytes, which PublishCreditMails will give back
 };
 
 class Shard final : public QueueHost, private StorageHost {
@@ -123,8 +123,8 @@ class Shard final : public QueueHost, private StorageHost {
 
   // ---- for clients: to queues, wherever they are (shard_routes.cc) ----
   // A queue that is gone hears nothing.
-  // REQUIRES: there are queues. `vhost`: theirs.
-  PublishProgress publish(std::span<const QueueId> queues, MessageRef&& message,
+  // REQUIRES: there are queues; all messages are persistent, or none. `vhost`: theirs.
+  PublishProgress publish(std::span<const QueueId> queues, MessageRun&& messages,
                           const PublishId& id, const std::string& vhost);
   void settle(const SettleMail& settled);
   void give_credit(const StreamCreditMail& credit);
@@ -242,15 +242,18 @@ class Shard final : public QueueHost, private StorageHost {
   void visit_queues(const std::function<void(Queue&)>& visit) override;
   void confirm_requests(const ConfirmMail& confirm);
   bool goes_by_mail(QueueId id);
-  Pace pace_of(Queue& queue, ConnectionId publisher);
+  template <typename Answer>
+  Pace publish_here(Queue& queue, MessageRun& messages, const PublishId& id, BodyId body,
+                    Answer answer);
+  Pace pace_of(Queue& queue, ConnectionId publisher, std::uint32_t published);
   void release_publishers();
-  BodyId log_once(const MessageRef& message, std::span<const QueueId> queues);
+  void handle_publish(PublishMail& mail);
+  BodyId log_once(const MessageRun& messages, std::span<const QueueId> queues);
   void end_transaction(ShardId shard, TxId id) override;
   void storage_news() override;
 
   // Mail: shard_mail.cc
   void handle(Mail& mail);
-  void handle_publish(PublishMail& mail);
   void handle_call(QueueCallMail& mail);
   void handle_request(PublishRequestMail& mail);
   void wait_for(QueueId queue, Mail mail);

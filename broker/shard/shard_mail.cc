@@ -91,7 +91,7 @@ struct Shard::MailHandler {
     if (ShardClient* client = shard.find(mail.consumer.connection)) {
       client->on_deliver(mail);
     } else {
-      return_delivery(mail.queue, mail.position);
+      shard.post(mail.queue.shard, unseen(mail));
     }
   }
 
@@ -159,7 +159,7 @@ struct Shard::MailHandler {
   }
   void operator()(PeerLinkMail& mail) {
     Peer& peer = shard.peer(mail.node);
-    mail.connected ? peer.connected(mail.shards) : peer.lost();
+    mail.connected ? peer.connected(mail.shards, mail.reads_runs) : peer.lost();
     shard.groups().link_changed(mail.node, mail.connected);
     if (mail.connected) return;
     shard.for_each_connection([&mail](ShardClient& client) { client.on_node_lost(mail.node); });
@@ -180,24 +180,6 @@ struct Shard::MailHandler {
 
 void Shard::handle(Mail& mail) {
   std::visit(MailHandler{*this}, mail);
-}
-
-void Shard::handle_publish(PublishMail& mail) {
-  const std::uint64_t bytes = mail.message->size();
-  Pace pace = Pace::kFree;
-  // A queue that is gone has taken the message as well as one that was deleted right after.
-  PublishOutcome outcome = PublishOutcome::kTaken;
-  if (Queue* queue = find(mail.queue)) {
-    if (queue->restoring()) return wait_for(mail.queue, std::move(mail));
-    queue->count_publish();
-    outcome = queue->publish(std::move(mail.message), mail.id, mail.body);
-    if (queue->behind()) pace = pace_of(*queue, mail.id.connection);
-  }
-  const ConnectionId publisher = mail.id.connection;
-  if (!publisher.valid()) return;
-  add_credit(publisher, bytes, pace);
-  if (mail.id.sequence == 0 || outcome == PublishOutcome::kLater) return;
-  post_confirm({.first = mail.id, .accepted = outcome == PublishOutcome::kTaken});
 }
 
 void Shard::handle_call(QueueCallMail& mail) {
@@ -289,12 +271,7 @@ void Shard::add_credit(ConnectionId publisher, std::uint64_t bytes, Pace pace) {
 }
 
 void Shard::post_confirm(const ConfirmMail& confirm) {
-  if (confirms_) {
-    PublishId next = confirms_->first;
-    next.sequence += confirms_->count;
-    if (next == confirm.first && confirms_->accepted == confirm.accepted)
-      return void(++confirms_->count);
-  }
+  if (confirms_ && confirms_->join(confirm)) return;
   end_confirms();
   confirms_ = confirm;
 }

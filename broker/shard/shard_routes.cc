@@ -30,12 +30,10 @@ void Shard::deliver(DeliverMail&& mail, const ConsumerOptions& consumer) {
   const ConnectionId to = mail.consumer.connection;
   if (to.shard == id_) {
     if (ShardClient* client = find(to)) return client->deliver(mail);
-    if (!consumer.no_ack) {
-      post(id_, SettleMail{mail.queue, mail.position, 1, Settlement::kReturnUnseen});
-    }
+    if (!consumer.no_ack) post(id_, unseen(mail));
     return;
   }
-  consumer.gate->window->mailed(static_cast<std::int64_t>(mail.message->size()));
+  consumer.gate->window->mailed(static_cast<std::int64_t>(mail.messages.bytes()));
   post_in_place(to.shard, std::move(mail));
 }
 
@@ -99,7 +97,7 @@ void Shard::announce(const BrokerEvent& event) {
   const MessageRef message = event.message(wall_time());
   for (const CatalogQueue* queue : queues_for(catalog_, *exchange, *message)) {
     if (queue->id.valid())
-      post(queue->id.shard, PublishMail{.queue = queue->id, .message = message});
+      post(queue->id.shard, PublishMail{.queue = queue->id, .messages = message});
   }
 }
 
@@ -160,9 +158,9 @@ bool Shard::goes_by_mail(QueueId id) {
 }
 
 // REQUIRES: it is behind.
-Pace Shard::pace_of(Queue& queue, ConnectionId publisher) {
+Pace Shard::pace_of(Queue& queue, ConnectionId publisher, std::uint32_t published) {
   constexpr std::uint64_t kLooksAt = 17;  // one of so many; a prime, so that each publisher is met
-  if (queue.counters().publish % kLooksAt != 0) return Pace::kYields;
+  if (queue.counters().publish % kLooksAt >= published) return Pace::kYields;
   const std::optional<Backlog> backlog = queue.backlog();
   return backlog && publisher.valid() && flow_.holds(queue.id(), *backlog, publisher, now_)
              ? Pace::kHeld
@@ -183,42 +181,78 @@ void Shard::release_publishers() {
 
 // A message for several queues is logged once, in front of all that they log of it. 0: each queue
 // logs what it gets.
-BodyId Shard::log_once(const MessageRef& message, std::span<const QueueId> queues) {
-  if (!message->persistent() || !storage_->attached()) return {};
+BodyId Shard::log_once(const MessageRun& messages, std::span<const QueueId> queues) {
+  if (!messages.front()->persistent() || !storage_->attached()) return {};
   std::size_t logging = 0;
   for (QueueId id : queues) {
     const Queue* queue = find(id);
     logging += id.shard != id_ || (queue && queue->takes_bodies()) ? 1 : 0;
   }
-  return logging < 2 ? BodyId{} : storage_->log_body(message);
+  return logging < 2 ? BodyId{} : storage_->log_bodies(messages);
 }
 
-PublishProgress Shard::publish(std::span<const QueueId> queues, MessageRef&& message,
+// Calls answer(ConfirmMail) for those that the queue will not answer later.
+template <typename Answer>
+Pace Shard::publish_here(Queue& queue, MessageRun& messages, const PublishId& id, BodyId body,
+                         Answer answer) {
+  const std::uint32_t count = messages.size();
+  queue.count_publish(count);
+  ConfirmMail known{id, 0};
+  for (std::uint32_t at = 0; at != count;) {
+    const auto [taken, outcome] =
+        queue.publish_some(messages.all().subspan(at), id.after(at), body_after(body, at));
+    const ConfirmMail next{id.after(at), taken, outcome == PublishOutcome::kTaken};
+    at += taken;
+    if (id.sequence == 0 || outcome == PublishOutcome::kLater || known.join(next)) continue;
+    if (known.count != 0) answer(known);
+    known = next;
+  }
+  if (known.count != 0) answer(known);
+  return queue.behind() ? pace_of(queue, id.connection, count) : Pace::kFree;
+}
+
+void Shard::handle_publish(PublishMail& mail) {
+  Queue* queue = find(mail.queue);
+  if (queue && queue->restoring()) return wait_for(mail.queue, std::move(mail));
+  Pace pace = Pace::kFree;
+  if (queue) {
+    pace = publish_here(*queue, mail.messages, mail.id, mail.body,
+                        [this](const ConfirmMail& confirm) { post_confirm(confirm); });
+  } else if (mail.id.sequence != 0) {
+    // A queue that is gone has taken them as well as one that was deleted right after.
+    post_confirm({mail.id, mail.messages.size()});
+  }
+  if (mail.id.connection.valid()) add_credit(mail.id.connection, mail.messages.bytes(), pace);
+}
+
+PublishProgress Shard::publish(std::span<const QueueId> queues, MessageRun&& messages,
                                const PublishId& id, const std::string& vhost) {
-  const BodyId body = queues.size() == 1 ? BodyId{} : log_once(message, queues);
+  const std::uint32_t count = messages.size();
+  const BodyId body = queues.size() == 1 ? BodyId{} : log_once(messages, queues);
   PublishProgress progress;
   if (body != BodyId{} && id.sequence != 0) {  // the queues' records are worth nothing without it
     const Durability durability = config().durability_of(vhost);
     if (durability != Durability::kNone) {
-      storage_->confirm_when(durability, id);
+      storage_->confirm_when(durability, {id, count});
       ++progress.answers;
     }
   }
-  const auto send = [&](const QueueId& to, MessageRef each) __attribute__((always_inline)) {
+  const auto answer = [&progress, count](const ConfirmMail& confirm) {
+    if (confirm.accepted && confirm.count == count) return void(--progress.answers);
+    progress.at_once.push_back(confirm);
+  };
+  const auto send = [&](const QueueId& to, MessageRun&& run) {
     if (goes_by_mail(to)) {
       ++progress.answers;
-      progress.mailed += each->size();
-      post_in_place(to.shard, PublishMail{to, std::move(each), id, body});
+      progress.mailed += run.bytes();
+      post_in_place(to.shard, PublishMail{to, std::move(run), id, body});
     } else if (Queue* queue = find(to)) {
-      queue->count_publish();
-      const PublishOutcome outcome = queue->publish(std::move(each), id, body);
-      progress.answers += outcome == PublishOutcome::kLater ? 1 : 0;
-      progress.refused = progress.refused || outcome == PublishOutcome::kRefused;
-      if (queue->behind()) progress.pace = std::max(progress.pace, pace_of(*queue, id.connection));
+      ++progress.answers;
+      progress.pace = std::max(progress.pace, publish_here(*queue, run, id, body, answer));
     }
   };
-  for (QueueId to : queues.first(queues.size() - 1)) send(to, message);
-  send(queues.back(), std::move(message));
+  for (QueueId to : queues.first(queues.size() - 1)) send(to, MessageRun(messages));
+  send(queues.back(), std::move(messages));
   return progress;
 }
 

@@ -21,9 +21,9 @@ struct DeliveryCounters {
   std::uint64_t redeliver = 0;  // those of all the above but get_empty that were not the first time
   std::uint64_t ack = 0;
 
-  void delivered(bool no_ack, bool redelivered) {
-    ++(no_ack ? deliver_no_ack : deliver);
-    redeliver += redelivered ? 1 : 0;
+  void delivered(bool no_ack, bool redelivered, std::uint64_t count = 1) {
+    (no_ack ? deliver_no_ack : deliver) += count;
+    redeliver += redelivered ? count : 0;
   }
   void got(bool no_ack, bool redelivered) {
     ++(no_ack ? get_no_ack : get);

@@ -26,11 +26,11 @@ struct ShardCounters {
   // Sent to a dead letter exchange; of classic queues, of quorum queues.
   std::array<std::array<std::uint64_t, kDeathReasons>, 2> dead_lettered{};
 
-  void count_message(std::size_t size) {
+  void count_messages(std::size_t size, std::uint64_t count) {
     std::size_t limit = 0;
     while (limit != kSizeLimits.size() && size > kSizeLimits[limit]) ++limit;
-    ++message_sizes[limit];
-    message_bytes += size;
+    message_sizes[limit] += count;
+    message_bytes += size * count;
   }
 };
 

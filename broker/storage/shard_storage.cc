@@ -35,25 +35,19 @@ std::uint64_t ShardStorage::new_id() {
 
 // ---- what the turn has to say ----
 
-BodyId ShardStorage::log_body(const MessageRef& message) {
-  const BodyId id{new_id()};
-  const StoredMessage stored(*message);
-  batch_.body(id, payload(stored, message));
-  return id;
+BodyId ShardStorage::log_bodies(const MessageRun& messages) {
+  const BodyId first{last_id_ + 1};
+  for (const MessageRef& message : messages.all()) {
+    const StoredMessage stored(*message);
+    batch_.body(BodyId{new_id()}, payload(stored, message));
+  }
+  return first;
 }
 
-void ShardStorage::confirm_when(Durability durability, const PublishId& id) {
+void ShardStorage::confirm_when(Durability durability, const ConfirmMail& confirm) {
   assert(durability != Durability::kNone);
   auto& confirms = (durability == Durability::kFsync ? for_sync_ : for_write_).confirms;
-  if (!confirms.empty()) {
-    ConfirmMail& last = confirms.back();
-    if (last.first.connection == id.connection && last.first.channel == id.channel &&
-        last.first.sequence + last.count == id.sequence) {
-      ++last.count;
-      return;
-    }
-  }
-  confirms.push_back({id});
+  if (confirms.empty() || !confirms.back().join(confirm)) confirms.push_back(confirm);
 }
 
 void ShardStorage::tell_when(Durability durability, QueueId queue) {

@@ -42,7 +42,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
 
   // ---- QueueJournal ----
   bool attached() const override { return node_ != nullptr; }
-  void confirm_when(Durability durability, const PublishId& id) override;
+  void confirm_when(Durability durability, const ConfirmMail& confirm) override;
   void tell_when(Durability durability, QueueId queue) override;
   void joins_transaction(TxId id, QueueId queue) override { joined_[id].push_back(queue); }
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue) override {
@@ -60,7 +60,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
 
   // ---- for channels ----
   // Logs the message for the queues that will name it; see LogBatch.
-  BodyId log_body(const MessageRef& message);
+  BodyId log_bodies(const MessageRun& messages);  // the id of the first
   TxId new_transaction() { return TxId{new_id()}; }
   // What is logged in between belongs to the transaction; end says whether there is anything.
   void begin_part(TxId id);

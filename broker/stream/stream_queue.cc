@@ -63,7 +63,7 @@ PublishOutcome StreamQueue::publish(MessageRef message, const PublishId& id, Bod
   if (storage_->durability() == Durability::kNone) commit();
   if (id.sequence == 0 || storage_->durability() == Durability::kNone)
     return PublishOutcome::kTaken;
-  journal_.confirm_when(storage_->durability(), id);
+  journal_.confirm_when(storage_->durability(), {id});
   return PublishOutcome::kLater;
 }
 
@@ -137,7 +137,7 @@ void StreamQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consume
   DeliverMail mail;
   mail.consumer = key;
   mail.position = offset;
-  mail.message = message;
+  mail.messages.add(message);
   send(std::move(mail), consumer);
 }
 

@@ -170,7 +170,7 @@ class Catalog {
   // routing key, then those of CC and BCC. Follows exchange-to-exchange bindings and, where an
   // exchange routes to nothing at all, its alternate exchange; loops are walked once.
   // `out` is cleared first. True: as long as the catalog does not change, all messages with these
-  // keys and without headers go the same way.
+  // keys go the same way.
   bool route(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
              std::vector<QueueId>& out);
   // The queues that route() found last. REQUIRES: nothing was applied since.

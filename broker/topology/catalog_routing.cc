@@ -59,7 +59,8 @@ bool Catalog::route_one(const Vhost& vhost, const Exchange& exchange, const Rout
                         std::vector<QueueId>& out) {
   matches_.clear();
   if (exchange.index) exchange.index->route(message, matches_);
-  const bool by_keys = !exchange.index || exchange.index->decided_by_keys();
+  const bool by_keys =
+      exchange.purposes.empty() && (!exchange.index || exchange.index->decided_by_keys());
   if (!exchange.purposes.empty() && route_to_own_queues(vhost, exchange, message, out))
     return by_keys;
   if (matches_.empty() && !exchange.alternate.empty()) {

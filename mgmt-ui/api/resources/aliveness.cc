@@ -36,7 +36,8 @@ void publish_and_get(Call& call, Respond respond) {
   std::string header;
   amqp::encode_content_header(header, 0, {});
   MessageBuilder builder("", kQueue, header, 0, false);
-  call.services.post(queue->id.shard, PublishMail{.queue = queue->id, .message = builder.finish()});
+  call.services.post(queue->id.shard,
+                     PublishMail{.queue = queue->id, .messages = builder.finish()});
   get_back(call, queue->id, std::move(respond));
 }
 

@@ -169,7 +169,8 @@ class QueueNodes : public testing::Test {
   std::vector<std::string> delivered(std::size_t at) {
     std::vector<std::string> bodies;
     for (const DeliverMail& mail : node(at).host.delivered) {
-      bodies.push_back(std::string(mail.message->body()) + (mail.redelivered ? " again" : ""));
+      bodies.push_back(std::string(mail.messages.front()->body()) +
+                       (mail.redelivered ? " again" : ""));
     }
     return bodies;
   }

@@ -25,7 +25,7 @@ class FakeHost final : public QueueHost {
     caller.then(std::move(answer));
   }
   void deliver(DeliverMail&& mail, const ConsumerOptions&) override {
-    delivered.push_back(std::move(mail));
+    for (std::uint32_t n = 0; n != mail.messages.size(); ++n) delivered.push_back(mail.one(n));
   }
   void cancel_consumer(const ConsumerKey& consumer) override { cancelled.push_back(consumer); }
   void confirm(const ConfirmMail& confirm) override { confirms.push_back(confirm); }
@@ -79,7 +79,7 @@ class FakeJournal final : public QueueJournal {
   }
 
   bool attached() const override { return attached_; }
-  void confirm_when(Durability, const PublishId&) override {}
+  void confirm_when(Durability, const ConfirmMail&) override {}
   void tell_when(Durability, QueueId) override { asked_ = true; }
   void joins_transaction(TxId, QueueId) override {}
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue) override {

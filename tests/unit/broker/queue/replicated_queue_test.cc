@@ -72,7 +72,7 @@ TEST_F(ReplicatedQueueTest, MessagesAreDeliveredAndConfirmedOnceTheDiskHasThem) 
   EXPECT_TRUE(host_.delivered.empty());
   turn();
   ASSERT_EQ(host_.delivered.size(), 2U);
-  EXPECT_EQ(host_.delivered[1].message->body(), "b");
+  EXPECT_EQ(host_.delivered[1].messages.front()->body(), "b");
   ASSERT_EQ(host_.confirms.size(), 1U);
   EXPECT_EQ(host_.confirms[0].first.sequence, 1U);
   EXPECT_EQ(host_.confirms[0].count, 2U);

@@ -32,8 +32,8 @@ TEST(PeerMail, IdsAreThoseOfTheNodeThatReadsThem) {
   EXPECT_EQ(mail.id.connection, (ConnectionId{shard_of(kHere, 3), 2, 9}));
   EXPECT_EQ(mail.id.channel, 7);
   EXPECT_EQ(mail.id.sequence, 123U);
-  EXPECT_EQ(mail.message->body(), "body");
-  EXPECT_EQ(mail.message->routing_key(), "q");
+  EXPECT_EQ(mail.messages.front()->body(), "body");
+  EXPECT_EQ(mail.messages.front()->routing_key(), "q");
 }
 
 TEST(PeerMail, SubscriptionBringsAllButTheGate) {

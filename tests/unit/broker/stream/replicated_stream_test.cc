@@ -30,7 +30,8 @@ class ReplicatedStreamTest : public QueueNodes {
   std::vector<std::string> got(std::size_t at) {
     std::vector<std::string> messages;
     for (const DeliverMail& mail : node(at).host.delivered) {
-      messages.push_back(std::to_string(mail.position) + ":" + std::string(mail.message->body()));
+      messages.push_back(std::to_string(mail.position) + ":" +
+                         std::string(mail.messages.front()->body()));
     }
     return messages;
   }

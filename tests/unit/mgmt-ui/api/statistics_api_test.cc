@@ -468,9 +468,9 @@ TEST_F(MetricsTest, OnlyTheLargestAreExportedWhenSoAsked) {
 
 TEST_F(MetricsTest, MessageSizesAreAHistogram) {
   ShardUpdate update;
-  update.counters.count_message(100);
-  update.counters.count_message(101);
-  update.counters.count_message(200'000'000);
+  update.counters.count_messages(100, 1);
+  update.counters.count_messages(101, 1);
+  update.counters.count_messages(200'000'000, 1);
   tell(update);
   const std::string text = metrics("/metrics");
   EXPECT_TRUE(has(text, R"(rabbitmq_message_size_bytes_bucket{protocol="amqp091",le="100"} 1)"));

@@ -1,0 +1,45 @@
+#pragma once
+// Messages that go the same way, one after the other. What there is to look up, count and mail is
+// done once for all of them.
+
+#include <boost/container/small_vector.hpp>
+#include <cstdint>
+#include <span>
+
+#include "broker/message/message.h"
+#include "persistence/stored_ids.h"
+
+namespace coney {
+
+// One message alone takes no memory for it.
+class MessageRun {
+ public:
+  MessageRun() = default;
+  MessageRun(MessageRef only) { add(std::move(only)); }  // NOLINT(google-explicit-constructor)
+
+  void reserve(std::size_t count) { messages_.reserve(count); }
+  void add(MessageRef message) {
+    bytes_ += message->size();
+    messages_.push_back(std::move(message));
+  }
+
+  bool empty() const { return messages_.empty(); }
+  std::uint32_t size() const { return static_cast<std::uint32_t>(messages_.size()); }
+  // Message::size() of all, as they were added.
+  std::uint64_t bytes() const { return bytes_; }
+
+  const MessageRef& front() const { return messages_.front(); }
+  std::span<MessageRef> all() { return {messages_.data(), messages_.size()}; }
+  std::span<const MessageRef> all() const { return {messages_.data(), messages_.size()}; }
+
+ private:
+  boost::container::small_vector<MessageRef, 1> messages_;
+  std::uint64_t bytes_ = 0;
+};
+
+// The bodies of a run have consecutive ids in the log, or none.
+inline BodyId body_after(BodyId first, std::uint64_t count) {
+  return first == BodyId{} ? first : BodyId{static_cast<std::uint64_t>(first) + count};
+}
+
+}  // namespace coney
