@@ -121,6 +121,8 @@ struct TableShape {
   bool canonical = true;
 };
 Result<TableShape> inspect_table(std::string_view bytes);
+// The table in that form, without its length. REQUIRES: it is well-formed.
+std::string canonical_table(std::string_view bytes);
 
 // Finds a top-level entry of an encoded table without building it; the view is the value with its
 // type octet, empty when the key is absent or the bytes are malformed.

@@ -83,36 +83,33 @@ void IncomingMessage::take_properties(const amqp::ContentHeader& header,
     properties_.assign(header.properties);
     header_.clear();
     auto list = amqp::PropertyList::decode(properties_);
-    malformed_ = !list || (list->headers && !amqp::inspect_table(*list->headers));
+    const auto shape = amqp::inspect_table(list ? list->headers.value_or("") : "");
+    malformed_ = !list || !shape;
     plain_ = !malformed_ && are_plain(*list);
     if (malformed_) return;
     persistent_ = list->delivery_mode == 2;
-    header_ = kept_header(*list, header.body_size, reply_address);
+    keep_header(*list, *shape, header.body_size, reply_address);
   }
   builder_ = MessageBuilder(exchange_, routing_key_, header_, header.body_size, persistent_,
                             blind_copies_);
 }
 
 // As RabbitMQ forwards it: headers sorted by key, BCC put aside, direct reply-to made an address.
-std::string IncomingMessage::kept_header(amqp::PropertyList& list, std::uint64_t body_size,
-                                         std::string_view reply_address) {
+void IncomingMessage::keep_header(amqp::PropertyList& list, amqp::TableShape shape,
+                                  std::uint64_t body_size, std::string_view reply_address) {
   std::string headers, without;
-  if (list.headers && !amqp::inspect_table(*list.headers)->canonical) {
-    auto table = *amqp::decode_table(*list.headers);
-    table.canonicalize();
-    amqp::encode_table(headers, table);
-    list.headers = std::string_view(headers).substr(4);
+  if (!shape.canonical) {
+    headers = amqp::canonical_table(*list.headers);
+    list.headers = headers;
   }
   blind_copies_.clear();
-  if (list.headers && !amqp::find_encoded(*list.headers, "BCC").empty()) {
+  if (!plain_ && list.headers && !amqp::find_encoded(*list.headers, "BCC").empty()) {
     blind_copies_ = find_blind_copies(*list.headers);
     without = without_bcc(*list.headers);
     list.headers = without;
   }
   if (list.reply_to == kDirectReplyQueue && !reply_address.empty()) list.reply_to = reply_address;
-  std::string header;
-  amqp::encode_content_header(header, body_size, list);
-  return header;
+  amqp::encode_content_header(header_, body_size, list);
 }
 
 // ---- content body ----

@@ -11,6 +11,7 @@
 
 #include "amqp/methods.h"
 #include "amqp/properties.h"
+#include "amqp/table.h"
 #include "broker/message/message.h"
 #include "broker/topology/protocol_error.h"
 
@@ -109,8 +110,8 @@ class IncomingMessage {
   ProtocolError header_error(std::string_view payload) const;
   ProtocolError body_error() const;
   void take_properties(const amqp::ContentHeader& header, std::string_view reply_address);
-  std::string kept_header(amqp::PropertyList& list, std::uint64_t body_size,
-                          std::string_view reply_address);
+  void keep_header(amqp::PropertyList& list, amqp::TableShape shape, std::uint64_t body_size,
+                   std::string_view reply_address);
 
   Stage stage_ = Stage::kNone;
   std::string method_;  // the last basic.publish; what follows up to `immediate` is read from it

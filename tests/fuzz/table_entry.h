@@ -50,6 +50,7 @@ inline void table(std::string_view input) {
   Table canonical = *decoded;
   canonical.canonicalize();
   check(!shape->canonical || equal_up_to_nan(canonical, input), "canonical bytes stay as they are");
+  check(equal_up_to_nan(canonical, canonical_table(input)), "sorting the bytes gives the same");
   check_lookup(input, *decoded);
 }
 

@@ -211,5 +211,13 @@ TEST(TypeName, IsKnownForEveryTag) {
   EXPECT_EQ(type_name('?'), "unknown");
 }
 
+TEST(CanonicalTable, SortsKeepsTheFirstOfAKeyAndWritesValuesAsRabbitMQ) {
+  using namespace std::string_literals;
+  const std::string nested = "\1nF\0\0\0\6\1zV\1yV"s;
+  const std::string bytes = "\1zb\1"s + nested + "\1tt\7" + "\1zb\2" + "\1lL\0\0\0\0\0\0\0\5"s;
+  EXPECT_EQ(canonical_table(bytes), "\1ll\0\0\0\0\0\0\0\5"s + nested + "\1tt\1" + "\1zb\1");
+  EXPECT_EQ(canonical_table(""), "");
+}
+
 }  // namespace
 }  // namespace amqp::testing
