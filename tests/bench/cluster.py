@@ -6,10 +6,12 @@
 import argparse
 import concurrent.futures
 import json
+import os
 import pathlib
 import shutil
 import signal
 import statistics
+import tempfile
 import time
 
 from cluster_nodes import Nodes, bench, confirm_time, running, timed
@@ -60,12 +62,34 @@ def definitions(_, figures, nodes):
     figures.above("declarations at each of three nodes at once", 5000 / slowest, "/s", 1000)
 
 
+def disk_alone(nodes, size, seconds):
+    """Messages/s if all that the nodes did was to write and sync bodies, half a window while the other is on its way."""
+    count, places = 500, 64
+    bodies = bytes(count * size)
+
+    def rate_at(node):
+        with tempfile.TemporaryFile(dir=node.directory, buffering=0) as file:
+            for _ in range(places):
+                file.write(bodies)
+            os.fsync(file)
+            syncs, end = 0, time.monotonic() + seconds
+            while time.monotonic() < end:
+                os.pwrite(file.fileno(), bodies, syncs % places * len(bodies))
+                os.fdatasync(file)
+                syncs += 1
+        return syncs * count / seconds
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        return statistics.mean(pool.map(rate_at, nodes.nodes))
+
+
 def replicated(options, figures, nodes):
     """quorum queues of three members, confirms with a window of 1,000"""
     queue = ("--queue", *nodes.declare(0, 1, QUORUM))
     nodes.bench(0, "throughput", "--messages", 400_000, "--size", 1024, *queue, *CONFIRMED)  # logs make their files
     twenty = ("--queues", 20, "--publishers", 20, "--consumers", 20)
     for size, goal in ((100, 130_000), (1024, 110_000)):
+        figures.add(f"{size} B: the disk alone", disk_alone(nodes, size, options.runs * options.time), "/s")
         for name, number, where in (("at the leader", 0, queue), ("at another node", 1, queue),
                                     ("20 queues", 0, twenty)):
             load = (*where, "--queue-type", "quorum", "--size", size, *CONFIRMED)

@@ -6,10 +6,12 @@
 
 #include <cstring>
 #include <map>
+#include <optional>
 
 #include "tests/bench/event_queue.h"
 #include "tests/bench/failure.h"
 #include "tests/bench/interruption.h"
+#include "tests/bench/limit_log.h"
 #include "tests/bench/method_frame.h"
 
 namespace bench {
@@ -81,7 +83,10 @@ std::size_t content_size(std::string_view bytes) {
 
 class Limit {
  public:
-  explicit Limit(int listener) : listener_(listener) { watch(listener); }
+  Limit(int listener, const std::string& sync_in) : listener_(listener) {
+    if (!sync_in.empty()) log_.emplace(sync_in);
+    watch(listener);
+  }
 
   void turn() {
     constexpr std::uint64_t kPause = 100'000'000;  // nanoseconds
@@ -137,6 +142,7 @@ class Limit {
     const std::size_t content = content_size(bytes.substr(first.consumed));
     if (content == 0) return 0;
     fifo_.append(bytes.substr(first.consumed, content));
+    if (log_ && client.confirms) log_->append(bytes.substr(first.consumed, content));
     ++client.published;
     return first.consumed + content;
   }
@@ -194,6 +200,7 @@ class Limit {
 
   void write(int fd, LimitClient& client) {
     if (client.confirms && std::exchange(client.confirmed, client.published) != client.published) {
+      if (log_) log_->sync();
       client.send(1, amqp::BasicAck{client.published, true});
     }
     if (client.out.size() != 0) {
@@ -210,12 +217,13 @@ class Limit {
   const int listener_;
   EventQueue events_;
   std::map<int, LimitClient> clients_;
+  std::optional<LimitLog> log_;
   ByteFifo fifo_;  // the content frames of messages
 };
 
 }  // namespace
 
-void serve_limit(const Uri& uri) {
+void serve_limit(const Uri& uri, const std::string& sync_in) {
   const int listener = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0), on = 1;
   ::setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   ::setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -227,7 +235,7 @@ void serve_limit(const Uri& uri) {
       ::listen(listener, SOMAXCONN) != 0) {
     throw Failure("cannot listen on port {}: {}", uri.port, std::strerror(errno));
   }
-  for (Limit limit(listener);; limit.turn()) throw_if_interrupted();
+  for (Limit limit(listener, sync_in);; limit.turn()) throw_if_interrupted();
 }
 
 }  // namespace bench

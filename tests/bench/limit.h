@@ -8,6 +8,7 @@
 namespace bench {
 
 // On the loopback address and the port of `uri`, until it is interrupted. Throws Failure.
-[[noreturn]] void serve_limit(const Uri& uri);
+// With a directory messages are synced there before they are confirmed.
+[[noreturn]] void serve_limit(const Uri& uri, const std::string& sync_in);
 
 }  // namespace bench

@@ -183,10 +183,10 @@ class LoadRun {
     const auto share = share_of(index, publishers, route.routing_keys.size());
     auto& batch = batches_[share.front()];
     if (batch == nullptr) {
-      const PublishForm form{route.exchange,   picked(route.routing_keys, share),
-                             load_.body_size,  load_.persistent,
-                             frame_max,        load_.priorities,
-                             load_.expirations};
+      const PublishForm form{route.exchange,    picked(route.routing_keys, share),
+                             load_.body_size,   load_.persistent,
+                             frame_max,         load_.priorities,
+                             load_.expirations, load_.varied};
       batch = std::make_shared<PublishBatch>(form, kBatchBytes);
     }
     return batch;

@@ -24,6 +24,7 @@ struct CommandLine {
   std::string ca_file;
   std::string json_file;
   CommonOptions common;
+  std::string sync_in;
   LoadOptions load;
   LoadOptions latency;
   LoadOptions routing;
@@ -105,6 +106,8 @@ void add_throughput(CommandLine& line) {
   mode->add_option("--consumer-rate", line.load.consumer_rate,
                    "Deliveries per second that are taken at most: slow consumers")
       ->capture_default_str();
+  mode->add_flag("--varied", line.load.varied,
+                 "Give each message its own id and headers, as frameworks do");
   mode->add_option("--priorities", line.load.priorities,
                    "Publish with priorities 0 to this - 1, mixed");
   mode->add_option("--expirations", line.load.expirations,
@@ -170,7 +173,7 @@ void complete(LoadOptions& load) {
 }
 
 Report run(CommandLine& line) {
-  if (line.app.got_subcommand("limit")) serve_limit(line.common.uri);
+  if (line.app.got_subcommand("limit")) serve_limit(line.common.uri, line.sync_in);
   if (line.app.got_subcommand("throughput")) {
     complete(line.load);
     return run_throughput(line.common, line.load);
@@ -208,8 +211,11 @@ int main(int argc, char** argv) {
   bench::add_latency(line);
   bench::add_connections(line);
   bench::add_definitions(line);
-  line.app.add_subcommand(
-      "limit", "Serve one FIFO in memory on the port of --uri: what this machine can do at all");
+  line.app
+      .add_subcommand(
+          "limit", "Serve one FIFO in memory on the port of --uri: what this machine can do at all")
+      ->add_option("--sync-in", line.sync_in,
+                   "Sync messages in this directory before they are confirmed");
   CLI11_PARSE(line.app, argc, argv);
   bench::watch_for_interruption();
   try {

@@ -33,6 +33,7 @@ struct LoadOptions {
   std::vector<std::string> consume_arguments;  // the same, of basic.consume
   int priorities = 0;                          // see PublishForm
   std::vector<std::string> expirations;
+  bool varied = false;
   std::uint32_t confirm_window = 0;  // 0: no confirms
   std::uint16_t prefetch = 1000;
   std::uint32_t ack_every = 100;

@@ -2,6 +2,7 @@
 
 #include <random>
 
+#include "amqp/table.h"
 #include "tests/bench/method_frame.h"
 
 namespace bench {
@@ -18,6 +19,17 @@ amqp::PropertyList properties_of(const PublishForm& form, std::minstd_rand& rand
   const std::string& expiration = form.expirations[random() % form.expirations.size()];
   if (!expiration.empty()) properties.expiration = expiration;
   return properties;
+}
+
+// Without their length, and not in the order of their names.
+std::string headers_with(const std::string& id) {
+  amqp::Table table;
+  table.set("task", amqp::Value::text("shop.orders.confirm"));
+  table.set("id", amqp::Value::text(id));
+  table.set("origin", amqp::Value::text("web-1"));
+  std::string bytes;
+  amqp::encode_table(bytes, table);
+  return bytes.substr(4);
 }
 
 }  // namespace
@@ -41,8 +53,13 @@ PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes) {
   offsets_.push_back(0);
   do {
     for (const std::string& key : form.routing_keys) {
-      append_publish(bytes_, 1, form.exchange, key, properties_of(form, random), body,
-                     form.frame_max);
+      amqp::PropertyList properties = properties_of(form, random);
+      const std::string id = std::to_string(messages()), headers = headers_with(id);
+      if (form.varied) {
+        properties.message_id = id;
+        properties.headers = headers;
+      }
+      append_publish(bytes_, 1, form.exchange, key, properties, body, form.frame_max);
       offsets_.push_back(bytes_.size());
     }
   } while (bytes_.size() + bytes_.size() / messages() * form.routing_keys.size() <= bytes);

@@ -19,6 +19,7 @@ struct PublishForm {
   std::uint32_t frame_max = 131072;
   int priorities = 0;                    // 0: none; otherwise each of 0 to this - 1, mixed
   std::vector<std::string> expirations;  // mixed too; an empty one is none
+  bool varied = false;                   // each has its own message id and headers
 };
 
 class PublishBatch {

@@ -24,8 +24,10 @@ class Scenario:
     timed: bool = True  # takes --time
     extra: bool = False  # only with --all
 
-    def has_limit(self):
-        """The limit is one queue."""
+    def is_persistent(self):
+        return "--persistent" in self.options
+
+    def has_one_queue(self):
         return self.mode in ("throughput", "latency") and not {"--queues", "--fanout"} & set(self.options)
 
 
@@ -36,6 +38,7 @@ def throughput(name, *options, **more):
 SCENARIOS = [
     throughput("16 B, manual ack", MANUAL, NEVER_WAITS),
     throughput("16 B, manual ack, paced", MANUAL, PACED),
+    throughput("16 B, own id and headers", MANUAL, NEVER_WAITS, ["--varied"]),
     throughput("16 B, auto-ack", ["--auto-ack"], NEVER_WAITS),
     throughput("16 B, confirms, transient", MANUAL, CONFIRMS),
     throughput("16 B, confirms, persistent", MANUAL, CONFIRMS, PERSISTENT),
