@@ -60,6 +60,7 @@ class Channel {
   // ---- for the connection ----
   // It has room for deliveries again.
   void resume_consumers() { consumers_.resume_all(); }
+  void forget_route() { publisher_.forget_route(); }
   void end_of_turn() { publisher_.send_confirms(); }
   PublishSequence last_sequence() const { return publisher_.last_sequence(); }
   bool take_flush_mark() { return std::exchange(flush_marked_, false); }

@@ -202,6 +202,7 @@ void Publisher::send(MessageRun&& messages, const std::vector<QueueId>& queues) 
   Connection& connection = client_.connection();
   Shard& shard = connection.shard();
   const std::uint32_t count = messages.size();
+  for (const QueueId queue : queues) connection.affinity().note(queue.shard, count);
   const PublishId id{connection.id(), client_.channel(), wants_answers() ? last_sequence() + 1 : 0};
   const PublishProgress progress =
       shard.publish(queues, std::move(messages), id, client_.vhost_name());

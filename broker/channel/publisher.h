@@ -52,6 +52,11 @@ class Publisher {
   // repeats the last basic.publish; returns their size. Those that go the same way do so together.
   std::size_t take_run(std::string_view bytes, std::uint32_t max_payload);
   void forget_content() { incoming_.reset(); }
+  // The counters of an exchange are those of one shard.
+  void forget_route() {
+    count();
+    route_ = {};
+  }
 
   // ---- what was published in a transaction ----
   void publish(Uncommitted::Publish& work);

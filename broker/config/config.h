@@ -220,10 +220,11 @@ struct Config {
   bool replicates_queues = false;
 
   // Node
-  std::string node_name;     // rabbit@<short host name> when not set
-  std::string cluster_name;  // the node's name when not set
-  unsigned shards = 0;       // 0: one per core that the process may use
-  std::string data_dir;      // default_data_dir() when not set
+  std::string node_name;                        // rabbit@<short host name> when not set
+  std::string cluster_name;                     // the node's name when not set
+  unsigned shards = 0;                          // 0: one per core that the process may use
+  std::uint32_t connection_move_rate = 20'000;  // messages a second; 0: none moves
+  std::string data_dir;                         // default_data_dir() when not set
   Durability durability = Durability::kFsync;
   std::map<std::string, Durability, std::less<>> vhost_durability;  // of vhosts with their own
   std::string server_product = "RabbitMQ";

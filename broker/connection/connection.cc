@@ -33,7 +33,7 @@ std::string ConnectionIdentity::title() const {
 
 Connection::Connection(Shard& shard, ConnectionId id, std::unique_ptr<Transport> transport,
                        SocketAddress client, SocketAddress server, const std::string& listener)
-    : shard_(shard), id_(id), listener_(listener), transport_(std::move(transport)) {
+    : shard_(&shard), id_(id), listener_(listener), transport_(std::move(transport)) {
   identity_.client = client;
   identity_.server = server;
   identity_.is_direct = transport_->is_in_memory();
@@ -43,21 +43,30 @@ Connection::Connection(Shard& shard, ConnectionId id, std::unique_ptr<Transport>
 Connection::~Connection() {
   release_channels();
   tell_closed();
-  if (has_exclusive_queues_) shard_.topology().submit({}, DeleteExclusiveQueues{id_});
-  if (counted_) Handshake::release_counts(*shard_.server().limits, identity_);
+  if (has_exclusive_queues_) shard_->topology().submit({}, DeleteExclusiveQueues{id_});
+  if (counted_) Handshake::release_counts(*shard_->server().limits, identity_);
   watch_.reset();
 }
 
 void Connection::start() {
-  watch_ = shard_.watch(transport_->fd(), *this);
-  last_read_ = last_write_ = shard_.now();
+  watch_ = shard_->watch(transport_->fd(), *this);
+  last_read_ = last_write_ = shard_->now();
   state_ = State::kTlsHandshake;
-  limit_time(shard_.config().tls_handshake_timeout);
+  limit_time(shard_->config().tls_handshake_timeout);
   continue_tls_handshake();
 }
 
+void Connection::move_to(Shard& shard) {
+  assert(may_move() && !flush_scheduled_);
+  for (auto& [number, channel] : channels_) channel->forget_route();
+  shard_ = &shard;
+  watch_ = shard.watch(transport_->fd(), *this);
+  if (writing_blocked_) watch_->wait_writable();
+  read_again();
+}
+
 void Connection::limit_time(std::chrono::milliseconds limit) {
-  deadline_ = limit.count() == 0 ? Shard::Clock::time_point() : shard_.now() + limit;
+  deadline_ = limit.count() == 0 ? Shard::Clock::time_point() : shard_->now() + limit;
 }
 
 void Connection::continue_tls_handshake() {
@@ -76,14 +85,14 @@ void Connection::continue_tls_handshake() {
   }
   handshake_ = std::make_unique<Handshake>(
       Handshake::Environment{
-          shard_.config(), shard_.catalog(), *shard_.server().limits, *shard_.server().live,
-          transport_->peer_identity(), cluster_name(shard_.catalog(), shard_.config()),
+          shard_->config(), shard_->catalog(), *shard_->server().limits, *shard_->server().live,
+          transport_->peer_identity(), cluster_name(shard_->catalog(), shard_->config()),
           [this](const auto& refusal) {
             announce_login(*this, transport_->peer_identity() != nullptr, refusal);
           }},
       identity_);
   state_ = State::kProtocolHeader;
-  limit_time(shard_.config().handshake_timeout);
+  limit_time(shard_->config().handshake_timeout);
   read_again();
 }
 
@@ -93,7 +102,7 @@ void Connection::on_readable() {
   if (removed_) return;
   if (state_ == State::kTlsHandshake) return continue_tls_handshake();
   if (!output_.empty() && !writing_blocked_) schedule_flush();  // a write may have waited for this
-  std::span<char> buffer = shard_.read_buffer().subspan(kHeadroom);
+  std::span<char> buffer = shard_->read_buffer().subspan(kHeadroom);
   if (std::exchange(bite_, false) && in_flow_ == 0) buffer = buffer.first(kBite);
   IoResult result = transport_->read(buffer);
   switch (result.status) {
@@ -108,15 +117,15 @@ void Connection::on_readable() {
     case IoStatus::kError:
       return lose(result.error);
   }
-  last_read_ = shard_.now();
-  shard_.count_read(result.bytes);
+  last_read_ = shard_->now();
+  shard_->count_read(result.bytes);
   counters_.recv_oct += result.bytes;
   ++counters_.recv_cnt;
   changed();
   // What other shards sent before these bytes were read is applied before they are parsed: the
   // client may have sent them because of it.
   parsing_ = true;
-  shard_.drain_inbox();
+  shard_->drain_inbox();
   parsing_ = false;
   if (removed_) return;
   parse(behind_unparsed(buffer.first(result.bytes)));
@@ -138,7 +147,7 @@ void Connection::read_again() {
   if (!may_parse() && state_ != State::kClosed) return;
   if (waits_for_consumers() && state_ == State::kRunning) return;
   if (transport_->pending()) {
-    shard_.run_later([this, id = id_, &shard = shard_] {
+    shard_->run_later([this, id = id_, &shard = *shard_] {
       if (shard.find(id) == this) on_readable();
     });
   } else {
@@ -162,7 +171,7 @@ void Connection::end_behind_output() {
   release_channels();
   forget_answers();
   state_ = State::kClosed;
-  deadline_ = shard_.now() + kLastWrites;
+  deadline_ = shard_->now() + kLastWrites;
   schedule_flush();
 }
 
@@ -376,7 +385,7 @@ void Connection::tell_window() {
 void Connection::schedule_flush() {
   if (flush_scheduled_ || removed_) return;
   flush_scheduled_ = true;
-  shard_.flush_later(*this);
+  shard_->flush_later(*this);
 }
 
 void Connection::flush_channel_later(Channel& channel) {
@@ -404,7 +413,7 @@ void Connection::write_output() {
     IoResult result = transport_->write({pieces, count});
     output_.consume(result.bytes);
     if (result.bytes != 0) {
-      last_write_ = shard_.now();
+      last_write_ = shard_->now();
       counters_.send_oct += result.bytes;
       ++counters_.send_cnt;
       changed();
@@ -422,7 +431,7 @@ void Connection::write_output() {
   if (state_ == State::kClosed && output_.empty() && !shut_down_) {
     shut_down_ = true;
     transport_->shut_down();
-    deadline_ = shard_.now() + std::chrono::seconds(1);
+    deadline_ = shard_->now() + std::chrono::seconds(1);
     watch_->wait_readable();  // for the client's end
   }
 }
@@ -452,7 +461,7 @@ void Connection::on_writable() {
 // but for allowances below that time, which are kept a little late.
 void Connection::enforce_timeouts() {
   constexpr TickCount kNextLook = 4;
-  const TickCount now = shard_.ticks();
+  const TickCount now = shard_->ticks();
   next_timeout_look_ = now + kNextLook;
   for (auto& [number, channel] : channels_) {
     next_timeout_look_ = std::min(next_timeout_look_, channel->enforce_timeouts(now));
@@ -474,7 +483,7 @@ void Connection::tick(Shard::Clock::time_point now) {
     read_again();
   }
   if (client_has_left()) return end_behind_output();
-  if (shard_.ticks() >= next_timeout_look_) enforce_timeouts();
+  if (shard_->ticks() >= next_timeout_look_) enforce_timeouts();
   if (identity_.heartbeat == 0) return;
   const auto interval = std::chrono::seconds(identity_.heartbeat);
   if (may_parse() && now - last_read_ > 2 * interval) {

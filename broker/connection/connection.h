@@ -1,6 +1,6 @@
 #pragma once
 // One client connection (spec 1.4): reads frames, holds the channels, writes what they produced.
-// Lives on the shard that accepted it and is used there only.
+// Lives on the shard that accepted it, or that it has moved to, and is used there only.
 //
 // Reading stops while an answer from another thread is awaited (ask*), while too much mail is on
 // its way to queues of other shards, and while an alarm blocks a publishing connection; what was
@@ -96,9 +96,11 @@ class Connection final : public ShardClient {
   void on_alarm(const std::string& reason) override;
   void on_storage_ready() override;
   void on_committed(bool durable) override;
+  bool may_move() const override { return takes_messages(); }
+  void move_to(Shard& shard) override;
 
   // ---- for its channels ----
-  Shard& shard() { return shard_; }
+  Shard& shard() { return *shard_; }
   const ConnectionIdentity& identity() const { return identity_; }
   // See Publisher.
   PublishSequence last_sequence() const { return last_sequence_; }
@@ -256,7 +258,7 @@ class Connection final : public ShardClient {
   static constexpr std::uint64_t kCreditInFlow = std::uint64_t{256} << 10;
   static constexpr std::uint8_t kTicksInFlow = 4;  // after the last time
 
-  Shard& shard_;
+  Shard* shard_;
   const ConnectionId id_;
   const std::string& listener_;
   std::unique_ptr<Transport> transport_;

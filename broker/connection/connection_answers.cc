@@ -11,7 +11,7 @@ namespace coney {
 // ---- questions ----
 
 void Connection::ask(QueueId id, QueueCall call, QueueThen then) {
-  if (auto answer = shard_.ask(id, std::move(call), id_)) return then(*answer);
+  if (auto answer = shard_->ask(id, std::move(call), id_)) return then(*answer);
   awaited_.push_back({id, std::move(then)});
 }
 
@@ -19,12 +19,12 @@ void Connection::ask_topology(TopologyCommand command, std::shared_ptr<CommandCh
                               TopologyThen then) {
   put_off_ = !chain;
   commands_.push_back(std::move(then));
-  shard_.topology().submit(id_, std::move(command), std::move(chain), identity_.user);
+  shard_->topology().submit(id_, std::move(command), std::move(chain), identity_.user);
 }
 
 void Connection::ask_direct_reply(const DirectReplyAddress& address,
                                   std::function<void(bool)> then) {
-  if (const auto alive = shard_.ask(address, id_)) return then(*alive);
+  if (const auto alive = shard_->ask(address, id_)) return then(*alive);
   awaited_.push_back(
       {{address.connection.shard, 0, 0},
        [then = std::move(then)](QueueAnswer& answer) { then(answer.status == QueueStatus::kOk); }});
@@ -42,9 +42,9 @@ void Connection::on_queue_answer(QueueAnswerMail& mail) {
                             [&](const Awaited& awaited) { return awaited.queue == mail.queue; });
   if (found == awaited_.end()) {  // closed meanwhile
     if (mail.answer.delivery) {
-      shard_.settle({mail.queue, mail.answer.delivery->position, 1, Settlement::kReturnUnseen});
+      shard_->settle({mail.queue, mail.answer.delivery->position, 1, Settlement::kReturnUnseen});
     }
-    if (mail.answer.delete_now) shard_.tell(mail.queue, DeleteCall{});
+    if (mail.answer.delete_now) shard_->tell(mail.queue, DeleteCall{});
     return;
   }
   QueueThen then = std::move(found->then);
@@ -100,7 +100,7 @@ void Connection::keep_pace(Pace pace) {
 }
 
 void Connection::wait_for_storage() {
-  if (!std::exchange(waits_for_storage_, true)) shard_.wait_for_storage(id_);
+  if (!std::exchange(waits_for_storage_, true)) shard_->wait_for_storage(id_);
 }
 
 void Connection::on_storage_ready() {
@@ -111,11 +111,12 @@ void Connection::on_storage_ready() {
 void Connection::await_commit(TxId id, bool logged, std::vector<ShardId> others,
                               std::function<void(bool)> then) {
   commit_then_ = std::move(then);
-  const Durability durability = shard_.config().durability_of(identity_.vhost);
-  shard_.storage().commit(id, durability, logged, std::move(others),
-                          [&shard = shard_, to = id_](bool durable) {
-                            if (ShardClient* client = shard.find(to)) client->on_committed(durable);
-                          });
+  const Durability durability = shard_->config().durability_of(identity_.vhost);
+  shard_->storage().commit(id, durability, logged, std::move(others),
+                           [&shard = *shard_, to = id_](bool durable) {
+                             if (ShardClient* client = shard.find(to))
+                               client->on_committed(durable);
+                           });
 }
 
 void Connection::on_committed(bool durable) {
@@ -164,7 +165,7 @@ void Connection::on_alarm_elsewhere(const std::string& reason) {
 void Connection::unblock() {
   if (!blocked_ || !alarm_.empty() || !alarm_elsewhere_.empty()) return;
   blocked_ = false;
-  last_read_ = shard_.now();  // what the client sent meanwhile is yet to be read
+  last_read_ = shard_->now();  // what the client sent meanwhile is yet to be read
   tell_alarm();
   if (const auto held = std::exchange(blocked_header_, std::nullopt)) {
     Channel* channel = find_channel(held->first);
@@ -190,9 +191,10 @@ void Connection::on_deliver(DeliverMail& mail) {
 
 void Connection::deliver(DeliverMail& mail) {
   consumes_ = true;
+  affinity().note(mail.queue.shard, mail.messages.size());
   Channel* channel = find_channel(mail.consumer.channel);
   if (channel && state_ == State::kRunning) return channel->deliver(mail);
-  shard_.post(mail.queue.shard, unseen(mail));
+  shard_->post(mail.queue.shard, unseen(mail));
 }
 
 void Connection::on_consumer_cancelled(const ConsumerKey& consumer) {

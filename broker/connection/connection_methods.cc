@@ -140,9 +140,9 @@ void Connection::open_channel(ChannelNumber number) {
                                                      std::to_string(identity_.channel_max) + ")"),
         id);
   }
-  const User* user = shard_.catalog().find_user(identity_.user);
+  const User* user = shard_->catalog().find_user(identity_.user);
   const auto limit = user ? user->record->max_channels : std::nullopt;
-  if (!shard_.server().limits->add_user_channel(identity_.user, limit)) {
+  if (!shard_->server().limits->add_user_channel(identity_.user, limit)) {
     return close_connection(
         connection_error(ReplyCode::kNotAllowed,
                          "number of channels opened for user '" + identity_.user +
@@ -152,7 +152,7 @@ void Connection::open_channel(ChannelNumber number) {
   }
   ++opened_channels_;
   channels_.emplace(number, std::make_unique<Channel>(*this, number));
-  if (ShardStats* stats = shard_.stats()) stats->tell(ChannelOpened{{id_, number}});
+  if (ShardStats* stats = shard_->stats()) stats->tell(ChannelOpened{{id_, number}});
   announce_channel("channel.created", *this, number);
   send(number, amqp::ChannelOpenOk{});
 }
@@ -163,10 +163,10 @@ void Connection::channel_closed(ChannelNumber number) {
   if (found == channels_.end()) return;
   last_sequence_ = std::max(last_sequence_, found->second->last_sequence());
   // Its own method may be on the stack: it goes at the end of the turn.
-  shard_.run_later([gone = std::shared_ptr<Channel>(std::move(found->second))] {});
+  shard_->run_later([gone = std::shared_ptr<Channel>(std::move(found->second))] {});
   channels_.erase(found);
   --opened_channels_;
-  shard_.server().limits->remove_user_channels(identity_.user, 1);
+  shard_->server().limits->remove_user_channels(identity_.user, 1);
 }
 
 // ---- faults ----
@@ -193,7 +193,7 @@ void Connection::close_connection(ProtocolError error, amqp::MethodId method) {
   log::error(log::Category::kConnection, "connection {}: {} {}", identity_.title(),
              static_cast<int>(error.code), text);
   state_ = State::kClosing;
-  deadline_ = shard_.now() + kClosingTimeout;
+  deadline_ = shard_->now() + kClosingTimeout;
   for (auto& [number, channel] : channels_) channel->set_closing();
   tell_closed();
   uncount_channels();
@@ -206,7 +206,7 @@ void Connection::close_connection(ProtocolError error, amqp::MethodId method) {
                                 .class_id = method.class_id,
                                 .method_id = method.method_id});
   handshake_.reset();
-  if (identity_.frame_max == 0) identity_.frame_max = shard_.config().frame_max;
+  if (identity_.frame_max == 0) identity_.frame_max = shard_->config().frame_max;
 }
 
 // ---- the end ----
@@ -225,7 +225,7 @@ void Connection::close_by_client() {
       // The socket is left to the client, for a while.
       state_ = State::kClosed;
       shut_down_ = true;
-      deadline_ = shard_.now() + kClosingTimeout;
+      deadline_ = shard_->now() + kClosingTimeout;
       watch_->wait_readable();
     };
     if (!has_exclusive_queues_) return answer();
@@ -250,7 +250,7 @@ void Connection::release_channels() {
 
 void Connection::uncount_channels() {
   const std::int64_t count = std::exchange(opened_channels_, 0);
-  if (count != 0) shard_.server().limits->remove_user_channels(identity_.user, count);
+  if (count != 0) shard_->server().limits->remove_user_channels(identity_.user, count);
 }
 
 void Connection::drop(const std::string& reason) {
@@ -261,7 +261,7 @@ void Connection::drop(const std::string& reason) {
                  reason);
   }
   forget_answers();
-  shard_.remove_later(*this);
+  shard_->remove_later(*this);
 }
 
 void Connection::lose(const std::string& reason) {

@@ -10,11 +10,11 @@ namespace coney {
 // Without anybody to tell it stays listed, and costs nothing more.
 void Connection::list_change() {
   listed_ = true;
-  if (ShardStats* stats = shard_.stats()) stats->connection_changed(id_);
+  if (ShardStats* stats = shard_->stats()) stats->connection_changed(id_);
 }
 
 void Connection::tell_opened() {
-  ShardStats* stats = shard_.stats();
+  ShardStats* stats = shard_->stats();
   if (!stats) return;
   auto facts = std::make_shared<ConnectionFacts>();
   facts->name = identity_.name;
@@ -28,7 +28,7 @@ void Connection::tell_opened() {
   facts->channel_max = identity_.channel_max;
   facts->timeout = identity_.heartbeat;
   facts->frame_max = identity_.frame_max;
-  facts->connected_at = shard_.wall_time();
+  facts->connected_at = shard_->wall_time();
   facts->client_properties = identity_.client_properties;
   if (const PeerIdentity* tls = transport_->peer_identity()) facts->tls = *tls;
   announce_connection_created(*this, *facts);
@@ -39,7 +39,7 @@ void Connection::tell_opened() {
 void Connection::tell_closed() {
   if (!std::exchange(told_opened_, false)) return;
   announce_connection_closed(*this);
-  shard_.stats()->tell(ConnectionClosed{id_, counters_});
+  shard_->stats()->tell(ConnectionClosed{id_, counters_});
 }
 
 ConnectionState Connection::reported_state() const {

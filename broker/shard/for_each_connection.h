@@ -11,6 +11,7 @@ void Shard::for_each_connection(Visit visit) {
   for (ConnectionSlot& slot : connections_) {
     if (slot.client) visit(*slot.client);
   }
+  for (const auto& [id, guest] : guests_) visit(*guest);
 }
 
 }  // namespace coney

@@ -77,22 +77,30 @@ void Shard::run() {
     is_quiet_ = false;
     for (Shard* other : to_stand_in_for_) other->stand_in();
     to_stand_in_for_.clear();
+    std::erase_if(moves_, [this](const Move& move) { return try_move(move); });
   }
   drop_everything();
   hand_out();
   thread_ = {};
 }
 
-// On the thread of another shard.
-void Shard::stand_in() {
+bool Shard::borrow(const std::function<void()>& work) {
   const std::unique_lock owner(owner_, std::try_to_lock);
-  if (!owner || !loop_->sleeps()) return wake();
+  if (!owner || thread_ == std::thread::id()) return false;
   const std::thread::id own = std::exchange(thread_, std::this_thread::get_id());
   now_ = Clock::now();
-  drain_inbox();
-  end_turn();
+  work();
   thread_ = own;
   if (shutting_down_) wake();
+  return true;
+}
+
+void Shard::stand_in() {
+  const auto its_turn = [this] {
+    drain_inbox();
+    end_turn();
+  };
+  if (!loop_->sleeps() || !borrow(its_turn)) wake();
 }
 
 bool Shard::poll() {
@@ -125,9 +133,10 @@ void Shard::schedule_tick() {
 
 void Shard::tick() {
   schedule_tick();
-  ticks_ = static_cast<std::uint32_t>((Clock::now() - made_at_) / kTickInterval);
+  ticks_ = std::max(ticks_, static_cast<std::uint32_t>((Clock::now() - made_at_) / kTickInterval));
   for_each_connection([this](ShardClient& client) { client.tick(now_); });
   for (auto& greeting : greetings_) greeting->tick(now_);
+  plan_moves();
   compact_some_queues();
   storage_->tick();
   if (stats_) stats_->tick();
@@ -333,10 +342,9 @@ void Shard::remove_connections() {
     ShardClient* client = find(id);
     if (!client) continue;
     std::erase(to_flush_, client);
-    std::unique_ptr<ShardClient> removed = std::move(connections_[id.slot].client);
-    removed.reset();
+    (id.shard == id_ ? connections_[id.slot].client : guests_.at(id)).reset();
     std::erase(to_flush_, client);  // it may have been sent something once more
-    free_connections_.push_back(id.slot);
+    free_connection_slot(id);
     connection_gone();
   }
 }

@@ -14,6 +14,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -31,6 +32,7 @@
 #include "broker/shard/mail.h"
 #include "broker/shard/publisher_flow.h"
 #include "broker/shard/shard_client.h"
+#include "broker/shard/shard_load.h"
 #include "broker/shard/socket_handler.h"
 #include "broker/storage/storage_host.h"
 
@@ -186,7 +188,12 @@ class Shard final : public QueueHost, private StorageHost {
   struct MailHandler;        // one function per kind of mail: shard_mail.cc
   struct ConnectionSlot {
     std::uint32_t generation = 0;
+    ShardId host{};  // another one has the client as its guest
     std::unique_ptr<ShardClient> client;
+  };
+  struct Move {
+    ConnectionId connection;
+    ShardId to{};
   };
   struct WaitingMail {
     Mail mail;
@@ -214,6 +221,8 @@ class Shard final : public QueueHost, private StorageHost {
 
   void run();
   void wake();
+  // On the thread of another shard, which does `work` as the owner of this one. False: it is awake.
+  bool borrow(const std::function<void()>& work);
   void stand_in();
   bool stopping() const;
   void tick();
@@ -272,6 +281,19 @@ class Shard final : public QueueHost, private StorageHost {
   void add_credit(ConnectionId publisher, std::uint64_t bytes, Pace pace);
   void return_credit();
 
+  // shard_moves.cc
+  void plan_moves();
+  bool try_move(const Move& move);
+  bool comes_to_rest_with(Shard& other);
+  void hand_to(Shard& to, ConnectionId id);
+  // Where mail for a connection goes from here.
+  ShardId way_to(ConnectionId id) const {
+    if (id.shard != id_) return guests_.contains(id) ? id_ : id.shard;
+    const bool is_known =
+        id.slot < connections_.size() && connections_[id.slot].generation == id.generation;
+    return is_known ? connections_[id.slot].host : id_;
+  }
+
   // Connections: shard_connections.cc
   void accept(const AcceptedMail& mail);
   void await_greeting(FileDescriptor socket, std::uint32_t listener);
@@ -280,6 +302,7 @@ class Shard final : public QueueHost, private StorageHost {
   void open_connection(std::unique_ptr<Transport> transport, const SocketAddress& client,
                        const SocketAddress& server, const std::string& listener);
   ConnectionId take_connection_slot();
+  void free_connection_slot(ConnectionId id);
   void connection_gone() { connection_count_.fetch_sub(1, std::memory_order_relaxed); }
   template <typename Visit>
   void for_each_connection(Visit visit);
@@ -320,6 +343,10 @@ class Shard final : public QueueHost, private StorageHost {
   std::uint32_t waited_for_ = 0;  // queues that are restoring()
   std::vector<ConnectionSlot> connections_;
   std::vector<std::uint32_t> free_connections_;
+  std::map<ConnectionId, std::unique_ptr<ShardClient>> guests_;
+  std::vector<Move> moves_;  // planned in the last tick
+  ShardLoad load_;
+  std::uint64_t closings_ = 0;  // calls of close_connections()
   std::atomic<std::uint32_t> connection_count_{0};
 
   std::vector<ShardClient*> to_flush_, flushing_;

@@ -8,11 +8,14 @@
 
 #include "broker/ids.h"
 #include "broker/queue/queue_client.h"
+#include "broker/shard/affinity.h"
 #include "broker/shard/mail.h"
 #include "broker/shard/socket_handler.h"
 #include "broker/stats/stats_event.h"
 
 namespace coney {
+
+class Shard;
 
 class ShardClient : public QueueClient, public SocketHandler {
  public:
@@ -39,6 +42,15 @@ class ShardClient : public QueueClient, public SocketHandler {
   virtual void report(std::vector<StatsEvent>& events) = 0;
   // Of a channel that is gone it is nothing.
   virtual UnackedList unacked(ChannelNumber channel, const UnackedCall& call) = 0;
+
+  // See shard_moves.cc. It waits for nothing that its present shard alone knows of.
+  virtual bool may_move() const = 0;
+  // REQUIRES: may_move(), and it has nothing to report().
+  virtual void move_to(Shard& shard) = 0;
+  Affinity& affinity() { return affinity_; }
+
+ private:
+  Affinity affinity_;
 };
 
 }  // namespace coney

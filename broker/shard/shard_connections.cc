@@ -12,7 +12,11 @@ namespace coney {
 
 ShardClient* Shard::find(ConnectionId id) {
   check_thread();
-  if (id.shard != id_ || id.slot >= connections_.size()) return nullptr;
+  if (id.shard != id_) {
+    const auto guest = guests_.find(id);
+    return guest == guests_.end() ? nullptr : guest->second.get();
+  }
+  if (id.slot >= connections_.size()) return nullptr;
   const ConnectionSlot& slot = connections_[id.slot];
   return slot.generation == id.generation ? slot.client.get() : nullptr;
 }
@@ -104,7 +108,18 @@ ConnectionId Shard::take_connection_slot() {
   std::uint32_t& generation = connections_[slot].generation;
   if (generation == 0) generation = server_.cluster.first_generation;
   if (++generation == 0) generation = 1;
+  connections_[slot].host = id_;
   return {id_, slot, generation};
+}
+
+void Shard::free_connection_slot(ConnectionId id) {
+  if (id.shard != id_) {
+    guests_.erase(id);
+    Shard* const home = server_.shards[index_of(id.shard)];
+    return post(id.shard, TaskMail{[home, id] { home->free_connection_slot(id); }});
+  }
+  connections_[id.slot].host = id_;
+  free_connections_.push_back(id.slot);
 }
 
 void Shard::shut_down() {
@@ -121,6 +136,7 @@ void Shard::shut_down() {
 }
 
 void Shard::close_connections(const std::string& reason) {
+  ++closings_;
   connection_count_.fetch_sub(static_cast<std::uint32_t>(greetings_.size()));
   greetings_.clear();
   for_each_connection([&reason](ShardClient& client) { client.force_close(reason); });
@@ -143,6 +159,8 @@ void Shard::say_farewell() {
 void Shard::drop_connections() {
   to_remove_.clear();
   for (ConnectionSlot& slot : connections_) slot.client.reset();
+  for (auto& [id, guest] : guests_) guest.reset();
+  guests_.clear();
   to_flush_.clear();
 }
 

@@ -20,6 +20,38 @@ bool is_for_who_waits(const Mail& mail) {
                   std::holds_alternative<SubscribeCall>(call->call));
 }
 
+// The connection that mail is for.
+ConnectionId addressee(const UnackedMail& mail) {
+  return mail.connection;
+}
+ConnectionId addressee(const DeliverMail& mail) {
+  return mail.consumer.connection;
+}
+ConnectionId addressee(const QueueAnswerMail& mail) {
+  return mail.caller;
+}
+ConnectionId addressee(const ConfirmMail& mail) {
+  return mail.first.connection;
+}
+ConnectionId addressee(const PublishCreditMail& mail) {
+  return mail.publisher;
+}
+ConnectionId addressee(const ConsumerCancelledMail& mail) {
+  return mail.consumer.connection;
+}
+ConnectionId addressee(const DirectReplyMail& mail) {
+  return mail.requester;
+}
+ConnectionId addressee(const DirectReplyQueryMail& mail) {
+  return mail.address.connection;
+}
+ConnectionId addressee(const TopologyAnswerMail& mail) {
+  return mail.to;
+}
+ConnectionId addressee(const CloseConnectionMail& mail) {
+  return mail.connection;
+}
+
 }  // namespace
 
 struct Shard::MailHandler {
@@ -123,10 +155,11 @@ struct Shard::MailHandler {
     if (ShardClient* client = shard.find(mail.requester)) client->on_direct_reply(mail);
   }
   void operator()(DirectReplyQueryMail& mail) {
-    const bool alive = shard.ask(mail.address, mail.caller).value_or(false);
+    ShardClient* client = shard.find(mail.address.connection);
+    const bool alive = client && client->takes_direct_replies(mail.address);
     shard.post(mail.caller.shard,
                QueueAnswerMail{mail.caller,
-                               QueueId{shard.id_, 0, 0},
+                               QueueId{mail.address.connection.shard, 0, 0},
                                {.status = alive ? QueueStatus::kOk : QueueStatus::kGone}});
   }
   void operator()(TopologyAnswerMail& mail) {
@@ -179,7 +212,14 @@ struct Shard::MailHandler {
 };
 
 void Shard::handle(Mail& mail) {
-  std::visit(MailHandler{*this}, mail);
+  const auto take = [this](auto& each) {
+    if constexpr (requires { addressee(each); }) {
+      const ConnectionId to = addressee(each);
+      if (to.shard == id_ && way_to(to) != id_) return post(way_to(to), std::move(each));
+    }
+    MailHandler{*this}(each);
+  };
+  std::visit(take, mail);
 }
 
 void Shard::handle_call(QueueCallMail& mail) {
@@ -279,12 +319,12 @@ void Shard::post_confirm(const ConfirmMail& confirm) {
 // Only messages may pass them: a client gets its confirms before the answers to what it sent later.
 void Shard::end_confirms() {
   if (const auto run = std::exchange(confirms_, std::nullopt))
-    post(run->first.connection.shard, *run);
+    post(way_to(run->first.connection), *run);
 }
 
 void Shard::return_credit() {
   end_confirms();
-  for (const PublishCreditMail& credit : credits_) post(credit.publisher.shard, credit);
+  for (const PublishCreditMail& credit : credits_) post(way_to(credit.publisher), credit);
   credits_.clear();
 }
 

@@ -28,18 +28,19 @@ void Shard::post_in_place(ShardId to, Kind&& mail) {
 
 void Shard::deliver(DeliverMail&& mail, const ConsumerOptions& consumer) {
   const ConnectionId to = mail.consumer.connection;
-  if (to.shard == id_) {
+  const ShardId way = way_to(to);
+  if (way == id_) {
     if (ShardClient* client = find(to)) return client->deliver(mail);
     if (!consumer.no_ack) post(id_, unseen(mail));
     return;
   }
   consumer.gate->window->mailed(static_cast<std::int64_t>(mail.messages.bytes()));
-  post_in_place(to.shard, std::move(mail));
+  post_in_place(way, std::move(mail));
 }
 
 void Shard::answer(QueueCaller caller, QueueId queue, QueueAnswer answer) {
   if (caller.connection.valid()) {
-    post(caller.connection.shard, QueueAnswerMail{caller.connection, queue, std::move(answer)});
+    post(way_to(caller.connection), QueueAnswerMail{caller.connection, queue, std::move(answer)});
   } else if (caller.then) {
     caller.then(std::move(answer));
   } else if (answer.delete_now) {
@@ -48,7 +49,7 @@ void Shard::answer(QueueCaller caller, QueueId queue, QueueAnswer answer) {
 }
 
 void Shard::cancel_consumer(const ConsumerKey& consumer) {
-  post(consumer.connection.shard, ConsumerCancelledMail{consumer});
+  post(way_to(consumer.connection), ConsumerCancelledMail{consumer});
 }
 
 // By mail here, too: the queue that it goes to may be the one that sends it.
@@ -129,8 +130,8 @@ void Shard::confirm(const ConfirmMail& confirm) {
   const ConnectionId publisher = confirm.first.connection;
   if (!publisher.valid()) {
     confirm_requests(confirm);
-  } else if (publisher.shard != id_) {
-    post(publisher.shard, confirm);
+  } else if (way_to(publisher) != id_) {
+    post(way_to(publisher), confirm);
   } else if (ShardClient* client = find(publisher)) {
     client->on_confirm(confirm);
   }
@@ -173,7 +174,7 @@ void Shard::release_publishers() {
     return queue ? queue->backlog() : std::nullopt;
   };
   for (const ConnectionId publisher : flow_.release(backlog_of, now_)) {
-    post(publisher.shard, PublishCreditMail{publisher, 0, Pace::kReleased});
+    post(way_to(publisher), PublishCreditMail{publisher, 0, Pace::kReleased});
   }
   if (std::exchange(looks_at_flow_, true)) return;
   run_after(PublisherFlow::kInterval, [this] { looks_at_flow_ = false; });
@@ -303,7 +304,7 @@ std::optional<QueueAnswer> Shard::ask(QueueId id, QueueCall call, ConnectionId c
 
 std::optional<bool> Shard::ask(const DirectReplyAddress& requester, ConnectionId caller) {
   const ConnectionId id = requester.connection;
-  if (id.shard == id_) {
+  if (way_to(id) == id_) {
     ShardClient* client = find(id);
     return client && client->takes_direct_replies(requester);
   }

@@ -53,6 +53,11 @@ void ShardStats::tell_now(std::function<void()> then) {
   if (!collecting_) begin_collection();
 }
 
+void ShardStats::tell_all_of(ShardClient& client) {
+  client.report(events_);
+  hand_over();
+}
+
 void ShardStats::begin_collection() {
   const QueueJournal::Traffic& disk = shard_.storage().traffic();
   events_.push_back(ShardUpdate{shard_.id(), churn_, shard_.counters(), disk.written, disk.read});

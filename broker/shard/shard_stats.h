@@ -15,6 +15,7 @@
 namespace coney {
 
 class Shard;
+class ShardClient;
 
 class ShardStats {
  public:
@@ -38,6 +39,9 @@ class ShardStats {
   void tick();  // every Shard::kTickInterval
   // Tells all that has changed, without pauses; then calls `then`, which must not wait.
   void tell_now(std::function<void()> then);
+
+  // Before another shard goes on to tell of it.
+  void tell_all_of(ShardClient& client);
 
  private:
   bool is_due();

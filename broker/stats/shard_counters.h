@@ -19,6 +19,7 @@ struct ShardCounters {
   std::uint64_t consumer_timeout_warnings = 0;  // consumers that have kept a delivery for long
   std::uint64_t consumer_timeouts = 0;          // consumers cancelled and channels closed for it
 
+  std::uint64_t connections_moved = 0;  // to another shard
   std::array<std::uint64_t, kSizeLimits.size() + 1> message_sizes{};
   std::uint64_t message_bytes = 0;
   // Samples: from a publish to its first delivery, and to its confirm.

@@ -55,6 +55,17 @@ constexpr ConfigKey kNodeKeys[] = {
      .coneys_own = true,
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.shards = static_cast<unsigned>(v.integer); }},
+    {.key = "connection_move_rate",
+     .section = Section::kNode,
+     .value = {.type = Type::kInteger, .minimum = 0, .maximum = 100'000'000},
+     .fallback = "20000",
+     .help = "Messages a second from which a connection moves to the thread that has its queues, "
+             "if that has the time; 0 is never. In a cluster connections stay.",
+     .coneys_own = true,
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.connection_move_rate = static_cast<std::uint32_t>(v.integer);
+         }},
     {.key = "data_dir",
      .section = Section::kNode,
      .fallback = "/var/lib/coney when it can be written, else ~/.local/share/coney",

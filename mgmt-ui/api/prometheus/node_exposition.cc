@@ -222,6 +222,9 @@ void write_global(Exposition& out, const Call& call) {
                 "Time from a publish to its first delivery, of samples", counters.time_in_queue);
   write_latency(out, "coney_confirm_latency_seconds",
                 "Time from a publish to its confirm, of samples", counters.confirm_latency);
+  out.family("coney_connections_moved_total", Type::kCounter,
+             "Moves of connections to the shard of their queues, and back");
+  out.sample(static_cast<double>(counters.connections_moved));
 }
 
 // ---- alarms, memory ----

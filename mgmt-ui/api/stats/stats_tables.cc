@@ -468,6 +468,7 @@ void StatsTables::take(const ShardUpdate& event) {
 
 void StatsTables::add(const ShardCounters& now, const ShardCounters& before) {
   ShardCounters& totals = shard_totals_;
+  totals.connections_moved += now.connections_moved - before.connections_moved;
   totals.consumer_timeouts += now.consumer_timeouts - before.consumer_timeouts;
   totals.message_bytes += now.message_bytes - before.message_bytes;
   totals.time_in_queue.add_difference(now.time_in_queue, before.time_in_queue);

@@ -1,0 +1,45 @@
+#pragma once
+// How busy a shard's thread is, in cores, and whether it has time for another shard's work. Pure.
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <utility>
+
+namespace coney {
+
+class ShardLoad {
+ public:
+  using Seconds = std::chrono::duration<double>;
+  static constexpr double kFull = 0.9;
+  static constexpr std::uint32_t kTicksFull = 20;
+
+  // Each tick, on its thread: the time, and how much of it the thread has used so far.
+  void measure(Seconds now, Seconds used) {
+    own_ = (used - std::exchange(used_, used)) / (now - std::exchange(now_, now));
+    promised_.store(own_, std::memory_order_relaxed);
+    ticks_full_ = own_ < kFull ? 0 : ticks_full_ + 1;
+  }
+  double cores() const { return own_; }
+  // Two threads may get more done.
+  bool stays_full() const { return ticks_full_ >= kTicksFull; }
+
+  // Any thread. True: there is room for what takes so many cores elsewhere, and it is kept until
+  // the next tick.
+  bool promise(double cores) {
+    const double here = cores * kWithoutMail;
+    if (promised_.fetch_add(here, std::memory_order_relaxed) + here < kFull) return true;
+    promised_.fetch_sub(here, std::memory_order_relaxed);
+    return false;
+  }
+
+ private:
+  static constexpr double kWithoutMail = 0.6;  // of the work is left beside its queue
+
+  Seconds now_{}, used_{};
+  double own_ = 0;
+  std::uint32_t ticks_full_ = 0;
+  std::atomic<double> promised_{0};
+};
+
+}  // namespace coney

@@ -1,0 +1,100 @@
+// A connection moves to the shard whose queues it keeps busy, so that its messages cross no more.
+// It is a guest there and keeps its id: its home passes on the mail that others send.
+//
+// One thread does the move as the owner of both shards, when no mail is on its way between them. So
+// nothing that goes the new way overtakes what went the old one. In a cluster connections stay:
+// what other nodes owe one is known to the Peers of its home.
+
+#include <ctime>
+
+#include "broker/config/config.h"
+#include "broker/shard/for_each_connection.h"
+#include "broker/shard/server_context.h"
+#include "broker/shard/shard_stats.h"
+
+namespace coney {
+namespace {
+
+constexpr std::uint32_t kTicksToLeave = 2, kTicksToReturn = 8;
+constexpr int kRoundsToRest = 8;
+
+ShardLoad::Seconds used_by_thread() {
+  timespec used{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
+}
+
+}  // namespace
+
+void Shard::plan_moves() {
+  const std::uint32_t rate = config().connection_move_rate;
+  if (rate == 0 || groups_) return;
+  load_.measure(Clock::now() - made_at_, used_by_thread());
+  constexpr auto kTicksPerSecond =
+      static_cast<std::uint32_t>(std::chrono::seconds(1) / kTickInterval);
+  double messages = 0;
+  for_each_connection([&](ShardClient& client) {
+    client.affinity().end_tick(1 + rate / kTicksPerSecond);
+    messages += client.affinity().messages();
+  });
+  moves_.clear();
+  if (messages == 0 && guests_.empty()) return;
+  for_each_connection([&](ShardClient& client) {
+    const Affinity& affinity = client.affinity();
+    const std::optional<ShardId> to = affinity.shard();
+    if (const ShardId home = client.id().shard; home != id_) {
+      const bool is_done = to != id_ && affinity.ticks() >= kTicksToReturn;
+      if (is_done || load_.stays_full()) moves_.push_back({client.id(), home});
+    } else if (to && to != id_ && affinity.ticks() >= kTicksToLeave) {
+      const double cores = load_.cores() * affinity.messages() / messages;
+      if (server_.shards[index_of(*to)]->load_.promise(cores)) moves_.push_back({client.id(), *to});
+    }
+  });
+}
+
+// Between two turns. False: it may do after the next one.
+bool Shard::try_move(const Move& move) {
+  const auto may_move = [&] {
+    const ShardClient* client = find(move.connection);
+    return client && client->may_move();
+  };
+  if (!may_move()) return false;
+  Shard& to = *server_.shards[index_of(move.to)];
+  return to.borrow([&] {
+    if (comes_to_rest_with(to) && may_move()) hand_to(to, move.connection);
+  });
+}
+
+// What concerns all connections must have reached both or neither, or one would miss it.
+bool Shard::comes_to_rest_with(Shard& other) {
+  for (int round = 0; has_mail() || other.has_mail(); ++round) {
+    if (round == kRoundsToRest) return false;
+    for (Shard* each : {&other, this}) {
+      each->drain_inbox();
+      each->end_turn();
+    }
+  }
+  return to_flush_.empty() && !shutting_down_ && !other.shutting_down_ && alarm_ == other.alarm_ &&
+         closings_ == other.closings_ && catalog_.version() == other.catalog_.version();
+}
+
+void Shard::hand_to(Shard& to, ConnectionId id) {
+  const bool leaves_home = id.shard == id_;
+  ConnectionSlot& slot = (leaves_home ? *this : to).connections_[id.slot];
+  ShardClient& client = *find(id);
+  if (stats_) stats_->tell_all_of(client);
+  if (leaves_home) {
+    to.guests_.emplace(id, std::move(slot.client));
+  } else {
+    slot.client = std::move(guests_.extract(id).mapped());
+  }
+  slot.host = to.id_;
+  connection_gone();
+  to.connection_count_.fetch_add(1, std::memory_order_relaxed);
+  to.ticks_ = std::max(to.ticks_, ticks_);  // the ages of its deliveries are counted in them
+  ++counters_.connections_moved;
+  client.affinity() = {};
+  client.move_to(to);
+}
+
+}  // namespace coney
