@@ -81,8 +81,7 @@ void StreamQueue::transaction_ended(TxId id) {
 void StreamQueue::commit() {
   touched();
   core_.commit(storage_->committed());
-  if (!core_.tail_is_full(limits_.chunk_bytes)) return;
-  storage_->seal_full();
+  if (core_.tail_is_full(limits_.chunk_bytes)) storage_->seal_full();
   trim();
 }
 
