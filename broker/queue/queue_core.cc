@@ -166,7 +166,7 @@ QueuePosition QueueCore::publish(MessageRef message, bool tracked, MessageFacts 
 QueuePosition QueueCore::publish_run(std::span<MessageRef> messages, bool tracked) {
   assert(takes_runs());
   const QueuePosition first = lane_.append(messages, tracked);
-  dispatch();
+  if (consumer_count_ != 0) dispatch();
   return first;
 }
 

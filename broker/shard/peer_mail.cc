@@ -45,6 +45,7 @@ void write_others(PeerWriter& fields, std::span<const MessageRef> run) {
 void read_others(PeerReader& fields, MessageRun& run) {
   std::uint16_t count = 0;
   fields(count);
+  if (count == 0) return fields.fail();
   run.reserve(count + 1u);
   for (; count != 0 && fields.ok(); --count) {
     const Message& before = *run.all().back();

@@ -176,10 +176,12 @@ TEST_P(DeadLetters, ThatMustArriveGoWhereThereIsRoom) {
   for (char c : {'a', 'b', 'c', 'd'}) store("q", std::string(1, c));
   reject_all("q");
   EXPECT_TRUE(becomes_count("open", 4));
-  expect_soon([&, taken = std::string()]() mutable {
+  std::string taken;
+  expect_soon([&] {
     if (auto got = client_->get("full", true)) taken += got->body;
-    return taken == "abcd";
+    return taken.size() == 4;
   });
+  EXPECT_EQ(taken, "abcd");
   // Nothing comes twice to the queue that had it already.
   EXPECT_EQ(drain("open"), "abcd");
 }

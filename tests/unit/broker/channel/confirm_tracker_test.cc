@@ -158,5 +158,31 @@ TEST(ConfirmTracker, AnyOrderOfAnswersConfirmsEverythingAsItWasAnswered) {
   }
 }
 
+TEST(ConfirmTracker, RunsAreToldAsIfTheyCameOneByOne) {
+  for (unsigned seed = 0; seed != 40; ++seed) {
+    std::mt19937 random(seed);
+    ConfirmTracker runs, singles;
+    std::vector<std::pair<PublishSequence, PublishSequence>> open;
+    for (int step = 0; step != 100; ++step) {
+      if (open.empty() || random() % 3 == 0) {
+        const std::uint32_t answers = random() % 3, count = 1 + random() % 200;
+        const PublishSequence first = runs.publish(answers, count);
+        for (std::uint32_t n = 0; n != count; ++n) ASSERT_EQ(singles.publish(answers), first + n);
+        open.insert(open.end(), answers, {first, first + count});
+      } else {
+        const auto answered = random() % 4 == 0 ? open.end() - 1 : open.begin();
+        const bool accepted = random() % 10 != 0;
+        runs.settle(answered->first, answered->second, accepted);
+        for (auto at = answered->first; at != answered->second; ++at) singles.settle(at, accepted);
+        open.erase(answered);
+      }
+      ASSERT_EQ(runs.accepted(), singles.accepted()) << seed;
+      if (random() % 2 == 0) {
+        ASSERT_EQ(told(runs), told(singles)) << seed;
+      }
+    }
+  }
+}
+
 }  // namespace
 }  // namespace coney

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/exchange/federation_exchange.h"
+
 namespace coney {
 namespace {
 
@@ -227,6 +229,11 @@ TEST(HeadersArguments, XMatchIsOneOfFourWords) {
   EXPECT_EQ(
       HeadersExchange::check_arguments({{"x-match", Value::int32(5)}}),
       precondition_failed("Invalid x-match field type signedint (value 5); expected longstr"));
+}
+
+TEST(RoutingByHeaders, IsNotKeptForTheNextMessage) {
+  EXPECT_FALSE(HeadersExchange().decided_by_keys());
+  EXPECT_FALSE(make_federation_index({{"x-max-hops", Value::int64(1)}})->decided_by_keys());
 }
 
 }  // namespace

@@ -115,5 +115,28 @@ TEST(PeerMail, DamagedBytesEndIt) {
   EXPECT_FALSE(reader.ok());
 }
 
+TEST(PeerMail, RunComesWholeOrNotAtAll) {
+  DeliverMail mail{.queue = kQueueThere, .position = 9};
+  for (const char* body : {"one", "two", "three", "", "", "six"})
+    mail.messages.add(test::queue_message(body));
+  mail.messages.add(StoredMessage::as_persistent(test::queue_message("ten")));
+  PeerWriter writer(kHere);
+  write_peer_mail(writer, mail);
+  const std::string bytes = writer.take();
+  PeerMail read;
+  for (std::size_t size = 0; size <= bytes.size(); ++size) {
+    PeerReader reader(std::string_view(bytes).substr(0, size), kThere);
+    ASSERT_EQ(read_peer_mail(reader, read), size == bytes.size());
+  }
+  const DeliverMail& there = std::get<PeerRun<DeliverMail>>(read).mail;
+  EXPECT_EQ(there.position, 9U);
+  const auto content = [](const MessageRef& message) {
+    return std::pair(message->bytes(), message->persistent());
+  };
+  const auto sent = std::as_const(mail).messages.all(), got = there.messages.all();
+  ASSERT_EQ(got.size(), sent.size());
+  for (std::size_t n = 0; n != sent.size(); ++n) EXPECT_EQ(content(got[n]), content(sent[n]));
+}
+
 }  // namespace
 }  // namespace coney

@@ -7,8 +7,10 @@
 #include <future>
 
 #include "broker/queue/queue.h"
+#include "broker/shard/peer.h"
 #include "broker/shard/server_context.h"
 #include "broker/transport/file_descriptor.h"
+#include "tests/unit/broker/queue/queue_ports.h"
 
 namespace coney {
 namespace {
@@ -277,6 +279,31 @@ TEST_F(ShardTest, WatchMayGoWhileItWaitsAndInItsOwnCall) {
   stop();
   EXPECT_EQ(never.readable, 0);
   EXPECT_EQ(once.readable, 1);
+}
+
+TEST_F(ShardTest, NodeOfTheVersionBeforeGetsARunMessageByMessage) {
+  struct Links final : PeerLinks {
+    void send(NodeNumber, std::vector<Parcel> batches) override {
+      for (const Payload& piece : batches.at(0)) bytes += *piece;
+    }
+    void overtake(NodeNumber, Parcel) override {}
+    bool is_connected(NodeNumber) const override { return true; }
+    std::string bytes;
+  } links;
+  constexpr NodeNumber kOlder{2};
+  Peer peer(shard(0), links, NodeNumber{1}, kOlder);
+  peer.connected(1, false);
+  PublishMail run{.id = {.sequence = 7}};
+  for (const char* body : {"7", "8"}) run.messages.add(test::queue_message(body));
+  peer.post(shard_of(kOlder, 0), std::move(run));
+  peer.end_turn();
+  PeerReader reader(std::string_view(links.bytes).substr(2), kOlder);
+  for (const PublishSequence sequence : {7, 8}) {
+    PeerMail mail;
+    ASSERT_TRUE(read_peer_mail(reader, mail));
+    EXPECT_EQ(std::get<PublishMail>(mail).id.sequence, sequence);
+    EXPECT_EQ(std::get<PublishMail>(mail).messages.front()->body(), std::to_string(sequence));
+  }
 }
 
 }  // namespace
