@@ -91,7 +91,7 @@ class SplitConey(Coney):
     SPLITS = {"consumer": 0, "publisher": -1, "both": 4, "nobody": -4}
 
     def __init__(self, binary, bench, split):
-        super().__init__(binary, "shards = 2\nhandshake_timeout = 0\n")
+        super().__init__(binary, "shards = 2\nhandshake_timeout = infinity\n")
         self.words = ["--queue", "split", "--durable"]
         time.sleep(0.2)  # until it has seen the last connection end
         subprocess.run([bench, "--uri", self.uri, "throughput", *self.words, "--time", "0.1", "--rate", "1000"],

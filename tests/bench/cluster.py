@@ -63,7 +63,7 @@ def definitions(_, figures, nodes):
 
 
 def disk_alone(nodes, size, seconds):
-    """Messages/s if all that the nodes did was to write and sync bodies, half a window while the other is on its way."""
+    """Messages/s if the nodes only wrote and synced bodies, half a window while the other is on its way."""
     count, places = 500, 64
     bodies = bytes(count * size)
 
