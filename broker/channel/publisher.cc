@@ -14,10 +14,11 @@ namespace coney {
 
 namespace {
 
-// Many stay in the processor's cache; the connection's credit is looked at in between.
-std::size_t longest_run(std::size_t queues) {
-  constexpr std::size_t kMessages = 256, kCopies = 8192;
-  return queues * kMessages <= kCopies ? kMessages : kCopies / queues + 1;
+// `bytes`: of one message for all its queues. A run stays in the processor's cache, and does not go
+// far beyond the connection's credit: for queues of other nodes it is copied.
+std::size_t longest_run(std::size_t bytes) {
+  constexpr std::size_t kMessages = 256, kBytes = std::size_t{1} << 20;
+  return bytes * kMessages <= kBytes ? kMessages : kBytes / bytes + 1;
 }
 
 // Frames that are the same as `frames`, the last message's, but for the bytes of the body need no
@@ -60,12 +61,13 @@ std::size_t Publisher::take_run(std::string_view bytes, std::uint32_t max_payloa
     const std::string_view frames = bytes.substr(taken, bytes.size() - left.size() - taken);
     if (goes_the_same_way() && !route_.queues.empty() && !uncommitted_.transactional) {
       if (!run.empty() && run.front()->persistent() != incoming_.persistent()) end_run(run);
-      const std::size_t before = run.size(), most = longest_run(route_.queues.size());
+      const std::size_t before = run.size(),
+                        most = longest_run(frames.size() * route_.queues.size());
       if (before == 0) run.reserve(std::min(most, 1 + left.size() / frames.size()));
       run.add(incoming_.take());
       take_twins(frames, left, run, most);
       client_.shard().counters().count_messages(incoming_.body_size(), run.size() - before);
-      if (run.size() == most) end_run(run);
+      if (run.size() >= most) end_run(run);
     } else {
       end_run(run);
       take_message();
