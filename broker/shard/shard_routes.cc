@@ -213,8 +213,9 @@ Pace Shard::publish_here(Queue& queue, MessageRun& messages, const PublishId& id
 }
 
 void Shard::handle_publish(PublishMail& mail) {
-  Queue* queue = find(mail.queue);
-  if (queue && queue->restoring()) return wait_for(mail.queue, std::move(mail));
+  const QueueId id = mail.queue;
+  Queue* queue = find(id);
+  if (queue && queue->restoring()) return wait_for(id, std::move(mail));
   Pace pace = Pace::kFree;
   if (queue) {
     pace = publish_here(*queue, mail.messages, mail.id, mail.body,
