@@ -162,17 +162,23 @@ void FrontQueue::hear(NodeNumber from, const LeaderMessage& message) {
 
 // By x-cancel-on-ha-failover.
 void FrontQueue::cancel_who_asked() {
-  std::erase_if(consumers_, [this](const auto& each) {
-    const Consumer& consumer = each.second;
-    if (!consumer.options.cancel_on_failover) return false;
-    return_waiting(consumer);
-    numbers_.erase(consumer.key);
-    cancel({consumer.key});
-    return true;
-  });
+  for (auto next = numbers_.begin(); next != numbers_.end();) {
+    const auto [key, number] = *next++;
+    if (!consumers_.at(number).options.cancel_on_failover) continue;
+    numbers_.erase(key);
+    remove(number);
+    cancel({key});
+  }
 }
 
-void FrontQueue::return_waiting(const Consumer& consumer) {
+// What has waited for room goes back to the queue if it can, else to the consumer without room.
+void FrontQueue::remove(FrontConsumer number) {
+  const auto removed = consumers_.extract(number);
+  if (!removed) return;
+  Consumer& consumer = removed.mapped();
+  while (consumer.is_owed_all() && !consumer.waiting.empty()) {
+    send(next_mail(consumer), consumer.options);
+  }
   for (const DeliveryNotice& delivery : consumer.waiting) {
     front_.settle(delivery.position, 1, Settlement::kReturnUnseen);
   }
@@ -332,18 +338,23 @@ void FrontQueue::credit(const ConsumerKey& key, std::uint64_t count) {
 void FrontQueue::serve(FrontConsumer number, Consumer& consumer) {
   while (consumer.has_begun && !consumer.waiting.empty() && consumer.has_room() &&
          admits(consumer.options)) {
-    DeliveryNotice next = std::move(consumer.waiting.front());
-    consumer.waiting.pop_front();
-    DeliverMail mail{.consumer = consumer.key,
-                     .queue = {},
-                     .position = next.position,
-                     .redelivered = next.redelivered,
-                     .counts = next.counts,
-                     .messages = std::move(next.message)};
+    DeliverMail mail = next_mail(consumer);
     credit_of(number, consumer).bytes += mail.messages.bytes();
     ++consumer.unsettled;
     send(std::move(mail), consumer.options);
   }
+}
+
+DeliverMail FrontQueue::next_mail(Consumer& consumer) {
+  DeliveryNotice& next = consumer.waiting.front();
+  DeliverMail mail{.consumer = consumer.key,
+                   .queue = {},
+                   .position = next.position,
+                   .redelivered = next.redelivered,
+                   .counts = next.counts,
+                   .messages = std::move(next.message)};
+  consumer.waiting.pop_front();
+  return mail;
 }
 
 CreditRequest& FrontQueue::credit_of(FrontConsumer number, Consumer& consumer) {
@@ -393,11 +404,14 @@ Payload FrontQueue::subscription(FrontConsumer number, const Consumer& consumer)
   return encode_call(QueueCall(std::move(call)));
 }
 
-Payload FrontQueue::wired(const CancelCall& call, Asked&) {
+Payload FrontQueue::wired(const CancelCall& call, Asked& asked) {
   CancelCall wired;
   if (const auto number = numbers_.extract(call.key)) {
     wired.key.number = number.mapped();
-    return_waiting(consumers_.extract(number.mapped()).mapped());
+    asked.cancels = number.mapped();
+    Consumer& consumer = consumers_.at(asked.cancels);
+    consumer.is_known = false;
+    if (!consumer.is_owed_all()) remove(asked.cancels);
   }
   return encode_call(QueueCall(wired));
 }
@@ -490,6 +504,7 @@ void FrontQueue::call_answered(Sequence number, const Payload& payload) {
   }
   auto answer = decode_answer(*payload).value_or(QueueAnswer{.status = QueueStatus::kGone});
   if (asked.consumer != 0) subscribed(asked.consumer, answer);
+  if (asked.cancels != 0) remove(asked.cancels);
   if (asked.keeps && answer.delivery) front_.take(answer.delivery->position);
   if (asked.deletes) answer.delete_now = true;
   host_.answer(std::move(asked.caller), id_, std::move(answer));

@@ -91,12 +91,15 @@ class FrontQueue final : public Queue, private FrontClients {
     bool has_room() const {
       return !reading || options.prefetch == 0 || unsettled < options.prefetch;
     }
+    // The queue has let go of all that it has delivered.
+    bool is_owed_all() const { return options.no_ack && has_begun; }
     // False: it has had the message.
     bool takes(QueuePosition position);
   };
   struct Asked {
     QueueCaller caller;
     FrontConsumer consumer = 0;  // that subscribes
+    FrontConsumer cancels = 0;   // and gets what is delivered until the answer comes
     bool deletes = false;
     bool keeps = false;  // what it gets is to be settled
     BrowseThen browse{};
@@ -127,12 +130,13 @@ class FrontQueue final : public Queue, private FrontClients {
   void give_up_calls();
   void cancel_unanswered(Asked& asked);
   void serve(FrontConsumer number, Consumer& consumer);
+  static DeliverMail next_mail(Consumer& consumer);
   CreditRequest& credit_of(FrontConsumer number, Consumer& consumer);
   void give_credit();
   bool exchange_messages();
   void hear(NodeNumber from, const LeaderMessage& message);
   void cancel_who_asked();
-  void return_waiting(const Consumer& consumer);
+  void remove(FrontConsumer number);
   void open_or_close();
   void turn_ends();
   void wake_member();

@@ -17,6 +17,53 @@ TEST_F(FrontQueueTest, MessagesAreConfirmedAndDeliveredWhereverTheClientsAre) {
   EXPECT_EQ(delivered(3), (std::vector<std::string>{"a", "b"}));
 }
 
+// It has no room: "a" waits at its node, and "b" is on its way there.
+class ConsumerWithoutAcks : public QueueNodes {
+ protected:
+  void begin(bool cancel_on_failover) {
+    ConsumerOptions its = options(0);
+    its.no_ack = true;
+    its.cancel_on_failover = cancel_on_failover;
+    its.gate->window->set_buffered(DeliveryWindow::kLimit);
+    ask(2, SubscribeCall{kKey, its, nullptr});
+    node(2).queue->resume(kKey);
+    publish(1, "a");
+    run();
+    publish(1, "b");
+    while (confirmed(1) != 2) step();
+  }
+  static constexpr ConsumerKey kKey{kClient, 1, 1};
+};
+
+TEST_F(ConsumerWithoutAcks, GetsAllThatTheQueueHasLetGoBeforeItsCancelIsAnswered) {
+  begin(false);
+  std::vector<std::string> before;
+  node(2).queue->call(CancelCall{kKey}, {.then = [&](const auto&) { before = delivered(2); }});
+  run();
+  EXPECT_EQ(before, (std::vector<std::string>{"a", "b"}));
+  EXPECT_EQ(ask(2, CountCall{}).consumers, 0U);
+}
+
+TEST_F(ConsumerWithoutAcks, IsUnknownToTheNextLeaderOnceItHasCancelled) {
+  begin(false);
+  run();
+  lose(1);
+  node(2).queue->call(CancelCall{kKey}, {});
+  publish(3, "c");
+  wait(1000);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a", "b"}));
+  EXPECT_EQ(ask(3, CountCall{}).messages, 1U);
+}
+
+TEST_F(ConsumerWithoutAcks, GetsWhatHasWaitedWhenAFailoverCancelsIt) {
+  begin(true);
+  run();
+  lose(1);
+  wait(1000);
+  EXPECT_EQ(node(2).host.cancelled, std::vector{kKey});
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a", "b"}));
+}
+
 TEST_F(FrontQueueTest, NothingIsConfirmedWithoutAMajority) {
   lose(2);
   lose(3);

@@ -102,14 +102,18 @@ class QueueNodes : public testing::Test {
 
   // All that is said arrives, and all that is written is on disk.
   void run() {
-    for (bool more = true; more;) {
-      more = !wire_.empty();
-      for (std::size_t n = 1; n <= kNodes; ++n) more = turn(node(n)) || more;
-      for (OnItsWay& each : std::exchange(wire_, {})) {
-        Node& to = node(static_cast<std::size_t>(each.to));
-        if (to.is_up) to.queue->receive(each.from, std::move(each.message));
-      }
+    while (step()) {
     }
+  }
+  // What was said arrives, and each node has a turn. False: there was nothing to do.
+  bool step() {
+    bool more = !wire_.empty();
+    for (OnItsWay& each : std::exchange(wire_, {})) {
+      Node& to = node(static_cast<std::size_t>(each.to));
+      if (to.is_up) to.queue->receive(each.from, std::move(each.message));
+    }
+    for (std::size_t n = 1; n <= kNodes; ++n) more = turn(node(n)) || more;
+    return more;
   }
   static bool turn(Node& node) {
     if (!node.is_up) return false;
