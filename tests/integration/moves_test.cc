@@ -98,10 +98,11 @@ TEST_F(Moves, DirectRepliesFindTheGuest) {
 
 TEST_F(Moves, GuestThatEndsLeavesNothingBehind) {
   Client(std::move(guest_)).flush();
-  EXPECT_TRUE(becomes_true([this] { return !host_.queue_exists("own"); }));
+  ASSERT_TRUE(becomes_true([this] { return connections_at(0) == 1; }));
+  host_.declare("later", kDurable);  // behind the deletion; until then "own" is locked
+  EXPECT_FALSE(host_.queue_exists("own"));
   EXPECT_EQ(host_.counts("work").messages, kAtOnce);
   EXPECT_TRUE(host_.get("work").value().redelivered);
-  EXPECT_EQ(connections_at(0), 1U);
   EXPECT_EQ(Client(broker_.port()).counts("work").consumers, 0U);
 }
 

@@ -173,7 +173,8 @@ async function withDisk(page, free, increment) {
     const answer = await route.fetch();
     const [node] = await answer.json();
     const isShort = new URL(route.request().url()).searchParams.get('node_stats_age') === '3600';
-    const samples = free.map((sample, at) => ({ sample, timestamp: Date.now() - at * increment * 1000 }));
+    const now = Date.now();
+    const samples = free.map((sample, at) => ({ sample, timestamp: now - at * increment * 1000 }));
     await route.fulfill(json([{ ...node, disk_free: free[0], disk_free_limit: 50e6, disk_free_details: { rate: 0, samples: isShort ? samples : [] } }]));
   });
 }

@@ -78,6 +78,10 @@ class Network {
       at(node).start();
     }
   }
+  // Those that still run must not send to one that is being destroyed.
+  ~Network() {
+    for (int node = 1; node <= 3; ++node) end(node);
+  }
 
   Node& at(int node) { return *nodes_[static_cast<std::size_t>(node)]; }
 

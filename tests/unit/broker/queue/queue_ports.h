@@ -22,7 +22,7 @@ class FakeHost final : public QueueHost {
   void wake_queue_at(QueueId, std::uint64_t) override {}
   void wake_queue_at_uptime(QueueId, std::uint64_t) override {}
   void answer(QueueCaller caller, QueueId, QueueAnswer answer) override {
-    caller.then(std::move(answer));
+    if (caller.then) caller.then(std::move(answer));
   }
   void deliver(DeliverMail&& mail, const ConsumerOptions&) override {
     for (std::uint32_t n = 0; n != mail.messages.size(); ++n) delivered.push_back(mail.one(n));
