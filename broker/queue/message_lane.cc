@@ -72,7 +72,7 @@ void MessageLane::clear() {
 // An idle window goes on at the start of a chunk. Not where positions are what members agree on,
 // and not while messages are to come back.
 void MessageLane::compact() {
-  std::vector<PositionRun>().swap(departures_);
+  departures_.shrink_to_fit();  // a replicated queue takes them at the end of the turn
   if (!messages_.empty() || messages_.keeps_place()) return;
   if (two_steps_) {
     messages_.start_at(messages_.end(), messages_.end());
