@@ -23,6 +23,12 @@ class File {
   // All pieces, one after the other, or an error; then any part of them may be there.
   virtual StorageResult<void> write_at(std::uint64_t offset,
                                        std::span<const std::string_view> pieces) = 0;
+  // The same for bytes that are synced next and not read soon: they may go to the disk at once,
+  // past the system's cache.
+  virtual StorageResult<void> write_through(std::uint64_t offset,
+                                            std::span<const std::string_view> pieces) {
+    return write_at(offset, pieces);
+  }
   // Fewer bytes than asked for only at the end of the file.
   virtual StorageResult<std::size_t> read_at(std::uint64_t offset, std::span<char> into) = 0;
   // What was written is on the disk (fdatasync). After an error nobody knows what is, and a later

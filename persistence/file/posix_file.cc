@@ -14,6 +14,7 @@
 #include <system_error>
 #include <utility>
 
+#include "persistence/file/direct_write.h"
 #include "persistence/file/file.h"
 #include "persistence/file/io_figures.h"
 #include "persistence/system_error.h"
@@ -116,6 +117,21 @@ class PosixFile : public File {
     return {};
   }
 
+  StorageResult<void> write_through(std::uint64_t offset,
+                                    std::span<const std::string_view> pieces) override {
+    std::uint64_t bytes = 0;
+    for (const std::string_view piece : pieces) bytes += piece.size();
+    if (takes_direct_ && suits_direct_write(offset, bytes)) {
+      Counted counted(writes);
+      const int error = write_direct(descriptor_, offset, pieces);
+      counted.bytes = error == 0 ? bytes : 0;
+      if (error == 0) return {};
+      if (error != EINVAL) return system_error(error, "cannot write", path_);
+      takes_direct_ = false;
+    }
+    return write_at(offset, pieces);
+  }
+
   StorageResult<std::size_t> read_at(std::uint64_t offset, std::span<char> into) override {
     Counted counted(reads);
     std::size_t done = 0;
@@ -171,6 +187,7 @@ class PosixFile : public File {
  private:
   int descriptor_;
   fs::path path_;
+  bool takes_direct_ = true;
 };
 
 class PosixFileSystem : public FileSystem {

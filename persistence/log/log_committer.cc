@@ -162,7 +162,10 @@ StorageResult<void> LogCommitter::write(std::vector<Submission>& batches) {
     progress.tell_written |= submission.wish == LogWish::kWritten;
   }
   ++counts_.commits;
-  return writer_.flush();
+  const auto wishes = [&batches](LogWish wish) {
+    return std::ranges::find(batches, wish, &Submission::wish) != batches.end();
+  };
+  return writer_.flush(wishes(LogWish::kSynced) && !wishes(LogWish::kWritten));
 }
 
 // --- transactions --------------------------------------------------------------------------------

@@ -81,16 +81,19 @@ void LogFilePreparer::make(std::unique_lock<std::mutex>& lock) {
   LogFileNumber number = next_;
   std::uint64_t bytes = first_ ? options_.first_file_bytes : options_.file_bytes;
   lock.unlock();
-  auto made = files_.create(number, std::min(bytes, options_.file_bytes), [this] { rest(); });
+  auto made =
+      files_.create(number, std::min(bytes, options_.file_bytes), [this] { return rest(); });
   lock.lock();
   ready_ = std::move(made);
   changed_.notify_all();
 }
 
 // The disk is left to the log for most of the time, as long as the log can do without the file.
-void LogFilePreparer::rest() {
+// Where confirms wait for it, the zeros would cost them more than they save.
+bool LogFilePreparer::rest() {
   std::unique_lock lock(mutex_);
   changed_.wait_for(lock, kRest, [&] { return waited_for_ || stop_; });
+  return first_ || !waited_for_;
 }
 
 std::uint32_t LogFilePreparer::make_salt(LogFileNumber number) const {

@@ -46,7 +46,7 @@ class LogFilePreparer : public LogFileSource {
   bool has_to_make() const { return wanted_ && !ready_; }
   bool has_to_tidy() const { return tidy_ && !unneeded_.empty(); }
   void make(std::unique_lock<std::mutex>& lock);
-  void rest();
+  bool rest();
   void tidy(std::unique_lock<std::mutex>& lock);
   std::uint32_t make_salt(LogFileNumber number) const;
 

@@ -13,8 +13,7 @@ constexpr std::uint64_t kPiece = 64 * 1024;
 StorageResult<void> fill(File& file, std::uint64_t bytes, const LogFiles::Rest& rest) {
   if (auto reserved = file.allocate(bytes); !reserved) return reserved;
   const std::string zeros(std::min(bytes, kPiece), '\0');
-  for (std::uint64_t offset = 0; offset < bytes; offset += zeros.size()) {
-    rest();
+  for (std::uint64_t offset = 0; offset < bytes && rest(); offset += zeros.size()) {
     const std::string_view piece = std::string_view(zeros).substr(0, bytes - offset);
     if (auto written = file.write_at(offset, piece); !written) return written;
     if (auto done = file.write_out(offset, piece.size()); !done) return done;

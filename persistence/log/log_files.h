@@ -21,7 +21,8 @@ class LogFiles {
   LogFiles(FileSystem& system, std::filesystem::path directory, std::uint64_t file_bytes,
            std::vector<std::string> spare_names);
 
-  using Rest = std::function<void()>;
+  // False: the file is needed now, and what is not written yet stays reserved space.
+  using Rest = std::function<bool()>;
   struct Created {
     std::unique_ptr<File> file;
     std::uint64_t bytes = 0;  // of space
@@ -31,7 +32,7 @@ class LogFiles {
   // who syncs another file meanwhile waits for one of them, not for all.
   StorageResult<Created> create(LogFileNumber number, std::uint64_t new_bytes, const Rest& rest);
   StorageResult<Created> create(LogFileNumber number) {
-    return create(number, file_bytes_, [] {});
+    return create(number, file_bytes_, [] { return true; });
   }
   // The file is not one of the log any more, for good.
   StorageResult<void> retire(LogFileNumber number);

@@ -86,12 +86,13 @@ StorageResult<void> LogWriter::roll() {
   return begin_file(synced_);
 }
 
-StorageResult<void> LogWriter::flush() {
+StorageResult<void> LogWriter::flush(bool through) {
   if (failed_) return failed_before();
   if (pieces_.empty()) return {};
   std::uint64_t end = log_format::align(end_, kPageBytes);
   if (end != end_) pieces_.push_back(zeros(end - end_));
-  auto written = file_->write_at(flushed_, pieces_);
+  auto written =
+      through ? file_->write_through(flushed_, pieces_) : file_->write_at(flushed_, pieces_);
   pieces_.clear();
   if (!written) {
     failed_ = true;

@@ -41,8 +41,9 @@ class LogWriter {
   // The block will be written by the next flush() (or before that, when the file is full and the
   // next one begins); it has to stay until then. Returns the file that it goes to.
   StorageResult<LogFileNumber> add(LogBlock& block);
-  // Writes what was added, in one gathered write.
-  StorageResult<void> flush();
+  // Writes what was added, in one gathered write. `through`: nobody waits for less than the sync
+  // that follows.
+  StorageResult<void> flush(bool through = false);
   // REQUIRES: flushed.
   StorageResult<void> sync();
   // A block without records, so that the log itself says what was synced.

@@ -30,6 +30,34 @@ TEST(PosixFile, WritesMorePiecesThanOneCallTakes) {
   EXPECT_EQ(content(*file), expected);
 }
 
+TEST(PosixFile, HasTheSameBytesWhetherTheyGoThroughOrByTheCache) {
+  TemporaryDirectory directory;
+  auto file = real_file_system().open(directory / "f", OpenMode::kCreate).value();
+  std::string expected(12 << 20, 'o');
+  ASSERT_TRUE(file->write_at(0, expected));
+  std::size_t offset = 0;
+  // Too few, enough, a whole buffer, several; then no whole pages, and not at a page's beginning.
+  for (const std::size_t size : {4096, 1 << 16, 4096, 2 << 20, 5 << 20, 100'001, 1 << 16}) {
+    for (std::size_t at = offset; at < offset + size; at += 61)
+      expected[at] = static_cast<char>(at % 251);
+    const std::string_view all = std::string_view(expected).substr(offset, size);
+    const std::string_view pieces[] = {all.substr(0, 777), {}, all.substr(777)};
+    ASSERT_TRUE(file->write_through(offset, pieces));
+    offset += size;
+  }
+  ASSERT_TRUE(file->sync());
+  EXPECT_TRUE(content(*file) == expected);
+}
+
+TEST(PosixFile, SaysWhenWritingThroughFails) {
+  TemporaryDirectory directory;
+  ASSERT_TRUE(real_file_system().open(directory / "f", OpenMode::kCreate));
+  auto file = real_file_system().open(directory / "f", OpenMode::kRead).value();
+  const std::string bytes(1 << 16, 'x');
+  const std::string_view pieces[] = {bytes};
+  EXPECT_FALSE(file->write_through(0, pieces));
+}
+
 TEST(PosixFile, ReadsFewerBytesAtTheEnd) {
   TemporaryDirectory directory;
   auto file = real_file_system().open(directory / "f", OpenMode::kCreate).value();

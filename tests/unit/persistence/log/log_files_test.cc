@@ -27,7 +27,10 @@ class NewLogFiles : public testing::Test {
 
 TEST_F(NewLogFiles, LeaveTheDiskToOthersBetweenSmallPieces) {
   std::vector<std::uint64_t> operations;
-  const auto rest = [&] { operations.push_back(disk_.operations()); };
+  const auto rest = [&] {
+    operations.push_back(disk_.operations());
+    return true;
+  };
   const auto made = files_.create(LogFileNumber{1}, kFileBytes, rest);
   ASSERT_TRUE(made);
   EXPECT_EQ(made->bytes, kFileBytes);
@@ -35,6 +38,14 @@ TEST_F(NewLogFiles, LeaveTheDiskToOthersBetweenSmallPieces) {
   for (std::size_t n = 1; n < operations.size(); ++n) {
     EXPECT_EQ(operations[n] - operations[n - 1], 2u);  // one piece written, and brought to the disk
   }
+  EXPECT_EQ(disk_.content(path(1)), std::string(kFileBytes, '\0'));
+}
+
+TEST_F(NewLogFiles, ThatAreNeededAtOnceHaveAllTheirSpaceWithoutBeingWritten) {
+  const std::uint64_t before = disk_.operations();
+  ASSERT_TRUE(files_.create(LogFileNumber{1}, kFileBytes, [] { return false; }));
+  EXPECT_LE(disk_.operations() - before, 4u);  // made, reserved, synced, and so is its name
+  disk_.drop_unsynced(0);
   EXPECT_EQ(disk_.content(path(1)), std::string(kFileBytes, '\0'));
 }
 
