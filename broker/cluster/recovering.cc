@@ -35,9 +35,9 @@ std::int64_t change_behind(const GroupStart& group) {
   for (const RaftEntry& entry : group.entries) {
     if (entry.kind != RaftEntry::Kind::kOperations || !entry.payload) continue;
     OperationReader operations(*entry.payload);
-    while (const auto operation = operations.next()) {
+    while (const QueueOperation* operation = operations.next()) {
       if (std::holds_alternative<PublishOperation>(*operation)) ++change;
-      const auto* settled = std::get_if<SettleOperation>(&*operation);
+      const auto* settled = std::get_if<SettleOperation>(operation);
       if (settled) change -= static_cast<std::int64_t>(settled->count);
     }
   }

@@ -20,6 +20,11 @@ void see_from(NodeNumber self, std::optional<ConsumerKey>& consumer) {
   shard = local_shard(static_cast<std::size_t>(shard) % kMaxShards);
 }
 
+bool follows(const DeliveryNotice& next, const DeliverMail& run) {
+  return next.position == run.position + run.messages.size() &&
+         next.redelivered == run.redelivered && next.counts == run.counts;
+}
+
 }  // namespace
 
 FrontQueue::FrontQueue(QueueHost& host, QueueJournal& journal, QueueId id,
@@ -122,13 +127,14 @@ void FrontQueue::turn_ends() {
 void FrontQueue::end_turn() {
   turn_ends_ = false;
   if (going_) return;
-  give_credit();
   do {
     while (exchange_messages()) {
     }
     if (group()) member_->end_turn();
+    tell_publishers();
+    serve_gathered();
+    give_credit();
   } while (front_.has_messages() || (group() && group()->has_messages()));
-  tell_publishers();
   open_or_close();
 }
 
@@ -173,11 +179,12 @@ void FrontQueue::cancel_who_asked() {
 
 // What has waited for room goes back to the queue if it can, else to the consumer without room.
 void FrontQueue::remove(FrontConsumer number) {
+  serve_gathered();
   const auto removed = consumers_.extract(number);
   if (!removed) return;
   Consumer& consumer = removed.mapped();
   while (consumer.is_owed_all() && !consumer.waiting.empty()) {
-    send(next_mail(consumer), consumer.options);
+    send(next_mail(consumer, 0), consumer.options);
   }
   for (const DeliveryNotice& delivery : consumer.waiting) {
     front_.settle(delivery.position, 1, Settlement::kReturnUnseen);
@@ -288,6 +295,7 @@ void FrontQueue::settle(QueuePosition first, std::uint64_t count, Settlement set
 
 // Of one whose clients had the queue before it was replicated, and use it by way of this node.
 void FrontQueue::node_lost(NodeNumber node) {
+  serve_gathered();
   for (const auto& [key, number] : numbers_) {
     if (node_of(key.connection.shard) != node) continue;
     front_.settle_all(number, Settlement::kRequeue);
@@ -310,8 +318,9 @@ void FrontQueue::deliver(const DeliveryNotice& delivery) {
     return;
   }
   if (consumer->second.takes(delivery.position)) {
+    if (gathers_ != delivery.consumer) serve_gathered();
+    gathers_ = delivery.consumer;
     consumer->second.waiting.push_back(delivery);
-    serve(consumer->first, consumer->second);
   } else {
     credit_of(consumer->first, consumer->second).bytes += delivery.message->size();
   }
@@ -338,22 +347,34 @@ void FrontQueue::credit(const ConsumerKey& key, std::uint64_t count) {
 void FrontQueue::serve(FrontConsumer number, Consumer& consumer) {
   while (consumer.has_begun && !consumer.waiting.empty() && consumer.has_room() &&
          admits(consumer.options)) {
-    DeliverMail mail = next_mail(consumer);
+    DeliverMail mail = next_mail(consumer, consumer.reading ? 0 : room_of(consumer.options));
     credit_of(number, consumer).bytes += mail.messages.bytes();
     ++consumer.unsettled;
     send(std::move(mail), consumer.options);
   }
 }
 
-DeliverMail FrontQueue::next_mail(Consumer& consumer) {
-  DeliveryNotice& next = consumer.waiting.front();
+// Before anything else is said to a client, so that gathering changes no order.
+void FrontQueue::serve_gathered() {
+  const auto consumer = consumers_.find(std::exchange(gathers_, 0));
+  if (consumer != consumers_.end()) serve(consumer->first, consumer->second);
+}
+
+// One message, and those that make a run with it until that has `room` bytes.
+DeliverMail FrontQueue::next_mail(Consumer& consumer, std::uint64_t room) {
+  auto& waiting = consumer.waiting;
+  DeliveryNotice& next = waiting.front();
   DeliverMail mail{.consumer = consumer.key,
                    .queue = {},
                    .position = next.position,
                    .redelivered = next.redelivered,
                    .counts = next.counts,
                    .messages = std::move(next.message)};
-  consumer.waiting.pop_front();
+  waiting.pop_front();
+  for (; !waiting.empty() && mail.messages.bytes() < room && follows(waiting.front(), mail);
+       waiting.pop_front()) {
+    mail.messages.add(std::move(waiting.front().message));
+  }
   return mail;
 }
 
@@ -496,6 +517,7 @@ void FrontQueue::browse(const BrowseCall& call, BrowseThen then) {
 }
 
 void FrontQueue::call_answered(Sequence number, const Payload& payload) {
+  serve_gathered();
   const auto found = asked_.extract(number);
   if (!found) return;
   Asked& asked = found.mapped();
@@ -525,6 +547,7 @@ void FrontQueue::subscribed(FrontConsumer number, const QueueAnswer& answer) {
 
 // What was published to a queue that is gone was taken.
 void FrontQueue::retire() {
+  serve_gathered();
   going_ = true;
   for (const auto& [key, number] : std::exchange(numbers_, {})) cancel({key});
   for (auto& [number, asked] : std::exchange(asked_, {})) {

@@ -130,7 +130,8 @@ class FrontQueue final : public Queue, private FrontClients {
   void give_up_calls();
   void cancel_unanswered(Asked& asked);
   void serve(FrontConsumer number, Consumer& consumer);
-  static DeliverMail next_mail(Consumer& consumer);
+  void serve_gathered();
+  static DeliverMail next_mail(Consumer& consumer, std::uint64_t room);
   CreditRequest& credit_of(FrontConsumer number, Consumer& consumer);
   void give_credit();
   bool exchange_messages();
@@ -167,6 +168,7 @@ class FrontQueue final : public Queue, private FrontClients {
   std::map<ConsumerKey, FrontConsumer> numbers_;
   std::uint64_t gives_up_at_ = 0;  // looks for calls without an answer then; 0: there was none
   FrontConsumer last_consumer_ = 0;
+  FrontConsumer gathers_ = 0;  // its deliveries wait for more of the same turn
   std::vector<FrontConsumer> to_credit_;
   std::vector<ConfirmMail> confirms_;  // of this turn
   RaftTerm term_ = 0;                  // of the last leader; 0: there was none

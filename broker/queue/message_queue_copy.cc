@@ -35,8 +35,8 @@ void MessageQueue::begin_copy(std::string_view image) {
             record_->name, record_->vhost);
   if (std::exchange(group_->has_led, false) || image.empty()) forget_messages();
   OperationReader reader(image);
-  while (const auto operation = reader.next()) {
-    const auto* state = std::get_if<StateOperation>(&*operation);
+  while (const QueueOperation* operation = reader.next()) {
+    const auto* state = std::get_if<StateOperation>(operation);
     if (!state) {
       apply(*operation);
       continue;
@@ -65,8 +65,8 @@ QueuePosition MessageQueue::lacks_from(std::optional<QueuePosition> next) {
 // What was published since then comes as an entry of the group.
 void MessageQueue::copy(const Payload& messages) {
   OperationReader reader(*messages);
-  while (const auto operation = reader.next()) {
-    const auto* publish = std::get_if<PublishOperation>(&*operation);
+  while (const QueueOperation* operation = reader.next()) {
+    const auto* publish = std::get_if<PublishOperation>(operation);
     if (!publish) continue;
     MessageLane& lane = lane_of(level_of(publish->position));
     if (place_of(publish->position) < lane.end()) continue;
@@ -85,8 +85,8 @@ void MessageQueue::end_copy() {
 // The messages are here. The last positions may have none.
 void MessageQueue::restore(std::string_view image) {
   OperationReader reader(image);
-  while (const auto operation = reader.next()) {
-    const auto* state = std::get_if<StateOperation>(&*operation);
+  while (const QueueOperation* operation = reader.next()) {
+    const auto* state = std::get_if<StateOperation>(operation);
     if (!state) continue;
     MessageLane& lane = lane_of(level_of(state->next));
     lane.skip_to(std::max(lane.end(), place_of(state->next)));

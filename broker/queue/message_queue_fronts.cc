@@ -22,7 +22,7 @@ MessageQueue::Judgement MessageQueue::judge(const PublishRequest& publish) {
   count_publish();
   if (going_) return {};
   MessageRef message = publish.message;
-  if (relay_ || core_.is_timed() || core_.has_ttl(*message)) set_time();
+  if (relay_ || core_.has_ttl(*message)) set_time();
   if (core_.refuses(message->body().size())) {
     core_.refuse(std::move(message));
     changed();

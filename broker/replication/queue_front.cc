@@ -17,26 +17,17 @@ Sequence QueueFront::call(Payload call) {
 }
 
 void QueueFront::settle(QueuePosition first, std::uint64_t count, Settlement how, bool more) {
-  std::vector<SettleRequest> runs;
-  for (auto held = held_.lower_bound(first); held != held_.end() && held->first - first < count;) {
-    if (!runs.empty() && runs.back().first + runs.back().count == held->first) {
-      ++runs.back().count;
-    } else {
-      runs.push_back({0, held->first, 1, how, true});
-    }
-    held = held_.erase(held);
-  }
-  for (SettleRequest& run : runs) {
-    run.more = more || &run != &runs.back();
-    run.sequence = next_settlement_++;
-    settlements_.push_back(run);
-    send(run);
+  const std::vector<PositionRange> runs = held_.remove(first, count);
+  for (const PositionRange& run : runs) {
+    settlements_.push_back({next_settlement_++, run.first, run.last - run.first + 1, how,
+                            more || &run != &runs.back()});
+    send(settlements_.back());
   }
 }
 
 void QueueFront::settle_all(FrontConsumer consumer, Settlement how) {
   std::vector<QueuePosition> positions;
-  for (const auto& [position, holder] : held_) {
+  for (const auto& [position, holder] : held_.all()) {
     if (holder == consumer) positions.push_back(position);
   }
   for (std::size_t n = 0; n != positions.size(); ++n) {
@@ -64,8 +55,7 @@ void QueueFront::disconnected(NodeNumber node) {
 // Everything without an answer, in the order in which it came.
 void QueueFront::attach() {
   messages_.clear();
-  AttachRequest request{answered(), clients_.consumers(), {}, latest_};
-  for (const auto& [position, consumer] : held_) request.held.push_back({position, consumer});
+  AttachRequest request{answered(), clients_.consumers(), held_.all(), latest_};
   for (const SettleRequest& settlement : settlements_) {
     for (std::uint64_t n = 0; n != settlement.count; ++n)
       request.held.push_back({settlement.first + n, 0});
@@ -108,17 +98,13 @@ void QueueFront::receive(const CallAnswer& answer) {
 }
 
 void QueueFront::receive(const DeliveryNotice& delivery) {
-  if (delivery.kept) held_.emplace_hint(held_.end(), delivery.position, delivery.consumer);
+  if (delivery.kept) held_.add(delivery.position, delivery.consumer);
   if (delivery.position >= latest_.position) latest_ = {delivery.position, delivery.consumer};
   clients_.deliver(delivery);
 }
 
 void QueueFront::receive(const LostNotice& notice) {
-  if (held_.erase(notice.position) != 0) clients_.lost(notice.position);
-}
-
-void QueueFront::send(decltype(FrontMessage::what) what) {
-  if (leader_ != NodeNumber{}) messages_.push_back({self_, term_, std::move(what)});
+  if (!held_.remove(notice.position, 1).empty()) clients_.lost(notice.position);
 }
 
 }  // namespace coney

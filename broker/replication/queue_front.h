@@ -9,6 +9,7 @@
 
 #include "broker/fifo.h"
 #include "broker/replication/front_messages.h"
+#include "broker/replication/held_messages.h"
 
 namespace coney {
 
@@ -39,9 +40,7 @@ class QueueFront {
   // The next leader knows nothing of what has reached whom.
   void give_credit(const CreditRequest& credit) { send(credit); }
   // The answer to a call has brought a message, which is to be settled.
-  void take(QueuePosition position, FrontConsumer consumer = 0) {
-    held_.emplace(position, consumer);
-  }
+  void take(QueuePosition position, FrontConsumer consumer = 0) { held_.add(position, consumer); }
   // Of messages that were delivered here and are not lost; others are passed over.
   void settle(QueuePosition first, std::uint64_t count, Settlement how, bool more = false);
 
@@ -75,7 +74,11 @@ class QueueFront {
   void receive(const StatisticsNotice& notice) { clients_.told(notice); }
   void take_answer(Sequence sequence, bool stored);
   void attach();
-  void send(decltype(FrontMessage::what) what);
+  template <typename Request>
+  void send(Request&& request) {
+    if (leader_ != NodeNumber{})
+      messages_.push_back({self_, term_, std::forward<Request>(request)});
+  }
   Sequence answered() const { return next_ - publishes_.size() - 1; }
 
   FrontId self_;
@@ -89,8 +92,8 @@ class QueueFront {
   Sequence last_call_ = 0;
   Fifo<SettleRequest> settlements_;  // not committed
   Sequence next_settlement_ = 1;
-  std::map<QueuePosition, FrontConsumer> held_;  // delivered and not settled
-  HeldMessage latest_;                           // that was delivered
+  HeldMessages held_;
+  HeldMessage latest_;  // that was delivered
   std::vector<FrontMessage> messages_;
 };
 

@@ -63,11 +63,11 @@ void QueueGroup::apply(RaftIndex index, const RaftEntry& entry) {
   applied_ = index;
   if (entry.kind != RaftEntry::Kind::kOperations) return;
   OperationReader reader(*entry.payload);
-  while (const std::optional<QueueOperation> operation = reader.next()) {
-    if (const auto* refused = std::get_if<RefuseOperation>(&*operation))
+  while (const QueueOperation* operation = reader.next()) {
+    if (const auto* refused = std::get_if<RefuseOperation>(operation))
       note(refused->origin, PublishSessions::Outcome::kRefused);
     queue_.apply(*operation);
-    if (const auto* publish = std::get_if<PublishOperation>(&*operation))
+    if (const auto* publish = std::get_if<PublishOperation>(operation))
       note(publish->origin, PublishSessions::Outcome::kStored);
   }
 }

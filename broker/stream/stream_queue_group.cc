@@ -161,8 +161,8 @@ void StreamQueue::deliver_to_front(const ConsumerKey& key, const ConsumerOptions
 void StreamQueue::begin_copy(std::string_view image) {
   QueuePosition begin = 0;
   OperationReader reader(image);
-  const auto operation = reader.next();
-  if (const auto* state = operation ? std::get_if<StateOperation>(&*operation) : nullptr) {
+  const QueueOperation* operation = reader.next();
+  if (const auto* state = operation ? std::get_if<StateOperation>(operation) : nullptr) {
     begin = state->live.empty() ? state->next : state->live.front().first;
     if (begin <= core_.end()) return;
   }
@@ -171,7 +171,7 @@ void StreamQueue::begin_copy(std::string_view image) {
 
 void StreamQueue::copy(const Payload& messages) {
   OperationReader reader(*messages);
-  while (const auto operation = reader.next()) apply(*operation);
+  while (const QueueOperation* operation = reader.next()) apply(*operation);
   commit();
 }
 

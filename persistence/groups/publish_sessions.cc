@@ -12,7 +12,8 @@ void PublishSessions::note(const PublishOrigin& origin, Outcome outcome) {
     if (!session.outcomes.empty()) session.outcomes.pop_front();
   if (origin.sequence <= session.answered) return;
   const std::size_t place = origin.sequence - session.answered - 1;
-  if (session.outcomes.size() <= place) session.outcomes.resize(place + 1, Outcome::kUnknown);
+  if (session.outcomes.size() == place) return session.outcomes.push_back(outcome);
+  if (session.outcomes.size() < place) session.outcomes.resize(place + 1, Outcome::kUnknown);
   session.outcomes[place] = outcome;
 }
 

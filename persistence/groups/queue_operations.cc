@@ -85,13 +85,11 @@ void append(std::string& to, const StateOperation& state) {
   append(to, OperationKind::kState, numbers, ranges);
 }
 
-PublishOrigin read_origin(encoding::Cursor& from) {
-  PublishOrigin origin;
+void read_origin(encoding::Cursor& from, PublishOrigin& origin) {
   origin.front.node = static_cast<NodeNumber>(from.varint());
   origin.front.run = from.varint();
   origin.sequence = from.varint();
   origin.answered = from.varint();
-  return origin;
 }
 
 DeliveryCounts read_counts(encoding::Cursor& from) {
@@ -99,16 +97,15 @@ DeliveryCounts read_counts(encoding::Cursor& from) {
   return {returned, static_cast<std::uint32_t>(from.varint())};
 }
 
-PublishOperation read_publish(encoding::Cursor& from) {
-  PublishOperation publish;
+// In its place: to copy what was just stored field by field takes longer than to read it.
+void read_publish(encoding::Cursor& from, PublishOperation& publish) {
   publish.position = from.varint();
-  publish.origin = read_origin(from);
+  read_origin(from, publish.origin);
   publish.facts.time = from.varint();
   publish.facts.counts = read_counts(from);
   publish.facts.redelivered = from.varint() != 0;
   publish.prefix = from.bytes(from.varint());
   publish.data = from.bytes(from.left());
-  return publish;
 }
 
 // No more than there may be positions.
@@ -143,20 +140,27 @@ StateOperation read_state(encoding::Cursor& from) {
   return state;
 }
 
-std::optional<QueueOperation> read(OperationKind kind, encoding::Cursor& from) {
+// False: a kind that is not known.
+bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
   switch (kind) {
     case OperationKind::kPublish:
-      return read_publish(from);
+      if (!std::holds_alternative<PublishOperation>(into)) into = PublishOperation{};
+      read_publish(from, std::get<PublishOperation>(into));
+      return true;
     case OperationKind::kRefuse:
-      return RefuseOperation{read_origin(from)};
+      read_origin(from, into.emplace<RefuseOperation>().origin);
+      return true;
     case OperationKind::kSettle:
-      return read_settle(from);
+      into = read_settle(from);
+      return true;
     case OperationKind::kReturn:
-      return read_return(from);
+      into = read_return(from);
+      return true;
     case OperationKind::kState:
-      return read_state(from);
+      into = read_state(from);
+      return true;
   }
-  return std::nullopt;
+  return false;
 }
 
 }  // namespace
@@ -175,19 +179,19 @@ Payload OperationWriter::take() {
   return payload;
 }
 
-std::optional<QueueOperation> OperationReader::next() {
+const QueueOperation* OperationReader::next() {
   while (cursor_.left() > 0) {
     const auto kind = static_cast<OperationKind>(cursor_.byte());
     const std::string_view bytes = cursor_.bytes(cursor_.varint());
     __builtin_prefetch(bytes.data() +
                        bytes.size());  // an entry has left the cache when it is committed
     encoding::Cursor rest(bytes);
-    if (!cursor_.ok()) return std::nullopt;
-    std::optional<QueueOperation> operation = read(kind, rest);
-    if (!rest.ok()) return cursor_.fail(), std::nullopt;
-    if (operation) return operation;
+    if (!cursor_.ok()) return nullptr;
+    const bool is_known = read(kind, rest, last_);
+    if (!rest.ok()) return cursor_.fail(), nullptr;
+    if (is_known) return &last_;
   }
-  return std::nullopt;
+  return nullptr;
 }
 
 }  // namespace coney

@@ -9,7 +9,6 @@
 // Pure; views live as long as the entry's payload.
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -84,12 +83,14 @@ class OperationWriter {
 class OperationReader {
  public:
   explicit OperationReader(std::string_view payload) : cursor_(payload) {}
-  // Nothing at the end, or where the bytes are no operation: then ok() is false.
-  std::optional<QueueOperation> next();
+  // Good until the next call. Null at the end, or where the bytes are no operation: then ok() is
+  // false.
+  const QueueOperation* next();
   bool ok() const { return cursor_.ok(); }
 
  private:
   encoding::Cursor cursor_;
+  QueueOperation last_;
 };
 
 }  // namespace coney

@@ -64,8 +64,8 @@ RaftIndex GroupMerge::last_stored(StoredQueueId id, const GroupStart& start, con
     const RaftEntry& entry = start.entries[n - 1];
     if (entry.kind != RaftEntry::Kind::kOperations || !entry.payload) continue;
     OperationReader reader(*entry.payload);
-    while (const auto operation = reader.next()) {
-      const auto* publish = std::get_if<PublishOperation>(&*operation);
+    while (const QueueOperation* operation = reader.next()) {
+      const auto* publish = std::get_if<PublishOperation>(operation);
       if (!publish) continue;
       const StoredQueueId lane = stored_lane(id, level_of(publish->position));
       if (place_of(publish->position) < stored(lane)) return start.snapshot.index + n;
@@ -95,11 +95,11 @@ void GroupMerge::apply(StoredQueueId id, Group& group, std::string_view operatio
   using Outcome = PublishSessions::Outcome;
   applying_ = true;
   OperationReader reader(operations);
-  while (const auto operation = reader.next()) {
+  while (const QueueOperation* operation = reader.next()) {
     std::visit([this, id](const auto& each) { apply(id, each); }, *operation);
-    if (const auto* publish = std::get_if<PublishOperation>(&*operation))
+    if (const auto* publish = std::get_if<PublishOperation>(operation))
       group.sessions.note(publish->origin, Outcome::kStored);
-    if (const auto* refused = std::get_if<RefuseOperation>(&*operation))
+    if (const auto* refused = std::get_if<RefuseOperation>(operation))
       group.sessions.note(refused->origin, Outcome::kRefused);
   }
   applying_ = false;

@@ -53,7 +53,7 @@ class Member {
       const RaftEntry& entry = std::get<EntryRecord>(record).entry;
       if (entry.kind != RaftEntry::Kind::kOperations) continue;
       OperationReader reader(*entry.payload);
-      while (const auto operation = reader.next()) queue.apply(*operation);
+      while (const QueueOperation* operation = reader.next()) queue.apply(*operation);
     }
   }
   void follow() { queue_.follow(); }

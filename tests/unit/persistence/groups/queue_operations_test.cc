@@ -12,7 +12,7 @@ constexpr PublishOrigin kOrigin{{NodeNumber{3}, 1'000'000}, 70, 69};
 std::vector<QueueOperation> read_all(std::string_view bytes) {
   OperationReader reader(bytes);
   std::vector<QueueOperation> list;
-  while (std::optional<QueueOperation> one = reader.next()) list.push_back(std::move(*one));
+  while (const QueueOperation* one = reader.next()) list.push_back(*one);
   EXPECT_TRUE(reader.ok());
   return list;
 }

@@ -1,0 +1,31 @@
+#pragma once
+// What the consumers of a front have and have not settled. Consecutive messages of one consumer
+// take one entry. Pure.
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "broker/replication/front_messages.h"
+
+namespace coney {
+
+class HeldMessages {
+ public:
+  // One that is held already stays with its consumer.
+  void add(QueuePosition position, FrontConsumer consumer);
+  // Those among them that were held, in order and in as few ranges as can be.
+  std::vector<PositionRange> remove(QueuePosition first, std::uint64_t count);
+  std::vector<HeldMessage> all() const;
+
+ private:
+  struct Run {
+    QueuePosition end = 0;
+    FrontConsumer consumer = 0;
+  };
+  void begin_run_at(QueuePosition position);
+
+  std::map<QueuePosition, Run> runs_;  // by their first
+};
+
+}  // namespace coney
