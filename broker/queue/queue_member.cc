@@ -20,6 +20,15 @@ constexpr Milliseconds kTogether = 100, kTogetherAtRest = 1000;
 // Bytes of entries that the groups of a shard keep for members that are away.
 constexpr std::size_t kKeptByAll = std::size_t{64} << 20;
 
+// Entries whose beginning has left the log: with them a member would pass for one that has the
+// messages. It asks for a whole state instead.
+GroupStart without_entries(const GroupStart& found) {
+  const RaftIndex committed = std::min(found.snapshot.index, found.commit);
+  const GroupPromise promise{std::max<RaftTerm>(found.snapshot.term, 1),
+                             std::max<RaftIndex>(committed, 1)};
+  return {.term = std::max(found.term, promise.term), .vote = found.vote, .promise = promise};
+}
+
 }  // namespace
 
 QueueMember::QueueMember(CopiedQueue& queue, QueueHost& host, QueueJournal& journal, QueueId id,
@@ -113,6 +122,10 @@ void QueueMember::begin(GroupStart start, bool is_new) {
   if (place_.links && members.empty()) {
     queue_.begin_copy({});
     queue_.end_copy();
+    if (start.snapshot.index != 0) {
+      start = without_entries(start);
+      is_new = true;
+    }
   }
   const Milliseconds now = host_.uptime();
   raft_ = std::make_unique<RaftGroup>(self(), options(), *this, std::move(start), now);

@@ -17,6 +17,17 @@ TEST_F(FrontQueueTest, MessagesAreConfirmedAndDeliveredWhereverTheClientsAre) {
   EXPECT_EQ(delivered(3), (std::vector<std::string>{"a", "b"}));
 }
 
+TEST_F(FrontQueueTest, MessagesThatAreDeliveredTogetherKeepTheirOwnMarks) {
+  for (const char* body : {"a", "b", "c", "d"}) publish(1, body);
+  run();
+  const QueuePosition first = ask(2, GetCall{}).delivery->position;
+  ask(2, GetCall{});
+  node(2).queue->settle(first, 2, Settlement::kRequeue, false);
+  run();
+  consume(3);
+  EXPECT_EQ(delivered(3), (std::vector<std::string>{"a again", "b again", "c", "d"}));
+}
+
 // It has no room: "a" waits at its node, and "b" is on its way there.
 class ConsumerWithoutAcks : public QueueNodes {
  protected:
@@ -198,6 +209,25 @@ TEST_F(FrontQueueTest, AMemberThatLacksTooMuchGetsTheMessages) {
   wait(1000);
   EXPECT_EQ(ask(3, CountCall{}).messages, 120U);
   EXPECT_EQ(ask(3, GetCall{.no_ack = true}).delivery->message->body(), large);
+}
+
+TEST_F(FrontQueueTest, AMemberWhoseLogHasNoBeginningGetsTheMessages) {
+  publish(1, "a");
+  run();
+  const auto [term, last, applied, replicas] = ask(1, StatusCall{}).group;
+  lose(3);
+  nodes_[3] = std::make_unique<Node>(3, wire_);
+  node(3).host.time = node(1).host.time;
+  std::vector<RecoveredLane> none;
+  node(3).queue->await_restore();
+  node(3).queue->restore(none,
+                         GroupStart{.snapshot = {.index = last, .term = term}, .commit = last});
+  change_links(3, true);
+  wait(5000);
+  EXPECT_EQ(ask(1, TransferCall{number(3)}).status, QueueStatus::kOk);
+  wait(1000);
+  EXPECT_EQ(node(3).queue->report().gauges.leader, number(3));
+  EXPECT_EQ(ask(3, CountCall{}).messages, 1U);
 }
 
 TEST_F(FrontQueueTest, AQueueInUseGoesOnWithItsClientsWhenOthersGetIt) {
