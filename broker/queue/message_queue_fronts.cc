@@ -133,7 +133,7 @@ void MessageQueue::deliver_to_front(const ConsumerKey& key, const ConsumerOption
   consumer.gate->window->mailed(static_cast<std::int64_t>(message->size()));
   counters_.deliveries.delivered(consumer.no_ack, notice.redelivered);
   if (!std::exchange(group_->decides, true)) host_.end_turn_later(id_);
-  group_->member.send(FrontConsumers::node_of(key), std::move(notice));
+  group_->member.deliver(FrontConsumers::node_of(key), std::move(notice));
 }
 
 void MessageQueue::credit(const FrontId& front, const CreditRequest& request) {

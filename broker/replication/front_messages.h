@@ -30,7 +30,8 @@ struct AttachRequest {
   std::vector<Payload> consumers;  // in the queue's own coding, as are calls
   // What consumers here have and have not settled for good.
   std::vector<HeldMessage> held;
-  HeldMessage latest;  // that was delivered here, settled or not
+  HeldMessage latest;      // that was delivered here, settled or not
+  bool takes_own = false;  // it knows OwnDeliveryNotice; older nodes do not
 };
 struct PublishRequest {
   Sequence sequence = 0;
@@ -86,6 +87,12 @@ struct DeliveryNotice {
   bool kept = true;  // until it is settled
   DeliveryCounts counts;
 };
+// The delivery of what this front has published, ahead of the answer: the front still has the
+// message, so it does not travel back.
+struct OwnDeliveryNotice {
+  Sequence publish = 0;
+  DeliveryNotice delivery;  // without the message
+};
 // Another consumer has the message now: what comes for it from here is passed over.
 struct LostNotice {
   QueuePosition position = 0;
@@ -98,7 +105,7 @@ struct StatisticsNotice {
 struct LeaderMessage {
   RaftTerm term = 0;
   std::variant<LeadsNotice, PublishedNotice, SettleAnswer, CallAnswer, DeliveryNotice, LostNotice,
-               StatisticsNotice>
+               StatisticsNotice, OwnDeliveryNotice>
       what;
 };
 

@@ -1,6 +1,7 @@
 #include "broker/replication/fronted_group.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "broker/message/stored_message.h"
 
@@ -24,7 +25,7 @@ void FrontedGroup::stopped_leading() {
   attached_.clear();
   settled_.clear();
   while_waking_.clear();
-  last_published_ = SIZE_MAX;
+  last_stored_ = {};
 }
 
 // Before all have attached the queue would give to others what consumers of a front have.
@@ -65,7 +66,9 @@ void FrontedGroup::connected(NodeNumber node) {
 
 void FrontedGroup::disconnected(NodeNumber node) {
   use();
-  last_published_ = SIZE_MAX;
+  // They would come behind the word who leads, perhaps to another run of the node.
+  std::erase_if(answers_, [node](const Outgoing& one) { return one.to == node; });
+  last_stored_ = {};
   std::erase_if(while_waking_, [node](const FrontMessage& one) { return one.from.node == node; });
   links_.erase(node);
   waiting_.erase(node);
@@ -89,6 +92,7 @@ void FrontedGroup::handle(const FrontId& from, const AttachRequest& request) {
   Attached& attached = attached_[from.node];
   if (attached.front != from) attached = {from, false, 0, 0};
   attached.here = true;
+  attached.takes_own = request.takes_own;
   attached.taken = std::max(attached.taken, request.answered);
   queue_.attach(from, request);
   waiting_.erase(from.node);
@@ -134,26 +138,38 @@ void FrontedGroup::send(const FrontId& front, decltype(LeaderMessage::what) what
   if (is_attached(front)) messages_.push_back({front.node, {term(), std::move(what)}});
 }
 
-void FrontedGroup::send(NodeNumber node, decltype(LeaderMessage::what) what) {
+void FrontedGroup::deliver(NodeNumber node, DeliveryNotice delivery) {
   const auto attached = attached_.find(node);
-  if (attached != attached_.end()) send(attached->second.front, std::move(what));
+  if (attached == attached_.end() || !attached->second.here) return;
+  const bool is_own = last_stored_.node == node && last_stored_.position == delivery.position;
+  if (is_own && attached->second.takes_own) {
+    delivery.message.reset();
+    messages_.push_back({node, {term(), OwnDeliveryNotice{last_stored_.publish, delivery}}});
+  } else {
+    messages_.push_back({node, {term(), std::move(delivery)}});
+  }
 }
 
 void FrontedGroup::tell_all(const StatisticsNotice& statistics) {
   for (const auto& [node, attached] : attached_) send(attached.front, statistics);
 }
 
-void FrontedGroup::noted(const PublishOrigin& origin, bool stored) {
+void FrontedGroup::noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) {
   if (!leads() || !is_attached(origin.front)) return;
-  // Deliveries come in between; that its publisher hears of a message a little sooner does no harm.
-  Outgoing* last = last_published_ < messages_.size() ? &messages_[last_published_] : nullptr;
-  auto* run = last && last->to == origin.front.node
-                  ? std::get_if<PublishedNotice>(&last->message.what)
-                  : nullptr;
-  if (run && run->stored == stored && run->sequence + run->count == origin.sequence)
-    return void(++run->count);
-  last_published_ = messages_.size();
-  send(origin.front, PublishedNotice{origin.sequence, stored});
+  const NodeNumber node = origin.front.node;
+  if (stored) last_stored_ = {node, origin.sequence, *stored};
+  if (!answers_.empty() && answers_.back().to == node && answers_.back().message.term == term()) {
+    auto& run = std::get<PublishedNotice>(answers_.back().message.what);
+    if (run.stored == stored.has_value() && run.sequence + run.count == origin.sequence)
+      return void(++run.count);
+  }
+  answers_.push_back({node, {term(), PublishedNotice{origin.sequence, stored.has_value()}}});
+}
+
+std::vector<FrontedGroup::Outgoing> FrontedGroup::take_messages() {
+  last_stored_ = {};
+  std::ranges::move(std::exchange(answers_, {}), std::back_inserter(messages_));
+  return std::exchange(messages_, {});
 }
 
 }  // namespace coney

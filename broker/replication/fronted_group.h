@@ -59,17 +59,13 @@ class FrontedGroup : public QueueGroup {
   void end_turn(RaftGroup& group, Milliseconds now);
   // When end_turn() has something to do without an event; 0: not by itself.
   Milliseconds next_turn() const { return waiting_.empty() ? 0 : wait_until_; }
-  std::vector<Outgoing> take_messages() {
-    last_published_ = SIZE_MAX;
-    return std::exchange(messages_, {});
-  }
-
-  bool has_messages() const { return !messages_.empty(); }
+  std::vector<Outgoing> take_messages();
+  bool has_messages() const { return !messages_.empty() || !answers_.empty(); }
 
   // For the queue.
   void send(const FrontId& front, decltype(LeaderMessage::what) what);
   // To the front of this node.
-  void send(NodeNumber node, decltype(LeaderMessage::what) what);
+  void deliver(NodeNumber node, DeliveryNotice delivery);
   bool is_attached(const FrontId& front) const;
   void tell_all(const StatisticsNotice& statistics);
 
@@ -79,6 +75,12 @@ class FrontedGroup : public QueueGroup {
     bool here = false;     // false: its link broke
     Sequence taken = 0;    // publishes up to here are answered or under way
     Sequence settled = 0;  // the last settlement that is in no entry yet; 0: none
+    bool takes_own = false;
+  };
+  struct Stored {
+    NodeNumber node{};
+    Sequence publish = 0;
+    QueuePosition position = 0;
   };
   struct Settled {
     RaftIndex index = 0;
@@ -89,7 +91,7 @@ class FrontedGroup : public QueueGroup {
   void began_to_lead(Milliseconds now) override;
   void stopped_leading() override;
   bool knows_consumers(Milliseconds now) override;
-  void noted(const PublishOrigin& origin, bool stored) override;
+  void noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) override;
 
   bool keeps(RaftRule rule) const { return rules_.keeps(rule); }
   void answer_settlements();
@@ -112,8 +114,9 @@ class FrontedGroup : public QueueGroup {
   std::map<NodeNumber, Attached> attached_;
   std::deque<Settled> settled_;
   std::vector<Outgoing> messages_;
-  std::size_t last_published_ = SIZE_MAX;  // among them
-  bool is_used_ = false;                   // in this turn
+  std::vector<Outgoing> answers_;  // to publishes; they leave behind the messages
+  Stored last_stored_;             // that one of them is about; of no node: none
+  bool is_used_ = false;           // in this turn
   // After a rest the leader makes sure that it still is one; fronts wait for that.
   bool has_rested_ = false;
   std::vector<FrontMessage> while_waking_;

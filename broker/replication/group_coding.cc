@@ -162,6 +162,7 @@ void visit_parts(auto& fields, Is<AttachRequest> auto& one) {
   fields(one.consumers);
   fields(one.held);
   fields(one.latest);
+  fields(one.takes_own);
 }
 void visit_parts(auto& fields, Is<PublishRequest> auto& one) {
   fields(one.sequence);
@@ -205,6 +206,14 @@ void visit_parts(auto& fields, Is<DeliveryNotice> auto& one) {
   fields(one.consumer);
   fields(one.kept);
   fields(one.counts);
+}
+void visit_parts(auto& fields, Is<OwnDeliveryNotice> auto& one) {
+  fields(one.publish);
+  fields(one.delivery.position);
+  fields(one.delivery.redelivered);
+  fields(one.delivery.consumer);
+  fields(one.delivery.kept);
+  fields(one.delivery.counts);
 }
 void visit_parts(auto& fields, Is<LostNotice> auto& one) {
   fields(one.position);

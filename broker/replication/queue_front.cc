@@ -1,5 +1,7 @@
 #include "broker/replication/queue_front.h"
 
+#include <cassert>
+
 namespace coney {
 
 Sequence QueueFront::publish(MessageRef message, const MessageFacts& facts) {
@@ -55,7 +57,7 @@ void QueueFront::disconnected(NodeNumber node) {
 // Everything without an answer, in the order in which it came.
 void QueueFront::attach() {
   messages_.clear();
-  AttachRequest request{answered(), clients_.consumers(), held_.all(), latest_};
+  AttachRequest request{answered(), clients_.consumers(), held_.all(), latest_, true};
   for (const SettleRequest& settlement : settlements_) {
     for (std::uint64_t n = 0; n != settlement.count; ++n)
       request.held.push_back({settlement.first + n, 0});
@@ -101,6 +103,15 @@ void QueueFront::receive(const DeliveryNotice& delivery) {
   if (delivery.kept) held_.add(delivery.position, delivery.consumer);
   if (delivery.position >= latest_.position) latest_ = {delivery.position, delivery.consumer};
   clients_.deliver(delivery);
+}
+
+void QueueFront::receive(const OwnDeliveryNotice& own) {
+  const bool is_here = own.publish > answered() && own.publish < next_;
+  assert(is_here);
+  if (!is_here) return;
+  DeliveryNotice delivery = own.delivery;
+  delivery.message = publishes_[own.publish - answered() - 1].message;
+  receive(delivery);
 }
 
 void QueueFront::receive(const LostNotice& notice) {

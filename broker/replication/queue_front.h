@@ -70,6 +70,7 @@ class QueueFront {
   void receive(const SettleAnswer& answer);
   void receive(const CallAnswer& answer);
   void receive(const DeliveryNotice& delivery);
+  void receive(const OwnDeliveryNotice& own);
   void receive(const LostNotice& notice);
   void receive(const StatisticsNotice& notice) { clients_.told(notice); }
   void take_answer(Sequence sequence, bool stored);

@@ -65,17 +65,18 @@ void QueueGroup::apply(RaftIndex index, const RaftEntry& entry) {
   OperationReader reader(*entry.payload);
   while (const QueueOperation* operation = reader.next()) {
     if (const auto* refused = std::get_if<RefuseOperation>(operation))
-      note(refused->origin, PublishSessions::Outcome::kRefused);
-    queue_.apply(*operation);
+      note(refused->origin, std::nullopt);
     if (const auto* publish = std::get_if<PublishOperation>(operation))
-      note(publish->origin, PublishSessions::Outcome::kStored);
+      note(publish->origin, publish->position);
+    queue_.apply(*operation);
   }
 }
 
-void QueueGroup::note(const PublishOrigin& origin, PublishSessions::Outcome outcome) {
+void QueueGroup::note(const PublishOrigin& origin, std::optional<QueuePosition> stored) {
+  using Outcome = PublishSessions::Outcome;
   if (origin.sequence == 0) return;  // nobody would send it again
-  sessions_.note(origin, outcome);
-  noted(origin, outcome == PublishSessions::Outcome::kStored);
+  sessions_.note(origin, stored ? Outcome::kStored : Outcome::kRefused);
+  noted(origin, stored);
 }
 
 Payload QueueGroup::state() const {

@@ -4,6 +4,7 @@
 // called by the shard that the queue lives on.
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -61,7 +62,8 @@ class QueueGroup : public GroupMachine {
   virtual void stopped_leading() {}
   // Does the queue know what consumers have? Else it would give that to others.
   virtual bool knows_consumers(Milliseconds /*now*/) { return true; }
-  virtual void noted(const PublishOrigin& /*origin*/, bool /*stored*/) {}
+  // Before it happens to the queue. Without a position it was refused.
+  virtual void noted(const PublishOrigin& /*origin*/, std::optional<QueuePosition> /*stored*/) {}
 
   RaftTerm term() const { return term_; }  // 0: it does not lead
   RaftIndex applied() const { return applied_; }
@@ -74,7 +76,7 @@ class QueueGroup : public GroupMachine {
   void stop_leading();
   void serve(bool may);
   void write_down(RaftGroup& group, Milliseconds now);
-  void note(const PublishOrigin& origin, PublishSessions::Outcome outcome);
+  void note(const PublishOrigin& origin, std::optional<QueuePosition> stored);
 
   GroupedQueue& queue_;
   PublishSessions sessions_;

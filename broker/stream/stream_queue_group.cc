@@ -145,12 +145,12 @@ void StreamQueue::deliver_to_front(const ConsumerKey& key, const ConsumerOptions
                                    QueuePosition offset, const MessageRef& message) {
   consumer.gate->window->mailed(static_cast<std::int64_t>(message->size()));
   counters_.deliveries.delivered(consumer.no_ack, false);
-  member_->send(FrontConsumers::node_of(key), DeliveryNotice{.position = offset,
-                                                             .redelivered = false,
-                                                             .message = message,
-                                                             .consumer = key.number,
-                                                             .kept = false,
-                                                             .counts = {}});
+  member_->deliver(FrontConsumers::node_of(key), DeliveryNotice{.position = offset,
+                                                                .redelivered = false,
+                                                                .message = message,
+                                                                .consumer = key.number,
+                                                                .kept = false,
+                                                                .counts = {}});
   host_.end_turn_later(id_);
 }
 

@@ -174,8 +174,8 @@ void SimulatedQueue::dispatch() {
     if (front == room_.end() || front->second <= 0) return;
     --front->second;
     message.holder = front->first;
-    group_->send(front->first,
-                 DeliveryNotice{position, message.seen, encode_number(message.number)});
+    group_->deliver(front->first.node,
+                    DeliveryNotice{position, message.seen, encode_number(message.number)});
     message.seen = message.given = true;
   }
 }

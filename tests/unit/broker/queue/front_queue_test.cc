@@ -17,6 +17,56 @@ TEST_F(FrontQueueTest, MessagesAreConfirmedAndDeliveredWhereverTheClientsAre) {
   EXPECT_EQ(delivered(3), (std::vector<std::string>{"a", "b"}));
 }
 
+class MessageOfTheConsumersNode : public QueueNodes {
+ protected:
+  // Until all is done: how many messages the leader has sent to fronts.
+  int messages_sent() {
+    int count = 0;
+    while (step()) {
+      for (const OnItsWay& each : wire_) {
+        const auto* said = std::get_if<LeaderMessage>(&each.message);
+        count += said && std::holds_alternative<DeliveryNotice>(said->what) ? 1 : 0;
+      }
+    }
+    return count;
+  }
+};
+
+TEST_F(MessageOfTheConsumersNode, DoesNotTravelBack) {
+  consume(2);
+  for (const char* body : {"a", "b"}) publish(2, body);
+  publish(3, "c");
+  EXPECT_EQ(messages_sent(), 1);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a", "b", "c"}));
+  EXPECT_EQ(confirmed(2), 2U);
+}
+
+TEST_F(MessageOfTheConsumersNode, IsSentWhenItWasConfirmedBefore) {
+  consume(2, 1);
+  for (const char* body : {"a", "b"}) publish(2, body);
+  EXPECT_EQ(messages_sent(), 0);
+  node(2).queue->settle(node(2).host.delivered[0].position, 1, Settlement::kAcknowledge, false);
+  EXPECT_EQ(messages_sent(), 1);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a", "b"}));
+}
+
+TEST_F(MessageOfTheConsumersNode, IsSentToAnOlderNode) {
+  change_links(2, false);
+  node(2).queue->link_changed(number(1), false);
+  change_links(2, true);
+  while (step()) {
+    for (OnItsWay& each : wire_) {
+      auto* asked = std::get_if<FrontMessage>(&each.message);
+      auto* attach = asked ? std::get_if<AttachRequest>(&asked->what) : nullptr;
+      if (attach) attach->takes_own = false;
+    }
+  }
+  consume(2);
+  publish(2, "a");
+  EXPECT_EQ(messages_sent(), 1);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a"}));
+}
+
 TEST_F(FrontQueueTest, MessagesThatAreDeliveredTogetherKeepTheirOwnMarks) {
   for (const char* body : {"a", "b", "c", "d"}) publish(1, body);
   run();

@@ -73,6 +73,7 @@ TEST(GroupCoding, FrontsAndLeadersAreUnderstood) {
           9,
           DeliveryNotice{
               70'000, true, test::queue_message(std::string(100'000, 'x')), 4, false, {1, 2}}},
+      LeaderMessage{9, OwnDeliveryNotice{6, {70'000, true, {}, 4, false, {1, 2}}}},
       LeaderMessage{9, CallAnswer{8, text}},
       CopyPart{1, text, false, 300}};
   for (const GroupMessage& message : all) {
@@ -85,6 +86,16 @@ TEST(GroupCoding, FrontsAndLeadersAreUnderstood) {
   const auto read = message_of(bytes_of(all[0]));
   const auto& attach = std::get<AttachRequest>(std::get<FrontMessage>(*read).what);
   EXPECT_EQ(attach.held, (std::vector<HeldMessage>{{70'000, 2}, {1, 0}}));
+}
+
+TEST(GroupCoding, FrontOfAnOlderNodeDoesNotTakeItsOwnMessages) {
+  const auto takes_own = [](const std::string& bytes) {
+    const GroupMessage read = message_of(bytes).value();
+    return std::get<AttachRequest>(std::get<FrontMessage>(read).what).takes_own;
+  };
+  const std::string bytes = bytes_of(FrontMessage{{}, 9, AttachRequest{.takes_own = true}});
+  EXPECT_TRUE(takes_own(bytes));
+  EXPECT_FALSE(takes_own(bytes.substr(0, bytes.size() - 1)));
 }
 
 TEST(GroupCoding, DamagedBytesAreNone) {
