@@ -486,7 +486,7 @@ void Connection::tick(Shard::Clock::time_point now) {
   if (shard_->ticks() >= next_timeout_look_) enforce_timeouts();
   if (identity_.heartbeat == 0) return;
   const auto interval = std::chrono::seconds(identity_.heartbeat);
-  if (may_parse() && now - last_read_ > 2 * interval) {
+  if (may_parse() && !waits_for_consumers() && now - last_read_ > 2 * interval) {
     return drop("missed heartbeats from client, timeout: " + std::to_string(identity_.heartbeat) +
                 "s");
   }

@@ -190,7 +190,7 @@ class Connection final : public ShardClient {
   }
   bool may_parse() const;
   bool waits_for_consumers() const {
-    return held_ || (in_flow_ != 0 && publish_credit_used_ >= kCreditInFlow);
+    return held_ || ((in_flow_ != 0 || outruns_) && publish_credit_used_ >= kCreditInFlow);
   }
   void go_on();  // parses what waits, then reads again
   void parse(std::string_view bytes);
@@ -254,7 +254,7 @@ class Connection final : public ShardClient {
   ConnectionState reported_state() const;
 
   static constexpr std::uint64_t kPublishCredit = 4 * 1024 * 1024;  // bytes mailed, not yet taken
-  // While queues hold it now and then; they stay short only if little is on its way to them.
+  // While it outruns consumers; queues stay short only if little is on its way to them.
   static constexpr std::uint64_t kCreditInFlow = std::uint64_t{256} << 10;
   static constexpr std::uint8_t kTicksInFlow = 4;  // after the last time
 
@@ -307,6 +307,7 @@ class Connection final : public ShardClient {
   bool held_ = false;         // by a queue: it is not read
   std::uint8_t in_flow_ = 0;  // ticks that it counts as slowed for
   bool consumes_ = false;     // it has got a delivery
+  bool outruns_ = false;      // the consumers of a queue, by the last credit
   bool bite_ = false;         // the next read is a small one
   bool shut_down_ = false;    // our side of the stream has ended
   bool counted_ = false;      // against the limits of node, user and vhost

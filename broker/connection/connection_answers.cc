@@ -83,7 +83,8 @@ void Connection::forget_answers() {
 void Connection::on_publish_credit(const PublishCreditMail& mail) {
   const bool stopped = !may_parse() || waits_for_consumers();
   publish_credit_used_ -= std::min(mail.bytes, publish_credit_used_);
-  if (mail.pace != Pace::kFree) keep_pace(mail.pace);
+  outruns_ = mail.pace != Pace::kFree;
+  if (outruns_) keep_pace(mail.pace);
   if (stopped) go_on();
 }
 

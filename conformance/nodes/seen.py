@@ -11,7 +11,7 @@ import urllib.request
 import pika
 from scene import channel_at, cluster, coneyctl, refusal, run, until, without
 
-from conformance.broker import free_port
+from conformance.broker import binary, free_port
 from conformance.checks import check, expect, run_all
 from conformance.replay import management
 
@@ -163,6 +163,19 @@ def still():
         expect(["mem_used" in row for row in get(0, "nodes")], [True, True, False])
     finally:
         cluster.nodes[2].process.send_signal(signal.SIGCONT)
+
+
+@check("a publisher that outruns a fast consumer has the state flow, and so has its channel")
+def flow():
+    node = cluster.nodes[0]
+    load = [binary().parent / "coney-bench", "--uri", f"amqp://{node.host}:{node.port}", "throughput", "--time", "60",
+            "--prefetch", "1000", "--ack-every", "100", "--max-backlog", "0"]
+    with subprocess.Popen(load, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as clients:
+        try:
+            for path in ("connections", "channels"):
+                until(f"flow among {path}", lambda path=path: any(row["state"] == "flow" for row in get(1, path)))
+        finally:
+            clients.send_signal(signal.SIGINT)
 
 
 if __name__ == "__main__":
