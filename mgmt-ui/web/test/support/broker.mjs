@@ -38,8 +38,17 @@ export class Broker {
   #process;
   #isHalted = false;
 
-  static async start() {
+  // Three nodes that are one cluster.
+  static async startCluster() {
+    const hosts = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
+    const shared = ['cluster.secret=of a test', `cluster.port=${await freePort()}`,
+      ...hosts.map((host, n) => `cluster_formation.classic_config.nodes.${n + 1}=rabbit@${host}`)];
+    return Promise.all(hosts.map((host) => Broker.start([...shared, `nodename=rabbit@${host}`, `cluster.ip=${host}`])));
+  }
+
+  static async start(settings = []) {
     const broker = new Broker();
+    broker.settings = settings;
     broker.directory = mkdtempSync(join(tmpdir(), 'coney-web-'));
     broker.amqpPort = await freePort();
     broker.httpPort = await freePort();
@@ -58,6 +67,7 @@ export class Broker {
         '--set', `management.tcp.port=${this.httpPort}`,
         '--set', 'prometheus.tcp.ip=127.0.0.1',
         '--set', 'prometheus.tcp.port=0',
+        ...this.settings.flatMap((setting) => ['--set', setting]),
         ...Broker.extraFlags],
       { stdio: ['ignore', 'pipe', 'pipe'] },
     );

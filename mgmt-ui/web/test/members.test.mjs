@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Broker } from './support/broker.mjs';
+import { logIn, open, openPage } from './support/browser.mjs';
+import { row, suite } from './support/suite.mjs';
+
+test('the page of a replicated queue shows who leads, and a member that goes and comes back', { timeout: 120_000 }, async (t) => {
+  const nodes = await Broker.startCluster();
+  t.after(() => Promise.all(nodes.map((node) => node.stop())));
+  await nodes[0].api('PUT', '/queues/%2F/orders', { durable: true, arguments: { 'x-queue-type': 'quorum' } });
+  const page = await openPage(suite.browser, nodes[1]);
+  await logIn(page, nodes[1], 'guest');
+  await open(page, nodes[1], 'queues/%2F/orders');
+  const shows = (node, name) => row(page, 'Members', `rabbit@127.0.0.${node}`).getByRole('cell', { name, exact: true }).waitFor();
+  await shows(1, 'leader');
+  await shows(3, 'follower');
+  await nodes[2].halt();
+  await shows(3, 'down');
+  await nodes[2].run();
+  await shows(3, 'follower');
+  await shows(3, '0');
+  assert.deepEqual(page.faults, []);
+});
