@@ -155,6 +155,7 @@ def full_disk(cluster, chance):
         time.sleep(3 * chance.random())
         file.truncate(0)
     filling.unlink()
+    until("a log that works again", lambda: "the log is written again" in said())
     ask(node, "DELETE", "queues/%2F/backlog")
 
 
