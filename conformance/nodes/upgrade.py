@@ -1,8 +1,6 @@
 """The nodes of a cluster get another version one by one, as an operator does it, while clients go on.
 
-Without --from it is the same version again. After `conformance/run nodes` there is a Python with what this needs:
-
-    build/conformance/nodes/venv/bin/python conformance/nodes/upgrade.py --from OLD/bin/coney --back
+Without --from it is the same version again. `./dev upgrade COMMIT` builds an earlier one, and runs this with it.
 """
 
 import argparse

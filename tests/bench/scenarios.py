@@ -7,7 +7,6 @@ CONFIRMS = ["--confirms", "1000"]
 KIB = ["--size", "1024"]
 PERSISTENT = ["--persistent"]
 NEVER_WAITS = ["--max-backlog", "0"]
-PACED = ["--max-backlog", "10000"]
 TEN = ["--publishers", "10", "--consumers", "10", "--queues", "10"]
 
 
@@ -37,19 +36,15 @@ def throughput(name, *options, **more):
 
 SCENARIOS = [
     throughput("16 B, manual ack", MANUAL, NEVER_WAITS),
-    throughput("16 B, manual ack, paced", MANUAL, PACED),
     throughput("16 B, own id and headers", MANUAL, NEVER_WAITS, ["--varied"]),
     throughput("16 B, auto-ack", ["--auto-ack"], NEVER_WAITS),
     throughput("16 B, confirms, transient", MANUAL, CONFIRMS),
     throughput("16 B, confirms, persistent", MANUAL, CONFIRMS, PERSISTENT),
     throughput("1 KiB, manual ack", MANUAL, KIB, NEVER_WAITS),
-    throughput("1 KiB, manual ack, paced", MANUAL, KIB, PACED),
     throughput("1 KiB, confirms, persistent", MANUAL, CONFIRMS, PERSISTENT, KIB),
     throughput("100 KiB, manual ack", MANUAL, ["--size", "102400"]),
     throughput("10 publishers, 10 consumers, 10 queues, 16 B", MANUAL, TEN, NEVER_WAITS),
-    throughput("10 queues, 16 B, paced", MANUAL, TEN, PACED),
     throughput("10 queues, 1 KiB", MANUAL, TEN, KIB, NEVER_WAITS),
-    throughput("10 queues, 1 KiB, paced", MANUAL, TEN, KIB, PACED),
     throughput("one publish to 100 queues, 16 B, auto-ack",
                ["--fanout", "100", "--consumers", "10", "--auto-ack"]),
     throughput("100 publishers, window 1, persistent, 16 B", MANUAL, PERSISTENT,
