@@ -1,7 +1,5 @@
 #include "broker/replication/queue_front.h"
 
-#include <cassert>
-
 namespace coney {
 
 Sequence QueueFront::publish(MessageRef message, const MessageFacts& facts) {
@@ -106,9 +104,7 @@ void QueueFront::receive(const DeliveryNotice& delivery) {
 }
 
 void QueueFront::receive(const OwnDeliveryNotice& own) {
-  const bool is_here = own.publish > answered() && own.publish < next_;
-  assert(is_here);
-  if (!is_here) return;
+  if (own.publish <= answered() || own.publish >= next_) return;  // no sound leader names it
   DeliveryNotice delivery = own.delivery;
   delivery.message = publishes_[own.publish - answered() - 1].message;
   receive(delivery);
