@@ -21,7 +21,7 @@ enum class Kind : std::uint8_t {
   kProposal,
   kPass,     // it does not need its turn
   kApplied,  // up to this entry its shards have all
-  kPlaces,   // of its queues
+  kPlaces,   // of its queues, and the nodes that it has links to
   kAskPlaces,
 };
 
@@ -140,6 +140,7 @@ void MetadataLog::handle(Event& event) {
   peer.connected = event.kind == Event::Kind::kConnected;
   peer.applied = 0;
   peer.places.clear();
+  peer.reaches.reset();
   peer.moved = peer.lost = true;
   if (!peer.connected) {
     peer.lost_at = clock_.now();
@@ -189,6 +190,12 @@ void MetadataLog::handle_message(Peer& peer, NodeNumber node, std::string_view m
         peer.places[queue] = id;
       }
       peer.moved = true;
+      peer.reaches.emplace();
+      while (fields.ok() && fields.left() != 0) {
+        NodeNumber other{};
+        fields(other);
+        peer.reaches->insert(other);
+      }
       break;
     case Kind::kAskPlaces:
       asked_places_.insert(node);
@@ -630,10 +637,26 @@ void MetadataLog::tell_places(NodeNumber to) {
       ++count;
     }
   }
+  for (const auto& [node, peer] : peers_) {
+    if (peer.connected && node != to) fields(node);
+  }
   std::string message = begin(Kind::kPlaces);
   FieldWriter head(message);
   head(count);
   links_.send_metadata(to, message + places);
+}
+
+// A node that another one reaches runs, and its link to this one is about to come.
+bool MetadataLog::knows_all_places() const {
+  const auto has_told = [this](NodeNumber node) {
+    const auto peer = peers_.find(node);
+    return peer != peers_.end() && peer->second.reaches && !peer->second.moved;
+  };
+  return moved_.empty() && std::ranges::all_of(peers_, [&](const auto& each) {
+           const auto& [node, peer] = each;
+           return !peer.connected ||
+                  (has_told(node) && std::ranges::all_of(*peer.reaches, has_told));
+         });
 }
 
 // By one node, which is enough.

@@ -87,6 +87,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void published() override;
   bool is_everywhere() override;
   void wait() override;
+  bool knows_all_places() const override;
   std::optional<Time> work() override;
 
  private:
@@ -105,6 +106,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
     bool moved = false;                                 // where its queues are has changed
     bool lost = false;                                  // what was known of that is worth nothing
     std::unordered_map<StoredQueueId, QueueId> places;  // not in the catalog yet
+    std::optional<std::set<NodeNumber>> reaches{};      // told with its places, on this link
     std::optional<Time> lost_at{};                      // until `ended` was told
   };
   // Whose entry it is.

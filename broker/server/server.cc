@@ -312,8 +312,23 @@ Server::Failure Server::join_cluster() {
     }
     if (has_to_end()) return "ended while it waited for a majority of the nodes";
   }
+  await_other_nodes();
   forget_lost_nodes();
   return std::nullopt;
+}
+
+// A majority is not all. Until a node has told of its queues they count as down, and what is
+// published to them as unroutable.
+void Server::await_other_nodes() {
+  using namespace std::chrono_literals;
+  const auto give_up = std::chrono::steady_clock::now() + 5s;
+  while (!topology_->finds_all_queues() && !has_to_end()) {
+    if (std::chrono::steady_clock::now() >= give_up) {
+      return log::warning(Category::kDefault,
+                          "starting without the queues of a node that does not answer this one");
+    }
+    std::this_thread::sleep_for(2ms);
+  }
 }
 
 // Those that this one was made to go on without, unless it has done that already.

@@ -126,6 +126,7 @@ class Server {
   Failure open_data_directory();
   Failure open_cluster();
   Failure join_cluster();
+  void await_other_nodes();
   void forget_lost_nodes();
   Failure make_shards();
   Failure load_topology();

@@ -44,6 +44,9 @@ class ChangeLog {
   virtual bool is_everywhere() { return true; }
   virtual void wait() {}
 
+  // Where the queues of all other nodes that run are to be reached has been given by next().
+  virtual bool knows_all_places() const { return true; }
+
   // Between commands: when it wants to be called again; Topology::wake() calls it sooner.
   virtual std::optional<Time> work() { return std::nullopt; }
 };

@@ -46,6 +46,7 @@ class Topology::Thread {
   // Before start(), on the calling thread: what `fill` applies, all or nothing.
   std::optional<std::string> prepare(const std::function<std::optional<std::string>()>& fill);
   bool catch_up();
+  bool finds_all_queues();
   std::optional<ChangeLog::Time> turn();
   void publish();
 
@@ -128,6 +129,11 @@ bool Topology::Thread::catch_up() {
   });
   finish({}, {});
   return !failed;
+}
+
+bool Topology::Thread::finds_all_queues() {
+  look_after_log();
+  return log_->knows_all_places();
 }
 
 void Topology::Thread::publish() {
@@ -405,6 +411,10 @@ std::optional<std::string> Topology::create_defaults(const DefaultDefinitions& d
 
 bool Topology::catch_up() {
   return thread_->catch_up();
+}
+
+bool Topology::finds_all_queues() {
+  return thread_->finds_all_queues();
 }
 
 std::optional<ChangeLog::Time> Topology::turn() {

@@ -174,6 +174,8 @@ class Topology {
   // Of a node in a cluster, after set_change_log(): it has what the others have, and what ended
   // with its earlier run is gone. False: there is no majority yet, and it is to be called again.
   bool catch_up();
+  // After that, again and again: whether it knows where the queues of all nodes that run are.
+  bool finds_all_queues();
 
   void start();
   void stop();  // finishes what was submitted
