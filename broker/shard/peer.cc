@@ -59,8 +59,10 @@ struct Peer::Posting {
                           : peer.shard_.answer(std::move(mail.caller), mail.queue,
                                                {.status = QueueStatus::kGone});
     }
+    std::optional<ConsumerTurn> turn;
     if (const auto* subscribe = std::get_if<SubscribeCall>(&mail.call)) {
       peer.subscribe(to, *subscribe);
+      if (!subscribe->reading) turn = {mail.queue, subscribe->key};
     }
     std::uint64_t number = 0;
     if (!nobody_waits) {
@@ -68,6 +70,8 @@ struct Peer::Posting {
       peer.calls_.emplace(number, Call{mail.queue, std::move(mail.caller)});
     }
     peer.write(to, PeerCall{number, mail.queue, std::move(mail.call)});
+    // It has to take turns with others by the time that its client reads consume-ok.
+    if (turn) peer.write(to, ResumeMail{{*turn}});
   }
   void operator()(PublishRequestMail&& mail) {
     if (!peer.connected_) return mail.then({.gone = true});
@@ -300,8 +304,12 @@ struct Peer::Receiving {
   void operator()(PeerAnswer& mail) {
     auto call = peer.calls_.extract(mail.number);
     if (!call) return;
-    Call& asked = call.mapped();
-    peer.shard_.answer(std::move(asked.caller), asked.queue, std::move(mail.answer));
+    auto& [queue, caller] = call.mapped();
+    if (!caller.connection.valid()) {
+      return peer.shard_.answer(std::move(caller), queue, std::move(mail.answer));
+    }
+    // Not by mail: deliveries that follow it here would overtake it.
+    handle(QueueAnswerMail{caller.connection, queue, std::move(mail.answer)});
   }
   void operator()(PeerRequestAnswer& mail) {
     if (auto request = peer.requests_.extract(mail.number)) request.mapped()(mail.answer);

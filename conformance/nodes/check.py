@@ -29,6 +29,8 @@ from nodes.scene import (
     without,
 )
 
+ROUNDS_OF_STARTS = 5
+
 
 @check("a queue is there for the clients of all nodes, with the answer to its declaration")
 def declared_everywhere():
@@ -57,6 +59,28 @@ def order_through_others():
         consumer.cancel()
         expect(bodies, list(range(500)))
         expect(home.queue_delete("order").method.message_count, 0)
+
+
+@check("consumers of other nodes take turns from their consume-ok on")
+def turns():
+    with channel_at(0) as home, channel_at(1) as first, channel_at(2) as second:
+        for number in range(100):
+            queue = home.queue_declare(f"turns.{number}", auto_delete=True).method.queue
+            got = {first: [], second: []}
+            tags = {each: each.basic_consume(queue, lambda channel, _, __, body, got=got: got[channel].append(body),
+                                             auto_ack=True) for each in got}
+            for body in (b"0", b"1", b"2", b"3"):
+                home.basic_publish("", queue, body)
+
+            def all_came(got=got):
+                for each in got:
+                    each.connection.process_data_events()
+                return sum(map(len, got.values())) == 4
+
+            until("the messages", all_came, pause=0.001)
+            expect(list(got.values()), [[b"0", b"2"], [b"1", b"3"]])
+            for each, tag in tags.items():
+                each.basic_cancel(tag)
 
 
 @check("a slow consumer of another node holds up nobody else")
@@ -99,6 +123,23 @@ def home_is_down():
         until("the queue", succeeds(declare))
         expect([other.basic_get("home", auto_ack=True)[2] for _ in range(21)],
                [*[b"%d" % number for number in range(20)], None])
+
+
+@check("the first client of a node that is back finds the queues of all others")
+def first_client():
+    homes = {"first.0": 0, "first.1": 1}
+    for queue, number in homes.items():
+        with channel_at(number) as home:
+            home.queue_declare(queue, durable=True)
+    for _ in range(ROUNDS_OF_STARTS):
+        with without(2):
+            pass
+        with channel_at(2) as channel:
+            channel.confirm_delivery()
+            for queue in homes:
+                channel.basic_publish("", queue, b"m", PERSISTENT)
+    with channel_at(2) as channel:
+        expect([channel.queue_delete(queue).method.message_count for queue in homes], [ROUNDS_OF_STARTS] * 2)
 
 
 @check("what a node's clients had is delivered again when the node is gone")

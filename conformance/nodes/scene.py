@@ -32,12 +32,12 @@ def channel_at(number):
             connection.close()
 
 
-def until(what, condition):
+def until(what, condition, pause=0.02):
     deadline = time.monotonic() + PATIENCE
     while not condition():
         if time.monotonic() > deadline:
             raise AssertionError(f"waited in vain for {what}")
-        time.sleep(0.02)
+        time.sleep(pause)
 
 
 def succeeds(action):
