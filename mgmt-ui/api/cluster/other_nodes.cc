@@ -73,6 +73,8 @@ void OtherNodes::receive(NodeNumber from, std::string_view message) {
       return shared_.forget(from);
     case Kind::kState:
       return telling_.contains(from) ? shared_.take_state(message) : void();
+    case Kind::kSums:
+      return telling_.contains(from) ? shared_.take_sums(from, message) : void();
     case Kind::kNews:
       return telling_.contains(from) ? shared_.take_news(message) : void();
     case Kind::kRefresh:
@@ -95,6 +97,7 @@ void OtherNodes::welcome(NodeNumber node) {
   listening_.insert(node);
   send(node, Kind::kBegins);
   for (const std::string& part : shared_.state()) send(node, Kind::kState, part);
+  send(node, Kind::kSums, shared_.sums());
 }
 
 void OtherNodes::share(std::span<const StatsEvent> events) {

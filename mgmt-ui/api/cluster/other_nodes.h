@@ -41,7 +41,16 @@ class OtherNodes {
 
  private:
   // The first byte of a message. Kinds that a node does not know it passes over.
-  enum class Kind : char { kListens = 1, kBegins, kState, kNews, kRefresh, kRequest, kAnswer };
+  enum class Kind : char {
+    kListens = 1,
+    kBegins,
+    kState,
+    kNews,
+    kRefresh,
+    kRequest,
+    kAnswer,
+    kSums
+  };
   struct Question {
     NodeNumber node{};
     std::uint64_t until = 0;  // a tick

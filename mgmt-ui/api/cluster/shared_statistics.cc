@@ -2,6 +2,8 @@
 
 #include <limits>
 
+#include "persistence/fields.h"
+
 namespace coney::management {
 
 struct SharedStatistics::Keeping {
@@ -77,6 +79,35 @@ std::vector<std::string> SharedStatistics::state() const {
   for (const auto& [id, told] : queues_) add(told);
   for (const auto& [key, told] : clients_) add(told.opened + told.update);
   return parts;
+}
+
+std::string SharedStatistics::sums() const {
+  std::string bytes;
+  FieldWriter fields(bytes);
+  for (const auto& [vhost, totals] : statistics_.tables().client_sums()) {
+    fields(vhost);
+    fields(std::uint64_t{kVhostColumns});
+    for (const std::uint64_t total : std::span(totals).first(kVhostColumns)) fields(total);
+  }
+  return bytes;
+}
+
+// A newer version may have more columns.
+void SharedStatistics::take_sums(NodeNumber node, std::string_view bytes) {
+  StatsTables::ClientSums sums;
+  FieldReader fields(bytes);
+  while (fields.ok() && fields.left() != 0) {
+    std::string vhost;
+    std::uint64_t columns = 0;
+    fields(vhost);
+    fields(columns);
+    Totals& totals = sums[vhost];
+    for (std::uint64_t column = 0, total = 0; column != columns && fields.ok(); ++column) {
+      fields(total);
+      if (column < kVhostColumns) totals[column] = total;
+    }
+  }
+  if (fields.ok()) statistics_.tables().catch_up(node, sums);
 }
 
 // A consumer may be told of before its queue is.

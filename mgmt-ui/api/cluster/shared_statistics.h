@@ -23,10 +23,13 @@ class SharedStatistics {
   std::string news_of(std::span<const StatsEvent> events);
   // All that there is now, in parts, for a node that has not heard the news.
   std::vector<std::string> state() const;
+  // And what clients have done until now, those that are gone included.
+  std::string sums() const;
 
   // ---- of others ----
   void take_news(std::string_view bytes);
   void take_state(std::string_view part);
+  void take_sums(NodeNumber node, std::string_view bytes);
   void forget(NodeNumber node) { statistics_.tables().forget(node); }
   // Once a second.
   void tick();

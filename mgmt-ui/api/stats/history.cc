@@ -76,8 +76,15 @@ void History::record(Second now, std::span<const std::uint64_t> values) {
     std::uint64_t* to = ring.rows == 0 ? nullptr : row(ring, ring.rows - 1);
     if (!to || *to != sample) to = new_row(ring, plan_[n].samples);
     *to = sample;
-    std::copy(values.begin(), values.end(), to + 1);
+    for (std::size_t column = 0; column != width_; ++column) {
+      to[1 + column] = values[column] - raised(column);
+    }
   }
+}
+
+void History::raise(std::size_t column, std::uint64_t by) {
+  if (!raised_) raised_ = std::make_unique<std::uint64_t[]>(width_);
+  raised_[column] += by;
 }
 
 void History::trim(Second now) {
@@ -136,14 +143,14 @@ History::Place History::find(Second time) const {
 
 std::uint64_t History::at(Second time, std::size_t column) const {
   const std::uint64_t* found = find(time).before;
-  return found ? found[1 + column] : 0;
+  return raised(column) + (found ? found[1 + column] : 0);
 }
 
 std::uint64_t History::sum_at(Second time, std::span<const std::size_t> columns) const {
   const Place place = find(time);
-  const auto sum = [columns](const std::uint64_t* found) {
+  const auto sum = [this, columns](const std::uint64_t* found) {
     std::uint64_t total = 0;
-    for (std::size_t column : columns) total += found ? found[1 + column] : 0;
+    for (std::size_t column : columns) total += raised(column) + (found ? found[1 + column] : 0);
     return total;
   };
   const std::uint64_t before = sum(place.before);

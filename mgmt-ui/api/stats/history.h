@@ -71,6 +71,8 @@ class History {
   void trim(Second now);
   // As if the numbers had always been what they are: no rates, no samples that differ.
   void forget_past();
+  // As if a number had always been so much higher; record() is given the higher one from here on.
+  void raise(std::size_t column, std::uint64_t by);
 
  private:
   // Samples of one resolution: a ring of rows, each a number of the sample and the values.
@@ -96,6 +98,7 @@ class History {
     double passed = 0;  // of the time between them
   };
 
+  std::uint64_t raised(std::size_t column) const { return raised_ ? raised_[column] : 0; }
   std::size_t rows_up_to(const Ring& ring, std::uint64_t sample) const;
   Place find(Second time) const;
 
@@ -103,7 +106,8 @@ class History {
   const std::size_t width_;
   HistoryBudget& budget_;
   Second last_record_ = 0;
-  std::unique_ptr<Ring[]> rings_;  // one of each resolution
+  std::unique_ptr<Ring[]> rings_;            // one of each resolution
+  std::unique_ptr<std::uint64_t[]> raised_;  // what samples lack, by column; null: nothing
 };
 
 }  // namespace coney::management

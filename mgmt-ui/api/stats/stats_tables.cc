@@ -41,6 +41,34 @@ void StatsTables::catch_up(std::span<const StatsEvent> events, Millisecond now) 
   catches_up_ = false;
 }
 
+// A node that tells less than before has started anew; what it did before that still counts.
+void StatsTables::catch_up(NodeNumber node, const ClientSums& sums) {
+  for (auto& [name, in] : vhosts_) {
+    if (!sums.contains(name)) in->of_clients.erase(node);
+  }
+  for (const auto& [name, told] : sums) {
+    TotalStats& in = vhost(name);
+    in.had_connections = true;
+    const Totals heard = std::exchange(in.of_clients[node], told);
+    for (std::size_t column = 0; column != kVhostColumns; ++column) {
+      if (told[column] <= heard[column]) continue;
+      for (TotalStats* sum : {&in, &node_}) {
+        sum->totals[column] += told[column] - heard[column];
+        sum->history.raise(column, told[column] - heard[column]);
+      }
+    }
+  }
+}
+
+StatsTables::ClientSums StatsTables::client_sums() const {
+  ClientSums sums;
+  for (const auto& [name, in] : vhosts_) {
+    const auto own = in->of_clients.find(NodeNumber{});
+    if (own != in->of_clients.end()) sums.emplace(name, own->second);
+  }
+  return sums;
+}
+
 void StatsTables::forget(NodeNumber node) {
   std::vector<StatsEvent> ends;
   for (const auto& [id, queue] : queues_) {
@@ -65,10 +93,16 @@ TotalStats& StatsTables::vhost(std::string_view name) {
 
 void StatsTables::add(std::string_view vhost_name, Column column, std::uint64_t before,
                       std::uint64_t now) {
-  const bool is_length = column == kReady || column == kUnacknowledged;
-  if (before == now || (catches_up_ && !is_length)) return;
+  if (before == now) return;
   vhost(vhost_name).totals[column] += now - before;
   node_.totals[column] += now - before;
+}
+
+void StatsTables::add(const ConnectionStats& client, Column column, std::uint64_t before,
+                      std::uint64_t now) {
+  if (before == now || catches_up_) return;
+  add(client.facts->vhost, column, before, now);
+  vhost(client.facts->vhost).of_clients[node_of(client.id.shard)][column] += now - before;
 }
 
 void StatsTables::record(std::unique_ptr<History>& history, std::span<const std::uint64_t> values) {
@@ -247,8 +281,8 @@ void StatsTables::take(const ConnectionOpened& event) {
 }
 
 void StatsTables::count(ConnectionStats& connection, const ConnectionCounters& counters) {
-  add(connection.facts->vhost, kRecvOct, connection.last.counters.recv_oct, counters.recv_oct);
-  add(connection.facts->vhost, kSendOct, connection.last.counters.send_oct, counters.send_oct);
+  add(connection, kRecvOct, connection.last.counters.recv_oct, counters.recv_oct);
+  add(connection, kSendOct, connection.last.counters.send_oct, counters.send_oct);
 }
 
 void StatsTables::take(const ConnectionUpdate& event) {
@@ -305,8 +339,7 @@ void StatsTables::take(const ChannelOpened& event) {
 
 void StatsTables::count(ChannelStats& channel, const MessageCounts& counts) {
   for (std::size_t column = 0; column != kMessageColumns; ++column) {
-    add(channel.connection->facts->vhost, static_cast<Column>(column), channel.counts[column],
-        counts[column]);
+    add(*channel.connection, static_cast<Column>(column), channel.counts[column], counts[column]);
   }
   channel.counts = counts;
 }

@@ -72,7 +72,8 @@ struct TotalStats {
   TotalStats(std::size_t width, HistoryBudget& budget) : history(kGlobalPlan, width, budget) {}
   Totals totals{};
   History history;
-  bool had_queues = false;  // some queue of it has been used
+  std::map<NodeNumber, Totals> of_clients;  // of each node in its present run; 0: of this one
+  bool had_queues = false;                  // some queue of it has been used
   bool had_connections = false;
 };
 
@@ -92,6 +93,10 @@ class StatsTables {
   void apply(std::span<const StatsEvent> events, Millisecond now);
   // What another node had when its link came. It has not happened now: no rate shows it.
   void catch_up(std::span<const StatsEvent> events, Millisecond now);
+  // What the clients of that node have done since it started, also while nothing was heard of it.
+  using ClientSums = std::map<std::string, Totals, std::less<>>;  // by vhost
+  void catch_up(NodeNumber node, const ClientSums& sums);
+  ClientSums client_sums() const;  // of this node
   // Its queues and its clients.
   void forget(NodeNumber node);
   // What the queue holds counts no more; what it has done does.
@@ -192,6 +197,7 @@ class StatsTables {
   void update(QueueStats& queue, const QueueUpdate& event);
   TotalStats& vhost(std::string_view name);
   void add(std::string_view vhost_name, Column column, std::uint64_t before, std::uint64_t now);
+  void add(const ConnectionStats& client, Column column, std::uint64_t before, std::uint64_t now);
   void add(const ShardCounters& now, const ShardCounters& before);
   void count(ConnectionStats& connection, const ConnectionCounters& counters);
   void count(ChannelStats& channel, const MessageCounts& counts);

@@ -102,6 +102,40 @@ TEST_F(OtherNodesTest, ALinkThatComesBackCountsNothingTwice) {
   EXPECT_EQ(two_.total(kPublish), 101U);
 }
 
+TEST_F(OtherNodesTest, WhatClientsDidWithoutALinkCountsLaterAndInNoRate) {
+  connect(one_);
+  one_.count(published(100));
+  link(true);
+  EXPECT_EQ(two_.total(kPublish), 100U);
+  one_.count(published(110));
+  link(false);
+  one_.count(published(150));
+  one_.count(ConnectionClosed{kClient, {}});
+  link(true);
+  EXPECT_EQ(two_.total(kPublish), 150U);
+  EXPECT_EQ(two_.statistics.own().node().totals[kPublish], 0U);
+
+  two_.statistics.tables().sample(5000);
+  const TotalStats& vhost = *two_.statistics.tables().find_vhost("/");
+  EXPECT_EQ(vhost.history.at(10, kPublish), 150U);
+  EXPECT_EQ(vhost.history.at(10, kPublish) - vhost.history.at(0, kPublish), 10U);
+}
+
+TEST_F(OtherNodesTest, SumsGoOnWhenAnotherNodeStartsAnew) {
+  link(true);
+  connect(one_);
+  one_.count(published(100));
+  link(false);
+  std::destroy_at(&one_);
+  std::construct_at(&one_, kOne, &two_);
+  link(true);
+  link(false);
+  connect(one_);
+  one_.count(published(7));
+  link(true);
+  EXPECT_EQ(two_.total(kPublish), 107U);
+}
+
 TEST_F(OtherNodesTest, ConnectionsOfTwoNodesMayHaveOneName) {
   link(true);
   connect(one_);
