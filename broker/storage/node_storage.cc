@@ -21,6 +21,9 @@ void report(const Recovery& recovery) {
   for (const StorageError& error : recovery.segments.report.errors) {
     log::error(kCategory, "{}", error.message);
   }
+  for (const std::string& write : recovery.segments.report.unfinished) {
+    log::warning(kCategory, "{}", write);
+  }
   for (const std::string& problem : recovery.log.problems) log::error(kCategory, "{}", problem);
   std::uint64_t lost = 0;
   for (const auto& [id, queue] : recovery.lost) lost += queue.count();

@@ -26,8 +26,8 @@ from conformance.cluster import SIZE, Cluster
 from conformance.network import Network
 from conformance.nodes.faults import FAULTS, QUEUES, disk_for
 
-# What a node has to say of the faults of its disk, and of a write that it was killed in.
-EXPECTED = re.compile(r"<storage>.*?(is damaged; its bytes are in|were written but never finished|"
+# What a node has to say of the faults of its disk.
+EXPECTED = re.compile(r"<storage>.*?(is damaged; its bytes are in|"
                       r"the log cannot be written(?=.*No space left on device)|No space left on device)")
 
 

@@ -94,8 +94,9 @@ class Checking {
              std::to_string(segments.damaged_bytes) + " bytes, at least " +
              std::to_string(segments.damaged_messages) + " messages");
     }
+    for (const std::string& write : segments.unfinished) text_ << "  " << write << '\n';
     for (const StorageError& error : segments.errors) {
-      // A file that cannot be read; what is corrupt was counted, if it had been written to its end.
+      // A file that cannot be read; what is corrupt was counted.
       if (error.code != StorageErrorCode::kCorrupt) report_.sound = false;
       text_ << "  " << error.message << '\n';
     }

@@ -62,10 +62,11 @@ class FileScan {
         ++report.damaged_chunks;
         report.damaged_bytes += fault.length;
         report.damaged_messages += fault.messages;
+        note({StorageErrorCode::kCorrupt, describe(fault)});
       } else {
         report.torn_bytes += fault.length;
+        report.unfinished.push_back(describe(fault));
       }
-      note({StorageErrorCode::kCorrupt, describe(fault)});
     }
     if (contents.unreadable) {
       note({StorageErrorCode::kIo, path_.string() + " cannot be read in parts"});
@@ -146,6 +147,7 @@ void add(SegmentScanReport& to, SegmentScanReport&& one) {
   to.damaged_bytes += one.damaged_bytes;
   to.damaged_messages += one.damaged_messages;
   std::move(one.errors.begin(), one.errors.end(), std::back_inserter(to.errors));
+  std::move(one.unfinished.begin(), one.unfinished.end(), std::back_inserter(to.unfinished));
 }
 
 void add(SegmentScan& to, ScannedFile&& one) {

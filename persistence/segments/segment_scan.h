@@ -28,6 +28,8 @@ struct SegmentScanReport {
   // of anything: recovery misses them as holes.
   std::uint64_t damaged_messages = 0;
   std::vector<StorageError> errors;  // one for each fault, naming file and place
+  // A sentence for each write that a crash has cut off. Nothing that was confirmed is in them.
+  std::vector<std::string> unfinished;
 };
 
 struct SegmentScan {

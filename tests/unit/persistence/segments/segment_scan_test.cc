@@ -161,7 +161,8 @@ TEST_F(SegmentScanTest, ATornChunkCostsNoOther) {
   EXPECT_EQ(firsts(found), (std::vector<QueuePosition>{0, 10, 20, 30, 40, 50}));
   EXPECT_EQ(found.report.torn_bytes, refs[6].length + refs[7].length);
   EXPECT_EQ(found.report.damaged_chunks, 0u);
-  EXPECT_EQ(found.report.errors.size(), 2u);
+  EXPECT_TRUE(found.report.errors.empty());
+  EXPECT_EQ(found.report.unfinished.size(), 2u);
   check_readable();
 }
 
