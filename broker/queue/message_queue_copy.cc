@@ -103,8 +103,8 @@ void MessageQueue::read_copy(const CopyRequest& request, CopyThen then) {
     if (slice.gone || slice.failed) return;  // it asks again
     OperationWriter messages;
     std::uint64_t unreadable = 0;
-    const auto& read = slice.chunk ? messages_of(*slice.chunk, unreadable) : slice.messages;
-    for (const BrowsedMessage& each : read) {
+    const auto& found = slice.chunk ? messages_of(*slice.chunk, unreadable) : slice.messages;
+    for (const BrowsedMessage& each : found) {
       add(messages, each.place.level, each.place.position, each.facts, *each.message);
     }
     CopyPart part{.copy = copy, .messages = {}, .is_last = !slice.next};

@@ -74,7 +74,7 @@ MessageQueue::Clients MessageQueue::replicate(QueuePlace place) {
   });
   group_->member.start();
   if (!transient.empty()) group_->member.keep(transient.take());
-  for (const auto& [level, place] : kept) storage_of(level).placed(place);
+  for (const auto& [level, at] : kept) storage_of(level).placed(at);
   return clients;
 }
 
