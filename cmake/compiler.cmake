@@ -22,7 +22,9 @@ target_compile_definitions(coney_options INTERFACE
   CONEY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(coney_options INTERFACE Threads::Threads)
 if(CONEY_SANITIZE)
-  target_compile_options(coney_options INTERFACE -fsanitize=${CONEY_SANITIZE} -fno-omit-frame-pointer)
+  # Left to itself UBSan prints what it finds and lets the test pass.
+  target_compile_options(coney_options INTERFACE -fsanitize=${CONEY_SANITIZE} -fno-sanitize-recover=all
+    -fno-omit-frame-pointer)
   target_link_options(coney_options INTERFACE -fsanitize=${CONEY_SANITIZE})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CONEY_SANITIZE MATCHES "address")
     target_compile_definitions(coney_options INTERFACE __SANITIZE_ADDRESS__)  # as GCC does
