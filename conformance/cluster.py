@@ -102,12 +102,17 @@ class Cluster:
             place = {"host": host, "within": network.within(n)} if network else {}
             self.nodes.append(Broker(definitions, own, **place))
         self.port, self.management_port, self.resting = free_port(), free_port(), None
-        self.balancer = Balancer(self.port, lambda: [(node.host, node.port) for node in self._serving()])
-        self.management_balancer = Balancer(
-            self.management_port, lambda: [(node.host, node.management_port) for node in self._serving()])
+        self.balancers = []    # each with its place at every node
+        self.balance(self.port, [node.port for node in self.nodes])
+        self.balance(self.management_port, [node.management_port for node in self.nodes])
+
+    def balance(self, port, ports):
+        """Connections to `port` go to one of `ports`, of which each node has one. Before start()."""
+        places = [(node.host, its) for node, its in zip(self.nodes, ports, strict=True)]
+        self.balancers.append((Balancer(port, lambda: [places[number] for number in self._serving()]), places))
 
     def _serving(self):
-        return [node for number, node in enumerate(self.nodes) if node.alive() and number != self.resting]
+        return [number for number, node in enumerate(self.nodes) if node.alive() and number != self.resting]
 
     def start(self, patience=30.0):
         """They wait for each other."""
@@ -127,8 +132,8 @@ class Cluster:
         if failures:
             self.kill()
             raise failures[0]
-        self.balancer.start()
-        self.management_balancer.start()
+        for balancer, _ in self.balancers:
+            balancer.start()
         return self
 
     def kill_node(self, number):
@@ -141,9 +146,7 @@ class Cluster:
 
     def connections(self, number):
         """Of its clients that came by way of this cluster's ports."""
-        node = self.nodes[number]
-        return (self.balancer.connections((node.host, node.port))
-                + self.management_balancer.connections((node.host, node.management_port)))
+        return sum(balancer.connections(places[number]) for balancer, places in self.balancers)
 
     def name_of(self, number):
         host = self.network.hosts[number] if self.network else f"127.0.0.{number + 1}"
@@ -156,8 +159,8 @@ class Cluster:
         return all(node.alive() for node in self.nodes)
 
     def stop(self, patience=10):
-        self.balancer.stop()
-        self.management_balancer.stop()
+        for balancer, _ in self.balancers:
+            balancer.stop()
         return [f"node {number}: {complaint}" for number, node in enumerate(self.nodes, 1)
                 for complaint in node.stop(patience)]
 

@@ -5,11 +5,13 @@ notices then is the broker's fault and not that of a broken connection.
 """
 
 import collections
+import dataclasses
 import random
 import threading
 import time
 
 from .replay import management
+from .tap import Check
 
 LONGEST = 5.0      # seconds that a node is away; the others give it up after three
 PATIENCE = 5.0     # seconds until another node may have fewer clients
@@ -98,3 +100,18 @@ class Outages:
 
     def _note(self, what):
         self.events.append((time.monotonic(), what))
+
+
+def during_outages(cluster, kills, checks):
+    """Yields row and Check of `checks()`, again and again until so many nodes have been killed; or once, without."""
+    if not kills:
+        yield from checks()
+        return
+    row = None
+    with Outages(cluster, kills) as outages:
+        while outages.go_on():
+            for row, check in checks():
+                reason = f"{check.reason}\n{outages.latest()}" if check.outcome == "failed" else check.reason
+                yield row, dataclasses.replace(check, reason=reason)
+    yield row, Check(f"{outages.count} times a node was killed and came back",
+                     "failed" if outages.wrong else "passed", outages.wrong)

@@ -36,25 +36,26 @@ class Plan:
     def of_any_broker(self, target):
         board, chosen = self.board, self.chosen
         print(f"== {target.title}", flush=True)
-        for row, check in rules.run(target) if "rules" in self.names else ():
+        kills = chosen.kills if isinstance(target.own, Cluster) else 0
+        for row, check in rules.run(target, kills) if "rules" in self.names else ():
             board.add(target, row, check)
         if "replay" in self.names and target.own:
             self.replay(target)
         libraries = [each for each in LIBRARIES if (each.language.is_quick or not chosen.quick)
                      and each.name in (chosen.client or [each.name])]
-        for row, check in trial.run(libraries, target, board.versions) if "clients" in self.names else ():
+        for row, check in trial.run(libraries, target, board.versions, kills) if "clients" in self.names else ():
             board.add(target, row, check)
         for suite in SUITES:
             # Those of the HTTP API change users and vhosts: not at somebody's own broker, unless they are named.
             may = target.own or not suite.name.startswith("http-") or suite.name in chosen.names
             if suite.name in self.names and may and not suite.own_brokers:
-                for check in self.checks_of(suite, target):
+                for check in self.checks_of(suite, target, kills):
                     board.add(target, f"suite {suite.name}", check)
 
-    def checks_of(self, suite, target):
+    def checks_of(self, suite, target, kills):
         if not target.own:
             return runner.run(suite, target.uri(), management=target.management)
-        return runner.run(suite, kind=type(target.own), kills=self.chosen.kills * isinstance(target.own, Cluster))
+        return runner.run(suite, kind=type(target.own), kills=kills)
 
     def add_counts(self, target, row, passed, different, failed, skipped):
         """Of those that print their cases themselves."""

@@ -1,6 +1,5 @@
 """Runs suites: installs the client, starts a broker, runs the checks, stops the broker."""
 
-import dataclasses
 import hashlib
 import os
 import subprocess
@@ -8,7 +7,7 @@ import threading
 import time
 
 from .broker import ROOT, Broker, BrokerFailed
-from .outages import Outages
+from .outages import during_outages
 from .tap import Check, Parser
 
 HERE = ROOT / "conformance"
@@ -123,18 +122,6 @@ def _programs(suite, broker):
                             f"http://localhost:{broker.management_port}")
 
 
-def _programs_during_outages(suite, cluster, kills):
-    """Again and again, until so many nodes have been killed and have come back."""
-    with Outages(cluster, kills) as outages:
-        while outages.go_on():
-            for check in _programs(suite, cluster):
-                if check.outcome == "failed":
-                    check = dataclasses.replace(check, reason=f"{check.reason}\n{outages.latest()}")
-                yield check
-    yield Check(f"{outages.count} times a node was killed and came back", "failed" if outages.wrong else "passed",
-                outages.wrong)
-
-
 def run(suite, uri=None, kind=Broker, kills=0, management=None):
     """Yields the Checks of a suite, against the broker at `uri` or one of its own, which is of this kind.
 
@@ -155,7 +142,8 @@ def run(suite, uri=None, kind=Broker, kills=0, management=None):
         yield Check("the broker starts", "failed", str(error))
         return
     try:
-        yield from _programs_during_outages(suite, broker, kills) if kills else _programs(suite, broker)
+        for _, check in during_outages(broker, kills, lambda: ((None, each) for each in _programs(suite, broker))):
+            yield check
         complaints = broker.stop()
     finally:
         broker.kill()

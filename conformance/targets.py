@@ -13,7 +13,7 @@ import urllib.request
 
 from .broker import Broker, BrokerFailed, binary, free_port
 from .certificates import tls_settings
-from .cluster import Balancer, Cluster
+from .cluster import Cluster
 from .rabbitmq.server import RabbitMQ
 from .wire.client import Client
 
@@ -140,10 +140,11 @@ def coney(nodes=1, settings=()):
         broker = (Cluster if nodes > 1 else Broker)(settings=[*tls, *settings])
         stack.callback(broker.kill)
         target = OwnConey(broker, free_port(), folder)
-        places = [(node.host, free_port()) for node in target.nodes]
-        for node, (_, port) in zip(target.nodes, places, strict=True):
+        ports = [free_port() for _ in target.nodes] if nodes > 1 else [target.tls_port]
+        for node, port in zip(target.nodes, ports, strict=True):
             node.config.write_text(f"{node.config.read_text()}listeners.ssl.default = {port}\n")
-        stack.enter_context(Balancer(target.tls_port, lambda: places))
+        if nodes > 1:
+            broker.balance(target.tls_port, ports)
         broker.start()
         yield target
         if complaints := broker.stop():

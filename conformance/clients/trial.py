@@ -6,6 +6,7 @@ import contextlib
 from conformance import runner
 from conformance.broker import free_port
 from conformance.cluster import Balancer
+from conformance.outages import during_outages
 from conformance.scoreboard import attempt
 from conformance.tap import Check
 from conformance.targets import NotHere
@@ -66,8 +67,14 @@ def _recoveries(trials, target, stack):
             yield from ((trial.library.name, Check(name, "skipped", str(lack))) for trial in trials)
 
 
-def run(libraries, target, versions):
-    """Yields row and Check; `versions` gets language and version of each row."""
+def _capabilities(trials):
+    for name in CAPABILITIES:  # two take much of the machine, the others mostly wait
+        at_once = 2 if name in ("100 MiB", "1,000 channels") else 20
+        yield from _each(trials, lambda trial, name=name: trial.capability(name), at_once)
+
+
+def run(libraries, target, versions, kills=0):
+    """Yields row and Check; `versions` gets language and version of each row. `kills`: as of wire.rules.run()."""
     with contextlib.ExitStack() as stack:
         trials, failures = [], {}
         for library in libraries:
@@ -79,7 +86,5 @@ def run(libraries, target, versions):
             trials.append(stack.enter_context(contextlib.closing(Trial(library, target))))
             version = library.pinned_version() or trials[-1].driver.ask("version")
             versions[library.name] = library.language.about, version
-        for name in CAPABILITIES:  # two take much of the machine, the others mostly wait
-            at_once = 2 if name in ("100 MiB", "1,000 channels") else 20
-            yield from _each(trials, lambda trial, name=name: trial.capability(name), at_once)
+        yield from during_outages(target.own, kills, lambda: _capabilities(trials))
         yield from _recoveries(trials, target, stack)

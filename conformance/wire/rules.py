@@ -3,6 +3,7 @@
 import concurrent.futures
 import importlib
 
+from conformance.outages import during_outages
 from conformance.scoreboard import attempt
 
 from .scene import Scene, closes
@@ -30,8 +31,8 @@ class Chapter(dict):
         return register
 
 
-def run(target):
-    """Yields row and Check."""
+def run(target, kills=0):
+    """Yields row and Check. `kills`: of the nodes of a cluster that was started here."""
     def one(name, function):
         def check():
             with Scene(target) as scene:
@@ -41,6 +42,10 @@ def run(target):
     rules = [(title, *rule) for module, title in CHAPTERS.items()
              for rule in importlib.import_module(f"{__package__}.{module}").chapter.items()]
     restarts = [rule for rule in rules if "restart" in rule[1]]  # nothing may run beside these
-    for workers, some in ((6, [rule for rule in rules if rule not in restarts]), (1, restarts)):
+
+    def each(some, workers):
         with concurrent.futures.ThreadPoolExecutor(workers) as pool:
             yield from pool.map(lambda rule: (f"wire, {rule[0]}", one(*rule[1:])), some)
+
+    yield from during_outages(target.own, kills, lambda: each([rule for rule in rules if rule not in restarts], 6))
+    yield from each(restarts, 1)
