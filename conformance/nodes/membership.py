@@ -9,8 +9,6 @@ import subprocess
 import sys
 import tempfile
 
-import pika
-
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
@@ -18,58 +16,7 @@ from checks import check, expect, run_all
 
 from conformance.broker import Broker, free_port
 from conformance.certificates import certificate
-
-PATIENCE = 20.0
-PERSISTENT = pika.BasicProperties(delivery_mode=2)
-
-
-class Node(Broker):
-    """One at 127.0.0.NUMBER that others can join."""
-
-    def __init__(self, number, links, settings=("cluster.secret = conformance",)):
-        self.name = f"rabbit@127.0.0.{number}"
-        super().__init__(settings=[f"nodename = {self.name}", f"cluster.ip = 127.0.0.{number}",
-                                   f"cluster.port = {links}", *settings])
-
-    def run(self, *words):
-        """Exit code, and all that it says."""
-        done = subprocess.run([*self.tool(), "-q", *words], capture_output=True, text=True, timeout=60, check=False)
-        return done.returncode, done.stdout + done.stderr
-
-    def does(self, *words):
-        code, text = self.run(*words)
-        expect((code, text if code else ""), (0, ""))
-        return text
-
-    def joins(self, other):
-        self.does("stop_app")
-        self.does("join_cluster", other.name)
-        self.does("start_app")
-
-    def members(self):
-        text = self.does("cluster_status", "--formatter", "json")
-        return sorted(json.loads(text)["disk_nodes"])
-
-    @contextlib.contextmanager
-    def channel(self):
-        connection = pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.port))
-        try:
-            yield connection.channel()
-        finally:
-            if connection.is_open:
-                connection.close()
-
-
-@contextlib.contextmanager
-def nodes(*made):
-    """Started one after the other."""
-    try:
-        for node in made:
-            node.start()
-        yield made
-    finally:
-        for node in made:
-            node.kill()
+from conformance.nodes.joining import PATIENCE, PERSISTENT, Node, nodes
 
 
 @check("queue_leader_locator spreads the leaders of queues that do not say otherwise")

@@ -30,7 +30,8 @@ from nodes.scene import (
     without,
 )
 
-from conformance.broker import Broker, free_port
+from conformance.broker import free_port
+from conformance.nodes.joining import Node, nodes
 
 STREAM = {"x-queue-type": "stream"}
 
@@ -240,66 +241,45 @@ def members_come():
     expect(reader.end(301), [(n, n) for n in range(301)])
 
 
-class Joining(Broker):
-    """A node that begins alone."""
-
-    def __init__(self, number, links):
-        self.name = f"rabbit@127.0.0.{number}"
-        super().__init__(settings=[f"nodename = {self.name}", f"cluster.ip = 127.0.0.{number}",
-                                   f"cluster.port = {links}"])
-
-    def runs(self, *words):
-        return subprocess.run([*self.tool(), "-q", *words], check=True, capture_output=True, text=True).stdout
-
-    def learns_secret(self):
-        with self.config.open("a") as config:
-            config.write("cluster.secret = conformance\n")
-
-    def channel(self):
-        return pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.port)).channel()
+def channel_of(node):
+    """Never closed: its node may end first."""
+    return pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", node.port)).channel()
 
 
 @check("a stream that is older than the cluster is given other nodes while it is in use")
 def older_than_cluster():
     links = free_port()
-    nodes = [Joining(number, links) for number in (1, 2, 3)]
-    try:
-        one, two, three = nodes
-        channel = one.start().channel()
+    made = [Node(number, links, is_alone=True) for number in (1, 2, 3)]
+    with nodes(*made) as (one, two, three):
+        channel = channel_of(one)
         channel.queue_declare("old", durable=True, arguments=STREAM)
         channel.confirm_delivery()
         for number in range(300):
             channel.basic_publish("", "old", b"%d" % number, PERSISTENT)
-        one.process.terminate()
-        one.process.wait()
-        for node in nodes:
-            node.learns_secret()
+        for node in made:
+            expect(node.terminate(), [])
+            node.allow_links()
             node.start()
         for node in (two, three):
-            node.runs("stop_app")
-            node.runs("join_cluster", one.name)
-            node.runs("start_app")
-        channel = two.channel()
+            node.joins(one)
+        channel = channel_of(two)
         channel.confirm_delivery()
         count = 300
-        reader = three.channel()
+        reader = channel_of(three)
         reader.basic_qos(prefetch_count=500)
         reading = reader.consume("old", arguments={"x-stream-offset": "first"}, inactivity_timeout=PATIENCE)
         expect(next(reading)[2], b"0")
         for node in (two, three):
-            one.runs("add_member", "old", node.name)
+            one.does("add_member", "old", node.name)
             for _ in range(200):
                 channel.basic_publish("", "old", b"%d" % count, PERSISTENT)
                 count += 1
-        expect(len(json.loads(one.runs("stream_status", "old", "--formatter", "json"))), 3)
-        one.runs("await_online_quorum_plus_one", "-t", "20")
+        expect(len(json.loads(one.does("stream_status", "old", "--formatter", "json"))), 3)
+        one.does("await_online_quorum_plus_one", "-t", "20")
         one.process.kill()
         one.process.wait()
-        expect(read(three.channel(), "old", count), [(n, b"%d" % n) for n in range(count)])
+        expect(read(channel_of(three), "old", count), [(n, b"%d" % n) for n in range(count)])
         expect([int(next(reading)[2]) for _ in range(1, count)], list(range(1, count)))
-    finally:
-        for node in nodes:
-            node.kill()
 
 
 @check("what was confirmed is in a stream, the same on each node, whichever node ends in whatever way")
