@@ -4,7 +4,7 @@ import { Broker } from './support/broker.mjs';
 import { logIn, open, openPage } from './support/browser.mjs';
 import { row, suite } from './support/suite.mjs';
 
-test('the page of a replicated queue shows who leads, and a member that goes and comes back', { timeout: 120_000 }, async (t) => {
+test('the page of a replicated queue shows who leads, and a member that goes, falls behind and comes back', { timeout: 120_000 }, async (t) => {
   const nodes = await Broker.startCluster();
   t.after(() => Promise.all(nodes.map((node) => node.stop())));
   await nodes[0].api('PUT', '/queues/%2F/orders', { durable: true, arguments: { 'x-queue-type': 'quorum' } });
@@ -16,6 +16,9 @@ test('the page of a replicated queue shows who leads, and a member that goes and
   await shows(3, 'follower');
   await nodes[2].halt();
   await shows(3, 'down');
+  const message = { routing_key: 'orders', payload: 'm', payload_encoding: 'string', properties: {} };
+  for (let n = 0; n < 3; ++n) await nodes[0].api('POST', '/exchanges/%2F/amq.default/publish', message);
+  await shows(3, /^([3-9]|\d\d+)$/);
   await nodes[2].run();
   await shows(3, 'follower');
   await shows(3, '0');

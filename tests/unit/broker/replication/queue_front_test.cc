@@ -66,6 +66,17 @@ TEST_F(QueueFrontTest, AnswersClientsOnce) {
   EXPECT_EQ(clients_.answers, (std::vector<std::pair<Sequence, bool>>{{1, false}}));
 }
 
+TEST_F(QueueFrontTest, DeliversOnlyThoseOfItsOwnPublishesThatItStillHas) {
+  front_.receive(kOne, {1, LeadsNotice{}});
+  publish("1");
+  publish("2");
+  front_.receive(kOne, {1, PublishedNotice{1, true}});
+  for (const Sequence publish : {0U, 1U, 2U, 3U}) {
+    front_.receive(kOne, {1, OwnDeliveryNotice{publish, {10 + publish, false, {}}}});
+  }
+  EXPECT_EQ(clients_.delivered, std::vector<QueuePosition>{12});
+}
+
 TEST_F(QueueFrontTest, PassesOverWhoLedBefore) {
   front_.receive(kTwo, {2, LeadsNotice{}});
   front_.receive(kOne, {1, DeliveryNotice{5, false, {}}});
