@@ -265,7 +265,12 @@ class Shard final : public QueueHost, private StorageHost {
   void handle(Mail& mail);
   void handle_call(QueueCallMail& mail);
   void handle_request(PublishRequestMail& mail);
+  bool is_to_come(QueueId id) const;
+  // Whether mail for the queue, which is find(id), has to wait_for() it.
+  bool must_wait(const Queue* queue, QueueId id) const;
   void wait_for(QueueId queue, Mail mail);
+  void wait_for_new(QueueId queue, Mail mail);
+  void handle_early_mail();
   void give_up_calls(QueueId queue);
 
   // The topology: shard_queues.cc
@@ -336,6 +341,8 @@ class Shard final : public QueueHost, private StorageHost {
   bool looks_at_flow_ = false;  // a timer runs for that
 
   std::vector<QueueSlot> queues_;
+  std::map<QueueId, std::vector<Mail>> early_;  // for queues that are still to come
+  QueueId given_up_;                            // while what waited for it in vain is handled
   std::size_t next_to_compact_ = 0;
   QueueWakes wakes_, uptime_wakes_;       // by wall_time() and by uptime()
   std::uint64_t next_wake_ = UINT64_MAX;  // the timer runs for it; an uptime

@@ -13,6 +13,8 @@
 namespace coney {
 namespace {
 
+constexpr std::chrono::seconds kLongestToCome{15};
+
 // See kLongestWithoutLeader.
 bool is_for_who_waits(const Mail& mail) {
   const auto* call = std::get_if<QueueCallMail>(&mail);
@@ -65,8 +67,9 @@ struct Shard::MailHandler {
   // logs because of it comes behind them.
   void operator()(DeadLetterMail& mail) {
     bool accepted = false;
-    if (Queue* queue = shard.find(mail.queue)) {
-      if (queue->restoring()) return shard.wait_for(mail.queue, std::move(mail));
+    Queue* queue = shard.find(mail.queue);
+    if (shard.must_wait(queue, mail.queue)) return shard.wait_for(mail.queue, std::move(mail));
+    if (queue) {
       if (queue->take_letter(mail)) return;
       accepted =
           queue->publish(std::move(mail.message), {}, {}, mail.facts) == PublishOutcome::kTaken;
@@ -102,8 +105,8 @@ struct Shard::MailHandler {
 
   void operator()(BrowseMail& mail) {
     Queue* queue = shard.find(mail.queue);
+    if (shard.must_wait(queue, mail.queue)) return shard.wait_for(mail.queue, std::move(mail));
     if (!queue) return mail.then({.gone = true});
-    if (queue->restoring()) return shard.wait_for(mail.queue, std::move(mail));
     queue->browse(mail.call, std::move(mail.then));
   }
 
@@ -224,8 +227,8 @@ void Shard::handle(Mail& mail) {
 
 void Shard::handle_call(QueueCallMail& mail) {
   Queue* queue = find(mail.queue);
+  if (must_wait(queue, mail.queue)) return wait_for(mail.queue, std::move(mail));
   if (!queue) return answer(std::move(mail.caller), mail.queue, {.status = QueueStatus::kGone});
-  if (queue->restoring()) return wait_for(mail.queue, std::move(mail));
   const bool nobody_waits = mail.caller.is_nobody();
   std::optional<QueueAnswer> answered = queue->call(mail.call, std::move(mail.caller));
   if (!answered) return;
@@ -235,7 +238,7 @@ void Shard::handle_call(QueueCallMail& mail) {
 
 void Shard::handle_request(PublishRequestMail& mail) {
   Queue* queue = find(mail.queue);
-  if (queue && queue->restoring()) return wait_for(mail.queue, std::move(mail));
+  if (must_wait(queue, mail.queue)) return wait_for(mail.queue, std::move(mail));
   OpenRequest request{.answer = {.gone = !queue || queue->is_going()},
                       .then = std::move(mail.then)};
   const PublishId id{.sequence = ++last_request_};
@@ -271,15 +274,46 @@ Queue* Shard::find(QueueId id) {
   return slot.generation == id.generation ? slot.queue.get() : nullptr;
 }
 
-// REQUIRES: the queue is there.
+// Another shard or node may learn of a new queue before its own shard does. Generations of a slot
+// grow, also from one run of a node to the next.
+bool Shard::is_to_come(QueueId id) const {
+  if (id.shard != id_ || !id.valid() || id == given_up_) return false;
+  const std::uint32_t known = id.slot < queues_.size() ? queues_[id.slot].generation : 0;
+  const std::uint32_t last = known != 0 ? known : server_.cluster.first_generation;
+  return static_cast<std::int32_t>(id.generation - last) > 0;
+}
+
+// REQUIRES: must_wait().
 void Shard::wait_for(QueueId queue, Mail mail) {
-  assert(find(queue));
+  assert(must_wait(find(queue), queue));
+  if (!find(queue)) return wait_for_new(queue, std::move(mail));
   QueueSlot& slot = queues_[queue.slot];
   const bool may_give_up = slot.queue->is_replicated() && is_for_who_waits(mail);
   slot.waiting.push_back({std::move(mail), uptime()});
   if (may_give_up)
     run_after(std::chrono::milliseconds(kLongestWithoutLeader),
               [this, queue] { give_up_calls(queue); });
+}
+
+// It never comes when its node gave the declaration up, and the others took it all the same.
+void Shard::wait_for_new(QueueId queue, Mail mail) {
+  const auto [early, is_first] = early_.try_emplace(queue);
+  early->second.push_back(std::move(mail));
+  if (!is_first) return;
+  run_after(kLongestToCome, [this, queue] {
+    given_up_ = queue;
+    handle_early_mail();
+    given_up_ = {};
+  });
+}
+
+void Shard::handle_early_mail() {
+  for (auto next = early_.begin(); next != early_.end();) {
+    const auto at = next++;
+    if (is_to_come(at->first)) continue;
+    const auto waited = early_.extract(at);
+    for (Mail& mail : waited.mapped()) handle(mail);
+  }
 }
 
 // Messages wait on.

@@ -56,6 +56,7 @@ void Shard::apply(const Changes& changes) {
   for (QueueId id : std::exchange(awaiting_changes_, {})) {
     if (Queue* queue = find(id)) queue->retry_dead_letters();
   }
+  handle_early_mail();
 }
 
 void Shard::put_queue(const QueuePut& put) {

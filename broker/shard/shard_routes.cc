@@ -212,10 +212,14 @@ Pace Shard::publish_here(Queue& queue, MessageRun& messages, const PublishId& id
   return queue.behind() ? pace_of(queue, id.connection, count) : Pace::kFree;
 }
 
+bool Shard::must_wait(const Queue* queue, QueueId id) const {
+  return queue ? queue->restoring() : is_to_come(id);
+}
+
 void Shard::handle_publish(PublishMail& mail) {
   const QueueId id = mail.queue;
   Queue* queue = find(id);
-  if (queue && queue->restoring()) return wait_for(id, std::move(mail));
+  if (must_wait(queue, id)) return wait_for(id, std::move(mail));
   Pace pace = Pace::kFree;
   if (queue) {
     pace = publish_here(*queue, mail.messages, mail.id, mail.body,

@@ -1,5 +1,6 @@
 """Three nodes as their clients see them, while nodes end and come back. Starts them itself."""
 
+import concurrent.futures
 import contextlib
 import json
 import pathlib
@@ -40,6 +41,30 @@ def declared_everywhere():
             for other in (one, two, three):
                 other.queue_declare(f"everywhere.{number}", passive=True)
             (two, three, one)[number % 3].queue_delete(f"everywhere.{number}")
+
+
+@check("clients of all nodes declare the same queue at once, and none loses what it publishes next")
+def declared_at_once():
+    together = threading.Barrier(SIZE)
+    names = [f"at once.{number}" for number in range(50)]
+
+    def declare_each(number):
+        try:
+            with channel_at(number) as channel:
+                channel.confirm_delivery()
+                for name in names:
+                    together.wait(PATIENCE)
+                    channel.queue_declare(name, durable=True)
+                    channel.basic_publish("", name, b"m")
+        except pika.exceptions.AMQPError:
+            together.abort()
+            raise
+
+    with concurrent.futures.ThreadPoolExecutor(SIZE) as pool:
+        clients = [pool.submit(declare_each, number) for number in range(SIZE)]
+    expect([client.exception() for client in clients], [None] * SIZE)
+    with channel_at(0) as channel:
+        expect({channel.queue_delete(name).method.message_count for name in names}, {SIZE})
 
 
 @check("messages keep their order through other nodes, and are confirmed, returned and taken there")

@@ -185,7 +185,7 @@ TEST_F(ShardTest, SleepingShardIsWokenAndDeletesAnAutoDeleteQueueForACallerThatI
   start();
   topology_.submit({}, DeclareQueue{record, ShardId{1}, {}});
   const ConsumerKey consumer{{ShardId{0}, 0, 1}, 1, 1};
-  // The topology's first queue; the calls are answered with "gone" until it is there.
+  // The topology's first queue.
   const QueueId id{ShardId{1}, 0, 1};
   auto future = removed_.get_future();
   std::promise<void> there;
@@ -201,6 +201,26 @@ TEST_F(ShardTest, SleepingShardIsWokenAndDeletesAnAutoDeleteQueueForACallerThatI
   send(1, QueueCallMail{id, {}, CancelCall{consumer}});
   ASSERT_EQ(future.wait_for(kPatience), std::future_status::ready);
   EXPECT_EQ(future.get(), id);
+}
+
+TEST_F(ShardTest, MailThatIsQuickerThanItsQueueWaitsForIt) {
+  const QueueId old_id{ShardId{0}, 5, 1}, new_id{ShardId{0}, 5, 2}, first_id{ShardId{0}, 9, 1};
+  std::array<std::promise<QueueAnswer>, 3> answers;
+  change({queue_put(old_id)});
+  send(0, QueueRetiredMail{old_id});
+  for (std::size_t n = 0; const QueueId id : {old_id, new_id, first_id}) {
+    const auto then = [&to = answers.at(n++)](QueueAnswer given) {
+      to.set_value(std::move(given));
+    };
+    send(0, PublishMail{id, message("x")});
+    send(0, QueueCallMail{id, {.then = then}, CountCall{}});
+  }
+  change({queue_put(new_id)});
+  change({queue_put(first_id)});
+  start();
+  EXPECT_EQ(answers[0].get_future().get().status, QueueStatus::kGone);
+  EXPECT_EQ(answers[1].get_future().get().messages, 1u);
+  EXPECT_EQ(answers[2].get_future().get().messages, 1u);
 }
 
 TEST_F(ShardTest, RetiredQueueIsNotFoundAndItsSlotTakesANewOne) {
