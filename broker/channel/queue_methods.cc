@@ -18,12 +18,15 @@ void count_declare(Shard& shard) {
   if (ShardStats* stats = shard.stats()) ++stats->churn().queue_declared;
 }
 
-// queue.declare-ok of a queue that exists, if it still does.
-void send_queue_counts(ChannelClient& client, const std::string& name) {
+// queue.declare-ok of a queue that exists, if it still does. Else 404, unless `instead()`.
+template <typename Instead>
+void send_queue_counts(ChannelClient& client, const std::string& name, Instead instead) {
+  if (!client.vhost().find_queue(name) && instead()) return;
   const CatalogQueue* queue = lookup_queue(client, name);
   if (!queue) return;
-  client.ask(queue->id, CountCall{}, [&client, name](QueueAnswer& answer) {
+  client.ask(queue->id, CountCall{}, [&client, name, instead](QueueAnswer& answer) {
     if (answer.status == QueueStatus::kGone) {
+      if (instead()) return;
       return client.fail(
           channel_error(ReplyCode::kNotFound, "no " + queue_text(name, client.vhost_name())));
     }
@@ -34,9 +37,21 @@ void send_queue_counts(ChannelClient& client, const std::string& name) {
   });
 }
 
-void answer_queue_declared(ChannelClient& client, const std::string& name, bool no_wait) {
-  client.set_last_queue(name);
-  if (!no_wait) send_queue_counts(client, name);
+void create_queue(ChannelClient& client, QueueRecord record, bool no_wait, std::uint64_t since);
+bool check_new_queue(ChannelClient& client, QueueRecord& record);
+
+// Of a declare that was made at the uptime() `since`. A queue that is on its way out, as after its
+// last consumer, is made anew. Not behind further commands: their answers would come first.
+void answer_redeclared(ChannelClient& client, QueueRecord record, std::uint64_t since) {
+  constexpr std::uint64_t kUntilDeleted = 5'000;  // milliseconds
+  const auto kept = std::make_shared<QueueRecord>(std::move(record));
+  send_queue_counts(client, kept->name, [&client, kept, since] {
+    const bool is_late = client.shard().uptime() > since + kUntilDeleted;
+    if (is_late || client.connection().has_commands()) return false;
+    if (kept->name.starts_with(kReservedPrefix)) return false;  // only the broker gives such names
+    if (check_new_queue(client, *kept)) create_queue(client, std::move(*kept), false, since);
+    return true;
+  });
 }
 
 // ---- direct reply-to ----
@@ -63,7 +78,8 @@ void declare_direct_reply(ChannelClient& client, const amqp::QueueDeclare& decla
 void declare_queue_passively(ChannelClient& client, const amqp::QueueDeclare& declare) {
   const std::string name = without_line_ends(declare.queue);
   if (check_any_access(client, "queue", name) && lookup_queue(client, name)) {
-    answer_queue_declared(client, name, declare.no_wait);
+    client.set_last_queue(name);
+    if (!declare.no_wait) send_queue_counts(client, name, [] { return false; });
   }
 }
 
@@ -98,7 +114,8 @@ bool redeclare_queue(ChannelClient& client, const QueueRecord& record, bool no_w
     client.fail(*fault);
   } else {
     count_declare(client.shard());
-    answer_queue_declared(client, record.name, no_wait);
+    client.set_last_queue(record.name);
+    if (!no_wait) answer_redeclared(client, std::move(received), client.shard().uptime());
   }
   return true;
 }
@@ -114,17 +131,30 @@ bool check_dead_letters(ChannelClient& client, const QueueRecord& record) {
                        check_access(client, Access::kWrite, "exchange", *exchange));
 }
 
-void create_queue(ChannelClient& client, QueueRecord record, bool no_wait) {
+// Completes the record. False: failed.
+bool check_new_queue(ChannelClient& client, QueueRecord& record) {
+  if (!check_dead_letters(client, record)) return false;
+  auto checked = check_queue_arguments(declaration_of(client, record));
+  if (!checked) {
+    client.fail(checked.error());
+    return false;
+  }
+  record.type = queue_type_name(checked->settings.type);
+  record.arguments = std::move(checked->table);
+  return true;
+}
+
+void create_queue(ChannelClient& client, QueueRecord record, bool no_wait, std::uint64_t since) {
   if (record.exclusive) client.connection().exclusive_queue_declared();
   const ConnectionId owner = record.exclusive ? client.id().connection : ConnectionId{};
   client.set_last_queue(record.name);
-  std::string name = record.name;
-  client.command(DeclareQueue{std::move(record), client.shard().id(), owner},
-                 [&client, name = std::move(name), no_wait](bool existed) {
+  DeclareQueue command{record, client.shard().id(), owner};
+  client.command(std::move(command),
+                 [&client, record = std::move(record), no_wait, since](bool existed) {
                    count_declare(client.shard());
                    if (no_wait) return;
-                   if (existed) return send_queue_counts(client, name);
-                   client.send(amqp::QueueDeclareOk{.queue = name});
+                   if (existed) return answer_redeclared(client, record, since);
+                   client.send(amqp::QueueDeclareOk{.queue = record.name});
                  });
 }
 
@@ -143,12 +173,8 @@ void declare_queue(ChannelClient& client, QueueRecord record, bool no_wait) {
         channel_error(ReplyCode::kAccessRefused,
                       "queue name '" + record.name + "' contains reserved prefix 'amq.*'"));
   }
-  if (!check_dead_letters(client, record)) return;
-  auto checked = check_queue_arguments(declaration_of(client, record));
-  if (!checked) return client.fail(checked.error());
-  record.type = queue_type_name(checked->settings.type);
-  record.arguments = std::move(checked->table);
-  create_queue(client, std::move(record), no_wait);
+  if (!check_new_queue(client, record)) return;
+  create_queue(client, std::move(record), no_wait, client.shard().uptime());
 }
 
 }  // namespace

@@ -148,6 +148,7 @@ class Connection final : public ShardClient {
   // Is a method being handled while commands are in flight? It must end in ask_topology(), fail()
   // or put_off().
   bool joining_commands() const { return joining_; }
+  bool has_commands() const { return !commands_.empty(); }  // that are not answered
   // Joining: the method is put off, and true.
   bool put_off();
   void ask_direct_reply(const DirectReplyAddress& address, std::function<void(bool)> then);

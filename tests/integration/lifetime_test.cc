@@ -84,6 +84,20 @@ TEST_F(Lifetime, AutoDeleteQueueGoesWhenItsLastConsumersConnectionDrops) {
   }
 }
 
+// As by a consumer that connects again at once.
+TEST_F(Lifetime, AutoDeleteQueueThatIsGoingCanBeDeclaredAgain) {
+  LocalBroker broker(directory_ / "data");
+  Client owner(broker.port());
+  for (int n = 0; n != 20; ++n) {
+    const std::string name = "q" + std::to_string(n);
+    owner.declare(name, {.durable = true, .auto_delete = true});
+    Client(broker.port()).consume(name, "c");
+    for (int again = 0; again != 5; ++again) {
+      EXPECT_NO_THROW(owner.declare(name, {.durable = true, .auto_delete = true})) << name;
+    }
+  }
+}
+
 // The cancel is on its way to the queue, or its answer on its way back, when the connection ends.
 TEST_F(Lifetime, AutoDeleteQueueGoesWhenTheConnectionDropsBehindItsCancel) {
   LocalBroker broker(directory_ / "data");
