@@ -318,7 +318,7 @@ struct Peer::Receiving {
     if (auto browse = peer.browses_.extract(mail.number)) browse.mapped()(std::move(mail.slice));
   }
   void operator()(PeerPartEnded& mail) {
-    if (peer.parts_.erase(mail.id) == 0) return;
+    if (!peer.parts_.extract(mail.id)) return;
     handle(TransactionPartMail{.id = mail.id, .lost = !mail.durable});
   }
   void operator()(DeliverMail& mail) {

@@ -128,7 +128,7 @@ class Peer {
   std::map<std::uint64_t, Call> calls_;
   std::map<std::uint64_t, std::function<void(PublishAnswer)>> requests_;
   std::map<std::uint64_t, BrowseThen> browses_;
-  std::set<TxId> parts_;
+  std::multiset<TxId> parts_;  // once for each shard there that has a part
   std::set<Letter> letters_;
 
   // ---- of queues here ----

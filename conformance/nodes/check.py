@@ -86,6 +86,19 @@ def order_through_others():
         expect(home.queue_delete("order").method.message_count, 0)
 
 
+@check("a transaction is committed that has queues on several shards of each node")
+def wide_transaction():
+    with contextlib.ExitStack() as stack:
+        channels = [stack.enter_context(channel_at(number % SIZE)) for number in range(4 * SIZE)]
+        for number, channel in enumerate(channels):
+            channel.queue_declare(f"wide.{number}", durable=True)
+            channel.queue_bind(f"wide.{number}", "amq.direct", "wide")
+        channels[0].tx_select()
+        channels[0].basic_publish("amq.direct", "wide", b"m", PERSISTENT)
+        channels[0].tx_commit()
+        expect({channels[0].queue_delete(f"wide.{number}").method.message_count for number in range(4 * SIZE)}, {1})
+
+
 @check("consumers of other nodes take turns from their consume-ok on")
 def turns():
     with channel_at(0) as home, channel_at(1) as first, channel_at(2) as second:
