@@ -140,6 +140,7 @@ void Consumers::subscribe(Consumer consumer, SubscribeCall call, bool no_wait,
                           std::shared_ptr<const ConsumerFacts> facts) {
   const ConsumerNumber number = consumer.number;
   const QueueId queue = consumer.queue;
+  consumer.is_asked_for = true;
   add(std::move(consumer));
   client_.ask(queue, std::move(call),
               [this, number, no_wait, facts = std::move(facts)](QueueAnswer& answer) {
@@ -170,7 +171,8 @@ void Consumers::subscribed(Consumer& consumer, QueueStatus status, bool no_wait,
     consumer.is_announced = true;
   }
   if (!no_wait) client_.send(amqp::BasicConsumeOk{.consumer_tag = consumer.tag});
-  resume(consumer);
+  consumer.is_asked_for = false;
+  consumer.is_cancelled ? cancelled_by_queue(consumer.number) : resume(consumer);
 }
 
 void Consumers::consume_direct_replies(const amqp::BasicConsume& consume) {
@@ -212,9 +214,12 @@ void Consumers::on(const amqp::BasicCancel& cancel) {
               });
 }
 
+// A client that waits for the answer to its basic.consume gets that first.
 void Consumers::cancelled_by_queue(ConsumerNumber number) {
-  const Consumer* consumer = find(number);
+  Consumer* consumer = find(number);
   if (!consumer) return;
+  consumer->is_cancelled = true;
+  if (consumer->is_asked_for) return;
   if (client_.connection().identity().consumer_cancel_notify) {
     client_.send(amqp::BasicCancel{.consumer_tag = consumer->tag, .no_wait = true});
   }

@@ -35,6 +35,8 @@ struct Consumer {
   AckAllowance allowance;
   bool overdue = false;
   bool is_announced = false;  // to the event exchange
+  bool is_asked_for = false;  // its queue has not answered basic.consume yet
+  bool is_cancelled = false;  // by the queue, meanwhile
   // Of a queue on another node, which may get mirrors and then outlive that node.
   struct Subscription {
     StoredQueueId queue{};

@@ -166,11 +166,12 @@ void FrontQueue::hear(NodeNumber from, const LeaderMessage& message) {
   front_.receive(from, message);
 }
 
-// By x-cancel-on-ha-failover.
+// By x-cancel-on-ha-failover. One that has no answer yet begins with the new leader.
 void FrontQueue::cancel_who_asked() {
   for (auto next = numbers_.begin(); next != numbers_.end();) {
     const auto [key, number] = *next++;
-    if (!consumers_.at(number).options.cancel_on_failover) continue;
+    const Consumer& consumer = consumers_.at(number);
+    if (!consumer.is_known || !consumer.options.cancel_on_failover) continue;
     numbers_.erase(key);
     remove(number);
     cancel({key});
