@@ -35,7 +35,7 @@ FrontQueue::FrontQueue(QueueHost& host, QueueJournal& journal, QueueId id,
       settings_(std::move(settings)),
       nodes_(std::move(place.nodes)),
       make_(std::move(make)),
-      member_(make_member(place.founders)),
+      member_(is_here() ? make_member(place.founders) : nullptr),
       front_(links_.self(), *this),
       is_late_(place.founders != nodes_.size()) {
   replicated_ = true;
@@ -65,7 +65,6 @@ bool FrontQueue::is_here() const {
 }
 
 std::unique_ptr<MemberQueue> FrontQueue::make_member(std::uint64_t founders) {
-  if (!is_here()) return nullptr;
   QueuePlace place{&links_, nodes_, founders};
   if (make_) return make_(settings_, std::move(place));
   return std::make_unique<MessageQueue>(host_, journal_, id_, record_, settings_, stored_id_,
@@ -101,18 +100,20 @@ void FrontQueue::change_nodes(std::vector<MemberId> nodes) {
 }
 
 void FrontQueue::join() {
-  if (member_ || going_ || !is_here()) return;
+  if (member_ || going_ || until_resigned_ != 0 || !is_here()) return;
   if (former_ && host_.uptime() < left_at_ + kUntilAnswered) {
     return host_.wake_queue_at_uptime(id_, left_at_ + kUntilAnswered);
   }
   member_ = make_member(0);
-  if (is_ready_) member_->found();
+  if (!is_ready_) return;
+  std::vector<RecoveredLane> nothing;
+  former_ ? member_->restore(nothing, QueueMember::resigned()) : member_->found();
 }
 
 void FrontQueue::leave() {
-  if (!member_ || is_here()) return;
+  if (!group() || is_here()) return;
   front_.disconnected(links_.self().node);
-  member_->retire();
+  until_resigned_ = group()->resign();
   former_ = std::move(member_);
   left_at_ = host_.uptime();
 }
@@ -219,6 +220,7 @@ void FrontQueue::receive(NodeNumber from, GroupMessage message) {
   if (!asked) return;
   group()->receive(*asked);
   if (!std::holds_alternative<AttachRequest>(asked->what)) return;
+  group()->drop_if_unwanted(from);
   is_told_ = false;
   touched();
 }
@@ -561,6 +563,7 @@ void FrontQueue::retire() {
   while (!publishers_.empty()) answered(first_publisher_, true);
   tell_publishers();
   if (member_) member_->retire();
+  if (std::exchange(until_resigned_, 0) != 0) former_->retire();
 }
 
 // ---- statistics ----
@@ -631,9 +634,15 @@ void FrontQueue::ask_who_leads() {
   }
 }
 
+// A node that was about to leave goes on until it is told: see change_nodes().
 void FrontQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
   is_ready_ = true;
-  if (member_) member_->restore(lanes, std::move(group));
+  const auto is_empty = [](const RecoveredLane& lane) { return lane.queue.is_empty(); };
+  if (!member_ && (group || !std::ranges::all_of(lanes, is_empty))) member_ = make_member(0);
+  if (member_) {
+    member_->restore(lanes, std::move(group));
+    member_->group().set_nodes(nodes_);  // they may have changed since it was made
+  }
   turn_ends();
 }
 
@@ -656,7 +665,10 @@ void FrontQueue::visit_tenants(const std::function<void(DiskTenant&)>& visit) {
   if (member_) member_->visit_tenants(visit);
 }
 void FrontQueue::logged(bool durable) {
-  if (member_) member_->logged(durable);
+  if (member_) return member_->logged(durable);
+  if (until_resigned_ == 0 || --until_resigned_ != 0) return;
+  former_->retire();
+  join();
 }
 void FrontQueue::chunk_written(QueueLevel level, ChunkNumber number,
                                StorageResult<ChunkRef> place) {

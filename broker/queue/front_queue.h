@@ -159,6 +159,7 @@ class FrontQueue final : public Queue, private FrontClients {
   std::unique_ptr<MemberQueue> member_;  // null: the node is none
   std::unique_ptr<MemberQueue> former_;  // it was one; the disk may still have answers for it
   std::uint64_t left_at_ = 0;            // QueueHost::uptime()
+  std::size_t until_resigned_ = 0;       // answers of the log, after which that one is retired
   QueueFront front_;
   // One for each sequence from the first without an answer on; none: it has its answer.
   Fifo<std::optional<Publisher>> publishers_;

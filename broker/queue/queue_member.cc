@@ -286,16 +286,34 @@ bool QueueMember::leaves_lead() {
 }
 
 void QueueMember::set_nodes(std::vector<MemberId> nodes) {
-  const auto is_wanted = [&nodes](NodeNumber node) {
-    return std::ranges::any_of(nodes, [node](MemberId id) { return node_of(id) == node; });
-  };
-  for (const MemberId before : place_.nodes) {
-    if (!is_wanted(node_of(before))) dropped_.insert(node_of(before));
-  }
+  if (nodes == place_.nodes) return;
+  for (const MemberId before : place_.nodes) dropped_.insert(node_of(before));
   place_.nodes = std::move(nodes);
+  std::erase_if(dropped_, [this](NodeNumber node) { return is_wanted(node); });
   members_at_ = 0;
   use();
   host_.end_turn_later(id_);
+}
+
+bool QueueMember::is_wanted(NodeNumber node) const {
+  return std::ranges::any_of(place_.nodes, [node](MemberId id) { return node_of(id) == node; });
+}
+
+void QueueMember::drop_if_unwanted(NodeNumber node) {
+  if (!leads() || is_wanted(node)) return;
+  dropped_.insert(node);
+  use();
+}
+
+GroupStart QueueMember::resigned() {
+  return without_entries({});
+}
+
+// Else a restart would find a member that passes for one with all messages.
+std::size_t QueueMember::resign() {
+  const GroupPromise nothing = resigned().promise.value_or(GroupPromise{});
+  write(EntryRecord{nothing.index, 0, {nothing.term, RaftEntry::Kind::kCopied, nullptr}});
+  return turns_.size();
 }
 
 GroupStatus QueueMember::status() const {
@@ -326,9 +344,7 @@ void QueueMember::receive(RaftMessage message) {
   // It was away when it was taken out.
   const auto is_sender = [&message](const Member& member) { return member.id == message.from; };
   const bool is_member = std::ranges::any_of(raft_->members(), is_sender);
-  if (message.kind == kEngineVoteRequest && leads() && !is_member) {
-    dropped_.insert(node_of(message.from));
-  }
+  if (message.kind == kEngineVoteRequest && !is_member) drop_if_unwanted(node_of(message.from));
   raft_->receive(std::move(message), host_.uptime());
   host_.end_turn_later(id_);
 }

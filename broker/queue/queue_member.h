@@ -67,6 +67,13 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   bool has_others() const { return raft_->members().size() > 1; }
   // Other nodes are to have it from here on.
   void set_nodes(std::vector<MemberId> nodes);
+  // Of the leader's: a node that is not to have the queue is told when the group is without it.
+  void drop_if_unwanted(NodeNumber node);
+  // The group is without it, and the log is to say that it has nothing. Returns how many answers of
+  // the log are to come: its messages have to stay until then. Nothing is called after it.
+  std::size_t resign();
+  // What a member begins with after that.
+  static GroupStart resigned();
   // Of the leader's.
   GroupStatus status() const;
   // A node that can be reached and lacks much of the queue, or all; 0: none does.
@@ -99,6 +106,7 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   };
 
   MemberId self() const;
+  bool is_wanted(NodeNumber node) const;
   GroupStart founded() const;
   GroupStart founded_alone() const;
   void begin(GroupStart start, bool is_new);

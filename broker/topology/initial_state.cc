@@ -94,9 +94,8 @@ class Loading {
     QueuePut queue{
         .record = share(record), .owner = owner_of(home, self), .stored_id = id, .home = home.node};
     read_members(home, queue);
-    const auto is_self = [self](MemberId member) { return node_of(member) == self; };
-    const bool is_here = queue.members.empty() ? home.node == self || home.node == NodeNumber{}
-                                               : std::ranges::any_of(queue.members, is_self);
+    // Of a replicated queue also a node that is to be no member may still have a part.
+    const bool is_here = !queue.members.empty() || home.node == self || home.node == NodeNumber{};
     queue.from_disk = is_here && record.durable && !record.exclusive;
     state_.apply_stored(std::move(queue));
   }

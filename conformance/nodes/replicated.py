@@ -204,6 +204,29 @@ def members_change():
         channel.queue_delete("moves")
 
 
+@check("a node that is to lose a queue keeps it over a restart, until the others can do without it")
+def leaving_member():
+    names = [cluster.name_of(number) for number in range(SIZE)]
+    with channel_at(2) as channel:
+        channel.confirm_delivery()
+        with channel_at(0) as home:
+            home.queue_declare("leaves", durable=True, arguments={**QUORUM, "x-quorum-initial-group-size": 1})
+        for number in range(100):
+            channel.basic_publish("", "leaves", b"%d" % number, PERSISTENT)
+        with without(1):    # so that nobody else gets the messages
+            coneyctl("add_member", "leaves", names[1])
+            coneyctl("delete_member", "leaves", names[0])
+            cluster.kill_node(0)
+            cluster.restart_node(0)
+        until("the other node alone", lambda: [row["Node Name"] for row in members("leaves")] == names[1:2])
+        with without(0):
+            expect([int(channel.basic_get("leaves", auto_ack=True)[2]) for _ in range(50)], list(range(50)))
+        coneyctl("add_member", "leaves", names[0])
+        lead("leaves", 0)
+        expect([int(channel.basic_get("leaves", auto_ack=True)[2]) for _ in range(50)], list(range(50, 100)))
+        channel.queue_delete("leaves")
+
+
 @check("a classic queue has mirrors where a policy says so, and they outlive its node")
 def mirrored():
     coneyctl("set_policy", "mirrors", "^mirrored", '{"ha-mode": "all"}', "--apply-to", "queues")
