@@ -145,11 +145,11 @@ TEST_F(SegmentScanTest, ABitThatFlippedCostsOneChunk) {
     const SegmentScan found = scan({.read_everything = true});
     const bool in_header = bit / 8 < SegmentHeader::kBytes;
     EXPECT_EQ(found.chunks.size(), in_header ? 10u : 9u);
-    EXPECT_EQ(found.report.errors.size(), in_header ? 0u : 1u);
+    EXPECT_EQ(found.report.errors.size() + found.report.unfinished.size(), in_header ? 0u : 1u);
     // Repaired: the next time it is as if it had never been.
     const SegmentScan again = scan({.read_everything = true});
     EXPECT_EQ(firsts(again), firsts(found));
-    EXPECT_TRUE(again.report.errors.empty());
+    EXPECT_TRUE(again.report.errors.empty() && again.report.unfinished.empty());
   }
 }
 
