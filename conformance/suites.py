@@ -56,7 +56,7 @@ SUITES = (
     Suite("nodes", "several nodes that are one broker, while some are killed or cut off, come and go",
           ((*PYTHON, "check.py"), (*PYTHON, "replicated.py"), (*PYTHON, "streams.py"),
            (*PYTHON, "membership.py"), (*PYTHON, "operating.py"), (*PYTHON, "upgrade.py"),
-           (*PYTHON, "released.py"), (*PYTHON, "seen.py"), (*PYTHON, "kills.py")),
+           (*PYTHON, "released.py"), (*PYTHON, "seen.py"), (*PYTHON, "crowd.py"), (*PYTHON, "kills.py")),
           INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), own_brokers=True),
     Suite("plugins", "delayed messages, history, deduplication, events, shovels and federation",
           (("python3", "check.py", "delayed", "remembering", "events"), ("python3", "check.py", "shovels", "federation")),
