@@ -37,7 +37,9 @@ void send_queue_counts(ChannelClient& client, const std::string& name, Instead i
   });
 }
 
-void create_queue(ChannelClient& client, QueueRecord record, bool no_wait, std::uint64_t since);
+// `since`: of a declare that is tried again, see answer_redeclared().
+void create_queue(ChannelClient& client, QueueRecord record, bool no_wait,
+                  std::optional<std::uint64_t> since = std::nullopt);
 bool check_new_queue(ChannelClient& client, QueueRecord& record);
 
 // Of a declare that was made at the uptime() `since`. A queue that is on its way out, as after its
@@ -144,18 +146,21 @@ bool check_new_queue(ChannelClient& client, QueueRecord& record) {
   return true;
 }
 
-void create_queue(ChannelClient& client, QueueRecord record, bool no_wait, std::uint64_t since) {
+void create_queue(ChannelClient& client, QueueRecord record, bool no_wait,
+                  std::optional<std::uint64_t> since) {
   if (record.exclusive) client.connection().exclusive_queue_declared();
   const ConnectionId owner = record.exclusive ? client.id().connection : ConnectionId{};
   client.set_last_queue(record.name);
   DeclareQueue command{record, client.shard().id(), owner};
-  client.command(std::move(command),
-                 [&client, record = std::move(record), no_wait, since](bool existed) {
-                   count_declare(client.shard());
-                   if (no_wait) return;
-                   if (existed) return answer_redeclared(client, record, since);
-                   client.send(amqp::QueueDeclareOk{.queue = record.name});
-                 });
+  client.command(
+      std::move(command), [&client, record = std::move(record), no_wait, since](bool existed) {
+        if (!since) count_declare(client.shard());
+        if (no_wait) return;
+        if (existed) {
+          return answer_redeclared(client, record, since.value_or(client.shard().uptime()));
+        }
+        client.send(amqp::QueueDeclareOk{.queue = record.name});
+      });
 }
 
 void declare_queue(ChannelClient& client, QueueRecord record, bool no_wait) {
@@ -174,7 +179,7 @@ void declare_queue(ChannelClient& client, QueueRecord record, bool no_wait) {
                       "queue name '" + record.name + "' contains reserved prefix 'amq.*'"));
   }
   if (!check_new_queue(client, record)) return;
-  create_queue(client, std::move(record), no_wait, client.shard().uptime());
+  create_queue(client, std::move(record), no_wait);
 }
 
 }  // namespace

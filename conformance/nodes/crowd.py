@@ -133,6 +133,7 @@ class Client:
 
 def operate(chance, ended, kills):
     """Commands may be refused: their queue is gone, or is as they would have it."""
+    killed = 0
     while not ended.wait(0.05):
         node = cluster.name_of(chance.randrange(SIZE))
         queue = chance.choice(("quorum", "stream", "single", "mirrored"))
@@ -142,9 +143,11 @@ def operate(chance, ended, kills):
             commands += [("add_member", queue, node), ("delete_member", queue, node)]
         with contextlib.suppress(subprocess.CalledProcessError):
             coneyctl(*chance.choice(commands), number=chance.randrange(SIZE))
-        if kills and chance.random() < 0.1:
+        if kills and (not killed or chance.random() < 0.1):
+            killed += 1
             with without(chance.randrange(SIZE)):
                 ended.wait(chance.random())
+    expect(killed > 0, kills)
 
 
 def crowd(seed, steps, kills):

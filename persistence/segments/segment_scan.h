@@ -28,7 +28,8 @@ struct SegmentScanReport {
   // of anything: recovery misses them as holes.
   std::uint64_t damaged_messages = 0;
   std::vector<StorageError> errors;  // one for each fault, naming file and place
-  // A sentence for each write that a crash has cut off. Nothing that was confirmed is in them.
+  // A sentence for each fault behind the file's last synced mark. A crash leaves such; damage to
+  // the last chunks of a file that was not closed looks the same.
   std::vector<std::string> unfinished;
 };
 

@@ -101,8 +101,10 @@ void SharedStatistics::take_sums(NodeNumber node, std::string_view bytes) {
     std::uint64_t columns = 0;
     fields(vhost);
     fields(columns);
+    if (columns == 0) return;
     Totals& totals = sums[vhost];
     for (std::uint64_t column = 0, total = 0; column != columns && fields.ok(); ++column) {
+      if (fields.left() == 0) return;  // the reader takes that for a field of a newer version
       fields(total);
       if (column < kVhostColumns) totals[column] = total;
     }

@@ -121,6 +121,20 @@ TEST_F(OtherNodesTest, WhatClientsDidWithoutALinkCountsLaterAndInNoRate) {
   EXPECT_EQ(vhost.history.at(10, kPublish) - vhost.history.at(0, kPublish), 10U);
 }
 
+TEST_F(OtherNodesTest, SumsThatAreCutOffCountNothing) {
+  connect(one_);
+  one_.count(published(100));
+  const std::string whole = SharedStatistics(kOne, one_.statistics, one_.catalog).sums();
+  SharedStatistics hearing(kTwo, two_.statistics, two_.catalog);
+  for (std::size_t size = 0; size != whole.size(); ++size) {
+    hearing.take_sums(kOne, whole.substr(0, size));
+  }
+  hearing.take_sums(kOne, "\x01/" + std::string(8, '\xFF') + "\x7F\x05");  // columns without end
+  EXPECT_EQ(two_.total(kPublish), 0U);
+  hearing.take_sums(kOne, whole);
+  EXPECT_EQ(two_.total(kPublish), 100U);
+}
+
 TEST_F(OtherNodesTest, SumsGoOnWhenAnotherNodeStartsAnew) {
   link(true);
   connect(one_);
