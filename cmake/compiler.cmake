@@ -19,7 +19,7 @@ target_compile_options(coney_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow
   -Wno-missing-field-initializers)  # designated initializers leave fields at their defaults
 target_compile_definitions(coney_options INTERFACE
   BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION
-  CONEY_VERSION="${PROJECT_VERSION}")
+  CONEY_VERSION="${coney_version}")
 target_link_libraries(coney_options INTERFACE Threads::Threads)
 if(CONEY_SANITIZE)
   # Left to itself UBSan prints what it finds and lets the test pass.

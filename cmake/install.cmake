@@ -41,6 +41,8 @@ install(FILES ${PROJECT_BINARY_DIR}/coney.1.gz DESTINATION ${CMAKE_INSTALL_MANDI
 set(CMAKE_SKIP_INSTALL_ALL_DEPENDENCY ON)
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME coney)
+# Debian sorts 0.3.0~dev before 0.3.0, so the release upgrades a development build.
+string(REPLACE "-" "~" CPACK_DEBIAN_PACKAGE_VERSION ${coney_version})
 set(CPACK_PACKAGE_VENDOR "The Coney authors")
 set(CPACK_PACKAGE_CONTACT "Coney maintainers <maintainers@coney.invalid>")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "${PROJECT_DESCRIPTION}")
