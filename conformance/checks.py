@@ -1,8 +1,11 @@
 """Registers check functions of a Python client and prints their outcomes as TAP."""
 
+import os
 import traceback
 
 _REGISTERED: list[tuple] = []
+# Checks that draw random numbers start from this seed. `./dev test all` sets a fresh one and prints it.
+SEED = int(os.environ.get("CONEY_SEED", "1"))
 
 
 def check(about):

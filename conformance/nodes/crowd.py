@@ -20,7 +20,7 @@ import pika
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance.checks import check, expect, run_all
+from conformance.checks import SEED, check, expect, run_all
 from conformance.nodes.scene import PATIENCE, PERSISTENT, SIZE, channel_at, cluster, coneyctl, run, until, without
 
 KINDS = {
@@ -198,7 +198,7 @@ def is_usable():
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--seed", type=int, default=SEED, help="CONEY_SEED or 1 without it")
     parser.add_argument("--steps", type=int, default=500, help="of each client (500)")
     chosen = parser.parse_args()
     for kills, meanwhile in ((True, "nodes are killed"), (False, "queues get other members")):

@@ -11,6 +11,7 @@
 #include "tests/crash/move_trial.h"
 #include "tests/crash/trial.h"
 #include "tests/crash/witness.h"
+#include "tests/support/seed.h"
 
 namespace {
 
@@ -26,7 +27,7 @@ int main(int argc, char** argv) {
   TrialOptions options;
   std::string program, directory;
   unsigned load = 1000;
-  options.seed = std::random_device{}();
+  options.seed = coney::test::seed_of_this_run();
   CLI::App app{"Kills a broker under load again and again and checks that it keeps its promises"};
   bool power_loss = false, moves = false;
   auto* coney =
@@ -37,7 +38,7 @@ int main(int argc, char** argv) {
   app.add_flag("--moves", moves, "Kills it while messages are moved from queue to queue")
       ->excludes("--power-loss");
   app.add_option("--rounds", options.rounds, "How often it is killed")->capture_default_str();
-  app.add_option("--seed", options.seed, "What the rounds look like; random without it");
+  app.add_option("--seed", options.seed, "What the rounds look like; CONEY_SEED or 1 without it");
   app.add_option("--load", load, "Longest load of a round in ms")->capture_default_str();
   app.add_option("--directory", directory, "Where the data goes; must not exist");
   app.add_option("--set", options.settings, "key=value for the broker");

@@ -6,6 +6,8 @@
 #include <thread>
 #include <utility>
 
+#include "tests/support/seed.h"
+
 namespace coney::crash {
 namespace {
 
@@ -14,7 +16,7 @@ namespace fs = std::filesystem;
 constexpr unsigned kSlowestSync = 3000;  // microseconds
 
 void take_time() {
-  thread_local std::minstd_rand random(std::random_device{}());
+  thread_local std::minstd_rand random(test::seed_of_this_run());
   std::this_thread::sleep_for(std::chrono::microseconds(random() % kSlowestSync));
 }
 

@@ -5,6 +5,8 @@
 #include <thread>
 #include <utility>
 
+#include "tests/support/seed.h"
+
 namespace coney {
 
 namespace fs = std::filesystem;
@@ -186,7 +188,7 @@ std::uint64_t FaultFileSystem::faults() const {
 
 void FaultFileSystem::take_time() {
   const auto most = static_cast<std::uint32_t>(slowest_.load());
-  thread_local std::mt19937 random(std::random_device{}());
+  thread_local std::mt19937 random(test::seed_of_this_run());
   if (most == 0 || random() % 4 != 0) return;
   std::this_thread::sleep_for(std::chrono::microseconds(random() % most));
 }

@@ -12,16 +12,11 @@
 
 #include "amqp/methods.h"
 #include "amqp/table.h"
+#include "tests/support/seed.h"
 
 namespace amqp::testing {
 
-inline std::uint64_t seed_of_this_run() {
-  static const std::uint64_t seed = [] {
-    const char* given = std::getenv("CONEY_SEED");
-    return given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-  }();
-  return seed;
-}
+using coney::test::seed_of_this_run;
 
 class Random {
  public:

@@ -15,6 +15,7 @@
 
 #include "broker/queue/consumer_gate.h"
 #include "broker/queue/queue_core.h"
+#include "tests/support/seed.h"
 
 namespace coney {
 namespace {
@@ -423,8 +424,7 @@ class World : public QueueSink {
 };
 
 TEST(QueueCoreModel, AgreesWithANaiveQueue) {
-  const char* given = std::getenv("CONEY_SEED");
-  const std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
+  const std::uint64_t seed = test::seed_of_this_run();
   SCOPED_TRACE("CONEY_SEED=" + std::to_string(seed));
   World(seed).run(100'000);
 }

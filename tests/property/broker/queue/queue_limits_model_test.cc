@@ -13,6 +13,7 @@
 
 #include "amqp/properties.h"
 #include "broker/queue/queue_core.h"
+#include "tests/support/seed.h"
 
 namespace coney {
 namespace {
@@ -289,8 +290,7 @@ class World final : public QueueSink {
 };
 
 TEST(QueueLimitsModel, EveryMixtureBehavesLikeTheNaiveQueue) {
-  const char* given = std::getenv("CONEY_SEED");
-  const std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
+  const std::uint64_t seed = test::seed_of_this_run();
   SCOPED_TRACE("CONEY_SEED=" + std::to_string(seed));
   std::mt19937_64 random(seed);
   std::size_t died = 0;

@@ -14,6 +14,7 @@
 #include "amqp/properties.h"
 #include "broker/queue/queue_core.h"
 #include "broker/queue/queue_pages.h"
+#include "tests/support/seed.h"
 
 namespace coney {
 namespace {
@@ -279,8 +280,7 @@ class World final : public QueueSink {
 };
 
 TEST(QueuePagesModel, NothingIsLostOrOutOfOrderWhateverTheDiskDoes) {
-  const char* given = std::getenv("CONEY_SEED");
-  const std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
+  const std::uint64_t seed = test::seed_of_this_run();
   SCOPED_TRACE("CONEY_SEED=" + std::to_string(seed));
   World(seed).run(40'000);
 }

@@ -11,6 +11,7 @@
 
 #include "broker/queue/consumer_gate.h"
 #include "broker/queue/message_queue.h"
+#include "tests/support/seed.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
 namespace coney::test {
@@ -147,9 +148,8 @@ void work_together(Work& work, Member& leader, Member& follower) {
 }
 
 TEST(ReplicatedQueueModel, MemberThatIsToldHasTheSameMessagesAndGoesOnWithThem) {
-  const char* const wanted = std::getenv("CONEY_SEED");
-  const std::uint64_t first = wanted ? std::strtoull(wanted, nullptr, 10) : 1;
-  for (std::uint64_t seed = first; seed != first + (wanted ? 1 : 40); ++seed) {
+  const std::uint64_t first = test::seed_of_this_run();
+  for (std::uint64_t seed = first; seed != first + 40; ++seed) {
     SCOPED_TRACE("CONEY_SEED=" + std::to_string(seed));
     Work work(seed);
     Member one, other;

@@ -13,6 +13,7 @@
 
 #include "tests/property/broker/storage/driven_session.h"
 #include "tests/support/fault_file_system.h"
+#include "tests/support/seed.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {
@@ -145,8 +146,7 @@ class Round {
 };
 
 TEST(StorageModel, DamageIsCountedAndTheRestIsKept) {
-  const char* given = std::getenv("CONEY_SEED");
-  const std::uint64_t seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
+  const std::uint64_t seed = test::seed_of_this_run();
   std::cout << "CONEY_SEED=" << seed << std::endl;
   int log = 0, segments = 0, without_loss = 0;
   for (std::uint64_t n = 0; n != 60 && !testing::Test::HasFailure(); ++n) {

@@ -23,6 +23,7 @@
 #include "tests/property/broker/storage/driven_client.h"
 #include "tests/property/broker/storage/queue_model.h"
 #include "tests/support/fault_file_system.h"
+#include "tests/support/seed.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {
@@ -702,7 +703,7 @@ std::uint64_t number_in(const char* variable, std::uint64_t otherwise) {
 }
 
 TEST(StorageModel, CrashesLoseNothingThatWasConfirmedAndBringNothingBack) {
-  const std::uint64_t seed = number_in("CONEY_SEED", std::random_device{}());
+  const std::uint64_t seed = test::seed_of_this_run();
   std::cout << "CONEY_SEED=" << seed << std::endl;
   SCOPED_TRACE("CONEY_SEED=" + std::to_string(seed));
   World(seed).run(number_in("CONEY_STEPS", 100'000));

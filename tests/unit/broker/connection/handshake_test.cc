@@ -16,6 +16,7 @@
 #include "broker/connection/connection_limits.h"
 #include "broker/topology/catalog.h"
 #include "broker/transport/peer_identity.h"
+#include "tests/support/seed.h"
 
 namespace coney {
 namespace {
@@ -661,7 +662,7 @@ TEST_F(HandshakeTest, MalformedClientPropertiesAreASyntaxError) {
 }
 
 TEST_F(HandshakeTest, BrokenBytesNeverOpenOrCrash) {
-  const unsigned seed = std::random_device{}();
+  const std::uint64_t seed = test::seed_of_this_run();
   SCOPED_TRACE(seed);
   std::mt19937 random(seed);
   std::string start_ok_payload;

@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/support/seed.h"
+
 namespace coney {
 namespace {
 
@@ -163,7 +165,7 @@ TEST(OutputBuffer, HoldsNoChunkWhenEverythingIsWritten) {
 }
 
 TEST(OutputBuffer, AnyMixComesOutInOrder) {
-  const unsigned seed = std::random_device{}();
+  const std::uint64_t seed = test::seed_of_this_run();
   SCOPED_TRACE(seed);
   std::mt19937 random(seed);
   OutputBuffer buffer;

@@ -6,6 +6,8 @@
 #include <memory>
 #include <random>
 
+#include "tests/support/seed.h"
+
 namespace coney {
 namespace {
 
@@ -83,7 +85,7 @@ TEST(SparseWindow, PositionsMaySkip) {
 }
 
 TEST(SparseWindow, BehavesAsAMap) {
-  const unsigned seed = std::random_device{}();
+  const std::uint64_t seed = test::seed_of_this_run();
   SCOPED_TRACE(seed);
   std::mt19937 random(seed);
   Window window;

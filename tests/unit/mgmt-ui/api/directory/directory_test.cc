@@ -5,6 +5,8 @@
 #include <random>
 #include <set>
 
+#include "tests/support/seed.h"
+
 namespace coney::management {
 namespace {
 
@@ -84,7 +86,7 @@ TEST_F(DirectoryTest, WhatGoesWithItsVhostIsNotKept) {
 
 // Against sets of names, with many and with few changes between two looks.
 TEST_F(DirectoryTest, RandomChangesGiveTheOrderOfSets) {
-  const auto seed = std::random_device()();
+  const auto seed = coney::test::seed_of_this_run();
   SCOPED_TRACE("seed " + std::to_string(seed));
   std::mt19937 random(seed);
   const auto below = [&random](unsigned n) { return random() % n; };
