@@ -10,11 +10,13 @@
 #include <unistd.h>
 
 #include <cstring>
+#include <deque>
 #include <random>
 #include <thread>
 
 #include "tests/bench/failure.h"
 #include "tests/bench/socket.h"
+#include "tests/support/reserved_port.h"
 
 namespace coney::crash {
 namespace {
@@ -43,15 +45,8 @@ std::string describe(int status) {
 }  // namespace
 
 std::uint16_t free_port() {
-  std::random_device random;
-  for (int tries = 0; tries < 1000; ++tries) {
-    const auto port = static_cast<std::uint16_t>(15'000 + random() % 15'000);
-    const bench::Socket socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    const sockaddr_in address = loopback(port);
-    const auto* plain = reinterpret_cast<const sockaddr*>(&address);
-    if (::bind(socket.fd(), plain, sizeof address) == 0) return port;
-  }
-  throw bench::Failure("no free port");
+  static std::deque<test::ReservedPort> reserved;
+  return reserved.emplace_back().number();
 }
 
 ProcessBroker::ProcessBroker(std::filesystem::path program, std::filesystem::path data_directory,

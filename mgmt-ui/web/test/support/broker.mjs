@@ -9,16 +9,24 @@ import { join } from 'node:path';
 export const kProgram = process.env.CONEY ?? new URL('../../../../build/dev/bin/coney', import.meta.url).pathname;
 const kPatience = 30_000; // milliseconds
 
-// Below those that the system gives to outgoing connections, which may take it meanwhile.
+// Resolves to the listening server, or to nothing when the address is taken.
+function listen(...address) {
+  const server = createServer();
+  return new Promise((answer) => {
+    server.once('error', () => answer(undefined));
+    server.listen(...address, () => answer(server));
+  });
+}
+
+// Below those that the system gives to outgoing connections, which may take it meanwhile. An abstract
+// socket named after the port keeps other tests from choosing it while this process lives.
 async function freePort() {
   for (;;) {
     const port = 17_000 + Math.floor(Math.random() * 8_000);
-    const server = createServer();
-    const free = await new Promise((answer) => {
-      server.once('error', () => answer(false));
-      server.listen(port, '127.0.0.1', () => answer(true));
-    });
-    if (!free) continue;
+    const reservation = await listen(`\0coney-port-${port}`);
+    reservation?.unref();
+    const server = reservation && await listen(port, '127.0.0.1');
+    if (!server) continue;
     await new Promise((closed) => server.close(closed));
     return port;
   }
