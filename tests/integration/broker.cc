@@ -17,13 +17,14 @@ namespace {
 
 // The child's life: the ports go into the pipe as soon as it listens.
 [[noreturn]] void serve(Config config, std::optional<std::uint64_t> headroom,
-                        const StorageOptions& storage, int pipe) {
+                        const StorageOptions& storage, StatsReceiver* statistics, int pipe) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   block_signals();
   config.log.console = false;
   log::start(config.log);
   if (headroom) config.memory_high_watermark.absolute = resident_memory() + *headroom;
   Server server(std::move(config), system_resources(), storage);
+  if (statistics) server.tell_stats_to(*statistics);
   if (server.start()) ::_exit(1);
   for (const Endpoint& endpoint : server.endpoints()) {
     if (::write(pipe, &endpoint.port, sizeof endpoint.port) < 0) ::_exit(1);
@@ -56,13 +57,13 @@ LocalBroker::LocalBroker(const Config& config, ResourceProbe probe, const Storag
 }
 
 BrokerProcess::BrokerProcess(Config config, std::optional<std::uint64_t> headroom,
-                             const StorageOptions& storage) {
+                             const StorageOptions& storage, StatsReceiver* statistics) {
   int ends[2];
   if (::pipe(ends) != 0) throw std::runtime_error("pipe");
   FileDescriptor reading(ends[0]), writing(ends[1]);
   pid_ = ::fork();
   if (pid_ < 0) throw std::runtime_error("fork");
-  if (pid_ == 0) serve(std::move(config), headroom, storage, writing.release());
+  if (pid_ == 0) serve(std::move(config), headroom, storage, statistics, writing.release());
   writing.reset();
   std::uint16_t port;
   while (::read(reading.get(), &port, sizeof port) == sizeof port) ports_.push_back(port);

@@ -38,7 +38,7 @@ class BrokerProcess {
   // It logs as the configuration says, but not to the console. REQUIRES: no other thread runs.
   // `headroom`: the memory limit is so many bytes above what the process uses when it starts.
   explicit BrokerProcess(Config config, std::optional<std::uint64_t> headroom = std::nullopt,
-                         const StorageOptions& storage = {});
+                         const StorageOptions& storage = {}, StatsReceiver* statistics = nullptr);
   ~BrokerProcess();
   BrokerProcess(const BrokerProcess&) = delete;
   BrokerProcess& operator=(const BrokerProcess&) = delete;

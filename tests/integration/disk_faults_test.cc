@@ -19,6 +19,7 @@
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
 #include "tests/integration/failing_disk.h"
+#include "tests/integration/flow_watch.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney::test {
@@ -47,8 +48,8 @@ class DiskFaults : public testing::Test {
   void start() {
     StorageOptions storage;
     storage.files = &disk_;
-    process_ =
-        std::make_unique<BrokerProcess>(broker_config(directory_ / "data"), std::nullopt, storage);
+    process_ = std::make_unique<BrokerProcess>(broker_config(directory_ / "data"), std::nullopt,
+                                               storage, &flow_);
     client_ = std::make_unique<Client>(process_->port());
   }
   void kill_and_start() {
@@ -97,6 +98,7 @@ class DiskFaults : public testing::Test {
 
   TemporaryDirectory directory_;
   FailingDisk disk_;
+  FlowWatch flow_;
   std::unique_ptr<BrokerProcess> process_;
   std::unique_ptr<Client> client_;
   int next_ = 0;
@@ -276,6 +278,16 @@ class SegmentFaults : public DiskFaults {
   void TearDown() override {
     if (publisher_.joinable()) publisher_.join();
   }
+  // The publisher never has enough in flight to run out of credit, so only the disk can put it into
+  // flow. It has stopped when it gets no further while the broker tries the disk again.
+  bool publisher_comes_to_a_stop() {
+    return becomes_true([this] { return flow_.has_seen_flow(); }) && becomes_true([this] {
+             const int published = published_;
+             const std::uint64_t attempts = disk_.refused();
+             return becomes_true([&] { return disk_.refused() > attempts; }) &&
+                    published_ == published;
+           });
+  }
   void expect_all() {
     client_->qos(100);
     client_->consume("q", "c");
@@ -295,12 +307,7 @@ class SegmentFaults : public DiskFaults {
 
 TEST_F(SegmentFaults, PublishersWaitWhenMuchCannotBePutIntoSegmentsAndNothingIsLost) {
   // It stops at some time: as much as this waits in memory at most.
-  int before = -1;
-  EXPECT_TRUE(becomes_true([&] {
-    std::this_thread::sleep_for(std::chrono::milliseconds(500));
-    const bool refused = disk_.refused() != 0;
-    return refused && std::exchange(before, published_) == published_;
-  }));
+  EXPECT_TRUE(publisher_comes_to_a_stop());
   EXPECT_LT(published_, kMessages);
   disk_.fail_writes("segments", Fault::kNone);
   publisher_.join();
@@ -312,12 +319,7 @@ TEST_F(SegmentFaults, PublishersWaitWhenMuchCannotBePutIntoSegmentsAndNothingIsL
 // Publishers get nacks, but what got one stays in its queue: it must not fill the memory.
 TEST_F(SegmentFaults, PublishersWaitWhenNothingCanBeWrittenAndMemoryIsBounded) {
   disk_.fail_writes("wal", Fault::kNoSpace);
-  int before = -1;
-  EXPECT_TRUE(becomes_true([&] {
-    std::this_thread::sleep_for(std::chrono::milliseconds(500));
-    const bool refused = disk_.refused() != 0;
-    return refused && std::exchange(before, published_) == published_;
-  }));
+  EXPECT_TRUE(publisher_comes_to_a_stop());
   // The window of the queue, and what may wait for the disk; 120 MB were to come.
   const int most = published_;
   EXPECT_LT(most, 8000);
