@@ -12,8 +12,10 @@ import tempfile
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-_CANDIDATES = ("build/release/bin/coney", "build/dev/bin/coney")
+_CANDIDATES = ("build/release/bin/coney", "build/gate/bin/coney", "build/dev/bin/coney")
 _PROTOCOL_HEADER = b"AMQP\x00\x00\x09\x01"
+# The AMQP port answers a moment before the HTTP API and the local socket do. This line follows all three.
+_STARTED = "Server startup complete"
 # "key = value" for every broker that is started.
 SETTINGS: list[str] = []
 
@@ -27,7 +29,7 @@ class BrokerFailed(Exception):
 
 
 def binary():
-    """Path of the broker to check: $CONEY_BINARY, else the release build, else the dev build."""
+    """Path of the broker to check: $CONEY_BINARY, else the first that is built of release, gate and dev."""
     if os.environ.get("CONEY_BINARY"):
         return pathlib.Path(os.environ["CONEY_BINARY"])
     for candidate in _CANDIDATES:
@@ -90,8 +92,9 @@ class Broker:
 
     def start(self, patience=30.0):
         try:
+            logged = self.listen()
             self._launch()
-            self._wait_until_it_serves(patience)
+            self._wait_until_it_serves(logged, patience)
         except BaseException:  # an interruption, too
             self.kill()
             raise
@@ -111,9 +114,15 @@ class Broker:
             except OSError as error:
                 raise BrokerFailed(f"{command[0]}: {error}") from error
 
-    def _wait_until_it_serves(self, patience):
+    def listen(self):
+        """Returns a function that gives what the broker has logged since this call."""
+        self.log.touch()
+        begin = self.log.stat().st_size
+        return lambda: self.log.read_bytes()[begin:].decode(errors="replace")
+
+    def _wait_until_it_serves(self, logged, patience):
         deadline = time.monotonic() + patience
-        while not serves(self.port, self.host):
+        while not (_STARTED in logged() and serves(self.port, self.host)):
             if not self.alive() or time.monotonic() > deadline:
                 tail = self.log.read_text(errors="replace")[-2000:]
                 raise BrokerFailed(f"{self.program} does not serve:\n{tail}")

@@ -33,12 +33,6 @@ def until(what, condition):
         time.sleep(0.05)
 
 
-def listen(node):
-    """Function that returns what the node has said in its log since."""
-    begin = node.log.stat().st_size
-    return lambda: node.log.read_bytes()[begin:].decode(errors="replace")
-
-
 def restart(cluster, *numbers):
     """Together: each may need the others."""
     starting = [threading.Thread(target=cluster.restart_node, args=(number,)) for number in numbers]
@@ -142,7 +136,7 @@ def ask(node, method, path, **body):
 def full_disk(cluster, chance):
     """Until the log cannot be written. It makes do with the files that it has unless there are messages that stay."""
     node = cluster.nodes[-1]
-    said, filling = listen(node), small_disk(cluster) / "filling"
+    said, filling = node.listen(), small_disk(cluster) / "filling"
     ask(node, "PUT", "queues/%2F/backlog", durable=True)
     with open(filling, "wb", buffering=0) as file:
         def fails():
@@ -183,7 +177,7 @@ def damage_log(cluster, chance):
     with open(log, "r+b") as file:
         file.seek(at + chance.randrange(size - 16))
         file.write(chance.randbytes(16))
-    said = listen(node)
+    said = node.listen()
     restart(cluster, number)
     until("a word about the damage", lambda: "is damaged; its bytes are in" in said())
     await_copies(cluster)
@@ -221,6 +215,10 @@ def has_network(cluster):
     return cluster.network is not None
 
 
+def has_small_disk(cluster):
+    return small_disk(cluster).is_mount()
+
+
 FAULTS = {
     "kill": Fault(kill, 6),
     "kill two": Fault(kill_two),
@@ -231,5 +229,5 @@ FAULTS = {
     "slow": Fault(slow, 1, has_network),
     "lose disk": Fault(lose_disk),
     "damage log": Fault(damage_log),
-    "full disk": Fault(full_disk, 1, lambda cluster: small_disk(cluster).is_mount()),
+    "full disk": Fault(full_disk, 1, has_small_disk),
 }
