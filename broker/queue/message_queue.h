@@ -79,6 +79,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void credit(const FrontId& front, const CreditRequest& request) override;
 
   // ---- CopiedQueue: message_queue_copy.cc ----
+  const QueueRecord& queue_record() const override { return *record_; }
   void begin_copy(std::string_view image) override;
   QueuePosition lacks_from(std::optional<QueuePosition> next) override;
   void copy(const Payload& messages) override;

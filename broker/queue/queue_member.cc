@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "broker/log/log.h"
 #include "persistence/groups/lost_members.h"
 
 namespace coney {
@@ -224,7 +225,12 @@ void QueueMember::on_time() {
   if (!place_.links || now < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
   raft_->keep_at_most(std::min(RaftOptions().kept, kKeptByAll / place_.links->group_count()));
+  const bool was_quiescent = raft_->rests();
   if (now >= raft_->next_tick()) raft_->tick(now);
+  if (!was_quiescent && raft_->rests()) {
+    log::debug(log::Category::kQueue, "queue '{}' in vhost '{}' is quiescent",
+               queue_.queue_record().name, queue_.queue_record().vhost);
+  }
   if (leads() && now >= members_at_) look_after_members();
   if (copy_ && now >= ask_again_at_) ask_for_copy();
   host_.end_turn_later(id_);

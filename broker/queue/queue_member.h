@@ -15,12 +15,15 @@
 #include "broker/queue/queue_host.h"
 #include "broker/queue/queue_journal.h"
 #include "broker/replication/fronted_group.h"
+#include "persistence/definitions/records.h"
 
 namespace coney {
 
 // A queue whose messages can be copied to another member.
 class CopiedQueue : public FrontedQueue {
  public:
+  // For log lines.
+  virtual const QueueRecord& queue_record() const = 0;
   // Keeps those of its messages that the image says live; the others of these come in parts. Of an
   // empty image: forgets all.
   virtual void begin_copy(std::string_view image) = 0;

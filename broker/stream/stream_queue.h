@@ -67,6 +67,7 @@ class StreamQueue final : public MemberQueue, private StreamSink {
   void settle(const FrontId&, const SettleRequest&) override {}
   void call(const FrontId& front, const CallRequest& request) override;
   void credit(const FrontId& front, const CreditRequest& request) override;
+  const QueueRecord& queue_record() const override { return *record_; }
   void begin_copy(std::string_view image) override;
   QueuePosition lacks_from(std::optional<QueuePosition> next) override {
     return std::max(next.value_or(0), core_.end());

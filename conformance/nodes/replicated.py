@@ -25,6 +25,7 @@ from nodes.scene import (
     coneyctl,
     cut_off,
     halted,
+    refusal,
     run,
     succeeds,
     until,
@@ -62,6 +63,11 @@ def lead(queue, number):
     until(f"node {number} to have everything", has_all)
     coneyctl("transfer_leadership", queue, cluster.name_of(number))
     until(f"node {number} to lead", lambda: leader(queue) == cluster.name_of(number))
+
+
+def unconfirmed(number):
+    rows = json.loads(coneyctl("list_channels", "messages_unconfirmed", "--formatter", "json", number=number))
+    return sum(row["messages_unconfirmed"] for row in rows)
 
 
 def look(queue, number):
@@ -288,14 +294,20 @@ def older_than_mirrors():
 
 @check("a queue that has rested delivers, keeps to a new limit and outlives its leader")
 def has_rested():
+    queues = ("rests.get", "rests.limit", "rests.lost")
+    logged = {}
+    coneyctl("set_log_level", "debug")    # Asking a queue would wake it, so the test reads its leader's log.
     with channel_at(1) as channel:
         channel.confirm_delivery()
-        for queue in ("rests.get", "rests.limit", "rests.lost"):
+        for queue in queues:
             with channel_at(0) as home:
                 home.queue_declare(queue, durable=True, arguments=QUORUM)
             for body in (b"1", b"2"):
+                logged[queue] = cluster.nodes[0].listen()
                 channel.basic_publish("", queue, body)
-        time.sleep(3)    # nothing shows the rest: to ask ends it
+        until("the queues to be quiescent",
+              lambda: all(f"queue '{queue}' in vhost '/' is quiescent" in logged[queue]() for queue in queues))
+        coneyctl("set_log_level", "info")
         expect(channel.basic_get("rests.get", auto_ack=True)[2], b"1")
         coneyctl("set_policy", "rests", "^rests.limit", '{"max-length": 1}')
         until("the limit", lambda: "rests.limit\t1" in coneyctl("list_queues"))
@@ -378,7 +390,8 @@ def waits_for_majority():
     with channel_at(0) as channel:
         for queue in ("waits", "commits"):
             channel.queue_declare(queue, durable=True, arguments=QUORUM)
-    answers, commits = [], []
+        channel.queue_declare("unreplicated", durable=True)
+    answers, commits, committing = [], [], threading.Event()
 
     def publish():
         with channel_at(0) as channel:
@@ -392,6 +405,7 @@ def waits_for_majority():
             channel.tx_select()
             for number in range(3):
                 channel.basic_publish("", "commits", b"%d" % number, PERSISTENT)
+            committing.set()
             channel.tx_commit()
             commits.append("answered")
 
@@ -399,7 +413,13 @@ def waits_for_majority():
     with without(1, 2):
         for publisher in publishers:
             publisher.start()
-        time.sleep(2)
+        until("both requests to reach the node", lambda: answers or (committing.is_set() and unconfirmed(0)))
+        # The node has had every chance to answer when it has stored and confirmed a later message, and has given up
+        # another request for lack of a majority.
+        with channel_at(0) as channel:
+            channel.confirm_delivery()
+            channel.basic_publish("", "unreplicated", b"later", PERSISTENT, mandatory=True)
+            expect(refusal(lambda: channel.queue_declare("refused", durable=True))[0], 541)
         expect((answers, commits), ([], []))
     for publisher in publishers:
         publisher.join(PATIENCE)
@@ -408,6 +428,7 @@ def waits_for_majority():
         for queue in ("waits", "commits"):
             expect([channel.basic_get(queue, auto_ack=True)[2] for _ in range(4)], [b"0", b"1", b"2", None])
             channel.queue_delete(queue)
+        channel.queue_delete("unreplicated")
 
 
 @check("nothing that was confirmed is lost, and nothing comes again unsaid, whichever node ends in whatever way")

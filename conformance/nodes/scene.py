@@ -1,6 +1,7 @@
 """Three nodes, their clients, and the ways in which a node ends."""
 
 import contextlib
+import json
 import pathlib
 import signal
 import subprocess
@@ -17,6 +18,7 @@ from conformance.cluster import SIZE, Cluster
 from conformance.network import Network
 
 PATIENCE = 20.0
+EVERY_NODE = frozenset(range(SIZE))
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
 cluster = Cluster(network=Network.make(SIZE))
 
@@ -79,13 +81,26 @@ def coneyctl(*words, number=0):
                           text=True).stdout
 
 
+def running_nodes(number):
+    """The numbers of the nodes that this node has a link to, and its own."""
+    names = json.loads(coneyctl("cluster_status", "--formatter", "json", number=number))["running_nodes"]
+    return {other for other in range(SIZE) if cluster.name_of(other) in names}
+
+
+def await_view(nodes):
+    """Waits until each of these nodes has links to the others of them, and to no further node."""
+    until(f"the nodes {sorted(nodes)} to be among themselves",
+          lambda: all(running_nodes(number) == nodes for number in nodes), pause=0.1)
+
+
 @contextlib.contextmanager
 def halted(number):
-    """Long enough for the others to give it up."""
+    """The body runs once the other nodes have given it up."""
+    await_view(EVERY_NODE)
     process = cluster.nodes[number].process
     process.send_signal(signal.SIGSTOP)
     try:
-        time.sleep(4)
+        await_view(EVERY_NODE - {number})
         yield
     finally:
         process.send_signal(signal.SIGCONT)
@@ -93,12 +108,14 @@ def halted(number):
 
 @contextlib.contextmanager
 def cut_off(number):
-    """From both others, which give it up; its clients do not notice."""
+    """From both others; its clients do not notice. The body runs once both sides have given each other up."""
+    await_view(EVERY_NODE)
     ways = [pair for other in range(SIZE) if other != number for pair in ((number, other), (other, number))]
     for way in ways:
         cluster.network.cut(*way)
     try:
-        time.sleep(4)
+        await_view(EVERY_NODE - {number})
+        await_view({number})
         yield
     finally:
         for way in ways:

@@ -8,7 +8,6 @@ import random
 import subprocess
 import sys
 import threading
-import time
 
 import pika
 
@@ -159,8 +158,9 @@ def starts():
         channel.queue_declare("starts", durable=True, arguments=STREAM)
         for number in range(20):
             if number == 10:
-                time.sleep(2.1)  # timestamps count seconds
-                half = datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=1)
+                # Timestamps count whole seconds, so the second half begins with the next second.
+                half = datetime.datetime.now(datetime.UTC).replace(microsecond=0) + datetime.timedelta(seconds=1)
+                until("the next second", lambda half=half: datetime.datetime.now(datetime.UTC) >= half)
             headers = {"x-stream-filter-value": "even"} if number % 2 == 0 else {}
             channel.basic_publish("", "starts", b"%d" % number,
                                   pika.BasicProperties(delivery_mode=2, headers=headers))
