@@ -9,6 +9,7 @@ import time
 from .broker import ROOT, Broker, BrokerFailed
 from .outages import during_outages
 from .tap import Check, Parser
+from .unpacked import UnpackFailed
 
 HERE = ROOT / "conformance"
 CACHE = ROOT / "build" / "conformance"
@@ -58,6 +59,8 @@ def install(suite):
     """Puts the client's library into the cache unless it is there. InstallFailed with the output."""
     if missing := suite.missing_packages():
         raise InstallFailed(f"Debian packages are missing: {' '.join(missing)}")
+    for server in suite.servers:
+        server.root()
     mark, due = cache_of(suite) / "installed", _fingerprint(suite)
     if mark.exists() and mark.read_text() == due:
         return
@@ -129,7 +132,7 @@ def run(suite, uri=None, kind=Broker, kills=0, management=None):
     """
     try:
         install(suite)
-    except InstallFailed as error:
+    except (InstallFailed, UnpackFailed) as error:
         yield Check("the client installs", "failed", str(error))
         return
     if uri or suite.own_brokers:

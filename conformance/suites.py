@@ -9,6 +9,8 @@ import dataclasses
 import os
 import shutil
 
+from .unpacked import PROMETHEUS, RABBITMQ
+
 
 @dataclasses.dataclass(frozen=True)
 class Suite:
@@ -18,6 +20,7 @@ class Suite:
     install: tuple = ()
     pins: tuple = ()             # files whose change asks for a new install
     needs: tuple = ()            # programs or paths, with the Debian package that has them: "mvn:maven"
+    servers: tuple = ()          # what it needs of unpacked.py
     environment: tuple = ()      # (name, value) pairs
     patience: int = 400          # seconds for one check command
     own_brokers: bool = False    # its checks start brokers themselves, with no AMQP_URL
@@ -46,21 +49,21 @@ SUITES = (
     Suite("coneyctl", "the command line tool over the local socket", (("python3", "check.py"),),
           own_brokers=True),
     Suite("rabbitmqadmin", "RabbitMQ's rabbitmqadmin against the HTTP API", (("python3", "check.py"),),
-          needs=("rabbitmqadmin:rabbitmq-server",), own_brokers=True),
+          servers=(RABBITMQ,), own_brokers=True),
     Suite("rabbitmq", "definitions from a RabbitMQ to us and back", (("python3", "check.py"),),
-          needs=("rabbitmq-server:rabbitmq-server",), own_brokers=True),
+          needs=("ps:procps",), servers=(RABBITMQ,), own_brokers=True),
     Suite("prometheus", "a Prometheus server that scrapes us", (("python3", "check.py"),),
-          needs=("prometheus:prometheus",), own_brokers=True),
+          servers=(PROMETHEUS,), own_brokers=True),
     Suite("pika", "Python: pika", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
           ("requirements.txt",), ("python3:python3-venv",)),
     Suite("nodes", "several nodes that are one broker, while some are killed or cut off, come and go",
           ((*PYTHON, "check.py"), (*PYTHON, "replicated.py"), (*PYTHON, "streams.py"),
            (*PYTHON, "membership.py"), (*PYTHON, "operating.py"), (*PYTHON, "upgrade.py"),
            (*PYTHON, "released.py"), (*PYTHON, "seen.py"), (*PYTHON, "crowd.py"), (*PYTHON, "kills.py")),
-          INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), own_brokers=True),
+          INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv", "ip:iproute2"), own_brokers=True),
     Suite("plugins", "delayed messages, history, deduplication, events, shovels and federation",
           (("python3", "check.py", "delayed", "remembering", "events"), ("python3", "check.py", "shovels", "federation")),
-          needs=("rabbitmq-server:rabbitmq-server",), own_brokers=True),
+          needs=("ps:procps",), servers=(RABBITMQ,), own_brokers=True),
     Suite("go", "Go: streadway/amqp and amqp091-go", (("{cache}/bin/check",),),
           (("go", "build", "-o", "{cache}/bin/", "./..."),),
           ("go.mod", "go.sum", "."), ("go:golang-go",), _GO),

@@ -14,6 +14,7 @@ import checks
 from checks import check, expect
 from conformance.broker import free_port
 from conformance.node import Node, becomes_true
+from conformance.unpacked import PROMETHEUS
 
 JOBS = {
     "aggregated": ("/metrics", {}),
@@ -42,7 +43,7 @@ class Prometheus:
                 for name, (path, params) in JOBS.items()]}))
         self._log = open(folder / "log", "wb")
         self._process = subprocess.Popen(
-            ["prometheus", f"--config.file={folder / 'prometheus.yml'}",
+            [PROMETHEUS.program("prometheus"), f"--config.file={folder / 'prometheus.yml'}",
              f"--storage.tsdb.path={folder / 'db'}", f"--web.listen-address=127.0.0.1:{self.port}"],
             stdout=self._log, stderr=self._log)
 
@@ -101,7 +102,7 @@ def linted():
                      "/metrics/detailed?family=queue_coarse_metrics&family=node_metrics"):
             with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=10) as got:
                 text = got.read().decode()
-            done = subprocess.run(["promtool", "check", "metrics"], input=text, text=True,
+            done = subprocess.run([PROMETHEUS.program("promtool"), "check", "metrics"], input=text, text=True,
                                   capture_output=True, check=False)
             said = (done.stdout + done.stderr).splitlines()
             expect((path, [line for line in said if line not in NAMES]), (path, []))

@@ -10,13 +10,7 @@ import tempfile
 from conformance.broker import free_port, serves
 from conformance.node import becomes_true
 from conformance.replay import management
-
-_INSTALLED = "/usr/lib/rabbitmq/lib"
-
-
-def program():
-    """The server's own script: the one in /usr/sbin insists on the system's user and directories."""
-    return sorted(pathlib.Path(_INSTALLED).glob("rabbitmq_server-*/sbin/rabbitmq-server"))[-1]
+from conformance.unpacked import erlang_environment, rabbitmq_server
 
 
 class RabbitMQ:
@@ -32,7 +26,8 @@ class RabbitMQ:
         (folder / "enabled_plugins").write_text(
             f"[{','.join(['rabbitmq_management', 'rabbitmq_consistent_hash_exchange', *plugins])}].\n")
         self._environment = {
-            **os.environ, "HOME": str(folder), "RABBITMQ_NODENAME": f"exchange{self.port}@localhost",
+            **os.environ, **erlang_environment(),
+            "HOME": str(folder), "RABBITMQ_NODENAME": f"exchange{self.port}@localhost",
             "RABBITMQ_CONFIG_FILE": str(folder / "rabbitmq"),
             "RABBITMQ_MNESIA_BASE": str(folder / "mnesia"), "RABBITMQ_LOG_BASE": str(folder / "log"),
             "RABBITMQ_ENABLED_PLUGINS_FILE": str(folder / "enabled_plugins"),
@@ -43,7 +38,7 @@ class RabbitMQ:
         self._process = None
 
     def __enter__(self):
-        self._process = subprocess.Popen([program()], env=self._environment, stdin=subprocess.DEVNULL,
+        self._process = subprocess.Popen([rabbitmq_server()], env=self._environment, stdin=subprocess.DEVNULL,
                                          stdout=self._output, stderr=self._output,
                                          start_new_session=True)
         try:

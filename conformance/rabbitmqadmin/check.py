@@ -12,11 +12,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 import checks
 from checks import check, expect
 from conformance.node import Node
+from conformance.unpacked import RABBITMQ
 
 
 class Admin:
     def __init__(self, node):
-        self._command = ["rabbitmqadmin", "--host", "127.0.0.1", "--port", str(node.management_port)]
+        self._command = [sys.executable, RABBITMQ.program("rabbitmqadmin"),
+                         "--host", "127.0.0.1", "--port", str(node.management_port)]
 
     def run(self, *words, given=None):
         return subprocess.run([*self._command, *words], input=given, text=True, timeout=60,

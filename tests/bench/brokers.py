@@ -14,8 +14,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.append(str(ROOT))
 
 from conformance.broker import free_port
-
-RABBITMQ = pathlib.Path("/usr/lib/rabbitmq/bin/rabbitmq-server")
+from conformance.unpacked import RABBITMQ, erlang_environment, rabbitmq_server
 
 
 class BrokerFailed(Exception):
@@ -128,21 +127,20 @@ class RabbitMQ(Broker):
         for folder in ("home", "mnesia", "log"):
             (self.directory / folder).mkdir()
         environment = dict(
-            os.environ, HOME=str(self.directory / "home"),
+            os.environ, **erlang_environment(), HOME=str(self.directory / "home"),
             RABBITMQ_NODENAME=f"coney-bench-{self.port}@localhost",
             RABBITMQ_NODE_IP_ADDRESS="127.0.0.1", RABBITMQ_NODE_PORT=str(self.port),
             RABBITMQ_DIST_PORT=str(free_port()), ERL_EPMD_PORT=str(self.epmd_port),
-            ERL_EPMD_ADDRESS="127.0.0.1",
             RABBITMQ_MNESIA_BASE=str(self.directory / "mnesia"),
             RABBITMQ_LOG_BASE=str(self.directory / "log"),
             RABBITMQ_PID_FILE=str(self.directory / "pid"),
             RABBITMQ_CONFIG_FILE=str(self.directory / "none"),
             RABBITMQ_CONF_ENV_FILE=str(self.directory / "none-env"),
             RABBITMQ_ENABLED_PLUGINS_FILE=str(self.directory / "plugins"))
-        self.launch([RABBITMQ], environment)
+        self.launch([rabbitmq_server()], environment)
         self.pid = int((self.directory / "pid").read_text())
 
     def stop(self):
         super().stop()
-        subprocess.run(["epmd", "-port", str(self.epmd_port), "-kill"], check=False,
+        subprocess.run([RABBITMQ.program("epmd"), "-port", str(self.epmd_port), "-kill"], check=False,
                        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

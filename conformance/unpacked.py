@@ -1,0 +1,84 @@
+"""Debian's servers, unpacked below build/ instead of installed.
+
+Installing them would enable and start system services, and RabbitMQ's would take port 5672. Unpacking needs no root and
+runs none of the packages' scripts.
+"""
+
+import dataclasses
+import os
+import pathlib
+import shutil
+import subprocess
+from collections.abc import Callable
+
+from .broker import ROOT
+
+_FOLDER = ROOT / "build" / "packages"
+
+
+class UnpackFailed(Exception):
+    """The text has the command that failed and its output."""
+
+
+def _run(*words: str | pathlib.Path, cwd: pathlib.Path) -> None:
+    done = subprocess.run(words, cwd=cwd, check=False, capture_output=True, text=True)
+    if done.returncode != 0:
+        raise UnpackFailed(f"{' '.join(map(str, words))}:\n{done.stdout}{done.stderr}")
+
+
+def _download(packages: tuple[str, ...], folder: pathlib.Path) -> None:
+    """Uses package lists of its own, because those of the system may be missing or out of date."""
+    (folder / "lists" / "partial").mkdir(parents=True)
+    apt = ("apt-get", "-qq", "-o", "Acquire::Retries=3", "-o", f"Dir::State::lists={folder / 'lists'}",
+           "-o", f"Dir::Cache={folder}")
+    _run(*apt, "update", cwd=folder)
+    _run(*apt, "download", *packages, cwd=folder)
+
+
+@dataclasses.dataclass(frozen=True)
+class Server:
+    name: str
+    packages: tuple[str, ...]
+    relocate: Callable[[pathlib.Path], None] | None = None  # adapts the unpacked files to their place
+
+    def root(self) -> pathlib.Path:
+        """The folder that stands for / in the packages' paths. The first call downloads, or raises UnpackFailed."""
+        root = _FOLDER / self.name
+        if not root.is_dir():
+            work = _FOLDER / f"{self.name}.download"
+            shutil.rmtree(work, ignore_errors=True)
+            _download(self.packages, work)
+            for package in work.glob("*.deb"):
+                _run("dpkg-deb", "--extract", package, "root", cwd=work)
+            if self.relocate:
+                self.relocate(work / "root")
+            (work / "root").rename(root)
+            shutil.rmtree(work)
+        return root
+
+    def program(self, name: str) -> pathlib.Path:
+        return self.root() / "usr" / "bin" / name
+
+
+def _relocate_erlang(root: pathlib.Path) -> None:
+    """Debian's `erl` script names /usr/lib/erlang even where it means ERL_ROOTDIR."""
+    script = root / "usr" / "lib" / "erlang" / "bin" / "erl"
+    script.write_text(script.read_text().replace("ROOTDIR=/usr/lib/erlang", 'ROOTDIR="$ERL_ROOTDIR"'))
+
+
+_ERLANG = ("base", "asn1", "crypto", "eldap", "ftp", "inets", "mnesia", "os-mon", "parsetools", "public-key",
+           "runtime-tools", "snmp", "ssl", "syntax-tools", "tftp", "tools", "xmerl")
+RABBITMQ = Server("rabbitmq", ("rabbitmq-server", *(f"erlang-{part}" for part in _ERLANG)), _relocate_erlang)
+PROMETHEUS = Server("prometheus", ("prometheus",))
+
+
+def rabbitmq_server() -> pathlib.Path:
+    """The server's own script. Debian's wrapper in /usr/sbin insists on the system's user and directories."""
+    return next(RABBITMQ.root().glob("usr/lib/rabbitmq/lib/rabbitmq_server-*/sbin/rabbitmq-server"))
+
+
+def erlang_environment() -> dict[str, str]:
+    """The variables that make `erl` and `epmd` the unpacked ones, with epmd on the loopback address."""
+    erlang = RABBITMQ.root() / "usr" / "lib" / "erlang"
+    return {"ERL_ROOTDIR": str(erlang), "ERL_EPMD_ADDRESS": "127.0.0.1",
+            "PATH": f"{RABBITMQ.root() / 'usr' / 'bin'}{os.pathsep}{os.environ['PATH']}"}
