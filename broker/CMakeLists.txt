@@ -8,6 +8,6 @@ target_compile_definitions(coney_broker PUBLIC SPDLOG_FMT_EXTERNAL)
 target_precompile_headers(coney_broker PRIVATE <broker/precompiled.h>)
 # What a quarter of the files includes: all of them are compiled sooner, and each anew after a change
 # there. So not where changes are tried.
-if(CONEY_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Release")
+if(CONEY_BATCHES)
   target_precompile_headers(coney_broker PRIVATE <amqp/methods.h> <broker/shard/mail.h>)
 endif()

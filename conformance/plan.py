@@ -33,6 +33,16 @@ class Plan:
         if "wire" in self.names:
             self.names |= {"rules", "replay"}
 
+    def libraries(self):
+        chosen = self.chosen
+        return [each for each in LIBRARIES if (each.language.is_quick or not chosen.quick)
+                and each.name in (chosen.client or [each.name])]
+
+    def missing_packages(self):
+        suites = [suite for suite in SUITES if suite.name in self.names]
+        suites += [library.language for library in self.libraries() if "clients" in self.names]
+        return {package for suite in suites for package in suite.missing_packages()}
+
     def of_any_broker(self, target):
         board, chosen = self.board, self.chosen
         print(f"== {target.title}", flush=True)
@@ -41,9 +51,7 @@ class Plan:
             board.add(target, row, check)
         if "replay" in self.names and target.own:
             self.replay(target)
-        libraries = [each for each in LIBRARIES if (each.language.is_quick or not chosen.quick)
-                     and each.name in (chosen.client or [each.name])]
-        for row, check in trial.run(libraries, target, board.versions, kills) if "clients" in self.names else ():
+        for row, check in trial.run(self.libraries(), target, board.versions, kills) if "clients" in self.names else ():
             board.add(target, row, check)
         for suite in SUITES:
             # Those of the HTTP API change users and vhosts: not at somebody's own broker, unless they are named.

@@ -14,8 +14,15 @@ std::string coney::test::source_path(std::string_view path) {
 add_library(coney_source_path STATIC ${PROJECT_BINARY_DIR}/tests/source_path.cc)
 target_link_libraries(coney_source_path PRIVATE coney_options)
 
+# PARTS splits the cases of a program into so many processes, which ctest spreads over the processors.
 function(coney_tests name)
-  cmake_parse_arguments(arg "" "PARTS" "SOURCES;LIBRARIES;PRECOMPILED" ${ARGN})
+  cmake_parse_arguments(arg "" "PARTS;LABEL" "SOURCES;LIBRARIES;PRECOMPILED" ${ARGN})
+  if(NOT arg_PARTS)
+    set(arg_PARTS 1)
+  endif()
+  if(NOT arg_LABEL)
+    set(arg_LABEL unit)
+  endif()
   if(arg_SOURCES)
     add_executable(${name} ${arg_SOURCES})
     coney_in_batches(${name} ALONE queue_core_model_test.cc queue_limits_model_test.cc queue_pages_model_test.cc
@@ -25,15 +32,10 @@ function(coney_tests name)
     target_precompile_headers(${name} PRIVATE <tests/precompiled.h> ${arg_PRECOMPILED})
     coney_compiled_plainly(${name})
     add_dependencies(unit_and_integration_tests ${name})
-    if(NOT arg_PARTS)
-      add_test(NAME ${name} COMMAND ${name})
-      set_tests_properties(${name} PROPERTIES LABELS unit)
-      return()
-    endif()
-    foreach(part RANGE 1 ${arg_PARTS})  # that run at the same time
+    foreach(part RANGE 1 ${arg_PARTS})
       math(EXPR index "${part} - 1")
       add_test(NAME ${name}_${part} COMMAND ${name})
-      set_tests_properties(${name}_${part} PROPERTIES LABELS integration
+      set_tests_properties(${name}_${part} PROPERTIES LABELS ${arg_LABEL} TIMEOUT 1200
         ENVIRONMENT "GTEST_TOTAL_SHARDS=${arg_PARTS};GTEST_SHARD_INDEX=${index}")
     endforeach()
   endif()
@@ -52,7 +54,7 @@ foreach(library amqp persistence broker bench)
   if(library STREQUAL bench)  # its TLS needs certificates
     list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/test_certificates.cc)
   endif()
-  coney_tests(coney_${library}_tests SOURCES ${sources} LIBRARIES coney_${library})
+  coney_tests(coney_${library}_tests SOURCES ${sources} LIBRARIES coney_${library} PARTS 4)
 endforeach()
 
 # The same with another node that is quicker again and again; with a disk of its own it would have to
@@ -64,7 +66,7 @@ foreach(seed 1 2 3)
 endforeach()
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS unit/mgmt-ui/*.cc)
-coney_tests(coney_management_tests SOURCES ${sources} LIBRARIES coney_management coney_cli
+coney_tests(coney_management_tests SOURCES ${sources} LIBRARIES coney_management coney_cli PARTS 4
   PRECOMPILED <tests/unit/mgmt-ui/api/api_fixture.h>)
 
 # A broker with clients on its sockets.
@@ -74,18 +76,8 @@ foreach(name loopback test_certificates tls_peer)
   list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/${name}.cc)
 endforeach()
 coney_tests(coney_integration_tests SOURCES ${sources} LIBRARIES coney_broker PARTS 6
+  LABEL integration
   PRECOMPILED <tests/integration/broker.h> <tests/integration/client.h>)
-
-# The dashboard: its types, and its pages in a browser with a broker behind them.
-find_program(NPM npm)
-if(NPM AND TARGET coney)
-  foreach(script check test)
-    add_test(NAME dashboard-${script} COMMAND ${NPM} run --silent ${script}
-             WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/mgmt-ui/web)
-    set_tests_properties(dashboard-${script} PROPERTIES
-      LABELS web TIMEOUT 900 ENVIRONMENT CONEY=${PROJECT_BINARY_DIR}/bin/coney)
-  endforeach()
-endif()
 
 # The include graph, and that the check finds fault with a tree that is wrong in each way it knows.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
@@ -101,6 +93,9 @@ foreach(fault "upward.h:3: amqp may not include persistence" "absent.h is not a 
   add_test(NAME ${name} COMMAND ${check_layers} ${CMAKE_CURRENT_SOURCE_DIR}/layers/wrong)
   set_tests_properties(${name} PROPERTIES LABELS sources PASS_REGULAR_EXPRESSION ${fault})
 endforeach()
+
+add_test(NAME phase_runner COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/runner/runner_test.py)
+set_tests_properties(phase_runner PROPERTIES LABELS sources)
 
 add_subdirectory(bench)
 add_subdirectory(crash)

@@ -12,6 +12,7 @@ Prints how long a queue has confirmed nothing, for each kind. When something is 
 
 import argparse
 import collections
+import contextlib
 import pathlib
 import random
 import re
@@ -22,9 +23,10 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import BrokerFailed, binary
+from conformance.checks import SEED
 from conformance.cluster import SIZE, Cluster
 from conformance.network import Network
-from conformance.nodes.faults import FAULTS, QUEUES, disk_for
+from conformance.nodes.faults import FAULTS, QUEUES, disk_for, has_network, has_small_disk
 
 # What a node has to say of the faults of its disk.
 EXPECTED = re.compile(r"<storage>.*?(is damaged; its bytes are in|"
@@ -132,7 +134,7 @@ def arguments():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--faults", type=int, default=0, help="at least so many; 0: one of each kind")
     parser.add_argument("--messages", type=int, default=0, help="at least so many are confirmed")
-    parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
+    parser.add_argument("--seed", type=int, default=SEED, help="CONEY_SEED or 1 without it")
     parser.add_argument("--rate", type=int, default=20_000, help="messages/s at most")
     parser.add_argument("--only", action="append", choices=FAULTS, help="this kind; repeatable")
     parser.add_argument("--verbose", action="store_true", help="a line for each fault")
@@ -179,10 +181,12 @@ def judge(cluster, chosen):
 def main():
     chosen = arguments()
     say(f"seed {chosen.seed}")
+    needs = {FAULTS[kind].possible for kind in chosen.only or FAULTS}
+    network = Network.make(SIZE) if has_network in needs else None
     # The alarm would block the publishers before the disk is full.
-    cluster = Cluster(settings=["disk_free_limit.absolute = 0"], network=Network.make(SIZE))
+    cluster = Cluster(settings=["disk_free_limit.absolute = 0"], network=network)
     try:
-        with disk_for(cluster):
+        with disk_for(cluster) if has_small_disk in needs else contextlib.nullcontext():
             complaints = judge(cluster, chosen)
     finally:
         cluster.kill()

@@ -11,15 +11,15 @@ target_precompile_headers(coney_crash PRIVATE <tests/bench/precompiled.h>)
 add_executable(coney-crash main.cc)
 target_link_libraries(coney-crash PRIVATE coney_crash CLI11::CLI11)
 
-add_test(NAME crash COMMAND coney-crash --coney $<TARGET_FILE:coney> --rounds 10)
-set_tests_properties(crash PROPERTIES LABELS crash TIMEOUT 300)
+# Adds a test of a few rounds with the label `crash`, and one of more with the label `crash-long`.
+function(coney_crash_test name few more)
+  add_test(NAME ${name} COMMAND coney-crash ${ARGN} --rounds ${few})
+  add_test(NAME ${name}_long COMMAND coney-crash ${ARGN} --rounds ${more})
+  set_tests_properties(${name} PROPERTIES LABELS crash TIMEOUT 300)
+  set_tests_properties(${name}_long PROPERTIES LABELS crash-long TIMEOUT 300)
+endfunction()
 
-add_test(NAME crash_moves COMMAND coney-crash --moves --coney $<TARGET_FILE:coney> --rounds 6)
-set_tests_properties(crash_moves PROPERTIES LABELS crash TIMEOUT 300)
-
-add_test(NAME power_loss COMMAND coney-crash --power-loss --rounds 20)
-set_tests_properties(power_loss PROPERTIES LABELS crash TIMEOUT 300)
-
-add_test(NAME power_loss_replicated
-  COMMAND coney-crash --power-loss --quorum --set cluster.replicated_queues=true --rounds 15)
-set_tests_properties(power_loss_replicated PROPERTIES LABELS crash TIMEOUT 300)
+coney_crash_test(crash 4 10 --coney $<TARGET_FILE:coney>)
+coney_crash_test(crash_moves 2 6 --moves --coney $<TARGET_FILE:coney>)
+coney_crash_test(power_loss 5 20 --power-loss)
+coney_crash_test(power_loss_replicated 5 15 --power-loss --quorum --set cluster.replicated_queues=true)

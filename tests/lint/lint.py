@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Lints the files that came after these checks: C++ by clang-tidy, Python by ruff, the dashboard's and
-JavaScript by eslint. Types are checked on source whatever its age; tsc does so for the dashboard.
+JavaScript by eslint. Types are checked on source whatever its age, by mypy and tsc.
 
-usage: lint.py BUILD_DIR          a build by clang, whose flags clang-tidy takes; ruff and mypy go to its lint/
 Prints what it finds and exits with 1 when there is something.
 """
+import argparse
 import collections
 import concurrent.futures
+import hashlib
+import itertools
 import json
 import os
 import pathlib
@@ -18,6 +20,9 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 HERE = pathlib.Path(__file__).resolve().parent
 FIRST = "c934a95"  # what this commit has is as it is: it gets no change for a lint's sake
+WEB = "mgmt-ui/web/"
+# An empty file for each content that clang-tidy has passed. Like the compiler cache, it serves every checkout.
+PASSED = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "coney" / "tidy"
 
 
 def lines(*command: str) -> list[str]:
@@ -28,6 +33,10 @@ def new_files() -> list[str]:
     added = lines("git", "diff", "--name-only", "--diff-filter=A", "--find-renames", FIRST)
     added += lines("git", "ls-files", "--others", "--exclude-standard")
     return sorted({name for name in added if (ROOT / name).is_file()})
+
+
+def changed_since(commit: str) -> set[str]:
+    return {*lines("git", "diff", "--name-only", commit), *lines("git", "ls-files", "--others", "--exclude-standard")}
 
 
 def ends(names: list[str], *suffixes: str) -> list[str]:
@@ -50,6 +59,15 @@ def python_tools(cache: pathlib.Path) -> pathlib.Path:
     return cache / "bin"
 
 
+def for_clang(command: str) -> list[str]:
+    """The flags of a compiler's command. Clang cannot read GCC's precompiled header, so it gets the header's text."""
+    words = shlex.split(command)
+    flags = ["-Wno-unknown-warning-option"]
+    for before, word in itertools.pairwise(words[:words.index("-o")]):
+        flags += ["-Xclang", word] if "-include" in (before, word) else [word]
+    return flags
+
+
 def folder_flags(build: pathlib.Path) -> dict[str, list[str]]:
     """How the sources of a folder are compiled: those of one folder share a target, and so their flags."""
     flags = {}
@@ -57,8 +75,7 @@ def folder_flags(build: pathlib.Path) -> dict[str, list[str]]:
         path = pathlib.Path(entry["file"])
         if path.suffix != ".cc":
             continue
-        words = shlex.split(entry["command"])
-        words = words[next(i for i, word in enumerate(words) if "clang++" in word) + 1:words.index("-o")]
+        words = for_clang(entry["command"])
         names = re.findall(r'^#include "(.+\.cc)"$', path.read_text(), re.MULTILINE) or [str(path.relative_to(ROOT))]
         for name in names:
             flags[str(pathlib.Path(name).parent)] = words
@@ -87,13 +104,13 @@ def units(folders: list[list[str]], flags: tuple[str, ...], build: pathlib.Path)
 
 def tidy(names: list[str], build: pathlib.Path) -> bool:
     """The new files of a target together, since most of the time goes into the libraries' headers."""
-    sources = ends(names, ".cc")
+    sources = ends(names, ".cc", ".h")
     targets = collections.defaultdict(list)
     # A folder without flags has a program that this build has not, such as a fuzzer.
     for folder, flags in sorted(folder_flags(build).items()):
         if own := [name for name in sources if os.path.dirname(name) == folder]:
             targets[tuple(flags)].append(own)
-    only = "(" + "|".join(re.escape(name) for name in ends(names, ".cc", ".h")) + ")$"
+    only = "(" + "|".join(re.escape(name) for name in sources) + ")$"
 
     def check(flags: tuple[str, ...]) -> list[bool]:
         return [passes("clang-tidy-14", "--quiet", f"--config-file={ROOT / '.clang-tidy'}", f"--header-filter={only}",
@@ -103,23 +120,61 @@ def tidy(names: list[str], build: pathlib.Path) -> bool:
         return all(map(all, list(pool.map(check, targets))))
 
 
-def main() -> int:
-    build = pathlib.Path(sys.argv[1]).resolve()
-    names = new_files()
-    bin_folder = python_tools(build / "lint")
+def tidy_unless_passed(names: list[str], build: pathlib.Path) -> bool:
+    """Leaves out the files that have passed with the same content and the same checks."""
+    checks = (ROOT / ".clang-tidy").read_bytes()
+    marks = {name: PASSED / hashlib.sha256(checks + name.encode() + (ROOT / name).read_bytes()).hexdigest()
+             for name in ends(names, ".cc", ".h")}
+    if not tidy([name for name, mark in marks.items() if not mark.exists()], build):
+        return False
+    PASSED.mkdir(parents=True, exist_ok=True)
+    for mark in marks.values():
+        mark.touch()
+    return True
+
+
+def lint_scripts(names: list[str], tools: pathlib.Path) -> bool:
     clean = True
     if python := ends(names, ".py"):
-        clean &= passes(bin_folder / "ruff", "check", "--quiet", "--config", HERE / "ruff.toml", *python)
-    source = [name for name in lines("git", "ls-files", "*.py") if not name.endswith(("_test.py", "check.py"))]
-    clean &= passes(bin_folder / "mypy", "--config-file", HERE / "mypy.ini", *source)
-    web = "mgmt-ui/web/"
-    if script := [name.removeprefix(web) for name in ends(names, ".ts", ".tsx", ".js", ".mjs")
-                  if name.startswith(web)]:
-        clean &= passes("npm", "run", "--silent", "lint", "--", *script, cwd=ROOT / web)
-    if script := [name for name in ends(names, ".js", ".mjs") if not name.startswith(web)]:
-        clean &= passes(ROOT / web / "node_modules/.bin/eslint", "--config", web + "eslint.config.js", *script)
-    clean &= tidy(names, build)
-    print(f"{len(names)} new files, " + ("nothing found" if clean else "see above"))
+        clean &= passes(tools / "ruff", "check", "--quiet", "--no-cache", "--config", HERE / "ruff.toml", *python)
+    if script := [name.removeprefix(WEB) for name in ends(names, ".ts", ".tsx", ".js", ".mjs")
+                  if name.startswith(WEB)]:
+        clean &= passes("npm", "run", "--silent", "lint", "--", *script, cwd=ROOT / WEB)
+    if script := [name for name in ends(names, ".js", ".mjs") if not name.startswith(WEB)]:
+        clean &= passes(ROOT / WEB / "node_modules/.bin/eslint", "--config", WEB + "eslint.config.js", *script)
+    return clean
+
+
+def check_types(tools: pathlib.Path) -> bool:
+    source = [name for name in lines("git", "ls-files", "-co", "--exclude-standard", "*.py")
+              if not name.endswith(("_test.py", "check.py"))]
+    python = passes(tools / "mypy", "--config-file", HERE / "mypy.ini", "--cache-dir", tools.parent / "mypy", *source)
+    return passes("npm", "run", "--silent", "check", cwd=ROOT / WEB) and python
+
+
+def arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("build", type=pathlib.Path, metavar="BUILD_DIR",
+                        help="a build by GCC, whose flags clang-tidy takes; ruff and mypy go to its lint/")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--changed-since", metavar="COMMIT",
+                      help="only files that differ from this commit; C++ files only until they have passed once")
+    mode.add_argument("--types", action="store_true", help="checks types instead")
+    return parser.parse_args()
+
+
+def main() -> int:
+    chosen = arguments()
+    build = chosen.build.resolve()
+    tools = python_tools(build / "lint")
+    if chosen.types:
+        return 0 if check_types(tools) else 1
+    names = new_files()
+    if chosen.changed_since:
+        names = sorted(changed_since(chosen.changed_since).intersection(names))
+    clean = lint_scripts(names, tools)
+    clean &= tidy_unless_passed(names, build) if chosen.changed_since else tidy(names, build)
+    print(f"{len(names)} files, " + ("nothing found" if clean else "see above"))
     return 0 if clean else 1
 
 

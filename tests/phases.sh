@@ -1,0 +1,252 @@
+# The phases of `./dev test`. `dev` sources this file and provides `need`, `build` and their like.
+#
+# A phase is a function `phase_NAME` and a row in one of the two tables. It installs and builds what it
+# needs, so it can run alone. Phases run one after the other, so no test shares the processors with
+# a compiler.
+
+gate_phases=(
+  "format          clang-format on all C++ sources"
+  "build           the one build of the gate, with assertions"
+  "lint            clang-tidy, ruff and eslint on changed files"
+  "types           mypy and tsc"
+  "layers          the include graph, and the tests of this runner"
+  "unit            unit and property tests"
+  "integration     brokers and a cluster with clients on their sockets"
+  "simulator       simulated clusters"
+  "crash           a few kills and power losses of one node"
+  "wire            the rules of the protocol, and RabbitMQ's recorded answers"
+  "pika            a real client"
+  "http            the HTTP API against RabbitMQ's recorded answers, and coneyctl"
+  "browser         one test of the dashboard in Chromium"
+  "cluster         three nodes under load that are killed in turn"
+)
+further_phases=(
+  "lint-all        the linters on every file that they apply to"
+  "release         the release build, which must print no warning"
+  "simulator-long  more simulated clusters, and the check that each Raft rule is missed when left out"
+  "crash-long      more kills and power losses"
+  "clients         the wire suite, the HTTP API and all client libraries"
+  "peers           shovels, federation, definitions and random programs with RabbitMQ; Prometheus"
+  "dashboard       every test of the dashboard"
+  "nodes           the multi-node suites"
+  "upgrade         a cluster of the last release is upgraded under load, and taken back"
+  "asan            unit and integration tests under AddressSanitizer and UBSan"
+  "nodes-asan      the multi-node suites under AddressSanitizer and UBSan"
+  "tsan            unit and integration tests under ThreadSanitizer"
+  "nodes-tsan      the multi-node suites under ThreadSanitizer"
+  "fuzz            a minute for each fuzzer"
+)
+last_release=7431a2d  # 0.2.0
+
+source tests/runner/runner.sh
+
+# --- what phases share ---------------------------------------------------------------------------
+
+# use PRESET [TARGET...]: builds the broker and the targets, and makes it the broker of the suites.
+use() {
+  need_to_build "${test_packages[@]}"
+  need_programs "${node_programs[@]}"
+  case $1 in asan-ubsan | tsan) need "${clang_packages[@]}" ;; esac
+  build "$1" coney coneyctl "${@:2}"
+  export CONEY_BINARY=$PWD/build/$1/bin/coney
+}
+
+use_gate() {
+  use gate coney-crash coney-sim unit_and_integration_tests
+}
+
+# ctest_label PRESET LABELS: counts each case of a GoogleTest program, and any other program as one.
+ctest_label() {
+  local result=0
+  ctest --preset "$1" --no-tests=error -L "^($2)\$" || result=$?
+  awk '
+    /^\[  PASSED  \] [0-9]+ test/ { passed += $4; google = 1 }
+    /^\[  FAILED  \] [0-9]+ test/ { failed += $4; counted = 1; google = 1 }
+    /^Test (Passed\.|Pass Reason:)/ { if (!google) ++passed; google = counted = 0 }
+    /^Test (Failed\.|Fail Reason:)/ { if (!counted) ++failed; google = counted = 0 }
+    END { print passed + 0, "passed,", failed + 0, "failed" }' \
+    "build/$1/Testing/Temporary/LastTest.log"
+  return $result
+}
+
+suites() { # suites NAME...
+  need_for_suites "$@"
+  conformance/run "$@"
+}
+
+browser_tests() { # browser_tests FILE...
+  need_programs "${browser_programs[@]}"
+  cd mgmt-ui/web
+  CONEY=$CONEY_BINARY npm run --silent test:files -- "$@"
+}
+
+# sanitized COMMAND...: fails when a sanitizer has reported anything. Reports go to files, because a
+# test need not notice the output or the exit code of a broker that it kills.
+sanitized() {
+  local reports=$PWD/$logs/$phase.reports result=0
+  rm -rf "$reports"
+  mkdir "$reports"
+  local common="log_path=$reports/report:handle_abort=1"
+  export ASAN_OPTIONS=$common UBSAN_OPTIONS=$common:print_stacktrace=1
+  export TSAN_OPTIONS=$common:second_deadlock_stack=1:suppressions=$PWD/tests/tsan.supp
+  "$@" || result=$?
+  rmdir "$reports" 2>/dev/null && return $result
+  head -n 100 "$reports"/*
+  echo "dev: the sanitizer's reports are in $reports"
+  return 1
+}
+
+# --- the gate ------------------------------------------------------------------------------------
+
+phase_format() {
+  format --check
+}
+
+phase_build() {
+  use_gate
+}
+
+phase_lint() {
+  use gate
+  tests/lint/lint.py build/gate --changed-since $last_release
+}
+
+phase_types() {
+  use gate
+  tests/lint/lint.py build/gate --types
+}
+
+phase_layers() {
+  use gate
+  ctest_label gate sources
+}
+
+phase_unit() {
+  use_gate
+  ctest_label gate unit
+}
+
+phase_integration() {
+  use_gate
+  ctest_label gate integration
+}
+
+phase_simulator() {
+  use gate coney-sim
+  simulate gate 400 20
+}
+
+phase_crash() {
+  use gate coney-crash
+  ctest_label gate crash
+}
+
+phase_wire() {
+  use gate
+  suites wire
+}
+
+phase_pika() {
+  use gate
+  suites pika
+}
+
+phase_http() {
+  use gate
+  suites management coneyctl
+}
+
+phase_browser() {
+  use gate
+  browser_tests test/messages.test.mjs
+}
+
+phase_cluster() {
+  use gate coney-crash
+  python3 -B conformance/nodes/kills.py --only kill --faults 3
+}
+
+# simulate PRESET QUEUE_SEEDS METADATA_SEEDS
+simulate() {
+  "build/$1/bin/coney-sim" --from "$CONEY_SEED" --seeds "$2"
+  "build/$1/bin/coney-sim" --from "$CONEY_SEED" --seeds "$3" --metadata
+}
+
+# --- everything else -----------------------------------------------------------------------------
+
+phase_lint-all() {
+  use gate
+  tests/lint/lint.py build/gate
+}
+
+# Starts without objects, because Ninja shows a warning only when it runs the compiler. The compiler
+# cache repeats the warnings of the files that it has.
+phase_release() {
+  [ ! -d build/release ] || find build/release -name '*.o' -delete
+  use release coney-bench coney-crash coney-sim
+  if grep -E 'warning:|CMake Warning' "$logs/$phase.log" >/dev/null; then
+    echo "dev: the release build has printed warnings"
+    return 1
+  fi
+}
+
+phase_simulator-long() {
+  use release coney-sim
+  simulate release 2000 60
+  build/release/bin/coney-sim --rules --seeds 20000
+}
+
+phase_crash-long() {
+  use release coney-crash
+  ctest_label release crash-long
+}
+
+phase_clients() {
+  use release
+  suites wire management coneyctl clients pika go node java celery amqp-tools http-go http-node
+}
+
+phase_peers() {
+  use release
+  need procps
+  suites plugins rabbitmq rabbitmqadmin prometheus
+  suites random --seeds "$CONEY_SEED-$((CONEY_SEED + 99))"
+}
+
+phase_dashboard() {
+  use release
+  browser_tests $(cd mgmt-ui/web && echo test/*.test.mjs)
+}
+
+phase_nodes() {
+  use release coney-crash
+  suites nodes
+}
+
+phase_upgrade() {
+  upgrade $last_release
+}
+
+phase_asan() {
+  use asan-ubsan unit_and_integration_tests
+  sanitized ctest_label asan-ubsan 'unit|integration'
+}
+
+phase_nodes-asan() {
+  use asan-ubsan coney-crash
+  sanitized suites nodes
+}
+
+phase_tsan() {
+  use tsan unit_and_integration_tests
+  sanitized ctest_label tsan 'unit|integration'
+}
+
+phase_nodes-tsan() {
+  use tsan coney-crash
+  sanitized suites nodes
+}
+
+phase_fuzz() {
+  fuzz
+}
