@@ -1,7 +1,9 @@
 """Runs suites: installs the client, starts a broker, runs the checks, stops the broker."""
 
+import contextlib
 import hashlib
 import os
+import signal
 import subprocess
 import threading
 import time
@@ -95,7 +97,7 @@ def start(suite, words, url=None, management=None, has_input=False):
 def _program(suite, words, url, management=None):
     """Checks of one program, as they come."""
     process = start(suite, words, url, management)
-    timer = threading.Timer(suite.patience, kill_group, (process,))
+    timer = threading.Timer(suite.patience, _interrupt_group, (process,))
     parser = Parser()
     try:
         timer.start()
@@ -106,10 +108,19 @@ def _program(suite, words, url, management=None):
         code = process.wait()
     finally:  # also when the run is interrupted
         timer.cancel()
-        kill_group(process)
+        _interrupt_group(process)
     end = parser.end(code)
     if end:
         yield end
+
+
+def _interrupt_group(process):
+    """Gives a program that still runs some seconds to remove its network namespaces, mounts and directories."""
+    if process.poll() is None:
+        process.send_signal(signal.SIGINT)
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(5)
+    kill_group(process)
 
 
 def kill_group(process):
