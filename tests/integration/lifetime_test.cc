@@ -3,8 +3,7 @@
 #include <gtest/gtest.h>
 #include <signal.h>
 
-#include <chrono>
-
+#include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
 #include "tests/unit/persistence/temporary_directory.h"
@@ -12,21 +11,17 @@
 namespace coney::test {
 namespace {
 
-using Clock = std::chrono::steady_clock;
-
 class Lifetime : public testing::Test {
  protected:
-  // Asks again and again, for a minute.
   static bool goes(Client& client, const std::string& queue) {
-    const auto deadline = Clock::now() + std::chrono::seconds(60);
-    while (Clock::now() < deadline) {
+    return becomes_true([&] {
       try {
-        if (!client.queue_exists(queue)) return true;
+        return !client.queue_exists(queue);
       } catch (const ClosedByBroker& closed) {
         if (closed.code != 405) throw;  // still there, and another's
+        return false;
       }
-    }
-    return false;
+    });
   }
 
   TemporaryDirectory directory_;

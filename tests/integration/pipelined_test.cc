@@ -2,8 +2,11 @@
 // order, as one by one.
 
 #include <gtest/gtest.h>
+#include <sqlite3.h>
 
+#include <atomic>
 #include <chrono>
+#include <thread>
 
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
@@ -36,27 +39,41 @@ TEST_F(Pipelined, DeclaresAndBindsAreAnsweredInOrder) {
   for (int n = 0; n != kCount; ++n) EXPECT_EQ(client_.get(name(n), true)->body, name(n));
 }
 
-// One by one each waits for the disk. Other work of the machine may disturb a comparison, not all.
-TEST_F(Pipelined, DeclaresShareTheirCommits) {
-  constexpr int kCount = 500;
-  auto timed = [](auto&& work) {
-    const auto begin = std::chrono::steady_clock::now();
-    work();
-    return std::chrono::steady_clock::now() - begin;
-  };
-  bool shared = false;
-  for (int attempt = 0; attempt != 5 && !shared; ++attempt) {
-    const int first = 2 * kCount * attempt;
-    const auto one_by_one = timed([&] {
-      for (int n = 0; n != kCount; ++n) client_.declare(name(first + n), kDurable);
-    });
-    const auto together = timed([&] {
-      for (int n = kCount; n != 2 * kCount; ++n) client_.send_declare(1, name(first + n), kDurable);
-      for (int n = kCount; n != 2 * kCount; ++n) client_.await_declared(1, name(first + n));
-    });
-    shared = together < one_by_one / 3;
+// Counts the commits of the databases that are opened while it lives. Each commit takes some
+// milliseconds, as on a real disk, wherever the temporary directory is.
+class CommitCounter {
+ public:
+  CommitCounter() { sqlite3_auto_extension(entry_point()); }
+  ~CommitCounter() { sqlite3_cancel_auto_extension(entry_point()); }
+  // The commits since the last call.
+  int take() { return commits_.exchange(0); }
+
+ private:
+  static int on_commit(void*) {
+    ++commits_;
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    return SQLITE_OK;
   }
-  EXPECT_TRUE(shared);
+  static int on_open(sqlite3* database, char**, const sqlite3_api_routines*) {
+    sqlite3_commit_hook(database, on_commit, nullptr);
+    return SQLITE_OK;
+  }
+  using EntryPoint = void (*)();
+  static EntryPoint entry_point() { return reinterpret_cast<EntryPoint>(on_open); }
+
+  static inline std::atomic<int> commits_ = 0;
+};
+
+class PipelinedCommits : protected CommitCounter, public Pipelined {};
+
+TEST_F(PipelinedCommits, DeclaresShareTheirCommits) {
+  constexpr int kOneByOne = 10, kTogether = 500;
+  take();
+  for (int n = 0; n != kOneByOne; ++n) client_.declare(name(kTogether + n), kDurable);
+  EXPECT_GE(take(), kOneByOne);
+  for (int n = 0; n != kTogether; ++n) client_.send_declare(1, name(n), kDurable);
+  for (int n = 0; n != kTogether; ++n) client_.await_declared(1, name(n));
+  EXPECT_LT(take(), kTogether / 3);
 }
 
 TEST_F(Pipelined, WhatFollowsADeclareSeesIt) {
