@@ -46,6 +46,8 @@ StorageResult<void> configure(Database& database) {
   return {};
 }
 
+}  // namespace
+
 // The statements that writes need, prepared once.
 struct WriteStatements {
   explicit WriteStatements(Database& db) : database(db) {}
@@ -118,8 +120,6 @@ struct WriteStatements {
   Statement remove_global_parameter{database, "DELETE FROM global_parameters WHERE name = ?"};
   Statement remove_node{database, "DELETE FROM nodes WHERE number = ?"};
 };
-
-}  // namespace
 
 // The connection and what the transaction has come to.
 class DefinitionStore::Session {

@@ -290,9 +290,9 @@ StorageResult<ByteBuffer> DirectoryReader::content(const std::string& name) {
   auto size = (*file)->size();
   if (!size) return size.error();
   ByteBuffer bytes(*size);
-  constexpr std::size_t kPiece = 1024 * 1024;
-  for (std::size_t at = 0; at < bytes.size(); at += kPiece) {
-    std::span<char> piece = bytes.span().subspan(at, std::min(kPiece, bytes.size() - at));
+  constexpr std::size_t kReadSize = 1024 * 1024;
+  for (std::size_t at = 0; at < bytes.size(); at += kReadSize) {
+    std::span<char> piece = bytes.span().subspan(at, std::min(kReadSize, bytes.size() - at));
     auto got = (*file)->read_at(at, piece);
     if (got && *got == piece.size()) continue;
     // Page by page; what cannot be read is taken for damage.

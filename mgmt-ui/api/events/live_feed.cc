@@ -12,14 +12,6 @@ namespace {
 
 using Clock = LiveFeed::Clock;
 
-struct View {
-  std::string target;
-  std::string shown;    // the answer that the listener has; empty: none
-  unsigned status = 0;  // what the listener was told last
-  bool asked = false;   // its answer is on the way
-  bool is_due = true;
-};
-
 // A request of the same user for what is below /api.
 Request request_for(const Request& asked, const std::string& target) {
   Request request;
@@ -35,6 +27,14 @@ Request request_for(const Request& asked, const std::string& target) {
 }
 
 }  // namespace
+
+struct LiveFeed::View {
+  std::string target;
+  std::string shown;    // the answer that the listener has; empty: none
+  unsigned status = 0;  // what the listener was told last
+  bool asked = false;   // its answer is on the way
+  bool is_due = true;
+};
 
 class LiveFeed::Listener : public EventSubscription {
  public:

@@ -61,6 +61,7 @@ class LiveFeed {
   std::size_t kept() const { return *kept_; }  // bytes
 
  private:
+  struct View;
   class Listener;
 
   void ask_due(const std::shared_ptr<Listener>& listener);
