@@ -46,7 +46,10 @@ source tests/runner/runner.sh
 use() {
   need_to_build "${test_packages[@]}"
   need_programs "${node_programs[@]}"
-  case $1 in asan-ubsan | tsan) need "${clang_packages[@]}" ;; esac
+  case $1 in
+    gate) need clang-14 ;;
+    asan-ubsan | tsan) need "${clang_packages[@]}" ;;
+  esac
   build "$1" coney coneyctl "${@:2}"
   export CONEY_BINARY=$PWD/build/$1/bin/coney
 }
@@ -107,7 +110,7 @@ phase_build() {
 }
 
 phase_lint() {
-  use gate
+  use_gate
   tests/lint/lint.py build/gate --changed-since $last_release
 }
 
@@ -175,7 +178,7 @@ simulate() {
 # --- everything else -----------------------------------------------------------------------------
 
 phase_lint-all() {
-  use gate
+  use_gate
   tests/lint/lint.py build/gate
 }
 

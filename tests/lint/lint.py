@@ -8,7 +8,6 @@ import argparse
 import collections
 import concurrent.futures
 import hashlib
-import itertools
 import json
 import os
 import pathlib
@@ -59,15 +58,6 @@ def python_tools(cache: pathlib.Path) -> pathlib.Path:
     return cache / "bin"
 
 
-def for_clang(command: str) -> list[str]:
-    """The flags of a compiler's command. Clang cannot read GCC's precompiled header, so it gets the header's text."""
-    words = shlex.split(command)
-    flags = ["-Wno-unknown-warning-option"]
-    for before, word in itertools.pairwise(words[:words.index("-o")]):
-        flags += ["-Xclang", word] if "-include" in (before, word) else [word]
-    return flags
-
-
 def folder_flags(build: pathlib.Path) -> dict[str, list[str]]:
     """How the sources of a folder are compiled: those of one folder share a target, and so their flags."""
     flags = {}
@@ -75,7 +65,8 @@ def folder_flags(build: pathlib.Path) -> dict[str, list[str]]:
         path = pathlib.Path(entry["file"])
         if path.suffix != ".cc":
             continue
-        words = for_clang(entry["command"])
+        words = shlex.split(entry["command"])
+        words = words[next(i for i, word in enumerate(words) if "clang++" in word) + 1:words.index("-o")]
         names = re.findall(r'^#include "(.+\.cc)"$', path.read_text(), re.MULTILINE) or [str(path.relative_to(ROOT))]
         for name in names:
             flags[str(pathlib.Path(name).parent)] = words
@@ -155,7 +146,7 @@ def check_types(tools: pathlib.Path) -> bool:
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("build", type=pathlib.Path, metavar="BUILD_DIR",
-                        help="a build by GCC, whose flags clang-tidy takes; ruff and mypy go to its lint/")
+                        help="a finished build by clang, whose flags clang-tidy takes; ruff and mypy go to its lint/")
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--changed-since", metavar="COMMIT",
                       help="only files that differ from this commit; C++ files only until they have passed once")
