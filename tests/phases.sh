@@ -80,7 +80,7 @@ suites() { # suites NAME...
 browser_tests() { # browser_tests FILE...
   need_programs "${browser_programs[@]}"
   cd mgmt-ui/web
-  CONEY=$CONEY_BINARY npm run --silent test:files -- "$@"
+  CONEY=$CONEY_BINARY timeout --verbose 900 npm run --silent test:files -- "$@"
 }
 
 # sanitized COMMAND...: fails when a sanitizer has reported anything. Reports go to files, because a
