@@ -7,6 +7,7 @@ runs none of the packages' scripts.
 import dataclasses
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 from collections.abc import Callable
@@ -61,9 +62,9 @@ class Server:
 
 
 def _relocate_erlang(root: pathlib.Path) -> None:
-    """Debian's `erl` script names /usr/lib/erlang even where it means ERL_ROOTDIR."""
-    script = root / "usr" / "lib" / "erlang" / "bin" / "erl"
-    script.write_text(script.read_text().replace("ROOTDIR=/usr/lib/erlang", 'ROOTDIR="$ERL_ROOTDIR"'))
+    """Debian's `erl` scripts name /usr/lib/erlang even where they mean ERL_ROOTDIR."""
+    for script in root.glob("usr/lib/erlang/**/bin/erl"):
+        script.write_text(re.sub("ROOTDIR=.*", 'ROOTDIR="$ERL_ROOTDIR"', script.read_text()))
 
 
 _ERLANG = ("base", "asn1", "crypto", "eldap", "ftp", "inets", "mnesia", "os-mon", "parsetools", "public-key",
@@ -78,7 +79,10 @@ def rabbitmq_server() -> pathlib.Path:
 
 
 def erlang_environment() -> dict[str, str]:
-    """The variables that make `erl` and `epmd` the unpacked ones, with epmd on the loopback address."""
+    """The variables that make `erl` and `epmd` the unpacked ones.
+
+    epmd listens on the loopback address only, and obeys -kill even before it has noticed that its node is gone.
+    """
     erlang = RABBITMQ.root() / "usr" / "lib" / "erlang"
-    return {"ERL_ROOTDIR": str(erlang), "ERL_EPMD_ADDRESS": "127.0.0.1",
+    return {"ERL_ROOTDIR": str(erlang), "ERL_EPMD_ADDRESS": "127.0.0.1", "ERL_EPMD_RELAXED_COMMAND_CHECK": "1",
             "PATH": f"{RABBITMQ.root() / 'usr' / 'bin'}{os.pathsep}{os.environ['PATH']}"}
