@@ -1,5 +1,6 @@
 """Nodes that come into a cluster and leave it, by hand and by what their configuration says."""
 
+import concurrent.futures
 import contextlib
 import json
 import pathlib
@@ -161,10 +162,8 @@ def dns():
         node.within = ["unshare", "-m", "sh", "-c", f'mount --bind {hosts} /etc/hosts && exec "$@"', "sh"]
         made.append(node)
     try:
-        for node in made:
-            node._launch()
-        for node in made:
-            node._wait_until_it_serves(PATIENCE)
+        with concurrent.futures.ThreadPoolExecutor(len(made)) as pool:    # They wait for each other.
+            list(pool.map(lambda node: node.start(PATIENCE), made))
         text = subprocess.run([*made[2].tool(), "-q", "cluster_status", "--formatter", "json"],
                               capture_output=True, text=True, check=True).stdout
         expect(sorted(json.loads(text)["disk_nodes"]), [f"rabbit@{name}.rabbits" for name in ("one", "three", "two")])
