@@ -435,12 +435,10 @@ void Management::refresh_statistics(std::function<void()> then) {
 
 // What a shard has told lies in the mailbox before its word that this was all.
 void Management::refresh_own_statistics(std::function<void()> then) {
-  const auto told = [mailbox = mailbox_, left = std::make_shared<unsigned>(shards()),
-                     then = std::move(then)] {
-    mailbox->post([left, then] {
-      if (--*left == 0) then();
-    });
-  };
+  const auto told =
+      mailbox_->way_back(std::function<void()>([left = shards(), then = std::move(then)]() mutable {
+        if (--left == 0) then();
+      }));
   for (unsigned shard = 0; shard != shards(); ++shard) {
     post(local_shard(shard), TellStatsMail{told});
   }
@@ -465,12 +463,7 @@ NodeSample Management::probe() const {
 
 // The changes of the command lie in the mailbox before its answer does.
 void Management::submit_for(const std::string& user, TopologyCommand command, Then then) {
-  server_->topology().submit(
-      std::move(command),
-      [mailbox = mailbox_, then = std::move(then)](TopologyAnswer answer) {
-        mailbox->post([then, answer = std::move(answer)] { then(answer); });
-      },
-      user);
+  server_->topology().submit(std::move(command), mailbox_->way_back(std::move(then)), user);
 }
 
 // What they hold is let go of on the management's thread, too.
@@ -492,38 +485,28 @@ void Management::post(ShardId shard, Mail mail) {
   server_->context().shards[is_here ? index_of(shard) : 0]->deliver_mail(batch);
 }
 
-// What a shard calls when it has the answer: `then` with it, on the management's thread.
-template <typename Answered>
-std::function<void(Answered)> back_to(const std::shared_ptr<Mailbox>& mailbox,
-                                      std::function<void(Answered)> then) {
-  return [mailbox, then = std::move(then)](Answered answer) {
-    auto shared = std::make_shared<Answered>(std::move(answer));
-    mailbox->post([then, shared] { then(std::move(*shared)); });
-  };
-}
-
 void Management::report_bridges(const ThenBridges& then) {
-  server_->bridges().report(back_to(mailbox_, then));
+  server_->bridges().report(mailbox_->way_back(then));
 }
 
 void Management::ask(QueueId queue, QueueCall call, ThenQueue then) {
   post(queue.shard,
-       QueueCallMail{queue, {.then = back_to(mailbox_, std::move(then))}, std::move(call)});
+       QueueCallMail{queue, {.then = mailbox_->way_back(std::move(then))}, std::move(call)});
 }
 
 void Management::publish_to(QueueId queue, std::vector<MessageRef> messages, ThenPublished then) {
   post(queue.shard,
-       PublishRequestMail{queue, std::move(messages), back_to(mailbox_, std::move(then))});
+       PublishRequestMail{queue, std::move(messages), mailbox_->way_back(std::move(then))});
 }
 
 void Management::browse(QueueId queue, BrowseCall call, ThenSlice then) {
-  post(queue.shard, BrowseMail{queue, std::move(call), back_to(mailbox_, std::move(then))});
+  post(queue.shard, BrowseMail{queue, std::move(call), mailbox_->way_back(std::move(then))});
 }
 
 void Management::unacked(ConnectionId connection, ChannelNumber channel, UnackedCall call,
                          ThenUnacked then) {
   post(connection.shard,
-       UnackedMail{connection, channel, std::move(call), back_to(mailbox_, std::move(then))});
+       UnackedMail{connection, channel, std::move(call), mailbox_->way_back(std::move(then))});
 }
 
 std::uint64_t Management::connection_count() const {

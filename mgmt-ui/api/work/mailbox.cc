@@ -35,6 +35,14 @@ void Mailbox::close() {
 void Mailbox::clear() {
   waiting_.clear();
   current_ = nullptr;
+  kept_.clear();
+}
+
+std::shared_ptr<Mailbox> Mailbox::keep(std::shared_ptr<void> object) {
+  const auto place = kept_.insert(kept_.end(), std::move(object));
+  return {this, [self = shared_from_this(), place](Mailbox* mailbox) {
+            self->post([mailbox, place] { mailbox->kept_.erase(place); });
+          }};
 }
 
 void Mailbox::call_again() {

@@ -42,6 +42,34 @@ TEST(Mailbox, OthersHaveTheirTurnBetweenLongSteps) {
   EXPECT_TRUE(served);
 }
 
+TEST(Mailbox, AWayBackCarriesAnswersAndThenLetsGoOnTheManagementsThread) {
+  boost::asio::io_context io;
+  const auto mailbox = std::make_shared<Mailbox>(io);
+  const auto sum = std::make_shared<int>(0);
+  auto answer = mailbox->way_back(std::function<void(int)>([sum](int part) { *sum += part; }));
+  std::thread([answer = std::move(answer)] {
+    answer(1);
+    answer(2);
+  }).join();
+  EXPECT_EQ(sum.use_count(), 2);
+  io.run();
+  EXPECT_EQ(*sum, 3);
+  EXPECT_EQ(sum.use_count(), 1);
+}
+
+TEST(Mailbox, AWayBackThatOutlivesTheIoContextHoldsNothingOfItsRequest) {
+  auto io = std::make_unique<boost::asio::io_context>();
+  const auto mailbox = std::make_shared<Mailbox>(*io);
+  const auto request = std::make_shared<int>(0);
+  const auto answer = mailbox->way_back(std::function<void()>([request] { ++*request; }));
+  mailbox->close();
+  mailbox->clear();
+  io.reset();
+  EXPECT_EQ(request.use_count(), 1);
+  answer();
+  EXPECT_EQ(*request, 0);
+}
+
 TEST(Mailbox, NothingRunsOnceItIsClosed) {
   boost::asio::io_context io;
   const auto mailbox = std::make_shared<Mailbox>(io);
