@@ -222,7 +222,7 @@ phase_dashboard() {
 }
 
 phase_nodes() {
-  use release coney-crash
+  use release coney-bench coney-crash
   suites nodes
 }
 
@@ -236,7 +236,7 @@ phase_asan() {
 }
 
 phase_nodes-asan() {
-  use asan-ubsan coney-crash
+  use asan-ubsan coney-bench coney-crash
   sanitized suites nodes
 }
 
@@ -246,7 +246,7 @@ phase_tsan() {
 }
 
 phase_nodes-tsan() {
-  use tsan coney-crash
+  use tsan coney-bench coney-crash
   sanitized suites nodes
 }
 
