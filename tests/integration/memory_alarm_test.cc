@@ -4,6 +4,7 @@
 
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
+#include "tests/support/sanitized.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney::test {
@@ -58,7 +59,7 @@ TEST_F(MemoryAlarmTest, BlocksWhoPublishesAndNobodyElse) {
 }
 
 // Of a sanitizer's heap nothing goes back to the system.
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#ifndef CONEY_SANITIZED
 constexpr std::uint64_t kMiB = 1 << 20;
 
 TEST_F(MemoryAlarmTest, EndsWhenConsumersHaveCaughtUp) {

@@ -14,6 +14,7 @@
 #include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
+#include "tests/support/sanitized.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney::test {
@@ -48,7 +49,7 @@ Flags drain_with_flags(Client& client, const std::string& queue) {
 
 // 0 where sanitizers keep what is freed.
 std::int64_t resident_kilobytes() {
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef CONEY_SANITIZED
   return 0;
 #endif
   std::ifstream status("/proc/self/status");
