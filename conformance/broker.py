@@ -18,6 +18,9 @@ _PROTOCOL_HEADER = b"AMQP\x00\x00\x09\x01"
 _STARTED = "Server startup complete"
 # "key = value" for every broker that is started.
 SETTINGS: list[str] = []
+# How many times slower the broker is than a release build; `./dev test` sets it for the sanitizers' builds. Time limits
+# grow by this factor, and the load of the kill test shrinks by it.
+SLOWDOWN = int(os.environ.get("CONEY_SLOWDOWN", "1"))
 
 # Lines of the log that no check may cause: errors of the broker itself, and what a sanitizer or an assertion
 # prints. Errors of a connection or a channel are the client's: a refused login, a fault that closes it.
@@ -121,7 +124,7 @@ class Broker:
         return lambda: self.log.read_bytes()[begin:].decode(errors="replace")
 
     def _wait_until_it_serves(self, logged, patience):
-        deadline = time.monotonic() + patience
+        deadline = time.monotonic() + patience * SLOWDOWN
         while not (_STARTED in logged() and serves(self.port, self.host)):
             if not self.alive() or time.monotonic() > deadline:
                 tail = self.log.read_text(errors="replace")[-2000:]
@@ -157,9 +160,9 @@ class Broker:
         """SIGTERM, and what was wrong with that. Its data stay for restart()."""
         self.process.send_signal(signal.SIGTERM)
         try:
-            code = self.process.wait(patience)
+            code = self.process.wait(patience * SLOWDOWN)
         except subprocess.TimeoutExpired:
-            return [f"the broker still runs {patience} s after SIGTERM"]
+            return [f"the broker still runs {patience * SLOWDOWN} s after SIGTERM"]
         return [] if code == 0 else [f"exit code {code} after SIGTERM"]
 
     def alarming_lines(self):

@@ -2,6 +2,7 @@
 
 import asyncio
 import collections
+import concurrent.futures
 import contextlib
 import random
 import threading
@@ -143,6 +144,11 @@ class Cluster:
 
     def restart_node(self, number):
         self.nodes[number].restart()
+
+    def restart_nodes(self, *numbers):
+        """Starts them together, because each may need the others. BrokerFailed when one does not start."""
+        with concurrent.futures.ThreadPoolExecutor(len(numbers)) as pool:
+            list(pool.map(self.restart_node, numbers))
 
     def connections(self, number):
         """Of its clients that came by way of this cluster's ports."""

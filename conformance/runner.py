@@ -8,7 +8,7 @@ import subprocess
 import threading
 import time
 
-from .broker import ROOT, Broker, BrokerFailed
+from .broker import ROOT, SLOWDOWN, Broker, BrokerFailed
 from .outages import during_outages
 from .tap import Check, Parser
 from .unpacked import UnpackFailed
@@ -97,7 +97,7 @@ def start(suite, words, url=None, management=None, has_input=False):
 def _program(suite, words, url, management=None):
     """Checks of one program, as they come."""
     process = start(suite, words, url, management)
-    timer = threading.Timer(suite.patience, _interrupt_group, (process,))
+    timer = threading.Timer(suite.patience * SLOWDOWN, _interrupt_group, (process,))
     parser = Parser()
     try:
         timer.start()

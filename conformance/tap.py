@@ -18,6 +18,7 @@ class Parser:
     """feed() every line; end() says whether the program got through its plan."""
 
     def __init__(self):
+        self.has_failed = False
         self.seen, self.plan, self.notes = 0, None, []
 
     def feed(self, line):
@@ -34,12 +35,13 @@ class Parser:
         if match.group(3):
             return Check(match.group(2), "skipped", reason)
         if match.group(1):
+            self.has_failed = True
             return Check(match.group(2), "failed", reason)
         return Check(match.group(2), "passed")
 
     def end(self, exit_code):
         """None, or the Check that failed because the program did not end as it should."""
-        if self.plan is None or self.plan != self.seen or self.plan == 0:
+        if self.plan is None or self.plan != self.seen or self.plan == 0 or (exit_code != 0 and not self.has_failed):
             why = f"{self.seen} checks of a plan of {self.plan}, exit code {exit_code}"
             return Check("the program ends with its plan", "failed",
                          "\n".join([why, *self.notes[-25:]]))

@@ -90,6 +90,7 @@ sanitized() {
   rm -rf "$reports"
   mkdir "$reports"
   local common="log_path=$reports/report:handle_abort=1"
+  export CONEY_SLOWDOWN=5
   export ASAN_OPTIONS=$common UBSAN_OPTIONS=$common:print_stacktrace=1
   export TSAN_OPTIONS=$common:second_deadlock_stack=1:suppressions=$PWD/tests/tsan.supp
   "$@" || result=$?

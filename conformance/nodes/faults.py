@@ -8,17 +8,17 @@ import json
 import shutil
 import signal
 import subprocess
-import threading
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from conformance.broker import SLOWDOWN
 from conformance.replay import management
 
 from .log_file import synced_blocks
 
 QUEUES = [f"crash.{number}" for number in range(4)]  # of the load
-PATIENCE = 60.0  # seconds until a node that has lost something has all again
+PATIENCE = 60.0 * SLOWDOWN  # seconds until a node that has lost something has all again
 
 
 def any_node(cluster, chance):
@@ -33,28 +33,19 @@ def until(what, condition):
         time.sleep(0.05)
 
 
-def restart(cluster, *numbers):
-    """Together: each may need the others."""
-    starting = [threading.Thread(target=cluster.restart_node, args=(number,)) for number in numbers]
-    for thread in starting:
-        thread.start()
-    for thread in starting:
-        thread.join()
-
-
 # ---- processes ----
 
 def kill(cluster, chance):
     number = any_node(cluster, chance)
     cluster.kill_node(number)
-    restart(cluster, number)
+    cluster.restart_nodes(number)
 
 
 def kill_two(cluster, chance):
     numbers = chance.sample(range(len(cluster.nodes)), 2)
     for number in numbers:
         cluster.kill_node(number)
-    restart(cluster, *numbers)
+    cluster.restart_nodes(*numbers)
 
 
 def halt(cluster, chance):
@@ -162,7 +153,7 @@ def lose_disk(cluster, chance):
             shutil.rmtree(path)
         else:
             path.unlink()
-    restart(cluster, number)
+    cluster.restart_nodes(number)
     await_copies(cluster)
 
 
@@ -178,7 +169,7 @@ def damage_log(cluster, chance):
         file.seek(at + chance.randrange(size - 16))
         file.write(chance.randbytes(16))
     said = node.listen()
-    restart(cluster, number)
+    cluster.restart_nodes(number)
     until("a word about the damage", lambda: "is damaged; its bytes are in" in said())
     await_copies(cluster)
 

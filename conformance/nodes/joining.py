@@ -6,10 +6,10 @@ import subprocess
 
 import pika
 
-from conformance.broker import Broker
+from conformance.broker import SLOWDOWN, Broker
 from conformance.checks import expect
 
-PATIENCE = 20.0
+PATIENCE = 20.0 * SLOWDOWN
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
 
 

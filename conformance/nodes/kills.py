@@ -22,7 +22,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance.broker import BrokerFailed, binary
+from conformance.broker import SLOWDOWN, BrokerFailed, binary
 from conformance.checks import SEED
 from conformance.cluster import SIZE, Cluster
 from conformance.network import Network
@@ -135,7 +135,7 @@ def arguments():
     parser.add_argument("--faults", type=int, default=0, help="at least so many; 0: one of each kind")
     parser.add_argument("--messages", type=int, default=0, help="at least so many are confirmed")
     parser.add_argument("--seed", type=int, default=SEED, help="CONEY_SEED or 1 without it")
-    parser.add_argument("--rate", type=int, default=20_000, help="messages/s at most")
+    parser.add_argument("--rate", type=int, default=20_000 // SLOWDOWN, help="messages/s at most")
     parser.add_argument("--only", action="append", choices=FAULTS, help="this kind; repeatable")
     parser.add_argument("--verbose", action="store_true", help="a line for each fault")
     return parser.parse_args()

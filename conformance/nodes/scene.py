@@ -6,7 +6,6 @@ import pathlib
 import signal
 import subprocess
 import sys
-import threading
 import time
 
 import pika
@@ -14,10 +13,11 @@ import pika
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
+from conformance.broker import SLOWDOWN
 from conformance.cluster import SIZE, Cluster
 from conformance.network import Network
 
-PATIENCE = 20.0
+PATIENCE = 20.0 * SLOWDOWN
 EVERY_NODE = frozenset(range(SIZE))
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
 cluster = Cluster(network=Network.make(SIZE))
@@ -68,12 +68,7 @@ def without(*numbers):
     try:
         yield
     finally:
-        # Together: each may need the others.
-        starting = [threading.Thread(target=cluster.restart_node, args=(number,)) for number in numbers]
-        for thread in starting:
-            thread.start()
-        for thread in starting:
-            thread.join()
+        cluster.restart_nodes(*numbers)
 
 
 def coneyctl(*words, number=0):
@@ -123,12 +118,13 @@ def cut_off(number):
 
 
 def run(run_all):
-    """Starts the nodes for the checks; exit code."""
+    """Starts the nodes for the checks. The exit code is 1 also when a node has crashed or logged an error."""
     cluster.start()
     try:
         code = run_all()
-        for complaint in cluster.stop():
+        complaints = cluster.stop()
+        for complaint in complaints:
             print(complaint, flush=True)
     finally:
         cluster.kill()
-    return code
+    return 1 if complaints else code

@@ -15,14 +15,14 @@ import urllib.request
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance.broker import binary
+from conformance.broker import SLOWDOWN, binary
 from conformance.checks import check, expect, run_all
 from conformance.nodes.scene import PERSISTENT, SIZE, channel_at, cluster, coneyctl, refusal, run, until, without
 from conformance.nodes.traffic import Traffic
 
 QUORUM, STREAM = {"x-queue-type": "quorum"}, {"x-queue-type": "stream"}
 PLAIN = [b"%d" % number for number in range(100)]
-LONGEST = 5.0    # seconds without a confirm
+LONGEST = 5.0 * SLOWDOWN    # seconds without a confirm
 LISTS = (("list_queues", "name", "type", "policy", "members", "state"), ("list_exchanges", "name", "type"),
          ("list_bindings",), ("list_policies",), ("list_users",))
 clients: list[Traffic] = []
