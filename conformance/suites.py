@@ -20,11 +20,11 @@ class Suite:
     install: tuple = ()
     pins: tuple = ()             # files whose change asks for a new install
     needs: tuple = ()            # programs or paths, with the Debian package that has them: "mvn:maven"
-    servers: tuple = ()          # what it needs of unpacked.py
     environment: tuple = ()      # (name, value) pairs
     patience: int = 400          # seconds for one check command
     own_brokers: bool = False    # its checks start brokers themselves, with no AMQP_URL
     is_quick: bool = True        # to install
+    servers: tuple = ()          # what it needs of unpacked.py
 
     def missing_packages(self):
         return [package for need, package in (each.split(":") for each in self.needs)
