@@ -33,7 +33,7 @@ MetadataNode::~MetadataNode() {
 // ---- life and death ----
 
 void MetadataNode::join(MemberId member, std::vector<NodeRecord> nodes) {
-  const auto store = std::move(*MemberStore::open(directory_ / "cluster.sqlite"));
+  const auto store = *MemberStore::open(directory_ / "cluster.sqlite");
   if (!store->join(1, member, std::move(nodes))) throw std::runtime_error("no room for a trial");
 }
 
@@ -47,12 +47,11 @@ void MetadataNode::start() {
 
 void MetadataNode::live() {
   shard_ = std::make_unique<Catalog>();
-  const auto store = std::move(*MemberStore::open(directory_ / "cluster.sqlite"));
+  const auto store = *MemberStore::open(directory_ / "cluster.sqlite");
   run_ = store->identity().run;
   member_ = store->identity().member;
   nodes_ = store->nodes();
-  Topology topology(std::move(*DefinitionStore::open(directory_ / "definitions.sqlite")), kShards,
-                    *this);
+  Topology topology(*DefinitionStore::open(directory_ / "definitions.sqlite"), kShards, *this);
   const auto generation = static_cast<std::uint32_t>(run_) << 22;
   topology.join_cluster(store->identity().member, name_of(number_), generation + 1);
   if (topology.load()) throw std::runtime_error("a database cannot be loaded");

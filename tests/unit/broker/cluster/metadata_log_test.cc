@@ -29,8 +29,8 @@ class Node final : public MetadataLinks {
   Node(Network& network, NodeNumber number, const std::filesystem::path& directory)
       : network_(network),
         number_(number),
-        store_(std::move(*MemberStore::open(directory / "cluster.sqlite"))),
-        topology_(std::move(*DefinitionStore::open(directory / "definitions.sqlite")), 2, sink_) {
+        store_(*MemberStore::open(directory / "cluster.sqlite")),
+        topology_(*DefinitionStore::open(directory / "definitions.sqlite"), 2, sink_) {
     EXPECT_EQ(node_of(store_->identity().member), number);
     topology_.join_cluster(store_->identity().member, name_of(number), 1);
     EXPECT_EQ(topology_.load(), std::nullopt);
@@ -127,8 +127,7 @@ class Network {
   void enrol(int node) {
     const auto number = static_cast<NodeNumber>(node);
     const auto index = static_cast<std::size_t>(node);
-    const auto store =
-        std::move(*MemberStore::open(directories_[index]->path() / "cluster.sqlite"));
+    const auto store = *MemberStore::open(directories_[index]->path() / "cluster.sqlite");
     if (store->identity().cluster != 0) return;
     const MemberId member = draw_member(number);
     const auto other =
@@ -235,7 +234,7 @@ TEST(MetadataLog, NodeThatHasLostItsDiskGetsAllFromTheOthers) {
 TEST(MetadataLog, NodeThatWasAloneBringsWhatItHad) {
   const TemporaryDirectory directory(memory_directory());
   {
-    Running before(std::move(*DefinitionStore::open(directory / "definitions.sqlite")));
+    Running before(*DefinitionStore::open(directory / "definitions.sqlite"));
     before.start();
     before.topology.submit(kConnection, queue("old"));
     EXPECT_FALSE(before.sink.take_answers(1).front().error);
