@@ -237,7 +237,7 @@ phase_asan() {
 }
 
 phase_nodes-asan() {
-  use asan-ubsan coney-bench coney-crash
+  use asan-ubsan coney-crash
   sanitized suites nodes
 }
 
@@ -247,7 +247,7 @@ phase_tsan() {
 }
 
 phase_nodes-tsan() {
-  use tsan coney-bench coney-crash
+  use tsan coney-crash
   sanitized suites nodes
 }
 

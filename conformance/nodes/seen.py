@@ -11,7 +11,7 @@ import urllib.request
 import pika
 from scene import channel_at, cluster, coneyctl, refusal, run, until, without
 
-from conformance.broker import binary, free_port
+from conformance.broker import SLOWDOWN, binary, free_port
 from conformance.checks import check, expect, run_all
 from conformance.replay import management
 
@@ -167,6 +167,9 @@ def still():
 
 @check("a publisher that outruns a fast consumer has the state flow, and so has its channel")
 def flow():
+    if SLOWDOWN > 1:
+        print("# skipped: a sanitized broker cannot deliver the 200,000 messages a second of a fast consumer")
+        return
     node = cluster.nodes[0]
     load = [binary().parent / "coney-bench", "--uri", f"amqp://{node.host}:{node.port}", "throughput", "--time", "60",
             "--prefetch", "1000", "--ack-every", "100", "--max-backlog", "0"]
