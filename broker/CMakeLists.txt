@@ -5,9 +5,9 @@ coney_in_batches(coney_broker)
 target_link_libraries(coney_broker PUBLIC coney_persistence coney_raft_engine fmt re2 pcre2-8 ssl crypto boost_json)
 # spdlog is used from its headers, so that sanitizers see all of it.
 target_compile_definitions(coney_broker PUBLIC SPDLOG_FMT_EXTERNAL)
-target_precompile_headers(coney_broker PRIVATE <broker/precompiled.h>)
+coney_precompile(coney_broker <broker/precompiled.h>)
 # What a quarter of the files includes: all of them are compiled sooner, and each anew after a change
 # there. So not where changes are tried.
 if(CONEY_BATCHES)
-  target_precompile_headers(coney_broker PRIVATE <amqp/methods.h> <broker/shard/mail.h>)
+  coney_precompile(coney_broker <amqp/methods.h> <broker/shard/mail.h>)
 endif()

@@ -7,7 +7,7 @@ if(CCACHE)
   # entries behind.
   set(launcher env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
     CCACHE_DEPEND=1 CCACHE_NAMESPACE=coney-depend CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
-    ${CCACHE})
+    CCACHE_PCH_EXTSUM=1 ${CCACHE})
   set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})
   set(CMAKE_C_COMPILER_LAUNCHER ${launcher})
 endif()
@@ -33,6 +33,8 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # What Clang precompiles says the times of its files otherwise, and is of use to one checkout only.
   target_compile_options(coney_options INTERFACE "SHELL:-Xclang -fno-pch-timestamp")
+  # CMake would also name the header by its absolute path, which ccache does not make relative.
+  set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
   target_compile_options(coney_options INTERFACE -fno-plt)
@@ -43,6 +45,15 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
   target_compile_options(coney_options INTERFACE -Wno-maybe-uninitialized -Wno-array-bounds
     -Wno-stringop-overread -Wno-stringop-overflow)
 endif()
+
+# coney_precompile(TARGET HEADER...)
+# Clang's precompiled header holds absolute paths, so its bytes differ between checkouts. ccache hashes
+# the file .sum instead, and so serves a fresh clone. That file can be constant, because ccache also
+# hashes every header that went into the precompiled one: Clang lists them as dependencies of each object.
+function(coney_precompile target)
+  target_precompile_headers(${target} PRIVATE ${ARGN})
+  file(CONFIGURE OUTPUT CMakeFiles/${target}.dir/cmake_pch.hxx.pch.sum CONTENT ${target})
+endfunction()
 
 # Tests and what is around them spend their time in the libraries: but in what users run, where half the
 # time to compile is optimisation, they go without.

@@ -16,7 +16,7 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS api/*.cc)
 add_library(coney_management STATIC ${sources})
 coney_in_batches(coney_management ALONE http_server.cc session.cc plain_stream.cc tls_stream.cc)
 target_link_libraries(coney_management PUBLIC coney_broker PRIVATE coney_web)
-target_precompile_headers(coney_management PRIVATE <mgmt-ui/precompiled.h> <mgmt-ui/api/routing/call.h>)
+coney_precompile(coney_management <mgmt-ui/precompiled.h> <mgmt-ui/api/routing/call.h>)
 coney_compiled_plainly(coney_management)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")  # clang 14 cannot assemble coroutines under UBSan
   foreach(name http_server session plain_stream tls_stream)
@@ -37,7 +37,7 @@ add_library(coney_cli STATIC ${sources})
 coney_in_batches(coney_cli)
 target_link_libraries(coney_cli PUBLIC coney_broker)
 target_link_libraries(coney_cli PRIVATE coney_management)
-target_precompile_headers(coney_cli PRIVATE <mgmt-ui/precompiled.h>)
+coney_precompile(coney_cli <mgmt-ui/precompiled.h>)
 coney_compiled_plainly(coney_cli)
 target_compile_options(coney_cli PRIVATE $<$<CONFIG:Release>:-O1>)  # sooner compiled, and it mostly waits
 

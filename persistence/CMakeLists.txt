@@ -3,4 +3,4 @@ add_library(coney_persistence STATIC ${sources})
 find_library(ISAL isal REQUIRED)  # CRC-32C
 target_link_libraries(coney_persistence PUBLIC coney_amqp sqlite3 PRIVATE ${ISAL})
 coney_in_batches(coney_persistence)
-target_precompile_headers(coney_persistence PRIVATE <persistence/precompiled.h>)
+coney_precompile(coney_persistence <persistence/precompiled.h>)

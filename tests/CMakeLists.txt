@@ -29,7 +29,7 @@ function(coney_tests name)
       damage_test.cc storage_model_test.cc)  # worlds of their own, with the same names
     target_link_libraries(${name} PRIVATE ${arg_LIBRARIES} coney_source_path GTest::gtest GTest::gmock
       GTest::gtest_main)
-    target_precompile_headers(${name} PRIVATE <tests/precompiled.h> ${arg_PRECOMPILED})
+    coney_precompile(${name} <tests/precompiled.h> ${arg_PRECOMPILED})
     coney_compiled_plainly(${name})
     add_dependencies(unit_and_integration_tests ${name})
     foreach(part RANGE 1 ${arg_PARTS})

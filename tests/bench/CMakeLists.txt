@@ -6,7 +6,7 @@ list(FILTER sources EXCLUDE REGEX "/main\\.cc$")
 add_library(coney_bench STATIC ${sources})
 coney_in_batches(coney_bench)
 target_link_libraries(coney_bench PUBLIC coney_amqp fmt::fmt ssl crypto)
-target_precompile_headers(coney_bench PRIVATE <tests/bench/precompiled.h>)
+coney_precompile(coney_bench <tests/bench/precompiled.h>)
 add_executable(coney-bench main.cc)
 target_link_libraries(coney-bench PRIVATE coney_bench CLI11::CLI11)
 

@@ -7,7 +7,7 @@ file(GLOB support CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/support/*.cc)
 target_sources(coney_crash PRIVATE ${support})
 coney_in_batches(coney_crash)
 target_link_libraries(coney_crash PUBLIC coney_bench coney_broker)
-target_precompile_headers(coney_crash PRIVATE <tests/bench/precompiled.h>)
+coney_precompile(coney_crash <tests/bench/precompiled.h>)
 add_executable(coney-crash main.cc)
 target_link_libraries(coney-crash PRIVATE coney_crash CLI11::CLI11)
 
