@@ -9,6 +9,7 @@
 #include <string>
 
 #include "tests/fuzz/proxy_protocol_entry.h"
+#include "tests/support/source_path.h"
 
 namespace coney {
 namespace {
@@ -168,11 +169,9 @@ TEST(ProxyProtocol, RandomBytesStayWithinBounds) {
 }
 
 TEST(ProxyProtocol, TheSeedsOfTheFuzzerHold) {
-  std::filesystem::path root(__FILE__);
-  for (int i = 0; i < 5; ++i) root = root.parent_path();
   int seeds = 0;
   for (const auto& file :
-       std::filesystem::directory_iterator(root / "tests/fuzz/seeds/proxy_protocol")) {
+       std::filesystem::directory_iterator(test::source_path("tests/fuzz/seeds/proxy_protocol"))) {
     std::ifstream stream(file.path(), std::ios::binary);
     fuzz::proxy_protocol(std::string{std::istreambuf_iterator<char>(stream), {}});
     ++seeds;
