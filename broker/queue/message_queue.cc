@@ -192,11 +192,19 @@ void MessageQueue::arm_timer() {
   arm_uptime_timer();
 }
 
-void MessageQueue::arm_uptime_timer() {
+// Only the leader expires the queue and sends dead letters. Another replica must not ask to be
+// woken for these, because it would let the time pass and ask again at once.
+std::uint64_t MessageQueue::next_uptime_event() const {
   std::uint64_t next = core_.next_retry().value_or(UINT64_MAX);
+  if (core_.is_held()) next = std::min(next, held_until_);
+  if (!core_.leads()) return next;
   if (is_unused()) next = std::min(next, last_used_ + expiry());
   if (dead_letters_) next = std::min(next, dead_letters_->next_retry().value_or(UINT64_MAX));
-  if (core_.is_held()) next = std::min(next, held_until_);
+  return next;
+}
+
+void MessageQueue::arm_uptime_timer() {
+  const std::uint64_t next = next_uptime_event();
   if (next >= wakes_at_uptime_) return;
   wakes_at_uptime_ = next;
   host_.wake_queue_at_uptime(id_, next);

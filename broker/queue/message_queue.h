@@ -133,6 +133,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   PublishOutcome confirm_behind_log(const PublishId& id);
   void set_time();
   void arm_timer();
+  std::uint64_t next_uptime_event() const;
   void arm_uptime_timer();
   void used();
   bool is_unused() const;

@@ -9,7 +9,8 @@ namespace coney {
 
 // Nothing waits for a time, for the disk or for another queue.
 bool MessageQueue::is_idle() {
-  const bool waits_for_time = wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX;
+  const bool waits_for_time =
+      wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX || is_unused();
   const PendingLetters* letters = dead_letters_ ? dead_letters_->pending() : nullptr;
   return !waits_for_time && waiting_calls_.empty() && !core_.is_stalled() &&
          !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
@@ -83,7 +84,7 @@ void MessageQueue::detach(const FrontId& front) {
 // All that the node's clients have, and its consumers go.
 void MessageQueue::give_back(NodeNumber node, Settlement how) {
   for (const ConsumerKey& key : core_.consumers()) {
-    if (FrontConsumers::node_of(key) == node) core_.cancel(key);
+    if (FrontConsumers::node_of(key) == node && core_.cancel(key)) used();
   }
   std::vector<QueuePosition> lost;
   core_.for_each_lane([&](QueueLevel level, MessageLane& lane) {

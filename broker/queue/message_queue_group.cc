@@ -28,6 +28,7 @@ MessageQueue::~MessageQueue() = default;
 // Members do not tell each other what they have delivered.
 void MessageQueue::lead() {
   group_->has_led = true;
+  used();  // This replica does not know when the queue was last used at the former leader.
   if (!group_->member.has_others()) return;
   core_.for_each_lane(
       [this](QueueLevel level, MessageLane& lane) { group_->seen[level] = lane.end(); });

@@ -133,6 +133,20 @@ class QueueNodes : public testing::Test {
       run();
     }
   }
+  // Changes the queue's settings on all nodes, as a policy does.
+  template <typename Edit>
+  void configure(Edit edit) {
+    for (std::size_t n = 1; n <= kNodes; ++n) {
+      node(n).settings = std::make_shared<QueueSettings>(*node(n).settings);
+      edit(*node(n).settings);
+      node(n).queue->change_settings(node(n).settings);
+    }
+    run();
+  }
+  void transfer_to(std::size_t leader) {
+    EXPECT_EQ(ask(leader, TransferCall{number(leader)}).status, QueueStatus::kOk);
+    wait(500);
+  }
   void lose(std::size_t gone) {
     node(gone).is_up = false;
     change_links(gone, false);

@@ -20,7 +20,9 @@ class FakeHost final : public QueueHost {
   std::uint64_t wall_time() const override { return time; }
   std::uint64_t uptime() const override { return time; }
   void wake_queue_at(QueueId, std::uint64_t) override {}
-  void wake_queue_at_uptime(QueueId, std::uint64_t) override {}
+  void wake_queue_at_uptime(QueueId, std::uint64_t when) override {
+    if (when > kOverdue && when + kOverdue < time) ++overdue_wakes;
+  }
   void answer(QueueCaller caller, QueueId, QueueAnswer answer) override {
     if (caller.then) caller.then(std::move(answer));
   }
@@ -35,7 +37,7 @@ class FakeHost final : public QueueHost {
   void queue_changed(QueueId) override {}
   void restored(QueueId) override {}
   void tell_of_changes(QueueId) override {}
-  void delete_queue(QueueId) override {}
+  void delete_queue(QueueId) override { ++deletions; }
 
   std::uint64_t time = 1;  // milliseconds, of both clocks
   std::vector<DeliverMail> delivered;
@@ -43,8 +45,12 @@ class FakeHost final : public QueueHost {
   std::vector<ConfirmMail> confirms;
   std::vector<DeadLetterMail> letters;
   bool turn_ends = false;  // the queue has asked for it
+  int deletions = 0;
+  int overdue_wakes = 0;  // Requests to be woken at a time that has long passed.
 
  private:
+  static constexpr std::uint64_t kOverdue = 500;
+
   static const Config& plain_config() {
     static const Config config;
     return config;
