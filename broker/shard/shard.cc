@@ -207,10 +207,11 @@ void Shard::wake_queues() {
   if (!wakes_.empty() || !uptime_wakes_.empty()) start_wake_timer();
 }
 
+// A queue that asks for a past time again is woken in the next iteration, after sockets and mail.
 void Shard::wake_queues(QueueWakes& wakes, std::uint64_t now) {
-  while (!wakes.empty() && wakes.top().time <= now) {
-    const QueueId id = wakes.top().queue;
-    wakes.pop();
+  std::vector<QueueId> due;
+  for (; !wakes.empty() && wakes.top().time <= now; wakes.pop()) due.push_back(wakes.top().queue);
+  for (const QueueId id : due) {
     if (Queue* queue = find(id)) queue->on_time();
   }
 }
