@@ -5,6 +5,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <future>
 #include <system_error>
 
@@ -532,6 +533,12 @@ Server::End Server::run() {
   serve();
   const bool paused = paused_.load(std::memory_order_relaxed);
   if (!paused) notify_service_manager(kStopping);
+  if (!paused && is_stalled()) {
+    // An orderly stop would wait for the stalled shard. All that was confirmed is on disk.
+    log::critical(Category::kDefault, "ending at once, because a shard is stalled");
+    log::stop();
+    std::_Exit(EXIT_FAILURE);
+  }
   stop();
   log::info(Category::kDefault, "stopped{}", paused ? "; the process waits to be started" : "");
   return paused ? End::kPaused : End::kStopped;
@@ -549,11 +556,29 @@ void Server::serve() {
     if (signal == SIGHUP) {
       if (auto problem = log::reopen()) log::warning(Category::kDefault, "{}", *problem);
     }
+    watch_shards();
     check_alarms();
     if (cluster_) cluster_->tell_counts();
     const bool reload = signal == SIGHUP || checks % kChecksPerCertificateCheck == 0;
     if (context_.tls && reload) reload_credentials();
   }
+}
+
+void Server::watch_shards() {
+  const auto now = std::chrono::steady_clock::now();
+  const auto elapsed =
+      std::chrono::duration_cast<std::chrono::milliseconds>(now - std::exchange(watched_at_, now));
+  for (std::size_t shard = 0; shard != shards_.size(); ++shard) {
+    const Watchdog::Change change = watchdog_.observe(shard, shards_[shard]->progress(), elapsed);
+    if (change == Watchdog::Change::kStalled) {
+      log::error(Category::kDefault,
+                 "shard {} has made no progress for {} seconds; its clients and queues wait", shard,
+                 Watchdog::kStalledAfter.count());
+    } else if (change == Watchdog::Change::kRecovered) {
+      log::notice(Category::kDefault, "shard {} runs again", shard);
+    }
+  }
+  is_stalled_.store(watchdog_.has_stalled_shard(), std::memory_order_relaxed);
 }
 
 void Server::check_alarms() {

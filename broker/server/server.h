@@ -19,6 +19,7 @@
 #include "broker/server/alarms.h"
 #include "broker/server/resource_status.h"
 #include "broker/server/server_extension.h"
+#include "broker/server/watchdog.h"
 #include "broker/shard/server_context.h"
 #include "broker/storage/storage_options.h"
 #include "broker/transport/endpoint.h"
@@ -111,6 +112,8 @@ class Server {
   bool lets_clients_in() const { return lets_clients_in_.load(std::memory_order_relaxed); }
   // Any thread.
   ResourceStatus resources() const { return resource_status_.read(); }
+  // Any thread. run() has seen a shard make no progress for five seconds.
+  bool is_stalled() const { return is_stalled_.load(std::memory_order_relaxed); }
 
  private:
   class Mailer;  // the topology's way to the shards
@@ -146,6 +149,7 @@ class Server {
   bool check_disk();
   bool check_disk_space(std::optional<std::uint64_t> free, const std::string& directory);
   void serve();
+  void watch_shards();
 
   ServerContext context_;
   ConnectionLimits limits_;
@@ -170,6 +174,9 @@ class Server {
   std::atomic<bool> paused_{false};
   bool starts_again_ = false;  // a step has found that the first ones have to be done anew
   std::atomic<bool> lets_clients_in_{true};
+  Watchdog watchdog_;
+  std::chrono::steady_clock::time_point watched_at_{};
+  std::atomic<bool> is_stalled_{false};
 };
 
 }  // namespace coney

@@ -132,6 +132,7 @@ void Shard::schedule_tick() {
 }
 
 void Shard::tick() {
+  progress_.fetch_add(1, std::memory_order_relaxed);
   schedule_tick();
   ticks_ = std::max(ticks_, static_cast<std::uint32_t>((Clock::now() - made_at_) / kTickInterval));
   for_each_connection([this](ShardClient& client) { client.tick(now_); });

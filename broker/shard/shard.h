@@ -91,6 +91,8 @@ class Shard final : public QueueHost, private StorageHost {
   std::uint32_t connection_count() const {
     return connection_count_.load(std::memory_order_relaxed);
   }
+  // Grows several times a second while the loop runs.
+  std::uint32_t progress() const { return progress_.load(std::memory_order_relaxed); }
 
   // ---- this shard's thread only ----
   const ServerContext& server() const { return server_; }
@@ -355,6 +357,7 @@ class Shard final : public QueueHost, private StorageHost {
   ShardLoad load_;
   std::uint64_t closings_ = 0;  // calls of close_connections()
   std::atomic<std::uint32_t> connection_count_{0};
+  std::atomic<std::uint32_t> progress_{0};
 
   std::vector<ShardClient*> to_flush_, flushing_;
   std::vector<ConnectionId> to_remove_;

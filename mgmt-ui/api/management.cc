@@ -161,6 +161,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   void turn_clients_away(const std::string& reason) override { server_->turn_clients_away(reason); }
   std::optional<std::string> let_clients_in() override { return server_->let_clients_in(); }
   bool lets_clients_in() const override { return server_->lets_clients_in(); }
+  bool is_stalled() const override { return server_->is_stalled(); }
   void hold_alarm(AlarmedResource resource, bool on) override { server_->hold_alarm(resource, on); }
   std::uint64_t connection_count() const override;
   const Statistics& statistics() const override { return statistics_; }

@@ -33,6 +33,7 @@ Reply show_node(Call& call) {
       json::object{{"name", config.node_name},
                    {"state", kStates[static_cast<std::size_t>(state_of(call.services))]},
                    {"start_failure", call.services.start_failure()},
+                   {"stalled", call.services.is_stalled()},
                    {"mem_alarm", alarms.memory},
                    {"disk_free_alarm", alarms.disk},
                    {"pid", ::getpid()},

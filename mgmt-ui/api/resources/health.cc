@@ -235,6 +235,13 @@ Reply check_leaders_of_vhost(Call& call) {
   return call.vhost() ? check_leaders(call, call.vhost()) : no_such_object();
 }
 
+// A node with a stalled shard fails every check, whichever one the operator's probe uses.
+template <Handler check>
+Reply unless_stalled(Call& call) {
+  if (!call.services.is_stalled()) return check(call);
+  return unhealthy({}, "A shard of this node has made no progress for five seconds");
+}
+
 }  // namespace
 
 void add_health(RouteTable& table) {
@@ -243,23 +250,25 @@ void add_health(RouteTable& table) {
     Handler handler;
   };
   static constexpr Check kChecks[] = {
-      {"/api/health/checks/alarms", check_alarms},
-      {"/api/health/checks/local-alarms", check_local_alarms},
-      {"/api/health/checks/certificate-expiration/{within}/{unit}", check_certificates},
-      {"/api/health/checks/port-listener/{port}", check_port},
-      {"/api/health/checks/protocol-listener/{protocols}", check_protocols},
-      {"/api/health/checks/virtual-hosts", check_nothing},
-      {"/api/health/checks/node-is-quorum-critical", check_quorum},
-      {"/api/health/checks/is-in-service", check_service},
-      {"/api/health/checks/below-node-connection-limit", check_connection_limit},
-      {"/api/health/checks/ready-to-serve-clients", check_ready},
-      {"/api/health/checks/metadata-store/initialized", check_store},
-      {"/api/health/checks/metadata-store/initialized/with-data", check_store_with_data},
+      {"/api/health/checks/alarms", unless_stalled<check_alarms>},
+      {"/api/health/checks/local-alarms", unless_stalled<check_local_alarms>},
+      {"/api/health/checks/certificate-expiration/{within}/{unit}",
+       unless_stalled<check_certificates>},
+      {"/api/health/checks/port-listener/{port}", unless_stalled<check_port>},
+      {"/api/health/checks/protocol-listener/{protocols}", unless_stalled<check_protocols>},
+      {"/api/health/checks/virtual-hosts", unless_stalled<check_nothing>},
+      {"/api/health/checks/node-is-quorum-critical", unless_stalled<check_quorum>},
+      {"/api/health/checks/is-in-service", unless_stalled<check_service>},
+      {"/api/health/checks/below-node-connection-limit", unless_stalled<check_connection_limit>},
+      {"/api/health/checks/ready-to-serve-clients", unless_stalled<check_ready>},
+      {"/api/health/checks/metadata-store/initialized", unless_stalled<check_store>},
+      {"/api/health/checks/metadata-store/initialized/with-data",
+       unless_stalled<check_store_with_data>},
       {"/api/health/checks/quorum-queues-without-elected-leaders/all-vhosts/pattern/{pattern}",
-       check_leaders_of_all},
+       unless_stalled<check_leaders_of_all>},
       {"/api/health/checks/quorum-queues-without-elected-leaders/vhost/{vhost}/pattern/{pattern}",
-       check_leaders_of_vhost},
-      {"/api/healthchecks/node", check_local_alarms},
+       unless_stalled<check_leaders_of_vhost>},
+      {"/api/healthchecks/node", unless_stalled<check_local_alarms>},
   };
   for (const Check& check : kChecks) table.add(check.path, {get(Need::kManagement, check.handler)});
 }

@@ -139,6 +139,8 @@ class Services {
   virtual void turn_clients_away(const std::string& /*reason*/) {}
   virtual std::optional<std::string> let_clients_in() { return std::nullopt; }
   virtual bool lets_clients_in() const { return true; }
+  // Server::is_stalled()
+  virtual bool is_stalled() const { return false; }
   virtual std::vector<ActiveListener> listeners() const { return {}; }
   virtual AlarmState alarms() const { return {}; }
   // Raises it whatever is measured, until it is taken back.

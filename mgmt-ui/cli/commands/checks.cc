@@ -24,6 +24,10 @@ Outcome check_running(Context& context) {
   auto self = context.node.get("/api/coney/node");
   if (!self) return self.error();
   const std::string name = node_name(context);
+  if (const auto* stalled = self->as_object().if_contains("stalled"); stalled && *stalled == true) {
+    return error(ExitCode::kUnavailable,
+                 fmt::format("A shard of node {} has made no progress for five seconds", name));
+  }
   if (text_at(self->as_object(), "state") == "running") {
     return Message{fmt::format("RabbitMQ on node {} is fully booted and running", name)};
   }

@@ -13,10 +13,12 @@ class MaintenanceTest : public ApiTest {
     return in_the_way_.empty() ? std::nullopt : std::optional(in_the_way_);
   }
   bool lets_clients_in() const override { return away_.empty(); }
+  bool is_stalled() const override { return is_stalled_; }
 
   json::value being_drained() { return body_of("/api/nodes/rabbit@test").at("being_drained"); }
 
   std::string away_, in_the_way_;
+  bool is_stalled_ = false;
 };
 
 TEST_F(MaintenanceTest, BeginsAndEndsForTheNodeThatIsNamed) {
@@ -54,6 +56,16 @@ TEST_F(MaintenanceTest, DepartureNamesTheFirstQueuesAndCountsAll) {
   EXPECT_EQ(body_of("/api/coney/nodes/rabbit@test/departure?type=quorum").at("away").at("count"),
             0);
   EXPECT_EQ(get("/api/coney/nodes/rabbit@other/departure").status, 404u);
+}
+
+TEST_F(MaintenanceTest, AStalledShardFailsTheHealthChecks) {
+  listeners_ = {{"amqp", "::", 5672}};
+  for (const std::string check : {"is-in-service", "local-alarms", "port-listener/5672"}) {
+    is_stalled_ = false;
+    EXPECT_EQ(get("/api/health/checks/" + check).status, 200u) << check;
+    is_stalled_ = true;
+    EXPECT_EQ(get("/api/health/checks/" + check).status, 503u) << check;
+  }
 }
 
 }  // namespace
