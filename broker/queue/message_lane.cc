@@ -1,5 +1,7 @@
 #include "broker/queue/message_lane.h"
 
+#include <unordered_map>
+
 namespace coney {
 
 void MessageLane::left(const PositionRun& run) {
@@ -54,6 +56,18 @@ bool MessageLane::claim(QueuePosition position, std::uint32_t holder) {
   ready_bytes_ -= claimed->message->body().size();
   set_unacked(*claimed, holder);
   return true;
+}
+
+void MessageLane::claimed(const std::function<std::uint64_t(QueuePosition)>& turn_of) {
+  std::unordered_map<QueuePosition, std::uint64_t> turns;
+  for (; !returned_.empty(); returned_.pop()) {
+    turns.emplace(returned_.top().position, returned_.top().turn);
+  }
+  for (auto at = messages_.next(0); at < next_fresh_; at = messages_.next(at + 1)) {
+    if (messages_.find(at)->state() != State::kReturned) continue;
+    const auto known = turns.find(at);
+    returned_.push({known != turns.end() ? known->second : turn_of(at), at});
+  }
 }
 
 void MessageLane::clear() {

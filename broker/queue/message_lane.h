@@ -178,17 +178,12 @@ class MessageLane {
   // Another member decides now: what was delivered, and what was leaving, stands in its place
   // again.
   void start_over();
-  // A client has the message already, as it says to who decides now: before anything is delivered
-  // here. False: it is not to be had.
+  // A client says that it has the message already. False: the message is gone, or another client
+  // has it. claimed() must follow before anything is taken.
   bool claim(QueuePosition position, std::uint32_t holder);
-  // All have said what they have: what stands in between is next, `turn_of` says in which turn.
-  template <typename TurnOf>
-  void claimed(TurnOf&& turn_of) {
-    returned_ = {};
-    for (auto at = messages_.next(0); at < next_fresh_; at = messages_.next(at + 1)) {
-      if (messages_.find(at)->state() == State::kReturned) returned_.push({turn_of(at), at});
-    }
-  }
+  // Ends a series of claims. Ready messages in front of the claimed ones come next: those that had
+  // a turn keep it, and `turn_of` gives the others one.
+  void claimed(const std::function<std::uint64_t(QueuePosition)>& turn_of);
   // Forgets everything: what is to be there comes from another member.
   void clear();
   // The content of a message that is to be erased next.

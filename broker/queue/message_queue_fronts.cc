@@ -46,7 +46,12 @@ void MessageQueue::taken(QueuePosition position) {
 
 // ---- consumers ----
 
+// A node attaches to a new leader, and again after its link was lost. Its consumers keep what they
+// hold unless another client has got it meanwhile, so nothing is delivered before they have
+// claimed.
 void MessageQueue::attach(const FrontId& front, const AttachRequest& request) {
+  const bool serves = core_.leads();
+  core_.lead(false);
   give_back(front.node, Settlement::kReturnUnseen);
   for (const Payload& consumer : request.consumers) {
     auto decoded = decode_call(*consumer);
@@ -66,10 +71,12 @@ void MessageQueue::attach(const FrontId& front, const AttachRequest& request) {
       group_->got.emplace(position, front.node);
     }
   }
+  core_.end_claims();
   if (request.latest.position >= group_->latest) {
     group_->latest = request.latest.position;
     core_.go_on_with(FrontConsumers::key_of(front.node, request.latest.consumer));
   }
+  core_.lead(serves);
   changed();
 }
 

@@ -496,15 +496,10 @@ void QueueCore::stop_or_go_on() {
 void QueueCore::lead(bool leads) {
   if (std::exchange(leads_, leads) == leads) return;
   stop_or_go_on();
-  if (leads_ && std::exchange(claims_, false)) {
-    const auto turn_of = [this](QueuePosition place) { return quorum_ ? ++returns_ : place; };
-    for_each_lane([&turn_of](Level, MessageLane& lane) { lane.claimed(turn_of); });
-  }
   if (!idle_) serve_again();
 }
 
 void QueueCore::start_over() {
-  claims_ = true;
   consumers_.clear();
   free_consumers_.clear();
   alive_.clear();
@@ -518,13 +513,19 @@ void QueueCore::start_over() {
 }
 
 bool QueueCore::claim(QueuePosition position, const ConsumerKey* consumer) {
+  assert(!leads_);
   const std::uint32_t index = consumer ? find_consumer(*consumer) : kNobody;
-  MessageLane* lane = claims_ ? find_lane(level_of(position)) : nullptr;
+  MessageLane* lane = find_lane(level_of(position));
   if (!lane || !lane->claim(place_of(position), index)) return false;
   if (index == kNobody) return true;
   ++consumers_[index].unacked;
   if (!consumers_[index].has_room()) unlist(index);
   return true;
+}
+
+void QueueCore::end_claims() {
+  const auto turn_of = [this](QueuePosition place) { return quorum_ ? ++returns_ : place; };
+  for_each_lane([&turn_of](Level, MessageLane& lane) { lane.claimed(turn_of); });
 }
 
 void QueueCore::clear() {

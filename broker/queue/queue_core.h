@@ -198,9 +198,10 @@ class QueueCore final : private LaneOwner {
   bool leads() const { return leads_; }
   // Another member decides now: there are no consumers here any more, and nothing that they have.
   void start_over();
-  // Before it leads again: a client has this message already; null: no consumer. False: it is not
-  // there to be had.
+  // A client has this message already; null: it has no consumer. False: the message is gone, or
+  // another client has it. REQUIRES: !leads(), until end_claims() has followed.
   bool claim(QueuePosition position, const ConsumerKey* consumer);
+  void end_claims();
   // Forgets all messages, too.
   void clear();
   // What became of an unacked message, and who has it; null: no consumer.
@@ -370,7 +371,6 @@ class QueueCore final : private LaneOwner {
   std::uint32_t active_ = kNobody;  // of a queue with a single active consumer
   bool exclusive_ = false;
   bool paused_ = false, held_ = false, leads_ = true;
-  bool claims_ = false;   // nothing was delivered since start_over()
   bool idle_ = false;     // held, or another leads
   bool stopped_ = false;  // idle or paused
   bool two_steps_ = false;

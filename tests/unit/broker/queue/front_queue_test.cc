@@ -346,5 +346,30 @@ TEST_F(FrontQueueTest, AnotherNodeTakesOverAsAsked) {
   EXPECT_EQ(ask(3, CountCall{}).messages, 1U);
 }
 
+TEST_F(FrontQueueTest, AConsumerKeepsWhatItHoldsAndGoesOnWhenItsLinkIsBack) {
+  for (const char* body : {"a", "b", "c"}) publish(1, body);
+  consume(3, 2);
+  set_reachable(3, false);
+  acknowledge(3, 0);
+  set_reachable(3, true);
+  EXPECT_EQ(delivered(3), (std::vector<std::string>{"a", "b", "c"}));
+  acknowledge(3, 1);
+  acknowledge(3, 2);
+  const QueueGauges gauges = node(1).queue->report().gauges;
+  EXPECT_EQ(gauges.messages_ready + gauges.messages_unacknowledged, 0U);
+}
+
+TEST_F(FrontQueueTest, AConsumerWhoseLinkIsBackCannotSettleWhatAnotherHasGot) {
+  for (const char* body : {"a", "b", "c"}) publish(1, body);
+  consume(3, 2);
+  set_reachable(3, false);
+  consume(2, 1);
+  set_reachable(3, true);
+  acknowledge(3, 0);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a again"}));
+  EXPECT_EQ(delivered(3), (std::vector<std::string>{"a", "b", "c"}));
+  EXPECT_EQ(node(1).queue->report().gauges.messages_unacknowledged, 3U);
+}
+
 }  // namespace
 }  // namespace coney::test

@@ -151,6 +151,22 @@ class QueueNodes : public testing::Test {
     node(gone).is_up = false;
     change_links(gone, false);
   }
+  // Both ends of the node's links notice, and the node keeps running.
+  void set_reachable(std::size_t changed, bool linked) {
+    change_links(changed, linked);
+    for (std::size_t n = 1; n <= kNodes; ++n) {
+      if (n == changed) continue;
+      std::set<NodeNumber>& links = node(changed).links.linked;
+      linked ? void(links.insert(number(n))) : void(links.erase(number(n)));
+      node(changed).queue->link_changed(number(n), linked);
+    }
+    run();
+  }
+  void acknowledge(std::size_t at, std::size_t delivery) {
+    const QueuePosition position = node(at).host.delivered.at(delivery).position;
+    node(at).queue->settle(position, 1, Settlement::kAcknowledge, false);
+    run();
+  }
   void change_links(std::size_t changed, bool linked) {
     for (std::size_t n = 1; n <= kNodes; ++n) {
       if (n == changed) continue;
