@@ -106,7 +106,8 @@ void MessageQueue::settle(QueuePosition first, std::uint64_t count, Settlement s
       requeue(first, count, Return::kGivenBack, more);
       break;
     case Settlement::kReturnUnseen:
-      core_.requeue(first, count, Return::kUnseen, more);
+      core_.requeue(first, count,
+                    core_.is_overtaken(first, count) ? Return::kOvertaken : Return::kUnseen, more);
       break;
   }
   changed();

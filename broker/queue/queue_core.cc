@@ -422,6 +422,24 @@ void QueueCore::requeue(QueuePosition first, std::uint64_t count, Return how, bo
   if (!more) serve_again();
 }
 
+// A consumer gets its messages in order, so the later ones of the same consumer are unseen too.
+bool QueueCore::is_overtaken(QueuePosition first, std::uint64_t count) {
+  constexpr std::uint64_t kLongestLook = 1024;
+  MessageLane* lane = find_lane(level_of(first));
+  const Entry* returning = lane ? lane->find(place_of(first)) : nullptr;
+  if (!returning) return true;
+  const QueuePosition end = place_of(first) + count;
+  if (lane->next_fresh() > end + kLongestLook) return true;
+  for (QueuePosition at = end; at < lane->next_fresh(); ++at) {
+    const Entry* later = lane->find(at);
+    if (!later || later->redelivered()) return true;
+    const bool is_with_same = later->state() == State::kUnacked &&
+                              later->holder == returning->holder && later->holder != kNobody;
+    if (!is_with_same && later->state() != State::kReturned) return true;
+  }
+  return false;
+}
+
 // After messages have become ready that were not. A quorum queue gives its consumers what they can
 // take before it finds out that there is too much.
 void QueueCore::serve_again() {
@@ -433,11 +451,12 @@ void QueueCore::serve_again() {
 
 void QueueCore::note_return(Entry& entry, Return how) {
   if (how == Return::kUnseen) return;
+  entry.set_redelivered();
+  if (how == Return::kOvertaken) return;
   DeliveryCounts counts = entry.counts();
   ++counts.acquired;
   if (how == Return::kFailed) ++counts.returned;
   entry.set_counts(counts);
-  entry.set_redelivered();
 }
 
 void QueueCore::give_back(MessageLane& lane, QueuePosition place, Entry& entry, Return how) {

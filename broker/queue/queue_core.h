@@ -50,10 +50,11 @@ struct DeadLetter {
   MessageRef message;
 };
 
-// How a message comes back. RabbitMQ's x-acquired-count grows with all but the first, its
+// How a message comes back. RabbitMQ's x-acquired-count grows with the last two, its
 // x-delivery-count, which the delivery limit is about, with kFailed.
 enum class Return : std::uint8_t {
   kUnseen,     // it never reached a client
+  kOvertaken,  // The same, but a later message may have: it is flagged, and not counted.
   kGivenBack,  // basic.nack, basic.recover, a consumer that timed out
   kFailed,     // basic.reject, a channel or connection that closed
 };
@@ -174,6 +175,8 @@ class QueueCore final : private LaneOwner {
   // `more`: others come back together with these, in calls that follow at once. Before the last of
   // them nothing is delivered.
   void requeue(QueuePosition first, std::uint64_t count, Return how, bool more = false);
+  // Whether a client may have seen a later message than these unacknowledged ones.
+  bool is_overtaken(QueuePosition first, std::uint64_t count);
   // Dead letters that must arrive and have not, which count where publishes are refused: else
   // nothing would hold up their growth.
   void set_pending_letters(std::uint64_t count, std::uint64_t bytes) {

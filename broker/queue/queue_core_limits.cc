@@ -100,7 +100,8 @@ std::uint64_t QueueCore::delay_of(const Entry& entry, Return how) const {
   const bool wanted =
       which == DelayedRetry::kAll ||
       which == (how == Return::kFailed ? DelayedRetry::kFailed : DelayedRetry::kReturned);
-  if (!wanted || how == Return::kUnseen || settings_->delayed_retry_min <= 0) return 0;
+  const bool was_seen = how == Return::kGivenBack || how == Return::kFailed;
+  if (!wanted || !was_seen || settings_->delayed_retry_min <= 0) return 0;
   const std::int64_t longest =
       settings_->delayed_retry_max > 0 ? settings_->delayed_retry_max : kMaxMilliseconds;
   const std::int64_t times = entry.counts().acquired;

@@ -371,5 +371,20 @@ TEST_F(FrontQueueTest, AConsumerWhoseLinkIsBackCannotSettleWhatAnotherHasGot) {
   EXPECT_EQ(node(1).queue->report().gauges.messages_unacknowledged, 3U);
 }
 
+TEST_F(FrontQueueTest, AnUnseenMessageIsFlaggedOnlyWhenItComesAfterALaterOne) {
+  for (const char* body : {"a", "b", "c", "d"}) publish(1, body);
+  consume(3, 1);
+  consume(2, 1);
+  const QueuePosition c = ask(1, GetCall{}).delivery->position;
+  node(1).queue->settle(c, 1, Settlement::kReturnUnseen, false);
+  run();
+  node(3).queue->call(CancelCall{{kClient, 1, 1}}, {});
+  node(3).queue->settle(node(3).host.delivered[0].position, 1, Settlement::kReturnUnseen, false);
+  run();
+  acknowledge(2, 0);
+  acknowledge(2, 1);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"b", "c", "a again"}));
+}
+
 }  // namespace
 }  // namespace coney::test
