@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "broker/dead_letter/death.h"
+#include "broker/message/stored_message.h"
 #include "broker/queue/queue_storage.h"
+#include "broker/replication/queue_group.h"
 
 namespace coney {
 namespace {
@@ -101,9 +103,15 @@ void DeadLetterPublisher::arrived(QueueCore& core, QueuePosition position, Queue
 // The disk has it among the pending letters before the queue lets go of it.
 void DeadLetterPublisher::keep(const Source& from, DeadLetter letter) {
   const MessageRef dead = after_death(*letter.message, death_of(from, letter.reason));
-  const QueuePosition place =
-      make_pending().add(dead, facts_of(letter.facts), from.letters != nullptr);
-  if (from.letters) from.letters->published(place, dead, {});
+  const MessageFacts facts = facts_of(letter.facts);
+  if (from.group) {
+    const StoredMessage stored(*dead);
+    from.group->publish(PendingLetters::kLevel, {0, {}, facts, stored.prefix(), stored.data()});
+    make_pending().expect(*dead);
+  } else {
+    const QueuePosition place = make_pending().add(dead, facts, from.letters != nullptr);
+    if (from.letters) from.letters->published(place, dead, {});
+  }
   if (letter.kept) from.core.release_dead(letter.position);
 }
 
@@ -150,6 +158,13 @@ bool DeadLetterPublisher::must_pause(const Source& from) {
 void DeadLetterPublisher::try_again() {
   awaits_changes_ = false;
   if (pending_) pending_->stop_waiting();
+}
+
+void DeadLetterPublisher::start_over() {
+  letters_.clear();
+  unanswered_.clear();
+  paused_until_ = 0;
+  if (pending_) pending_->start_over();
 }
 
 std::optional<std::uint64_t> DeadLetterPublisher::next_retry() const {

@@ -19,6 +19,7 @@
 
 namespace coney {
 
+class QueueGroup;
 class QueueStorage;
 
 class DeadLetterPublisher {
@@ -31,6 +32,7 @@ class DeadLetterPublisher {
     const QueueRecord& record;
     QueueCore& core;
     QueueStorage* letters;  // what the disk has of pending letters; null: they are in memory alone
+    QueueGroup* group;      // Null: the queue is not replicated.
     std::uint64_t now;      // milliseconds of QueueHost::uptime(), here as in all that follows
   };
 
@@ -51,6 +53,8 @@ class DeadLetterPublisher {
                std::uint64_t now);
   // What did not arrive may do so now.
   void try_again();
+  // Another replica leads now, and sends what has not left the queue.
+  void start_over();
   // When something is to be sent again; nullopt: nothing is.
   std::optional<std::uint64_t> next_retry() const;
 

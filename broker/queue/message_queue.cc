@@ -242,7 +242,7 @@ void MessageQueue::retry_dead_letters() {
 void MessageQueue::send_dead_letters() {
   const std::uint64_t now = host_.uptime();
   do {
-    dead_letters_->send({host_, journal_, id_, *record_, core_, letter_storage(), now});
+    dead_letters_->send({host_, journal_, id_, *record_, core_, letter_storage(), member(), now});
     store_changes();
     store_letters();
   } while (dead_letters_->has_more(now));
@@ -270,13 +270,16 @@ bool MessageQueue::keeps_letters(QueueLevel level) const {
 }
 
 MessageLane& MessageQueue::lane_of(QueueLevel level) {
-  return keeps_letters(level) ? dead_letters().make_pending().lane() : core_.lane(level);
+  if (!keeps_letters(level)) return core_.lane(level);
+  MessageLane& letters = dead_letters().make_pending().lane();
+  if (group_) letters.leave_in_two_steps();
+  return letters;
 }
 
 void MessageQueue::compact() {
   core_.compact();
   if (core_.settings().is_of_exchange()) go_if_forgotten();
-  if (dead_letters_ && dead_letters_->pending()) dead_letters_->pending()->lane().compact();
+  if (PendingLetters* letters = pending_letters()) letters->lane().compact();
 }
 
 // ---- the disk ----
@@ -291,7 +294,7 @@ void MessageQueue::changed() {
 }
 
 void MessageQueue::tell_of_changes() {
-  if (dead_letters_ && core_.leads()) send_dead_letters();
+  if (dead_letters_) core_.leads() ? send_dead_letters() : store_letters();
   if (group_) group_decides();
 }
 

@@ -117,6 +117,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void measure_age(MessageLane& lane, QueueGauges& gauges) const;
 
   DeadLetterPublisher& dead_letters();
+  PendingLetters* pending_letters() { return dead_letters_ ? dead_letters_->pending() : nullptr; }
   void send_dead_letters();
   QueueStorage* letter_storage();
   void store_letters();

@@ -21,6 +21,10 @@ void add(OperationWriter& to, QueueLevel level, QueuePosition place, const Messa
 
 void MessageQueue::forget_messages() {
   core_.clear();
+  if (PendingLetters* letters = pending_letters()) {
+    letters->start_over();
+    letters->lane().clear();
+  }
   for (LaneStorage& lane : storages_) {
     lane.storage->clear();
     lane_of(lane.level).restore(0, 0);

@@ -11,7 +11,7 @@ namespace coney {
 bool MessageQueue::is_idle() {
   const bool waits_for_time =
       wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX || is_unused();
-  const PendingLetters* letters = dead_letters_ ? dead_letters_->pending() : nullptr;
+  const PendingLetters* letters = pending_letters();
   return !waits_for_time && waiting_calls_.empty() && !core_.is_stalled() &&
          !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
          (!letters || letters->count() == 0);

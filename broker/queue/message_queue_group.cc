@@ -52,6 +52,7 @@ void MessageQueue::serve(bool may) {
 void MessageQueue::follow() {
   core_.lead(false);
   core_.start_over();
+  if (dead_letters_) dead_letters_->start_over();
   waiting_calls_.clear();
   if (relay_) *relay_ = {.last_sent = relay_->last_sent};
   group_->taken.clear();
@@ -190,7 +191,7 @@ void MessageQueue::note_left(const SettleOperation& settle) {
 void MessageQueue::place(const PublishOperation& publish) {
   const MessageLane& lane = lane_of(level_of(publish.position));
   if (place_of(publish.position) < lane.end()) return;  // it is there, or has been
-  if (keep(publish)) ++group_->placed;
+  if (keep(publish) && !keeps_letters(level_of(publish.position))) ++group_->placed;
 }
 
 // REQUIRES: its place is the next one.
@@ -198,8 +199,8 @@ bool MessageQueue::keep(const PublishOperation& publish) {
   const QueueLevel level = level_of(publish.position);
   MessageRef message = take_content(publish);
   if (!message) return false;
-  if (level == PendingLetters::kLevel) {
-    lane_of(level).append(std::move(message), true, publish.facts);
+  if (keeps_letters(level)) {
+    dead_letters().make_pending().add_committed(std::move(message), publish.facts);
   } else if (is_duplicate(*message) && group_->member.leads()) {
     // All members remember what they have seen, for when they lead.
     core_.place_and_remove(level, std::move(message), publish.facts);
@@ -233,7 +234,7 @@ std::string MessageQueue::image() const {
 }
 
 QueuePosition MessageQueue::end(QueueLevel level) {
-  return at_level(level, core_.lane(level).end());
+  return at_level(level, lane_of(level).end());
 }
 
 }  // namespace coney

@@ -18,6 +18,10 @@ void MessageQueue::join_group() {
   core_.lead(false);
   core_.start_over();
   group_ = std::make_unique<Group>(*this);
+  if (PendingLetters* letters = pending_letters()) {
+    letters->lane().leave_in_two_steps();
+    letters->start_over();
+  }
 }
 
 void MessageQueue::found() {

@@ -10,6 +10,26 @@ QueuePosition PendingLetters::add(MessageRef message, const MessageFacts& facts,
   return lane_.append(std::move(message), tracked, facts);
 }
 
+void PendingLetters::expect(const Message& letter) {
+  ++uncommitted_;
+  uncommitted_bytes_ += letter.body().size();
+}
+
+void PendingLetters::add_committed(MessageRef message, const MessageFacts& facts) {
+  if (uncommitted_ != 0) {
+    --uncommitted_;
+    uncommitted_bytes_ -= message->body().size();
+  }
+  add(std::move(message), facts, true);
+}
+
+void PendingLetters::start_over() {
+  out_.clear();
+  waiting_.clear();
+  out_bytes_ = uncommitted_ = uncommitted_bytes_ = 0;
+  lane_.start_over();
+}
+
 bool PendingLetters::has_next(std::uint64_t now) {
   if (!waiting_.empty() && waiting_.begin()->until <= now) return true;
   return out_.size() < kMostOut && lane_.has_next();
@@ -39,21 +59,22 @@ std::vector<QueueId> PendingLetters::route(QueuePosition place, std::vector<Queu
   std::erase_if(queues, [&out](QueueId queue) {
     return std::find(out.reached.begin(), out.reached.end(), queue) != out.reached.end();
   });
-  out.answers = static_cast<std::uint32_t>(queues.size());
+  out.awaited = queues;
   if (queues.empty()) all_answered(place, out, now);
   return queues;
 }
 
 void PendingLetters::answered(QueuePosition place, QueueId by, bool accepted, std::uint64_t now) {
   const auto at = out_.find(place);
-  if (at == out_.end() || at->second.answers == 0) return;
+  // An answer to an earlier term's attempt must not count for another queue.
+  if (at == out_.end() || std::erase(at->second.awaited, by) == 0) return;
   Out& out = at->second;
   if (accepted) {
     out.reached.push_back(by);
   } else {
     out.refused = true;
   }
-  if (--out.answers == 0) all_answered(place, out, now);
+  if (out.awaited.empty()) all_answered(place, out, now);
 }
 
 void PendingLetters::all_answered(QueuePosition place, Out& out, std::uint64_t now) {

@@ -35,10 +35,17 @@ class PendingLetters final : private LaneOwner {
   PendingLetters() : lane_(static_cast<LaneOwner&>(*this)) {}
 
   MessageLane& lane() { return lane_; }
-  std::uint64_t count() const { return lane_.ready_count() + lane_.unacked_count(); }
-  std::uint64_t bytes() const { return lane_.ready_bytes() + out_bytes_; }  // of bodies
+  std::uint64_t count() const { return lane_.ready_count() + lane_.unacked_count() + uncommitted_; }
+  // Of the bodies.
+  std::uint64_t bytes() const { return lane_.ready_bytes() + out_bytes_ + uncommitted_bytes_; }
   // `tracked`: the disk has it too.
   QueuePosition add(MessageRef message, const MessageFacts& facts, bool tracked);
+  // In a replicated queue a letter enters the lane when it is committed, so that it has the same
+  // position on all replicas. The leader counts it from expect() on.
+  void expect(const Message& letter);
+  void add_committed(MessageRef message, const MessageFacts& facts);
+  // Another replica leads now: no letter is out, and none is expected.
+  void start_over();
 
   // There is one to be sent at `now`, and it may be.
   bool has_next(std::uint64_t now);
@@ -59,8 +66,8 @@ class PendingLetters final : private LaneOwner {
 
  private:
   struct Out {
-    std::uint32_t answers = 0;  // to come
-    bool refused = false;       // by one of the queues, or there was none
+    std::vector<QueueId> awaited;  // The queues whose answers are to come.
+    bool refused = false;          // by one of the queues, or there was none
     std::uint64_t retry_after = kFirstRetry;
     std::vector<QueueId> reached;
   };
@@ -76,6 +83,7 @@ class PendingLetters final : private LaneOwner {
   MessageLane lane_;
   std::unordered_map<QueuePosition, Out> out_;
   std::uint64_t out_bytes_ = 0;
+  std::uint64_t uncommitted_ = 0, uncommitted_bytes_ = 0;
   std::set<Waiting> waiting_;
 };
 

@@ -35,6 +35,7 @@ QueueStorage::QueueStorage(QueueJournal& journal, MessageLane& lane, LaneId id,
 }
 
 bool QueueStorage::published(QueuePosition position, const MessageRef& message, BodyId body) {
+  assert(!member_);
   auto& departures = lane_.departures();
   if (!departures.empty() && departures.back() == PositionRun{position, 1}) {
     departures.pop_back();
@@ -48,12 +49,7 @@ bool QueueStorage::published(QueuePosition position, const MessageRef& message, 
     return true;
   }
   const StoredMessage stored(*message);
-  if (member_) {
-    member_->log(
-        PublishOperation{at_level(id_.level, position), {}, facts, stored.prefix(), stored.data()});
-  } else {
-    journal_.log().publish(stored_id_, position, QueueJournal::payload(stored, message), facts);
-  }
+  journal_.log().publish(stored_id_, position, QueueJournal::payload(stored, message), facts);
   return true;
 }
 
