@@ -203,6 +203,9 @@ class MessageQueue final : public MemberQueue, private QueueSink {
 
   // message_queue_browse.cc
   struct LaneCursor;
+  // A copy also has the dead letters, and the messages whose departure is not committed yet.
+  enum class Look : std::uint8_t { kForOperator, kForCopy };
+  void browse_lanes(const BrowseCall& call, Look look, const BrowseThen& then);
   bool look_forward(LaneCursor& at, const BrowseCall& call, BrowseSlice& slice);
   bool look_backward(LaneCursor& at, const BrowseCall& call, BrowseSlice& slice);
   bool look_at(const LaneCursor& at, QueuePosition position, const BrowseCall& call,

@@ -14,6 +14,7 @@ struct MessageQueue::LaneCursor {
   std::optional<BrowsedChunk> paged{};  // what comes next is on disk
   bool lost = false;                    // and damaged
   std::uint64_t in_chunk = 0;
+  Look look = Look::kForOperator;
 
   MessagePlace place() const { return {level, position}; }
 };
@@ -31,8 +32,9 @@ bool MessageQueue::look_at(const LaneCursor& at, QueuePosition position, const B
                            BrowseSlice& slice) {
   if (is_full(call, slice)) return false;
   const MessageLane::Entry& entry = *at.lane->find(position);
-  if (entry.state() == MessageLane::State::kLeaving) return true;
-  const bool unacked = entry.state() == MessageLane::State::kUnacked;
+  const bool is_shown = at.look == Look::kForOperator;
+  if (is_shown && entry.state() == MessageLane::State::kLeaving) return true;
+  const bool unacked = is_shown && entry.state() == MessageLane::State::kUnacked;
   if (unacked ? !call.unacked : !call.ready) {
     ++slice.passed;
     return true;
@@ -115,10 +117,18 @@ bool MessageQueue::look_backward(LaneCursor& at, const BrowseCall& call, BrowseS
 
 void MessageQueue::browse(const BrowseCall& call, BrowseThen then) {
   if (going_) return then({.gone = true});
+  browse_lanes(call, Look::kForOperator, then);
+}
+
+void MessageQueue::browse_lanes(const BrowseCall& call, Look look, const BrowseThen& then) {
   std::vector<LaneCursor> lanes;
-  core_.for_each_lane([&](QueueLevel level, MessageLane& lane) {
-    lanes.push_back({level, &lane, call.backward ? lane.end() : 0});
-  });
+  const auto add = [&](QueueLevel level, MessageLane& lane) {
+    lanes.push_back(
+        {.level = level, .lane = &lane, .position = call.backward ? lane.end() : 0, .look = look});
+  };
+  PendingLetters* letters = pending_letters();
+  if (letters && look == Look::kForCopy) add(PendingLetters::kLevel, letters->lane());
+  core_.for_each_lane(add);
   if (call.backward) std::reverse(lanes.begin(), lanes.end());
   BrowseSlice slice;
   for (LaneCursor& at : lanes) {

@@ -57,13 +57,13 @@ void MessageQueue::begin_copy(std::string_view image) {
 // The lanes are sent one after the other, the highest first.
 QueuePosition MessageQueue::lacks_from(std::optional<QueuePosition> next) {
   if (!next) {
-    QueueLevel highest = 0;
+    QueueLevel highest = pending_letters() ? PendingLetters::kLevel : 0;
     core_.for_each_lane(
         [&highest](QueueLevel level, const MessageLane&) { highest = std::max(highest, level); });
     next = at_level(highest, 0);
   }
   const QueueLevel level = level_of(*next);
-  return at_level(level, std::max(place_of(*next), core_.lane(level).end()));
+  return at_level(level, std::max(place_of(*next), lane_of(level).end()));
 }
 
 // What was published since then comes as an entry of the group.
@@ -103,7 +103,7 @@ void MessageQueue::read_copy(const CopyRequest& request, CopyThen then) {
   call.most = static_cast<std::uint32_t>(
       std::clamp<std::uint64_t>(kPartBytes / std::max<std::uint64_t>(usual, 1), 1, call.kMost));
   call.from = MessagePlace{level_of(request.from), place_of(request.from)};
-  const auto read = [this, copy = request.copy, then = std::move(then)](const BrowseSlice& slice) {
+  const auto read = [this, request, then = std::move(then)](const BrowseSlice& slice) {
     if (slice.gone || slice.failed) return;  // it asks again
     OperationWriter messages;
     std::uint64_t unreadable = 0;
@@ -111,11 +111,10 @@ void MessageQueue::read_copy(const CopyRequest& request, CopyThen then) {
     for (const BrowsedMessage& each : found) {
       add(messages, each.place.level, each.place.position, each.facts, *each.message);
     }
-    CopyPart part{.copy = copy, .messages = {}, .is_last = !slice.next};
+    CopyPart part{.copy = request.copy, .messages = {}, .is_last = !slice.next};
     if (slice.next) part.next = at_level(slice.next->level, slice.next->position);
-    // Dead letters that must arrive stand in no list.
-    PendingLetters* letters = dead_letters_ ? dead_letters_->pending() : nullptr;
-    if (part.is_last && letters) {
+    PendingLetters* letters = pending_letters();
+    if (part.is_last && letters && !request.letters_first) {
       letters->lane().visit(0, [&messages](const ResidentMessage& each) {
         add(messages, PendingLetters::kLevel, each.position, each.facts, *each.message);
         return true;
@@ -124,7 +123,7 @@ void MessageQueue::read_copy(const CopyRequest& request, CopyThen then) {
     if (!messages.empty()) part.messages = messages.take();
     then(part);
   };
-  browse(call, while_here(read));
+  browse_lanes(call, Look::kForCopy, while_here(read));
 }
 
 }  // namespace coney

@@ -162,7 +162,7 @@ void QueueMember::hand_out() {
   encoding::Cursor bytes(state ? std::string_view(*state) : std::string_view("\0", 1));
   PublishSessions::read(bytes);
   queue_.begin_copy(bytes.bytes(bytes.left()));
-  copy_ = CopyRequest{host_.uptime(), queue_.lacks_from({}), raft_->state_index()};
+  copy_ = CopyRequest{host_.uptime(), queue_.lacks_from({}), raft_->state_index(), true};
   ask_for_copy();
 }
 
@@ -391,7 +391,7 @@ void QueueMember::receive(const CopyPart& part) {
     queue_.end_copy();
     raft_->installed();
   } else {
-    copy_ = CopyRequest{part.copy + 1, queue_.lacks_from(part.next), copy_->state};
+    copy_ = CopyRequest{part.copy + 1, queue_.lacks_from(part.next), copy_->state, true};
     ask_for_copy();
   }
   host_.end_turn_later(id_);

@@ -18,6 +18,7 @@ concept Number = std::integral<T> && !std::same_as<T, bool>;
 class Writer {
  public:
   explicit Writer(ParcelWriter& to) : to_(to) {}
+  static bool at_end() { return false; }
 
   void operator()(Number auto number) { to_.number(static_cast<std::uint64_t>(number)); }
   void operator()(bool value) { to_.number(value ? 1 : 0); }
@@ -54,6 +55,8 @@ class Reader {
   Reader(std::string_view from, const Payload& whole) : fields_(from), whole_(whole) {}
   bool ok() const { return fields_.ok(); }
   void fail() { fields_.fail(); }
+  // An older node has not written the fields that follow.
+  bool at_end() const { return fields_.left() == 0; }
 
   void operator()(Number auto& number) {
     std::uint64_t value = 0;
@@ -234,6 +237,7 @@ void visit_parts(auto& fields, Is<CopyRequest> auto& one) {
   fields(one.copy);
   fields(one.from);
   fields(one.state);
+  if (!fields.at_end()) fields(one.letters_first);
 }
 void visit_parts(auto& fields, Is<CopyPart> auto& one) {
   fields(one.copy);

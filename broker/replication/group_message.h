@@ -14,6 +14,8 @@ struct CopyRequest {
   std::uint64_t copy = 0;  // another one each time that it begins anew
   QueuePosition from = 0;
   RaftIndex state = 0;  // only from who has applied this entry
+  // The copy starts with the lane of dead letters. A node of 0.2.0 expects these in the last part.
+  bool letters_first = false;
 };
 struct CopyPart {
   std::uint64_t copy = 0;

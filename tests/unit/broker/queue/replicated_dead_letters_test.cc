@@ -65,5 +65,16 @@ TEST_F(ReplicatedDeadLetters, ALeaderThatReturnsSendsOnlyThoseThatHaveNotArrived
   EXPECT_EQ(accept_letters(1), Bodies{"b"});
 }
 
+TEST_F(ReplicatedDeadLetters, AReplicaThatCopiesTheQueueGetsThemAll) {
+  const std::string large(100'000, 'x');
+  lose(3);
+  for (int n = 0; n != 120; ++n) let_die(large);
+  node(3).is_up = true;
+  change_links(3, true);
+  wait(5000);
+  transfer_to(3);
+  EXPECT_EQ(accept_letters(3).size(), 120U);
+}
+
 }  // namespace
 }  // namespace coney::test
