@@ -124,8 +124,10 @@ void DeadLetterPublisher::send_pending(const Source& from) {
   while (pending_->has_next(from.now) && !must_pause(from)) {
     const PendingLetters::Letter letter = pending_->next(from.now);
     std::vector<QueueId> queues;
+    bool misses_queue = false;
     if (exchange) {
       queues = destinations(from.host.catalog(), *vhost, *exchange, *letter.message, death);
+      misses_queue = !from.host.catalog().last_missed().empty();
     }
     DeadLetterMail mail{{},
                         letter.message,
@@ -134,7 +136,7 @@ void DeadLetterPublisher::send_pending(const Source& from) {
                         at_level(PendingLetters::kLevel, letter.place),
                         true};
     if (must_arrive) {
-      queues = pending_->route(letter.place, std::move(queues), from.now);
+      queues = pending_->route(letter.place, std::move(queues), from.now, misses_queue);
     } else {  // the strategy was changed meanwhile
       mail.source = {};
       pending_->give_up(letter.place);

@@ -53,9 +53,9 @@ PendingLetters::Letter PendingLetters::next(std::uint64_t now) {
 }
 
 std::vector<QueueId> PendingLetters::route(QueuePosition place, std::vector<QueueId> queues,
-                                           std::uint64_t now) {
+                                           std::uint64_t now, bool misses_queue) {
   Out& out = out_.at(place);
-  out.refused = queues.empty();
+  out.refused = queues.empty() || misses_queue;
   std::erase_if(queues, [&out](QueueId queue) {
     return std::find(out.reached.begin(), out.reached.end(), queue) != out.reached.end();
   });

@@ -52,8 +52,10 @@ class PendingLetters final : private LaneOwner {
   // It is out now; route() or give_up() follows. REQUIRES: has_next(now)
   Letter next(std::uint64_t now);
   // The queues that it is meant for now; none: it waits. Returns those that it has to be sent to,
-  // without those that it has reached before.
-  std::vector<QueueId> route(QueuePosition place, std::vector<QueueId> queues, std::uint64_t now);
+  // without those that it has reached before. With `misses_queue` it is also meant for a queue that
+  // cannot be reached now, and waits for that one.
+  std::vector<QueueId> route(QueuePosition place, std::vector<QueueId> queues, std::uint64_t now,
+                             bool misses_queue = false);
   // A queue that it was sent to has it, or does not want it. What all of them have is gone.
   void answered(QueuePosition place, QueueId by, bool accepted, std::uint64_t now);
   // All that wait may be sent again at once: something has changed.

@@ -47,10 +47,9 @@ void Catalog::route_by_name(const Vhost& vhost, std::span<const std::string_view
                             std::vector<QueueId>& out) {
   for (std::string_view key : keys) {
     const CatalogQueue* queue = vhost.find_queue(key);
-    if (!queue || !queue->id.valid() || queue->is_of_exchange() || !visit(queue->destination))
-      continue;
-    out.push_back(queue->id);
-    routed_.push_back(queue);
+    if (!queue || queue->is_of_exchange() || !visit(queue->destination)) continue;
+    (queue->id.valid() ? routed_ : missed_).push_back(queue);
+    if (queue->id.valid()) out.push_back(queue->id);
   }
 }
 

@@ -76,5 +76,23 @@ TEST_F(ReplicatedDeadLetters, AReplicaThatCopiesTheQueueGetsThemAll) {
   EXPECT_EQ(accept_letters(3).size(), 120U);
 }
 
+TEST_F(ReplicatedDeadLetters, OneWaitsForABoundQueueWhoseNodeIsAway) {
+  Catalog& catalog = node(1).host.catalog();
+  catalog.apply(ExchangePut{share(ExchangeRecord{.vhost = "/", .name = "all", .type = "fanout"})});
+  catalog.apply(QueuePut{.record = queue_record("away")});
+  for (const char* queue : {"dead", "away"}) {
+    catalog.apply(
+        BindingPut{share(BindingRecord{.vhost = "/", .source = "all", .destination = queue})});
+  }
+  configure([](QueueSettings& settings) { settings.dead_letter_exchange = "all"; });
+  let_die("a");
+  EXPECT_EQ(accept_letters(1), Bodies{"a"});
+  const QueueId back{ShardId{0}, 2, 1};
+  catalog.apply(QueuePut{.record = queue_record("away"), .id = back, .has_moved = true});
+  wait(1000);
+  ASSERT_EQ(node(1).host.letters.size(), 1U);
+  EXPECT_EQ(node(1).host.letters.front().queue, back);
+}
+
 }  // namespace
 }  // namespace coney::test
