@@ -267,6 +267,7 @@ class Shard final : public QueueHost, private StorageHost {
   void handle(Mail& mail);
   void handle_call(QueueCallMail& mail);
   void handle_request(PublishRequestMail& mail);
+  void handle_letter(DeadLetterMail& mail);
   bool is_to_come(QueueId id) const;
   // Whether mail for the queue, which is find(id), has to wait_for() it.
   bool must_wait(const Queue* queue, QueueId id) const;

@@ -63,22 +63,7 @@ struct Shard::MailHandler {
 
   void operator()(PublishMail& mail) { shard.handle_publish(mail); }
 
-  // The queue's records are handed to the log before the answer leaves, so that what the source
-  // logs because of it comes behind them.
-  void operator()(DeadLetterMail& mail) {
-    bool accepted = false;
-    Queue* queue = shard.find(mail.queue);
-    if (shard.must_wait(queue, mail.queue)) return shard.wait_for(mail.queue, std::move(mail));
-    if (queue) {
-      if (queue->take_letter(mail)) return;
-      accepted =
-          queue->publish(std::move(mail.message), {}, {}, mail.facts) == PublishOutcome::kTaken;
-      if (!accepted && mail.must_arrive) queue->turned_away(mail.source);
-    }
-    if (!mail.source.valid()) return;
-    shard.post(mail.source.shard,
-               DeadLetterArrivedMail{mail.source, mail.position, mail.queue, accepted});
-  }
+  void operator()(DeadLetterMail& mail) { shard.handle_letter(mail); }
   void operator()(DeadLetterArrivedMail& mail) {
     if (Queue* queue = shard.find(mail.source)) {
       queue->dead_letter_arrived(mail.position, mail.by, mail.accepted);
@@ -252,6 +237,31 @@ void Shard::handle_request(PublishRequestMail& mail) {
   }
   if (request.open == 0) return request.then(request.answer);
   requests_.emplace(id.sequence, std::move(request));
+}
+
+// On a single node the target's records reach the log before the answer leaves, so that what the
+// source logs because of it comes behind them. In a cluster the source may have another log, and a
+// letter that must arrive is answered only when it is stored.
+void Shard::handle_letter(DeadLetterMail& mail) {
+  Queue* queue = find(mail.queue);
+  if (must_wait(queue, mail.queue)) return wait_for(mail.queue, std::move(mail));
+  if (queue && queue->take_letter(mail)) return;
+  const bool awaits_disk = mail.must_arrive && mail.source.valid() && groups_;
+  const PublishId id{.sequence = awaits_disk ? ++last_request_ : 0};
+  const PublishOutcome outcome = queue ? queue->publish(std::move(mail.message), id, {}, mail.facts)
+                                       : PublishOutcome::kRefused;
+  if (queue && outcome == PublishOutcome::kRefused && mail.must_arrive) {
+    queue->turned_away(mail.source);
+  }
+  if (!mail.source.valid()) return;
+  if (outcome != PublishOutcome::kLater) {
+    return answer_letter(mail.source, mail.position, mail.queue, outcome == PublishOutcome::kTaken);
+  }
+  const auto then = [this, source = mail.source, position = mail.position,
+                     target = mail.queue](PublishAnswer stored) {
+    answer_letter(source, position, target, stored.taken != 0);
+  };
+  requests_.emplace(id.sequence, OpenRequest{.answer = {.taken = 1}, .open = 1, .then = then});
 }
 
 // Of consecutive requests, one message each.
