@@ -128,6 +128,7 @@ class MessageLane {
   std::uint64_t unacked_count() const {
     return messages_.size() + paged_count_ - ready_count() - leaving_;
   }
+  std::uint64_t fresh_count() const { return fresh_; }  // Ready, and not returned.
   std::uint64_t ready_bytes() const { return ready_bytes_; }
   // Of the bodies of what clients have: set_unacked() and settled().
   std::uint64_t unacked_bytes() const { return unacked_bytes_; }

@@ -466,6 +466,21 @@ void MessageQueue::measure(QueueGauges& gauges) {
     gauges.active_consumer = client_of(*active);
   if (const Message* head = core_.head()) gauges.head_message_timestamp = timestamp_of(*head);
   measure_lanes(gauges);
+  if (core_.settings().type == QueueType::kQuorum) measure_quorum(gauges);
+}
+
+void MessageQueue::measure_quorum(QueueGauges& gauges) {
+  core_.for_each_lane([&gauges](QueueLevel level, const MessageLane& lane) {
+    gauges.messages_ready_returned += lane.ready_count() - lane.fresh_count();
+    if (lane.fresh_count() != 0) gauges.messages_by_priority.push_back({level, lane.fresh_count()});
+  });
+  gauges.messages_delayed = core_.delayed_count();
+  if (const PendingLetters* letters = pending_letters()) {
+    gauges.messages_dlx = letters->count();
+    gauges.message_bytes_dlx = letters->bytes();
+  }
+  gauges.messages_persistent += gauges.messages_held();
+  gauges.message_bytes_persistent += gauges.message_bytes_dlx;
 }
 
 void MessageQueue::measure_lanes(QueueGauges& gauges) {

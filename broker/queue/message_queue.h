@@ -114,6 +114,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void dead_letter(DeadLetter letter) override;
   void measure(QueueGauges& gauges) override;
   void measure_lanes(QueueGauges& gauges);
+  void measure_quorum(QueueGauges& gauges);
   void measure_age(MessageLane& lane, QueueGauges& gauges) const;
 
   DeadLetterPublisher& dead_letters();

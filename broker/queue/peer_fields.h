@@ -35,6 +35,7 @@ class PeerWriter {
   // One of these stands in front of all that is sent at once.
   void begin(std::uint8_t from, std::uint8_t to) { bytes_.copy(std::string{char(from), char(to)}); }
   bool empty() const { return size() == 0; }
+  static bool at_end() { return false; }  // See PeerReader.
   std::size_t size() const { return bytes_.size(); }
   ParcelWriter& bytes() { return bytes_; }
   // Both: all that was written; begins anew.

@@ -224,6 +224,11 @@ void visit_parts(auto& fields, Part<QueueCounters> auto& counters) {
   for (auto& letters : counters.dead_letters) fields(letters);
 }
 
+void visit_parts(auto& fields, Part<PriorityCount> auto& one) {
+  fields(one.priority);
+  fields(one.messages);
+}
+
 void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   fields(gauges.messages_ready);
   fields(gauges.messages_unacknowledged);
@@ -253,6 +258,13 @@ void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(gauges)>>) {
     if (age != 0) gauges.oldest_ready_at = now - std::min(now, age - 1);
   }
+  // The gauges come last in each message that has them, and those of 0.2.0 end here.
+  if (fields.at_end()) return;
+  fields(gauges.messages_dlx);
+  fields(gauges.message_bytes_dlx);
+  fields(gauges.messages_delayed);
+  fields(gauges.messages_ready_returned);
+  fields(gauges.messages_by_priority);
 }
 
 }  // namespace coney

@@ -112,6 +112,7 @@ class QueueCore final : private LaneOwner {
   std::uint64_t ready_count() const;
   std::uint64_t unacked_count() const;
   std::uint64_t ready_bytes() const;
+  std::uint64_t delayed_count() const { return delayed_.size(); }
   std::uint32_t consumer_count() const { return consumer_count_; }
   // Nothing is ready, and a consumer has room whose priority is not below 0, as that of a
   // federation link is.

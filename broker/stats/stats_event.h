@@ -24,6 +24,11 @@ namespace coney {
 struct QueueOpened {
   QueueId id;
 };
+struct PriorityCount {
+  std::uint8_t priority = 0;
+  std::uint64_t messages = 0;
+  bool operator==(const PriorityCount&) const = default;
+};
 struct QueueGauges {
   std::uint64_t messages_ready = 0;
   std::uint64_t messages_unacknowledged = 0;
@@ -47,6 +52,21 @@ struct QueueGauges {
   std::optional<ConsumerKey> active_consumer;  // of a queue with a single active consumer
   NodeNumber leader{};                         // of a queue that several nodes have; 0: of others
   NodeNumber behind{};  // of these, one that can be reached and lacks much of it; 0: none does
+  // The rest is of quorum queues.
+  std::uint64_t messages_dlx = 0;  // At-least-once dead letters that have not arrived.
+  std::uint64_t message_bytes_dlx = 0;
+  std::uint64_t messages_delayed = 0;  // These wait for a delayed retry.
+  std::uint64_t messages_ready_returned = 0;
+  std::vector<PriorityCount> messages_by_priority{};  // Ready, and not returned.
+
+  // Messages that the queue holds, and that are neither ready nor unacknowledged.
+  std::uint64_t messages_held() const { return messages_dlx + messages_delayed; }
+  std::uint64_t messages() const {
+    return messages_ready + messages_unacknowledged + messages_held();
+  }
+  std::uint64_t message_bytes() const {
+    return message_bytes_ready + message_bytes_unacknowledged + message_bytes_dlx;
+  }
   bool operator==(const QueueGauges&) const = default;
 };
 struct QueueUpdate {

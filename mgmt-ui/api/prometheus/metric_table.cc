@@ -38,9 +38,7 @@ constexpr Metric<QueueStats> kQueueMetrics[] = {
      gauge<&QueueGauges::messages_unacknowledged>},
     {"queue_coarse_metrics", "queue_messages", Type::kGauge,
      "All messages of a queue, waiting or unsettled",
-     [](const QueueStats& queue) {
-       return number(queue.gauges.messages_ready + queue.gauges.messages_unacknowledged);
-     }},
+     [](const QueueStats& queue) { return number(queue.gauges.messages()); }},
     {"queue_coarse_metrics", "queue_process_reductions_total", Type::kCounter,
      "Always 0: there are no Erlang processes", zero<QueueStats>},
     {"queue_metrics", "queue_consumers", Type::kGauge, "Consumers of a queue",
@@ -78,9 +76,7 @@ constexpr Metric<QueueStats> kQueueMetrics[] = {
      gauge<&QueueGauges::message_bytes_persistent>, false},
     {"queue_metrics", "queue_messages_bytes", Type::kGauge,
      "Bytes of bodies of all messages of a queue",
-     [](const QueueStats& queue) {
-       return number(queue.gauges.message_bytes_ready + queue.gauges.message_bytes_unacknowledged);
-     }},
+     [](const QueueStats& queue) { return number(queue.gauges.message_bytes()); }},
     {"queue_metrics", "queue_messages_ready_bytes", Type::kGauge,
      "Bytes of bodies of the waiting messages of a queue",
      gauge<&QueueGauges::message_bytes_ready>},

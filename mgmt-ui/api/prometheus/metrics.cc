@@ -85,7 +85,7 @@ std::vector<QueueObject> queues_of(const Call& call, const Selection& selection)
   }
   keep_top(queues, selection.most, [&call](const QueueObject& each) {
     const QueueGauges& gauges = stats_of(scraped(call), each.id).gauges;
-    return gauges.messages_ready + gauges.messages_unacknowledged;
+    return gauges.messages();
   });
   return queues;
 }

@@ -66,7 +66,7 @@ void put_dead_letters(const QueueStats& stats, const Details& details, json::obj
 }
 
 void put_message_bytes(const QueueGauges& gauges, json::object& to) {
-  to["message_bytes"] = gauges.message_bytes_ready + gauges.message_bytes_unacknowledged;
+  to["message_bytes"] = gauges.message_bytes();
   to["message_bytes_ready"] = gauges.message_bytes_ready;
   to["message_bytes_unacknowledged"] = gauges.message_bytes_unacknowledged;
   to["message_bytes_persistent"] = gauges.message_bytes_persistent;
@@ -109,12 +109,17 @@ void put_quorum(const Call& call, const CatalogQueue& queue, const QueueStats& s
   const std::string& node = call.config().node_name;
   put_consumer_capacity(stats, to);
   put_message_bytes(stats.gauges, to);
-  to["message_bytes_dlx"] = 0;
-  to["messages_dlx"] = 0;
-  to["messages_active_priorities"] = 0;
-  to["messages_by_priority"] = json::object();
-  to["messages_delayed"] = 0;
-  to["messages_ready_returned"] = 0;
+  const QueueGauges& gauges = stats.gauges;
+  json::object by_priority;
+  for (const PriorityCount& each : gauges.messages_by_priority) {
+    by_priority[std::to_string(each.priority)] = each.messages;
+  }
+  to["message_bytes_dlx"] = gauges.message_bytes_dlx;
+  to["messages_dlx"] = gauges.messages_dlx;
+  to["messages_active_priorities"] = by_priority.size();
+  to["messages_by_priority"] = std::move(by_priority);
+  to["messages_delayed"] = gauges.messages_delayed;
+  to["messages_ready_returned"] = gauges.messages_ready_returned;
   to["open_files"] = json::object{{node, 0}};
   to["publishers"] = publishers_of(call, queue);
   put(to, "single_active_consumer_tag", active_consumer_tag(call, queue, stats), with_null);
@@ -263,7 +268,7 @@ void put_queue_statistics(const Call& call, const CatalogQueue& queue, const Col
 void put_queue_totals(const Call& call, const CatalogQueue& queue, json::object& to) {
   if (call.services.statistics().is_restoring(queue.id)) return;
   const QueueGauges& gauges = stats_of(call, queue).gauges;
-  to["messages"] = gauges.messages_ready + gauges.messages_unacknowledged;
+  to["messages"] = gauges.messages();
   to["messages_ready"] = gauges.messages_ready;
   to["messages_unacknowledged"] = gauges.messages_unacknowledged;
 }

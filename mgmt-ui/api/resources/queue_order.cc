@@ -24,7 +24,7 @@ struct QueueOrder::Count {
   std::size_t size;
 };
 constexpr QueueOrder::Count QueueOrder::kCounts[] = {
-    {"messages", {kReady, kUnacknowledged}, 2},
+    {"messages", {kReady, kUnacknowledged, kHeld}, 3},
     {"messages_ready", {kReady}, 1},
     {"messages_unacknowledged", {kUnacknowledged}, 1},
     {"message_stats.ack", {kAck}, 1},
@@ -86,9 +86,7 @@ constexpr QueueOrder::Gauge QueueOrder::kGauges[] = {
     {"consumers", kOfAll, [](const QueueStats& q) { return number(q.gauges.consumers); }},
     {"memory", kOfAll, [](const QueueStats& q) { return number(q.gauges.memory); }},
     {"message_bytes", kOfBoth,
-     [](const QueueStats& q) {
-       return number(q.gauges.message_bytes_ready + q.gauges.message_bytes_unacknowledged);
-     }},
+     [](const QueueStats& q) { return number(q.gauges.message_bytes()); }},
     {"message_bytes", kOfStream,
      [](const QueueStats& q) { return number(q.gauges.message_bytes_ready); }},
     {"message_bytes_ready", kOfBoth,

@@ -24,6 +24,7 @@ enum Column : std::size_t {
   kAck,
   kReady,
   kUnacknowledged,
+  kHeld,           // QueueGauges::messages_held()
   kDeadLetter,     // of a queue
   kOldestReadyAt,  // of a queue: milliseconds since 1970, 0: nothing is ready, or nobody knows
   kRecvOct,

@@ -28,7 +28,7 @@ constexpr Field kPublishFields[] = {
     field("confirm", kConfirm), field("drop_unroutable", kDropUnroutable),
     field("publish", kPublish), field("return_unroutable", kReturnUnroutable)};
 constexpr Field kPublishField[] = {field("publish", kPublish)};
-constexpr Field kLengthFields[] = {{"messages", {kReady, kUnacknowledged}, 2},
+constexpr Field kLengthFields[] = {{"messages", {kReady, kUnacknowledged, kHeld}, 3},
                                    field("messages_ready", kReady),
                                    field("messages_unacknowledged", kUnacknowledged)};
 

@@ -176,6 +176,7 @@ void StatsTables::count(const QueueRecord& record, const QueueGauges& before,
                         const QueueGauges& now) {
   add(record.vhost, kReady, before.messages_ready, now.messages_ready);
   add(record.vhost, kUnacknowledged, before.messages_unacknowledged, now.messages_unacknowledged);
+  add(record.vhost, kHeld, before.messages_held(), now.messages_held());
 }
 
 void StatsTables::count(const QueueRecord& record, const QueueCounts& before,

@@ -67,7 +67,7 @@ struct ConsumerStats {
 std::shared_ptr<const ConsumerFacts> with_present_queue(
     const std::shared_ptr<const ConsumerFacts>& facts, const Catalog& catalog);
 
-// Sums; they only grow but for kReady and kUnacknowledged.
+// Sums; they only grow but for kReady, kUnacknowledged and kHeld.
 struct TotalStats {
   TotalStats(std::size_t width, HistoryBudget& budget) : history(kGlobalPlan, width, budget) {}
   Totals totals{};

@@ -386,5 +386,23 @@ TEST_F(FrontQueueTest, AnUnseenMessageIsFlaggedOnlyWhenItComesAfterALaterOne) {
   EXPECT_EQ(delivered(2), (std::vector<std::string>{"b", "c", "a again"}));
 }
 
+TEST_F(FrontQueueTest, ReturnedAndDelayedMessagesAreCountedApartFromThePriorities) {
+  configure([](QueueSettings& settings) {
+    settings.delayed_retry = DelayedRetry::kFailed;
+    settings.delayed_retry_min = 60'000;
+  });
+  for (const char* body : {"a", "b", "c", "d"}) publish(1, body);
+  const QueuePosition first = ask(1, GetCall{}).delivery->position;
+  ask(1, GetCall{});
+  node(1).queue->settle(first, 1, Settlement::kRequeue, false);
+  node(1).queue->settle(first + 1, 1, Settlement::kGiveBack, false);
+  run();
+  const QueueGauges gauges = node(1).queue->report().gauges;
+  EXPECT_EQ(gauges.messages(), 4U);
+  EXPECT_EQ(gauges.messages_delayed, 1U);
+  EXPECT_EQ(gauges.messages_ready_returned, 1U);
+  EXPECT_EQ(gauges.messages_by_priority, (std::vector<PriorityCount>{{4, 2}}));
+}
+
 }  // namespace
 }  // namespace coney::test

@@ -9,10 +9,6 @@ using Bodies = std::vector<std::string>;
 class ReplicatedDeadLetters : public QueueNodes {
  protected:
   ReplicatedDeadLetters() {
-    for (std::size_t n = 1; n <= kNodes; ++n) {
-      node(n).host.catalog().apply(
-          ExchangePut{share(ExchangeRecord{.vhost = "/", .type = "direct"})});
-    }
     configure([](QueueSettings& settings) {
       settings.message_ttl = 0;
       settings.overflow = Overflow::kRejectPublish;
@@ -92,6 +88,19 @@ TEST_F(ReplicatedDeadLetters, OneWaitsForABoundQueueWhoseNodeIsAway) {
   wait(1000);
   ASSERT_EQ(node(1).host.letters.size(), 1U);
   EXPECT_EQ(node(1).host.letters.front().queue, back);
+}
+
+TEST_F(ReplicatedDeadLetters, ThoseThatWaitAreCountedAtEveryNode) {
+  let_die("ab");
+  let_die("cd");
+  for (std::size_t n = 1; n <= kNodes; ++n) {
+    const QueueGauges gauges = node(n).queue->report().gauges;
+    run();
+    EXPECT_EQ(gauges.messages_dlx, 2U);
+    EXPECT_EQ(gauges.message_bytes_dlx, 4U);
+    EXPECT_EQ(gauges.messages(), 2U);
+    EXPECT_EQ(gauges.messages_ready, 0U);
+  }
 }
 
 }  // namespace
