@@ -186,7 +186,11 @@ QueueCore::Level QueueCore::judge(const Message& message, MessageFacts& facts) c
 }
 
 QueuePosition QueueCore::place(Level level, MessageRef message, const MessageFacts& facts) {
-  return append(lane(level), level, std::move(message), true, facts);
+  MessageLane& to = lane(level);
+  arriving_ = at_level(level, to.end());
+  const QueuePosition position = append(to, level, std::move(message), true, facts);
+  arriving_.reset();
+  return position;
 }
 
 void QueueCore::place_and_remove(Level level, MessageRef message, const MessageFacts& facts) {
@@ -234,8 +238,9 @@ void QueueCore::dispatch() {
   while (MessageLane* lane = next_lane()) {
     Turns* turns = next_turns();
     if (!turns) return;
-    // A TTL of 0 still lets a message go to who waits for it.
-    if (lane->is_timed() && now_ != 0 && is_expired(*lane, now_ - 1)) {
+    // A TTL of 0 still lets a message go to who waits for it, however long its commit has taken.
+    if (lane->is_timed() && now_ != 0 && is_expired(*lane, now_ - 1) &&
+        arriving_ != at_level(lane_level(*lane), lane->peek())) {
       let_die(*lane, DeathReason::kExpired);
     } else {
       deliver_next(*lane, *turns);

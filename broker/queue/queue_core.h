@@ -364,6 +364,7 @@ class QueueCore final : private LaneOwner {
   std::uint64_t dead_ = 0;        // kept until release_dead()
   std::uint64_t pending_letters_ = 0, pending_bytes_ = 0;
   std::uint64_t under_way_ = 0, under_way_bytes_ = 0;
+  std::optional<QueuePosition> arriving_;  // During place().
   std::priority_queue<Delayed, std::vector<Delayed>, std::greater<>> delayed_;
 
   std::vector<Consumer> consumers_;

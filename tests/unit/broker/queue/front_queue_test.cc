@@ -404,5 +404,16 @@ TEST_F(FrontQueueTest, ReturnedAndDelayedMessagesAreCountedApartFromThePrioritie
   EXPECT_EQ(gauges.messages_by_priority, (std::vector<PriorityCount>{{4, 2}}));
 }
 
+TEST_F(FrontQueueTest, AMessageWithATtlOfZeroReachesAWaitingConsumerAfterASlowCommit) {
+  configure([](QueueSettings& settings) { settings.message_ttl = 0; });
+  consume(2, 1);
+  for (const char* body : {"a", "b"}) publish(1, body);
+  do {
+    for (std::size_t n = 1; n <= kNodes; ++n) node(n).host.time += 5;
+  } while (step());
+  acknowledge(2, 0);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a"}));
+}
+
 }  // namespace
 }  // namespace coney::test
