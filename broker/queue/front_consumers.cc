@@ -8,7 +8,18 @@ void FrontConsumers::add(NodeNumber node, SubscribeCall& call) {
       ConsumerGate{std::make_shared<DeliveryWindow>(), std::make_shared<ChannelLimit>()});
   ShardId& shard = call.client.connection.shard;
   if (coney::node_of(shard) == NodeNumber{}) shard = shard_of(node, index_of(shard));
-  known_[call.key] = {call.options.gate, call.client};
+  remove(call.key);
+  const std::uint32_t prefetch = call.options.no_ack ? 0 : call.options.prefetch;
+  known_[call.key] = {call.options.gate, call.client, prefetch};
+  prefetch_ += prefetch;
+  unlimited_ += prefetch == 0 ? 1 : 0;
+}
+
+void FrontConsumers::remove(const ConsumerKey& key) {
+  const auto removed = known_.extract(key);
+  if (!removed) return;
+  prefetch_ -= removed.mapped().prefetch;
+  unlimited_ -= removed.mapped().prefetch == 0 ? 1 : 0;
 }
 
 ConsumerKey FrontConsumers::client_of(const ConsumerKey& key) const {
@@ -17,7 +28,10 @@ ConsumerKey FrontConsumers::client_of(const ConsumerKey& key) const {
 }
 
 void FrontConsumers::remove_all(NodeNumber node) {
-  std::erase_if(known_, [node](const auto& each) { return node_of(each.first) == node; });
+  for (auto next = known_.begin(); next != known_.end();) {
+    const ConsumerKey key = next++->first;
+    if (node_of(key) == node) remove(key);
+  }
 }
 
 bool FrontConsumers::credit(const ConsumerKey& key, std::uint64_t bytes) {

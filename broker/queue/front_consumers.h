@@ -23,9 +23,13 @@ class FrontConsumers {
   bool contains(const ConsumerKey& key) const { return known_.contains(key); }
   // For who asks from outside: its key at its channel, with the number of that node.
   ConsumerKey client_of(const ConsumerKey& key) const;
-  void remove(const ConsumerKey& key) { known_.erase(key); }
+  void remove(const ConsumerKey& key);
   void remove_all(NodeNumber node);
-  void clear() { known_.clear(); }
+  void clear() { *this = {}; }
+  // The sum of the consumers' prefetch counts; nullopt: one of them has no limit.
+  std::optional<std::uint64_t> prefetch() const {
+    return unlimited_ != 0 ? std::nullopt : std::optional(prefetch_);
+  }
   // So much of what it was sent has reached it. True: it waits for more.
   bool credit(const ConsumerKey& key, std::uint64_t bytes);
 
@@ -33,8 +37,10 @@ class FrontConsumers {
   struct Known {
     std::shared_ptr<ConsumerGate> gate;
     ConsumerKey client;
+    std::uint32_t prefetch = 0;  // 0: no limit
   };
   std::map<ConsumerKey, Known> known_;
+  std::uint64_t prefetch_ = 0, unlimited_ = 0;
 };
 
 }  // namespace coney

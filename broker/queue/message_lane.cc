@@ -27,6 +27,7 @@ void MessageLane::take_out(const Entry& entry) {
 }
 
 void MessageLane::start_over() {
+  horizon_ = UINT64_MAX;
   returned_ = {};
   next_fresh_ = messages_.begin();
   fresh_ = paged_count_;

@@ -151,6 +151,10 @@ class MessageLane {
   Entry& take(QueuePosition& position);
   // Something is ready, but the next of it is paged out.
   bool is_stalled() { return ready_count() != 0 && !has_next(); }
+  // Nothing at this position or behind it may go to a client yet; see delivery_horizon.h.
+  void set_horizon(QueuePosition end) { horizon_ = end; }
+  // REQUIRES: as peek().
+  bool is_at_horizon() const { return peek() >= horizon_; }
   // The entry at a position; null when it is not in memory.
   Entry* find(QueuePosition position) { return messages_.find(position); }
   // What was taken is unacked, and somebody's.
@@ -320,6 +324,7 @@ class MessageLane {
   bool timed_ = false;
   bool two_steps_ = false;
   std::uint64_t leaving_ = 0;
+  QueuePosition horizon_ = UINT64_MAX;
   Fifo<PagedRange> paged_;  // ascending
   std::uint64_t paged_count_ = 0, paged_bytes_ = 0, paged_tracked_ = 0;
   std::vector<PositionRun> departures_;

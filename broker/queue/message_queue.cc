@@ -413,6 +413,7 @@ std::optional<QueueAnswer> MessageQueue::call(const QueueCall& call, QueueCaller
     if (must_wait(waiting)) {
       waiting.caller = std::move(caller);
       waiting_calls_.push_back(std::move(waiting));
+      changed();
       return std::nullopt;
     }
   }
@@ -427,7 +428,8 @@ std::optional<QueueAnswer> MessageQueue::call(const QueueCall& call, QueueCaller
 bool MessageQueue::must_wait(const WaitingCall& call) {
   if (group_ && !core_.leads()) return true;
   if (call.behind > taken_by_group()) return true;
-  return std::holds_alternative<GetCall>(call.call) && (core_.is_held() || core_.is_stalled());
+  if (!std::holds_alternative<GetCall>(call.call)) return false;
+  return core_.is_held() || get_awaits_horizon() || core_.is_stalled();
 }
 
 void MessageQueue::serve_calls() {

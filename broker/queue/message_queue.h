@@ -78,6 +78,10 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   using Queue::credit;
   void credit(const FrontId& front, const CreditRequest& request) override;
 
+  // ---- the delivery horizon: message_queue_horizon.cc ----
+  void enter_term(RaftTerm term) override;
+  void prepare_handover() override;
+
   // ---- CopiedQueue: message_queue_copy.cc ----
   const QueueRecord& queue_record() const override { return *record_; }
   void begin_copy(std::string_view image) override;
@@ -178,7 +182,16 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   MessageRef take_content(const PublishOperation& publish);
   void leave_group();
   ConsumerKey client_of(const ConsumerKey& consumer) const;
+
+  // message_queue_horizon.cc
+  void inherit_horizon();
   bool was_seen(QueuePosition position) const;
+  bool keeps_horizon() const;
+  void plan_horizon();
+  void plan_horizon(std::uint64_t window, bool may_retreat);
+  void apply_horizon(const HorizonOperation& horizon);
+  void limit_lanes();
+  bool get_awaits_horizon();
 
   // message_queue_fronts.cc
   void deliver_to_front(const ConsumerKey& key, const ConsumerOptions& consumer,

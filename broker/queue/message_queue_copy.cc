@@ -88,8 +88,10 @@ void MessageQueue::end_copy() {
 
 // The messages are here. The last positions may have none.
 void MessageQueue::restore(std::string_view image) {
+  group_->horizon = {};
   OperationReader reader(image);
   while (const QueueOperation* operation = reader.next()) {
+    if (const auto* horizon = std::get_if<HorizonOperation>(operation)) apply_horizon(*horizon);
     const auto* state = std::get_if<StateOperation>(operation);
     if (!state) continue;
     MessageLane& lane = lane_of(level_of(state->next));

@@ -32,6 +32,8 @@ MessageQueue::Judgement MessageQueue::judge(const PublishRequest& publish) {
   Judgement judgement{.facts = publish.facts};
   judgement.level = core_.judge(*message, judgement.facts);
   storage_of(judgement.level);
+  // The horizon of a new lane is to be committed before its first message.
+  if (!group_->horizon.has(judgement.level)) plan_horizon();
   group_->judged = std::move(message);
   return judgement;
 }
@@ -155,6 +157,7 @@ void MessageQueue::subscribe(const FrontId& front, SubscribeCall& call, QueueAns
   group_->consumers.add(front.node, call);
   answer = this->answer(call);
   if (answer.status != QueueStatus::kOk) group_->consumers.remove(call.key);
+  plan_horizon();
 }
 
 void MessageQueue::call(const FrontId& front, const CallRequest& request) {

@@ -25,19 +25,11 @@ MessageQueue::~MessageQueue() = default;
 
 // ---- the lead ----
 
-// Members do not tell each other what they have delivered.
 void MessageQueue::lead() {
   group_->has_led = true;
   used();  // This replica does not know when the queue was last used at the former leader.
-  if (!group_->member.has_others()) return;
-  core_.for_each_lane(
-      [this](QueueLevel level, MessageLane& lane) { group_->seen[level] = lane.end(); });
-}
-
-bool MessageQueue::was_seen(QueuePosition position) const {
-  if (!group_ || group_->seen.empty()) return false;
-  const auto seen = group_->seen.find(level_of(position));
-  return seen != group_->seen.end() && place_of(position) < seen->second;
+  inherit_horizon();
+  plan_horizon();
 }
 
 void MessageQueue::serve(bool may) {
@@ -58,6 +50,8 @@ void MessageQueue::follow() {
   group_->taken.clear();
   group_->given.clear();
   group_->seen.clear();
+  group_->horizon.stop_leading();
+  group_->has_getter = false;
   group_->consumers.clear();
   group_->got.clear();
   group_->latest = 0;
@@ -125,6 +119,7 @@ void MessageQueue::group_decides() {
 }
 
 void MessageQueue::end_turn() {
+  plan_horizon();
   group_->decides = false;
   group_->member.end_turn();
   if (group_->has_applied) tell_of_group();
@@ -162,6 +157,9 @@ void MessageQueue::tell_of_group() {
 void MessageQueue::apply(const QueueOperation& operation) {
   group_->has_applied = true;
   if (const auto* publish = std::get_if<PublishOperation>(&operation)) return place(*publish);
+  if (const auto* horizon = std::get_if<HorizonOperation>(&operation)) {
+    return apply_horizon(*horizon);
+  }
   if (const auto* settle = std::get_if<SettleOperation>(&operation)) {
     storage_of(level_of(settle->first)).left({place_of(settle->first), settle->count});
     note_left(*settle);
@@ -230,6 +228,7 @@ MessageRef MessageQueue::take_content(const PublishOperation& publish) {
 std::string MessageQueue::image() const {
   OperationWriter operations;
   for (const LaneStorage& lane : storages_) lane.storage->describe(operations);
+  group_->horizon.describe(operations);
   return std::string(*operations.take());
 }
 

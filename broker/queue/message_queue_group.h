@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/fifo.h"
+#include "broker/queue/delivery_horizon.h"
 #include "broker/queue/front_consumers.h"
 #include "broker/queue/message_queue.h"
 
@@ -40,6 +41,9 @@ struct MessageQueue::Group {
   std::vector<Taken> given;  // have left for certain
   // By level, while it leads: what stands in front of it other members may have delivered.
   std::map<QueueLevel, QueuePosition> seen;
+  DeliveryHorizon horizon;
+  std::uint64_t credit = 0;  // Of its clients, when the horizon was planned last.
+  bool has_getter = false;   // Somebody has used basic.get in this term.
 
   // Of fronts, while it leads:
   MessageRef judged;  // the last one

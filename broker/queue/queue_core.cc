@@ -113,6 +113,11 @@ bool QueueCore::is_stalled() {
   return ready_count() != 0 && !next_lane();
 }
 
+bool QueueCore::is_at_horizon() {
+  const MessageLane* lane = next_lane();
+  return lane && lane->is_at_horizon();
+}
+
 std::uint64_t QueueCore::ready_count() const {
   std::uint64_t count = lane_.ready_count();
   for (const UpperLane& upper : upper_) count += upper.lane->ready_count();
@@ -237,7 +242,7 @@ void QueueCore::dispatch() {
     return;
   while (MessageLane* lane = next_lane()) {
     Turns* turns = next_turns();
-    if (!turns) return;
+    if (!turns || (two_steps_ && lane->is_at_horizon())) return;
     // A TTL of 0 still lets a message go to who waits for it, however long its commit has taken.
     if (lane->is_timed() && now_ != 0 && is_expired(*lane, now_ - 1) &&
         arriving_ != at_level(lane_level(*lane), lane->peek())) {
@@ -306,6 +311,7 @@ std::optional<QueueDelivery> QueueCore::get(bool no_ack, bool even_paused) {
   if (idle_ || settings_->is_of_exchange() || (paused_ && !even_paused)) return std::nullopt;
   MessageLane* lane = next_lane();
   if (!lane) return std::nullopt;
+  assert(!lane->is_at_horizon());
   QueueDelivery delivery;
   QueuePosition place;
   Entry& entry = lane->take(place);

@@ -160,7 +160,7 @@ class QueueCore final : private LaneOwner {
   void resume(const ConsumerKey& key);
 
   // basic.get. With `no_ack` the message leaves the queue. nullopt also when the next message is
-  // paged out.
+  // paged out. REQUIRES: !is_at_horizon() after expire().
   std::optional<QueueDelivery> get(bool no_ack, bool even_paused = false);
 
   // Of a queue that relays, where the time of a message is the end of its step (delay_ladder.h):
@@ -251,6 +251,9 @@ class QueueCore final : private LaneOwner {
   void for_each_lane(Visit&& visit);
   // Something is ready, but the next message is paged out.
   bool is_stalled();
+  // The next message may not go to a client yet. horizon_moved() follows when it may.
+  bool is_at_horizon();
+  void horizon_moved() { dispatch(); }
   // The message that is next; null when there is none or it is paged out.
   const Message* head();
 

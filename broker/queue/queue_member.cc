@@ -339,6 +339,8 @@ bool QueueMember::hand_over(NodeNumber to) {
   for (const Member& member : raft_->members()) {
     if (node_of(member.id) != to || !member.votes) continue;
     host_.end_turn_later(id_);
+    queue_.prepare_handover();
+    write_down(*raft_, host_.uptime());
     return raft_->transfer(member.id, host_.uptime());
   }
   return false;

@@ -24,6 +24,8 @@ class CopiedQueue : public FrontedQueue {
  public:
   // For log lines.
   virtual const QueueRecord& queue_record() const = 0;
+  // The lead is about to be handed over: what the queue logs now reaches the successor first.
+  virtual void prepare_handover() {}
   // Keeps those of its messages that the image says live; the others of these come in parts. Of an
   // empty image: forgets all.
   virtual void begin_copy(std::string_view image) = 0;

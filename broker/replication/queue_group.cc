@@ -61,6 +61,7 @@ QueuePosition QueueGroup::publish(QueueLevel level, PublishOperation publish) {
 
 void QueueGroup::apply(RaftIndex index, const RaftEntry& entry) {
   applied_ = index;
+  queue_.enter_term(entry.term);
   if (entry.kind != RaftEntry::Kind::kOperations) return;
   OperationReader reader(*entry.payload);
   while (const QueueOperation* operation = reader.next()) {

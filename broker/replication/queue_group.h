@@ -21,6 +21,8 @@ class GroupedQueue {
 
   // On every member: it is committed. May come again, and of a time that the queue is beyond.
   virtual void apply(const QueueOperation& operation) = 0;
+  // Before the operations of each committed entry.
+  virtual void enter_term(RaftTerm /*term*/) {}
   virtual std::string image() const = 0;
   virtual void restore(std::string_view image) = 0;  // empty: the queue is what it was
 
@@ -70,12 +72,13 @@ class QueueGroup : public GroupMachine {
   // All that was decided is in this entry, or in one before it; 0: some is in none yet.
   RaftIndex written_in() const { return entry_ || !decided_.empty() ? 0 : last_entry_; }
   PublishSessions& sessions() { return sessions_; }
+  // Submits what was decided.
+  void write_down(RaftGroup& group, Milliseconds now);
 
  private:
   void begin_to_lead(RaftTerm term, Milliseconds now);
   void stop_leading();
   void serve(bool may);
-  void write_down(RaftGroup& group, Milliseconds now);
   void note(const PublishOrigin& origin, std::optional<QueuePosition> stored);
 
   GroupedQueue& queue_;

@@ -5,7 +5,14 @@
 namespace coney {
 namespace {
 
-enum class OperationKind : std::uint8_t { kPublish = 1, kRefuse, kSettle, kReturn, kState };
+enum class OperationKind : std::uint8_t {
+  kPublish = 1,
+  kRefuse,
+  kSettle,
+  kReturn,
+  kState,
+  kHorizon
+};
 
 constexpr std::size_t kLargeEntry = 4096;
 
@@ -85,6 +92,18 @@ void append(std::string& to, const StateOperation& state) {
   append(to, OperationKind::kState, numbers, ranges);
 }
 
+void append(std::string& to, const HorizonOperation& horizon) {
+  std::string ends;
+  for (const QueuePosition end : horizon.ends) {
+    Numbers numbers;
+    numbers.put(end);
+    ends.append(numbers.bytes());
+  }
+  Numbers numbers;
+  numbers.put(horizon.term);
+  append(to, OperationKind::kHorizon, numbers, ends);
+}
+
 void read_origin(encoding::Cursor& from, PublishOrigin& origin) {
   origin.front.node = static_cast<NodeNumber>(from.varint());
   origin.front.run = from.varint();
@@ -140,6 +159,12 @@ StateOperation read_state(encoding::Cursor& from) {
   return state;
 }
 
+HorizonOperation read_horizon(encoding::Cursor& from) {
+  HorizonOperation horizon{from.varint(), {}};
+  while (from.ok() && from.left() > 0) horizon.ends.push_back(from.varint());
+  return horizon;
+}
+
 // False: a kind that is not known.
 bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
   switch (kind) {
@@ -158,6 +183,9 @@ bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
       return true;
     case OperationKind::kState:
       into = read_state(from);
+      return true;
+    case OperationKind::kHorizon:
+      into = read_horizon(from);
       return true;
   }
   return false;

@@ -65,8 +65,14 @@ struct StateOperation {
   QueuePosition next = 0;
   std::vector<PositionRange> live;
 };
+// The leader of this term delivers only what stands in front of these positions, one for each
+// level, and nothing of other levels.
+struct HorizonOperation {
+  RaftTerm term = 0;
+  std::vector<QueuePosition> ends;
+};
 using QueueOperation = std::variant<PublishOperation, RefuseOperation, SettleOperation,
-                                    ReturnOperation, StateOperation>;
+                                    ReturnOperation, StateOperation, HorizonOperation>;
 
 class OperationWriter {
  public:

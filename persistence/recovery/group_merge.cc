@@ -35,6 +35,7 @@ void GroupMerge::take(StoredQueueId id, GroupRecord record) {
   if (!state || !state->snapshot.state) return;
   encoding::Cursor bytes(*state->snapshot.state);
   group.sessions = PublishSessions::read(bytes);
+  group.horizon = {};
   apply(id, group, bytes.bytes(bytes.left()));
 }
 
@@ -80,9 +81,15 @@ std::unordered_map<StoredQueueId, GroupStart> GroupMerge::finish(const Stored& s
     commit(id, group, last_stored(id, group.recovery.so_far(), stored));
     if (group.recovery.is_alone()) commit(id, group, group.recovery.last());
     GroupStart start = group.recovery.finish();
-    std::string sessions;
-    group.sessions.append_to(sessions);
-    start.snapshot.state = std::make_shared<const std::string>(std::move(sessions));
+    std::string state;
+    group.sessions.append_to(state);
+    // The horizon of an earlier term says nothing about what a later leader has delivered.
+    if (group.horizon.term != 0 && group.horizon.term == start.snapshot.term) {
+      OperationWriter horizon;
+      horizon.add(group.horizon);
+      state += *horizon.take();
+    }
+    start.snapshot.state = std::make_shared<const std::string>(std::move(state));
     starts.emplace(id, std::move(start));
   }
   groups_.clear();

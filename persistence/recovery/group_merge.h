@@ -36,6 +36,7 @@ class GroupMerge {
   struct Group {
     GroupRecovery recovery;
     PublishSessions sessions;
+    HorizonOperation horizon;  // The last one.
   };
 
   void end(StoredQueueId queue);
@@ -47,6 +48,7 @@ class GroupMerge {
   void apply(StoredQueueId id, const SettleOperation& settle);
   void apply(StoredQueueId id, const ReturnOperation& given_back);
   void apply(StoredQueueId id, const StateOperation& state);
+  void apply(StoredQueueId id, const HorizonOperation& horizon) { groups_[id].horizon = horizon; }
 
   LogVisitor& queues_;
   std::unordered_map<StoredQueueId, Group> groups_;

@@ -65,6 +65,7 @@ class SimulatedQueue final : public FrontedQueue {
   void apply(const SettleOperation& settle);
   void apply(const ReturnOperation& given_back);
   void apply(const StateOperation&) {}
+  void apply(const HorizonOperation&) {}
   void check_order(const PublishOperation& publish, MessageNumber number);
   void dispatch();
 

@@ -1,0 +1,60 @@
+#pragma once
+// Tells a new leader of a quorum queue which messages may have been delivered.
+//
+// Deliveries are not in the log. Instead the leader commits a horizon for each lane, a little ahead
+// of what its consumers can take, and delivers nothing beyond it. The next leader flags as
+// redelivered only what stands in front of the horizon. A leader of 0.2.0 commits none, and then
+// everything is flagged. Pure; each replica has one.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "persistence/groups/queue_operations.h"
+
+namespace coney {
+
+class DeliveryHorizon {
+ public:
+  // The horizon is this far beyond the consumers' credit, so that they need not wait for a commit
+  // after each ack.
+  static constexpr std::uint64_t kMargin = 32;
+
+  // ---- on every replica ----
+  void enter_term(RaftTerm term);
+  void apply(const HorizonOperation& horizon);
+  // Adds the committed horizon to a snapshot.
+  void describe(OperationWriter& to) const;
+  // The place in front of which the previous leader has delivered; nullopt: it is not known.
+  std::optional<QueuePosition> inherited(QueueLevel level) const;
+
+  // ---- on the leader ----
+  bool is_in_use() const { return !lanes_.empty(); }
+  bool has(QueueLevel level) const { return lanes_.contains(level); }
+  // The lane's next message stands at `next`, and deliveries up to `end` are to be possible. The
+  // horizon moves forward in steps, and back only with `may_retreat`.
+  void plan(QueueLevel level, QueuePosition next, QueuePosition end, bool may_retreat);
+  // The operation to log when plan() has changed something.
+  std::optional<HorizonOperation> take_change();
+  // The leader may deliver what stands in front of this place. REQUIRES: has(level)
+  QueuePosition allowed(QueueLevel level) const { return lanes_.at(level).allowed; }
+  void stop_leading();
+
+ private:
+  struct Lane {
+    QueuePosition planned = 0;
+    QueuePosition allowed = 0;
+  };
+
+  RaftTerm term_ = 0;  // Of the last committed entry.
+  std::optional<HorizonOperation> committed_, previous_;
+
+  std::map<QueueLevel, Lane> lanes_;
+  bool has_changed_ = false;
+  std::uint64_t uncommitted_ = 0;  // Operations that were logged and not applied.
+  // The last uncommitted operation that retreats, counted from the first. Those in front of it must
+  // not move `allowed` forward.
+  std::uint64_t retreats_at_ = 0;
+};
+
+}  // namespace coney
