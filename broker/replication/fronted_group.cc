@@ -24,6 +24,7 @@ void FrontedGroup::stopped_leading() {
   waiting_.clear();
   attached_.clear();
   settled_.clear();
+  deferred_.clear();
   while_waking_.clear();
   last_stored_ = {};
 }
@@ -47,13 +48,21 @@ void FrontedGroup::end_turn(RaftGroup& group, Milliseconds now) {
     for (auto& [node, attached] : attached_)
       if (attached.settled != 0)
         settled_.push_back({index, node, std::exchange(attached.settled, 0)});
+    for (Deferred& each : deferred_) {
+      if (each.index == 0) each.index = index;
+    }
   }
-  answer_settlements();
+  answer_committed();
 }
 
-void FrontedGroup::answer_settlements() {
+void FrontedGroup::answer_committed() {
   for (; !settled_.empty() && settled_.front().index <= applied(); settled_.pop_front())
     send(attached_[settled_.front().node].front, SettleAnswer{settled_.front().sequence});
+  for (; !deferred_.empty(); deferred_.pop_front()) {
+    Deferred& next = deferred_.front();
+    if (next.index == 0 || next.index > applied()) return;
+    send(next.front, std::move(next.answer));
+  }
 }
 
 // --- fronts --------------------------------------------------------------------------------------
@@ -136,6 +145,10 @@ bool FrontedGroup::is_attached(const FrontId& front) const {
 
 void FrontedGroup::send(const FrontId& front, decltype(LeaderMessage::what) what) {
   if (is_attached(front)) messages_.push_back({front.node, {term(), std::move(what)}});
+}
+
+void FrontedGroup::send_when_committed(const FrontId& front, CallAnswer answer) {
+  deferred_.push_back({0, front, std::move(answer)});
 }
 
 void FrontedGroup::deliver(NodeNumber node, DeliveryNotice delivery) {

@@ -64,6 +64,8 @@ class FrontedGroup : public QueueGroup {
 
   // For the queue.
   void send(const FrontId& front, decltype(LeaderMessage::what) what);
+  // The same, once all that the queue has decided until now is committed.
+  void send_when_committed(const FrontId& front, CallAnswer answer);
   // To the front of this node.
   void deliver(NodeNumber node, DeliveryNotice delivery);
   bool is_attached(const FrontId& front) const;
@@ -87,6 +89,11 @@ class FrontedGroup : public QueueGroup {
     NodeNumber node{};
     Sequence sequence = 0;
   };
+  struct Deferred {
+    RaftIndex index = 0;  // 0: the decisions are in no entry yet.
+    FrontId front;
+    CallAnswer answer;
+  };
 
   void began_to_lead(Milliseconds now) override;
   void stopped_leading() override;
@@ -94,7 +101,7 @@ class FrontedGroup : public QueueGroup {
   void noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) override;
 
   bool keeps(RaftRule rule) const { return rules_.keeps(rule); }
-  void answer_settlements();
+  void answer_committed();
   void announce(NodeNumber node) { messages_.push_back({node, {term(), LeadsNotice{}}}); }
 
   void handle(const FrontId& from, const AttachRequest& request);
@@ -113,6 +120,7 @@ class FrontedGroup : public QueueGroup {
   Milliseconds wait_until_ = 0;
   std::map<NodeNumber, Attached> attached_;
   std::deque<Settled> settled_;
+  Fifo<Deferred> deferred_;
   std::vector<Outgoing> messages_;
   std::vector<Outgoing> answers_;  // to publishes; they leave behind the messages
   Stored last_stored_;             // that one of them is about; of no node: none

@@ -415,5 +415,18 @@ TEST_F(FrontQueueTest, AMessageWithATtlOfZeroReachesAWaitingConsumerAfterASlowCo
   EXPECT_EQ(delivered(2), (std::vector<std::string>{"a"}));
 }
 
+TEST_F(FrontQueueTest, APurgeIsAnsweredWhenAMajorityHasIt) {
+  publish(1, "a");
+  run();
+  node(2).is_up = node(3).is_up = false;
+  std::optional<std::uint64_t> purged;
+  node(1).queue->call(PurgeCall{}, {.then = [&](const auto& answer) { purged = answer.messages; }});
+  wait(100);
+  EXPECT_EQ(purged, std::nullopt);
+  node(2).is_up = true;
+  wait(1000);
+  EXPECT_EQ(purged, 1U);
+}
+
 }  // namespace
 }  // namespace coney::test
