@@ -1,7 +1,9 @@
 #include "broker/channel/transaction.h"
 
 #include <algorithm>
+#include <set>
 
+#include "broker/shard/server_context.h"
 #include "broker/storage/shard_storage.h"
 
 namespace coney {
@@ -36,22 +38,44 @@ void Transaction::on(const amqp::TxCommit&) {
   const std::vector<ShardId> others = other_shards(work);
   const TxId id = shard.storage().new_transaction();
   for (ShardId other : others) shard.post(other, TransactionMail{id, true, shard.id()});
+  const std::vector<QueueId> settled = settled_queues(work);
   shard.storage().begin_part(id);
   carry_out(work);
   const bool logged = shard.storage().end_part();
   for (ShardId other : others) shard.post(other, TransactionMail{id, false, shard.id()});
+  unflushed_ += settled.size();
   client_.connection().await_commit(id, logged, others, [this](bool durable) {
-    if (client_.closing()) return;
     ++stored_;
-    if (durable) return go_on();
-    client_.handles(amqp::TxCommit::kMethod.id);
-    client_.fail(
-        connection_error(ReplyCode::kInternalError, "the transaction could not be stored"));
+    go_on_if(durable);
   });
+  for (const QueueId queue : settled) {
+    client_.ask(queue, FlushCall{}, [this](const QueueAnswer& answer) {
+      --unflushed_;
+      go_on_if(answer.status != QueueStatus::kNoLeader);
+    });
+  }
+}
+
+// The queues that may be replicated, and in which the transaction settles something.
+std::vector<QueueId> Transaction::settled_queues(const Uncommitted& work) {
+  if (client_.shard().server().cluster.self == NodeNumber{}) return {};
+  std::set<QueueId> queues;
+  for (const auto& [tag, settlement] : work.settled) {
+    const QueueId queue = unacked_.find(tag)->queue;
+    if (node_of(queue.shard) == NodeNumber{}) queues.insert(queue);
+  }
+  return {queues.begin(), queues.end()};
+}
+
+void Transaction::go_on_if(bool is_stored) {
+  if (client_.closing()) return;
+  if (is_stored) return go_on();
+  client_.handles(amqp::TxCommit::kMethod.id);
+  client_.fail(connection_error(ReplyCode::kInternalError, "the transaction could not be stored"));
 }
 
 void Transaction::go_on() {
-  if (stored_ != begun_ || publisher_.awaits_queues()) return;
+  if (stored_ != begun_ || unflushed_ != 0 || publisher_.awaits_queues()) return;
   for (stored_ = 0; begun_ != 0; --begun_) client_.send(amqp::TxCommitOk{});
 }
 

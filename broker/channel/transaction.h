@@ -37,6 +37,8 @@ class Transaction {
  private:
   bool check_selected();
   std::vector<ShardId> other_shards(const Uncommitted& work);
+  std::vector<QueueId> settled_queues(const Uncommitted& work);
+  void go_on_if(bool is_stored);
   void carry_out(Uncommitted& work);
 
   ChannelClient& client_;
@@ -45,6 +47,7 @@ class Transaction {
   Publisher& publisher_;
   Settlements& settlements_;
   std::uint32_t begun_ = 0, stored_ = 0;  // commits without an answer, and those on disk
+  std::size_t unflushed_ = 0;  // Queues that have not said that their settlements are committed.
 };
 
 }  // namespace coney

@@ -458,12 +458,15 @@ Payload FrontQueue::wired(const Call& call, Asked&) {
 std::optional<QueueAnswer> FrontQueue::call(const QueueCall& call, QueueCaller&& caller) {
   host_.check_thread();
   if (going_) return QueueAnswer{.status = QueueStatus::kGone};
+  const bool flushes = std::holds_alternative<FlushCall>(call);
+  if (flushes && !front_.has_settlements()) return QueueAnswer{};
   Asked asked{.caller = std::move(caller)};
-  const Payload bytes = std::visit([&](const auto& each) { return wired(each, asked); }, call);
+  const auto wire = [&](const auto& each) { return wired(each, asked); };
+  const Sequence number = flushes ? front_.flush() : front_.call(std::visit(wire, call));
   asked.since = host_.uptime();
   asked.may_give_up =
       std::holds_alternative<CountCall>(call) || std::holds_alternative<SubscribeCall>(call);
-  asked_.emplace(front_.call(bytes), std::move(asked));
+  asked_.emplace(number, std::move(asked));
   await_answers();
   turn_ends();
   return std::nullopt;
@@ -527,7 +530,8 @@ void FrontQueue::call_answered(Sequence number, const Payload& payload) {
   if (asked.browse) {
     return asked.browse(decode_slice(*payload).value_or(BrowseSlice{.gone = true}));
   }
-  auto answer = decode_answer(*payload).value_or(QueueAnswer{.status = QueueStatus::kGone});
+  QueueAnswer answer;
+  if (payload) answer = decode_answer(*payload).value_or(QueueAnswer{.status = QueueStatus::kGone});
   if (asked.consumer != 0) subscribed(asked.consumer, answer);
   if (asked.cancels != 0) remove(asked.cancels);
   if (asked.keeps && answer.delivery) front_.take(answer.delivery->position);

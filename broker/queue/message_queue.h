@@ -157,6 +157,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   QueueAnswer answer(const LetGoCall& call);
   QueueAnswer answer(const StatusCall&);
   QueueAnswer answer(const TransferCall& call);
+  QueueAnswer answer(const FlushCall&) { return counts(); }
   void let_go();
   static std::optional<MessageCall> message_call(const QueueCall& call);
   bool must_wait(const WaitingCall& call);

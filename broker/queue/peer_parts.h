@@ -105,6 +105,7 @@ void visit_parts(auto& fields, Part<LetGoCall> auto& one) {
 }
 
 void visit_parts(auto&, Part<StatusCall> auto&) {}
+void visit_parts(auto&, Part<FlushCall> auto&) {}
 void visit_parts(auto& fields, Part<TransferCall> auto& one) {
   fields(one.to);
 }

@@ -66,10 +66,13 @@ struct StatusCall {};
 struct TransferCall {
   NodeNumber to{};
 };
+// Is answered once all settlements that this node has made so far are committed. It is never sent
+// to another node.
+struct FlushCall {};
 
 using QueueCall =
     std::variant<CountCall, GetCall, SubscribeCall, CancelCall, PurgeCall, DeleteCall, PauseCall,
-                 RemoveCall, HoldCall, LetGoCall, StatusCall, TransferCall>;
+                 RemoveCall, HoldCall, LetGoCall, StatusCall, TransferCall, FlushCall>;
 
 // Then who declares a replicated queue, or consumes from it, is told that it has no leader, as in
 // RabbitMQ. Milliseconds.

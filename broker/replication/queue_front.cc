@@ -1,5 +1,7 @@
 #include "broker/replication/queue_front.h"
 
+#include <cassert>
+
 namespace coney {
 
 Sequence QueueFront::publish(MessageRef message, const MessageFacts& facts) {
@@ -13,6 +15,12 @@ Sequence QueueFront::publish(MessageRef message, const MessageFacts& facts) {
 Sequence QueueFront::call(Payload call) {
   calls_.emplace(++last_call_, call);
   send(CallRequest{last_call_, std::move(call)});
+  return last_call_;
+}
+
+Sequence QueueFront::flush() {
+  assert(has_settlements());
+  flushes_.push_back({++last_call_, committed_settlements_ + settlements_.size()});
   return last_call_;
 }
 
@@ -89,8 +97,15 @@ void QueueFront::take_answer(Sequence sequence, bool stored) {
 }
 
 void QueueFront::receive(const SettleAnswer& answer) {
-  while (!settlements_.empty() && settlements_.front().sequence <= answer.sequence)
+  while (!settlements_.empty() && settlements_.front().sequence <= answer.sequence) {
     settlements_.pop_front();
+    ++committed_settlements_;
+  }
+  while (!flushes_.empty() && flushes_.front().settlements <= committed_settlements_) {
+    const Sequence call = flushes_.front().call;
+    flushes_.pop_front();
+    clients_.call_answered(call, nullptr);
+  }
 }
 
 void QueueFront::receive(const CallAnswer& answer) {

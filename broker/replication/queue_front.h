@@ -35,6 +35,10 @@ class QueueFront {
 
   Sequence publish(MessageRef message, const MessageFacts& facts = {});
   Sequence call(Payload call);
+  // A call that the front answers itself, with a null payload, once the settlements so far are
+  // committed. REQUIRES: has_settlements()
+  Sequence flush();
+  bool has_settlements() const { return !settlements_.empty(); }
   // Nobody waits for its answer any more.
   void forget_call(Sequence number) { calls_.erase(number); }
   // The next leader knows nothing of what has reached whom.
@@ -63,6 +67,10 @@ class QueueFront {
     MessageRef message;
     MessageFacts facts;
     bool answered = false;
+  };
+  struct Flush {
+    Sequence call = 0;
+    std::uint64_t settlements = 0;  // It is answered when so many are committed in all.
   };
 
   void receive(const LeadsNotice&) {}
@@ -93,6 +101,8 @@ class QueueFront {
   Sequence last_call_ = 0;
   Fifo<SettleRequest> settlements_;  // not committed
   Sequence next_settlement_ = 1;
+  std::uint64_t committed_settlements_ = 0;
+  Fifo<Flush> flushes_;
   HeldMessages held_;
   HeldMessage latest_;  // that was delivered
   std::vector<FrontMessage> messages_;

@@ -102,6 +102,7 @@ class StreamQueue final : public MemberQueue, private StreamSink {
   QueueAnswer answer(const LetGoCall&) { return counts(); }
   QueueAnswer answer(const StatusCall&);
   QueueAnswer answer(const TransferCall& call);
+  QueueAnswer answer(const FlushCall&) { return counts(); }
 
   void join_group(QueuePlace place);
   void browse_tail(const BrowseCall& call, QueuePosition from, BrowseSlice& slice) const;

@@ -428,5 +428,18 @@ TEST_F(FrontQueueTest, APurgeIsAnsweredWhenAMajorityHasIt) {
   EXPECT_EQ(purged, 1U);
 }
 
+TEST_F(FrontQueueTest, AFlushIsAnsweredWhenTheNextLeaderHasCommittedTheAcks) {
+  publish(2, "a");
+  consume(2);
+  lose(1);
+  node(2).queue->settle(node(2).host.delivered[0].position, 1, Settlement::kAcknowledge, false);
+  bool is_flushed = false;
+  EXPECT_FALSE(node(2).queue->call(FlushCall{}, {.then = [&](const auto&) { is_flushed = true; }}));
+  EXPECT_FALSE(is_flushed);
+  wait(1000);
+  EXPECT_TRUE(is_flushed);
+  EXPECT_TRUE(node(2).queue->call(FlushCall{}, {}));
+}
+
 }  // namespace
 }  // namespace coney::test
