@@ -30,7 +30,10 @@ void ChannelClient::delete_queue(QueueId queue, const std::string& name,
                                  std::function<void()> then) {
   const StoredQueueId id = catalog().stored_id(vhost_name(), name, queue);
   connection_.ask_topology(DeleteQueue{vhost_name(), name, id}, nullptr,
-                           [then = std::move(then)](TopologyAnswer&) { then(); });
+                           [this, queue, then = std::move(then)](TopologyAnswer& answer) {
+                             if (answer.error) shard().tell(queue, DeleteCall{});
+                             then();
+                           });
 }
 
 }  // namespace coney

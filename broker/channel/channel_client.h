@@ -65,7 +65,7 @@ class ChannelClient {
   // Has the topology do it. An error fails the channel; else `then` runs with whether what was
   // declared existed. Until then the methods that come may be further commands, nothing else.
   void command(TopologyCommand command, std::function<void(bool existed)> then);
-  // Takes a queue out of the topology that has been asked to go.
+  // Takes an auto-delete queue out of the topology. If that fails, it is tried again later.
   void delete_queue(QueueId queue, const std::string& name, std::function<void()> then);
 
  private:

@@ -244,17 +244,26 @@ void handle(ChannelClient& client, const amqp::QueueDelete& remove) {
   if (queue->settings->type == QueueType::kQuorum && (remove.if_unused || remove.if_empty)) {
     return client.fail(condition_not_supported(text, remove.if_unused));
   }
+  const DeleteCall call{remove.if_unused, remove.if_empty};
+  const DeleteQueue command{client.vhost_name(), name, queue->stored_id};
   client.ask(
-      queue->id, DeleteCall{remove.if_unused, remove.if_empty},
-      [&client, name, text, id = queue->id, deleted](QueueAnswer& answer) {
+      queue->id, call,
+      [&client, call, command, text, id = queue->id, deleted](QueueAnswer& answer) {
         if (answer.status == QueueStatus::kInUse) {
           return client.fail(channel_error(ReplyCode::kPreconditionFailed, text + " in use"));
         }
         if (answer.status == QueueStatus::kNotEmpty) {
           return client.fail(channel_error(ReplyCode::kPreconditionFailed, text + " not empty"));
         }
-        if (answer.status == QueueStatus::kGone) return deleted(0);
-        client.delete_queue(id, name, [deleted, messages = answer.messages] { deleted(messages); });
+        if (call.has_condition() && is_unanswered(id, answer)) {
+          return client.fail(has_no_leader(client, command.name));
+        }
+        client.connection().ask_topology(
+            command, nullptr, [&client, deleted, messages = answer.messages](TopologyAnswer& done) {
+              if (!done.error) return deleted(messages);
+              client.handles(amqp::QueueDelete::kMethod.id);
+              client.fail(*done.error);
+            });
       });
 }
 

@@ -39,7 +39,6 @@ void MessageQueue::watched_left() {
 PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, BodyId body,
                                      const MessageFacts& facts) {
   host_.check_thread();
-  if (going_) return PublishOutcome::kTaken;
   if (relay_) [[unlikely]]
     return publish_to_relay(*message, id);
   if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
@@ -277,6 +276,8 @@ MessageLane& MessageQueue::lane_of(QueueLevel level) {
 }
 
 void MessageQueue::compact() {
+  // Whoever was to have the queue deleted may have failed, or have died before that.
+  if (going_) host_.delete_queue(id_);
   core_.compact();
   if (core_.settings().is_of_exchange()) go_if_forgotten();
   if (PendingLetters* letters = pending_letters()) letters->lane().compact();
@@ -543,6 +544,7 @@ QueueAnswer MessageQueue::answer(const GetCall& call) {
 }
 
 QueueAnswer MessageQueue::answer(const SubscribeCall& call) {
+  if (host_.uptime() < refuses_consumers_until_) return {.status = QueueStatus::kGone};
   ConsumerOptions options = call.options;
   // Quorum queues know no exclusive consumers, a single active one rules them out.
   if (core_.settings().type == QueueType::kQuorum) options.exclusive = false;
@@ -578,7 +580,8 @@ QueueAnswer MessageQueue::answer(const DeleteCall& call) {
   } else if (call.if_unused && answer.consumers != 0) {
     answer.status = QueueStatus::kInUse;
   } else {
-    answer.delete_now = going_ = true;
+    answer.delete_now = true;
+    if (call.if_unused) refuses_consumers_until_ = host_.uptime() + DeleteCall::kClosedFor;
   }
   return answer;
 }

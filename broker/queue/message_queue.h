@@ -249,6 +249,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
   std::uint64_t last_used_ = 0;  // for its expiry
   std::uint64_t held_until_ = 0;
+  std::uint64_t refuses_consumers_until_ = 0;
   std::uint64_t last_hold_ = 0;  // number
   QueuePosition watched_ = kNone;
   std::chrono::steady_clock::time_point watched_since_{};

@@ -21,7 +21,6 @@ bool MessageQueue::is_idle() {
 
 MessageQueue::Judgement MessageQueue::judge(const PublishRequest& publish) {
   count_publish();
-  if (going_) return {};
   MessageRef message = publish.message;
   if (relay_ || core_.has_ttl(*message)) set_time();
   if (core_.refuses(message->body().size())) {

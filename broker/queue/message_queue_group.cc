@@ -45,6 +45,7 @@ void MessageQueue::follow() {
   core_.lead(false);
   core_.start_over();
   if (dead_letters_) dead_letters_->start_over();
+  going_ = false;  // The next leader decides that for itself.
   waiting_calls_.clear();
   if (relay_) *relay_ = {.last_sent = relay_->last_sent};
   group_->taken.clear();

@@ -7,8 +7,7 @@ namespace coney {
 
 // How many of the first may be treated alike.
 std::uint32_t MessageQueue::run_among(std::span<const MessageRef> messages) {
-  if (messages.size() == 1 || going_ || relay_ || group_ || duplicates_ || !core_.takes_runs())
-    return 0;
+  if (messages.size() == 1 || relay_ || group_ || duplicates_ || !core_.takes_runs()) return 0;
   const bool persistent = messages.front()->persistent();
   // One by one they may leave before they are logged.
   if (persistent && logs() && core_.gives_away()) return 0;

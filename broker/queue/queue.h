@@ -50,7 +50,7 @@ class Queue {
   // Of a replicated queue: the nodes that are to have it.
   virtual void change_nodes(std::vector<MemberId> /*nodes*/) {}
 
-  // A queue that is going takes nothing more; the message is dropped. `id` without a sequence:
+  // `id` without a sequence:
   // nobody waits, and the outcome is there at once. `body`: the log has the message already.
   // `facts`: of a message that comes from another queue.
   virtual PublishOutcome publish(MessageRef message, const PublishId& id, BodyId body = {},
@@ -92,7 +92,9 @@ class Queue {
   virtual void turned_away(QueueId /*source*/) {}
   // A time that was asked for by QueueHost::wake_queue_at or its like has come.
   virtual void on_time() = 0;
-  bool is_going() const { return going_; }  // takes and gives nothing more
+  // It has expired or lost its last consumer, and answers no calls any more. It still stores what
+  // is published, because the deletion may take long or never happen.
+  bool is_going() const { return going_; }
   // The queue has left the catalog: its consumers are told.
   virtual void retire() = 0;
   // Gives back memory that an idle queue does not need.

@@ -33,11 +33,15 @@ struct CancelCall {
   ConsumerKey key;
 };
 struct PurgeCall {};
-// Marks the queue as going when the conditions hold: it then takes and gives nothing more, and the
-// caller has the topology delete it.
+// Checks the conditions; when they hold, the caller has the topology delete the queue. That may
+// fail, so the queue goes on working until it is retired.
 struct DeleteCall {
+  // Milliseconds for which a queue that was found unused refuses new consumers.
+  static constexpr std::uint64_t kClosedFor = 2000;
+
   bool if_unused = false;
   bool if_empty = false;
+  bool has_condition() const { return if_unused || if_empty; }
 };
 
 // Clients get nothing more, or get it again. Not of a stream.
@@ -107,12 +111,19 @@ struct QueueAnswer {
   std::uint64_t messages = 0;
   std::uint32_t consumers = 0;
   std::optional<QueueDelivery> delivery;  // get
-  // Whoever gets the answer has the topology delete the queue: it is going, or it was auto-delete
-  // and has lost its last consumer.
+  // Whoever gets the answer has the topology delete the queue: a DeleteCall has passed, or it was
+  // auto-delete and has lost its last consumer.
   bool delete_now = false;
   GroupStatus group{};      // of StatusCall
   bool wants_more = false;  // the same: QueueCore::wants_more()
 };
+
+// The queue has not carried out the call, or nobody knows: it has no leader, or the link to its
+// node was lost.
+inline bool is_unanswered(QueueId queue, const QueueAnswer& answer) {
+  return answer.status == QueueStatus::kNoLeader ||
+         (answer.status == QueueStatus::kGone && node_of(queue.shard) != NodeNumber{});
+}
 
 // Who waits for an answer: a connection, or whoever gave a function, which is called on the queue's
 // shard and must not wait there. Neither: nobody does.

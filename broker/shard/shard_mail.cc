@@ -224,8 +224,7 @@ void Shard::handle_call(QueueCallMail& mail) {
 void Shard::handle_request(PublishRequestMail& mail) {
   Queue* queue = find(mail.queue);
   if (must_wait(queue, mail.queue)) return wait_for(mail.queue, std::move(mail));
-  OpenRequest request{.answer = {.gone = !queue || queue->is_going()},
-                      .then = std::move(mail.then)};
+  OpenRequest request{.answer = {.gone = !queue}, .then = std::move(mail.then)};
   const PublishId id{.sequence = ++last_request_};
   for (MessageRef& message : mail.messages) {
     if (request.answer.gone) break;

@@ -40,7 +40,6 @@ void StreamQueue::set_limits(const QueueSettings& settings) {
 }
 
 void StreamQueue::change_settings(QueueSettingsPtr settings) {
-  if (going_) return;
   set_limits(*settings);
   if (restoring()) return;
   trim();
@@ -52,7 +51,6 @@ void StreamQueue::change_settings(QueueSettingsPtr settings) {
 PublishOutcome StreamQueue::publish(MessageRef message, const PublishId& id, BodyId body,
                                     const MessageFacts&) {
   host_.check_thread();
-  if (going_) return PublishOutcome::kTaken;
   touched();
   core_.append(std::move(message), host_.wall_time());
   if (!storage_) {
@@ -98,7 +96,7 @@ void StreamQueue::trim() {
 }
 
 void StreamQueue::arm_timer() {
-  if (!limits_.max_age || !storage_ || going_) return;
+  if (!limits_.max_age || !storage_) return;
   const std::uint64_t at =
       host_.uptime() + std::clamp(*limits_.max_age / 10, kShortestWait, kLongestWait);
   if (at >= wakes_at_) return;
@@ -108,7 +106,7 @@ void StreamQueue::arm_timer() {
 
 void StreamQueue::on_time() {
   if (member_) member_->on_time();
-  if (going_ || host_.uptime() < wakes_at_) return;
+  if (host_.uptime() < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
   if (!restoring()) trim();
   arm_timer();
@@ -152,9 +150,6 @@ void StreamQueue::read_ahead(ChunkNumber number) {
 
 std::optional<QueueAnswer> StreamQueue::call(const QueueCall& call, QueueCaller&&) {
   host_.check_thread();
-  if (going_ && !std::holds_alternative<CancelCall>(call)) {
-    return QueueAnswer{.status = QueueStatus::kGone};
-  }
   touched();
   return std::visit([this](const auto& each) { return answer(each); }, call);
 }
@@ -179,7 +174,6 @@ QueueAnswer StreamQueue::answer(const CancelCall& call) {
 QueueAnswer StreamQueue::answer(const DeleteCall& call) {
   if (call.if_empty && core_.count() != 0) return {.status = QueueStatus::kNotEmpty};
   if (call.if_unused && core_.consumer_count() != 0) return {.status = QueueStatus::kInUse};
-  going_ = true;
   return {.delete_now = true};
 }
 

@@ -31,7 +31,6 @@ void StreamQueue::browse_tail(const BrowseCall& call, QueuePosition from,
 }
 
 void StreamQueue::browse(const BrowseCall& call, BrowseThen then) {
-  if (going_) return then({.gone = true});
   BrowseSlice slice;
   if (!call.ready) return then(std::move(slice));
   QueuePosition from = call.from ? call.from->position : 0;

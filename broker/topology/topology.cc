@@ -303,7 +303,13 @@ void Topology::Thread::execute_all(std::span<const Submitted> batch) {
 // majority again.
 void Topology::Thread::postpone(const Submitted& one) {
   if (node_.name.empty() || one.then || one.reply_to.valid()) return;
-  postponed_.push_back(one);
+  // A queue that is due asks for its deletion again and again.
+  const auto* deletion = std::get_if<DeleteQueue>(&one.command);
+  const auto is_same = [deletion](const Submitted& other) {
+    const auto* known = std::get_if<DeleteQueue>(&other.command);
+    return known && known->id == deletion->id;
+  };
+  if (!deletion || std::ranges::none_of(postponed_, is_same)) postponed_.push_back(one);
   try_again_at_ = log_->now() + kTryAgain;
 }
 

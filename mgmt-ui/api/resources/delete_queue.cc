@@ -14,14 +14,6 @@ namespace json = boost::json;
 
 namespace {
 
-void delete_marked(Call& call, QueueId id, Respond respond) {
-  const std::string &vhost = call.name("vhost"), &name = call.name("name");
-  call.services.submit(DeleteQueue{vhost, name, call.catalog().stored_id(vhost, name, id)},
-                       [respond = std::move(respond)](TopologyAnswer answer) {
-                         respond(answer.error ? error_answer(*answer.error) : no_content());
-                       });
-}
-
 Reply delete_queue(Call& call) {
   const CatalogQueue* queue = queue_of_path(call);
   if (!queue) return no_such_object();
@@ -34,16 +26,22 @@ Reply delete_queue(Call& call) {
   const bool is_stream = queue->settings->type == QueueType::kStream;
   const DeleteCall command{call.request.flag("if-unused"),
                            call.request.flag("if-empty") && !is_stream};
-  return Later([&call, id = queue->id, command, text](Respond respond) {
-    call.services.ask(id, command, [&call, id, text, respond](QueueAnswer answer) {
-      if (answer.status == QueueStatus::kInUse) {
-        return respond(bad_request(json::string(text + " in use")));
-      }
-      if (answer.status == QueueStatus::kNotEmpty) {
-        return respond(bad_request(json::string(text + " not empty")));
-      }
-      delete_marked(call, id, respond);
-    });
+  const DeleteQueue removal{queue->record->vhost, queue->record->name, queue->stored_id};
+  return Later([&call, id = queue->id, command, removal, text](Respond respond) {
+    call.services.ask(id, command,
+                      [&call, id, command, removal, text, respond](QueueAnswer answer) {
+                        if (answer.status == QueueStatus::kInUse) {
+                          return respond(bad_request(json::string(text + " in use")));
+                        }
+                        if (answer.status == QueueStatus::kNotEmpty) {
+                          return respond(bad_request(json::string(text + " not empty")));
+                        }
+                        if (command.has_condition() && is_unanswered(id, answer))
+                          return respond(queue_unavailable());
+                        call.services.submit(removal, [respond](TopologyAnswer done) {
+                          respond(done.error ? error_answer(*done.error) : no_content());
+                        });
+                      });
   });
 }
 

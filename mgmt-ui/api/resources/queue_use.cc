@@ -14,4 +14,9 @@ Answer locked(const CatalogQueue& queue) {
   return fault_answer(exclusive_queue_locked(*queue.record));
 }
 
+Answer queue_unavailable() {
+  return error_answer(503, "service_unavailable",
+                      "The queue has no leader, or its node cannot be reached");
+}
+
 }  // namespace coney::management

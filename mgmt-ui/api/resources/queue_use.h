@@ -10,5 +10,7 @@ const CatalogQueue* queue_of_path(const Call& call);
 
 // To whom uses another's exclusive queue.
 Answer locked(const CatalogQueue& queue);
+// See is_unanswered().
+Answer queue_unavailable();
 
 }  // namespace coney::management

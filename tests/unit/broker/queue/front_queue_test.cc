@@ -441,5 +441,13 @@ TEST_F(FrontQueueTest, AFlushIsAnsweredWhenTheNextLeaderHasCommittedTheAcks) {
   EXPECT_TRUE(node(2).queue->call(FlushCall{}, {}));
 }
 
+TEST_F(FrontQueueTest, AQueueWhoseDeletionHasFailedKeepsWhatItConfirms) {
+  EXPECT_TRUE(ask(2, DeleteCall{}).delete_now);
+  publish(2, "a");
+  run();
+  EXPECT_EQ(confirmed(2), 1U);
+  EXPECT_EQ(ask(3, CountCall{}).messages, 1U);
+}
+
 }  // namespace
 }  // namespace coney::test

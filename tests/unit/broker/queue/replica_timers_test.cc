@@ -60,5 +60,13 @@ TEST_F(ReplicaTimers, TheExpiryStartsAgainWhenTheNodeOfTheLastConsumerIsLost) {
   EXPECT_NE(deletions(), 0);
 }
 
+TEST_F(ReplicaTimers, AnExpiredQueueAsksForItsDeletionUntilItIsGone) {
+  expire_after(1000);
+  wait(1500);
+  const int asked = deletions();
+  node(1).queue->compact();
+  EXPECT_GT(deletions(), asked);
+}
+
 }  // namespace
 }  // namespace coney::test
