@@ -82,6 +82,7 @@ void Deliveries::on(const amqp::BasicGet& get) {
   client_.ask(queue->id, GetCall{get.no_ack},
               [this, id = queue->id, name = *name, no_ack = get.no_ack](QueueAnswer& answer) {
                 if (answer.delivery) return send_got(id, name, no_ack, *answer.delivery);
+                if (is_unanswered(id, answer)) return client_.fail(has_no_leader(client_, name));
                 stats_.got_nothing(id);
                 client_.send(amqp::BasicGetEmpty{});
               });

@@ -211,10 +211,13 @@ void handle(ChannelClient& client, const amqp::QueuePurge& purge) {
         ReplyCode::kNotImplemented,
         "queue.purge not supported by stream queues " + queue_text(*name, client.vhost_name())));
   }
-  client.ask(queue->id, PurgeCall{}, [&client, no_wait = purge.no_wait](QueueAnswer& answer) {
-    if (no_wait) return;
-    client.send(amqp::QueuePurgeOk{.message_count = static_cast<std::uint32_t>(answer.messages)});
-  });
+  client.ask(queue->id, PurgeCall{},
+             [&client, id = queue->id, name = *name, no_wait = purge.no_wait](QueueAnswer& answer) {
+               if (is_unanswered(id, answer)) return client.fail(has_no_leader(client, name));
+               if (no_wait) return;
+               client.send(amqp::QueuePurgeOk{.message_count =
+                                                  static_cast<std::uint32_t>(answer.messages)});
+             });
 }
 
 namespace {

@@ -463,46 +463,48 @@ std::optional<QueueAnswer> FrontQueue::call(const QueueCall& call, QueueCaller&&
   Asked asked{.caller = std::move(caller)};
   const auto wire = [&](const auto& each) { return wired(each, asked); };
   const Sequence number = flushes ? front_.flush() : front_.call(std::visit(wire, call));
-  asked.since = host_.uptime();
-  asked.may_give_up =
-      std::holds_alternative<CountCall>(call) || std::holds_alternative<SubscribeCall>(call);
+  if (!asked.caller.is_nobody()) give_up_after(patience_of(call), asked);
   asked_.emplace(number, std::move(asked));
-  await_answers();
   turn_ends();
   return std::nullopt;
 }
 
-// One look a minute is enough for all.
-void FrontQueue::await_answers() {
-  if (gives_up_at_ != 0) return;
-  const auto may_give_up = [](const auto& each) { return each.second.may_give_up; };
-  const auto oldest = std::ranges::find_if(asked_, may_give_up);
-  if (oldest == asked_.end()) return;
-  gives_up_at_ = oldest->second.since + kLongestWithoutLeader;
-  host_.wake_queue_at_uptime(id_, gives_up_at_);
+void FrontQueue::give_up_after(std::uint64_t patience, Asked& asked) {
+  asked.deadline = host_.uptime() + patience;
+  wake_for(asked.deadline);
+}
+
+// One timer serves all calls.
+void FrontQueue::wake_for(std::uint64_t deadline) {
+  if (deadline >= gives_up_at_) return;
+  gives_up_at_ = deadline;
+  host_.wake_queue_at_uptime(id_, deadline);
 }
 
 void FrontQueue::give_up_calls() {
   const std::uint64_t now = host_.uptime();
-  if (gives_up_at_ == 0 || now < gives_up_at_) return;
-  std::vector<QueueCaller> callers;
-  for (auto at = asked_.begin(); at != asked_.end();) {
-    Asked& asked = at->second;
-    if (!asked.may_give_up || now < asked.since + kLongestWithoutLeader) {
-      ++at;
-      continue;
-    }
-    front_.forget_call(at->first);
-    cancel_unanswered(asked);
-    callers.push_back(std::move(asked.caller));
-    at = asked_.erase(at);
+  if (now < gives_up_at_) return;
+  gives_up_at_ = UINT64_MAX;
+  std::vector<Sequence> overdue;
+  for (const auto& [number, asked] : asked_) {
+    asked.deadline <= now ? overdue.push_back(number) : wake_for(asked.deadline);
   }
-  gives_up_at_ = 0;
-  await_answers();
+  for (const Sequence number : overdue) give_up(number);
+}
+
+void FrontQueue::give_up(Sequence number) {
+  const auto found = asked_.extract(number);
+  if (!found) return;
+  Asked& asked = found.mapped();
   turn_ends();
-  for (QueueCaller& caller : callers) {
-    host_.answer(std::move(caller), id_, {.status = QueueStatus::kNoLeader});
+  if (asked.cancels != 0) {
+    remove(asked.cancels);  // The call stays, so that a leader learns of it.
+  } else {
+    front_.forget_call(number);
+    cancel_unanswered(asked);
   }
+  if (asked.browse) return asked.browse({.failed = true});
+  host_.answer(std::move(asked.caller), id_, {.status = QueueStatus::kNoLeader});
 }
 
 // The next leader may know the consumer all the same.
@@ -518,7 +520,9 @@ void FrontQueue::browse(const BrowseCall& call, BrowseThen then) {
     show(std::move(slice));
   };
   if (leads_here()) return member_->browse(call, std::move(then));
-  asked_.emplace(front_.call(encode_call(call)), Asked{.caller = {}, .browse = std::move(then)});
+  Asked asked{.caller = {}, .browse = std::move(then)};
+  give_up_after(kBrowsePatience, asked);
+  asked_.emplace(front_.call(encode_call(call)), std::move(asked));
   turn_ends();
 }
 
@@ -603,7 +607,8 @@ void FrontQueue::measure(QueueGauges& gauges) {
   const bool restoring = gauges.restoring;
   gauges = statistics_.gauges;
   gauges.restoring = restoring;
-  gauges.leader = front_.leader();
+  const bool has_stepped_down = leads_here() && group() && !group()->leads();
+  gauges.leader = has_stepped_down ? NodeNumber{} : front_.leader();
   see_from(links_.self().node, gauges.active_consumer);
 }
 

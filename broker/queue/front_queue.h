@@ -103,8 +103,7 @@ class FrontQueue final : public Queue, private FrontClients {
     bool deletes = false;
     bool keeps = false;  // what it gets is to be settled
     BrowseThen browse{};
-    std::uint64_t since = 0;   // QueueHost::uptime()
-    bool may_give_up = false;  // see QueueStatus::kNoLeader
+    std::uint64_t deadline = UINT64_MAX;  // Of QueueHost::uptime(); see patience_of().
   };
 
   // FrontClients
@@ -126,8 +125,10 @@ class FrontQueue final : public Queue, private FrontClients {
   Payload wired(const Call& call, Asked& asked);
   static Payload subscription(FrontConsumer number, const Consumer& consumer);
   void subscribed(FrontConsumer number, const QueueAnswer& answer);
-  void await_answers();
+  void give_up_after(std::uint64_t patience, Asked& asked);
+  void wake_for(std::uint64_t deadline);
   void give_up_calls();
+  void give_up(Sequence number);
   void cancel_unanswered(Asked& asked);
   void serve(FrontConsumer number, Consumer& consumer);
   void serve_gathered();
@@ -167,7 +168,7 @@ class FrontQueue final : public Queue, private FrontClients {
   std::map<Sequence, Asked> asked_;
   std::map<FrontConsumer, Consumer> consumers_;
   std::map<ConsumerKey, FrontConsumer> numbers_;
-  std::uint64_t gives_up_at_ = 0;  // looks for calls without an answer then; 0: there was none
+  std::uint64_t gives_up_at_ = UINT64_MAX;  // No call has an earlier deadline.
   FrontConsumer last_consumer_ = 0;
   FrontConsumer gathers_ = 0;  // its deliveries wait for more of the same turn
   std::vector<FrontConsumer> to_credit_;

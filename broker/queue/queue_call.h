@@ -78,9 +78,14 @@ using QueueCall =
     std::variant<CountCall, GetCall, SubscribeCall, CancelCall, PurgeCall, DeleteCall, PauseCall,
                  RemoveCall, HoldCall, LetGoCall, StatusCall, TransferCall, FlushCall>;
 
-// Then who declares a replicated queue, or consumes from it, is told that it has no leader, as in
-// RabbitMQ. Milliseconds.
-constexpr std::uint64_t kLongestWithoutLeader = 60'000;
+// Milliseconds after which a call to a replicated queue is answered with kNoLeader.
+inline std::uint64_t patience_of(const QueueCall& call) {
+  if (std::holds_alternative<StatusCall>(call)) return 2000;
+  const bool needs_no_leader =
+      std::holds_alternative<DeleteCall>(call) || std::holds_alternative<CancelCall>(call);
+  return needs_no_leader ? 5000 : 55'000;
+}
+constexpr std::uint64_t kBrowsePatience = 20'000;
 
 enum class QueueStatus : std::uint8_t {
   kOk,
@@ -88,7 +93,7 @@ enum class QueueStatus : std::uint8_t {
   kExclusiveUse,  // an exclusive consumer is there, or one was asked for and others are there
   kInUse,         // delete if_unused; hold: it is held already
   kNotEmpty,      // delete if_empty
-  kNoLeader,      // of a replicated queue, for a minute: no majority of its nodes is there
+  kNoLeader,      // A replicated queue has not answered in time; see patience_of().
 };
 
 // A member of a replicated queue, as its leader knows it.

@@ -199,7 +199,7 @@ class Shard final : public QueueHost, private StorageHost {
   };
   struct WaitingMail {
     Mail mail;
-    std::uint64_t since = 0;  // uptime()
+    std::uint64_t deadline = UINT64_MAX;  // uptime()
   };
   struct QueueSlot {
     std::uint32_t generation = 0;

@@ -15,11 +15,12 @@ namespace {
 
 constexpr std::chrono::seconds kLongestToCome{15};
 
-// See kLongestWithoutLeader.
-bool is_for_who_waits(const Mail& mail) {
+// Milliseconds for which the mail's sender waits for a replicated queue; nullopt: without a limit.
+std::optional<std::uint64_t> patience_of(const Mail& mail) {
+  if (std::holds_alternative<BrowseMail>(mail)) return kBrowsePatience;
   const auto* call = std::get_if<QueueCallMail>(&mail);
-  return call && (std::holds_alternative<CountCall>(call->call) ||
-                  std::holds_alternative<SubscribeCall>(call->call));
+  if (!call || call->caller.is_nobody()) return std::nullopt;
+  return coney::patience_of(call->call);
 }
 
 // The connection that mail is for.
@@ -297,11 +298,10 @@ void Shard::wait_for(QueueId queue, Mail mail) {
   assert(must_wait(find(queue), queue));
   if (!find(queue)) return wait_for_new(queue, std::move(mail));
   QueueSlot& slot = queues_[queue.slot];
-  const bool may_give_up = slot.queue->is_replicated() && is_for_who_waits(mail);
-  slot.waiting.push_back({std::move(mail), uptime()});
-  if (may_give_up)
-    run_after(std::chrono::milliseconds(kLongestWithoutLeader),
-              [this, queue] { give_up_calls(queue); });
+  const auto patience = slot.queue->is_replicated() ? patience_of(mail) : std::nullopt;
+  slot.waiting.push_back({std::move(mail), patience ? uptime() + *patience : UINT64_MAX});
+  if (patience)
+    run_after(std::chrono::milliseconds(*patience), [this, queue] { give_up_calls(queue); });
 }
 
 // It never comes when its node gave the declaration up, and the others took it all the same.
@@ -328,14 +328,21 @@ void Shard::handle_early_mail() {
 // Messages wait on.
 void Shard::give_up_calls(QueueId queue) {
   if (!find(queue)) return;
-  std::vector<QueueCaller> callers;
-  std::erase_if(queues_[queue.slot].waiting, [&](WaitingMail& each) {
-    if (each.since + kLongestWithoutLeader > uptime() || !is_for_who_waits(each.mail)) return false;
-    callers.push_back(std::move(std::get<QueueCallMail>(each.mail).caller));
-    return true;
-  });
-  for (QueueCaller& caller : callers) {
-    answer(std::move(caller), queue, {.status = QueueStatus::kNoLeader});
+  std::vector<WaitingMail>& waiting = queues_[queue.slot].waiting;
+  std::vector<Mail> overdue;
+  for (WaitingMail& each : std::exchange(waiting, {})) {
+    each.deadline <= uptime() ? overdue.push_back(std::move(each.mail))
+                              : waiting.push_back(std::move(each));
+  }
+  for (Mail& mail : overdue) {
+    if (const auto* browse = std::get_if<BrowseMail>(&mail)) {
+      browse->then({.failed = true});
+      continue;
+    }
+    auto& call = std::get<QueueCallMail>(mail);
+    // The consumer has to go whether a leader hears of it or not.
+    if (std::holds_alternative<CancelCall>(call.call)) find(queue)->call(call.call);
+    answer(std::move(call.caller), queue, {.status = QueueStatus::kNoLeader});
   }
 }
 

@@ -36,7 +36,7 @@ void Mover::held(const QueueAnswer& answer) {
     hold_ = answer.messages;
     return look();
   }
-  stop(answer.status == QueueStatus::kGone ? "source_gone" : "in_use");
+  stop(answer.status == QueueStatus::kInUse ? "in_use" : "source_gone");
   next_batch();
 }
 
@@ -164,7 +164,7 @@ void Mover::remove(std::map<QueueLevel, std::vector<ReadyMessage>> lanes) {
       [self = shared_from_this(), arrived, rest = std::move(lanes)](const QueueAnswer& answer) {
         self->outcome_.moved += answer.messages;
         self->outcome_.left_meanwhile += arrived - answer.messages;
-        if (answer.status == QueueStatus::kGone) self->stop("source_gone");
+        if (answer.status != QueueStatus::kOk) self->stop("source_gone");
         self->remove(rest);
       });
 }

@@ -19,7 +19,8 @@ Reply set_paused(Call& call, bool paused) {
     return bad_request("a stream cannot be paused");
   }
   return Later([&call, id = queue->id, paused](Respond respond) {
-    call.services.ask(id, PauseCall{paused}, [respond](QueueAnswer answer) {
+    call.services.ask(id, PauseCall{paused}, [id, respond](QueueAnswer answer) {
+      if (is_unanswered(id, answer)) return respond(queue_unavailable());
       respond(answer.status == QueueStatus::kGone ? no_such_object() : no_content());
     });
   });

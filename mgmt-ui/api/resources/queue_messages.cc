@@ -85,6 +85,9 @@ class Getting : public std::enable_shared_from_this<Getting> {
     --wanted_.count;
     call_.services.ask(queue_, GetCall{.even_paused = true},
                        [self = shared_from_this()](QueueAnswer answer) {
+                         if (self->rows_.empty() && is_unanswered(self->queue_, answer)) {
+                           return self->respond_(queue_unavailable());
+                         }
                          if (!answer.delivery) return self->finish();
                          self->take(*answer.delivery);
                          self->next();
@@ -153,7 +156,8 @@ Reply get_messages(Call& call) {
 // ?preview=true: how many there are to go.
 Reply count_messages(Call& call, const CatalogQueue& queue) {
   return Later([&call, id = queue.id](Respond respond) {
-    call.services.ask(id, CountCall{}, [respond](QueueAnswer answer) {
+    call.services.ask(id, CountCall{}, [id, respond](QueueAnswer answer) {
+      if (is_unanswered(id, answer)) return respond(queue_unavailable());
       respond(json_answer(json::object{{"messages_ready", answer.messages}}));
     });
   });
@@ -163,6 +167,7 @@ void take_off(Call& call, QueueId queue, std::uint64_t left, std::uint64_t taken
   if (left == 0) return respond(json_answer(json::object{{"purged", taken}}));
   call.services.ask(queue, GetCall{.no_ack = true, .even_paused = true},
                     [&call, queue, left, taken, respond = std::move(respond)](QueueAnswer answer) {
+                      if (is_unanswered(queue, answer)) return respond(queue_unavailable());
                       if (!answer.delivery) return take_off(call, queue, 0, taken, respond);
                       take_off(call, queue, left - 1, taken + 1, respond);
                     });
@@ -196,8 +201,9 @@ Reply purge(Call& call) {
   if (preview) return count_messages(call, *queue);
   if (const auto count = call.request.parameter("count")) return purge_some(call, *queue, *count);
   return Later([&call, id = queue->id](Respond respond) {
-    call.services.ask(id, PurgeCall{},
-                      [respond = std::move(respond)](QueueAnswer) { respond(no_content()); });
+    call.services.ask(id, PurgeCall{}, [id, respond = std::move(respond)](QueueAnswer answer) {
+      respond(is_unanswered(id, answer) ? queue_unavailable() : no_content());
+    });
   });
 }
 

@@ -56,14 +56,30 @@ Answer status_of(const Call& call, const GroupStatus& group) {
   return json_answer(std::move(rows));
 }
 
+// Only the leader knows how far the replicas are. "noproc" is RabbitMQ's word for one that is down.
+Answer status_without_leader(const Call& call, const std::vector<MemberId>& members) {
+  json::array rows;
+  for (const MemberId member : members) {
+    const std::string_view name = call.catalog().node_name(node_of(member));
+    json::object row = member_row(name.empty() ? "(forgotten)" : name, false, true);
+    if (!is_online(call, node_of(member))) row["Raft State"] = "noproc";
+    rows.push_back(std::move(row));
+  }
+  return json_answer(std::move(rows));
+}
+
 Reply show_status(Call& call) {
   const CatalogQueue* queue = queue_of_path(call);
   if (!queue || !is_replicated(*queue)) return no_such_object();
   if (queue->members.empty()) {
     return json_answer(json::array{member_row(home_of(call, *queue), true, true)});
   }
-  return Later([&call, id = queue->id](Respond respond) {
-    call.services.ask(id, StatusCall{}, [&call, respond](const QueueAnswer& answer) {
+  if (queue_state(call, *queue) == "minority") return status_without_leader(call, queue->members);
+  return Later([&call, id = queue->id, members = queue->members](Respond respond) {
+    call.services.ask(id, StatusCall{}, [&call, members, respond](const QueueAnswer& answer) {
+      if (answer.status == QueueStatus::kNoLeader) {
+        return respond(status_without_leader(call, members));
+      }
       respond(answer.status == QueueStatus::kOk ? status_of(call, answer.group) : no_such_object());
     });
   });

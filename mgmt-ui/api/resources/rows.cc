@@ -110,7 +110,9 @@ std::string_view queue_state(const Call& call, const CatalogQueue& queue) {
     known += call.catalog().nodes().contains(node_of(member)) ? 1 : 0;
     online += is_online(call, node_of(member)) ? 1 : 0;
   }
-  return queue.members.empty() || 2 * online > known ? "running" : "minority";
+  // The Raft group counts a forgotten node until a leader has removed it.
+  const std::size_t voters = leader_of(call, queue) != NodeNumber{} ? known : queue.members.size();
+  return queue.members.empty() || 2 * online > voters ? "running" : "minority";
 }
 
 bool has_replica(const Call& call, const CatalogQueue& queue, NodeNumber node) {

@@ -133,17 +133,28 @@ TEST_F(FrontQueueTest, NothingIsConfirmedWithoutAMajority) {
   EXPECT_EQ(confirmed(1), 0U);
 }
 
-TEST_F(FrontQueueTest, WhoAsksIsToldAfterAMinuteThatThereIsNoMajority) {
+TEST_F(FrontQueueTest, EveryCallIsAnsweredWithinAMinuteWithoutAMajority) {
   lose(2);
   lose(3);
   wait(3000);
-  std::optional<QueueStatus> status;
-  const auto then = [&status](const QueueAnswer& answer) { status = answer.status; };
+  int answered = 0;
+  const auto then = [&answered](const QueueAnswer& answer) {
+    EXPECT_EQ(answer.status, QueueStatus::kNoLeader);
+    ++answered;
+  };
   node(1).queue->call(CountCall{}, {.then = then});
-  wait(59'000);
-  EXPECT_EQ(status, std::nullopt);
+  node(1).queue->call(GetCall{}, {.then = then});
+  node(1).queue->call(PurgeCall{}, {.then = then});
+  node(1).queue->call(StatusCall{}, {.then = then});
+  node(1).queue->call(DeleteCall{}, {.then = then});
+  node(1).queue->call(CancelCall{}, {.then = then});
+  wait(5000);
+  EXPECT_EQ(answered, 3);
+  wait(49'000);
+  EXPECT_EQ(answered, 3);
   wait(2000);
-  EXPECT_EQ(status, QueueStatus::kNoLeader);
+  EXPECT_EQ(answered, 6);
+  EXPECT_EQ(node(1).queue->report().gauges.leader, NodeNumber{});
 }
 
 TEST_F(FrontQueueTest, OldLogFilesStayWhileTheGroupCouldNotBeWrittenAgain) {
