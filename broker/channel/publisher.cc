@@ -179,6 +179,8 @@ void Publisher::route(Exchange& exchange) {
       vhost, exchange,
       {.keys = keys, .headers = list.headers.value_or(std::string_view{}), .properties = &list},
       routed_);
+  // A queue whose node is away refuses the message, which is neither confirmed nor unroutable.
+  if (!catalog.last_missed().empty()) routed_.emplace_back();
   take_route(counters_of(exchange));
   // Only what depends on exchange and key alone may be kept.
   const bool tracing = catalog.tracing() && vhost.tracing;

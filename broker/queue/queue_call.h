@@ -140,7 +140,7 @@ struct QueueCaller {
 
 struct PublishAnswer {
   bool gone = false;        // the queue is
-  std::uint64_t taken = 0;  // the first so many; 0 also when the disk has failed
+  std::uint64_t taken = 0;  // the first so many; 0 also when the disk or a link has failed
 };
 
 }  // namespace coney

@@ -74,7 +74,7 @@ struct Peer::Posting {
     if (turn) peer.write(to, ResumeMail{{*turn}});
   }
   void operator()(PublishRequestMail&& mail) {
-    if (!peer.connected_) return mail.then({.gone = true});
+    if (!peer.connected_) return mail.then({});
     const std::uint64_t number = ++peer.last_number_;
     peer.requests_.emplace(number, std::move(mail.then));
     peer.write(to, PeerRequest{number, mail.queue, std::move(mail.messages)});
@@ -464,7 +464,7 @@ void Peer::end_questions() {
   for (auto& [number, call] : std::exchange(calls_, {})) {
     shard_.answer(std::move(call.caller), call.queue, {.status = QueueStatus::kGone});
   }
-  for (const auto& [number, then] : std::exchange(requests_, {})) then({.gone = true});
+  for (const auto& [number, then] : std::exchange(requests_, {})) then({});
   for (const auto& [number, then] : std::exchange(browses_, {})) then({.gone = true});
   for (const TxId id : std::exchange(parts_, {})) {
     shard_.post(shard_.id(), TransactionPartMail{.id = id, .lost = true});

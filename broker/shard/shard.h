@@ -126,7 +126,8 @@ class Shard final : public QueueHost, private StorageHost {
   ShardGroups& groups() { return *groups_; }
 
   // ---- for clients: to queues, wherever they are (shard_routes.cc) ----
-  // A queue that is gone hears nothing.
+  // A queue that is gone hears nothing. An id that is not valid stands for a queue that cannot be
+  // reached, and refuses the messages.
   // REQUIRES: there are queues; all messages are persistent, or none. `vhost`: theirs.
   PublishProgress publish(std::span<const QueueId> queues, MessageRun&& messages,
                           const PublishId& id, const std::string& vhost);
@@ -269,6 +270,7 @@ class Shard final : public QueueHost, private StorageHost {
   void handle_request(PublishRequestMail& mail);
   void handle_letter(DeadLetterMail& mail);
   bool is_to_come(QueueId id) const;
+  bool was_deleted(QueueId id) const;
   // Whether mail for the queue, which is find(id), has to wait_for() it.
   bool must_wait(const Queue* queue, QueueId id) const;
   void wait_for(QueueId queue, Mail mail);

@@ -225,10 +225,11 @@ void Shard::handle_call(QueueCallMail& mail) {
 void Shard::handle_request(PublishRequestMail& mail) {
   Queue* queue = find(mail.queue);
   if (must_wait(queue, mail.queue)) return wait_for(mail.queue, std::move(mail));
-  OpenRequest request{.answer = {.gone = !queue}, .then = std::move(mail.then)};
+  OpenRequest request{.answer = {.gone = !queue && was_deleted(mail.queue)},
+                      .then = std::move(mail.then)};
   const PublishId id{.sequence = ++last_request_};
   for (MessageRef& message : mail.messages) {
-    if (request.answer.gone) break;
+    if (!queue) break;
     queue->count_publish();
     const PublishOutcome outcome = queue->publish(std::move(message), id);
     if (outcome == PublishOutcome::kRefused) break;
@@ -291,6 +292,14 @@ bool Shard::is_to_come(QueueId id) const {
   const std::uint32_t known = id.slot < queues_.size() ? queues_[id.slot].generation : 0;
   const std::uint32_t last = known != 0 ? known : server_.cluster.first_generation;
   return static_cast<std::int32_t>(id.generation - last) > 0;
+}
+
+// Of an id that names no queue. Otherwise the id is from an earlier run of this node, and the queue
+// may well be here under another one.
+bool Shard::was_deleted(QueueId id) const {
+  const std::uint32_t first = server_.cluster.first_generation;
+  const std::uint32_t known = id.slot < queues_.size() ? queues_[id.slot].generation : 0;
+  return !groups_ || (known != 0 && id.generation - first - 1 < known - first);
 }
 
 // REQUIRES: must_wait().

@@ -60,7 +60,7 @@ void Shard::send_dead_letter(DeadLetterMail mail) {
 
 void Shard::publish_to(QueueId queue, std::vector<MessageRef>&& messages,
                        const ThenPublished& then) {
-  if (!queue.valid() || !exists(queue.shard)) return back_here(then)({.gone = true});
+  if (!queue.valid() || !exists(queue.shard)) return back_here(then)({});
   post(queue.shard, PublishRequestMail{queue, std::move(messages), back_here(then)});
 }
 
@@ -226,7 +226,7 @@ void Shard::handle_publish(PublishMail& mail) {
                         [this](const ConfirmMail& confirm) { post_confirm(confirm); });
   } else if (mail.id.sequence != 0) {
     // A queue that is gone has taken them as well as one that was deleted right after.
-    post_confirm({mail.id, mail.messages.size()});
+    post_confirm({mail.id, mail.messages.size(), was_deleted(id)});
   }
   if (mail.id.connection.valid()) add_credit(mail.id.connection, mail.messages.bytes(), pace);
 }
@@ -248,7 +248,10 @@ PublishProgress Shard::publish(std::span<const QueueId> queues, MessageRun&& mes
     progress.at_once.push_back(confirm);
   };
   const auto send = [&](const QueueId& to, MessageRun&& run) {
-    if (goes_by_mail(to)) {
+    if (!to.valid()) [[unlikely]] {
+      ++progress.answers;
+      if (id.sequence != 0) answer({id, count, false});
+    } else if (goes_by_mail(to)) {
       ++progress.answers;
       progress.mailed += run.bytes();
       post_in_place(to.shard, PublishMail{to, std::move(run), id, body});

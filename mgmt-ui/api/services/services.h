@@ -91,7 +91,7 @@ class Services {
   virtual void browse(QueueId, BrowseCall, ThenSlice then) { then({.gone = true}); }
   using ThenUnacked = std::function<void(UnackedList)>;
   virtual void unacked(ConnectionId, ChannelNumber, UnackedCall, ThenUnacked then) { then({}); }
-  // Catalog::route().
+  // Catalog::route(), with an invalid id for the queues that cannot be reached.
   virtual void route(const Vhost&, const Exchange&, const RoutedMessage&, std::vector<QueueId>&) {}
   // See broker/topology/exchange_queues.h, and broker/shard/history_replay.h.
   virtual RelayRoute route_delayed(const Exchange&, const Message&) { return {}; }
