@@ -298,6 +298,7 @@ void Publisher::settle(const ConfirmMail& mail) {
   if (first >= end) return;
   if (uncommitted_.transactional) {
     awaited_ -= end - first;
+    has_refusal_ = has_refusal_ || !mail.accepted;
   } else {
     confirms_.settle(first - before_, end - before_, mail.accepted);
   }

@@ -62,6 +62,8 @@ class Publisher {
   void publish(Uncommitted::Publish& work);
   // Some queue has not answered yet.
   bool awaits_queues() const { return awaited_ != 0; }
+  // Some queue has refused one of them.
+  bool has_refusal() const { return has_refusal_; }
 
   // ---- confirms ----
   void on(const amqp::ConfirmSelect& select);
@@ -134,6 +136,7 @@ class Publisher {
   // In transactions: publishes, and answers to come.
   PublishSequence committed_ = 0;
   std::uint64_t awaited_ = 0;
+  bool has_refusal_ = false;
 
   bool confirm_mode_ = false;
   ConfirmTracker confirms_;

@@ -76,6 +76,11 @@ void Transaction::go_on_if(bool is_stored) {
 
 void Transaction::go_on() {
   if (stored_ != begun_ || unflushed_ != 0 || publisher_.awaits_queues()) return;
+  if (begun_ != 0 && publisher_.has_refusal() && !client_.closing()) {
+    stored_ = begun_ = 0;
+    client_.handles(amqp::TxCommit::kMethod.id);
+    return client_.fail(channel_error(ReplyCode::kPreconditionFailed, "partial tx completion"));
+  }
   for (stored_ = 0; begun_ != 0; --begun_) client_.send(amqp::TxCommitOk{});
 }
 
