@@ -659,6 +659,16 @@ bool MetadataLog::knows_all_places() const {
          });
 }
 
+NodeStates MetadataLog::node_states() const {
+  NodeStates states;
+  for (const auto& [number, node] : catalog_.nodes()) {
+    const auto peer = peers_.find(number);
+    if (number == self() || (peer != peers_.end() && peer->second.connected)) continue;
+    states.set(number, NodeState::kSilent);
+  }
+  return states;
+}
+
 // By one node, which is enough.
 void MetadataLog::end_runs() {
   if (!group_ || !group_->leads()) return;

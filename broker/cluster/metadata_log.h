@@ -88,6 +88,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   bool is_everywhere() override;
   void wait() override;
   bool knows_all_places() const override;
+  NodeStates node_states() const override;
   std::optional<Time> work() override;
 
  private:

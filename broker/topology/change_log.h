@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "broker/topology/change.h"
+#include "broker/topology/node_states.h"
 
 namespace coney {
 
@@ -46,6 +47,8 @@ class ChangeLog {
 
   // Where the queues of all other nodes that run are to be reached has been given by next().
   virtual bool knows_all_places() const { return true; }
+
+  virtual NodeStates node_states() const { return {}; }
 
   // Between commands: when it wants to be called again; Topology::wake() calls it sooner.
   virtual std::optional<Time> work() { return std::nullopt; }

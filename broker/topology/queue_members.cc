@@ -78,6 +78,18 @@ void put_drained_last(std::vector<MemberId>& nodes, const Catalog& catalog) {
   });
 }
 
+bool runs(const Catalog& catalog, const NodeStates& states, MemberId member) {
+  return catalog.nodes().contains(node_of(member)) && states.runs(node_of(member));
+}
+
+// Nodes in maintenance come behind the others, and nodes that are down come last.
+void put_best_first(std::vector<MemberId>& nodes, const Catalog& catalog,
+                    const NodeStates& states) {
+  put_drained_last(nodes, catalog);
+  std::stable_partition(nodes.begin(), nodes.end(),
+                        [&](MemberId member) { return runs(catalog, states, member); });
+}
+
 struct Allowed {
   std::vector<MemberId> nodes;
   std::size_t count = nodes.size();  // of them
@@ -117,8 +129,18 @@ bool contains(const std::vector<MemberId>& nodes, MemberId node) {
 
 }  // namespace
 
+bool has_running_majority(const Catalog& catalog, const NodeStates& states,
+                          const std::vector<MemberId>& members) {
+  std::size_t known = 0, running = 0;
+  for (const MemberId member : members) {
+    known += catalog.nodes().contains(node_of(member)) ? 1 : 0;
+    running += runs(catalog, states, member) ? 1 : 0;
+  }
+  return 2 * running > known;
+}
+
 std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, const QueuePut& queue,
-                                     bool spreads_leaders) {
+                                     bool spreads_leaders, const NodeStates& states) {
   const QueueRecord& record = *queue.record;
   const std::string_view size_argument = size_argument_of(queue.settings->type);
   const bool is_replicated = !size_argument.empty() || queue.settings->mirrored;
@@ -135,8 +157,10 @@ std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, co
     apply_ha_mode(policies, catalog, allowed);
   }
   std::vector<MemberId>& all = allowed.nodes;
-  put_drained_last(all, catalog);
+  put_best_first(all, catalog, states);
   all.resize(std::min(all.size(), allowed.count));
+  // A queue that could not elect a leader begins with fewer replicas, and grows later.
+  while (!all.empty() && !has_running_majority(catalog, states, all)) all.pop_back();
   constexpr std::array<std::string_view, 2> kLocators = {"queue-leader-locator",
                                                          "queue-master-locator"};
   const amqp::Value* locator = asked_for(record, policies, kLocators);
@@ -144,7 +168,7 @@ std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, co
       locator && locator->as_string() ? *locator->as_string() == "client-local" : !spreads_leaders;
   if (!is_local && !all.empty()) {
     begin_at(all, queue.stored_id);
-    put_drained_last(all, catalog);
+    put_best_first(all, catalog, states);
   }
   return all;
 }

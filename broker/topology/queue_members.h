@@ -5,18 +5,23 @@
 
 #include "broker/topology/catalog.h"
 #include "broker/topology/change.h"
+#include "broker/topology/node_states.h"
 
 namespace coney {
 
 // Of a new queue. The first is to lead. Empty: the queue lives on the node that declares it alone.
 // REQUIRES: its settings and its stored id are there.
 std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, const QueuePut& queue,
-                                     bool spreads_leaders = false);
+                                     bool spreads_leaders = false, const NodeStates& states = {});
 
 // Of a classic queue that is there: what is asked for now. Those that have it keep it where they
 // may, and where it lives alone begins. Empty: it stays there.
 std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
                                      const CatalogQueue& queue);
+
+// More than half of these nodes run. Nodes that have left the cluster do not count.
+bool has_running_majority(const Catalog& catalog, const NodeStates& states,
+                          const std::vector<MemberId>& members);
 
 // So many of the first ones of `members` began with the queue: see QueuePut.
 std::uint64_t founders_left(const CatalogQueue& queue, const std::vector<MemberId>& members);

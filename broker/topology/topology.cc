@@ -228,6 +228,7 @@ void Topology::Thread::execute_import(const Submitted& one) {
 // quicker.
 std::optional<ProtocolError> Topology::Thread::commit(const std::function<void()>& execute) {
   for (;;) {
+    state_.set_node_states(log_->node_states());
     execute();
     state_.complete();
     const auto outcome = log_->commit(state_.changes());

@@ -113,7 +113,7 @@ void TopologyState::fill_in(Change& change) {
 void TopologyState::settle_down(QueuePut& queue) {
   queue.home = self_;
   if (!queue.from_disk) {
-    queue.members = choose_members(catalog_, self_, queue, spreads_leaders_);
+    queue.members = choose_members(catalog_, self_, queue, spreads_leaders_, node_states_);
     queue.founders = queue.members.size();
   }
   if (queue.members.empty() || !queue.id.valid()) return;

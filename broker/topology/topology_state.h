@@ -17,6 +17,7 @@
 #include "broker/topology/change.h"
 #include "broker/topology/change_events.h"
 #include "broker/topology/change_store.h"
+#include "broker/topology/node_states.h"
 #include "broker/topology/queue_slots.h"
 #include "broker/topology/undo_log.h"
 #include "broker/topology/vhost_defaults.h"
@@ -41,6 +42,8 @@ class TopologyState {
     store_.keep_all();
   }
   NodeNumber self() const { return self_; }  // 0: there is no cluster
+  const NodeStates& node_states() const { return node_states_; }
+  void set_node_states(NodeStates states) { node_states_ = std::move(states); }
 
   // Of the cluster's log of changes, when the definitions were loaded.
   std::uint64_t last_entry() const { return last_entry_; }
@@ -98,6 +101,7 @@ class TopologyState {
   void apply_to_catalog(const Change& change);
 
   NodeNumber self_{};
+  NodeStates node_states_;
   std::uint64_t last_entry_ = 0;
   Catalog catalog_;
   ChangeStore store_;

@@ -33,7 +33,7 @@ class QueueMembersTest : public testing::Test {
     put.settings = std::make_shared<const QueueSettings>(
         effective_settings(known, put.record->arguments, policies));
     std::vector<int> numbers;
-    for (const MemberId member : choose_members(catalog_, NodeNumber{2}, put)) {
+    for (const MemberId member : choose_members(catalog_, NodeNumber{2}, put, false, states_)) {
       numbers.push_back(static_cast<int>(node_of(member)));
     }
     return numbers;
@@ -55,7 +55,12 @@ class QueueMembersTest : public testing::Test {
     return numbers;
   }
 
+  void stop(std::initializer_list<int> nodes) {
+    for (const int node : nodes) states_.set(static_cast<NodeNumber>(node), NodeState::kSilent);
+  }
+
   Catalog catalog_;
+  NodeStates states_;
 };
 
 TEST_F(QueueMembersTest, QuorumQueuesHaveThreeFromTheDeclaringNodeOn) {
@@ -136,6 +141,25 @@ TEST_F(QueueMembersTest, LeadersAreSpreadWhenThatIsAskedFor) {
   std::set<int> leaders;
   for (int id = 1; id <= 6; ++id) leaders.insert(members("quorum", balanced, id).front());
   EXPECT_GT(leaders.size(), 2U);
+}
+
+TEST_F(QueueMembersTest, NewQueuesAvoidNodesThatAreDownAndAreLedByOneThatRuns) {
+  stop({1, 3});
+  EXPECT_EQ(members("quorum", {}, 4), (std::vector{2, 4, 5}));
+  const amqp::Table all = {{"x-quorum-initial-group-size", amqp::Value::int32(5)},
+                           {"x-queue-leader-locator", amqp::Value::text("balanced")}};
+  for (int id = 1; id <= 6; ++id) {
+    const std::vector<int> chosen = members("quorum", all, id);
+    EXPECT_EQ(chosen.size(), 5U);
+    EXPECT_TRUE(chosen.front() != 1 && chosen.front() != 3);
+  }
+}
+
+TEST_F(QueueMembersTest, ANewQueueHasARunningMajorityAlsoWhenAPolicyNamesNodesThatAreDown) {
+  stop({1});
+  const amqp::Array names = {amqp::Value::text("rabbit@5"), amqp::Value::text("rabbit@1")};
+  set_policy({{"ha-mode", amqp::Value::text("nodes")}, {"ha-params", amqp::Value::array(names)}});
+  EXPECT_EQ(members("classic"), std::vector{5});
 }
 
 }  // namespace
