@@ -213,9 +213,13 @@ bool RaftGroup::leads_alone(Milliseconds now) const {
   // Whoever was told to take the lead may still do so, unless it lacks an entry by now.
   if (coney_engine_transferring(engine_) || (handed_over_ != 0 && applied_ <= handed_over_))
     return false;
+  return has_live_majority(members_, now);
+}
+
+bool RaftGroup::has_live_majority(const Members& members, Milliseconds now) const {
   std::size_t voters = 0;
   std::size_t bound = 0;
-  for (const Member& member : members_) {
+  for (const Member& member : members) {
     if (!member.votes) continue;
     ++voters;
     const auto heard = heard_by_.find(member.id);

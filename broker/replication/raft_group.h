@@ -199,6 +199,8 @@ class RaftGroup {
   std::vector<coney_engine_entry> for_engine(Given entries);
   int submit_entry(RaftEntry entry, Milliseconds now);
 
+  // Leader only: most of the voters among these have answered within the election timeout.
+  bool has_live_majority(const Members& members, Milliseconds now) const;
   bool may_change_members() const;
   MemberId farthest_behind(std::span<const MemberId> wanted) const;
   bool submit_members(const Members& members, Milliseconds now);

@@ -86,6 +86,8 @@ RaftGroup::Step RaftGroup::remove(MemberId member, std::span<const MemberId> wan
   }
   Members fewer = members_;
   std::erase_if(fewer, [member](const Member& one) { return one.id == member; });
+  // Another node may have been lost since the change was asked for.
+  if (!has_live_majority(fewer, now)) return Step::kNotNow;
   return submit_members(fewer, now) ? Step::kTaken : Step::kNotNow;
 }
 

@@ -267,6 +267,11 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
     return refused(Refusal::Kind::kInvalid, "last_node");
   } else {
     std::erase_if(members, is_it);
+    if (!has_running_majority(catalog_, state_.node_states(), members)) {
+      return refused(Refusal::Kind::kInvalid,
+                     "the remaining replicas would have no running majority; start or remove "
+                     "those that are down first");
+    }
   }
   const std::uint64_t founders = founders_left(*queue, members);
   state_.apply(QueueMembersPut{command.vhost, command.queue, {}, std::move(members), founders});

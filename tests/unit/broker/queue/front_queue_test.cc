@@ -460,5 +460,14 @@ TEST_F(FrontQueueTest, AQueueWhoseDeletionHasFailedKeepsWhatItConfirms) {
   EXPECT_EQ(ask(3, CountCall{}).messages, 1U);
 }
 
+TEST_F(FrontQueueTest, ALiveReplicaIsNotRemovedWhileTheMajorityNeedsIt) {
+  lose(3);
+  for (const std::size_t n : {1, 2}) node(n).queue->change_nodes({member(1), member(3)});
+  wait(3000);
+  publish(1, "a");
+  run();
+  EXPECT_EQ(confirmed(1), 1U);
+}
+
 }  // namespace
 }  // namespace coney::test
