@@ -123,8 +123,23 @@ std::string_view size_argument_of(QueueType type) {
   return {};
 }
 
-bool contains(const std::vector<MemberId>& nodes, MemberId node) {
-  return std::ranges::find(nodes, node) != nodes.end();
+// A node that has lost its disk is another member, and still the same node.
+bool contains(const std::vector<MemberId>& nodes, MemberId member) {
+  return std::ranges::any_of(nodes,
+                             [member](MemberId id) { return node_of(id) == node_of(member); });
+}
+
+// Those of the present mirrors that may stay, in their order. If they are too many, nodes that are
+// down go first.
+std::vector<MemberId> staying_mirrors(const Catalog& catalog, const NodeStates& states,
+                                      const CatalogQueue& queue, const Allowed& allowed) {
+  std::vector<MemberId> best = queue.members;
+  std::erase_if(best, [&allowed](MemberId member) { return !contains(allowed.nodes, member); });
+  put_best_first(best, catalog, states);
+  best.resize(std::min(best.size(), allowed.count));
+  std::vector<MemberId> staying = queue.members;
+  std::erase_if(staying, [&best](MemberId member) { return !contains(best, member); });
+  return staying;
 }
 
 }  // namespace
@@ -174,7 +189,7 @@ std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, co
 }
 
 std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
-                                     const CatalogQueue& queue) {
+                                     const CatalogQueue& queue, const NodeStates& states) {
   const QueueRecord& record = *queue.record;
   const Vhost* vhost = catalog.find_vhost(record.vhost);
   const auto home = catalog.nodes().find(queue.home);
@@ -183,18 +198,22 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
   Allowed allowed{in_turn(catalog, self, queue.stored_id)};
   const PolicyMatch policies = vhost->policies.match_queue(record.name, QueueType::kClassic);
   if (!apply_ha_mode(policies, catalog, allowed)) {
-    return {queue.members.begin(), queue.members.begin() + (queue.members.empty() ? 0 : 1)};
+    if (queue.members.size() <= 1) return queue.members;
+    allowed = {queue.members, 1};
   }
-  put_drained_last(allowed.nodes, catalog);
-  std::vector<MemberId> chosen;
+  std::vector<MemberId> chosen = staying_mirrors(catalog, states, queue, allowed);
   if (queue.members.empty()) chosen.push_back(home->second->member);
-  for (const std::vector<MemberId>& from : {queue.members, allowed.nodes}) {
-    for (const MemberId node : from) {
-      const bool may = contains(allowed.nodes, node) && !contains(chosen, node);
-      if (may && chosen.size() < allowed.count) chosen.push_back(node);
-    }
+  put_best_first(allowed.nodes, catalog, states);
+  for (const MemberId node : allowed.nodes) {
+    if (chosen.size() < allowed.count && !contains(chosen, node)) chosen.push_back(node);
   }
-  return chosen;
+  // No replica is dropped in favour of nodes that are down. The reconciler comes back to it.
+  const auto stays = [&](MemberId member) {
+    return contains(chosen, member) || !runs(catalog, states, member);
+  };
+  const bool is_safe =
+      std::ranges::all_of(queue.members, stays) || has_running_majority(catalog, states, chosen);
+  return is_safe ? chosen : queue.members;
 }
 
 std::uint64_t founders_left(const CatalogQueue& queue, const std::vector<MemberId>& members) {

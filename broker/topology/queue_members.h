@@ -17,7 +17,7 @@ std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, co
 // Of a classic queue that is there: what is asked for now. Those that have it keep it where they
 // may, and where it lives alone begins. Empty: it stays there.
 std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
-                                     const CatalogQueue& queue);
+                                     const CatalogQueue& queue, const NodeStates& states = {});
 
 // More than half of these nodes run. Nodes that have left the cluster do not count.
 bool has_running_majority(const Catalog& catalog, const NodeStates& states,

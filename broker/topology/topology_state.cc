@@ -196,7 +196,7 @@ void TopologyState::place_mirrors(const Vhost& vhost, const std::vector<Compiled
     if (changed && std::ranges::none_of(*changed, concerns)) continue;
     if (queue->members.empty() && !queue->id.valid())
       continue;  // only its home has it, and is away
-    std::vector<MemberId> members = choose_mirrors(catalog_, self_, *queue);
+    std::vector<MemberId> members = choose_mirrors(catalog_, self_, *queue, node_states_);
     if (members == queue->members) continue;
     const std::uint64_t founders = founders_left(*queue, members);
     apply(QueueMembersPut{vhost.record->name, name, {}, std::move(members), founders});

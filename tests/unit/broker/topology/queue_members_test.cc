@@ -49,7 +49,7 @@ class QueueMembersTest : public testing::Test {
 
   std::vector<int> mirrors(const CatalogQueue& queue) {
     std::vector<int> numbers;
-    for (const MemberId member : choose_mirrors(catalog_, NodeNumber{2}, queue)) {
+    for (const MemberId member : choose_mirrors(catalog_, NodeNumber{2}, queue, states_)) {
       numbers.push_back(static_cast<int>(node_of(member)));
     }
     return numbers;
@@ -160,6 +160,16 @@ TEST_F(QueueMembersTest, ANewQueueHasARunningMajorityAlsoWhenAPolicyNamesNodesTh
   const amqp::Array names = {amqp::Value::text("rabbit@5"), amqp::Value::text("rabbit@1")};
   set_policy({{"ha-mode", amqp::Value::text("nodes")}, {"ha-params", amqp::Value::array(names)}});
   EXPECT_EQ(members("classic"), std::vector{5});
+}
+
+TEST_F(QueueMembersTest, NoRunningMirrorIsDroppedInFavourOfOneThatIsDown) {
+  CatalogQueue queue = classic_queue(NodeNumber{5});
+  queue.members = {MemberId(256 + 5), MemberId(256 + 1), MemberId(256 + 3)};
+  stop({5});
+  EXPECT_EQ(mirrors(queue), std::vector{1});
+  const amqp::Array names = {amqp::Value::text("rabbit@5")};
+  set_policy({{"ha-mode", amqp::Value::text("nodes")}, {"ha-params", amqp::Value::array(names)}});
+  EXPECT_EQ(mirrors(queue), (std::vector{5, 1, 3}));
 }
 
 }  // namespace
