@@ -89,6 +89,9 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void wait() override;
   bool knows_all_places() const override;
   NodeStates node_states() const override;
+  bool leads() const override {
+    return up_to_date_ && group_ && group_->leads_alone(milliseconds());
+  }
   std::optional<Time> work() override;
 
  private:

@@ -49,6 +49,8 @@ class ChangeLog {
   virtual bool knows_all_places() const { return true; }
 
   virtual NodeStates node_states() const { return {}; }
+  // This node is the one that reconciles the wanted state of the cluster with the actual one.
+  virtual bool leads() const { return false; }
 
   // Between commands: when it wants to be called again; Topology::wake() calls it sooner.
   virtual std::optional<Time> work() { return std::nullopt; }

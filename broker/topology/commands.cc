@@ -273,7 +273,8 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
                      "those that are down first");
     }
   }
-  const std::uint64_t founders = founders_left(*queue, members);
+  // Without founders the reconciler does not give the queue back the replica that it loses here.
+  const std::uint64_t founders = command.add ? founders_left(*queue, members) : 0;
   state_.apply(QueueMembersPut{command.vhost, command.queue, {}, std::move(members), founders});
   return {};
 }

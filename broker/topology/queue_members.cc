@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <span>
 
 #include "broker/policy/effective_value.h"
@@ -157,17 +158,16 @@ bool has_running_majority(const Catalog& catalog, const NodeStates& states,
 std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, const QueuePut& queue,
                                      bool spreads_leaders, const NodeStates& states) {
   const QueueRecord& record = *queue.record;
-  const std::string_view size_argument = size_argument_of(queue.settings->type);
-  const bool is_replicated = !size_argument.empty() || queue.settings->mirrored;
+  const std::size_t asked_size = replicas_asked_for(record, queue.settings->type);
+  const bool is_replicated = asked_size != 0 || queue.settings->mirrored;
   const Vhost* vhost = catalog.find_vhost(record.vhost);
   if (self == NodeNumber{} || !vhost || !record.durable || record.exclusive || !is_replicated) {
     return {};
   }
   const PolicyMatch policies = vhost->policies.match_queue(record.name, queue.settings->type);
   Allowed allowed{in_turn(catalog, self, queue.stored_id)};
-  if (!size_argument.empty()) {
-    const amqp::Value* size = record.arguments.find(size_argument);
-    allowed.count = size ? as_many(size->as_integer().value_or(kUsual)) : kUsual;
+  if (asked_size != 0) {
+    allowed.count = asked_size;
   } else {
     apply_ha_mode(policies, catalog, allowed);
   }
@@ -214,6 +214,55 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
   const bool is_safe =
       std::ranges::all_of(queue.members, stays) || has_running_majority(catalog, states, chosen);
   return is_safe ? chosen : queue.members;
+}
+
+std::size_t replicas_asked_for(const QueueRecord& queue, QueueType type) {
+  const std::string_view argument = size_argument_of(type);
+  if (argument.empty()) return 0;
+  const amqp::Value* size = queue.arguments.find(argument);
+  return size ? as_many(size->as_integer().value_or(kUsual)) : kUsual;
+}
+
+std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue& queue,
+                                      const NodeStates& states, NodeNumber newcomer) {
+  const auto is_forgotten = [&catalog](MemberId id) {
+    return !catalog.nodes().contains(node_of(id));
+  };
+  const std::size_t asked = replicas_asked_for(*queue.record, queue.settings->type);
+  const auto forgotten =
+      static_cast<std::size_t>(std::ranges::count_if(queue.members, is_forgotten));
+  if (forgotten == 0 && queue.members.size() >= asked) return queue.members;
+  // Without a majority the group can admit nobody, and new names would only hide that.
+  if (forgotten != 0 && 2 * forgotten >= queue.members.size()) return queue.members;
+
+  std::vector<MemberId> members = queue.members;
+  if (members.empty()) {  // The queue is older than the cluster.
+    const auto home = catalog.nodes().find(queue.home);
+    if (home == catalog.nodes().end() || !queue.record->durable) return {};
+    members.push_back(home->second->member);
+  }
+  std::size_t vacancies = std::min(forgotten, asked - std::min(asked, members.size() - forgotten));
+  std::vector<MemberId> placeholders = members;
+  std::erase_if(placeholders, std::not_fn(is_forgotten));
+  std::erase_if(members, is_forgotten);
+  const bool grows_freely = queue.members.empty() || queue.founders != 0;
+  for (const MemberId node : in_turn(catalog, {}, queue.stored_id)) {
+    if (members.size() >= asked) break;
+    const bool is_available = states.runs(node_of(node)) && !contains(members, node) &&
+                              !catalog.nodes().at(node_of(node))->drained;
+    // Other queues wait until the newcomer has a link.
+    const bool is_wanted =
+        node_of(node) == newcomer ? !grows_freely : grows_freely || vacancies != 0;
+    if (!is_available || !is_wanted) continue;
+    members.push_back(node);
+    vacancies -= vacancies != 0 ? 1 : 0;
+  }
+  // A forgotten node stays in the list until another has taken its place.
+  placeholders.resize(vacancies);
+  members.insert(members.end(), placeholders.begin(), placeholders.end());
+  const bool is_same = queue.members.empty() ? members.size() == 1
+                                             : std::ranges::is_permutation(members, queue.members);
+  return is_same ? queue.members : members;
 }
 
 std::uint64_t founders_left(const CatalogQueue& queue, const std::vector<MemberId>& members) {

@@ -1,5 +1,5 @@
 #pragma once
-// Which nodes of a cluster get a new queue. Pure.
+// Which nodes of a cluster are to have a queue. Pure.
 
 #include <vector>
 
@@ -18,6 +18,16 @@ std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, co
 // may, and where it lives alone begins. Empty: it stays there.
 std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
                                      const CatalogQueue& queue, const NodeStates& states = {});
+
+// How many replicas a quorum queue or stream asks for; 0 for a classic queue.
+std::size_t replicas_asked_for(const QueueRecord& queue, QueueType type);
+
+// Of a quorum queue or stream that is there. Running nodes take the place of forgotten ones, and
+// the queue grows to the size that it asks for. A queue without founders has lost a replica before,
+// perhaps because an operator wanted that, so it grows only onto `newcomer`: a node that is just
+// joining the cluster, or 0.
+std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue& queue,
+                                      const NodeStates& states, NodeNumber newcomer = {});
 
 // More than half of these nodes run. Nodes that have left the cluster do not count.
 bool has_running_majority(const Catalog& catalog, const NodeStates& states,

@@ -19,6 +19,7 @@ namespace coney {
 namespace {
 
 constexpr std::chrono::seconds kTryAgain{1};
+constexpr std::chrono::seconds kReconcileAgain{5};
 
 }  // namespace
 
@@ -53,6 +54,7 @@ class Topology::Thread {
  private:
   void run();
   std::optional<ChangeLog::Time> look_after_log();
+  void reconcile();
   void end_turn(std::vector<Submitted>& batch);
   bool wait(std::optional<ChangeLog::Time> until, std::vector<Submitted>& batch);
   void execute_batch(std::span<const Submitted> left);
@@ -78,6 +80,13 @@ class Topology::Thread {
   std::vector<CommandChain*> failed_chains_;  // by commands that are not committed yet
   std::vector<Submitted> postponed_;
   ChangeLog::Time try_again_at_{};
+  // What the last pass of reconcile() has seen.
+  struct Reconciled {
+    NodeStates nodes;
+    std::uint64_t catalog_version = 0;
+    ChangeLog::Time time{};
+  };
+  std::optional<Reconciled> reconciled_;
 
   std::mutex mutex_;
   std::condition_variable wakeup_;
@@ -125,7 +134,7 @@ bool Topology::Thread::catch_up() {
   const auto failed = commit([this] {
     execute(state_, EndRun{state_.self()});
     execute(state_, node_);
-    state_.review_mirrors();
+    state_.review_replicas();
   });
   finish({}, {});
   return !failed;
@@ -170,9 +179,25 @@ std::optional<ChangeLog::Time> Topology::Thread::turn() {
 
 std::optional<ChangeLog::Time> Topology::Thread::look_after_log() {
   auto next = log_->work();
-  apply_news();
+  if (apply_news()) reconcile();
   if (!postponed_.empty()) next = std::min(next.value_or(try_again_at_), try_again_at_);
   return next;
+}
+
+// The metadata leader compares what is wanted with what is there, whenever a node comes or goes and
+// a little after the definitions have changed. A pass that fails is simply made again.
+void Topology::Thread::reconcile() {
+  if (!log_->leads()) return reconciled_.reset();
+  NodeStates nodes = log_->node_states();
+  if (reconciled_ && reconciled_->nodes == nodes &&
+      (reconciled_->catalog_version == state_.catalog().version() ||
+       log_->now() < reconciled_->time + kReconcileAgain)) {
+    return;
+  }
+  const auto failed = commit([this] { state_.review_replicas(); });
+  finish({}, {});
+  reconciled_ = {std::move(nodes), failed ? 0 : state_.catalog().version(), log_->now()};
+  apply_news();
 }
 
 void Topology::Thread::end_turn(std::vector<Submitted>& batch) {

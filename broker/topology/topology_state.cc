@@ -35,6 +35,9 @@ void TopologyState::apply(Change change) {
   store_.put(change);
   if (const auto* queue = std::get_if<QueueRemoved>(&change)) retire(queue->id);
   if (const auto* vhost = std::get_if<VhostRemoved>(&change)) forget_vhost(*vhost);
+  if (const auto* node = std::get_if<NodePut>(&change)) {
+    if (!catalog_.nodes().contains(node->record->number)) newcomer_ = node->record->number;
+  }
   note_policy(change);
   apply_to_catalog(change);
   changes_.push_back(std::move(change));
@@ -47,6 +50,7 @@ void TopologyState::apply_stored(Change change) {
 }
 
 std::optional<StorageError> TopologyState::commit(std::uint64_t entry) {
+  newcomer_ = {};
   apply_policies();
   auto failed = store_.commit(entry);
   if (failed) {
@@ -61,6 +65,7 @@ std::optional<StorageError> TopologyState::commit(std::uint64_t entry) {
 }
 
 void TopologyState::rollback() {
+  newcomer_ = {};
   store_.rollback();
   undo_all();
   changes_.clear();
@@ -154,8 +159,8 @@ void TopologyState::note_policy(const Change& change) {
 
 void TopologyState::complete() {
   provide_event_exchange();
-  provide_exchange_queues(*this, std::exchange(is_first_commit_, false) || reviews_mirrors_);
-  place_mirrors();
+  provide_exchange_queues(*this, std::exchange(is_first_commit_, false) || reviews_replicas_);
+  place_replicas();
   acting_user_.reset();
 }
 
@@ -169,9 +174,10 @@ void TopologyState::provide_event_exchange() {
                                          .internal = true})});
 }
 
-void TopologyState::place_mirrors() {
+void TopologyState::place_replicas() {
   if (self_ == NodeNumber{}) return;
-  const bool is_review = std::exchange(reviews_mirrors_, false);
+  const bool is_review = std::exchange(reviews_replicas_, false);
+  const NodeNumber newcomer = std::exchange(newcomer_, {});
   const bool nodes_changed = std::ranges::any_of(changes_, [](const Change& change) {
     return std::holds_alternative<NodePut>(change) || std::holds_alternative<NodeRemoved>(change);
   });
@@ -179,24 +185,27 @@ void TopologyState::place_mirrors() {
   for (const auto& [name, vhost] : catalog_.vhosts()) {
     const auto changed = changed_policies_.find(name);
     if (is_review || nodes_changed) {
-      place_mirrors(*vhost, nullptr);
+      place_replicas(*vhost, nullptr, newcomer);
     } else if (changed != changed_policies_.end()) {
-      place_mirrors(*vhost, &changed->second);
+      place_replicas(*vhost, &changed->second, newcomer);
     }
   }
 }
 
 // Null: of all queues.
-void TopologyState::place_mirrors(const Vhost& vhost, const std::vector<CompiledPolicy>* changed) {
+void TopologyState::place_replicas(const Vhost& vhost, const std::vector<CompiledPolicy>* changed,
+                                   NodeNumber newcomer) {
   for (const auto& [name, queue] : vhost.queues) {
-    if (type_of(*queue->record) != QueueType::kClassic) continue;
+    const bool is_classic = type_of(*queue->record) == QueueType::kClassic;
     const auto concerns = [&queue_name = name](const CompiledPolicy& one) {
       return one.matches_queue(queue_name, QueueType::kClassic);
     };
-    if (changed && std::ranges::none_of(*changed, concerns)) continue;
+    if (changed && (!is_classic || std::ranges::none_of(*changed, concerns))) continue;
     if (queue->members.empty() && !queue->id.valid())
       continue;  // only its home has it, and is away
-    std::vector<MemberId> members = choose_mirrors(catalog_, self_, *queue, node_states_);
+    std::vector<MemberId> members = is_classic
+                                        ? choose_mirrors(catalog_, self_, *queue, node_states_)
+                                        : choose_replicas(catalog_, *queue, node_states_, newcomer);
     if (members == queue->members) continue;
     const std::uint64_t founders = founders_left(*queue, members);
     apply(QueueMembersPut{vhost.record->name, name, {}, std::move(members), founders});

@@ -57,15 +57,15 @@ class TopologyState {
   // What was applied since the last commit.
   const Changes& changes() const { return changes_; }
   // Before what was applied is told to other nodes: what follows from it. Exchanges get
-  // their queues, and queues the mirrors that policies and nodes ask for.
+  // their queues, and queues the replicas that arguments, policies and nodes ask for.
   void complete();
   // The vhost that has the event exchange; without this call none has.
   void set_event_vhost(std::string name) { event_vhost_ = std::move(name); }
   void provide_event_exchange();
   // What is applied from here on, up to complete(), was asked of this node by this user.
   void act_for(std::string_view user) { acting_user_ = user; }
-  // The next time of all queues: this node was away, and has queues that wait for it.
-  void review_mirrors() { reviews_mirrors_ = true; }
+  // The next complete() compares the wanted replicas with the actual ones for all queues.
+  void review_replicas() { reviews_replicas_ = true; }
   // Queues and exchanges whose policies have changed do what these ask for from here on. `entry`:
   // see ChangeStore::commit().
   std::optional<StorageError> commit(std::uint64_t entry = 0);
@@ -89,8 +89,9 @@ class TopologyState {
   void settle_down(QueuePut& queue);
   QueueId slot_for(const QueuePut& queue);
   QueueId replicated_slot_for(const CatalogQueue& queue);
-  void place_mirrors();
-  void place_mirrors(const Vhost& vhost, const std::vector<CompiledPolicy>* changed);
+  void place_replicas();
+  void place_replicas(const Vhost& vhost, const std::vector<CompiledPolicy>* changed,
+                      NodeNumber newcomer);
   void note_policy(const Change& change);
   void apply_policies();
   void apply_policies(const Vhost& vhost, std::span<const CompiledPolicy> changed);
@@ -121,7 +122,8 @@ class TopologyState {
   std::vector<QueueId> retired_;
   std::optional<std::string> acting_user_;
   std::vector<BrokerEvent> events_;
-  bool reviews_mirrors_ = false;
+  bool reviews_replicas_ = false;
+  NodeNumber newcomer_{};  // The node that has joined the cluster.
 };
 
 }  // namespace coney

@@ -252,7 +252,7 @@ def older_than_cluster():
     made = [Node(number, links, is_alone=True) for number in (1, 2, 3)]
     with nodes(*made) as (one, two, three):
         channel = channel_of(one)
-        channel.queue_declare("old", durable=True, arguments=STREAM)
+        channel.queue_declare("old", durable=True, arguments={**STREAM, "x-initial-cluster-size": 1})
         channel.confirm_delivery()
         for number in range(300):
             channel.basic_publish("", "old", b"%d" % number, PERSISTENT)

@@ -28,7 +28,7 @@ void judge_replicated(const Call& call, const CatalogQueue& queue, NodeNumber no
     others += !is_it && has_replica(call, queue, node_of(member)) ? 1 : 0;
   }
   if (!is_there) return;
-  if (others <= queue.members.size() / 2) {
+  if (others <= replica_count(call, queue) / 2) {
     departure.without_majority.add(*queue.record);
   } else if (leader_of(call, queue) == node) {
     departure.other_leader.add(*queue.record);

@@ -179,7 +179,7 @@ Reply check_quorum(Call& call) {
       is_here = is_here || is_this;
       others += !is_this && has_replica(call, queue, node_of(member)) ? 1 : 0;
     }
-    return is_here && others <= queue.members.size() / 2;
+    return is_here && others <= replica_count(call, queue) / 2;
   });
   if (critical.empty()) return healthy();
   return unhealthy({{"queues", std::move(critical)}},

@@ -142,7 +142,7 @@ void for_each_replicated(const Call& call, const QueueChoice& wanted, Visit&& vi
     if (!wanted.vhosts.matches(vhost_name)) continue;
     for (const auto& [name, queue] : vhost->queues) {
       if (!is_replicated(*queue) || !wanted.queues.matches(name)) continue;
-      const std::size_t members = std::max<std::size_t>(queue->members.size(), 1);
+      const std::size_t members = replica_count(call, *queue);
       if (!wanted.only_even || members % 2 == 0) visit(*queue);
     }
   }

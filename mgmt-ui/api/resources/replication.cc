@@ -1,6 +1,7 @@
 #include <boost/json.hpp>
 #include <map>
 
+#include "broker/topology/queue_members.h"
 #include "mgmt-ui/api/resources/affected.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
@@ -27,28 +28,36 @@ Lag lag_of(const Call& call, const QueueStats* queue, NodeNumber node) {
   return queue && queue->gauges.behind == node ? Lag::kBehind : Lag::kNone;
 }
 
-// True: it has a majority.
-bool look_at(const Call& call, const CatalogQueue& queue, LaggingNodes& lagging) {
+void look_at(const Call& call, const CatalogQueue& queue, LaggingNodes& lagging) {
   const QueueStats* stats = call.services.statistics().tables().find(queue.id);
-  std::size_t there = 0;
   for (const MemberId member : queue.members) {
     const NodeNumber node = node_of(member);
     if (call.catalog().node_name(node).empty()) continue;  // it has left the cluster for good
     const Lag lag = lag_of(call, stats, node);
-    if (lag != Lag::kDown) ++there;
     if (lag == Lag::kNone) continue;
     (lag == Lag::kDown ? lagging[node].down : lagging[node].behind).add(*queue.record);
   }
-  return there > queue.members.size() / 2;
+}
+
+// A broker that is meant to be alone lacks no replicas.
+bool is_meant_as_cluster(const Call& call) {
+  const ClusterConfig& cluster = call.config().cluster;
+  const std::size_t nodes = call.catalog().nodes().size();
+  return nodes != 0 && std::max({nodes, cluster.nodes.size(), cluster.size_hint}) > 1;
 }
 
 Reply show_replication(Call& call) {
-  AffectedQueues without_majority;
+  AffectedQueues without_majority, too_few_replicas;
   LaggingNodes lagging;
   for (const auto& [vhost_name, vhost] : call.catalog().vhosts()) {
     for (const auto& [name, queue] : vhost->queues) {
-      if (queue->members.empty() || look_at(call, *queue, lagging)) continue;
-      without_majority.add(*queue->record);
+      look_at(call, *queue, lagging);
+      const std::size_t asked = replicas_asked_for(*queue->record, queue->settings->type);
+      if (queue_state(call, *queue) == "minority") {
+        without_majority.add(*queue->record);
+      } else if (replica_count(call, *queue) < asked && is_meant_as_cluster(call)) {
+        too_few_replicas.add(*queue->record);
+      }
     }
   }
   json::array nodes;
@@ -59,6 +68,7 @@ Reply show_replication(Call& call) {
                                  {"behind", node.behind.take()}});
   }
   return json_answer(json::object{{"without_majority", without_majority.take()},
+                                  {"too_few_replicas", too_few_replicas.take()},
                                   {"lagging_nodes", std::move(nodes)}});
 }
 

@@ -103,11 +103,19 @@ bool is_online(const Call& call, NodeNumber node) {
   return found->second->name == call.config().node_name || call.services.is_connected(node);
 }
 
+std::size_t replica_count(const Call& call, const CatalogQueue& queue) {
+  const auto is_known = [&call](MemberId id) {
+    return call.catalog().nodes().contains(node_of(id));
+  };
+  if (queue.members.empty()) return 1;
+  return static_cast<std::size_t>(std::ranges::count_if(queue.members, is_known));
+}
+
 std::string_view queue_state(const Call& call, const CatalogQueue& queue) {
   if (!queue.id.valid()) return "down";
-  std::size_t known = 0, online = 0;
+  const std::size_t known = replica_count(call, queue);
+  std::size_t online = 0;
   for (const MemberId member : queue.members) {
-    known += call.catalog().nodes().contains(node_of(member)) ? 1 : 0;
     online += is_online(call, node_of(member)) ? 1 : 0;
   }
   // The Raft group counts a forgotten node until a leader has removed it.

@@ -18,6 +18,8 @@ std::string home_of(const Call& call, const CatalogQueue& queue);
 std::string_view queue_state(const Call& call, const CatalogQueue& queue);
 // Of a replicated queue; 0: nobody does.
 NodeNumber leader_of(const Call& call, const CatalogQueue& queue);
+// The nodes that have the queue. A forgotten node does not count.
+std::size_t replica_count(const Call& call, const CatalogQueue& queue);
 bool is_online(const Call& call, NodeNumber node);
 // The node can be reached and has what the others have, so that it counts for a majority.
 bool has_replica(const Call& call, const CatalogQueue& queue, NodeNumber node);

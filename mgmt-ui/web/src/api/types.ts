@@ -282,6 +282,7 @@ export interface AffectedQueues {
 // Of /coney/replication.
 export interface Replication {
   without_majority: AffectedQueues;
+  too_few_replicas: AffectedQueues;
   lagging_nodes: { name: string; being_drained: boolean; down: AffectedQueues; behind: AffectedQueues }[];
 }
 

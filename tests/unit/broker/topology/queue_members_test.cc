@@ -55,6 +55,23 @@ class QueueMembersTest : public testing::Test {
     return numbers;
   }
 
+  // The nodes that a quorum queue on these nodes is to have.
+  std::vector<int> replicas(const std::vector<int>& nodes, std::uint64_t founders,
+                            int newcomer = 0) {
+    CatalogQueue queue;
+    queue.record = share(QueueRecord{.vhost = "/", .name = "q", .type = "quorum", .durable = true});
+    queue.settings =
+        std::make_shared<const QueueSettings>(QueueSettings{.type = QueueType::kQuorum});
+    queue.home = NodeNumber{1};
+    queue.founders = founders;
+    for (const int node : nodes) queue.members.push_back(MemberId(256 + node));
+    std::vector<int> numbers;
+    for (const MemberId member : choose_replicas(catalog_, queue, states_, NodeNumber(newcomer))) {
+      numbers.push_back(static_cast<int>(node_of(member)));
+    }
+    return numbers;
+  }
+
   void stop(std::initializer_list<int> nodes) {
     for (const int node : nodes) states_.set(static_cast<NodeNumber>(node), NodeState::kSilent);
   }
@@ -170,6 +187,33 @@ TEST_F(QueueMembersTest, NoRunningMirrorIsDroppedInFavourOfOneThatIsDown) {
   const amqp::Array names = {amqp::Value::text("rabbit@5")};
   set_policy({{"ha-mode", amqp::Value::text("nodes")}, {"ha-params", amqp::Value::array(names)}});
   EXPECT_EQ(mirrors(queue), (std::vector{5, 1, 3}));
+}
+
+TEST_F(QueueMembersTest, AQueueWithTooFewReplicasGrowsOntoNodesThatRun) {
+  stop({2});
+  EXPECT_EQ(replicas({1}, 1), (std::vector{1, 3, 4}));
+  EXPECT_EQ(replicas({}, 0), (std::vector{1, 3, 4}));
+  stop({3, 4, 5});
+  EXPECT_EQ(replicas({1}, 1), std::vector{1});
+  EXPECT_TRUE(replicas({}, 0).empty());
+}
+
+TEST_F(QueueMembersTest, AQueueThatAnOperatorHasShrunkGrowsOnlyOntoANewNode) {
+  EXPECT_EQ(replicas({1, 2}, 0), (std::vector{1, 2}));
+  EXPECT_EQ(replicas({1, 2}, 0, 5), (std::vector{1, 2, 5}));
+}
+
+TEST_F(QueueMembersTest, AForgottenNodeIsReplacedAsSoonAsAnotherRuns) {
+  catalog_.apply(NodeRemoved{NodeNumber{2}});
+  EXPECT_EQ(replicas({1, 2, 3, 4}, 3), (std::vector{1, 3, 4}));
+  EXPECT_EQ(replicas({1, 2, 3}, 0), (std::vector{1, 3, 4}));
+  stop({4, 5});
+  EXPECT_EQ(replicas({1, 2, 3}, 3), (std::vector{1, 2, 3}));
+}
+
+TEST_F(QueueMembersTest, AQueueWhoseMajorityWasForgottenGetsNoNewNames) {
+  for (const int node : {2, 3}) catalog_.apply(NodeRemoved{NodeNumber(node)});
+  EXPECT_EQ(replicas({1, 2, 3}, 3), (std::vector{1, 2, 3}));
 }
 
 }  // namespace
