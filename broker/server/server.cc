@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <future>
 #include <system_error>
+#include <thread>
 
 #include "broker/bridge/bridges.h"
 #include "broker/cluster/cluster.h"
@@ -88,11 +89,15 @@ double mebibytes(std::uint64_t bytes) {
   return static_cast<double>(bytes) / kMiB;
 }
 
-// Waits a moment.
+// Waits a moment. The signal stays pending, so that no step of the start can swallow it.
 bool has_to_end() {
-  constexpr std::chrono::milliseconds kPause{50};
-  const int signal = wait_for_signal(kPause);
-  return signal == SIGTERM || signal == SIGINT;
+  const auto is_pending = [] {
+    sigset_t pending;
+    sigpending(&pending);
+    return sigismember(&pending, SIGTERM) == 1 || sigismember(&pending, SIGINT) == 1;
+  };
+  if (!is_pending()) std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  return is_pending();
 }
 
 std::string_view by_hand(const ResourceAlarm& alarm) {
