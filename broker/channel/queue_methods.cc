@@ -101,6 +101,7 @@ bool redeclare_queue(ChannelClient& client, const QueueRecord& record, bool no_w
   const CatalogQueue* existing = client.vhost().find_queue(record.name);
   if (!existing) return false;
   if (!existing->id.valid()) {
+    if (!existing->record->durable) return false;  // The topology may give it up.
     client.fail(home_is_down(client, *existing));
     return true;
   }

@@ -69,8 +69,7 @@ std::optional<std::string> Cluster::start(Topology& topology, const std::vector<
   topology_ = &topology;
   metadata_ = std::make_unique<MetadataLog>(
       *store_, topology.catalog(), *this, clock_, topology.last_entry(),
-      [&topology] { topology.wake(); },
-      [&topology](NodeNumber node) { topology.submit({}, EndRun{node}); });
+      [&topology] { topology.wake(); }, config_.cluster.net_ticktime);
   topology.set_change_log(*metadata_);
   return mesh_->start(static_cast<unsigned>(shards.size()));
 }
@@ -128,6 +127,10 @@ void Cluster::disconnected(NodeNumber node) {
   metadata_->disconnected(node);
   limits_->set_elsewhere(node, {});
   if (listener_) listener_->link_changed(node, false);
+}
+
+void Cluster::ended(NodeNumber node) {
+  metadata_->ended(node);
 }
 
 void Cluster::tell_shards(const PeerLinkMail& link) {

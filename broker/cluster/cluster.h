@@ -79,6 +79,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   // MeshEvents
   void connected(NodeNumber node, const LinkGreeting& peer) override;
   void disconnected(NodeNumber node) override;
+  void ended(NodeNumber node) override;
   void received(NodeNumber node, Lane lane, Payload message) override;
   void asked(std::string question, std::function<void(std::string)> answer) override;
 

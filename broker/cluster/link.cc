@@ -123,6 +123,14 @@ void Link::close(const std::string& reason) {
   owner_.link_closed(*this, reason);
 }
 
+void Link::fail(const boost::system::error_code& error) {
+  namespace errors = boost::asio::error;
+  was_closed_by_peer_ = error == errors::eof || error == errors::connection_reset ||
+                        error == errors::broken_pipe ||
+                        error == boost::asio::ssl::error::stream_truncated;
+  close(error.message());
+}
+
 void Link::tick() {
   if (std::chrono::steady_clock::now() > heard_ + kSilence) return close("it is silent");
   if (state_ == State::kOpen && !writes_) send({});
@@ -133,7 +141,7 @@ void Link::tick() {
 void Link::read() {
   auto came = [self = shared_from_this()](const auto& error, std::size_t count) {
     if (self->state_ == State::kClosed) return;
-    if (error) return self->close(error.message());
+    if (error) return self->fail(error);
     self->take(count);
     if (self->state_ != State::kClosed) self->read();
   };
@@ -196,7 +204,7 @@ void Link::write() {
     buffers[n] = {unwritten_[n]->data(), unwritten_[n]->size()};
   auto done = [self = shared_from_this()](const auto& error, std::size_t count) {
     if (self->state_ == State::kClosed) return;
-    error ? self->close(error.message()) : self->written(count);
+    error ? self->fail(error) : self->written(count);
   };
   tls_ ? tls_->async_write_some(buffers, std::move(done))
        : socket_.async_write_some(buffers, std::move(done));

@@ -60,10 +60,12 @@ class Link final : public std::enable_shared_from_this<Link> {
 
   const LinkGreeting& peer() const { return peer_; }
   bool is_open() const { return state_ == State::kOpen; }
+  bool was_closed_by_peer() const { return was_closed_by_peer_; }
 
  private:
   enum class State : std::uint8_t { kConnecting, kGreeting, kProof, kOpen, kClosed };
 
+  void fail(const boost::system::error_code& error);
   void begin();
   void make_secure();
   void read();
@@ -92,6 +94,7 @@ class Link final : public std::enable_shared_from_this<Link> {
   std::size_t received_ = 0;  // in it, of the next message's length
   std::deque<Payload> unwritten_;
   bool writes_ = false;
+  bool was_closed_by_peer_ = false;
   std::chrono::steady_clock::time_point heard_ = std::chrono::steady_clock::now();
 };
 

@@ -151,6 +151,7 @@ void Mesh::Impl::dial(NodeNumber node, const tcp::resolver::results_type& places
   const auto socket = peer(node).calls.emplace_back(std::make_shared<tcp::socket>(context_));
   asio::async_connect(*socket, places, [=, this](const auto& error, const auto&) {
     if (std::erase(peer(node).calls, socket) == 0) return;
+    if (error == asio::error::connection_refused) events_.ended(node);
     if (error)
       return lane == Lane::kAgreement ? trouble(node, error.message())
                                       : drop(node, error.message());
@@ -214,7 +215,10 @@ void Mesh::Impl::link_closed(Link& link, const std::string& reason) {
     return log::warning(Category::kDefault, "a link between nodes has ended before it was one: {}",
                         reason);
   }
-  if (peer(node).session == link.peer().session) drop(node, reason);
+  if (peer(node).session != link.peer().session) return;
+  const bool has_ended = peer(node).connected && link.was_closed_by_peer();
+  drop(node, reason);
+  if (has_ended) events_.ended(node);
 }
 
 void Mesh::Impl::drop(NodeNumber node, const std::string& reason) {

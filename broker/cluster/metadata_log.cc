@@ -29,7 +29,7 @@ constexpr auto kPatience = 10s;        // of who changes something
 constexpr auto kProposeAgain = 100ms;  // unless something comes
 constexpr auto kLongestTurn = 10s;
 constexpr auto kWaitForOthers = 500ms;  // to apply what is answered
-constexpr auto kGoneAfter = 3s;
+constexpr auto kAwayAfter = 3s;
 constexpr auto kAskAgain = 250ms;
 constexpr auto kRestart = 1s;  // of the group, after its disk has failed
 constexpr RaftIndex kFarBehind = 1'000;
@@ -71,18 +71,15 @@ void SystemClock::wake() {
 
 MetadataLog::MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLinks& links,
                          MetadataClock& clock, std::uint64_t last_entry, std::function<void()> wake,
-                         std::function<void(NodeNumber)> ended)
+                         std::chrono::seconds gone_after)
     : store_(store),
       catalog_(catalog),
       links_(links),
       clock_(clock),
       wake_(std::move(wake)),
-      ended_(std::move(ended)),
+      gone_after_(gone_after),
       applied_(last_entry) {
   restart_at_ = started_;
-  for (const auto& [number, node] : catalog.nodes()) {
-    if (number != self()) peers_[number].lost_at = started_ + kPatience;
-  }
 }
 
 Milliseconds MetadataLog::milliseconds() const {
@@ -97,6 +94,10 @@ void MetadataLog::connected(NodeNumber node, MemberId member, std::uint64_t run)
 
 void MetadataLog::disconnected(NodeNumber node) {
   push({Event::Kind::kDisconnected, node, {}, 0, {}});
+}
+
+void MetadataLog::ended(NodeNumber node) {
+  push({Event::Kind::kEnded, node, {}, 0, {}});
 }
 
 void MetadataLog::receive(NodeNumber node, std::string message) {
@@ -137,6 +138,8 @@ void MetadataLog::handle(Event& event) {
     if (peer.connected) handle_message(peer, event.node, event.message);
     return;
   }
+  peer.has_ended = event.kind == Event::Kind::kEnded && !peer.connected;
+  if (event.kind == Event::Kind::kEnded) return;
   peer.connected = event.kind == Event::Kind::kConnected;
   peer.applied = 0;
   peer.places.clear();
@@ -316,6 +319,16 @@ void MetadataLog::look_after_members() {
 void MetadataLog::tell_nodes() {
   if (catalog_.nodes() == told_nodes_) return;
   told_nodes_ = catalog_.nodes();
+  for (auto& [number, peer] : peers_) {
+    if (told_nodes_.contains(number)) continue;
+    peer.lost_at.reset();  // The number may be given to another node.
+    peer.has_ended = false;
+  }
+  for (const auto& [number, node] : told_nodes_) {
+    if (number == self()) continue;
+    Peer& peer = peers_[number];
+    if (!peer.connected && !peer.lost_at) peer.lost_at = clock_.now();
+  }
   std::vector<NodeRecord> nodes;
   // Maintenance changes nothing about links.
   for (const auto& [number, node] : told_nodes_)
@@ -557,7 +570,6 @@ std::optional<ChangeLog::Time> MetadataLog::work() {
   move_queues();
   for (const NodeNumber node : std::exchange(asked_places_, {})) tell_places(node);
   ask_for_places();
-  end_runs();
   return ask_again_at_ ? std::min(next_tick(), *ask_again_at_) : next_tick();
 }
 
@@ -659,24 +671,23 @@ bool MetadataLog::knows_all_places() const {
          });
 }
 
+// --- whether nodes run ---------------------------------------------------------------------------
+
 NodeStates MetadataLog::node_states() const {
   NodeStates states;
   for (const auto& [number, node] : catalog_.nodes()) {
+    if (number == self()) continue;
     const auto peer = peers_.find(number);
-    if (number == self() || (peer != peers_.end() && peer->second.connected)) continue;
-    states.set(number, NodeState::kSilent);
+    states.set(number, peer == peers_.end() ? NodeState::kSilent : state_of(peer->second));
   }
   return states;
 }
 
-// By one node, which is enough.
-void MetadataLog::end_runs() {
-  if (!group_ || !group_->leads()) return;
-  for (auto& [node, peer] : peers_) {
-    if (!peer.lost_at || clock_.now() < *peer.lost_at + kGoneAfter) continue;
-    peer.lost_at.reset();
-    ended_(node);
-  }
+NodeState MetadataLog::state_of(const Peer& peer) const {
+  if (peer.connected) return NodeState::kRunning;
+  const auto silence = clock_.now() - peer.lost_at.value_or(clock_.now());
+  if (silence < kAwayAfter) return NodeState::kSilent;
+  return peer.has_ended || silence >= gone_after_ ? NodeState::kGone : NodeState::kAway;
 }
 
 }  // namespace coney

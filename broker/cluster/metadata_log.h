@@ -67,15 +67,17 @@ class SystemClock final : public MetadataClock {
 class MetadataLog final : public ChangeLog, private GroupMachine {
  public:
   // All of which outlive it. `last_entry`: that the catalog has. `wake`: any thread; work() is to
-  // be called soon. `ended`: a node is gone, and the others are to go on without what ends with it.
+  // be called soon. `gone_after`: see NodeState::kGone.
   // REQUIRES: the node is in a cluster.
   MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLinks& links,
               MetadataClock& clock, std::uint64_t last_entry, std::function<void()> wake,
-              std::function<void(NodeNumber)> ended);
+              std::chrono::seconds gone_after = std::chrono::seconds(60));
 
   // ---- the links, any thread ----
   void connected(NodeNumber node, MemberId member, std::uint64_t run);
   void disconnected(NodeNumber node);
+  // The node has no link because its process has ended, not because it is silent.
+  void ended(NodeNumber node);
   void receive(NodeNumber node, std::string message);
 
   // ---- ChangeLog ----
@@ -96,7 +98,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
 
  private:
   struct Event {
-    enum class Kind : std::uint8_t { kConnected, kDisconnected, kMessage } kind{};
+    enum class Kind : std::uint8_t { kConnected, kDisconnected, kEnded, kMessage } kind{};
     NodeNumber node{};
     MemberId member{};
     std::uint64_t run = 0;
@@ -111,7 +113,8 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
     bool lost = false;                                  // what was known of that is worth nothing
     std::unordered_map<StoredQueueId, QueueId> places;  // not in the catalog yet
     std::optional<std::set<NodeNumber>> reaches{};      // told with its places, on this link
-    std::optional<Time> lost_at{};                      // until `ended` was told
+    std::optional<Time> lost_at{};                      // since when it has no link
+    bool has_ended = false;
   };
   // Whose entry it is.
   struct Origin {
@@ -168,14 +171,14 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void tell_places(NodeNumber to);
   void ask_for_places();
   void tell_all(const std::string& message);
-  void end_runs();
+  NodeState state_of(const Peer& peer) const;
 
   MemberStore& store_;
   const Catalog& catalog_;
   MetadataLinks& links_;
   MetadataClock& clock_;
   const std::function<void()> wake_;
-  const std::function<void(NodeNumber)> ended_;
+  const std::chrono::seconds gone_after_;
   const Time started_ = clock_.now();
 
   std::mutex mutex_;

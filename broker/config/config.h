@@ -132,6 +132,8 @@ struct ClusterConfig {
   std::size_t size_hint = 0;       // how many nodes there are to be
   std::string ip;                  // of the links; empty: all addresses
   std::uint16_t port = 25672;
+  // A silent node keeps its exclusive and transient queues for this long.
+  std::chrono::seconds net_ticktime{60};
   TlsConfig tls;  // without a certificate: the links are plain
 
   bool operator==(const ClusterConfig&) const = default;

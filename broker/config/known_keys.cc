@@ -100,7 +100,6 @@ constexpr std::string_view kKnown[] = {
     "cluster_tags.$tag",
     "node_tags.$tag",
     "delegate_count",
-    "net_ticktime",
     "inet_dist_listen_min",
     "inet_dist_listen_max",
     "distribution.listener.interface",

@@ -137,6 +137,9 @@ class Server::Mailer final : public TopologySink {
   void answer(ConnectionId to, TopologyAnswer answer) override {
     send(of(to.shard), TopologyAnswerMail{to, std::move(answer)});
   }
+  void close_connection(ConnectionId connection, std::string reason) override {
+    send(of(connection.shard), CloseConnectionMail{connection, std::move(reason)});
+  }
   void retire(QueueId queue) override { send(of(queue.shard), QueueRetiredMail{queue}); }
 
  private:

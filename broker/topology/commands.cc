@@ -32,6 +32,10 @@ TopologyAnswer existed(const std::optional<ArgumentFault>& inequivalence) {
   return {.existed = true};
 }
 
+bool outlives_node(const CatalogQueue& queue) {
+  return queue.record->durable && !queue.record->exclusive;
+}
+
 class Execution {
  public:
   explicit Execution(TopologyState& state) : state_(state), catalog_(state.catalog()) {}
@@ -110,6 +114,11 @@ TopologyAnswer Execution::operator()(const DeclareQueue& command) {
   const QueueRecord& record = command.record;
   const Vhost* vhost = catalog_.find_vhost(record.vhost);
   if (!vhost) return no_vhost(record.vhost);
+  // A client that has moved here from a silent node need not wait until that node is given up.
+  if (const CatalogQueue* left = vhost->find_queue(record.name);
+      left && !outlives_node(*left) && state_.node_states().of(left->home) >= NodeState::kAway) {
+    remove_queue(*vhost, *left);
+  }
   if (const CatalogQueue* existing = vhost->find_queue(record.name)) {
     const bool same_owner = existing->owner == command.owner;
     return existed(check_queue_equivalence(*existing->record, record, same_owner));
@@ -181,8 +190,7 @@ void Execution::remove_queues(const std::function<bool(const CatalogQueue&)>& en
 
 TopologyAnswer Execution::operator()(const EndRun& command) {
   remove_queues([&command](const CatalogQueue& queue) {
-    const bool outlives_node = queue.record->durable && !queue.record->exclusive;
-    return queue.home == command.node && !outlives_node;
+    return queue.home == command.node && !outlives_node(queue);
   });
   return {};
 }

@@ -64,6 +64,7 @@ class Topology::Thread {
   std::optional<ProtocolError> commit(const std::function<void()>& execute);
   bool apply_news();
   std::optional<StorageError> apply(ChangeLog::News& news);
+  void tell_owner(const QueueRemoved& removed);
   void execute_all(std::span<const Submitted> batch);
   void postpone(const Submitted& one);
   ProtocolError about(const TopologyCommand& command, ProtocolError failed) const;
@@ -74,7 +75,8 @@ class Topology::Thread {
 
   TopologyState state_;  // of the thread while it runs
   TopologySink& sink_;
-  AddNode node_;  // this one, in a cluster
+  AddNode node_;                // this one, in a cluster
+  bool has_caught_up_ = false;  // Until then the owners of queues are those of an earlier run.
   LocalChangeLog alone_;
   ChangeLog* log_ = &alone_;
   std::vector<CommandChain*> failed_chains_;  // by commands that are not committed yet
@@ -137,7 +139,8 @@ bool Topology::Thread::catch_up() {
     state_.review_replicas();
   });
   finish({}, {});
-  return !failed;
+  has_caught_up_ = !failed;
+  return has_caught_up_;
 }
 
 bool Topology::Thread::finds_all_queues() {
@@ -194,7 +197,12 @@ void Topology::Thread::reconcile() {
        log_->now() < reconciled_->time + kReconcileAgain)) {
     return;
   }
-  const auto failed = commit([this] { state_.review_replicas(); });
+  const auto failed = commit([this] {
+    for (const auto& [number, node] : state_.catalog().nodes()) {
+      if (state_.node_states().of(number) == NodeState::kGone) execute(state_, EndRun{number});
+    }
+    state_.review_replicas();
+  });
   finish({}, {});
   reconciled_ = {std::move(nodes), failed ? 0 : state_.catalog().version(), log_->now()};
   apply_news();
@@ -290,9 +298,20 @@ bool Topology::Thread::apply_news() {
 
 std::optional<StorageError> Topology::Thread::apply(ChangeLog::News& news) {
   for (Change& change : news.changes) {
+    if (const auto* removed = std::get_if<QueueRemoved>(&change)) tell_owner(*removed);
     news.is_local ? state_.apply_stored(std::move(change)) : state_.apply(std::move(change));
   }
   return news.is_local ? std::nullopt : state_.commit(news.entry);
+}
+
+// Another node removes an exclusive queue only when it has given this node up.
+void Topology::Thread::tell_owner(const QueueRemoved& removed) {
+  const Vhost* vhost = state_.catalog().find_vhost(removed.vhost);
+  const CatalogQueue* queue = vhost ? vhost->find_queue(removed.name) : nullptr;
+  if (!queue || !queue->owner.valid() || queue->home != state_.self() || !has_caught_up_) return;
+  sink_.close_connection(queue->owner, "the cluster has deleted its exclusive " +
+                                           queue_text(removed.name, removed.vhost) +
+                                           " while this node could not be reached");
 }
 
 ProtocolError Topology::Thread::not_stored(const StorageError& failed) {

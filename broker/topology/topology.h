@@ -130,6 +130,7 @@ class TopologySink {
   // Of the commands that were given to this node, behind their changes.
   virtual void announce(const std::vector<BrokerEvent>& /*events*/) {}
   virtual void answer(ConnectionId to, TopologyAnswer answer) = 0;
+  virtual void close_connection(ConnectionId /*connection*/, std::string /*reason*/) {}
   // To the queue's shard, after the answers: the queue is out of all catalogs, drop it.
   virtual void retire(QueueId queue) = 0;
 };

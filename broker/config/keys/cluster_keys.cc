@@ -34,6 +34,16 @@ constexpr ConfigKey kClusterKeys[] = {
          [](Draft& d, const Name&, const Value& v) {
            d.config.cluster.size_hint = static_cast<std::size_t>(v.integer);
          }},
+    {.key = "net_ticktime",
+     .section = Section::kCluster,
+     .value = {.type = Type::kInteger, .minimum = 1, .maximum = 2'000'000'000},
+     .fallback = "60",
+     .help = "Seconds for which a node that has fallen silent keeps its exclusive and transient "
+             "queues. Leaders move much sooner.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.cluster.net_ticktime = std::chrono::seconds(v.integer);
+         }},
     {.key = "cluster.secret",
      .section = Section::kCluster,
      .help = "What all nodes of the cluster know and nobody else. It is never sent. When not set, "

@@ -45,7 +45,7 @@ void put_facts(const Call& call, json::object& to) {
   to["cluster_links"] = json::array();
   to["os_pid"] = std::to_string(::getpid());
   to["rates_mode"] = "basic";
-  to["net_ticktime"] = 60;
+  to["net_ticktime"] = call.config().cluster.net_ticktime.count();
   to["mem_calculation_strategy"] = "rss";
   to["processors"] = usable_processors();
   to["exchange_types"] = exchange_types();

@@ -57,7 +57,7 @@ void MetadataNode::live() {
   if (topology.load()) throw std::runtime_error("a database cannot be loaded");
   MetadataLog log(
       *store, topology.catalog(), *this, *this, topology.last_entry(), [] {},
-      [&topology](NodeNumber node) { topology.submit({}, EndRun{node}); });
+      std::chrono::seconds(3));
   topology.set_change_log(log);
   store_ = store.get();
   topology_ = &topology;

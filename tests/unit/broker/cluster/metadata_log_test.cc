@@ -34,10 +34,8 @@ class Node final : public MetadataLinks {
     EXPECT_EQ(node_of(store_->identity().member), number);
     topology_.join_cluster(store_->identity().member, name_of(number), 1);
     EXPECT_EQ(topology_.load(), std::nullopt);
-    log_ = std::make_unique<MetadataLog>(
-        *store_, topology_.catalog(), *this, clock_, topology_.last_entry(),
-        [this] { topology_.wake(); },
-        [this](NodeNumber node) { topology_.submit({}, EndRun{node}); });
+    log_ = std::make_unique<MetadataLog>(*store_, topology_.catalog(), *this, clock_,
+                                         topology_.last_entry(), [this] { topology_.wake(); });
     topology_.set_change_log(*log_);
   }
   ~Node() override { topology_.stop(); }
