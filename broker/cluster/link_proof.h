@@ -16,7 +16,8 @@ struct LinkGreeting {
   // Of what is said on the links. Version 1 was in no release, and is not understood.
   static constexpr std::uint64_t kOldestVersion = 2;
   static constexpr std::uint64_t kWithRuns = 3;  // mail may have several messages
-  std::uint64_t version = 3;
+  static constexpr std::uint64_t kWithTunnels = 4;
+  std::uint64_t version = 4;
   std::uint64_t lane = 0;
   MemberId member{};
   std::uint64_t run = 0;

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "broker/cluster/listen.h"
+#include "broker/cluster/tunnels.h"
 #include "broker/log/log.h"
 
 namespace coney {
@@ -74,6 +75,7 @@ class Mesh::Impl final : public LinkOwner {
   void drop(NodeNumber node, const std::string& reason);
   void tick();
   void renew_certificates();
+  void take(NodeNumber node, Lane lane, Payload message);
   void hand_out();
   LinkGreeting greeting(Lane lane, std::uint64_t session) const {
     return {.lane = static_cast<std::uint64_t>(lane),
@@ -95,7 +97,8 @@ class Mesh::Impl final : public LinkOwner {
   std::vector<Peer> peers_;                       // by number
   std::vector<std::shared_ptr<Link>> strangers_;  // that have not proved who they are
   std::mt19937_64 random_{std::random_device()()};
-  std::string last_stranger_;  // why the last one was sent away
+  std::optional<Tunnels> tunnels_;  // From start() on.
+  std::string last_stranger_;       // why the last one was sent away
   unsigned ticks_ = 0;
   std::thread thread_;
 
@@ -105,6 +108,13 @@ class Mesh::Impl final : public LinkOwner {
 
 std::optional<std::string> Mesh::Impl::start(unsigned shards) {
   shards_ = shards;
+  const auto send_directly = [this](NodeNumber to, Lane lane, Parcel message) {
+    if (!peer(to).connected) return;
+    Link& link = *peer(to).links[static_cast<std::size_t>(lane)];
+    link.add(std::move(message));
+    link.write();
+  };
+  tunnels_.emplace(greeting(Lane::kAgreement, random_()), send_directly, events_);
   if (auto failure = listen_for_links(acceptor_, place_.listen_host, place_.port)) return failure;
   tick();
   thread_ = std::thread([this] {
@@ -199,10 +209,9 @@ bool Mesh::Impl::link_opened(const std::shared_ptr<Link>& link) {
   other.connected = true;
   other.last_trouble.clear();
   log::info(Category::kDefault, "node {} is connected", name(node));
+  tunnels_->linked(node, greeting);
   events_.connected(node, greeting);
-  for (auto& [lane, message] : std::exchange(other.early, {})) {
-    events_.received(node, lane, std::move(message));
-  }
+  for (auto& [lane, message] : std::exchange(other.early, {})) take(node, lane, std::move(message));
   return true;
 }
 
@@ -234,6 +243,7 @@ void Mesh::Impl::drop(NodeNumber node, const std::string& reason) {
   if (!was_connected) return trouble(node, reason);
   log::warning(Category::kDefault, "node {} is gone: {}", name(node), reason);
   events_.disconnected(node);
+  tunnels_->unlinked(node);
 }
 
 void Mesh::Impl::tick() {
@@ -249,6 +259,7 @@ void Mesh::Impl::tick() {
     }
   }
   for (const auto& link : std::vector(strangers_)) link->tick();
+  tunnels_->tick(std::chrono::steady_clock::now());
   renew_certificates();
   timer_.expires_after(kTick);
   timer_.async_wait([this](const auto& error) {
@@ -277,6 +288,7 @@ void Mesh::Impl::set_nodes(std::vector<NodeRecord> nodes) {
       if (other.record == records[number]) continue;
       drop(static_cast<NodeNumber>(number), "it is no part of the cluster any more");
       other.record = std::move(records[number]);
+      tunnels_->set_node(static_cast<NodeNumber>(number), other.record);
     }
   });
 }
@@ -296,6 +308,11 @@ void Mesh::Impl::link_received(Link& link, Payload message) {
   const NodeNumber node = node_of(from.member);
   const auto lane = static_cast<Lane>(from.lane);
   if (!peer(node).connected) return void(peer(node).early.emplace_back(lane, std::move(message)));
+  take(node, lane, std::move(message));
+}
+
+void Mesh::Impl::take(NodeNumber node, Lane lane, Payload message) {
+  if (Tunnels::is_ours(message)) return tunnels_->receive(node, lane, message);
   events_.received(node, lane, std::move(message));
 }
 
@@ -317,7 +334,10 @@ void Mesh::Impl::hand_out() {
   }
   for (Outgoing& each : outgoing) {
     Peer& other = peer(each.to);
-    if (!other.connected) continue;
+    if (!other.connected) {
+      for (Parcel& message : each.messages) tunnels_->send(each.to, each.lane, std::move(message));
+      continue;
+    }
     Link& link = *other.links[static_cast<std::size_t>(each.lane)];
     for (Parcel& message : each.messages) link.add(std::move(message));
     link.write();

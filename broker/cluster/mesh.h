@@ -2,7 +2,8 @@
 // The links between the nodes of a cluster, on a thread of their own. Two connections lead to each
 // other node: one for what the nodes agree on, one for messages, which may be large. Both sides
 // prove that they know the cluster's secret, which is never sent. When one of the two ends, so does
-// the other; what was on its way is lost then.
+// the other; what was on its way is lost then. A node that cannot be reached directly is reached
+// through a third one (tunnels.h).
 
 #include <array>
 #include <cstdint>
@@ -13,25 +14,11 @@
 #include <vector>
 
 #include "broker/cluster/link.h"
+#include "broker/cluster/mesh_events.h"
 #include "persistence/groups/member_store.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {
-
-enum class Lane : std::uint8_t { kAgreement, kMessages };
-
-// Called on the mesh's thread, which must not be held up.
-class MeshEvents {
- public:
-  virtual ~MeshEvents() = default;
-  virtual void connected(NodeNumber node, const LinkGreeting& peer) = 0;
-  virtual void disconnected(NodeNumber node) = 0;
-  // The node has closed its link or refuses a new one, so its process has probably ended.
-  virtual void ended(NodeNumber node) = 0;
-  virtual void received(NodeNumber node, Lane lane, Payload message) = 0;
-  // By a node without links (enrolment.h). `answer`: any thread, once.
-  virtual void asked(std::string question, std::function<void(std::string)> answer) = 0;
-};
 
 class Mesh {
  public:

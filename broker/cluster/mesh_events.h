@@ -1,0 +1,29 @@
+#pragma once
+// What the links between nodes report.
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "broker/cluster/link_proof.h"
+#include "persistence/groups/payload.h"
+#include "persistence/stored_ids.h"
+
+namespace coney {
+
+enum class Lane : std::uint8_t { kAgreement, kMessages };
+
+// Called on the mesh's thread, which must not be held up.
+class MeshEvents {
+ public:
+  virtual ~MeshEvents() = default;
+  virtual void connected(NodeNumber node, const LinkGreeting& peer) = 0;
+  virtual void disconnected(NodeNumber node) = 0;
+  // The node has closed its link or refuses a new one, so its process has probably ended.
+  virtual void ended(NodeNumber node) = 0;
+  virtual void received(NodeNumber node, Lane lane, Payload message) = 0;
+  // By a node without links (enrolment.h). `answer`: any thread, once.
+  virtual void asked(std::string question, std::function<void(std::string)> answer) = 0;
+};
+
+}  // namespace coney
