@@ -5,6 +5,7 @@
 #include "broker/channel/content_frames.h"
 #include "broker/message/cc_header.h"
 #include "broker/message/expiration.h"
+#include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
 #include "broker/storage/shard_storage.h"
 #include "broker/topology/claimed_user.h"
@@ -258,6 +259,9 @@ void Publisher::await_confirms(std::uint32_t answers, std::uint32_t count) {
 
 void Publisher::send_to_no_queue(const MessageRef& message, Requesters requesters, bool mandatory) {
   if (requesters.empty()) {
+    // The cluster may have a queue for it that this node has not heard of.
+    const PeerLinks* links = client_.shard().server().cluster.links;
+    if (links && !links->has_current_definitions()) return send(MessageRef(message), {QueueId{}});
     stats_.unroutable(*message, mandatory);
     if (mandatory) return_unroutable(message);
   }

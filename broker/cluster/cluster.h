@@ -75,6 +75,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   bool is_connected(NodeNumber node) const override {
     return connected_[static_cast<std::size_t>(node)].load(std::memory_order_relaxed);
   }
+  bool has_current_definitions() const override { return metadata_->is_current(); }
 
   // MeshEvents
   void connected(NodeNumber node, const LinkGreeting& peer) override;

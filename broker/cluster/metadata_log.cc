@@ -30,6 +30,7 @@ constexpr auto kProposeAgain = 100ms;  // unless something comes
 constexpr auto kLongestTurn = 10s;
 constexpr auto kWaitForOthers = 500ms;  // to apply what is answered
 constexpr auto kAwayAfter = 3s;
+constexpr auto kStaleAfter = 5s;
 constexpr auto kAskAgain = 250ms;
 constexpr auto kRestart = 1s;  // of the group, after its disk has failed
 constexpr RaftIndex kFarBehind = 1'000;
@@ -130,6 +131,17 @@ void MetadataLog::process() {
   if (milliseconds() >= group_->next_tick()) group_->tick(milliseconds());
   look_after_members();
   carry_out();
+  note_leader();
+}
+
+// Nothing can change without a node that is the only member, however long this thread is busy.
+void MetadataLog::note_leader() {
+  const Milliseconds heard = group_ ? group_->leader_heard_at(milliseconds()) : 0;
+  if (heard == 0) return;
+  const bool is_alone = group_->members().size() == 1 && group_->leads();
+  current_until_.store(
+      is_alone ? Time::max() : started_ + std::chrono::milliseconds(heard) + kStaleAfter,
+      std::memory_order_relaxed);
 }
 
 void MetadataLog::handle(Event& event) {

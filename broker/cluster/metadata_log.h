@@ -9,6 +9,7 @@
 //
 // Used by the topology thread, but for what comes from the links.
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -80,6 +81,10 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void ended(NodeNumber node);
   void receive(NodeNumber node, std::string message);
 
+  // Any thread. This node has heard from the leader within five seconds, so its definitions are
+  // those of the cluster.
+  bool is_current() const { return clock_.now() < current_until_.load(std::memory_order_relaxed); }
+
   // ---- ChangeLog ----
   Time now() const override { return clock_.now(); }
   Outcome commit(const Changes& changes) override;
@@ -143,6 +148,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void push(Event event);
   void wait_until(Time until);
   void process();
+  void note_leader();
   void handle(Event& event);
   void handle_message(Peer& peer, NodeNumber node, std::string_view message);
 
@@ -183,6 +189,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
 
   std::mutex mutex_;
   std::vector<Event> events_;  // guarded by mutex_
+  std::atomic<Time> current_until_{};
 
   std::map<NodeNumber, Peer> peers_;
   std::unique_ptr<RaftGroup> group_;  // null: the disk has failed

@@ -216,6 +216,10 @@ bool RaftGroup::leads_alone(Milliseconds now) const {
   return has_live_majority(members_, now);
 }
 
+Milliseconds RaftGroup::leader_heard_at(Milliseconds now) const {
+  return leads_alone(now) ? now : heard_;
+}
+
 bool RaftGroup::has_live_majority(const Members& members, Milliseconds now) const {
   std::size_t voters = 0;
   std::size_t bound = 0;

@@ -127,6 +127,8 @@ class RaftGroup {
   // And no other member can lead now: a majority has promised to elect nobody for a while. What is
   // not written down, such as a delivery, may only be done then.
   bool leads_alone(Milliseconds now) const;
+  // When a leader with a majority was last known to be there; 0: not yet, or it is lost.
+  Milliseconds leader_heard_at(Milliseconds now) const;
   RaftIndex applied() const { return applied_; }
   RaftIndex last() const { return first_ + entries_.size() - 1; }
   RaftTerm term_of(RaftIndex index) const;             // 0: it is not in memory

@@ -16,6 +16,8 @@ class PeerLinks {
   // A small one that does not wait for those.
   virtual void overtake(NodeNumber to, Parcel batch) = 0;
   virtual bool is_connected(NodeNumber node) const = 0;
+  // False: the node is cut off, and may lack queues and bindings that the others have.
+  virtual bool has_current_definitions() const { return true; }
 };
 
 }  // namespace coney

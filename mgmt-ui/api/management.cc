@@ -117,6 +117,10 @@ class Management final : public ServerExtension, private Services, private NodeL
     const ClusterContext& cluster = server_->context().cluster;
     return node == cluster.self || (cluster.links && cluster.links->is_connected(node));
   }
+  bool has_current_definitions() const override {
+    const PeerLinks* links = server_->context().cluster.links;
+    return !links || links->has_current_definitions();
+  }
   void ask_node(NodeNumber node, const NodeRequest& request, ThenNode then) override {
     others_ ? others_->ask(node, request, std::move(then)) : then(std::nullopt);
   }

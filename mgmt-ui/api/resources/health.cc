@@ -203,6 +203,9 @@ Reply check_service(Call& call) {
 
 Reply check_ready(Call& call) {
   if (!call.services.lets_clients_in()) return check_service(call);
+  if (!call.services.has_current_definitions()) {
+    return unhealthy({}, "The node has not heard from a majority of its cluster for five seconds");
+  }
   for (const ActiveListener& one : call.services.listeners()) {
     if (one.protocol.starts_with("amqp")) return check_connection_limit(call);
   }

@@ -65,6 +65,8 @@ class Services {
 
   // Of the cluster's nodes.
   virtual bool is_connected(NodeNumber) const { return true; }
+  // PeerLinks::has_current_definitions()
+  virtual bool has_current_definitions() const { return true; }
   // `then` is called on the management's thread.
   virtual void ask_node(NodeNumber, const NodeRequest&, ThenNode then) { then(std::nullopt); }
 
