@@ -84,8 +84,11 @@ StorageResult<bool> Cluster::resign(LogFileNumber since) {
   return true;
 }
 
-bool Cluster::was_forgotten() const {
-  return coney::was_forgotten(config_, *store_);
+Standing Cluster::ask_standing() {
+  std::unique_lock lock(mutex_);
+  const std::vector<NodeRecord> nodes = nodes_;
+  lock.unlock();
+  return coney::ask_standing(config_, store_->identity(), nodes);
 }
 
 // --- links ---------------------------------------------------------------------------------------
@@ -216,7 +219,8 @@ EnrolmentAnswer Cluster::verify(const EnrolmentRequest& request) {
   std::lock_guard lock(mutex_);
   const bool is_known =
       std::ranges::find(nodes_, request.member, &NodeRecord::member) != nodes_.end();
-  return {is_known ? EnrolmentAnswer::Kind::kDone : EnrolmentAnswer::Kind::kRefused};
+  return {.kind = is_known ? EnrolmentAnswer::Kind::kDone : EnrolmentAnswer::Kind::kRefused,
+          .cluster = store_->identity().cluster};
 }
 
 void Cluster::let_in(const EnrolmentRequest& request, std::function<void(std::string)> answer) {

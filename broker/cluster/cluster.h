@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/cluster/enrolment.h"
+#include "broker/cluster/joining.h"
 #include "broker/cluster/mesh.h"
 #include "broker/cluster/metadata_log.h"
 #include "broker/cluster/node_listener.h"
@@ -67,7 +68,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   // Of this node; empty: it is over. Others hold their publishers back. Any thread.
   void tell_alarm(const std::string& reason);
   // For who waits for the others in vain. Takes half a second.
-  bool was_forgotten() const;
+  Standing ask_standing();
 
   // PeerLinks
   void send(NodeNumber to, std::vector<Parcel> batches) override;

@@ -31,8 +31,8 @@ struct EnrolmentAnswer {
   };
   Kind kind{};
   std::string reason{};             // kRefused: a sentence
-  std::uint64_t cluster = 0;        // the rest: kDone, to a node that joins
-  std::vector<NodeRecord> nodes{};  // itself included
+  std::uint64_t cluster = 0;        // To a node that joins or verifies.
+  std::vector<NodeRecord> nodes{};  // kDone, to a node that joins; itself included
 };
 
 std::string encode(const EnrolmentRequest& request);

@@ -22,9 +22,9 @@ using Request = EnrolmentRequest::Kind;
 constexpr auto kPause = 50ms;
 constexpr auto kLongestWait = 10s;  // of an operator's command
 
-std::vector<std::string> others_in(const MemberStore& store, const std::string& name) {
+std::vector<std::string> others_in(const std::vector<NodeRecord>& all, const std::string& name) {
   std::vector<std::string> nodes;
-  for (const NodeRecord& node : store.nodes()) {
+  for (const NodeRecord& node : all) {
     if (node.name != name) nodes.push_back(node.name);
   }
   return nodes;
@@ -122,7 +122,7 @@ SetupResult<LinkPlace> place_of(const Config& config) {
 std::optional<std::string> find_cluster(const Config& config, bool is_new, MemberStore& store,
                                         const std::function<bool()>& stopping) {
   const std::string& name = config.node_name;
-  const std::vector<std::string> former = others_in(store, name);
+  const std::vector<std::string> former = others_in(store.nodes(), name);
   const bool looks =
       !former.empty() || config.cluster.nodes.size() > 1 || !config.cluster.dns_host.empty();
   if (!looks) return found(store);
@@ -170,7 +170,7 @@ std::optional<std::string> join_cluster(const Config& config, DataDirectory& dat
   if (std::filesystem::exists(data.cluster_path())) {
     auto store = MemberStore::open(data.cluster_path());
     if (!store) return store.error().message;
-    if (!others_in(**store, name).empty()) {
+    if (!others_in((*store)->nodes(), name).empty()) {
       return "the node is part of a cluster already: take it out of it with 'coneyctl reset'";
     }
   }
@@ -190,7 +190,7 @@ std::optional<std::string> leave_cluster(const Config& config, const DataDirecto
   if (!std::filesystem::exists(data.cluster_path())) return std::nullopt;
   auto store = MemberStore::open(data.cluster_path());
   if (!store) return store.error().message;
-  const std::vector<std::string> others = others_in(**store, config.node_name);
+  const std::vector<std::string> others = others_in((*store)->nodes(), config.node_name);
   if (others.empty()) return std::nullopt;
   auto place = place_of(config);
   if (!place) return place.error().reason;
@@ -203,17 +203,24 @@ std::optional<std::string> leave_cluster(const Config& config, const DataDirecto
          ". 'coneyctl force_reset' does without them";
 }
 
-bool was_forgotten(const Config& config, const MemberStore& store) {
-  const std::vector<std::string> others = others_in(store, config.node_name);
+Standing ask_standing(const Config& config, const NodeIdentity& identity,
+                      const std::vector<NodeRecord>& nodes) {
+  const std::vector<std::string> others = others_in(nodes, config.node_name);
   const auto place = place_of(config);
-  if (!place) return false;
-  Inquiry inquiry(*place, {Request::kVerify, config.node_name, store.identity().member});
+  if (!place) return Standing::kMember;
+  Inquiry inquiry(*place, {Request::kVerify, config.node_name, identity.member});
   inquiry.ask(others);
   inquiry.run(500ms);
   const auto answers = inquiry.answers();
-  const auto forgot = std::ranges::count_if(
-      answers, [](const auto& each) { return each.second.kind == Answer::kRefused; });
-  return static_cast<std::size_t>(forgot) == answers.size() && answers.size() > others.size() / 2;
+  if (answers.size() <= others.size() / 2) return Standing::kMember;
+  Standing standing = Standing::kForgotten;
+  for (const auto& [name, answer] : answers) {
+    if (answer.kind != Answer::kRefused) return Standing::kMember;
+    // A node of 0.2.0 does not name its cluster.
+    if (answer.cluster != 0 && answer.cluster != identity.cluster)
+      standing = Standing::kOtherCluster;
+  }
+  return standing;
 }
 
 }  // namespace coney

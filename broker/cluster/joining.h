@@ -31,7 +31,14 @@ std::optional<std::string> join_cluster(const Config& config, DataDirectory& dat
 // REQUIRES: nothing in the directory is open.
 std::optional<std::string> leave_cluster(const Config& config, const DataDirectoryPaths& data);
 
-// The others that can be reached say so. Takes half a second.
-bool was_forgotten(const Config& config, const MemberStore& store);
+// What most of the other nodes say of this one.
+enum class Standing : std::uint8_t {
+  kMember,  // Also when too few of them answer.
+  kForgotten,
+  kOtherCluster,  // They have lost their data, and founded a new cluster.
+};
+// `nodes`: those of its cluster. Takes half a second.
+Standing ask_standing(const Config& config, const NodeIdentity& identity,
+                      const std::vector<NodeRecord>& nodes);
 
 }  // namespace coney

@@ -315,14 +315,29 @@ Server::Failure Server::join_cluster() {
     if (tries == kLong) {
       log::info(Category::kDefault, "waiting for a majority of the cluster's nodes");
     }
-    if (tries % kLong == 0 && cluster_->was_forgotten()) {
-      return "the other nodes have taken this one out of the cluster: 'coneyctl reset' makes it a "
-             "new one";
+    if (tries % kLong == 0) {
+      if (Failure failure = check_standing()) return failure;
     }
     if (has_to_end()) return "ended while it waited for a majority of the nodes";
   }
   await_other_nodes();
   forget_lost_nodes();
+  return std::nullopt;
+}
+
+// Of a node that has no majority.
+Server::Failure Server::check_standing() {
+  const Standing standing = cluster_->ask_standing();
+  if (standing == Standing::kForgotten) {
+    return "the other nodes have taken this one out of the cluster. Its data directory still has "
+           "the queues that lived here; to join again, it needs an empty one";
+  }
+  if (standing == Standing::kOtherCluster && !std::exchange(told_of_other_cluster_, true)) {
+    log::error(Category::kDefault,
+               "the other nodes have founded a new, empty cluster, and this node may have the only "
+               "copy of the old one. Keep its data directory. To go on with it, stop this node, "
+               "run 'coneyctl recover_majority', start it, and join the other nodes to it");
+  }
   return std::nullopt;
 }
 

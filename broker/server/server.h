@@ -129,6 +129,7 @@ class Server {
   Failure open_data_directory();
   Failure open_cluster();
   Failure join_cluster();
+  Failure check_standing();
   void await_other_nodes();
   void forget_lost_nodes();
   Failure make_shards();
@@ -171,6 +172,7 @@ class Server {
   Alarms alarms_;
   SharedResourceStatus resource_status_;
   bool disk_unknown_ = false;  // and said so
+  bool told_of_other_cluster_ = false;
   std::atomic<bool> paused_{false};
   bool starts_again_ = false;  // a step has found that the first ones have to be done anew
   std::atomic<bool> lets_clients_in_{true};
