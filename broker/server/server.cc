@@ -34,6 +34,7 @@ using log::Category;
 
 constexpr std::chrono::milliseconds kCheckInterval{250};
 constexpr unsigned kChecksPerCertificateCheck = 12;
+constexpr unsigned kChecksPerStandingCheck = 8;
 
 sigset_t awaited_signals() {
   sigset_t set;
@@ -581,9 +582,18 @@ void Server::serve() {
     }
     watch_shards();
     check_alarms();
-    if (cluster_) cluster_->tell_counts();
+    if (cluster_) watch_cluster(checks);
     const bool reload = signal == SIGHUP || checks % kChecksPerCertificateCheck == 0;
     if (context_.tls && reload) reload_credentials();
+  }
+}
+
+void Server::watch_cluster(unsigned checks) {
+  cluster_->tell_counts();
+  if (checks % kChecksPerStandingCheck != 0 || cluster_->has_current_definitions()) return;
+  if (const Failure failure = check_standing()) {
+    log::critical(Category::kDefault, "serving no clients any more: {}", *failure);
+    pause();
   }
 }
 

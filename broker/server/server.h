@@ -150,6 +150,7 @@ class Server {
   bool check_disk();
   bool check_disk_space(std::optional<std::uint64_t> free, const std::string& directory);
   void serve();
+  void watch_cluster(unsigned checks);
   void watch_shards();
 
   ServerContext context_;
