@@ -129,6 +129,14 @@ std::uint64_t earlier_runs() {
       std::max<std::int64_t>(std::chrono::duration_cast<Tenths>(passed).count(), 0));
 }
 
+// The high bits follow the clock, so that a disk from a backup does not repeat the number of a run
+// that came after the backup. The low bits count the runs, because queue ids are made from them.
+std::uint64_t next_run(std::uint64_t last) {
+  constexpr unsigned kCountBits = 10;
+  const std::uint64_t counted = last + 1;
+  return std::max(counted, earlier_runs() << kCountBits | counted % (1U << kCountBits));
+}
+
 }  // namespace
 
 class MemberStore::Session {
@@ -220,7 +228,7 @@ StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesys
     while (row.next() == SQLITE_ROW) store->lost_.push_back(MemberId{coney::number(row, 0)});
   }
   if (identity.member == MemberId{}) identity = {draw_member(), 0, earlier_runs(), {}};
-  ++identity.run;
+  identity.run = next_run(identity.run);
   if (auto written = store->write_node(); !written) return written.error();
   return store;
 }

@@ -38,7 +38,8 @@ TEST_F(MemberStoreTest, NodeStaysWhoItIsAndCountsItsStarts) {
   const auto second = open();
   EXPECT_EQ(second->identity().member, member);
   EXPECT_EQ(second->identity().cluster, 77U);
-  EXPECT_EQ(second->identity().run, first->identity().run + 1);
+  EXPECT_GT(second->identity().run, first->identity().run);
+  EXPECT_EQ(second->identity().run % 1024, (first->identity().run + 1) % 1024);
   EXPECT_EQ(second->nodes(), nodes);
 }
 
