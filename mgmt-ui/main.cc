@@ -58,10 +58,13 @@ struct Served {
 };
 
 Served serve(const coney::LoadedConfig& loaded, coney::management::LocalDoor& door) {
-  coney::Server server(loaded.config);
-  server.extend(coney::management::make_management(loaded, &door));
-  if (auto failure = server.start()) return {.failure = std::move(failure)};
-  return {.end = server.run()};
+  for (;;) {
+    coney::Server server(loaded.config);
+    server.extend(coney::management::make_management(loaded, &door));
+    if (auto failure = server.start()) return {.failure = std::move(failure)};
+    const coney::Server::End end = server.run();
+    if (end != coney::Server::End::kStartAgain) return {.end = end};
+  }
 }
 
 // False: the process is to end.

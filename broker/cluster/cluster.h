@@ -44,8 +44,10 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   std::uint64_t run() const { return store_->identity().run; }
   // Since which log file it is this member.
   LogFileNumber since() const { return store_->identity().since; }
-  // The log was damaged before this file, so that the node has to be another member: it is to be
-  // opened again. False: no other node is there, so nothing was promised. Before start().
+  // Its disk is older than its promises, so it has to resign(). Any thread, after start().
+  bool must_rejoin() const { return metadata_->must_rejoin(); }
+  // The node is another member from this log file on, and is to be opened again. False: no other
+  // node is there, so nothing was promised. Before start(), or after stop().
   StorageResult<bool> resign(LogFileNumber since);
   // Another one with each start, for a thousand of them.
   std::uint32_t first_generation() const {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <random>
+#include <stdexcept>
 
 #include "broker/log/log.h"
 #include "broker/replication/group_coding.h"
@@ -23,6 +24,7 @@ enum class Kind : std::uint8_t {
   kApplied,  // up to this entry its shards have all
   kPlaces,   // of its queues, and the nodes that it has links to
   kAskPlaces,
+  kRestoreGuard,
 };
 
 constexpr auto kPatience = 10s;        // of who changes something
@@ -79,6 +81,10 @@ MetadataLog::MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLin
       clock_(clock),
       wake_(std::move(wake)),
       gone_after_(gone_after),
+      guard_(store,
+             [&links](NodeNumber to, const std::string& message) {
+               links.send_metadata(to, begin(Kind::kRestoreGuard) + message);
+             }),
       applied_(last_entry) {
   restart_at_ = started_;
 }
@@ -126,6 +132,7 @@ void MetadataLog::process() {
     events.swap(events_);
   }
   for (Event& event : events) handle(event);
+  guard_.tick(clock_.now());
   if (restart_at_ && clock_.now() >= *restart_at_) restart_group();
   if (!group_) return;
   if (milliseconds() >= group_->next_tick()) group_->tick(milliseconds());
@@ -159,8 +166,9 @@ void MetadataLog::handle(Event& event) {
   peer.moved = peer.lost = true;
   if (!peer.connected) {
     peer.lost_at = clock_.now();
-    return;
+    return guard_.disconnected(event.node);
   }
+  guard_.connected(event.node, event.member);
   peer.member = event.member;
   peer.run = event.run;
   peer.lost_at.reset();
@@ -174,9 +182,12 @@ void MetadataLog::handle_message(Peer& peer, NodeNumber node, std::string_view m
   std::uint64_t number = 0;
   switch (kind) {
     case Kind::kRaft:
-      if (auto received = decode_raft_message(message.substr(1)); received && group_) {
-        group_->receive(std::move(*received), milliseconds());
+      if (auto received = decode_raft_message(message.substr(1))) {
+        receive_raft(node, std::move(*received));
       }
+      break;
+    case Kind::kRestoreGuard:
+      guard_.receive(node, message.substr(1), clock_.now());
       break;
     case Kind::kProposal: {
       Origin origin;
@@ -221,6 +232,21 @@ void MetadataLog::handle_message(Peer& peer, NodeNumber node, std::string_view m
 }
 
 // --- the group -----------------------------------------------------------------------------------
+
+void MetadataLog::receive_raft(NodeNumber node, RaftMessage message) {
+  if (message.kind == kEngineAppend || message.kind == kEngineInstall) {
+    guard_.heard_leader(clock_.now());
+  }
+  if (!group_ || !guard_.trusts(node)) return;
+  try {
+    group_->receive(std::move(message), milliseconds());
+  } catch (const std::runtime_error& error) {
+    log::error(Category::kDefault, "this node's log of definitions contradicts the leader's: {}",
+               error.what());
+    group_.reset();
+    guard_.contradicted();
+  }
+}
 
 // Without records it is new here: who founds the cluster begins, all others are sent what there is.
 void MetadataLog::restart_group() {
@@ -271,6 +297,8 @@ void MetadataLog::go_on_without(NodeNumber node) {
 void MetadataLog::start_group(GroupStart start, bool is_new) {
   // What this node's catalog has needs no state of the group's own.
   if (!start.snapshot.state) applied_ = std::max(applied_, start.snapshot.index);
+  // A new member takes the leader's state, whatever the definitions of the former one say.
+  if (start.snapshot.index == 0) applied_ = 0;
   records_ = 0;
   kept_records_ = start.entries.size();
   const MemberId member = store_.identity().member;
@@ -314,6 +342,7 @@ void MetadataLog::write_records() {
 }
 
 void MetadataLog::send(RaftMessage message) {
+  if (!guard_.trusts(node_of(message.to))) return;
   if (message.kind == kEngineInstall) return states_.push_back(std::move(message));
   links_.send_metadata(node_of(message.to), begin(Kind::kRaft) + encode_raft_message(message));
 }
@@ -401,7 +430,7 @@ ChangeLog::Time MetadataLog::next_tick() const {
 // --- changes of this node ------------------------------------------------------------------------
 
 bool MetadataLog::reaches_majority() const {
-  if (!group_) return false;
+  if (!group_ || guard_.is_outdated()) return false;
   std::size_t voters = 0, reached = 0;
   for (const Member& member : group_->members()) {
     if (!member.votes) continue;
@@ -460,6 +489,7 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes) {
   committed_.pop_front();
   if (std::exchange(was_late_, false)) pass();
   up_to_date_ = true;
+  guard_.caught_up(clock_.now());
   entry_ = in_shards_ = last_.index;
   committed_at_ = clock_.now();
   return Outcome::kCommitted;

@@ -26,6 +26,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/cluster/restore_guard.h"
 #include "broker/replication/raft_group.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/change_log.h"
@@ -84,6 +85,8 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   // Any thread. This node has heard from the leader within five seconds, so its definitions are
   // those of the cluster.
   bool is_current() const { return clock_.now() < current_until_.load(std::memory_order_relaxed); }
+  // Any thread. The node has to join its cluster as a new member; see restore_guard.h.
+  bool must_rejoin() const { return guard_.must_rejoin(); }
 
   // ---- ChangeLog ----
   Time now() const override { return clock_.now(); }
@@ -149,6 +152,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void wait_until(Time until);
   void process();
   void note_leader();
+  void receive_raft(NodeNumber node, RaftMessage message);
   void handle(Event& event);
   void handle_message(Peer& peer, NodeNumber node, std::string_view message);
 
@@ -186,6 +190,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   const std::function<void()> wake_;
   const std::chrono::seconds gone_after_;
   const Time started_ = clock_.now();
+  RestoreGuard guard_;
 
   std::mutex mutex_;
   std::vector<Event> events_;  // guarded by mutex_

@@ -313,6 +313,10 @@ Server::Failure Server::join_cluster() {
   if (Failure failure = cluster_->start(*topology_, context_.shards)) return failure;
   for (unsigned tries = 1; !topology_->catch_up(); ++tries) {
     constexpr unsigned kLong = 20;
+    if (cluster_->must_rejoin()) {
+      cluster_->stop();
+      return rejoin(storage_->first_file(), "its data is older than the cluster's");
+    }
     if (tries == kLong) {
       log::info(Category::kDefault, "waiting for a majority of the cluster's nodes");
     }
@@ -445,13 +449,17 @@ Server::Failure Server::open_storage() {
 // Who has forgotten a vote or what it has confirmed must not take part as if it had not.
 Server::Failure Server::check_promises() {
   const LogFileNumber damaged = storage_->damaged_before();
-  if (damaged == LogFileNumber{}) return std::nullopt;
-  const auto resigned = cluster_->resign(damaged);
+  return damaged == LogFileNumber{} ? std::nullopt : rejoin(damaged, "the log was damaged");
+}
+
+Server::Failure Server::rejoin(LogFileNumber since, std::string_view reason) {
+  const auto resigned = cluster_->resign(since);
   if (!resigned) return resigned.error().message;
   if (!*resigned) return std::nullopt;
   log::warning(Category::kStorage,
-               "the log was damaged: the node joins its cluster anew, and gets the messages of "
-               "replicated queues from the others");
+               "{}: the node joins its cluster anew, and gets the messages of replicated queues "
+               "from the others",
+               reason);
   starts_again_ = true;
   return "it has to join the cluster again";
 }
@@ -564,6 +572,7 @@ Server::End Server::run() {
     std::_Exit(EXIT_FAILURE);
   }
   stop();
+  if (paused && starts_again_) return End::kStartAgain;
   log::info(Category::kDefault, "stopped{}", paused ? "; the process waits to be started" : "");
   return paused ? End::kPaused : End::kStopped;
 }
@@ -590,6 +599,10 @@ void Server::serve() {
 
 void Server::watch_cluster(unsigned checks) {
   cluster_->tell_counts();
+  if (cluster_->must_rejoin()) {
+    starts_again_ = true;
+    return pause();
+  }
   if (checks % kChecksPerStandingCheck != 0 || cluster_->has_current_definitions()) return;
   if (const Failure failure = check_standing()) {
     log::critical(Category::kDefault, "serving no clients any more: {}", *failure);

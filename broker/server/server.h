@@ -68,9 +68,10 @@ class Server {
   std::optional<std::string> start();
   // Tells the service manager, then waits: SIGTERM and SIGINT end it, SIGHUP opens the log anew.
   // Certificates are read again when their files change; the alarms go on and off. Everything has
-  // stopped when it returns: for good, or because of pause().
-  // REQUIRES: start() went well, and block_signals() was called.
-  enum class End : std::uint8_t { kStopped, kPaused };
+  // stopped when it returns: for good, because of pause(), or because the node has to join its
+  // cluster anew, which a new Server does. REQUIRES: start() went well, and block_signals() was
+  // called.
+  enum class End : std::uint8_t { kStopped, kPaused, kStartAgain };
   End run();
   // Any thread. Ends run() within a quarter of a second; the process is to go on without a server.
   void pause() { paused_.store(true, std::memory_order_relaxed); }
@@ -137,6 +138,7 @@ class Server {
   Failure import_definitions();
   Failure open_storage();
   Failure check_promises();
+  Failure rejoin(LogFileNumber since, std::string_view reason);
   Failure complete_topology();
   Failure load_credentials();
   Failure open_listeners();

@@ -75,6 +75,7 @@ StorageResult<std::unique_ptr<NodeStorage>> NodeStorage::open(const StorageOptio
   storage->last_queue_ = recovery->last_queue;
   storage->damage_ = damage_of(*recovery);
   const LogReport& log = recovery->log;
+  storage->first_file_ = log.history.next;
   if (!log.problems.empty() && log.last_problem >= member_since) {
     storage->damaged_before_ = log.history.next;
   }

@@ -56,9 +56,18 @@ CREATE TABLE records (
 COMMIT;
 )sql";
 
-// Files from before have none, and older programs pass over it.
-constexpr const char* kLostTable =
-    "CREATE TABLE IF NOT EXISTS lost (member INTEGER PRIMARY KEY) STRICT";
+// Files from before have none of these, and older programs pass over them.
+constexpr const char* kLaterTables = R"sql(
+CREATE TABLE IF NOT EXISTS lost (member INTEGER PRIMARY KEY) STRICT;
+CREATE TABLE IF NOT EXISTS own_marks (run INTEGER PRIMARY KEY, count INTEGER NOT NULL) STRICT;
+CREATE TABLE IF NOT EXISTS other_marks (
+  member INTEGER PRIMARY KEY,
+  run INTEGER NOT NULL,
+  count INTEGER NOT NULL
+) STRICT;
+)sql";
+
+constexpr std::size_t kMostOwnMarks = 1000;
 
 std::int64_t column(std::uint64_t value) {
   return static_cast<std::int64_t>(value);
@@ -208,7 +217,7 @@ StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesys
     if ((code = database->run(kUpgrade)) != SQLITE_OK) return database->error(code, "upgrading");
   }
   if (database->integer("PRAGMA user_version") != kVersion) return wrong("of a newer version");
-  code = database->run(kLostTable);
+  code = database->run(kLaterTables);
   if (code != SQLITE_OK) return database->error(code, "opening");
 
   std::unique_ptr<MemberStore> store(
@@ -230,7 +239,66 @@ StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesys
   if (identity.member == MemberId{}) identity = {draw_member(), 0, earlier_runs(), {}};
   identity.run = next_run(identity.run);
   if (auto written = store->write_node(); !written) return written.error();
+  store->read_marks();
+  if (auto written = store->advance_mark(); !written) return written.error();
   return store;
+}
+
+void MemberStore::read_marks() {
+  Statement own(session_->database(), "SELECT run, count FROM own_marks");
+  while (own.next() == SQLITE_ROW) own_marks_[coney::number(own, 0)] = coney::number(own, 1);
+  own_marks_.try_emplace(identity_.run, 0);
+  while (own_marks_.size() > kMostOwnMarks) own_marks_.erase(own_marks_.begin());
+  Statement other(session_->database(), "SELECT member, run, count FROM other_marks");
+  while (other.next() == SQLITE_ROW) {
+    other_marks_[MemberId{coney::number(other, 0)}] = {coney::number(other, 1),
+                                                       coney::number(other, 2)};
+  }
+}
+
+bool MemberStore::has_passed(const DiskMark& mark) const {
+  const bool is_forgotten =
+      own_marks_.size() == kMostOwnMarks && mark.run < own_marks_.begin()->first;
+  const auto run = own_marks_.find(mark.run);
+  return mark.run == 0 || is_forgotten || (run != own_marks_.end() && run->second >= mark.count);
+}
+
+DiskMark MemberStore::mark_of(MemberId member) const {
+  const auto found = other_marks_.find(member);
+  return found == other_marks_.end() ? DiskMark{} : found->second;
+}
+
+void MemberStore::note_mark(MemberId member, const DiskMark& mark) {
+  // The node's former members have no further use.
+  std::erase_if(other_marks_,
+                [member](const auto& each) { return node_of(each.first) == node_of(member); });
+  other_marks_[member] = mark;
+}
+
+StorageResult<void> MemberStore::advance_mark() {
+  Database& database = session_->database();
+  const std::uint64_t count = own_mark().count + 1;
+  Statement own(database, "INSERT OR REPLACE INTO own_marks VALUES (?, ?)");
+  Statement forget(database, "DELETE FROM own_marks WHERE run < ?");
+  Statement other(database, "INSERT INTO other_marks VALUES (?, ?, ?)");
+  own.bind(column(identity_.run), column(count));
+  forget.bind(column(own_marks_.begin()->first));
+  int code = database.run("BEGIN IMMEDIATE; DELETE FROM other_marks");
+  if (code == SQLITE_OK) code = own.run();
+  if (code == SQLITE_OK) code = forget.run();
+  for (const auto& [member, mark] : other_marks_) {
+    if (code != SQLITE_OK) break;
+    other.bind(column(static_cast<std::uint64_t>(member)), column(mark.run), column(mark.count));
+    code = other.run();
+  }
+  if (code == SQLITE_OK) code = database.run("COMMIT");
+  if (code == SQLITE_OK) {
+    own_marks_[identity_.run] = count;
+    return {};
+  }
+  const StorageError error = database.error(code, "writing");
+  database.run("ROLLBACK");
+  return error;
 }
 
 StorageResult<void> MemberStore::write_node() {

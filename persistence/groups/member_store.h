@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -28,6 +29,13 @@ struct NodeIdentity {
   LogFileNumber since{};
 };
 
+// A moment in the life of a node's disk: a run, and a count that grows during that run.
+struct DiskMark {
+  std::uint64_t run = 0;
+  std::uint64_t count = 0;
+  bool operator==(const DiskMark&) const = default;
+};
+
 class MemberStore {
  public:
   // Opens or creates the file and begins a run. Errors as DefinitionStore::open().
@@ -48,6 +56,16 @@ class MemberStore {
   const std::vector<MemberId>& lost() const { return lost_; }
   StorageResult<void> lose(std::span<const MemberId> members);
 
+  // The latest mark of this disk. Other nodes may be told of it, because it is synced.
+  DiskMark own_mark() const { return {identity_.run, own_marks_.at(identity_.run)}; }
+  // Whether this disk has gone through that moment. If not, it was put back from a copy.
+  bool has_passed(const DiskMark& mark) const;
+  // The latest mark that another member has told; its run is 0 if it has told none.
+  DiskMark mark_of(MemberId member) const;
+  // The mark is written with the next advance_mark().
+  void note_mark(MemberId member, const DiskMark& mark);
+  StorageResult<void> advance_mark();
+
   // nullopt: it has never had a part.
   StorageResult<std::optional<GroupStart>> load();
   // On disk when it returns. `anew`: in place of all that was written before.
@@ -57,11 +75,14 @@ class MemberStore {
   class Session;
   explicit MemberStore(std::unique_ptr<Session> session);
   StorageResult<void> write_node();
+  void read_marks();
 
   std::unique_ptr<Session> session_;
   NodeIdentity identity_;
   std::vector<NodeRecord> nodes_;
   std::vector<MemberId> lost_;
+  std::map<std::uint64_t, std::uint64_t> own_marks_;  // The last count of each recent run.
+  std::map<MemberId, DiskMark> other_marks_;
 };
 
 // One that nobody has. `number`: 0 until the cluster has given one.

@@ -1,0 +1,121 @@
+#include "broker/cluster/restore_guard.h"
+
+#include <algorithm>
+
+#include "broker/log/log.h"
+#include "persistence/fields.h"
+
+namespace coney {
+
+void RestoreGuard::connected(NodeNumber node, MemberId member) {
+  peers_[node] = {.member = member};
+  send(node, Kind::kKnows, store_.mark_of(member));
+  if (outdated_at_) send(node, Kind::kOutdated);
+}
+
+bool RestoreGuard::trusts(NodeNumber node) const {
+  const auto found = peers_.find(node);
+  if (found == peers_.end() || is_outdated()) return false;
+  const Peer& peer = found->second;
+  return !peer.knows_more && (!peer.has_asked || peer.has_answered || peer.is_outdated);
+}
+
+void RestoreGuard::send(NodeNumber to, Kind kind, const DiskMark& mark) {
+  std::string message;
+  FieldWriter fields(message);
+  fields(kind);
+  fields(mark.run);
+  fields(mark.count);
+  send_(to, message);
+}
+
+void RestoreGuard::receive(NodeNumber node, std::string_view message, Time now) {
+  Kind kind{};
+  DiskMark mark;
+  FieldReader fields(message);
+  fields(kind);
+  fields(mark.run);
+  fields(mark.count);
+  const auto found = peers_.find(node);
+  if (!fields.ok() || found == peers_.end()) return;
+  Peer& peer = found->second;
+  switch (kind) {
+    case Kind::kKnows:
+      return check(node, mark, now);
+    case Kind::kMark:
+      // The first mark of a run is synced at once, in case the whole cluster stops now.
+      if (store_.mark_of(peer.member).run != mark.run) marks_at_ = now;
+      store_.note_mark(peer.member, mark);
+      peer.has_answered = true;
+      peer.is_outdated = false;
+      return;
+    case Kind::kOutdated:
+      peer.is_outdated = true;
+      return;
+    case Kind::kForked:
+      log::warning(log::Category::kDefault,
+                   "the other nodes were restored from older copies and have gone on from there; "
+                   "what only this node has of definitions and replicated queues is given up");
+      must_rejoin_ = true;
+      return;
+  }
+}
+
+void RestoreGuard::check(NodeNumber node, const DiskMark& known, Time now) {
+  Peer& peer = peers_.at(node);
+  peer.has_asked = true;
+  peer.knows_more = !store_.has_passed(known);
+  if (!peer.knows_more) {
+    if (!is_outdated()) send(node, Kind::kMark, store_.own_mark());
+    return;
+  }
+  if (caught_up_at_ && now >= *caught_up_at_ + kEstablishedAfter) return send(node, Kind::kForked);
+  if (outdated_at_) return;
+  outdated_at_ = now;
+  log::warning(log::Category::kDefault,
+               "this node's data directory is older than what the cluster knows of it; it was "
+               "probably restored from a backup");
+  for (const auto& [other, state] : peers_) send(other, Kind::kOutdated);
+}
+
+void RestoreGuard::heard_leader(Time now) {
+  constexpr std::chrono::seconds kLongestGap{1};
+  if (!outdated_at_) return;
+  if (now - std::exchange(leader_heard_at_, now) > kLongestGap) leader_since_ = now;
+  if (now - leader_since_ >= kLeaderProvenAfter) must_rejoin_ = true;
+}
+
+void RestoreGuard::tick(Time now) {
+  if (outdated_at_ && !must_rejoin() && now >= *outdated_at_ + kGoOnAfter) go_on();
+  if (now < marks_at_ || peers_.empty() || is_outdated()) return;
+  marks_at_ = now + kMarkEvery;
+  if (!store_.advance_mark()) return;  // The others keep the last mark, which is still true.
+  for (const auto& [node, peer] : peers_) {
+    if (peer.has_asked && !peer.knows_more) send(node, Kind::kMark, store_.own_mark());
+  }
+}
+
+// A node that remembers more would contradict what the restored ones are about to commit. It has to
+// start anew, unless there is no majority without it.
+void RestoreGuard::go_on() {
+  log::warning(log::Category::kDefault,
+               "no majority of the nodes has current data, so this node goes on from its older "
+               "copy; what was confirmed after the copy was made may be lost");
+  const auto is_ahead = [](const auto& each) {
+    return each.second.knows_more && !each.second.is_outdated;
+  };
+  const auto ahead = static_cast<std::size_t>(std::ranges::count_if(peers_, is_ahead));
+  const bool does_without = 2 * (1 + peers_.size() - ahead) > store_.nodes().size();
+  outdated_at_.reset();
+  for (auto& each : peers_) {
+    auto& [node, peer] = each;
+    if (does_without && is_ahead(each)) {
+      send(node, Kind::kForked);
+    } else if (peer.has_asked) {
+      peer.knows_more = false;
+      send(node, Kind::kMark, store_.own_mark());
+    }
+  }
+}
+
+}  // namespace coney
