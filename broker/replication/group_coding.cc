@@ -141,6 +141,7 @@ void visit_parts(auto& fields, Is<RaftMessage> auto& one) {
   fields(one.overtakes);
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(one)>>) {
     one.entries = static_cast<unsigned>(one.list.size());
+    if (one.kind < kEngineAppend || one.kind > kEngineElectNow) fields.fail();
   }
 }
 void visit_parts(auto& fields, Is<DeliveryCounts> auto& one) {

@@ -20,6 +20,7 @@ std::optional<GroupMessage> message_of(const std::string& bytes) {
 
 TEST(GroupCoding, LargeEntriesAreSharedAndSmallOnesKeepNoBatchAlive) {
   RaftMessage message{};
+  message.kind = kEngineAppend;
   message.list = {{1, RaftEntry::Kind::kOperations, Payload::of(std::string(100'000, 'x'))},
                   {1, RaftEntry::Kind::kOperations, Payload::of("small")}};
   ParcelWriter bytes;
@@ -59,6 +60,14 @@ TEST(GroupCoding, MessageIsReadAsItWasWritten) {
   EXPECT_EQ(*read->list[1].payload, "x");
   EXPECT_EQ(read->members, message.members);
   ASSERT_TRUE(read->state);
+}
+
+TEST(GroupCoding, ARaftMessageOfAnUnknownKindIsRefused) {
+  RaftMessage message{};
+  for (const int kind : {0, kEngineElectNow + 1}) {
+    message.kind = static_cast<std::uint8_t>(kind);
+    EXPECT_FALSE(decode_raft_message(encode_raft_message(message)));
+  }
 }
 
 TEST(GroupCoding, FrontsAndLeadersAreUnderstood) {
