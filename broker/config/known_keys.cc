@@ -102,7 +102,6 @@ constexpr std::string_view kKnown[] = {
     "delegate_count",
     "inet_dist_listen_min",
     "inet_dist_listen_max",
-    "distribution.listener.interface",
     "distribution.listener.port_range.min",
     "distribution.listener.port_range.max",
     "metadata_store.**",

@@ -67,6 +67,14 @@ constexpr ConfigKey kClusterKeys[] = {
      .help = "Address of the links between nodes.",
      .coneys_own = true,
      .set = [](Draft& d, const Name&, const Value& v) { d.config.cluster.ip = v.text; }},
+    {.key = "distribution.listener.interface",
+     .section = Section::kCluster,
+     .value = {.type = Type::kAddress},
+     .help = "RabbitMQ's name for `cluster.ip`, which wins when both are set.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           if (d.config.cluster.ip.empty()) d.config.cluster.ip = v.text;
+         }},
 };
 
 }  // namespace

@@ -207,6 +207,13 @@ TEST(ConfigLoader, ClusterNeedsASecretAndThisNodeAmongItsNodes) {
   EXPECT_THAT(to_string(stranger.errors[0]), HasSubstr("rabbit@c, is not among them"));
 }
 
+TEST(ConfigLoader, LinksListenOnTheDistributionInterfaceUnlessTheyHaveTheirOwnAddress) {
+  const std::string lines = "cluster.secret = x\ndistribution.listener.interface = 127.0.0.2\n";
+  EXPECT_EQ(valid(lines).cluster.ip, "127.0.0.2");
+  EXPECT_EQ(valid("cluster.ip = 127.0.0.3\n" + lines).cluster.ip, "127.0.0.3");
+  EXPECT_EQ(valid(lines + "cluster.ip = 127.0.0.3").cluster.ip, "127.0.0.3");
+}
+
 TEST(ConfigLoader, KnownKeyWithoutEffectIsAWarning) {
   EXPECT_EQ(only_warning("hipe_compile = true"),
             "coney.conf:1: hipe_compile: known from RabbitMQ, has no effect in Coney");
