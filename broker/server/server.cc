@@ -295,6 +295,13 @@ Server::Failure Server::open_cluster() {
     if (!std::filesystem::exists(data_directory_->cluster_path())) return std::nullopt;
     return "the node belongs to a cluster, and cluster.secret is not set";
   }
+  constexpr std::size_t kShortestSafeSecret = 16;
+  if (context_.config.cluster.secret.size() < kShortestSafeSecret) {
+    log::warning(Category::kDefault,
+                 "the cluster's secret has fewer than {} characters; whoever can reach the port "
+                 "between nodes may guess it",
+                 kShortestSafeSecret);
+  }
   Failure failure = Cluster::open(context_.config, *data_directory_, has_to_end, cluster_);
   if (failure) return failure;
   context_.cluster = {cluster_->self(), cluster_->member(),           cluster_->run(),
