@@ -1,7 +1,8 @@
 #pragma once
 // Who a request comes from, and what their tags let them do. RabbitMQ's rules: an administrator may
-// do everything, a monitoring user sees every vhost, a policymaker writes policies and parameters
-// of vhosts that they may use; each of them may use the API, as may those tagged management.
+// do everything, a monitoring user sees the totals and clients of every vhost, a policymaker writes
+// policies and parameters of vhosts that they may use; each of them may use the API, as may those
+// tagged management.
 
 #include <algorithm>
 #include <cstdint>

@@ -20,7 +20,9 @@ namespace {
 // By what its pattern has of vhost, name and id, and by "state/down".
 bool is_meant_by_path(const Call& call, const BridgeStatus& bridge, bool only_down) {
   const bool of_shovels = call.request.path[1] == "shovels";
-  if (of_shovels != (bridge.kind == BridgeKind::kShovel) || !call.sees(bridge.vhost)) return false;
+  if (of_shovels != (bridge.kind == BridgeKind::kShovel)) return false;
+  // A static shovel belongs to its node, and to no vhost.
+  if (bridge.vhost.empty() ? !call.caller.is_monitoring() : !call.sees(bridge.vhost)) return false;
   if (only_down && bridge.state == BridgeStatus::State::kRunning) return false;
   return std::ranges::all_of(call.names, [&](const auto& part) {
     const amqp::Value* value = bridge.fields.find(part.first);
@@ -105,8 +107,8 @@ Reply delete_shovel(Call& call) {
 }  // namespace
 
 void add_bridges(RouteTable& table) {
-  const Operation all = get(Need::kMonitoring, list_bridges<false>);
-  const Operation down = get(Need::kMonitoring, list_bridges<true>);
+  const Operation all = monitored(get(Need::kMonitoring, list_bridges<false>));
+  const Operation down = monitored(get(Need::kMonitoring, list_bridges<true>));
   const Operation restart = del(Need::kPolicymaker, restart_bridge);
   table.add("/api/shovels", {all});
   table.add("/api/shovels/{vhost}", {all});

@@ -44,7 +44,7 @@ Reply list_where(const Call& call, const std::function<bool(const ConsumerStats&
 
 Reply list_consumers(Call& call) {
   return list_where(
-      call, [&](const ConsumerStats& consumer) { return call.sees(consumer.facts->vhost); });
+      call, [&](const ConsumerStats& consumer) { return call.monitors(consumer.facts->vhost); });
 }
 
 Reply list_vhost_consumers(Call& call) {
@@ -58,7 +58,8 @@ Reply list_vhost_consumers(Call& call) {
 
 void add_consumers(RouteTable& table) {
   table.add("/api/consumers", {current(get(Need::kManagement, list_consumers))});
-  table.add("/api/consumers/{vhost}", {current(get(Need::kManagement, list_vhost_consumers))});
+  table.add("/api/consumers/{vhost}",
+            {monitored(current(get(Need::kManagement, list_vhost_consumers)))});
 }
 
 }  // namespace coney::management

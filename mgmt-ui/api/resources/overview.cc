@@ -104,7 +104,7 @@ void put_statistics(const Call& call, json::object& to) {
 json::object object_totals(const Call& call) {
   std::size_t queues = 0, exchanges = 0, connections = 0, channels = 0;
   for (const Vhost* vhost : call.directory.vhosts()) {
-    if (!call.sees(vhost->record->name)) continue;
+    if (!call.monitors(vhost->record->name)) continue;
     queues += vhost->queues.size();
     exchanges += vhost->exchanges.size();
   }

@@ -103,7 +103,7 @@ class QueueRows final : public LastingRows {
 };
 
 Reply list_queues(Call& call) {
-  if (call.caller.is_monitoring()) {
+  if (call.caller.is_administrator()) {
     return list(call.request, std::make_shared<QueueRows>(call, call.directory.queues()));
   }
   std::vector<QueueEntry> entries;

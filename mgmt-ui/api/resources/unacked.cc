@@ -159,7 +159,7 @@ Reply unacked_of_queue(Call& call) {
 Reply unacked_of_channel(Call& call) {
   const ChannelStats* channel = call.services.statistics().tables().find_channel(call.name("name"));
   if (!channel) return no_such_object();
-  if (!sees(call, *channel->connection)) {
+  if (!sees(call, *channel->connection) || !call.sees(channel->connection->facts->vhost)) {
     return not_authorised("User not authorised to access object");
   }
   if (const ConnectionId id = channel->id.connection; !is_here(id))

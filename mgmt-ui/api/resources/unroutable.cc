@@ -34,7 +34,7 @@ json::object row_of(const UnroutableTable::Row& row) {
 Reply list_unroutable(Call& call) {
   std::vector<const UnroutableTable::Row*> seen;
   for (const auto& [key, row] : call.services.statistics().tables().unroutable().rows()) {
-    if (sees(call, *row.sender)) seen.push_back(&row);
+    if (sees(call, *row.sender) && call.sees(row.sender->vhost)) seen.push_back(&row);
   }
   std::ranges::stable_sort(seen, std::greater<>(), &UnroutableTable::Row::last_at);
   std::vector<json::object> rows;

@@ -21,7 +21,7 @@ void add_row(const VhostRecord& vhost, std::vector<json::object>& rows) {
 Reply list_vhost_limits(Call& call) {
   std::vector<json::object> rows;
   for (const Vhost* vhost : call.directory.vhosts()) {
-    if (call.sees(vhost->record->name)) add_row(*vhost->record, rows);
+    if (call.monitors(vhost->record->name)) add_row(*vhost->record, rows);
   }
   return list(call.request, ReadyRows(std::move(rows), "vhost"));
 }
@@ -60,7 +60,7 @@ Reply delete_vhost_limit(Call& call) {
 void add_vhost_limits(RouteTable& table) {
   table.add_without_head("/api/vhost-limits", {get(Need::kManagement, list_vhost_limits)});
   table.add_without_head("/api/vhost-limits/{vhost}",
-                         {get(Need::kManagement, list_limits_of_vhost)});
+                         {monitored(get(Need::kManagement, list_limits_of_vhost))});
   table.add("/api/vhost-limits/{vhost}/{name}", {put(Need::kAdministrator, put_vhost_limit),
                                                  del(Need::kAdministrator, delete_vhost_limit)});
 }

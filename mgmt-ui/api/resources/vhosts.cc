@@ -16,7 +16,7 @@ namespace {
 Reply list_vhosts(Call& call) {
   std::vector<json::object> rows;
   for (const Vhost* vhost : call.directory.vhosts()) {
-    if (call.sees(vhost->record->name)) rows.push_back(vhost_row(call, *vhost));
+    if (call.monitors(vhost->record->name)) rows.push_back(vhost_row(call, *vhost));
   }
   return list(call.request, std::move(rows));
 }
@@ -126,7 +126,7 @@ Reply list_vhost_topic_permissions(Call& call) {
 void add_vhosts(RouteTable& table) {
   table.add("/api/vhosts", {get(Need::kManagement, list_vhosts)});
   table.add("/api/vhosts/{vhost}",
-            {get(Need::kManagement, show_vhost), put(Need::kAdministrator, put_vhost),
+            {monitored(get(Need::kManagement, show_vhost)), put(Need::kAdministrator, put_vhost),
              del(Need::kAdministrator, delete_vhost)});
   table.add_without_head(
       "/api/vhosts/{vhost}/deletion/protection",

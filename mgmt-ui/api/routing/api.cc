@@ -54,9 +54,11 @@ std::string endpoint_of(const Request& request) {
 }
 
 // For whom may not see a vhost, it does not exist.
-bool hides_vhost(const Call& call) {
+bool hides_vhost(const Operation& operation, const Call& call) {
   for (const auto& [name, segment] : call.names) {
-    if (name == "vhost" && call.vhost()) return !call.sees(call.name("vhost"));
+    if (name != "vhost" || !call.vhost()) continue;
+    const std::string& vhost = call.name("vhost");
+    return operation.is_monitored ? !call.monitors(vhost) : !call.sees(vhost);
   }
   return false;
 }
@@ -153,7 +155,8 @@ std::variant<Answer, Api::Admitted> Api::admit_to(const Route& route, Request& r
       std::make_shared<Call>(make_call(Request(request), directory_, services_, gate_, snapshots_));
   call->caller = std::move(caller);
   bind_names(route, *call);
-  if (operation.need != Need::kNothing && hides_vhost(*call)) return not_found("Not Found");
+  if (operation.need != Need::kNothing && hides_vhost(operation, *call))
+    return not_found("Not Found");
   const bool wants_current = request.header("cache-control") == "no-cache";
   call->is_current = operation.is_current || (wants_current && is_safe(request.method));
   const bool is_elsewhere = operation.is_of_node && other_node(*call, call->name("node"));

@@ -18,7 +18,7 @@ const std::string& Call::name(std::string_view wanted) const {
 }
 
 bool Call::sees(std::string_view vhost) const {
-  return caller.is_monitoring() || catalog().has_access(caller.name, vhost);
+  return caller.is_administrator() || catalog().has_access(caller.name, vhost);
 }
 
 bool Call::allowed(std::string_view vhost, Access access, std::string_view resource) const {

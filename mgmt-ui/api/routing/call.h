@@ -39,8 +39,11 @@ struct Call {
 
   // The vhost that the path names, null when there is none.
   const Vhost* vhost() const { return directory.find_vhost(name("vhost")); }
-  // May the caller see what is in it?
+  // May the caller see the objects in a vhost? That takes permissions there, or an administrator.
   bool sees(std::string_view vhost) const;
+  // May the caller see the vhost itself, with its totals, limits and clients? The tag monitoring
+  // allows this for every vhost.
+  bool monitors(std::string_view vhost) const { return caller.is_monitoring() || sees(vhost); }
   // May the caller do this to a queue or an exchange, as over AMQP?
   bool allowed(std::string_view vhost, Access access, std::string_view resource) const;
 };

@@ -21,6 +21,7 @@ struct Operation {
   bool any_type = false;              // answers whatever the client says that it accepts
   bool is_current = false;            // see Call
   bool is_of_node = false;            // the {node} of the path answers it
+  bool is_monitored = false;          // Call::monitors() guards the {vhost}, not Call::sees()
 };
 
 // {vhost} in a pattern: for whom may not see the vhost it does not exist.
@@ -49,6 +50,11 @@ inline Operation del(Need need, Handler handler) {
 // Call::is_current, whatever the request says.
 inline Operation current(Operation operation) {
   operation.is_current = true;
+  return operation;
+}
+
+inline Operation monitored(Operation operation) {
+  operation.is_monitored = true;
   return operation;
 }
 

@@ -52,8 +52,9 @@ pageTest('no script can read the session, and logging out ends it', {}, async (p
   assert.equal(answer.status, 401);
 });
 
-pageTest('a monitoring user sees all and no button that would fail', { user: null }, async (page, broker) => {
+pageTest('a monitoring user sees the queues of its vhosts and no button that would fail', { user: null }, async (page, broker) => {
   await broker.api('PUT', '/users/watcher', { password: 'watcher', tags: 'monitoring' });
+  await broker.api('PUT', '/permissions/%2F/watcher', { configure: '^$', write: '^$', read: '^$' });
   await broker.api('PUT', '/queues/%2F/watched', { durable: true });
   await logIn(page, broker, 'watcher');
   const pages = page.getByRole('navigation', { name: 'Pages' });

@@ -53,7 +53,7 @@ async function fill(broker) {
 async function logInWith(page, broker, tag) {
   await fill(broker);
   await broker.api('PUT', `/users/${tag}`, { password: tag, tags: tag });
-  // To see a vhost without the tag monitoring, it needs a permission there: one that fits no name.
+  // To see what is in a vhost, the user needs a permission there: one that fits no name.
   await broker.api('PUT', `/permissions/%2F/${tag}`, { configure: '^$', write: '^$', read: '^$' });
   await logIn(page, broker, tag);
 }
