@@ -85,12 +85,14 @@ struct Found {
   Answer refusal;
 };
 
+Answer not_the_callers() {
+  return not_authorised("User not authorised to access object");
+}
+
 Found find(const Call& call) {
   const ConnectionStats* connection = tables(call).find_connection(call.name("name"));
   if (!connection) return {nullptr, no_such_object()};
-  if (!sees(call, *connection)) {
-    return {nullptr, not_authorised("User not authorised to access object")};
-  }
+  if (!sees(call, *connection)) return {nullptr, not_the_callers()};
   return {connection, {}};
 }
 
@@ -124,9 +126,15 @@ void close(const Call& call, const ConnectionStats& connection) {
   call.services.close_connection(connection.id, reason_of(call));
 }
 
+// A monitoring user sees the connections of other users, but may not close them.
+bool may_close_those_of(const Call& call, std::string_view user) {
+  return call.caller.is_administrator() || call.caller.name == user;
+}
+
 Reply close_connection(Call& call) {
   const Found found = find(call);
   if (!found.connection) return found.refusal;
+  if (!may_close_those_of(call, found.connection->facts->user)) return not_the_callers();
   if (const ConnectionId id = found.connection->id; !is_here(id))
     return pass_on(call, node_of(id.shard));
   close(call, *found.connection);
@@ -142,6 +150,8 @@ std::vector<const ConnectionStats*> of_user(const Call& call) {
 }
 
 Reply list_user_connections(Call& call) {
+  if (!call.caller.is_monitoring() && call.caller.name != call.name("user"))
+    return not_the_callers();
   std::vector<json::object> rows;
   for (const ConnectionStats* connection : of_user(call)) {
     rows.push_back({{"name", connection->facts->name},
@@ -153,6 +163,7 @@ Reply list_user_connections(Call& call) {
 }
 
 Reply close_user_connections(Call& call) {
+  if (!may_close_those_of(call, call.name("user"))) return not_the_callers();
   for (const ConnectionStats* connection : of_user(call)) {
     if (is_here(connection->id)) close(call, *connection);
   }
