@@ -38,7 +38,9 @@ class ConsumerRows final : public LastingRows {
 
 Reply list_where(const Call& call, const std::function<bool(const ConsumerStats&)>& wanted) {
   auto consumers = call.services.statistics().tables().consumers();
-  std::erase_if(consumers, [&wanted](const ConsumerStats& consumer) { return !wanted(consumer); });
+  std::erase_if(consumers, [&](const ConsumerStats& consumer) {
+    return !sees(call, *consumer.connection) || !wanted(consumer);
+  });
   return list(call.request, std::make_shared<ConsumerRows>(call, std::move(consumers)));
 }
 

@@ -100,10 +100,10 @@ Reply list_extensions(Call& call) {
 }  // namespace
 
 void add_feature_flags(RouteTable& table) {
-  table.add("/api/feature-flags", {get(Need::kAdministrator, list_flags)});
+  table.add("/api/feature-flags", {get(Need::kManagement, list_flags)});
   table.add("/api/feature-flags/{name}/enable", {put(Need::kAdministrator, enable_flag)});
-  table.add("/api/deprecated-features", {get(Need::kAdministrator, list_deprecated)});
-  table.add("/api/deprecated-features/used", {get(Need::kAdministrator, list_deprecated_in_use)});
+  table.add("/api/deprecated-features", {get(Need::kManagement, list_deprecated)});
+  table.add("/api/deprecated-features/used", {get(Need::kManagement, list_deprecated_in_use)});
   table.add("/api/extensions", {get(Need::kManagement, list_extensions)});
 }
 

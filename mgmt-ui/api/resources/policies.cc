@@ -77,15 +77,16 @@ Reply delete_policy(Call& call) {
 void add_policies(RouteTable& table) {
   table.add("/api/policies", {get(Need::kManagement, list_policies<false>)});
   table.add("/api/policies/{vhost}", {get(Need::kManagement, list_policies_of_vhost<false>)});
-  table.add("/api/policies/{vhost}/{name}",
-            {get(Need::kManagement, show_policy<false>), put(Need::kPolicymaker, put_policy<false>),
-             del(Need::kPolicymaker, delete_policy<false>)});
+  table.add("/api/policies/{vhost}/{name}", {get(Need::kPolicymaker, show_policy<false>),
+                                             put(Need::kPolicymaker, put_policy<false>),
+                                             del(Need::kPolicymaker, delete_policy<false>)});
   table.add("/api/operator-policies", {get(Need::kManagement, list_policies<true>)});
   table.add("/api/operator-policies/{vhost}",
             {get(Need::kManagement, list_policies_of_vhost<true>)});
-  table.add("/api/operator-policies/{vhost}/{name}",
-            {get(Need::kManagement, show_policy<true>), put(Need::kAdministrator, put_policy<true>),
-             del(Need::kAdministrator, delete_policy<true>)});
+  table.add(
+      "/api/operator-policies/{vhost}/{name}",
+      {get(Need::kAdministrator, show_policy<true>), put(Need::kAdministrator, put_policy<true>),
+       del(Need::kAdministrator, delete_policy<true>)});
 }
 
 }  // namespace coney::management

@@ -225,7 +225,7 @@ Reply act(Call& call) {
 void add_queue_messages(RouteTable& table) {
   table.add("/api/queues/{vhost}/{name}/get", {post(Need::kManagement, get_messages)});
   table.add("/api/queues/{vhost}/{name}/contents", {del(Need::kManagement, purge)});
-  table.add("/api/queues/{vhost}/{name}/actions", {post(Need::kManagement, act)});
+  table.add("/api/queues/{vhost}/{name}/actions", {post(Need::kAdministrator, act)});
 }
 
 }  // namespace coney::management

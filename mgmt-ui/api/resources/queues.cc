@@ -121,8 +121,11 @@ Reply list_queues_of_vhost(Call& call) {
   return list(call.request, std::make_shared<QueueRows>(call, call.directory.queues(*vhost)));
 }
 
-// Those that a user may see.
+// Those that a user may see. They reveal the user's permissions, so other users get an empty list.
 Reply list_queues_of_user(Call& call) {
+  if (!call.caller.is_administrator() && call.caller.name != call.name("user")) {
+    return list(call.request, std::vector<json::object>());
+  }
   const User* user = call.directory.find_user(call.name("user"));
   if (!user) return no_such_object();
   std::vector<QueueEntry> entries;
@@ -172,7 +175,7 @@ Reply put_queue(Call& call) {
 void add_queues(RouteTable& table) {
   table.add("/api/queues", {get(Need::kManagement, list_queues)});
   table.add("/api/queues/detailed", {get(Need::kManagement, list_queues)});
-  table.add("/api/users/{user}/queues", {get(Need::kAdministrator, list_queues_of_user)});
+  table.add("/api/users/{user}/queues", {get(Need::kManagement, list_queues_of_user)});
   table.add("/api/queues/{vhost}", {get(Need::kManagement, list_queues_of_vhost)});
   table.add("/api/queues/{vhost}/{name}",
             {get(Need::kManagement, show_queue), put(Need::kManagement, put_queue),

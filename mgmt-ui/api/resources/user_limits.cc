@@ -54,8 +54,7 @@ Reply delete_user_limit(Call& call) {
 
 void add_user_limits(RouteTable& table) {
   table.add_without_head("/api/user-limits", {get(Need::kAdministrator, list_user_limits)});
-  table.add_without_head("/api/user-limits/{user}",
-                         {get(Need::kAdministrator, list_limits_of_user)});
+  table.add_without_head("/api/user-limits/{user}", {get(Need::kMonitoring, list_limits_of_user)});
   table.add("/api/user-limits/{user}/{name}", {put(Need::kAdministrator, put_user_limit),
                                                del(Need::kAdministrator, delete_user_limit)});
 }
