@@ -251,6 +251,7 @@ void add_health(RouteTable& table) {
   struct Check {
     std::string_view path;
     Handler handler;
+    Need need = Need::kManagement;  // Probes of an orchestrator need no login, as in RabbitMQ.
   };
   static constexpr Check kChecks[] = {
       {"/api/health/checks/alarms", unless_stalled<check_alarms>},
@@ -261,9 +262,10 @@ void add_health(RouteTable& table) {
       {"/api/health/checks/protocol-listener/{protocols}", unless_stalled<check_protocols>},
       {"/api/health/checks/virtual-hosts", unless_stalled<check_nothing>},
       {"/api/health/checks/node-is-quorum-critical", unless_stalled<check_quorum>},
-      {"/api/health/checks/is-in-service", unless_stalled<check_service>},
-      {"/api/health/checks/below-node-connection-limit", unless_stalled<check_connection_limit>},
-      {"/api/health/checks/ready-to-serve-clients", unless_stalled<check_ready>},
+      {"/api/health/checks/is-in-service", unless_stalled<check_service>, Need::kNothing},
+      {"/api/health/checks/below-node-connection-limit", unless_stalled<check_connection_limit>,
+       Need::kNothing},
+      {"/api/health/checks/ready-to-serve-clients", unless_stalled<check_ready>, Need::kNothing},
       {"/api/health/checks/metadata-store/initialized", unless_stalled<check_store>},
       {"/api/health/checks/metadata-store/initialized/with-data",
        unless_stalled<check_store_with_data>},
@@ -273,7 +275,8 @@ void add_health(RouteTable& table) {
        unless_stalled<check_leaders_of_vhost>},
       {"/api/healthchecks/node", unless_stalled<check_local_alarms>},
   };
-  for (const Check& check : kChecks) table.add(check.path, {get(Need::kManagement, check.handler)});
+  for (const Check& check : kChecks)
+    table.add(check.path, {monitored(get(check.need, check.handler))});
 }
 
 }  // namespace coney::management
