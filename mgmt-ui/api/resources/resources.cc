@@ -49,6 +49,7 @@ RouteTable all_routes() {
                                                  add_connections,
                                                  add_channels,
                                                  add_consumers,
+                                                 add_stream_clients,
                                                  add_dashboard,
                                                  add_own_permissions,
                                                  add_coney_node,
