@@ -93,8 +93,11 @@ Reply list_deprecated_in_use(Call& call) {
   return list(call.request, std::move(rows));
 }
 
+// RabbitMQ's management plugin names itself in this way, and clients expect at least that entry.
 Reply list_extensions(Call& call) {
-  return list(call.request, std::vector<json::object>());
+  std::vector<json::object> rows(1);
+  rows.front()["javascript"] = "dispatcher.js";
+  return list(call.request, std::move(rows));
 }
 
 }  // namespace
