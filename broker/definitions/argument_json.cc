@@ -98,6 +98,16 @@ json::value value_to_json(const amqp::Value& value) {
   return std::visit(ToJson{}, value.data);
 }
 
+json::value value_to_shown_json(const amqp::Value& value) {
+  if (std::holds_alternative<std::monostate>(value.data)) return "undefined";
+  if (const amqp::Table* table = value.as_table()) return table_to_shown_json(*table);
+  const amqp::Array* values = value.as_array();
+  if (!values) return value_to_json(value);
+  json::array array;
+  for (const amqp::Value& each : *values) array.push_back(value_to_shown_json(each));
+  return array;
+}
+
 // Bytes of the well-formed character that the text starts with; 0 when there is none.
 std::size_t character_size(std::string_view text) {
   for (std::size_t size = 1; size <= 4 && size <= text.size(); ++size) {
@@ -116,6 +126,12 @@ amqp::Table table_from_json(const json::object& object, const JsonPlace& place,
 json::object table_to_json(const amqp::Table& table) {
   json::object object;
   for (const auto& [key, value] : table) object[json_text(key)] = value_to_json(value);
+  return object;
+}
+
+json::object table_to_shown_json(const amqp::Table& table) {
+  json::object object;
+  for (const auto& [key, value] : table) object[json_text(key)] = value_to_shown_json(value);
   return object;
 }
 

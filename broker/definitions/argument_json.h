@@ -18,6 +18,9 @@ amqp::Table table_from_json(const boost::json::object& object, const JsonPlace& 
 
 // Bytes that are not UTF-8 become U+FFFD, numbers that are not finite null.
 boost::json::object table_to_json(const amqp::Table& table);
+// The same as RabbitMQ's HTTP API shows a table: a field without a value is the text "undefined".
+// That cannot be read back, so definitions are written with table_to_json().
+boost::json::object table_to_shown_json(const amqp::Table& table);
 
 // The text with each byte that does not belong to well-formed UTF-8 replaced by U+FFFD.
 std::string json_text(std::string_view bytes);

@@ -120,7 +120,7 @@ json::value properties_to_json(const Message& message) {
   if (list->timestamp) object["timestamp"] = *list->timestamp;
   if (list->headers) {
     const auto table = amqp::decode_table(*list->headers);
-    if (table) object["headers"] = table_to_json(*table);
+    if (table) object["headers"] = table_to_shown_json(*table);
   }
   if (object.empty()) return json::array();
   return object;

@@ -70,7 +70,7 @@ void put_facts(const Call& call, const ConnectionStats& connection, const Column
   put_tls(facts.tls, alone, to);
   put_client_name(facts, to);
   if (facts.client_properties && columns.wants("client_properties")) {
-    to["client_properties"] = table_to_json(*facts.client_properties);
+    to["client_properties"] = table_to_shown_json(*facts.client_properties);
   }
 }
 
@@ -229,7 +229,7 @@ Activity activity_of(const Call& call, const ConsumerStats& consumer) {
 json::object consumer_row(const Call& call, const ConsumerStats& consumer) {
   const ConsumerFacts& facts = *consumer.facts;
   const Activity activity = activity_of(call, consumer);
-  return {{"arguments", table_to_json(facts.arguments)},
+  return {{"arguments", table_to_shown_json(facts.arguments)},
           {"ack_required", facts.ack_required},
           {"active", activity.active},
           {"activity_status", activity.status},

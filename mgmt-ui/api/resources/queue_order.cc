@@ -187,14 +187,14 @@ SortKey QueueOrder::exclusive(const QueueEntry& entry) {
 
 SortKey QueueOrder::arguments(const QueueEntry& entry) {
   const amqp::Table& arguments = entry.queue->record->arguments;
-  return arguments.empty() ? std::string("{}") : json::serialize(table_to_json(arguments));
+  return arguments.empty() ? std::string("{}") : json::serialize(table_to_shown_json(arguments));
 }
 
 // arguments.x-max-length
 SortKey QueueOrder::argument(const QueueEntry& entry) {
   const amqp::Table& arguments = entry.queue->record->arguments;
   if (arguments.empty()) return 0.0;
-  return sort_key(find_field(table_to_json(arguments), column_.substr(kArguments.size())));
+  return sort_key(find_field(table_to_shown_json(arguments), column_.substr(kArguments.size())));
 }
 
 SortKey QueueOrder::policy(const QueueEntry& entry) {

@@ -137,7 +137,7 @@ json::object queue_row(const Call& call, const QueueEntry& entry, const Columns&
                    {"durable", record.durable},
                    {"auto_delete", record.auto_delete},
                    {"exclusive", record.exclusive},
-                   {"arguments", table_to_json(record.arguments)},
+                   {"arguments", table_to_shown_json(record.arguments)},
                    {"node", home},
                    {"state", queue_state(call, *entry.queue)},
                    {"internal", false},
@@ -161,7 +161,7 @@ json::object exchange_row(const Call&, const ExchangeEntry& entry, const Columns
                    {"durable", record.durable},
                    {"auto_delete", record.auto_delete},
                    {"internal", record.internal},
-                   {"arguments", table_to_json(record.arguments)}};
+                   {"arguments", table_to_shown_json(record.arguments)}};
   if (columns.wants("policy")) {
     const PolicyRecord* policy = entry.vhost->policies.match_exchange(record.name).user;
     if (policy) row["policy"] = text(policy->name);
@@ -176,7 +176,7 @@ json::object binding_row(const BindingRecord& binding) {
           {"destination", text(binding.destination)},
           {"destination_type", to_queue ? "queue" : "exchange"},
           {"routing_key", text(binding.routing_key)},
-          {"arguments", table_to_json(binding.arguments)},
+          {"arguments", table_to_shown_json(binding.arguments)},
           {"properties_key", binding_key(binding)}};
 }
 
