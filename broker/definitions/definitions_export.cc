@@ -244,8 +244,11 @@ Section global_parameters(const DefinitionRecords& all, const std::string& clust
       std::ranges::any_of(records, [](const auto& one) { return one->name == "cluster_name"; });
   return {"global_parameters", records.size() + (named ? 0 : 1),
           [&records, cluster_name](std::size_t n) {
-            if (n < records.size()) return to_json(*records[n]);
-            return json::object{{"name", "cluster_name"}, {"value", cluster_name}};
+            if (n == records.size())
+              return json::object{{"name", "cluster_name"}, {"value", cluster_name}};
+            // Another cluster that imports the file must not take this cluster's id.
+            return records[n]->name == "internal_cluster_id" ? json::object()
+                                                             : to_json(*records[n]);
           }};
 }
 

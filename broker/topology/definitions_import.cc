@@ -9,6 +9,7 @@
 #include "broker/exchange/exchange_type.h"
 #include "broker/log/log.h"
 #include "broker/policy/policy_check.h"
+#include "broker/topology/own_parameters.h"
 #include "broker/topology/parameter_component.h"
 #include "broker/topology/predeclared_exchanges.h"
 #include "broker/topology/record_checks.h"
@@ -30,6 +31,9 @@ class Import {
     const std::vector<PermissionRecord> first = of_new_users(all.first_permissions);
     for (const auto& record : all.users) add(record);
     for (const auto& record : all.global_parameters) {
+      // A cluster keeps its id, also when several nodes propose one at their first start.
+      if (record.name == kClusterIdParameter && catalog_.global_parameters().contains(record.name))
+        continue;
       state_.apply(GlobalParameterPut{share(record)});
     }
     Fault fault = add_all(first);

@@ -1,6 +1,7 @@
 #include <boost/json.hpp>
 
 #include "broker/topology/cluster_name.h"
+#include "broker/topology/own_parameters.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/json_parts.h"
@@ -18,6 +19,14 @@ namespace json = boost::json;
 
 namespace {
 
+json::object cluster_tags(const Catalog& catalog) {
+  const auto found = catalog.global_parameters().find(kClusterTagsParameter);
+  if (found == catalog.global_parameters().end()) return {};
+  boost::system::error_code ignored;
+  const json::value tags = json::parse(found->second->value, ignored);
+  return tags.is_object() ? tags.get_object() : json::object();
+}
+
 json::object basics(const Call& call) {
   const Config& config = call.config();
   json::object row{
@@ -30,7 +39,7 @@ json::object basics(const Call& call) {
       {"product_version", config.server_version},
       {"product_name", config.server_product},
       {"cluster_name", cluster_name(call.catalog(), call.config())},
-      {"cluster_tags", json::object()},
+      {"cluster_tags", cluster_tags(call.catalog())},
       {"node_tags", json::object()},
       {"disable_stats", without_statistics(call)},
       {"default_queue_type", config.default_queue_type},

@@ -158,13 +158,13 @@ pageTest('parameters are set and cleared', {}, async (page, broker) => {
   await open(page, broker, 'parameters?tab=global');
   await page.getByRole('button', { name: 'Set a parameter' }).click();
   const dialog = page.getByRole('dialog');
-  await dialog.getByLabel('Name', { exact: true }).fill('cluster_tags');
+  await dialog.getByLabel('Name', { exact: true }).fill('site');
   await dialog.getByLabel('Value (JSON)').fill('not json');
   await dialog.getByRole('button', { name: 'Set' }).click();
   await dialog.getByRole('alert').filter({ hasText: 'not JSON' }).waitFor();
   await dialog.getByLabel('Value (JSON)').fill('{"region": "eu"}');
   await dialog.getByRole('button', { name: 'Set' }).click();
-  const set = row(page, 'global parameters', 'cluster_tags');
+  const set = row(page, 'global parameters', 'site');
   await set.waitFor();
   await set.getByRole('button', { name: 'Clear' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Clear' }).click();

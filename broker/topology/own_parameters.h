@@ -1,0 +1,18 @@
+#pragma once
+// The global parameters that a RabbitMQ sets by itself at its start, and that tools expect to find.
+// Any thread.
+
+#include <string_view>
+
+#include "broker/topology/catalog.h"
+
+namespace coney {
+
+// A random text that tells clusters apart. Definitions neither export nor replace it.
+inline constexpr std::string_view kClusterIdParameter = "internal_cluster_id";
+inline constexpr std::string_view kClusterTagsParameter = "cluster_tags";
+
+// Returns definitions with those of the two parameters that the catalog lacks.
+Definitions missing_own_parameters(const Catalog& catalog);
+
+}  // namespace coney
