@@ -23,6 +23,7 @@
 #include "broker/server/processors.h"
 #include "broker/shard/shard.h"
 #include "broker/storage/node_storage.h"
+#include "broker/topology/own_parameters.h"
 #include "broker/topology/topology.h"
 #include "persistence/definitions/definition_store.h"
 #include "persistence/recovery/missing_definitions.h"
@@ -419,6 +420,8 @@ Server::Failure Server::complete_topology() {
   if (!cluster_) {
     if (Failure failure = topology_->skip_queue_ids(storage_->last_queue())) return failure;
   }
+  if (Failure failure = topology_->import(missing_own_parameters(topology_->catalog())))
+    return failure;
   // As with RabbitMQ, a definitions file brings its own users and vhosts.
   if (!context_.config.load_definitions.empty()) return import_definitions();
   return topology_->create_defaults(context_.config.defaults);
