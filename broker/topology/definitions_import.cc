@@ -121,7 +121,7 @@ class Import {
     for (const auto& [name, value] : limits_from_json(record.value)) {
       (name == "max-queues" ? vhost.max_queues : vhost.max_connections) = value;
     }
-    state_.apply(VhostPut{share(vhost)});
+    put_vhost(state_, vhost);
     return std::nullopt;
   }
 
@@ -253,8 +253,20 @@ std::optional<std::string> import_definitions(TopologyState& state,
   return std::nullopt;
 }
 
+void mark_limits_as_emptied(TopologyState& state, const std::string& vhost, bool are_emptied) {
+  const ParameterRecord mark{vhost, "vhost-limits", "limits", "[]"};
+  const auto& parameters = state.catalog().find_vhost(vhost)->parameters;
+  if (parameters.contains({mark.component, mark.name}) == are_emptied) return;
+  if (are_emptied) return state.apply(ParameterPut{share(mark)});
+  state.apply(ParameterRemoved{vhost, mark.component, mark.name});
+}
+
 void put_vhost(TopologyState& state, const VhostRecord& record) {
-  if (state.catalog().find_vhost(record.name)) return state.apply(VhostPut{share(record)});
+  if (state.catalog().find_vhost(record.name)) {
+    if (record.max_connections || record.max_queues)
+      mark_limits_as_emptied(state, record.name, false);
+    return state.apply(VhostPut{share(record)});
+  }
   VhostRecord limited = record;
   state.new_vhosts().limit(limited);
   state.apply(VhostPut{share(std::move(limited))});

@@ -26,4 +26,9 @@ void log_warnings(const ImportWarnings& warnings);
 // properties of one that exists.
 void put_vhost(TopologyState& state, const VhostRecord& record);
 
+// RabbitMQ keeps the limits of a vhost in a parameter, which stays with an empty value when its
+// last limit is deleted. Coney keeps limits in the vhost's record, and stores only that empty
+// parameter. This function stores or removes it. REQUIRES: the vhost exists.
+void mark_limits_as_emptied(TopologyState& state, const std::string& vhost, bool are_emptied);
+
 }  // namespace coney

@@ -220,6 +220,7 @@ class Administration {
         {{"max-connections", &record.max_connections}, {"max-queues", &record.max_queues}},
         "limits");
     if (fault) return refused(Kind::kInvalid, validation_failed(*fault + "\n"));
+    mark_limits_as_emptied(state_, command.vhost, !command.only_these && !has_limits(record));
     state_.apply(VhostPut{share(std::move(record))});
     return done(true);
   }

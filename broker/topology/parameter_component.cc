@@ -183,6 +183,7 @@ std::string check_shovel(const json::value& value, const std::string& name) {
 std::string check_limits(const json::value& value, const std::string& name) {
   static constexpr ValueKey keys[] = {{"max-connections", Takes::kInteger},
                                       {"max-queues", Takes::kInteger}};
+  if (value.is_array() && value.get_array().empty()) return "";  // RabbitMQ exports no limits so.
   if (!value.is_object()) return name + " should be an object\n";
   return check_object(value.get_object(), keys, name);
 }
@@ -227,6 +228,7 @@ std::optional<std::string> check_parameter(const ParameterRecord& parameter) {
 Limits limits_from_json(std::string_view value) {
   Limits limits;
   const json::value parsed = json::parse(value);
+  if (!parsed.is_object()) return limits;
   for (const auto& [key, limit] : parsed.as_object()) {
     limits[std::string(key)] = limit.as_int64();
   }

@@ -21,7 +21,13 @@ void add_row(const VhostRecord& vhost, std::vector<json::object>& rows) {
 Reply list_vhost_limits(Call& call) {
   std::vector<json::object> rows;
   for (const Vhost* vhost : call.directory.vhosts()) {
-    if (call.monitors(vhost->record->name)) add_row(*vhost->record, rows);
+    if (!call.monitors(vhost->record->name)) continue;
+    const std::size_t before = rows.size();
+    add_row(*vhost->record, rows);
+    // A vhost whose last limit was deleted stays in this list, though not in the list of its own.
+    if (rows.size() == before && vhost->parameters.contains({"vhost-limits", "limits"})) {
+      rows.push_back({{"vhost", vhost->record->name}, {"value", json::object()}});
+    }
   }
   return list(call.request, ReadyRows(std::move(rows), "vhost"));
 }

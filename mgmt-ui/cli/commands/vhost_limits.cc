@@ -22,7 +22,11 @@ Outcome set(Context& context) {
 Outcome clear(Context& context) {
   auto known = get_vhost(context, context.vhost());
   if (!known) return known.error();
-  return clear_limits(context, kResource, context.vhost(), "all");
+  // Deleting the limits one by one would leave the vhost in the list of limits.
+  auto removed =
+      context.node.remove(api_path({"parameters", kResource, context.vhost(), "limits"}));
+  if (!removed) return removed.error();
+  return Done{};
 }
 
 Outcome list_all(Context& context) {
