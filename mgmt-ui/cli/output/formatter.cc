@@ -26,6 +26,17 @@ std::string quoted(std::string_view text) {
   return quoted + "\"";
 }
 
+// A spreadsheet evaluates a cell that begins with one of these signs, even in quotes, and clients
+// choose the names of queues and connections. A leading apostrophe keeps the cell a text.
+std::string csv_cell(const std::string& cell) {
+  constexpr std::string_view kFormulaSigns = "=+-@";
+  const std::size_t first = cell.find_first_not_of(' ');
+  const bool has_sign = first != cell.npos && kFormulaSigns.find(cell[first]) != cell.npos;
+  const bool is_number =
+      cell.starts_with('-') && cell.find_first_not_of("0123456789.", 1) == cell.npos;
+  return quoted(has_sign && !is_number ? "'" + cell : cell);
+}
+
 template <typename Make>
 std::vector<std::string> cells_of(const Table& table, const json::object& row, Make make) {
   std::vector<std::string> cells;
@@ -48,7 +59,7 @@ void print_csv(const Table& table, bool headers, std::ostream& out) {
   for (const std::string& column : table.columns) names.push_back(quoted(column));
   if (headers && !table.rows.empty()) out << joined(names, ",") << '\n';
   for (const json::object& row : table.rows) {
-    out << joined(cells_of(table, row, [](std::string cell) { return quoted(cell); }), ",") << '\n';
+    out << joined(cells_of(table, row, csv_cell), ",") << '\n';
   }
 }
 

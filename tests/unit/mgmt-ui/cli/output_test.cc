@@ -47,6 +47,23 @@ TEST(Formatter, QuotesEveryCellOfCsv) {
             "\"name\",\"messages\"\n\"q\",\"1481\"\n\"a\"\"b\",\"\"\n");
 }
 
+std::string as_csv(const boost::json::value& cell) {
+  return printed(Table{.columns = {"n"}, .rows = {{{"n", cell}}}}, Form::kCsv).substr(4);
+}
+
+TEST(Formatter, KeepsASpreadsheetFromEvaluatingACellOfCsv) {
+  for (const std::string name : {"=SUM(1+1)", "+1+1", "-1+1", "@SUM(1)", "  =1"}) {
+    EXPECT_EQ(as_csv(boost::json::string(name)), "\"'" + name + "\"\n");
+  }
+  EXPECT_EQ(as_csv("\t=1"), "\"\\t=1\"\n");
+}
+
+TEST(Formatter, LeavesNumbersAndOrdinaryNamesOfCsvAlone) {
+  EXPECT_EQ(as_csv(-1), "\"-1\"\n");
+  EXPECT_EQ(as_csv(-0.5), "\"-0.5\"\n");
+  EXPECT_EQ(as_csv("a=b"), "\"a=b\"\n");
+}
+
 TEST(Formatter, FramesAPrettyTable) {
   EXPECT_EQ(printed(Table{.columns = {"name"}, .rows = {{{"name", "longer"}}}}, Form::kPrettyTable),
             "\033(0lqqqqqqqqk\033(B\n"
