@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -231,6 +232,9 @@ struct Config {
   std::map<std::string, Durability, std::less<>> vhost_durability;  // of vhosts with their own
   std::string server_product = "RabbitMQ";
   std::string server_version = "4.3.6";
+  // The names in RabbitMQ's file `enabled_plugins`. They switch nothing on, but some features take
+  // a name as the operator's choice of a behaviour.
+  std::set<std::string, std::less<>> enabled_plugins;
 
   // Shovels and events
   std::map<std::string, amqp::Table> static_shovels;  // with the keys of a dynamic one

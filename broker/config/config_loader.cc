@@ -10,6 +10,7 @@
 #include "broker/config/conf_value.h"
 #include "broker/config/config_finish.h"
 #include "broker/config/config_key.h"
+#include "broker/config/enabled_plugins.h"
 #include "broker/config/rabbitmq_variables.h"
 
 namespace coney {
@@ -70,6 +71,7 @@ class ConfigLoader {
 
   LoadedConfig finish() {
     finish_config(std::move(draft_), environment_, result_);
+    read_enabled_plugins(environment_, result_);
     return std::move(result_);
   }
 

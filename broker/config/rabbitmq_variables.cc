@@ -58,8 +58,9 @@ class Variables {
 
  private:
   void take(std::string_view name, const std::string& value) {
-    constexpr std::array kElsewhere = {"CONFIG_FILE", "CONFIG_FILES",    "ADVANCED_CONFIG_FILE",
-                                       "NODE_PORT",   "NODE_IP_ADDRESS", "USE_LONGNAME"};
+    constexpr std::array kElsewhere = {
+        "CONFIG_FILE",     "CONFIG_FILES", "ADVANCED_CONFIG_FILE", "NODE_PORT",
+        "NODE_IP_ADDRESS", "USE_LONGNAME", "ENABLED_PLUGINS",      "ENABLED_PLUGINS_FILE"};
     if (is_of_a_service(name) || std::ranges::count(kElsewhere, name)) return;
     const auto setting = std::ranges::find(kSettings, name, &Variable::name);
     if (setting != kSettings.end()) return set(setting->key, value);
