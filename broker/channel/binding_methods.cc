@@ -1,9 +1,11 @@
 #include "broker/channel/binding_methods.h"
 
+#include "broker/arguments/resource_text.h"
 #include "broker/channel/client_checks.h"
 #include "broker/channel/declared_name.h"
 #include "broker/message/direct_reply.h"
 #include "broker/shard/history_replay.h"
+#include "broker/topology/event_access.h"
 
 namespace coney {
 namespace {
@@ -54,6 +56,19 @@ bool check_binding(ChannelClient& client, const BindingRecord& binding) {
          check_access(client, Access::kRead, "exchange", binding.source);
 }
 
+// Shovels and federation links of this broker have no user. Their parameters are checked instead.
+bool check_event_access(ChannelClient& client, const BindingRecord& binding) {
+  const User* user = client.catalog().find_user(client.user());
+  if (!user ||
+      !is_closed_event_exchange(binding.source, user->record->tags, client.shard().config()))
+    return true;
+  client.fail(channel_error(ReplyCode::kAccessRefused,
+                            "read access to " + exchange_text(binding.source, binding.vhost) +
+                                " refused for user '" + client.user() +
+                                "': events need the tag monitoring or administrator"));
+  return false;
+}
+
 // What the client publishes after the answer comes behind the history.
 void after_history(ChannelClient& client, const BindingRecord& binding,
                    const std::function<void()>& then) {
@@ -71,6 +86,7 @@ void after_history(ChannelClient& client, const BindingRecord& binding,
 template <typename Command, typename Answer>
 void change(ChannelClient& client, std::optional<BindingRecord> binding, bool no_wait) {
   if (!binding || !check_binding(client, *binding)) return;
+  if (std::is_same_v<Command, Bind> && !check_event_access(client, *binding)) return;
   client.command(Command{*binding, client.user(), client.id().connection,
                          client.connection().identity().client_id},
                  [&client, no_wait, record = *binding](bool existed) {

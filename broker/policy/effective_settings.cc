@@ -44,6 +44,8 @@ QueueSettings effective_settings(QueueType type, const Table& arguments,
 
 std::string effective_alternate(const ExchangeRecord& exchange, const PolicyMatch& policies) {
   if (const std::string* name = alternate_exchange(exchange.arguments)) return *name;
+  // Otherwise a policy would hand the events of all vhosts to whoever may read the alternate.
+  if (exchange.name == "amq.rabbitmq.event") return {};
   const Value* value =
       policies.user ? policies.user->definition.find(kAlternateExchangeKey) : nullptr;
   return value && value->as_string() ? *value->as_string() : std::string();

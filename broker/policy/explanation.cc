@@ -79,6 +79,8 @@ Explanation explain(const ExchangeRecord& exchange, const VhostPolicies& policie
   for (const PolicyKey& key : policy_keys()) {
     const bool is_alternate = key.name == kAlternateExchangeKey;
     if (!is_alternate && !key.name.starts_with("federation-")) continue;
+    if (is_alternate && exchange.name == "amq.rabbitmq.event")
+      continue;  // See effective_alternate().
     explainer.add(
         key.name,
         choose_value(key, is_alternate ? exchange.arguments.find(key.name) : nullptr, match));

@@ -78,7 +78,9 @@ constexpr ConfigKey kShovelKeys[] = {
                const Value& v) { d.config.shovels_are_predeclared = v.boolean; }},
     {.key = "event_exchange.vhost",
      .section = Section::kShovels,
-     .help = "The vhost that has `amq.rabbitmq.event`; `default_vhost` when not set.",
+     .help = "The vhost that has `amq.rabbitmq.event`; `default_vhost` when not set. If this key "
+             "is set, permissions suffice to read the exchange; otherwise a user also needs the "
+             "tag `monitoring` or `administrator`.",
      .set = [](Draft& d, const Name&, const Value& v) { d.config.event_exchange_vhost = v.text; }},
 };
 

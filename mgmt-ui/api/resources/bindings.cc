@@ -1,5 +1,6 @@
 #include <boost/json.hpp>
 
+#include "broker/topology/event_access.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/directory/snapshots.h"
 #include "mgmt-ui/api/listing/record_rows.h"
@@ -278,6 +279,9 @@ Reply bind(Call& call) {
   if (body->faults().any()) return bad_request(body->faults());
   if (record.source.empty()) return access_refused();
   if (auto refusal = check_binding_access(call, record)) return std::move(*refusal);
+  if (!call.caller.is_local &&
+      is_closed_event_exchange(record.source, call.caller.tags, call.config()))
+    return access_refused();
   std::string location =
       percent_encode(call.name("destination")) + "/" + percent_encode(binding_key(record));
   return carry_out(call, Bind{record, call.caller.name, {}, {}},

@@ -1,6 +1,8 @@
 #include <boost/json.hpp>
 
+#include "broker/channel/declared_name.h"
 #include "broker/definitions/policy_json.h"
+#include "broker/topology/event_access.h"
 #include "broker/topology/parameter_component.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"
@@ -97,6 +99,29 @@ std::optional<std::string> forbidden_vhost(const Call& call, const ParameterReco
   return std::nullopt;
 }
 
+// A shovel or a link without a host binds as the broker itself, whoever has set its parameter. A
+// member of an upstream set has no URI, and may stand for any upstream.
+bool reads_closed_events(const Call& call, const amqp::Value& value) {
+  if (call.caller.is_local) return false;
+  if (const amqp::Array* members = value.as_array()) {
+    return std::ranges::any_of(
+        *members, [&call](const auto& each) { return reads_closed_events(call, each); });
+  }
+  if (!value.as_table()) return false;
+  for (const std::string end : {"src-", ""}) {
+    const amqp::Value* exchange = value.as_table()->find(end + "exchange");
+    if (!exchange || !exchange->as_string()) continue;
+    const auto uris = uris_in(*value.as_table(), end);
+    const bool is_local = uris.empty() || std::ranges::any_of(uris, [](const AmqpUri& uri) {
+                            return uri.host.empty();
+                          });
+    if (is_local && is_closed_event_exchange(without_line_ends(*exchange->as_string()),
+                                             call.caller.tags, call.config()))
+      return true;
+  }
+  return false;
+}
+
 Reply put_parameter(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
@@ -107,6 +132,9 @@ Reply put_parameter(Call& call) {
   if (const auto vhost = forbidden_vhost(call, record)) {
     return bad_request(json::string("Validation failed\n\nuser \"" + call.caller.name +
                                     "\" may not connect to vhost \"" + *vhost + "\"\n"));
+  }
+  if (reads_closed_events(call, parameter_value_of(record))) {
+    return not_authorised("Events need the tag monitoring or administrator.");
   }
   return carry_out(call, PutParameter{std::move(record)});
 }
