@@ -9,7 +9,7 @@ FederationLink::FederationLink(const BridgeContext& context, const BridgePlan& p
                                const char* type, const std::string& name)
     : Bridge(context, plan,
              {"Federation link (upstream: " + plan.name + ", policy: " + plan.policy + ")",
-              uris_in(plan.definition, ""),
+              uris_in(plan.definition, "", plan.vhost),
               {AmqpUri{.vhost = plan.vhost, .shown = "amqp://"}}}),
       type_(type),
       name_(name),

@@ -136,7 +136,7 @@ std::optional<std::string> amqp_uri_fault(std::string_view uri) {
   return text(shown_of(*parts), *fault);
 }
 
-std::optional<AmqpUri> parse_amqp_uri(std::string_view text) {
+std::optional<AmqpUri> parse_amqp_uri(std::string_view text, std::string_view usual_vhost) {
   auto parts = split(text);
   if (!parts || fault_of(*parts)) return std::nullopt;
   AmqpUri uri{.tls = lower(parts->scheme) == "amqps", .shown = shown_of(*parts)};
@@ -146,7 +146,7 @@ std::optional<AmqpUri> parse_amqp_uri(std::string_view text) {
   uri.host += percent_decoded(take_until(parts->host, ":"));
   if (uri.host.empty() && !parts->host.empty()) uri.host = "localhost";
   uri.port = static_cast<std::uint16_t>(number(parts->host).value_or(uri.tls ? 5671 : 5672));
-  uri.vhost = parts->vhost.empty() ? "/" : percent_decoded(parts->vhost);
+  uri.vhost = parts->vhost.empty() ? std::string(usual_vhost) : percent_decoded(parts->vhost);
   while (!parts->options.empty()) {
     std::string_view value = take_until(parts->options, "&");
     const std::string_view name = take_until(value, "=");

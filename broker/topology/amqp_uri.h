@@ -27,7 +27,7 @@ struct AmqpUri {
   std::string option(std::string_view name) const;
   std::optional<std::int64_t> number_option(std::string_view name) const;
 };
-// None: it has a fault.
-std::optional<AmqpUri> parse_amqp_uri(std::string_view uri);
+// None: it has a fault. `usual_vhost` is the vhost of a URI that names none.
+std::optional<AmqpUri> parse_amqp_uri(std::string_view uri, std::string_view usual_vhost = "/");
 
 }  // namespace coney

@@ -250,13 +250,14 @@ bool speaks_amqp10(const amqp::Value& shovel) {
          });
 }
 
-std::vector<AmqpUri> uris_in(const amqp::Table& definition, const std::string& end) {
+std::vector<AmqpUri> uris_in(const amqp::Table& definition, const std::string& end,
+                             std::string_view usual_vhost) {
   const amqp::Value* given = definition.find(end + "uri");
   const amqp::Value* protocol = definition.find(end + "protocol");
   std::vector<AmqpUri> uris;
   if (!given) return uris;
   for (const amqp::Value& each : given->as_array() ? *given->as_array() : amqp::Array{*given}) {
-    auto uri = each.as_string() ? parse_amqp_uri(*each.as_string()) : std::nullopt;
+    auto uri = each.as_string() ? parse_amqp_uri(*each.as_string(), usual_vhost) : std::nullopt;
     if (uri && protocol && *protocol == amqp::Value::text("local")) uri->host.clear();
     if (uri) uris.push_back(std::move(*uri));
   }

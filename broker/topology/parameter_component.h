@@ -24,7 +24,10 @@ amqp::Value parameter_value_of(const ParameterRecord& parameter);
 // At one end of a shovel.
 bool speaks_amqp10(const amqp::Value& shovel);
 // Those of `end`, "src-" or "dest-" of a shovel and "" of an upstream, that are well-formed.
-std::vector<AmqpUri> uris_in(const amqp::Table& definition, const std::string& end);
+// `usual_vhost` is the vhost of a URI that names none: "/" for a shovel, and the parameter's own
+// vhost for an upstream.
+std::vector<AmqpUri> uris_in(const amqp::Table& definition, const std::string& end,
+                             std::string_view usual_vhost = "/");
 // The value without users, passwords and options in its URIs.
 amqp::Value without_secrets(const amqp::Value& value);
 

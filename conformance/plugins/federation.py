@@ -102,3 +102,27 @@ def restarted():
         down.row("federation-links", id=link["id"], status="running")
         down.ctl("clear_policy", "p")
         wait_for_keys(up, theirs, set())
+
+
+def federate_within(s, uri, **upstream):
+    """Federates a new exchange from another one of the same broker. Returns the upstream exchange and a bound queue."""
+    theirs, ours = s.exchange(), s.exchange()
+    queue = s.bound(ours)
+    s.parameter("federation-upstream", ours, uri=uri, exchange=theirs, **{"reconnect_delay": 1} | upstream)
+    s.put("policies", s.target.vhost, ours, body={"pattern": f"^{ours}$", "definition": {"federation-upstream": ours}})
+    wait_for_keys(s, theirs, {""})
+    return theirs, queue
+
+
+@check("an upstream URI without a vhost means the vhost of the federated exchange or queue")
+def own_vhost():
+    with Stage(coney()) as default, Stage(default.vhost()) as s:
+        for uri in ("amqp://", f"amqp://localhost:{s.target.port}"):
+            exchange, queue = federate_within(s, uri)
+            s.publish("", b"1", exchange)
+            expect(s.get(queue).body, b"1")
+            assert not default.exists("exchange", exchange)
+        theirs, ours = s.queue(b"2"), s.queue()
+        s.parameter("federation-upstream", "queues", uri="amqp://", queue=theirs)
+        s.put("policies", s.target.vhost, "p", body={"pattern": ours, "definition": {"federation-upstream": "queues"}})
+        expect(s.numbers(ours, 1), [2])
