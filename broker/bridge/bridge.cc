@@ -7,6 +7,7 @@ namespace {
 
 constexpr std::size_t kMostInTransit = std::size_t{16} << 20;  // bytes
 constexpr std::chrono::milliseconds kAfterRefusal{200};
+constexpr std::chrono::seconds kBetweenSourceChecks{10};
 constexpr std::int64_t kUsualPrefetch = 1000, kUsualReconnectDelay = 5,
                        kLongestReconnectDelay = 86'400;
 
@@ -51,6 +52,7 @@ void Bridge::turn(Clock::time_point now) {
   } else if (source_stage_ == Stage::kReady && destination_stage_ == Stage::kReady) {
     state_ = BridgeStatus::State::kRunning;
     consume(wants_messages(now));
+    check_source_if_due(now);
   }
   destination_.flush(true);
   source_.flush(transit_.bytes() < kMostInTransit || phase_ == Phase::kClosing);
@@ -90,6 +92,7 @@ void Bridge::get_ready(Clock::time_point now) {
     const auto prefetch =
         static_cast<std::uint16_t>(std::min<std::int64_t>(route_.prefetch, UINT16_MAX));
     if (stage == Stage::kPreparing) prepare_source(*source_.session());
+    if (stage == Stage::kReady) check_at_ = now + kBetweenSourceChecks;
     if (stage == Stage::kTuning)
       source_.session()->call(amqp::BasicQos{.prefetch_count = prefetch});
   }
@@ -98,6 +101,12 @@ void Bridge::get_ready(Clock::time_point now) {
     if (stage == Stage::kTuning && awaits_confirms_)
       destination_.session()->call(amqp::ConfirmSelect{});
   }
+}
+
+void Bridge::check_source_if_due(Clock::time_point now) {
+  if (now < check_at_ || !source_.session()->is_idle()) return;
+  check_at_ = now + kBetweenSourceChecks;
+  check_source(*source_.session());
 }
 
 void Bridge::consume(bool on) {

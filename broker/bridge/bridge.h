@@ -58,6 +58,9 @@ class Bridge : private SessionListener {
   // Of each new connection: the calls that declare what is needed there.
   virtual void prepare_source(ClientSession& source) = 0;
   virtual void prepare_destination(ClientSession& /*destination*/) {}
+  // Called every few seconds while both ends are ready. A server tells nobody when it deletes an
+  // exchange, so this makes calls that fail if one is missing, or that restore a lost binding.
+  virtual void check_source(ClientSession& /*source*/) {}
   // Asked in each turn in which both ends are ready.
   virtual bool wants_messages(Clock::time_point now) = 0;
   // Else it goes back to its queue in the end.
@@ -86,6 +89,7 @@ class Bridge : private SessionListener {
   void notice_losses(Clock::time_point now);
   static std::optional<Stage> advance(BridgeEnd& end, Stage& stage);
   void get_ready(Clock::time_point now);
+  void check_source_if_due(Clock::time_point now);
   void consume(bool on);
   void forward(Clock::time_point now);
   void wind_down(Clock::time_point now);
@@ -98,7 +102,7 @@ class Bridge : private SessionListener {
   std::uint64_t deliveries_ =
       0;  // of all connections; for tags where there are no acknowledgements
   bool consumes_ = false, ends_for_good_ = false;
-  Clock::time_point retry_at_, deadline_;
+  Clock::time_point retry_at_, deadline_, check_at_;
 };
 
 }  // namespace coney

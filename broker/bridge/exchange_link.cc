@@ -95,11 +95,29 @@ class ExchangeLink final : public FederationLink {
   template <typename Method>
   void call_for(ClientSession& source, const Bound& these, const Bound& but) const {
     for (const auto& each : these) {
-      if (!but.contains(each))
-        source.call(Method{.destination = gate(letter_),
-                           .source = upstream_name_,
-                           .routing_key = each.first,
-                           .arguments = each.second});
+      if (!but.contains(each)) call_for<Method>(source, each);
+    }
+  }
+
+  template <typename Method>
+  void call_for(ClientSession& source, const Bound::value_type& binding) const {
+    source.call(Method{.destination = gate(letter_),
+                       .source = upstream_name_,
+                       .routing_key = binding.first,
+                       .arguments = binding.second});
+  }
+
+  // A missing exchange ends the connection, and the next one declares everything again. An exchange
+  // that was deleted and declared anew has only lost its bindings, so each check repeats some.
+  void check_source(ClientSession& source) override {
+    constexpr std::size_t kBindingsPerCheck = 500;
+    source.call(amqp::ExchangeDeclare{.exchange = upstream_name_, .passive = true});
+    source.call(amqp::QueueBind{.queue = route_.queue, .exchange = gate(letter_)});
+    auto next = bound_.upper_bound(last_checked_);
+    for (std::size_t left = std::min(kBindingsPerCheck, bound_.size()); left != 0; --left) {
+      if (next == bound_.end()) next = bound_.begin();
+      last_checked_ = *next++;
+      call_for<amqp::ExchangeBind>(source, last_checked_);
     }
   }
 
@@ -152,6 +170,7 @@ class ExchangeLink final : public FederationLink {
       std::min<std::int64_t>(plan_.number("max-hops").value_or(1), INT16_MAX);
   char letter_ = 'A';
   Bound bound_;
+  Bound::value_type last_checked_;
   bool has_other_bindings_ = false;
 };
 

@@ -84,16 +84,23 @@ class Shovel final : public Bridge {
       if (!limit_ && plan_.text("src-delete-after") == "queue-length")
         limit_to(queue->message_count);
     };
-    const auto exchange = plan_.text("src-exchange");
-    if (!exchange) return declare(source, "src-", declared);
-    source.call(amqp::QueueDeclare{.exclusive = true}, [this, &source, declared,
-                                                        exchange](std::string_view answer) {
-      declared(answer);
-      source.call(amqp::QueueBind{.queue = route_.queue,
-                                  .exchange = *exchange,
-                                  .routing_key = plan_.text("src-exchange-key").value_or("")});
-    });
+    if (!plan_.text("src-exchange")) return declare(source, "src-", declared);
+    source.call(amqp::QueueDeclare{.exclusive = true},
+                [this, &source, declared](std::string_view answer) {
+                  declared(answer);
+                  bind_to_exchange(source);
+                });
   }
+
+  void bind_to_exchange(ClientSession& source) const {
+    const auto exchange = plan_.text("src-exchange");
+    if (!exchange) return;
+    source.call(amqp::QueueBind{.queue = route_.queue,
+                                .exchange = *exchange,
+                                .routing_key = plan_.text("src-exchange-key").value_or("")});
+  }
+
+  void check_source(ClientSession& source) override { bind_to_exchange(source); }
 
   void prepare_destination(ClientSession& destination) override {
     if (route_.mandatory) return declare(destination, "dest-", {});

@@ -126,3 +126,25 @@ def own_vhost():
         s.parameter("federation-upstream", "queues", uri="amqp://", queue=theirs)
         s.put("policies", s.target.vhost, "p", body={"pattern": ours, "definition": {"federation-upstream": "queues"}})
         expect(s.numbers(ours, 1), [2])
+
+
+@check("links and shovels recover when an exchange at their source is deleted, or deleted and declared again")
+def source_deleted():
+    def exchanges_behind(name):
+        return [each["destination"] for each in s.target.http("GET", "exchanges", "/", name, "bindings", "source")]
+
+    with Stage(coney()) as s:
+        links = dict(federate_within(s, "amqp://") for _ in range(3))
+        shovelled, queue = s.exchange(), s.queue()
+        s.parameter("shovel", shovelled, src_uri="amqp://", src_exchange=shovelled,
+                    dest_uri="amqp://", dest_queue=queue)
+        s.row("shovels", name=shovelled, state="running")
+        without_gate, deleted, replaced = links
+        for exchange in (*exchanges_behind(without_gate), deleted, replaced, shovelled):
+            s.call("exchange.delete", exchange=exchange)
+        for exchange in (replaced, shovelled):
+            s.exchange(exchange=exchange)
+        for exchange, destination in (links | {shovelled: queue}).items():
+            until(f"a binding from {exchange}", lambda name=exchange: exchanges_behind(name))
+            s.publish("", b"1", exchange)
+            expect(s.get(destination).body, b"1")
