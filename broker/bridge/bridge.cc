@@ -27,8 +27,11 @@ BridgeEnd::Setup Bridge::setup_of(std::vector<AmqpUri> uris, const std::string& 
   const auto serve = [&shards = context_.server.shards](std::unique_ptr<Transport> transport) {
     std::ranges::min(shards, {}, &Shard::connection_count)->hand_over(std::move(transport));
   };
-  const std::chrono::seconds delay(std::min(
-      plan_.number("reconnect-delay").value_or(kUsualReconnectDelay), kLongestReconnectDelay));
+  // Only a shovel takes 0 for "never". A link tries again soon, but not in a busy loop.
+  const std::int64_t shortest = plan_.kind == BridgeKind::kShovel ? 0 : 1;
+  const std::chrono::seconds delay(
+      std::clamp(plan_.number("reconnect-delay").value_or(kUsualReconnectDelay), shortest,
+                 kLongestReconnectDelay));
   return {context_.loop, serve, context_.wake, std::move(uris), name, delay};
 }
 

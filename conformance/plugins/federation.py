@@ -148,3 +148,16 @@ def source_deleted():
             until(f"a binding from {exchange}", lambda name=exchange: exchanges_behind(name))
             s.publish("", b"1", exchange)
             expect(s.get(destination).body, b"1")
+
+
+@check("a link with reconnect-delay 0 connects again")
+def no_delay():
+    with Stage(coney()) as s:
+        exchange, queue = federate_within(s, s.target.uri(), reconnect_delay=0)
+        upstream = s.row("federation-links", upstream_exchange=exchange, status="running")["upstream"]
+        title = f"Federation link (upstream: {upstream}, policy: {upstream})"
+        lost = s.row("connections", user_provided_name=title, type="network")["name"]
+        s.target.http("DELETE", "connections", lost)
+        until("the connection to end", lambda: lost not in str(s.target.http("GET", "connections")))
+        s.publish("", b"1", exchange)
+        expect(s.get(queue).body, b"1")
