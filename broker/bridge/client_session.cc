@@ -2,6 +2,8 @@
 
 #include <strings.h>
 
+#include <limits>
+
 #include "amqp/properties.h"
 #include "broker/trace/broker_event.h"
 
@@ -10,6 +12,13 @@ namespace {
 
 constexpr std::uint64_t kLargestBody = std::uint64_t{512} << 20;  // RabbitMQ's hard limit
 constexpr std::int64_t kUsualHeartbeat = 10;
+
+// The lower of the server's offer and the URI's wish. For both, 0 sets no limit.
+template <typename Number>
+Number agreed_limit(Number offer, std::optional<std::int64_t> wish, Number usual) {
+  const std::int64_t most = offer != 0 ? offer : std::numeric_limits<Number>::max();
+  return static_cast<Number>(std::min(most, wish && *wish > 0 ? *wish : std::int64_t{usual}));
+}
 
 }  // namespace
 
@@ -62,13 +71,16 @@ void ClientSession::log_in(std::string_view arguments) {
 void ClientSession::tune(std::string_view arguments) {
   const auto offer = amqp::decode_arguments<amqp::ConnectionTune>(arguments);
   if (!offer) return fail("connection.tune cannot be read");
-  if (offer->frame_max != 0)
-    frame_max_ = std::clamp(offer->frame_max, amqp::kFrameMinSize, kLargestFrame);
+  frame_max_ =
+      std::max(amqp::kFrameMinSize,
+               agreed_limit(offer->frame_max, uri_.number_option("frame_max"), kUsualFrame));
+  const auto channel_max = agreed_limit<std::uint16_t>(
+      offer->channel_max, uri_.number_option("channel_max"), UINT16_MAX);
   if (!uri_.host.empty()) {
     heartbeat_ = static_cast<std::uint16_t>(std::clamp<std::int64_t>(
         uri_.number_option("heartbeat").value_or(kUsualHeartbeat), 0, UINT16_MAX));
   }
-  output_ += frame_of(amqp::ConnectionTuneOk{offer->channel_max, frame_max_, heartbeat_});
+  output_ += frame_of(amqp::ConnectionTuneOk{channel_max, frame_max_, heartbeat_});
   call(amqp::ConnectionOpen{.virtual_host = uri_.vhost});
   call(amqp::ChannelOpen{}, [this](std::string_view) { is_open_ = true; });
 }
@@ -112,7 +124,8 @@ std::size_t ClientSession::receive(std::string_view bytes) {
   std::size_t taken = 0;
   while (error_.empty()) {
     // Servers pass on content headers as large as they came.
-    const amqp::FrameRead read = amqp::read_frame(bytes.substr(taken), 8 * kLargestFrame);
+    const amqp::FrameRead read =
+        amqp::read_frame(bytes.substr(taken), std::max(frame_max_, 8 * kUsualFrame));
     if (read.status == amqp::FrameStatus::kNeedMore) break;
     const auto type = static_cast<amqp::FrameType>(read.frame.type);
     if (read.status != amqp::FrameStatus::kFrame) {

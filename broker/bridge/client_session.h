@@ -65,7 +65,7 @@ class ClientSession {
   void close();
 
  private:
-  static constexpr std::uint32_t kLargestFrame = 131'072;
+  static constexpr std::uint32_t kUsualFrame = 131'072;
 
   struct Call {
     std::string frame;  // empty: sent
@@ -108,7 +108,7 @@ class ClientSession {
   std::string output_, error_, method_;
   std::deque<Call> calls_;
   amqp::Value cluster_name_;
-  std::uint32_t frame_max_ = kLargestFrame;
+  std::uint32_t frame_max_ = kUsualFrame;
   std::uint16_t heartbeat_ = 0;
   bool is_open_ = false, is_blocked_ = false;
 

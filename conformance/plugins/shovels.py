@@ -178,3 +178,16 @@ def moving():
         assert sorted(new.numbers(orders, total)) == list(range(total))
         assert old.numbers(replies, 500) == list(range(500))
         expect(old.count(orders), 0)
+
+
+@check("a shovel asks for the frame_max and channel_max of its URI, as far as the server allows")
+def tuned():
+    with Stage(coney()) as s:
+        for options, agreed in (("frame_max=8192&channel_max=5", (8192, 5)),
+                                ("frame_max=0&channel_max=0", (131072, 2047)),
+                                ("frame_max=999999&channel_max=70000", (131072, 2047))):
+            source, destination = s.queue(body := b"x" * 50_000), s.queue()
+            shovel(s, source, destination, dest_uri=f"{s.target.uri()}?{options}")
+            assert s.get(destination).body == body
+            connection = s.row("connections", user_provided_name=f"Shovel {source}", type="network")
+            expect((connection["frame_max"], connection["channel_max"]), agreed)
