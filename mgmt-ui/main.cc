@@ -1,5 +1,6 @@
 // The broker's program: where its parts are put together.
 
+#include <openssl/crypto.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -102,6 +103,8 @@ int run_broker(const coney::LoadedConfig& loaded) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  // A shovel's thread may still be loading certificates when the process exits.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
   const coney::CommandLine command =
       coney::parse_command_line(argc, argv, coney::read_environment(environ));
   print(command);

@@ -8,12 +8,21 @@ void BridgeEnd::connect_if_due(Clock::time_point now) {
   if (session_ || now < retry_at_) return;
   heard_at_ = spoke_at_ = now;
   session_.emplace(uri(), setup_.name, listener_);
-  if (!uri().host.empty())
-    return void(dialer_.emplace(setup_.loop, uri(), std::bind_front(&BridgeEnd::connected, this)));
+  if (!uri().host.empty()) return dial();
   auto ends = make_memory_transports();
   if (!ends[0]) return connected(SetupError{"too many files are open"});
   setup_.serve(std::move(ends[1]));
   connected(std::move(ends[0]));
+}
+
+// Each further attempt would leave one more thread behind the same file or name server.
+void BridgeEnd::dial() {
+  if (!busy_[next_uri_].expired()) {
+    return connected(SetupError{"an earlier attempt still waits for a TLS file or a name server"});
+  }
+  const auto busy = std::make_shared<bool>();
+  busy_[next_uri_] = busy;
+  dialer_.emplace(setup_.loop, uri(), busy, std::bind_front(&BridgeEnd::connected, this));
 }
 
 void BridgeEnd::connected(SetupResult<std::unique_ptr<Transport>> transport) {

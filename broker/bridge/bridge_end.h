@@ -2,6 +2,7 @@
 // One end of a bridge: a connection to one of several URIs, made again when it is lost. Used on the
 // bridges' thread.
 
+#include <map>
 #include <optional>
 
 #include "broker/bridge/client_session.h"
@@ -41,6 +42,7 @@ class BridgeEnd final : private SocketHandler {
  private:
   static constexpr std::size_t kCongestedFrom = std::size_t{256} << 10;
 
+  void dial();
   void connected(SetupResult<std::unique_ptr<Transport>> transport);
   void watch_time(Clock::time_point now);
   void on_readable() override;
@@ -52,6 +54,7 @@ class BridgeEnd final : private SocketHandler {
   Clock::time_point retry_at_, heard_at_, spoke_at_;
   std::optional<ClientSession> session_;
   std::optional<Dialer> dialer_;
+  std::map<std::size_t, std::weak_ptr<void>> busy_;  // by URI; see Dialer
   std::unique_ptr<Transport> transport_;
   std::unique_ptr<SocketWatch> watch_;
   std::string unparsed_;

@@ -3,6 +3,7 @@
 #include <netdb.h>
 #include <netinet/tcp.h>
 
+#include <filesystem>
 #include <system_error>
 #include <thread>
 
@@ -23,47 +24,70 @@ std::vector<SocketAddress> look_up(const std::string& host, std::uint16_t port) 
   return addresses;
 }
 
-SetupResult<std::unique_ptr<Transport>> transport_for(FileDescriptor socket, const AmqpUri& uri) {
-  if (!uri.tls)
-    return std::unique_ptr<Transport>(std::make_unique<TcpTransport>(std::move(socket)));
-  const auto context =
-      TlsContext::load_for_client({.ca_certificate_file = uri.option("cacertfile"),
-                                   .certificate_file = uri.option("certfile"),
-                                   .key_file = uri.option("keyfile"),
-                                   .key_password = uri.option("password"),
-                                   .verify_peer = uri.option("verify") != "verify_none"});
-  if (!context) return context.error();
-  auto tls = std::make_unique<TlsTransport>(std::move(socket), **context);
-  const std::string name = uri.option("server_name_indication");
-  tls->be_client_of(name.empty() ? uri.host : name == "disable" ? "" : name);
-  return std::unique_ptr<Transport>(std::move(tls));
+SetupResult<std::shared_ptr<const TlsContext>> load_tls(const AmqpUri& uri) {
+  const TlsOptions options{.ca_certificate_file = uri.option("cacertfile"),
+                           .certificate_file = uri.option("certfile"),
+                           .key_file = uri.option("keyfile"),
+                           .key_password = uri.option("password"),
+                           .verify_peer = uri.option("verify") != "verify_none"};
+  for (const std::string& file :
+       {options.ca_certificate_file, options.certificate_file, options.key_file}) {
+    std::error_code ignored;
+    // A pipe or a device may never end.
+    if (std::filesystem::is_other(file, ignored))
+      return SetupError{"the TLS file " + file + " is not a regular file"};
+  }
+  return TlsContext::load_for_client(options);
 }
 
 }  // namespace
 
-// A lookup cannot be given up, so it has a thread that nobody waits for.
-Dialer::Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, Then then)
+Dialer::Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, std::shared_ptr<void> busy,
+               Then then)
     : loop_(*loop), uri_(std::move(uri)), then_(std::move(then)) {
-  const auto tell = [loop, weak = std::weak_ptr(self_)](const std::vector<SocketAddress>& addresses,
-                                                        const char* otherwise) {
-    loop->post([weak, addresses, otherwise] {
-      const auto self = weak.lock();
-      if (!self) return;
-      (*self)->addresses_ = addresses;
-      (*self)->try_next_address(otherwise);
+  const auto tell = [loop, weak = std::weak_ptr(self_)](const SetupResult<Prepared>& prepared) {
+    loop->post([weak, prepared] {
+      if (const auto self = weak.lock()) (*self)->begin(prepared);
     });
   };
-  if (const auto literal = SocketAddress::parse(uri_.host, uri_.port)) {
-    tell({*literal}, "");
+  if (const auto literal = SocketAddress::parse(uri_.host, uri_.port); literal && !uri_.tls) {
+    tell(Prepared{{*literal}, nullptr});
     return;
   }
   try {
-    std::thread([tell, host = uri_.host, port = uri_.port] {
-      tell(look_up(host, port), "the host is not known");
+    std::thread([tell, uri = uri_, busy = std::move(busy)]() mutable {
+      const auto prepared = prepare(uri);
+      busy.reset();
+      tell(prepared);
     }).detach();
   } catch (const std::system_error&) {
-    tell({}, "there is no thread to look the host up");
+    tell(SetupError{"there is no thread to look the host up"});
   }
+}
+
+SetupResult<Dialer::Prepared> Dialer::prepare(const AmqpUri& uri) {
+  Prepared prepared{look_up(uri.host, uri.port), nullptr};
+  if (prepared.addresses.empty()) return SetupError{"the host is not known"};
+  if (!uri.tls) return prepared;
+  const auto tls = load_tls(uri);
+  if (!tls) return tls.error();
+  prepared.tls = *tls;
+  return prepared;
+}
+
+void Dialer::begin(const SetupResult<Prepared>& prepared) {
+  if (!prepared) return then_(prepared.error());
+  addresses_ = prepared->addresses;
+  tls_ = prepared->tls;
+  try_next_address("");
+}
+
+std::unique_ptr<Transport> Dialer::make_transport() {
+  if (!tls_) return std::make_unique<TcpTransport>(std::move(socket_));
+  auto tls = std::make_unique<TlsTransport>(std::move(socket_), *tls_);
+  const std::string name = uri_.option("server_name_indication");
+  tls->be_client_of(name.empty() ? uri_.host : name == "disable" ? "" : name);
+  return tls;
 }
 
 void Dialer::try_next_address(const std::string& last_error) {
@@ -90,9 +114,7 @@ void Dialer::on_writable() {
   ::getsockopt(socket_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
   if (error != 0) return try_next_address(std::system_category().message(error));
   watch_.reset();
-  auto transport = transport_for(std::move(socket_), uri_);
-  if (!transport) return then_(transport.error());
-  transport_ = std::move(*transport);
+  transport_ = make_transport();
   watch_ = loop_.watch(transport_->fd(), *this);
   shake_hands();
 }

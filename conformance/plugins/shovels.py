@@ -1,6 +1,9 @@
 """Shovels within a broker, between two, and from and to a RabbitMQ."""
 
 import concurrent.futures
+import fcntl
+import os
+import signal
 import threading
 
 from conformance import targets
@@ -191,3 +194,26 @@ def tuned():
             assert s.get(destination).body == body
             connection = s.row("connections", user_provided_name=f"Shovel {source}", type="network")
             expect((connection["frame_max"], connection["channel_max"]), agreed)
+
+
+@check("a certificate file that blocks stops only its own shovel, and not the end of the node")
+def blocked_file():
+    def with_authority(name):
+        source, destination = s.queue(b"1"), s.queue()
+        uri = s.target.uri("amqps", port=target.tls_port)
+        shovel(s, source, destination,
+               dest_uri=f"{uri}?connection_timeout=2000&cacertfile={target.certificates}/{name}")
+        return source, destination
+
+    def wait_for_reason(name, words):
+        until(words, lambda: words in s.row("shovels", name=name, state="terminated")["reason"])
+
+    signal.signal(signal.SIGIO, signal.SIG_IGN)  # It announces that somebody waits for a lease.
+    with targets.coney() as target, Stage(target) as s:
+        os.mkfifo(target.certificates / "pipe")
+        wait_for_reason(with_authority("pipe")[0], "not a regular file")
+        with open(target.certificates / "leased", "w") as leased:
+            fcntl.fcntl(leased, fcntl.F_SETLEASE, fcntl.F_WRLCK)  # Now open() blocks in other processes.
+            wait_for_reason(with_authority("leased")[0], "still waits for a TLS file")
+            expect(s.get(with_authority("ca.pem")[1]).body, b"1")
+            target.restart()
