@@ -32,7 +32,8 @@ BridgeEnd::Setup Bridge::setup_of(std::vector<AmqpUri> uris, const std::string& 
   const std::chrono::seconds delay(
       std::clamp(plan_.number("reconnect-delay").value_or(kUsualReconnectDelay), shortest,
                  kLongestReconnectDelay));
-  return {context_.loop, serve, context_.wake, std::move(uris), name, delay};
+  return {context_.loop, &context_.server.config, serve, context_.wake, std::move(uris), name,
+          delay};
 }
 
 void Bridge::provide_queue(ClientSession& at, const QueueRecord& queue,

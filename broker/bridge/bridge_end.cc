@@ -22,7 +22,8 @@ void BridgeEnd::dial() {
   }
   const auto busy = std::make_shared<bool>();
   busy_[next_uri_] = busy;
-  dialer_.emplace(setup_.loop, uri(), busy, std::bind_front(&BridgeEnd::connected, this));
+  dialer_.emplace(setup_.loop, uri(), *setup_.config, busy,
+                  std::bind_front(&BridgeEnd::connected, this));
 }
 
 void BridgeEnd::connected(SetupResult<std::unique_ptr<Transport>> transport) {

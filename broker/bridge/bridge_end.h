@@ -16,6 +16,7 @@ class BridgeEnd final : private SocketHandler {
 
   struct Setup {
     std::shared_ptr<EventLoop> loop;
+    const Config* config = nullptr;  // outlives the bridge
     // Hands the other end of a direct connection to a shard.
     std::function<void(std::unique_ptr<Transport>)> serve;
     // Something has happened: check() and flush() are to be called, in a later turn.

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <thread>
 
+#include "broker/config/tls_options.h"
 #include "broker/transport/tcp_transport.h"
 #include "broker/transport/tls_transport.h"
 
@@ -24,12 +25,29 @@ std::vector<SocketAddress> look_up(const std::string& host, std::uint16_t port) 
   return addresses;
 }
 
-SetupResult<std::shared_ptr<const TlsContext>> load_tls(const AmqpUri& uri) {
-  const TlsOptions options{.ca_certificate_file = uri.option("cacertfile"),
-                           .certificate_file = uri.option("certfile"),
-                           .key_file = uri.option("keyfile"),
-                           .key_password = uri.option("password"),
-                           .verify_peer = uri.option("verify") != "verify_none"};
+TlsOptions client_tls_options(const AmqpUri& uri, const Config& config) {
+  TlsOptions options = tls_options(config.client_tls);
+  for (const auto& [name, value] : uri.options) {
+    if (name == "cacertfile") options.ca_certificate_file = value;
+    if (name == "certfile") options.certificate_file = value;
+    if (name == "keyfile") options.key_file = value;
+    if (name == "password") options.key_password = value;
+    if (name == "verify") options.verify_peer = value != "verify_none";
+  }
+  if (const auto depth = uri.number_option("depth")) {
+    options.depth = static_cast<int>(std::clamp<std::int64_t>(*depth, 0, UINT8_MAX));
+  }
+  return options;
+}
+
+std::string server_name_of(const AmqpUri& uri, const Config& config) {
+  std::string name = uri.option("server_name_indication");
+  if (name.empty()) name = config.client_server_name;
+  if (name.empty()) return uri.host;
+  return name == "disable" ? "" : name;
+}
+
+SetupResult<std::shared_ptr<const TlsContext>> load_tls(const TlsOptions& options) {
   for (const std::string& file :
        {options.ca_certificate_file, options.certificate_file, options.key_file}) {
     std::error_code ignored;
@@ -42,9 +60,12 @@ SetupResult<std::shared_ptr<const TlsContext>> load_tls(const AmqpUri& uri) {
 
 }  // namespace
 
-Dialer::Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, std::shared_ptr<void> busy,
-               Then then)
-    : loop_(*loop), uri_(std::move(uri)), then_(std::move(then)) {
+Dialer::Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, const Config& config,
+               std::shared_ptr<void> busy, Then then)
+    : loop_(*loop),
+      uri_(std::move(uri)),
+      server_name_(server_name_of(uri_, config)),
+      then_(std::move(then)) {
   const auto tell = [loop, weak = std::weak_ptr(self_)](const SetupResult<Prepared>& prepared) {
     loop->post([weak, prepared] {
       if (const auto self = weak.lock()) (*self)->begin(prepared);
@@ -55,8 +76,9 @@ Dialer::Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, std::shared_
     return;
   }
   try {
-    std::thread([tell, uri = uri_, busy = std::move(busy)]() mutable {
-      const auto prepared = prepare(uri);
+    std::thread([tell, uri = uri_, options = client_tls_options(uri_, config),
+                 busy = std::move(busy)]() mutable {
+      const auto prepared = prepare(uri, options);
       busy.reset();
       tell(prepared);
     }).detach();
@@ -65,11 +87,11 @@ Dialer::Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, std::shared_
   }
 }
 
-SetupResult<Dialer::Prepared> Dialer::prepare(const AmqpUri& uri) {
+SetupResult<Dialer::Prepared> Dialer::prepare(const AmqpUri& uri, const TlsOptions& options) {
   Prepared prepared{look_up(uri.host, uri.port), nullptr};
   if (prepared.addresses.empty()) return SetupError{"the host is not known"};
   if (!uri.tls) return prepared;
-  const auto tls = load_tls(uri);
+  const auto tls = load_tls(options);
   if (!tls) return tls.error();
   prepared.tls = *tls;
   return prepared;
@@ -85,8 +107,7 @@ void Dialer::begin(const SetupResult<Prepared>& prepared) {
 std::unique_ptr<Transport> Dialer::make_transport() {
   if (!tls_) return std::make_unique<TcpTransport>(std::move(socket_));
   auto tls = std::make_unique<TlsTransport>(std::move(socket_), *tls_);
-  const std::string name = uri_.option("server_name_indication");
-  tls->be_client_of(name.empty() ? uri_.host : name == "disable" ? "" : name);
+  tls->be_client_of(server_name_);
   return tls;
 }
 

@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "broker/config/config.h"
 #include "broker/shard/event_loop.h"
 #include "broker/topology/amqp_uri.h"
 #include "broker/transport/setup_error.h"
@@ -20,10 +21,11 @@ class Dialer final : private SocketHandler {
   // Called once, in a later turn, unless the dialer has gone by then.
   using Then = std::function<void(SetupResult<std::unique_ptr<Transport>>)>;
 
+  // `config` has the TLS options that the URI leaves out.
   // A file or a name server may block for ever, so they are asked on a thread that nobody waits
   // for. That thread holds `busy` until it ends, which may be long after the dialer has gone.
-  Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, std::shared_ptr<void> busy,
-         Then then);
+  Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, const Config& config,
+         std::shared_ptr<void> busy, Then then);
 
  private:
   struct Prepared {
@@ -31,7 +33,7 @@ class Dialer final : private SocketHandler {
     std::shared_ptr<const TlsContext> tls;  // null: the URI asks for no TLS
   };
 
-  static SetupResult<Prepared> prepare(const AmqpUri& uri);
+  static SetupResult<Prepared> prepare(const AmqpUri& uri, const TlsOptions& options);
   void begin(const SetupResult<Prepared>& prepared);
   std::unique_ptr<Transport> make_transport();
   void on_readable() override { shake_hands(); }
@@ -41,6 +43,7 @@ class Dialer final : private SocketHandler {
 
   EventLoop& loop_;
   const AmqpUri uri_;
+  const std::string server_name_;  // empty: none is sent or verified
   const Then then_;
   const std::shared_ptr<Dialer*> self_ = std::make_shared<Dialer*>(this);
   std::vector<SocketAddress> addresses_;  // not tried yet

@@ -239,6 +239,9 @@ struct Config {
   // Shovels and events
   std::map<std::string, amqp::Table> static_shovels;  // with the keys of a dynamic one
   bool shovels_are_predeclared = false;
+  // `amqp_client.ssl_options.*`, for options that an amqps:// URI leaves out.
+  TlsConfig client_tls{.verify = TlsConfig::Verify::kPeer};
+  std::string client_server_name;  // as server_name_indication of a URI
   std::optional<std::string> event_exchange_vhost;
   const std::string& event_vhost() const {
     return event_exchange_vhost ? *event_exchange_vhost : defaults.vhost;

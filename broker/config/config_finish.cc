@@ -64,6 +64,7 @@ class Finish {
     finish_cluster();
     finish_management();
     finish_metrics();
+    finish_client_tls();
     loaded_.config = std::move(config_);
   }
 
@@ -113,6 +114,11 @@ class Finish {
     if (!asks && tls.fail_if_no_peer_certificate) {
       fail(demand, fmt::format("{} = true needs {} = verify_peer", demand, verify));
     }
+  }
+
+  void finish_client_tls() {
+    if (draft_.client_tls_versions.empty()) return;
+    config_.client_tls.versions = values_of(std::move(draft_.client_tls_versions));
   }
 
   void finish_listeners() {

@@ -94,6 +94,7 @@ struct ConfigDraft {
   Numbered<std::string> cluster_nodes;
   std::string node_finder;  // classic_config when not set
   TlsDraft cluster_tls;
+  Numbered<std::string> client_tls_versions;
 };
 
 struct ConfigKey {

@@ -115,6 +115,7 @@ SetupResult<std::shared_ptr<const TlsContext>> TlsContext::load_for_client(
   if (options.verify_peer && options.ca_certificate_file.empty()) {
     SSL_CTX_set_default_verify_paths(context.get());
     SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
+    SSL_CTX_set_verify_depth(context.get(), options.depth);
   }
   return std::shared_ptr<const TlsContext>(new TlsContext(std::move(context)));
 }

@@ -217,3 +217,25 @@ def blocked_file():
             wait_for_reason(with_authority("leased")[0], "still waits for a TLS file")
             expect(s.get(with_authority("ca.pem")[1]).body, b"1")
             target.restart()
+
+
+@check("amqp_client.ssl_options hold for what a URI leaves out")
+def client_options():
+    far = coney()
+    files = {"cacertfile": "ca.pem", "certfile": "client.pem", "keyfile": "client.key"}
+    keys = [*(f"{key} = {far.certificates}/{name}" for key, name in files.items()), "sni = localhost",
+            "versions.1 = tlsv1.2"]
+    uri = far.uri("amqps", "127.0.0.1", far.tls_port)
+    with targets.coney(1, [f"amqp_client.ssl_options.{key}" for key in keys]) as near, Stage(near) as s, \
+            Stage(far) as there:
+        shovel(s, source := s.queue(b"1"), destination := there.queue(), dest_uri=uri)
+        expect(there.get(destination).body, b"1")
+        there.row("connections", user_provided_name=f"Shovel {source}", peer_cert_subject="CN=client",
+                  ssl_protocol="tlsv1.2")
+        for option in (f"cacertfile={near.certificates}/ca.pem", "server_name_indication=elsewhere"):
+            shovel(s, source := s.queue(), destination, dest_uri=f"{uri}?{option}")
+            assert "certificate" in s.row("shovels", name=source, state="terminated")["reason"]
+    with targets.coney(1, ["amqp_client.ssl_options.verify = verify_none"]) as near, Stage(near) as s, \
+            Stage(far) as there:
+        shovel(s, s.queue(b"2"), destination := there.queue(), dest_uri=uri)
+        expect(there.get(destination).body, b"2")

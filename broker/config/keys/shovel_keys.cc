@@ -76,6 +76,60 @@ constexpr ConfigKey kShovelKeys[] = {
      .help = "Shovels wait for their queues, and declare none.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.shovels_are_predeclared = v.boolean; }},
+    {.key = "amqp_client.ssl_options.cacertfile",
+     .section = Section::kShovels,
+     .help =
+         "File with the authorities (PEM) that shovels and federation links trust at `amqps://` "
+         "URIs; the system's when not set. An option in a URI wins over each of these keys.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.client_tls.ca_certificate_file = v.text; }},
+    {.key = "amqp_client.ssl_options.certfile",
+     .section = Section::kShovels,
+     .help = "File with the certificate (PEM) that they show to the other broker.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.client_tls.certificate_file = v.text; }},
+    {.key = "amqp_client.ssl_options.keyfile",
+     .section = Section::kShovels,
+     .help = "File with the private key (PEM) of that certificate; when not set, the key is in the "
+             "certificate's file.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.client_tls.key_file = v.text; }},
+    {.key = "amqp_client.ssl_options.password",
+     .section = Section::kShovels,
+     .help = "Password of the private key.",
+     .secret = true,
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.client_tls.key_password = v.text; }},
+    {.key = "amqp_client.ssl_options.verify",
+     .section = Section::kShovels,
+     .value = {.type = Type::kChoice, .choices = "verify_none|verify_peer"},
+     .fallback = "verify_peer",
+     .help = "Whether the other broker's certificate and name are verified.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.client_tls.verify = static_cast<TlsConfig::Verify>(v.choice);
+         }},
+    {.key = "amqp_client.ssl_options.depth",
+     .section = Section::kShovels,
+     .value = {.type = Type::kInteger, .minimum = 0, .maximum = 255},
+     .fallback = "10",
+     .help = "How many intermediate certificates may stand between the other broker's certificate "
+             "and a trusted authority.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.client_tls.depth = static_cast<int>(v.integer); }},
+    {.key = "amqp_client.ssl_options.versions.$n",
+     .section = Section::kShovels,
+     .value = {.type = Type::kChoice, .choices = "tlsv1.3|tlsv1.2|tlsv1.1|tlsv1"},
+     .fallback = "tlsv1.3, tlsv1.2",
+     .help = "TLS versions to offer, one per key.",
+     .set = [](Draft& d, const Name& n, const Value& v) { d.client_tls_versions[n] = v.text; }},
+    {.key = "amqp_client.ssl_options.sni",
+     .section = Section::kShovels,
+     .help = "The name that is sent to the other broker and expected in its certificate; the URI's "
+             "host when not set. With `none`, no name is sent or verified.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.client_server_name = v.text == "none" ? "disable" : v.text;
+         }},
     {.key = "event_exchange.vhost",
      .section = Section::kShovels,
      .help = "The vhost that has `amq.rabbitmq.event`; `default_vhost` when not set. If this key "
