@@ -124,6 +124,11 @@ StreamFilter stream_filter(const amqp::Table& arguments) {
 
 }  // namespace
 
+std::optional<std::string> check_consumer_argument(std::string_view key, const Value& value) {
+  const ArgumentRow* row = std::ranges::find(kArguments, key, &ArgumentRow::key);
+  return row == std::end(kArguments) ? std::nullopt : row->check(value);
+}
+
 boost::system::result<ConsumerArguments, ArgumentFault> check_consumer_arguments(
     const ConsumeRequest& request) {
   if (auto fault = check_keys(request)) return std::move(*fault);

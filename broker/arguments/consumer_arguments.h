@@ -35,4 +35,7 @@ struct ConsumerArguments {
 boost::system::result<ConsumerArguments, ArgumentFault> check_consumer_arguments(
     const ConsumeRequest& request);
 
+// Returns why a queue of any type would refuse this value. Unknown keys pass.
+std::optional<std::string> check_consumer_argument(std::string_view key, const amqp::Value& value);
+
 }  // namespace coney

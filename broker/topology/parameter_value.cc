@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "broker/arguments/consumer_arguments.h"
 #include "broker/arguments/erlang_term.h"
 #include "broker/arguments/queue_argument_table.h"
 #include "broker/definitions/argument_json.h"
@@ -91,15 +92,20 @@ std::string not_a_list(std::string_view name, const json::value& value) {
   return std::string(name) + " not a list " + term(value) + "\n";
 }
 
-std::string check_queue_arguments(std::string_view name, const json::value& value) {
+std::string check_arguments(const ValueKey& of, const json::value& value) {
+  const std::string_view name = of.name;
   const json::object* object = object_in(value);
   if (!object) return not_a_list(name, value);
   JsonErrors errors;
   const amqp::Table arguments = table_from_json(*object, JsonPlace(), errors);
   std::string faults;
   for (const auto& [key, argument] : arguments) {
-    const QueueArgumentRow* row = find_queue_argument(key);
-    auto reason = row ? row->check(argument, arguments) : std::nullopt;
+    std::optional<std::string> reason;
+    if (of.takes == Takes::kConsumerArguments) {
+      reason = check_consumer_argument(key, argument);
+    } else if (const QueueArgumentRow* row = find_queue_argument(key)) {
+      reason = row->check(argument, arguments);
+    }
     if (!reason) continue;
     faults += "invalid arg '" + key + "' in " + std::string(name) + ": " + *reason + "\n";
   }
@@ -139,13 +145,12 @@ std::string check_value(const ValueKey& key, const json::value& value) {
       if (value.is_int64() && value.get_int64() > 0) return "";
       return should_be(key.name, "a positive integer (seconds)", value);
     case Takes::kQueueArguments:
-      return check_queue_arguments(key.name, value);
+    case Takes::kConsumerArguments:
+      return check_arguments(key, value);
     case Takes::kProperties: {
       const json::object* object = object_in(value);
       return object ? check_object(*object, kProperties, key.name) : not_a_list(key.name, value);
     }
-    case Takes::kObject:
-      return object_in(value) ? "" : not_a_list(key.name, value);
     case Takes::kTexts:
       return check_texts(key.name, value);
   }

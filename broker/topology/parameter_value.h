@@ -25,7 +25,7 @@ struct ValueKey {
     kSeconds,
     kQueueArguments,
     kProperties,  // of a message
-    kObject,
+    kConsumerArguments,
     kTexts,  // an object of them
   };
   std::string_view name;

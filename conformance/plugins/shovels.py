@@ -2,9 +2,11 @@
 
 import concurrent.futures
 import fcntl
+import functools
 import os
 import signal
 import threading
+import urllib.error
 
 from conformance import targets
 from conformance.broker import free_port
@@ -239,3 +241,23 @@ def client_options():
             Stage(far) as there:
         shovel(s, s.queue(b"2"), destination := there.queue(), dest_uri=uri)
         expect(there.get(destination).body, b"2")
+
+
+def refusal_of(action):
+    """The status and the body of the HTTP error that the action must end in."""
+    try:
+        action()
+    except urllib.error.HTTPError as refusal:
+        return refusal.code, refusal.read().decode()
+    raise AssertionError("it is accepted")
+
+
+@check("a shovel with a consumer argument that no queue would take is refused")
+def consumer_arguments():
+    with Stage(coney()) as s:
+        source, destination = s.queue(b"1"), s.queue()
+        for key, value in {"x-priority": "high", "x-stream-offset": "middle", "x-consumer-timeout": -1}.items():
+            status, body = refusal_of(functools.partial(shovel, s, source, destination, src_consumer_args={key: value}))
+            assert status == 400 and f"invalid arg '{key}' in src-consumer-args" in body, body
+        shovel(s, source, destination, src_consumer_args={"x-priority": 3, "unknown": "passes"})
+        expect(s.get(destination).body, b"1")
