@@ -261,3 +261,16 @@ def consumer_arguments():
             assert status == 400 and f"invalid arg '{key}' in src-consumer-args" in body, body
         shovel(s, source, destination, src_consumer_args={"x-priority": 3, "unknown": "passes"})
         expect(s.get(destination).body, b"1")
+
+
+@check("even an administrator's shovel or upstream cannot name a local vhost without permissions there")
+def closed_vhost():
+    with Stage(coney()) as s:
+        s.put("vhosts", "closed", body={})
+        s.target.http("DELETE", "permissions", "closed", s.target.user)
+        for uri in ("amqp:///closed", "amqp:///missing"):
+            for action in (functools.partial(shovel, s, "from", "to", src_uri=uri),
+                           functools.partial(shovel, s, "from", "to", dest_uri=["amqp://", uri]),
+                           functools.partial(s.parameter, "federation-upstream", "up", uri=uri)):
+                status, body = refusal_of(action)
+                assert status == 400 and "may not connect to vhost" in body, body

@@ -89,7 +89,7 @@ Reply show_parameter(Call& call) {
 // A URI without a host needs no password, so it may name only vhosts that the caller may use.
 std::optional<std::string> forbidden_vhost(const Call& call, const ParameterRecord& record) {
   const amqp::Value value = parameter_value_of(record);
-  if (call.caller.is_administrator() || !value.as_table()) return std::nullopt;
+  if (call.caller.is_local || !value.as_table()) return std::nullopt;
   for (const std::string end : {"src-", "dest-", ""}) {
     for (const AmqpUri& uri : uris_in(*value.as_table(), end, end.empty() ? record.vhost : "/")) {
       if (uri.host.empty() && !call.catalog().has_access(call.caller.name, uri.vhost))
