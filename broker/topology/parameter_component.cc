@@ -65,7 +65,9 @@ std::string check_upstream_set(const json::value& value, const std::string& name
 constexpr std::string_view kProtocols[] = {"amqp091", "amqp10", "local"};
 constexpr std::string_view kShownProtocols[] = {"amqp10", "amqp091", "local"};
 
-constexpr ValueKey kShovel[] = {{"reconnect-delay", Takes::kNumber},
+constexpr ValueKey kShovel[] = {{"internal", Takes::kBoolean},
+                                {"internal_owner", Takes::kOwner},
+                                {"reconnect-delay", Takes::kNumber},
                                 {"ack-mode", Takes::kChoice, false, kAckModes},
                                 {"src-protocol", Takes::kChoice, false, kShownProtocols},
                                 {"dest-protocol", Takes::kChoice, false, kShownProtocols}};

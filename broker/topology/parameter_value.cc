@@ -27,6 +27,11 @@ constexpr ValueKey kProperties[] = {
     {"user_id", Takes::kText},
 };
 
+constexpr std::string_view kOwnerKinds[] = {"exchange", "queue"};
+constexpr ValueKey kOwnerKeys[] = {{"name", Takes::kText},
+                                   {"kind", Takes::kChoice, false, kOwnerKinds},
+                                   {"virtual_host", Takes::kText}};
+
 std::string term(const json::value& value) {
   JsonErrors errors;
   const amqp::Table table = table_from_json({{"value", value}}, JsonPlace(), errors);
@@ -120,6 +125,12 @@ std::string check_texts(std::string_view name, const json::value& value) {
   return faults;
 }
 
+std::string check_nested(std::string_view name, const json::value& value,
+                         std::span<const ValueKey> keys) {
+  const json::object* object = object_in(value);
+  return object ? check_object(*object, keys, name) : not_a_list(name, value);
+}
+
 std::string check_value(const ValueKey& key, const json::value& value) {
   switch (key.takes) {
     case Takes::kAny:
@@ -147,10 +158,10 @@ std::string check_value(const ValueKey& key, const json::value& value) {
     case Takes::kQueueArguments:
     case Takes::kConsumerArguments:
       return check_arguments(key, value);
-    case Takes::kProperties: {
-      const json::object* object = object_in(value);
-      return object ? check_object(*object, kProperties, key.name) : not_a_list(key.name, value);
-    }
+    case Takes::kProperties:
+      return check_nested(key.name, value, kProperties);
+    case Takes::kOwner:
+      return check_nested(key.name, value, kOwnerKeys);
     case Takes::kTexts:
       return check_texts(key.name, value);
   }

@@ -26,6 +26,7 @@ struct ValueKey {
     kQueueArguments,
     kProperties,  // of a message
     kConsumerArguments,
+    kOwner,  // the queue or exchange that an internal shovel belongs to
     kTexts,  // an object of them
   };
   std::string_view name;

@@ -274,3 +274,16 @@ def closed_vhost():
                            functools.partial(s.parameter, "federation-upstream", "up", uri=uri)):
                 status, body = refusal_of(action)
                 assert status == 400 and "may not connect to vhost" in body, body
+
+
+@check("an internal shovel runs, and is deleted only by force")
+def internal():
+    with Stage(coney()) as s:
+        source, destination = s.queue(b"1"), s.queue()
+        s.put("parameters", "shovel", "/", source, body={"value": {
+            "src-uri": "amqp://", "src-queue": source, "dest-uri": "amqp://", "dest-queue": destination,
+            "internal": True, "internal_owner": {"virtual_host": "/", "kind": "queue", "name": source}}})
+        expect(s.get(destination).body, b"1")
+        expect(refusal_of(lambda: s.target.http("DELETE", "shovels", "vhost", "/", source))[0], 405)
+        s.ctl("delete_shovel", "--force", source)
+        wait_until_gone(s, source)

@@ -98,8 +98,17 @@ Reply show_shovel(Call& call) {
                                          {"name", shovel->name}})));
 }
 
+// An internal shovel is deleted only by removing its parameter, as `delete_shovel --force` does.
 Reply delete_shovel(Call& call) {
-  if (!shovel_of_path(call)) return no_such_object();
+  const ParameterRecord* shovel = shovel_of_path(call);
+  if (!shovel) return no_such_object();
+  const amqp::Value value = parameter_value_of(*shovel);
+  const amqp::Value* internal = value.as_table() ? value.as_table()->find("internal") : nullptr;
+  if (internal && internal->as_bool() == true) {
+    return error_answer(405, "protected",
+                        json::string("Cannot delete protected shovel '" + shovel->name +
+                                     "' in virtual host '" + shovel->vhost + "'."));
+  }
   return carry_out(call, DeleteParameter{call.name("vhost"), "shovel", call.name("name")},
                    without_content);
 }

@@ -74,15 +74,24 @@ Outcome federation_status(Context& context) {
                        {"node"}});
 }
 
-Outcome remove_at_shovel(Context& context, const char* below) {
-  const auto found = context.node.remove(
-      api_path({"shovels", "vhost", context.vhost(), context.argument(0)}) + below);
+std::string shovel_path(const Context& context) {
+  return api_path({"shovels", "vhost", context.vhost(), context.argument(0)});
+}
+
+Outcome remove_at_shovel(Context& context, const std::string& path) {
+  const auto found = context.node.remove(path);
   if (!found) return found.error();
   if (*found) return Done{};
   return error(ExitCode::kUnavailable,
                fmt::format("Shovel with the given name was not found on the target node '{}' and / "
                            "or virtual host '{}'",
                            node_name(context), context.vhost()));
+}
+
+Outcome delete_shovel(Context& context) {
+  if (!context.arguments.has("force")) return remove_at_shovel(context, shovel_path(context));
+  return remove_at_shovel(context,
+                          api_path({"parameters", "shovel", context.vhost(), context.argument(0)}));
 }
 
 Outcome restart_link(Context& context) {
@@ -115,7 +124,10 @@ constexpr Command kCommands[] = {
      .help = "Has a dynamic shovel connect anew",
      .min_arguments = 1,
      .max_arguments = 1,
-     .run = [](Context& context) { return remove_at_shovel(context, "/restart"); },
+     .run =
+         [](Context& context) {
+           return remove_at_shovel(context, shovel_path(context) + "/restart");
+         },
      .announce =
          [](const Context& context) {
            return fmt::format("Restarting dynamic Shovel {} in virtual host {} on node {}",
@@ -126,7 +138,7 @@ constexpr Command kCommands[] = {
      .help = "Deletes a dynamic shovel",
      .min_arguments = 1,
      .max_arguments = 1,
-     .run = [](Context& context) { return remove_at_shovel(context, ""); },
+     .run = delete_shovel,
      .announce =
          [](const Context& context) {
            return fmt::format("Deleting shovel {} in vhost {}", context.argument(0),
