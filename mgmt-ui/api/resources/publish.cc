@@ -71,6 +71,9 @@ std::optional<Answer> check_publish(const Call& call, const Exchange& exchange,
                                     const std::string& key) {
   const ExchangeRecord& record = *exchange.record;
   const std::string_view name = permission_name_of_exchange(record.name);
+  if (!call.caller.is_local && !call.catalog().has_access(call.caller.name, record.vhost)) {
+    return access_refused();
+  }
   if (!call.allowed(record.vhost, Access::kWrite, name)) {
     return refused(ReplyCode::kAccessRefused, "ACCESS_REFUSED",
                    "write access to exchange '" + std::string(name) + "' in vhost '" +
