@@ -48,6 +48,9 @@ NEEDS_JAVA = ("java:default-jdk-headless", "javac:default-jdk-headless", "mvn:ma
 SUITES = (
     Suite("coneyctl", "the command line tool over the local socket", (("python3", "check.py"),),
           own_brokers=True),
+    Suite("access", "every route of the HTTP API as users of every tag", (("python3", "check.py"),), own_brokers=True),
+    Suite("http_details", "details of the HTTP API that client suites rely on", (("python3", "check.py"),),
+          own_brokers=True),
     Suite("rabbitmqadmin", "RabbitMQ's rabbitmqadmin against the HTTP API", (("python3", "check.py"),),
           servers=(RABBITMQ,), own_brokers=True),
     Suite("rabbitmq", "definitions from a RabbitMQ to us and back", (("python3", "check.py"),),

@@ -16,7 +16,7 @@ gate_phases=(
   "crash           a few kills and power losses of one node"
   "wire            the rules of the protocol, and RabbitMQ's recorded answers"
   "pika            a real client"
-  "http            the HTTP API against RabbitMQ's recorded answers, and coneyctl"
+  "http            the HTTP API and who may use it, against RabbitMQ's recorded answers; coneyctl"
   "browser         one test of the dashboard in Chromium"
   "cluster         three nodes under load that are killed in turn"
 )
@@ -157,7 +157,7 @@ phase_pika() {
 
 phase_http() {
   use gate
-  suites management coneyctl
+  suites management access http_details coneyctl
 }
 
 phase_browser() {
