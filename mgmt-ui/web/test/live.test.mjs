@@ -52,8 +52,11 @@ pageTest('a queue that has nothing to do falls idle, in the list as on its page'
 
 pageTest('deltas are less than the answers', {}, async (page, broker) => {
   for (let n = 0; n < 60; ++n) await broker.api('PUT', `/queues/%2F/many.${n}`, { durable: true });
-  // Numbers that a queue has only after its first seconds would be news of all of them.
-  await until('numbers', async () => (await broker.api('GET', '/queues/%2F/many.59')).messages === 0);
+  // A new queue changes twice by itself: it gets its numbers, and it falls idle. Both would be in a delta.
+  await until('all queues to be idle', async () => {
+    const many = (await broker.api('GET', '/queues/%2F')).filter(({ name }) => name.startsWith('many.'));
+    return many.length === 60 && many.every((queue) => queue.messages === 0 && queue.idle_since);
+  });
   await page.addInitScript(() => {
     const push = window.fetch;
     window.heard = [];
