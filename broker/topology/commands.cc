@@ -275,10 +275,10 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
     return refused(Refusal::Kind::kInvalid, "last_node");
   } else {
     std::erase_if(members, is_it);
-    if (!has_running_majority(catalog_, state_.node_states(), members)) {
+    if (!command.force && !has_running_majority(catalog_, state_.node_states(), members)) {
       return refused(Refusal::Kind::kInvalid,
                      "the remaining replicas would have no running majority; start or remove "
-                     "those that are down first");
+                     "those that are down first, or use force");
     }
   }
   // Without founders the reconciler does not give the queue back the replica that it loses here.

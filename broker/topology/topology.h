@@ -92,6 +92,7 @@ struct ChangeReplica {
   std::string vhost, queue;
   NodeNumber node{};
   bool add = false;
+  bool force = false;  // The replica is removed even if those that remain have no running majority.
 };
 
 // Switches the firehose of a vhost; it is off after a start.

@@ -221,7 +221,7 @@ def leaving_member():
             channel.basic_publish("", "leaves", b"%d" % number, PERSISTENT)
         with without(1):    # so that nobody else gets the messages
             coneyctl("add_member", "leaves", names[1])
-            coneyctl("delete_member", "leaves", names[0])
+            coneyctl("delete_member", "--force", "leaves", names[0])
             cluster.kill_node(0)
             cluster.restart_node(0)
         until("the other node alone", lambda: [row["Node Name"] for row in members("leaves")] == names[1:2])

@@ -100,7 +100,8 @@ Reply change_replica(Call& call, bool add, std::string_view present) {
   const bool is_alone = call.catalog().nodes().empty();
   if (is_alone && name == call.config().node_name) return bad_request(json::string(present));
   if (node == NodeNumber{}) return bad_request("Node is not a cluster member");
-  return carry_out(call, ChangeReplica{queue->record->vhost, queue->record->name, node, add},
+  const bool force = call.request.parameter("force") == "true";
+  return carry_out(call, ChangeReplica{queue->record->vhost, queue->record->name, node, add, force},
                    without_content);
 }
 

@@ -12,6 +12,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr Option kTrackingOption[] = {{"tracking", 0, Option::Kind::kFlag}};
+constexpr Option kForceOption[] = {{"force", 0, Option::Kind::kFlag}};
 
 Failure no_such_queue(const Context& context) {
   return {ExitCode::kDataError, fmt::format("queue '{}' was not found in virtual host '{}'",
@@ -128,7 +129,8 @@ Outcome add_member(Context& context) {
 
 Outcome delete_member(Context& context) {
   auto done = context.node.remove(path_of(context, "delete") +
-                                  "?node=" + management::percent_encode(context.argument(1)));
+                                  "?node=" + management::percent_encode(context.argument(1)) +
+                                  (context.arguments.has("force") ? "&force=true" : ""));
   if (!done) return done.error();
   if (!*done) return no_such_queue(context);
   return Done{};
@@ -220,19 +222,21 @@ constexpr Command kCommands[] = {
      .run = add_member,
      .announce = announce_add},
     {.name = "delete_member",
-     .usage = "[--vhost <vhost>] <queue> <node>",
+     .usage = "[--vhost <vhost>] [--force] <queue> <node>",
      .help = "Takes the replica of a queue from a node",
      .min_arguments = 2,
      .max_arguments = 2,
      .run = delete_member,
-     .announce = announce_delete},
+     .announce = announce_delete,
+     .options = kForceOption},
     {.name = "delete_replica",
-     .usage = "[--vhost <vhost>] <queue> <node>",
+     .usage = "[--vhost <vhost>] [--force] <queue> <node>",
      .help = "The same as delete_member, for streams",
      .min_arguments = 2,
      .max_arguments = 2,
      .run = delete_member,
-     .announce = announce_delete},
+     .announce = announce_delete,
+     .options = kForceOption},
     {.name = "grow",
      .usage = "<node> <all | even> [--vhost-pattern <pattern>] [--queue-pattern <pattern>]",
      .help = "Gives a node a replica of all queues, or of those with an even number of them",
