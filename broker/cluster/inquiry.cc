@@ -1,5 +1,6 @@
 #include "broker/cluster/inquiry.h"
 
+#include <algorithm>
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -45,6 +46,12 @@ class Inquiry::Impl final : public LinkOwner {
   }
   std::string trouble() const { return trouble_; }
 
+  bool admits_old_handshake(const LinkGreeting&) override {
+    return std::ranges::any_of(asked_, [](const auto& each) {
+      const auto& link = each.second.link;
+      return link && link->is_open() && link->peer().version < LinkGreeting::kEncrypted;
+    });
+  }
   bool link_opened(const std::shared_ptr<Link>& link) override {
     if (node_of(*link)) link->send(request_);
     return link->peer().lane == kEnrolmentLane;

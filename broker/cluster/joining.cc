@@ -112,10 +112,13 @@ std::optional<std::string> ask(Inquiry& inquiry, EnrolmentAnswer& answer) {
 SetupResult<LinkPlace> place_of(const Config& config) {
   const ClusterConfig& cluster = config.cluster;
   LinkPlace place{cluster.secret, cluster.port, cluster.ip};
-  if (cluster.tls.certificate_file.empty()) return place;
+  if (cluster.tls.certificate_file.empty()) {
+    place.shared_key = std::make_shared<SharedKeyContext>(cluster.secret);
+    return place;
+  }
   auto credentials = TlsCredentials::open(tls_options(cluster.tls));
   if (!credentials) return credentials.error();
-  place.tls = std::move(*credentials);
+  place.certificates = std::move(*credentials);
   return place;
 }
 

@@ -1,9 +1,6 @@
 #include "broker/cluster/link.h"
 
-#include <openssl/ssl.h>
-
 #include <boost/asio/buffer.hpp>
-#include <boost/asio/ssl/context.hpp>
 #include <cstring>
 #include <utility>
 
@@ -16,11 +13,15 @@ using namespace std::chrono_literals;
 
 constexpr std::size_t kHead = sizeof(std::uint32_t);  // a frame's length
 constexpr std::size_t kBuffer = std::size_t{16} * 1024;
+constexpr std::size_t kTlsBuffer = 4 * kBuffer;
 constexpr std::size_t kMostPieces = 64;          // of one write
 constexpr std::size_t kLongestGreeting = 1'024;  // all that a stranger gets memory for
 constexpr std::size_t kLongestMessage = std::size_t{1} << 30;
 // Longer than a leader counts on its members' word (RaftOptions::election), and two ticks.
 constexpr auto kSilence = 2250ms;
+
+constexpr const char* kWrongSecret = "it does not know the cluster's secret";
+constexpr const char* kNoNode = "it does not speak as a node does";
 
 }  // namespace
 
@@ -32,33 +33,57 @@ Link::Link(boost::asio::ip::tcp::socket socket, LinkOwner& owner, const LinkPlac
       secret_(place.secret),
       greeting_(greeting),
       dials_(dials),
-      buffer_(kHead + kLongestGreeting) {}
+      buffer_(kHead + kLongestGreeting),
+      undecrypted_(kLongestGreeting) {}
 
 void Link::start() {
   boost::system::error_code ignored;
   socket_.set_option(boost::asio::ip::tcp::no_delay(true), ignored);
-  place_.tls ? make_secure() : begin();
+  if (dials_) {
+    if (place_.shared_key) fallback_ = socket_.remote_endpoint(ignored);
+    begin_tls();
+    shake_hands();
+  }
+  read();
 }
 
-void Link::make_secure() {
-  namespace ssl = boost::asio::ssl;
-  const auto current = place_.tls->current();
-  SSL_CTX_up_ref(current->native());  // the wrapper gives one back
-  ssl::context context(current->native());
-  tls_ = std::make_unique<decltype(tls_)::element_type>(socket_, context);
-  tls_->async_handshake(dials_ ? ssl::stream_base::client : ssl::stream_base::server,
-                        [self = shared_from_this()](const auto& error) {
+void Link::begin_tls() {
+  state_ = State::kTls;
+  if (place_.shared_key) {
+    tls_.emplace(place_.shared_key->native(), dials_);
+  } else {
+    tls_.emplace(place_.certificates->current()->native(), dials_);
+  }
+}
+
+void Link::shake_hands() {
+  using Handshake = LinkTls::Handshake;
+  const Handshake result = tls_->shake_hands();
+  write();  // After a failure this is the alert.
+  if (result == Handshake::kUnderWay) return;
+  if (result == Handshake::kWrongKey && place_.shared_key) return close(kWrongSecret);
+  if (result != Handshake::kDone) return close("no TLS: " + tls_->failure());
+  const auto key = tls_->session_key();
+  if (!key) return close("TLS gives no key of its own");
+  secret_ += *key;
+  begin();
+}
+
+// This gives nothing away, because the other node has to prove the secret first.
+void Link::dial_without_tls() {
+  ++connection_;
+  tls_.reset();
+  encrypted_.clear();
+  writes_ = false;
+  boost::system::error_code ignored;
+  socket_.close(ignored);
+  socket_.async_connect(*std::exchange(fallback_, std::nullopt),
+                        [self = shared_from_this()](boost::system::error_code error) {
                           if (self->state_ == State::kClosed) return;
-                          if (error) return self->close("no TLS: " + error.message());
-                          constexpr std::string_view kLabel = "EXPERIMENTAL Coney node";
-                          std::string own(32, '\0');
-                          const int made = SSL_export_keying_material(
-                              self->tls_->native_handle(),
-                              reinterpret_cast<unsigned char*>(own.data()), own.size(),
-                              kLabel.data(), kLabel.size(), nullptr, 0, 0);
-                          if (made != 1) return self->close("TLS gives no key of its own");
-                          self->secret_ += own;
+                          if (error) return self->fail(error);
+                          self->socket_.set_option(boost::asio::ip::tcp::no_delay(true), error);
                           self->begin();
+                          self->read();
                         });
 }
 
@@ -68,7 +93,6 @@ void Link::begin() {
     ours_ = encode_greeting(greeting_);
     send(ours_);
   }
-  read();
 }
 
 // --- who is there --------------------------------------------------------------------------------
@@ -77,23 +101,30 @@ void Link::take_greeting(std::string_view message) {
   if (dials_) {
     // A greeting, and the proof behind it.
     constexpr std::size_t kProof = 32;
-    if (message.size() < kProof) return close("it does not speak as a node does");
+    if (message.size() < kProof) return close(kNoNode);
     theirs_ = message.substr(0, message.size() - kProof);
     if (!is_link_proof(message.substr(theirs_.size()), secret_, LinkSide::kAccepts, ours_,
                        theirs_)) {
-      return close("it does not know the cluster's secret");
+      return close(kWrongSecret);
     }
   } else {
     theirs_ = message;
   }
   const auto greeting = decode_greeting(theirs_);
-  if (!greeting) return close("it does not speak as a node does");
+  if (!greeting) return close(kNoNode);
   if (greeting->version < LinkGreeting::kOldestVersion) return close("its program is too old");
+  if (!tls_ && greeting->version >= LinkGreeting::kEncrypted) return close("it has left out TLS");
   peer_ = *greeting;
   if (dials_) {
     send(link_proof(secret_, LinkSide::kDials, ours_, theirs_));
     return open();
   }
+  state_ = State::kAdmission;
+  answer_greeting();
+}
+
+void Link::answer_greeting() {
+  if (!tls_ && !owner_.admits_old_handshake(peer_)) return;
   LinkGreeting answer = greeting_;
   answer.lane = peer_.lane;
   answer.session = peer_.session;
@@ -104,7 +135,7 @@ void Link::take_greeting(std::string_view message) {
 
 void Link::take_proof(std::string_view message) {
   if (!is_link_proof(message, secret_, LinkSide::kDials, theirs_, ours_)) {
-    return close("it does not know the cluster's secret");
+    return close(kWrongSecret);
   }
   open();
 }
@@ -125,32 +156,67 @@ void Link::close(const std::string& reason) {
 
 void Link::fail(const boost::system::error_code& error) {
   namespace errors = boost::asio::error;
-  was_closed_by_peer_ = error == errors::eof || error == errors::connection_reset ||
-                        error == errors::broken_pipe ||
-                        error == boost::asio::ssl::error::stream_truncated;
+  was_closed_by_peer_ =
+      error == errors::eof || error == errors::connection_reset || error == errors::broken_pipe;
+  if (was_closed_by_peer_ && fallback_) {
+    was_closed_by_peer_ = false;
+    return dial_without_tls();
+  }
   close(error.message());
 }
 
 void Link::tick() {
-  if (std::chrono::steady_clock::now() > heard_ + kSilence) return close("it is silent");
+  if (std::chrono::steady_clock::now() > heard_ + kSilence) {
+    if (state_ != State::kAdmission) return close("it is silent");
+    peer_ = {};
+    return close("it cannot encrypt the link, and no node of the cluster is known to run 0.2.0");
+  }
+  if (state_ == State::kAdmission) answer_greeting();
   if (state_ == State::kOpen && !writes_) send({});
 }
 
 // --- messages ------------------------------------------------------------------------------------
 
 void Link::read() {
-  auto came = [self = shared_from_this()](const auto& error, std::size_t count) {
-    if (self->state_ == State::kClosed) return;
+  auto came = [self = shared_from_this(), connection = connection_](const auto& error,
+                                                                    std::size_t count) {
+    if (self->state_ == State::kClosed || self->connection_ != connection) return;
     if (error) return self->fail(error);
-    self->take(count);
+    self->received(count);
     if (self->state_ != State::kClosed) self->read();
   };
+  if (!tls_) return socket_.async_read_some(room(), std::move(came));
+  if (state_ == State::kOpen) undecrypted_.resize(kTlsBuffer);
+  socket_.async_read_some(boost::asio::buffer(undecrypted_.data(), undecrypted_.size()),
+                          std::move(came));
+}
+
+void Link::received(std::size_t count) {
+  fallback_.reset();
+  const char* const bytes = tls_ ? undecrypted_.data() : buffer_.data();
+  if (state_ == State::kConnecting) {
+    place_.certificates || bytes[0] == LinkTls::kFirstByte ? begin_tls() : begin();
+  }
+  if (!tls_) return take(count);
+  tls_->receive({bytes, count});
+  if (state_ == State::kTls) shake_hands();
+  decrypt();
+}
+
+void Link::decrypt() {
+  while (state_ != State::kTls && state_ != State::kClosed) {
+    const boost::asio::mutable_buffer into = room()[missing_ != 0 ? 0 : 1];
+    const auto count = tls_->decrypt({static_cast<char*>(into.data()), into.size()});
+    if (!count) return close(tls_->failure());
+    if (*count == 0) return;
+    take(*count);
+  }
+}
+
+std::array<boost::asio::mutable_buffer, 2> Link::room() {
   if (state_ == State::kOpen) buffer_.resize(kBuffer);
-  const std::array buffers{
-      boost::asio::buffer(message_.get() + (length_ - missing_), missing_),
-      boost::asio::buffer(buffer_.data() + received_, buffer_.size() - received_)};
-  tls_ ? tls_->async_read_some(buffers, std::move(came))
-       : socket_.async_read_some(buffers, std::move(came));
+  return {boost::asio::buffer(message_.get() + (length_ - missing_), missing_),
+          boost::asio::buffer(buffer_.data() + received_, buffer_.size() - received_)};
 }
 
 void Link::take(std::size_t count) {
@@ -162,7 +228,7 @@ void Link::take(std::size_t count) {
   while (state_ != State::kClosed && rest.size() >= kHead) {
     length_ = encoding::load<std::uint32_t>(rest.data());
     if (length_ > (state_ == State::kOpen ? kLongestMessage : kLongestGreeting)) {
-      return close("it does not speak as a node does");
+      return close(kNoNode);
     }
     message_ = std::make_unique_for_overwrite<char[]>(length_);
     const std::size_t there = rest.copy(message_.get(), length_, kHead);
@@ -179,6 +245,7 @@ void Link::end_message() {
   Payload message(std::move(message_), bytes);
   if (state_ == State::kGreeting) return take_greeting(bytes);
   if (state_ == State::kProof) return take_proof(bytes);
+  if (state_ != State::kOpen) return close(kNoNode);
   if (!bytes.empty()) owner_.link_received(*this, std::move(message));
 }
 
@@ -198,24 +265,30 @@ void Link::add(Parcel message) {
 }
 
 void Link::write() {
-  if (unwritten_.empty() || std::exchange(writes_, true)) return;
-  std::vector<boost::asio::const_buffer> buffers(std::min(unwritten_.size(), kMostPieces));
+  if (writes_ || state_ == State::kClosed) return;
+  if (tls_ && encrypted_.empty()) {
+    if (!tls_->encrypt(unwritten_)) return close(tls_->failure());
+    if (Payload output = tls_->take_output()) encrypted_.push_back(std::move(output));
+  }
+  const std::deque<Payload>& pieces = for_socket();
+  if (pieces.empty()) return;
+  writes_ = true;
+  std::vector<boost::asio::const_buffer> buffers(std::min(pieces.size(), kMostPieces));
   for (std::size_t n = 0; n != buffers.size(); ++n)
-    buffers[n] = {unwritten_[n]->data(), unwritten_[n]->size()};
-  auto done = [self = shared_from_this()](const auto& error, std::size_t count) {
-    if (self->state_ == State::kClosed) return;
+    buffers[n] = {pieces[n]->data(), pieces[n]->size()};
+  socket_.async_write_some(buffers, [self = shared_from_this(), connection = connection_](
+                                        const auto& error, std::size_t count) {
+    if (self->state_ == State::kClosed || self->connection_ != connection) return;
     error ? self->fail(error) : self->written(count);
-  };
-  tls_ ? tls_->async_write_some(buffers, std::move(done))
-       : socket_.async_write_some(buffers, std::move(done));
+  });
 }
 
 void Link::written(std::size_t count) {
-  for (; !unwritten_.empty() && unwritten_.front()->size() <= count; unwritten_.pop_front()) {
-    count -= unwritten_.front()->size();
+  std::deque<Payload>& pieces = for_socket();
+  for (; !pieces.empty() && pieces.front()->size() <= count; pieces.pop_front()) {
+    count -= pieces.front()->size();
   }
-  if (count != 0)
-    unwritten_.front() = {unwritten_.front().owner(), unwritten_.front()->substr(count)};
+  if (count != 0) pieces.front() = {pieces.front().owner(), pieces.front()->substr(count)};
   writes_ = false;
   write();
 }

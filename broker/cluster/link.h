@@ -1,18 +1,19 @@
 #pragma once
-// One connection to another node: the proofs of both sides, then messages in both directions. Used
-// on the mesh's thread.
+// One connection to another node: TLS, the proofs of both sides, then messages in both directions.
+// Used on the mesh's thread.
 
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/ssl/stream.hpp>
 #include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "broker/cluster/link_proof.h"
+#include "broker/cluster/link_tls.h"
 #include "broker/message/parcel.h"
 #include "broker/transport/tls_credentials.h"
 #include "persistence/byte_buffer.h"
@@ -28,13 +29,18 @@ class Link;
 struct LinkPlace {
   std::string secret;
   std::uint16_t port = 0;
-  std::string listen_host;                // empty: all addresses
-  std::shared_ptr<TlsCredentials> tls{};  // null: the links are plain
+  std::string listen_host;  // empty: all addresses
+  // Exactly one of these is set.
+  std::shared_ptr<TlsCredentials> certificates{};
+  std::shared_ptr<const SharedKeyContext> shared_key{};
 };
 
 class LinkOwner {
  public:
   virtual ~LinkOwner() = default;
+  // May a caller with this greeting, which is not proved, have the handshake of 0.2.0
+  // (old_nodes.h)? If not, the link asks again with each tick until it times out.
+  virtual bool admits_old_handshake(const LinkGreeting& greeting) = 0;
   // May the other node have this link? Else it ends.
   virtual bool link_opened(const std::shared_ptr<Link>& link) = 0;
   virtual void link_closed(Link& link, const std::string& reason) = 0;
@@ -63,21 +69,39 @@ class Link final : public std::enable_shared_from_this<Link> {
   bool was_closed_by_peer() const { return was_closed_by_peer_; }
 
  private:
-  enum class State : std::uint8_t { kConnecting, kGreeting, kProof, kOpen, kClosed };
+  enum class State : std::uint8_t {
+    kConnecting,  // The first byte that comes says whether the caller begins with TLS.
+    kTls,
+    kGreeting,
+    kAdmission,
+    kProof,
+    kOpen,
+    kClosed,
+  };
 
   void fail(const boost::system::error_code& error);
+  void begin_tls();
+  void shake_hands();
+  void dial_without_tls();
   void begin();
-  void make_secure();
   void read();
+  void received(std::size_t count);
+  void decrypt();
+  std::array<boost::asio::mutable_buffer, 2> room();
   void take(std::size_t count);
   void end_message();
   void take_greeting(std::string_view message);
+  void answer_greeting();
   void take_proof(std::string_view message);
   void open();
+  std::deque<Payload>& for_socket() { return tls_ ? encrypted_ : unwritten_; }
   void written(std::size_t count);
 
   boost::asio::ip::tcp::socket socket_;
-  std::unique_ptr<boost::asio::ssl::stream<boost::asio::ip::tcp::socket&>> tls_;  // around it
+  // Where to dial again if the other node hangs up on TLS without a word, as those of 0.2.0 do.
+  std::optional<boost::asio::ip::tcp::endpoint> fallback_;
+  unsigned connection_ = 0;  // Handlers of an earlier one do nothing.
+  std::optional<LinkTls> tls_;
   LinkOwner& owner_;
   const LinkPlace& place_;
   std::string secret_;  // with TLS of this connection alone, so that nobody can pass proofs on
@@ -92,7 +116,8 @@ class Link final : public std::enable_shared_from_this<Link> {
   std::size_t length_ = 0, missing_ = 0;
   ByteBuffer buffer_;
   std::size_t received_ = 0;  // in it, of the next message's length
-  std::deque<Payload> unwritten_;
+  ByteBuffer undecrypted_;
+  std::deque<Payload> unwritten_, encrypted_;
   bool writes_ = false;
   bool was_closed_by_peer_ = false;
   std::chrono::steady_clock::time_point heard_ = std::chrono::steady_clock::now();

@@ -17,6 +17,7 @@ struct LinkGreeting {
   static constexpr std::uint64_t kOldestVersion = 2;
   static constexpr std::uint64_t kWithRuns = 3;  // mail may have several messages
   static constexpr std::uint64_t kWithTunnels = 4;
+  static constexpr std::uint64_t kEncrypted = 4;  // Also without certificates.
   std::uint64_t version = 4;
   std::uint64_t lane = 0;
   MemberId member{};

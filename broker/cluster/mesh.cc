@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "broker/cluster/listen.h"
+#include "broker/cluster/old_nodes.h"
 #include "broker/cluster/tunnels.h"
 #include "broker/log/log.h"
 
@@ -41,6 +42,7 @@ class Mesh::Impl final : public LinkOwner {
   void stop();
   void send(NodeNumber to, Lane lane, std::vector<Parcel> messages);
 
+  bool admits_old_handshake(const LinkGreeting& greeting) override;
   bool link_opened(const std::shared_ptr<Link>& link) override;
   void link_closed(Link& link, const std::string& reason) override;
   void link_received(Link& link, Payload message) override;
@@ -94,6 +96,7 @@ class Mesh::Impl final : public LinkOwner {
   bool accepts_ = false;
   tcp::resolver resolver_{context_};
   asio::steady_timer timer_{context_};
+  OldNodes old_nodes_{context_, place_};
   std::vector<Peer> peers_;                       // by number
   std::vector<std::shared_ptr<Link>> strangers_;  // that have not proved who they are
   std::mt19937_64 random_{std::random_device()()};
@@ -191,6 +194,12 @@ void Mesh::Impl::trouble(NodeNumber node, const std::string& what) {
   log::warning(Category::kDefault, "no link to node {}: {}", name(node), what);
 }
 
+bool Mesh::Impl::admits_old_handshake(const LinkGreeting& greeting) {
+  if (greeting.lane == kEnrolmentLane) return old_nodes_.any();
+  const NodeRecord& node = peer(node_of(greeting.member)).record;
+  return !node.name.empty() && node.member == greeting.member && old_nodes_.is_old(node);
+}
+
 bool Mesh::Impl::link_opened(const std::shared_ptr<Link>& link) {
   std::erase(strangers_, link);
   const LinkGreeting& greeting = link->peer();
@@ -209,6 +218,7 @@ bool Mesh::Impl::link_opened(const std::shared_ptr<Link>& link) {
   other.connected = true;
   other.last_trouble.clear();
   log::info(Category::kDefault, "node {} is connected", name(node));
+  old_nodes_.linked(greeting);
   tunnels_->linked(node, greeting);
   events_.connected(node, greeting);
   for (auto& [lane, message] : std::exchange(other.early, {})) take(node, lane, std::move(message));
@@ -259,6 +269,7 @@ void Mesh::Impl::tick() {
     }
   }
   for (const auto& link : std::vector(strangers_)) link->tick();
+  old_nodes_.tick();
   tunnels_->tick(std::chrono::steady_clock::now());
   renew_certificates();
   timer_.expires_after(kTick);
@@ -269,8 +280,8 @@ void Mesh::Impl::tick() {
 
 void Mesh::Impl::renew_certificates() {
   constexpr unsigned kTicks = 12;
-  if (!place_.tls || ++ticks_ % kTicks != 0) return;
-  const TlsReloadResult result = place_.tls->reload_if_changed();
+  if (!place_.certificates || ++ticks_ % kTicks != 0) return;
+  const TlsReloadResult result = place_.certificates->reload_if_changed();
   if (result.outcome != TlsReload::kFailed) return;
   log::error(Category::kConnection, "certificates of the links between nodes not loaded again: {}",
              result.reason);
@@ -287,6 +298,7 @@ void Mesh::Impl::set_nodes(std::vector<NodeRecord> nodes) {
       Peer& other = peers_[number];
       if (other.record == records[number]) continue;
       drop(static_cast<NodeNumber>(number), "it is no part of the cluster any more");
+      old_nodes_.forget(static_cast<NodeNumber>(number));
       other.record = std::move(records[number]);
       tunnels_->set_node(static_cast<NodeNumber>(number), other.record);
     }

@@ -299,7 +299,7 @@ Server::Failure Server::open_cluster() {
   constexpr std::size_t kShortestSafeSecret = 16;
   if (context_.config.cluster.secret.size() < kShortestSafeSecret) {
     log::warning(Category::kDefault,
-                 "the cluster's secret has fewer than {} characters; whoever can reach the port "
+                 "the cluster's secret has fewer than {} characters; whoever records a link "
                  "between nodes may guess it",
                  kShortestSafeSecret);
   }

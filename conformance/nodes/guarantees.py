@@ -3,7 +3,9 @@
 import contextlib
 import json
 import pathlib
+import re
 import shutil
+import socket
 import subprocess
 import sys
 import urllib.error
@@ -219,6 +221,16 @@ def restored_node() -> None:
         publish(b"after")
         expect(drain(0, "restored"), [b"before", b"after"])
         channel.queue_delete("restored")
+
+
+@check("a caller that claims to be a node of 0.2.0 gets no proof from which to guess the secret")
+def old_handshake() -> None:
+    settings = dict(re.findall(r"^cluster\.(ip|port) = (.+)$", cluster.nodes[0].config.read_text(), re.M))
+    for lane in (0, 2):
+        greeting = b"Coney node\x20" + bytes(32) + bytes([3, lane, 2, 1, 1, 1])
+        with socket.create_connection((settings["ip"], int(settings["port"])), timeout=PATIENCE) as caller:
+            caller.sendall(len(greeting).to_bytes(4, "little") + greeting)
+            expect(caller.recv(1000), b"")
 
 
 sys.exit(run(run_all))
