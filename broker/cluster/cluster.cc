@@ -118,7 +118,7 @@ void Cluster::tell_shards(const Told& mail) {
 void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
   tell_shards(
       {node, true, static_cast<unsigned>(peer.shards), peer.version >= LinkGreeting::kWithRuns});
-  metadata_->connected(node, peer.member, peer.run);
+  metadata_->connected(node, peer);
   if (listener_) listener_->link_changed(node, true);
   std::lock_guard lock(mutex_);
   if (!alarm_.empty()) send_metadata(node, kAlarm + alarm_);

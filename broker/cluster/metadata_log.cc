@@ -25,6 +25,7 @@ enum class Kind : std::uint8_t {
   kPlaces,   // of its queues, and the nodes that it has links to
   kAskPlaces,
   kRestoreGuard,
+  kClusterVersion,
 };
 
 constexpr auto kPatience = 10s;        // of who changes something
@@ -95,20 +96,20 @@ Milliseconds MetadataLog::milliseconds() const {
 
 // --- what comes from others ----------------------------------------------------------------------
 
-void MetadataLog::connected(NodeNumber node, MemberId member, std::uint64_t run) {
-  push({Event::Kind::kConnected, node, member, run, {}});
+void MetadataLog::connected(NodeNumber node, const LinkGreeting& greeting) {
+  push({Event::Kind::kConnected, node, greeting});
 }
 
 void MetadataLog::disconnected(NodeNumber node) {
-  push({Event::Kind::kDisconnected, node, {}, 0, {}});
+  push({Event::Kind::kDisconnected, node});
 }
 
 void MetadataLog::ended(NodeNumber node) {
-  push({Event::Kind::kEnded, node, {}, 0, {}});
+  push({Event::Kind::kEnded, node});
 }
 
 void MetadataLog::receive(NodeNumber node, std::string message) {
-  push({Event::Kind::kMessage, node, {}, 0, std::move(message)});
+  push({Event::Kind::kMessage, node, {}, std::move(message)});
 }
 
 void MetadataLog::push(Event event) {
@@ -133,6 +134,7 @@ void MetadataLog::process() {
   }
   for (Event& event : events) handle(event);
   guard_.tick(clock_.now());
+  update_version();
   if (restart_at_ && clock_.now() >= *restart_at_) restart_group();
   if (!group_) return;
   if (milliseconds() >= group_->next_tick()) group_->tick(milliseconds());
@@ -168,11 +170,29 @@ void MetadataLog::handle(Event& event) {
     peer.lost_at = clock_.now();
     return guard_.disconnected(event.node);
   }
-  guard_.connected(event.node, event.member);
-  peer.member = event.member;
-  peer.run = event.run;
+  guard_.connected(event.node, event.greeting.member);
+  peer.member = event.greeting.member;
+  peer.run = event.greeting.run;
   peer.lost_at.reset();
   links_.send_metadata(event.node, begin(Kind::kAskPlaces));
+  version_.connected(event.node, event.greeting.version);
+  tell_version(event.node);
+}
+
+void MetadataLog::update_version() {
+  std::vector<NodeNumber> others;
+  for (const NodeRecord& node : store_.nodes()) {
+    if (node.number != self()) others.push_back(node.number);
+  }
+  if (!version_.update(others)) return;
+  for (const NodeNumber node : others) tell_version(node);
+}
+
+void MetadataLog::tell_version(NodeNumber to) {
+  std::string message = begin(Kind::kClusterVersion);
+  FieldWriter fields(message);
+  fields(version_.get());
+  links_.send_metadata(to, message);
 }
 
 void MetadataLog::handle_message(Peer& peer, NodeNumber node, std::string_view message) {
@@ -188,6 +208,10 @@ void MetadataLog::handle_message(Peer& peer, NodeNumber node, std::string_view m
       break;
     case Kind::kRestoreGuard:
       guard_.receive(node, message.substr(1), clock_.now());
+      break;
+    case Kind::kClusterVersion:
+      fields(number);
+      version_.told(number);
       break;
     case Kind::kProposal: {
       Origin origin;
@@ -717,6 +741,7 @@ bool MetadataLog::knows_all_places() const {
 
 NodeStates MetadataLog::node_states() const {
   NodeStates states;
+  states.set_cluster_version(version_.get());
   for (const auto& [number, node] : catalog_.nodes()) {
     if (number == self()) continue;
     const auto peer = peers_.find(number);

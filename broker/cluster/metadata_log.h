@@ -26,6 +26,8 @@
 #include <utility>
 #include <vector>
 
+#include "broker/cluster/cluster_version.h"
+#include "broker/cluster/link_proof.h"
 #include "broker/cluster/restore_guard.h"
 #include "broker/replication/raft_group.h"
 #include "broker/topology/catalog.h"
@@ -76,7 +78,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
               std::chrono::seconds gone_after = std::chrono::seconds(60));
 
   // ---- the links, any thread ----
-  void connected(NodeNumber node, MemberId member, std::uint64_t run);
+  void connected(NodeNumber node, const LinkGreeting& greeting);
   void disconnected(NodeNumber node);
   // The node has no link because its process has ended, not because it is silent.
   void ended(NodeNumber node);
@@ -108,9 +110,8 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   struct Event {
     enum class Kind : std::uint8_t { kConnected, kDisconnected, kEnded, kMessage } kind{};
     NodeNumber node{};
-    MemberId member{};
-    std::uint64_t run = 0;
-    std::string message;
+    LinkGreeting greeting{};
+    std::string message{};
   };
   struct Peer {
     MemberId member{};
@@ -154,6 +155,8 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void note_leader();
   void receive_raft(NodeNumber node, RaftMessage message);
   void handle(Event& event);
+  void update_version();
+  void tell_version(NodeNumber to);
   void handle_message(Peer& peer, NodeNumber node, std::string_view message);
 
   void restart_group();
@@ -191,6 +194,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   const std::chrono::seconds gone_after_;
   const Time started_ = clock_.now();
   RestoreGuard guard_;
+  ClusterVersion version_{store_, LinkGreeting{}.version};
 
   std::mutex mutex_;
   std::vector<Event> events_;  // guarded by mutex_

@@ -1,5 +1,6 @@
 #pragma once
-// Whether the other nodes of the cluster run, as far as this node can tell.
+// Whether the other nodes of the cluster run and what they understand, as far as this node can
+// tell.
 
 #include <cstdint>
 #include <map>
@@ -24,10 +25,14 @@ class NodeStates {
     return found == states_.end() ? NodeState::kRunning : found->second;
   }
   bool runs(NodeNumber node) const { return of(node) == NodeState::kRunning; }
+  void set_cluster_version(std::uint64_t version) { cluster_version_ = version; }
+  // All nodes understand this version of the protocol between nodes (link_proof.h).
+  bool all_have(std::uint64_t version) const { return version <= cluster_version_; }
   bool operator==(const NodeStates&) const = default;
 
  private:
   std::map<NodeNumber, NodeState> states_;
+  std::uint64_t cluster_version_ = UINT64_MAX;
 };
 
 }  // namespace coney

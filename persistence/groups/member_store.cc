@@ -59,6 +59,7 @@ COMMIT;
 // Files from before have none of these, and older programs pass over them.
 constexpr const char* kLaterTables = R"sql(
 CREATE TABLE IF NOT EXISTS lost (member INTEGER PRIMARY KEY) STRICT;
+CREATE TABLE IF NOT EXISTS cluster_version (only INTEGER PRIMARY KEY, version INTEGER NOT NULL) STRICT;
 CREATE TABLE IF NOT EXISTS own_marks (run INTEGER PRIMARY KEY, count INTEGER NOT NULL) STRICT;
 CREATE TABLE IF NOT EXISTS other_marks (
   member INTEGER PRIMARY KEY,
@@ -236,6 +237,10 @@ StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesys
     Statement row(store->session_->database(), "SELECT member FROM lost");
     while (row.next() == SQLITE_ROW) store->lost_.push_back(MemberId{coney::number(row, 0)});
   }
+  {
+    Statement row(store->session_->database(), "SELECT version FROM cluster_version");
+    if (row.next() == SQLITE_ROW) store->cluster_version_ = coney::number(row, 0);
+  }
   if (identity.member == MemberId{}) identity = {draw_member(), 0, earlier_runs(), {}};
   identity.run = next_run(identity.run);
   if (auto written = store->write_node(); !written) return written.error();
@@ -299,6 +304,15 @@ StorageResult<void> MemberStore::advance_mark() {
   const StorageError error = database.error(code, "writing");
   database.run("ROLLBACK");
   return error;
+}
+
+StorageResult<void> MemberStore::set_cluster_version(std::uint64_t version) {
+  Statement put(session_->database(), "INSERT OR REPLACE INTO cluster_version VALUES (1, ?)");
+  put.bind(column(version));
+  const int code = put.run();
+  if (code != SQLITE_OK) return session_->database().error(code, "writing");
+  cluster_version_ = version;
+  return {};
 }
 
 StorageResult<void> MemberStore::write_node() {

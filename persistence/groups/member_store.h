@@ -66,6 +66,10 @@ class MemberStore {
   void note_mark(MemberId member, const DiskMark& mark);
   StorageResult<void> advance_mark();
 
+  // What all nodes of the cluster understand (cluster_version.h); 0 if that was never known.
+  std::uint64_t cluster_version() const { return cluster_version_; }
+  StorageResult<void> set_cluster_version(std::uint64_t version);
+
   // nullopt: it has never had a part.
   StorageResult<std::optional<GroupStart>> load();
   // On disk when it returns. `anew`: in place of all that was written before.
@@ -83,6 +87,7 @@ class MemberStore {
   std::vector<MemberId> lost_;
   std::map<std::uint64_t, std::uint64_t> own_marks_;  // The last count of each recent run.
   std::map<MemberId, DiskMark> other_marks_;
+  std::uint64_t cluster_version_ = 0;
 };
 
 // One that nobody has. `number`: 0 until the cluster has given one.

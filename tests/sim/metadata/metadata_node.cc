@@ -139,7 +139,7 @@ bool MetadataNode::knows(MemberId member) const {
 }
 
 void MetadataNode::connected(int node, MemberId member, std::uint64_t run) {
-  if (log_) log_->connected(static_cast<NodeNumber>(node), member, run);
+  if (log_) log_->connected(static_cast<NodeNumber>(node), {.member = member, .run = run});
 }
 
 void MetadataNode::disconnected(int node) {

@@ -138,8 +138,8 @@ class Network {
     EXPECT_TRUE(store->join(1, member, nodes));
   }
   static void greet(Node& node, const Node& other, std::size_t number) {
-    node.log().connected(static_cast<NodeNumber>(number), other.identity().member,
-                         other.identity().run);
+    node.log().connected(static_cast<NodeNumber>(number),
+                         {.member = other.identity().member, .run = other.identity().run});
   }
 
   std::vector<std::unique_ptr<TemporaryDirectory>> directories_ = [] {
