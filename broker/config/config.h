@@ -174,6 +174,9 @@ struct ManagementConfig {
   bool operator==(const ManagementConfig&) const = default;
 };
 
+// Which messages a queue with x-message-deduplication drops.
+enum class QueueDeduplication : std::uint8_t { kRecentlySeen, kStillQueued };
+
 struct Config {
   std::vector<std::string> files;  // that it was read from, in their order
 
@@ -235,6 +238,7 @@ struct Config {
   // The names in RabbitMQ's file `enabled_plugins`. They switch nothing on, but some features take
   // a name as the operator's choice of a behaviour.
   std::set<std::string, std::less<>> enabled_plugins;
+  std::optional<QueueDeduplication> queue_deduplication;  // See queue_deduplication_of().
 
   // Shovels and events
   std::map<std::string, amqp::Table> static_shovels;  // with the keys of a dynamic one
@@ -258,5 +262,11 @@ struct Config {
   }
   bool operator==(const Config&) const = default;
 };
+
+inline QueueDeduplication queue_deduplication_of(const Config& config) {
+  const bool has_plugin = config.enabled_plugins.contains("rabbitmq_message_deduplication");
+  return config.queue_deduplication.value_or(has_plugin ? QueueDeduplication::kStillQueued
+                                                        : QueueDeduplication::kRecentlySeen);
+}
 
 }  // namespace coney

@@ -1,23 +1,16 @@
 #include "broker/queue/duplicate_cache.h"
 
-#include <openssl/sha.h>
-
 #include "broker/message/message_draft.h"
 
 namespace coney {
 
-bool DuplicateCache::has_seen(const Message& message, std::uint64_t now) {
-  const std::string_view headers = property_list_of(message).headers.value_or("");
-  amqp::Value value = header_in(headers, rules_.header);
-  if (value == amqp::Value{}) return false;
-  if (value.is_integer()) value.tag = 'l';  // clients choose different widths for the same number
-  std::string bytes;
-  amqp::encode_value(bytes, value);
-  Digest digest;
-  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(), digest.data());
-
-  const auto seen = values_.try_emplace(digest).first;
+bool DuplicateCache::is_duplicate(const Message& message, QueuePosition /*position*/,
+                                  std::uint64_t now) {
+  const auto digest = digest_of(message, rules_.header);
+  if (!digest) return false;
+  const auto seen = values_.try_emplace(*digest).first;
   if (now < seen->second.until) return true;
+  const std::string_view headers = property_list_of(message).headers.value_or("");
   const auto own = header_in(headers, "x-cache-ttl").as_integer();
   const auto ttl = own > 0 ? own : rules_.cache_ttl;
   seen->second.until = ttl ? now + static_cast<std::uint64_t>(*ttl) : UINT64_MAX;

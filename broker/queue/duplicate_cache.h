@@ -2,24 +2,21 @@
 // The values of a header that a queue has seen last, to tell a message that comes again. In memory;
 // each takes about 100 bytes, however long it is. Pure.
 
-#include <array>
 #include <deque>
 #include <map>
 
 #include "broker/arguments/deduplication.h"
-#include "broker/message/message.h"
+#include "broker/queue/duplicate_filter.h"
 
 namespace coney {
 
-class DuplicateCache {
+class DuplicateCache final : public DuplicateFilter {
  public:
   explicit DuplicateCache(Deduplication rules) : rules_(std::move(rules)) {}
 
-  // Remembers it otherwise. `now`: milliseconds of a clock that nobody sets.
-  bool has_seen(const Message& message, std::uint64_t now);
+  bool is_duplicate(const Message& message, QueuePosition position, std::uint64_t now) override;
 
  private:
-  using Digest = std::array<unsigned char, 32>;
   struct Seen {
     std::uint64_t until = 0;
     std::uint32_t listed = 0;  // times in order_: again when it had expired

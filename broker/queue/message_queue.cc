@@ -50,7 +50,7 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
   }
   if (group_) [[unlikely]]
     return publish_to_group(std::move(message), id, facts);
-  if (duplicates_ && is_duplicate(*message)) [[unlikely]]
+  if (duplicates_ && is_duplicate(*message, core_.level_for(*message))) [[unlikely]]
     return confirm_behind_log(id);
   if (!logs() || !keeps(*message)) {
     note_arrival(core_.publish(std::move(message), false, facts));

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/queue/dead_letter_publisher.h"
-#include "broker/queue/duplicate_cache.h"
+#include "broker/queue/duplicate_filter.h"
 #include "broker/queue/member_queue.h"
 #include "broker/queue/queue_core.h"
 #include "broker/queue/queue_storage.h"
@@ -203,10 +203,15 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void give_back(NodeNumber node, Settlement how);
   bool has(NodeNumber node, QueuePosition position);
 
+  // message_queue_duplicates.cc
+  std::unique_ptr<DuplicateFilter> make_duplicate_filter();
+  // REQUIRES: if it is none, the message is the next one that enters this level.
+  bool is_duplicate(const Message& message, QueueLevel level);
+  bool is_queued(QueuePosition position);
+
   // message_queue_relay.cc
   struct Relay;
   const Exchange* own_exchange();
-  bool is_duplicate(const Message& message);
   PublishOutcome publish_to_relay(const Message& message, const PublishId& id);
   void let_wait(const MessageRef& waiting, std::uint64_t since);
   bool may_relay() const;
@@ -241,10 +246,10 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   std::unique_ptr<DeadLetterPublisher> dead_letters_;  // once a message has died
   std::vector<WaitingCall> waiting_calls_;             // in their order
   QueuePlace place_;
-  std::unique_ptr<Relay> relay_;                // null: its messages are for consumers
-  std::unique_ptr<DuplicateCache> duplicates_;  // null: it takes them
-  std::unique_ptr<Group> group_;                // null: it is not replicated
-  std::uint64_t wakes_at_ = UINT64_MAX;         // for its messages; milliseconds since 1970
+  std::unique_ptr<Relay> relay_;                 // null: its messages are for consumers
+  std::unique_ptr<DuplicateFilter> duplicates_;  // null: it takes them
+  std::unique_ptr<Group> group_;                 // null: it is not replicated
+  std::uint64_t wakes_at_ = UINT64_MAX;          // for its messages; milliseconds since 1970
   // Milliseconds of QueueHost::uptime().
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
   std::uint64_t last_used_ = 0;  // for its expiry

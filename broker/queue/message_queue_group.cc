@@ -15,8 +15,7 @@ MessageQueue::MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
       core_(*this, std::move(settings)),
       place_(std::move(place)) {
   if (core_.settings().relays()) relay_ = std::make_unique<Relay>();
-  if (const auto& rules = core_.settings().deduplication)
-    duplicates_ = std::make_unique<DuplicateCache>(*rules);
+  duplicates_ = make_duplicate_filter();
   last_used_ = host_.uptime();
   arm_timer();
 }
@@ -200,7 +199,7 @@ bool MessageQueue::keep(const PublishOperation& publish) {
   if (!message) return false;
   if (keeps_letters(level)) {
     dead_letters().make_pending().add_committed(std::move(message), publish.facts);
-  } else if (is_duplicate(*message) && group_->member.leads()) {
+  } else if (is_duplicate(*message, level) && group_->member.leads()) {
     // All members remember what they have seen, for when they lead.
     core_.place_and_remove(level, std::move(message), publish.facts);
   } else {

@@ -23,18 +23,12 @@ const Exchange* MessageQueue::own_exchange() {
 
 // ---- in ----
 
-// Those that wait for another try have been here before.
-bool MessageQueue::is_duplicate(const Message& message) {
-  return duplicates_ && !(relay_ && wait_of(message).queue) &&
-         duplicates_->has_seen(message, host_.uptime());
-}
-
 PublishOutcome MessageQueue::publish_to_relay(const Message& message, const PublishId& id) {
   set_time();
   const std::uint64_t now = host_.wall_time();
   MessageRef waiting = begin_wait(message, core_.settings().purpose, now);
   if (group_) return publish_to_group(std::move(waiting), id, {.time = now});
-  if (!is_duplicate(*waiting)) let_wait(waiting, now);
+  if (!is_duplicate(*waiting, 0)) let_wait(waiting, now);
   changed();
   return confirm_behind_log(id);
 }

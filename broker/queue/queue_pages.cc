@@ -217,6 +217,11 @@ bool QueuePages::is_paged_out(const Page& page, QueuePosition position) const {
   return page.paged_from && position >= *page.paged_from && is_in(page.lives, position);
 }
 
+bool QueuePages::is_paged_out(QueuePosition position) {
+  const auto at = at_or_behind(position);
+  return at != chunks_.end() && position >= at->positions.first && is_paged_out(*at, position);
+}
+
 std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& messages) {
   std::vector<PositionRun> removed;
   bool next_may_differ = false;

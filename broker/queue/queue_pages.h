@@ -63,6 +63,8 @@ class QueuePages {
   // Those that were in memory have been taken out of the lane before: they are not brought back
   // either when their chunk is paged out again.
   std::vector<PositionRun> remove(const std::vector<ReadyMessage>& messages);
+  // A message at this position is in the queue, and only on disk.
+  bool is_paged_out(QueuePosition position);
 
   // These were given back, as somebody else says: those that are paged out keep it.
   void returned(const PositionRun& run, DeliveryCounts counts);

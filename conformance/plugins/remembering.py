@@ -1,10 +1,13 @@
 """x-recent-history, and deduplication."""
 
+import functools
+
+from conformance import targets
 from conformance.checks import check, expect
 from conformance.wire.client import until
 from conformance.wire.scene import QUORUM, closes
 
-from .stage import Stage, coney, crash
+from .stage import SHARED, Stage, coney, crash
 
 ONCE = {"x-message-deduplication": True}
 
@@ -68,3 +71,66 @@ def refused():
     for size in (0, "many", 10_000_001):
         with Stage(coney()) as s, closes("channel", 406):
             s.queue(arguments=ONCE | {"x-cache-size": size})
+
+
+@functools.cache
+def like_the_plugin(nodes):
+    return SHARED.enter_context(targets.coney(nodes, ["queue_deduplication = still_queued"]))
+
+
+@check("with still_queued a queue drops a message only while its twin is ready or unacknowledged")
+def still_queued():
+    for nodes, kind in ((1, {}), (1, {"x-max-priority": 3}), (3, QUORUM)):
+        with Stage(like_the_plugin(nodes)) as s:
+            queue = s.queue(arguments=kind | ONCE | {"x-cache-size": 1})
+            send(s, queue, [1, 2, 1, 2], priority=9)
+            first = s.get(queue, no_ack=False)
+            send(s, queue, [1])
+            expect(s.count(queue), 1)
+            s.send("basic.ack", delivery_tag=first.delivery_tag)
+            s.count(queue)
+            send(s, queue, [1, 1])
+            expect(b"".join(s.drain(queue)), b"21")
+            send(s, queue, [2])
+            s.call("queue.purge", queue=queue)
+            send(s, queue, [2, 1])
+            expect(b"".join(s.drain(queue)), b"21")
+
+
+@check("with still_queued a twin counts while it is only on disk")
+def twin_on_disk():
+    with Stage(like_the_plugin(1)) as s:
+        queue = s.queue(arguments=ONCE)
+        for _ in range(2):
+            for number in range(9000):
+                s.publish(queue, b"x" * 10_000, headers={"x-deduplication-header": number})
+        expect(s.count(queue), 9000)
+        until("messages on disk", lambda: s.row("queues", name=queue, messages=9000)["messages_ram"] < 9000)
+        s.call("queue.purge", queue=queue)
+        send(s, queue, [8000])
+        expect(s.drain(queue), [b"8000"])
+
+
+@check("with still_queued a rejected message may come back as a dead letter")
+def own_dead_letter():
+    for nodes, kind in ((1, {}), (3, QUORUM)):
+        with Stage(like_the_plugin(nodes)) as s:
+            queue = s.queue(arguments=kind | ONCE | {"x-dead-letter-exchange": ""})
+            send(s, queue, [1])
+            s.send("basic.reject", delivery_tag=s.get(queue, no_ack=False).delivery_tag, requeue=False)
+            expect(s.numbers(queue, 1), [1])
+
+
+@check("with still_queued the next leader knows what is in the queue")
+def next_leader():
+    target = like_the_plugin(3)
+    with Stage(target) as s:
+        queue = s.queue(arguments=QUORUM | ONCE)
+        send(s, queue, [1, 2])
+        expect(s.get(queue).body, b"1")
+        leader = s.row("queues", name=queue)["leader"]
+        other = next(name for name in map(target.own.name_of, range(3)) if name != leader)
+        s.ctl("transfer_leadership", queue, other)
+        s.row("queues", name=queue, leader=other)
+        send(s, queue, [2, 1])
+        expect(b"".join(s.drain(queue)), b"21")

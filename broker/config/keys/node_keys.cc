@@ -98,6 +98,18 @@ constexpr ConfigKey kNodeKeys[] = {
          [](Draft& d, const Name& n, const Value& v) {
            d.config.vhost_durability[n] = static_cast<Durability>(v.choice);
          }},
+    {.key = "queue_deduplication",
+     .section = Section::kNode,
+     .value = {.type = Type::kChoice, .choices = "recently_seen|still_queued"},
+     .help = "Which messages a queue with `x-message-deduplication` drops: those like one in its "
+             "cache, as LavinMQ does, or those like one that is still in the queue, as RabbitMQ's "
+             "plugin does. When not set it is `still_queued` if `enabled_plugins` names "
+             "`rabbitmq_message_deduplication`, and `recently_seen` otherwise.",
+     .coneys_own = true,
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.queue_deduplication = static_cast<QueueDeduplication>(v.choice);
+         }},
 };
 
 }  // namespace

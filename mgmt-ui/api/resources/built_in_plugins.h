@@ -21,6 +21,7 @@ inline std::span<const KnownPlugin> known_plugins() {
                                              {"rabbitmq_federation_management", true},
                                              {"rabbitmq_management", true},
                                              {"rabbitmq_management_agent", true},
+                                             {"rabbitmq_message_deduplication", true},
                                              {"rabbitmq_mqtt"},
                                              {"rabbitmq_prometheus", true},
                                              {"rabbitmq_random_exchange", true},

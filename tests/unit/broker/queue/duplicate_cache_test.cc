@@ -10,7 +10,7 @@ namespace {
 bool cache_knows(DuplicateCache& cache, const char* value, std::uint64_t now) {
   MessageDraft draft;
   draft.headers.set("id", amqp::Value::text(value));
-  return cache.has_seen(*draft.finish(), now);
+  return cache.is_duplicate(*draft.finish(), 0, now);
 }
 
 TEST(DuplicateCache, ADuplicateDoesNotProlongTheTime) {
