@@ -4,6 +4,7 @@
 #include <string>
 
 #include "broker/exchange/consistent_hash_exchange.h"
+#include "broker/exchange/deduplication_exchange.h"
 #include "broker/exchange/delayed_exchange.h"
 #include "broker/exchange/direct_exchange.h"
 #include "broker/exchange/fanout_exchange.h"
@@ -36,6 +37,10 @@ constexpr ExchangeType kTypes[] = {
     {"x-federation-upstream", make_federation_index, check_federation_declare},
     {kDelayedType, make_delayed_index, check_delayed_declare},
     {kRecentHistoryType, FanoutExchange::make, check_recent_history_declare},
+    {.name = kDeduplicationType,
+     .make_index = FanoutExchange::make,
+     .check_declare = check_deduplication_declare,
+     .since_version = 4},
 };
 
 // RabbitMQ says "invalid" instead of "unknown" when the name is an atom of its runtime. These are.

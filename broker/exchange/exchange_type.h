@@ -26,6 +26,7 @@ struct ExchangeType {
   // Null: everything is allowed.
   std::optional<ArgumentFault> (*check_declare)(const amqp::Table& exchange_arguments) = nullptr;
   std::optional<ArgumentFault> (*check_binding)(const BindingCheck& binding) = nullptr;
+  std::uint64_t since_version = 0;  // The cluster version from which all nodes know the type.
 };
 
 std::span<const ExchangeType> exchange_types();

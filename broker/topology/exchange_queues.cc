@@ -1,7 +1,9 @@
 #include "broker/topology/exchange_queues.h"
 
+#include "broker/exchange/deduplication_exchange.h"
 #include "broker/exchange/delayed_exchange.h"
 #include "broker/exchange/recent_history_exchange.h"
+#include "broker/log/log.h"
 #include "broker/message/message_draft.h"
 #include "broker/message/waiting_message.h"
 #include "broker/topology/topology_state.h"
@@ -17,9 +19,10 @@ QueueRecord record_for(const ExchangeRecord& exchange, QueuePurpose purpose) {
   queue.arguments.set("x-queue-type", amqp::Value::text(queue.type));
   if (purpose == QueuePurpose::kHistory)
     queue.arguments.set("x-max-length", history_length_of(exchange.arguments));
+  const amqp::Table arguments = deduplication_arguments_of(exchange);
   for (const char* key :
        {"x-message-deduplication", "x-deduplication-header", "x-cache-size", "x-cache-ttl"}) {
-    const amqp::Value* value = exchange.arguments.find(key);
+    const amqp::Value* value = arguments.find(key);
     if (value && purpose == QueuePurpose::kDeduplication) queue.arguments.set(key, *value);
   }
   queue.arguments.canonicalize();
@@ -41,6 +44,14 @@ void provide(TopologyState& state, const ConcernedExchange& concerned) {
     if (old && concerned.is_another && purpose != QueuePurpose::kDelay)
       state.apply(QueueRemoved{concerned.vhost, name, old->id});
     if (exchange && exchange->has_queue_for(purpose) && !vhost->find_queue(name)) {
+      if (purpose == QueuePurpose::kDeduplication &&
+          asks_for_cache_on_disk(exchange->record->arguments)) {
+        log::warning(
+            log::Category::kTopology,
+            "exchange '{}' in vhost '{}' asks for x-cache-persistence = disk, but its cache "
+            "is kept in memory: after a restart of all nodes a duplicate may pass",
+            concerned.name, concerned.vhost);
+      }
       state.apply(QueuePut{.record = share(record_for(*exchange->record, purpose))});
     }
   }
@@ -61,7 +72,8 @@ std::optional<ConcernedExchange> concerned_by(const Change& change) {
 
 std::vector<QueuePurpose> purposes_of(const ExchangeRecord& exchange) {
   std::vector<QueuePurpose> purposes;
-  if (deduplication_of(exchange.arguments)) purposes.push_back(QueuePurpose::kDeduplication);
+  if (deduplication_of(deduplication_arguments_of(exchange)))
+    purposes.push_back(QueuePurpose::kDeduplication);
   if (exchange.type == kDelayedType) purposes.push_back(QueuePurpose::kDelay);
   if (exchange.type == kRecentHistoryType) purposes.push_back(QueuePurpose::kHistory);
   return purposes;

@@ -13,6 +13,8 @@ import subprocess
 import sys
 import urllib.request
 
+import pika
+
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import SLOWDOWN, binary
@@ -119,12 +121,33 @@ def delete(name, number):
         expect(refusal(lambda: here.queue_declare(name, passive=True))[0], 404)
 
 
+def try_new_type(number):
+    """0.2.0 does not know this exchange type. Says whether the node has declared it."""
+    try:
+        with channel_at(number) as channel:
+            channel.exchange_declare("new", "x-message-deduplication", arguments={"x-cache-size": 1})
+    except pika.exceptions.ChannelClosedByBroker:
+        return False
+    for other in range(SIZE):
+        with channel_at(other) as channel:
+            channel.exchange_declare("new", "x-message-deduplication", arguments={"x-cache-size": 1})
+    with channel_at(number) as channel:
+        channel.exchange_delete("new")
+    return True
+
+
+def definitions_at(number):
+    """To 0.2.0 the cluster's id is a parameter like any other, and it exports it."""
+    parts = {key: part for key, part in api("definitions", number).items() if not key.endswith("version")}
+    parts["global_parameters"] = [each for each in parts["global_parameters"] if each["name"] != "internal_cluster_id"]
+    return parts
+
+
 def look():
     """All nodes know the same, by the command line and by the HTTP API."""
     for words in LISTS:
         agree(words[0], lambda number, words=words: rows(*words, number=number))
-    definitions = agree("definitions", lambda number: {
-        key: part for key, part in api("definitions", number).items() if not key.endswith("version")})
+    definitions = agree("definitions", definitions_at)
     queues = agree("queues", lambda number: [
         (queue["name"], queue["node"], queue["state"]) for queue in api("queues", number)])
     expect(sorted(queue["name"] for queue in definitions["queues"]), [name for name, *_ in queues])
@@ -155,6 +178,9 @@ def step(number, program, name):
         for other in range(SIZE):
             define(f"{name}.{other}", other)
             delete("passing", other)
+            try_new_type(other)
+    elif program == binary():
+        until("the cluster version to rise", lambda: try_new_type(0))
     look()
 
 

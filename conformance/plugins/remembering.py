@@ -134,3 +134,22 @@ def next_leader():
         s.row("queues", name=queue, leader=other)
         send(s, queue, [2, 1])
         expect(b"".join(s.drain(queue)), b"21")
+
+
+@check("the exchange type x-message-deduplication is a fanout that drops duplicates")
+def of_the_type():
+    for nodes, size in ((1, "2"), (3, 2)):
+        with Stage(coney(nodes)) as s:
+            exchange = s.exchange("x-message-deduplication", arguments={"x-cache-size": size})
+            queues = [s.bound(exchange, key) for key in ("a", "b")]
+            send(s, "c", [1, 1, 2, 1, 3, 1], exchange=exchange)
+            for queue in queues:
+                until("four messages", lambda queue=queue: s.count(queue) >= 4)
+                expect(b"".join(s.drain(queue)), b"1231")
+
+
+@check("that type is refused without a size, or with a bad argument")
+def type_refused():
+    for arguments in ({}, {"x-cache-size": "1x"}, {"x-cache-size": 1, "x-cache-persistence": "tape"}):
+        with Stage(coney()) as s, closes("channel", 406):
+            s.exchange("x-message-deduplication", arguments=arguments)

@@ -22,6 +22,7 @@ std::string_view description_of(std::string_view exchange_type) {
       {"x-local-random", "Picks one random local binding (queue) to route via (to)."},
       {"x-regex", "Routing keys by regular expressions"},
       {"x-delayed-message", "Routes a message when its x-delay has passed"},
+      {"x-message-deduplication", "Drops messages whose x-deduplication-header it has seen"},
       {"x-recent-history", "Gives its last messages to what is bound later"},
   };
   for (const auto& [name, text] : kTexts) {

@@ -83,7 +83,7 @@ function DeclareExchange(props: { vhost: string; close: () => void }) {
       />
       <CheckField label="Auto-delete" value={isAutoDelete} set={setAutoDelete} hint="Deleted with its last binding." />
       <CheckField label="Internal" value={isInternal} set={setInternal} hint="Clients cannot publish to it." />
-      <ArgumentsField label="Arguments" rows={rows} set={setRows} known={{ 'alternate-exchange': 'text', 'x-delayed-type': 'text', 'x-recent-history-length': 'number' }} />
+      <ArgumentsField label="Arguments" rows={rows} set={setRows} known={{ 'alternate-exchange': 'text', 'x-delayed-type': 'text', 'x-recent-history-length': 'number', 'x-cache-size': 'number', 'x-cache-ttl': 'number' }} />
     </ActionForm>
   );
 }
