@@ -384,6 +384,19 @@ def changes():
     yield "newer", change(200, b"?") + change(4, b"u", 7, 7)
 
 
+def links():
+    """Messages between nodes. See link_entry.h for the first byte; most fields are varints."""
+    greeting = b"Coney node" + varint(32) + bytes(32) + bytes([4, 0]) + varint(259) + bytes([1, 9, 2])
+    yield "greeting", b"\0" + greeting
+    yield "enrolment", b"\1\2\1a\7\1\1\1n\1"
+    yield "counts", b"\2\1\1v\1\1\1u\1"
+    for part, name in ((3, "raft"), (4, "group"), (5, "mail"), (6, "calls"), (7, "operations")):
+        for kind in range(1, 4):
+            yield f"{name}-{kind}", bytes([part, kind, 1, 1, 1]) + bytes(40)
+    opens = bytes([0, 2, 3, 1]) + bytes(8) + greeting
+    yield "tunnel", b"\x08" + b"".join(bytes([len(each)]) + each for each in (opens, bytes([0, 4, 3, 1]) + bytes(9)))
+
+
 def request(line, body="", *headers):
     return "\n".join((line, *headers, "", body)).encode()
 
@@ -484,7 +497,7 @@ def main():
                           ("connection", connections()),
                           ("chunk", chunks()), ("segment", segments()),
                           ("log", logs()), ("changes", changes()), ("management", requests()),
-                          ("http", http())):
+                          ("http", http()), ("link", links())):
         folder = SEEDS / target
         folder.mkdir(parents=True, exist_ok=True)
         for name, data in seeds:
