@@ -25,6 +25,9 @@ ABOUT = {"wire": "the specification and RabbitMQ's extensions, rule by rule, and
          "management": "recorded answers of RabbitMQ's management API",
          **{suite.name: suite.about for suite in SUITES}}
 
+# Any policy of a check wins over it.
+MIRRORED = {"pattern": "", "apply-to": "classic_queues", "priority": -1, "definition": {"ha-mode": "all"}}
+
 
 class Plan:
     def __init__(self, chosen):
@@ -47,6 +50,8 @@ class Plan:
         board, chosen = self.board, self.chosen
         print(f"== {target.title}", flush=True)
         kills = chosen.kills if isinstance(target.own, Cluster) else 0
+        if chosen.mirrored and target.own:
+            target.http("PUT", "policies", "/", "mirrored", body=MIRRORED)
         for row, check in rules.run(target, kills) if "rules" in self.names else ():
             board.add(target, row, check)
         if "replay" in self.names and target.own:
@@ -74,7 +79,9 @@ class Plan:
 
     def replay(self, target):
         is_cluster = isinstance(target.own, Cluster)
-        for report in in_cluster.plays(self.chosen.kills) if is_cluster else [replay.play(replay.arguments([]))]:
+        policy = MIRRORED if self.chosen.mirrored else None
+        reports = in_cluster.plays(self.chosen.kills, policy) if is_cluster else [replay.play(replay.arguments([]))]
+        for report in reports:
             self.add_counts(target, "wire, as RabbitMQ 4.3.6 was recorded", report.total("passed"),
                             report.total("different"), report.failed(), report.total("skipped"))
 

@@ -64,6 +64,8 @@ SUITES = (
            (*PYTHON, "membership.py"), (*PYTHON, "operating.py"), (*PYTHON, "upgrade.py"),
            (*PYTHON, "released.py"), (*PYTHON, "seen.py"), (*PYTHON, "crowd.py"), (*PYTHON, "kills.py")),
           INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv", "ip:iproute2"), own_brokers=True),
+    Suite("sameness", "random programs on replicated queues, beside a single node", (("python3", "check.py"),),
+          own_brokers=True),
     Suite("plugins", "delayed messages, history, deduplication, events, shovels and federation",
           (("python3", "check.py", "delayed", "remembering", "events"), ("python3", "check.py", "shovels", "federation")),
           needs=("ps:procps",), servers=(RABBITMQ,), own_brokers=True),

@@ -19,6 +19,7 @@ gate_phases=(
   "http            the HTTP API and who may use it, against RabbitMQ's recorded answers; coneyctl"
   "browser         one test of the dashboard in Chromium"
   "cluster         three nodes under load that are killed in turn"
+  "sameness        a few random programs on replicated queues, beside a single node"
 )
 further_phases=(
   "lint-all        the linters on every file that they apply to"
@@ -29,6 +30,7 @@ further_phases=(
   "peers           shovels, federation, definitions and random programs with RabbitMQ; Prometheus"
   "dashboard       every test of the dashboard"
   "nodes           the multi-node suites"
+  "sameness-long   the wire suite, the recordings and more random programs on three nodes"
   "upgrade         a cluster of the last release is upgraded under load, and taken back"
   "asan            unit and integration tests under AddressSanitizer and UBSan"
   "nodes-asan      the multi-node suites under AddressSanitizer and UBSan"
@@ -170,6 +172,12 @@ phase_cluster() {
   python3 -B conformance/nodes/kills.py --only kill --faults 3
 }
 
+phase_sameness() {
+  use gate
+  need python3 openssl
+  python3 -B conformance/sameness/check.py 10
+}
+
 # simulate PRESET QUEUE_SEEDS METADATA_SEEDS
 simulate() {
   "build/$1/bin/coney-sim" --from "$CONEY_SEED" --seeds "$2"
@@ -225,6 +233,13 @@ phase_dashboard() {
 phase_nodes() {
   use release coney-bench coney-crash
   suites nodes
+}
+
+phase_sameness-long() {
+  use release
+  suites --nodes 3 wire
+  suites --nodes 3 --mirrored wire
+  suites sameness
 }
 
 phase_upgrade() {

@@ -61,9 +61,11 @@ class Definitions:
                 "exchanges": [], "bindings": []}
 
 
-def write(setup, path):
+def write(setup, path, policy=None):
+    """`policy`: one that every vhost gets."""
     definitions = Definitions()
     for step in setup:
         definitions.apply(step)
+    policies = [{"vhost": vhost, "name": "everywhere", **policy} for vhost in definitions.vhosts if policy]
     with open(path, "w", encoding="utf-8") as file:
-        json.dump(definitions.as_json(), file, indent=1)
+        json.dump({**definitions.as_json(), "policies": policies}, file, indent=1)

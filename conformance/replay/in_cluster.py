@@ -11,18 +11,18 @@ from . import definitions, recordings
 from .report import Report
 
 
-def plays(kills):
+def plays(kills, policy=None):
     """Yields the Report of each play, and one of the nodes. They are played until so many nodes have been killed."""
     with tempfile.TemporaryDirectory(prefix="coney-replay-") as folder:
         users = pathlib.Path(folder) / "definitions.json"
-        definitions.write(recordings.setup(), users)
+        definitions.write(recordings.setup(), users, policy)
         cluster = Cluster(users)
         try:
             cluster.start()
             with Outages(cluster, kills) as outages:
-                yield _play(cluster)
+                yield _play(cluster, policy)
                 while outages.go_on():
-                    yield _play(cluster)
+                    yield _play(cluster, policy)
             if kills:
                 print(f"{outages.count} times a node was killed and came back", flush=True)
             yield _complaints([*cluster.stop(), *filter(None, [outages.wrong])])
@@ -30,9 +30,11 @@ def plays(kills):
             cluster.kill()
 
 
-def _play(cluster):
+def _play(cluster, policy):
     """Without a command line tool: what that changes, such as alarms, it changes at one node."""
-    return replay.play(replay.arguments(["--uri", f"amqp://localhost:{cluster.port}",
+    # That case expects a queue without any policy.
+    only = "^(?!policy: operator policy alone$)" if policy else ""
+    return replay.play(replay.arguments(["--only", only, "--uri", f"amqp://localhost:{cluster.port}",
                                          "--management-port", str(cluster.management_port)]))
 
 
