@@ -12,6 +12,8 @@ namespace {
 constexpr std::size_t kMostUnanswered = std::size_t{16} << 20;
 // Answers of the disk to a member that has left would be taken for those to the next one.
 constexpr std::uint64_t kUntilAnswered = 10'000;  // milliseconds
+// For so many milliseconds an auto-delete queue waits for the consumers of a node that is away.
+constexpr std::uint64_t kUntilAbandoned = 10'000;
 
 // The leader names the node of every client; to that node itself its number is 0.
 void see_from(NodeNumber self, std::optional<ConsumerKey>& consumer) {
@@ -580,7 +582,33 @@ void FrontQueue::told(const StatisticsNotice& notice) {
   auto told = leads_here() ? std::nullopt : decode_statistics(*notice.statistics);
   if (!told) return;
   statistics_ = *told;
+  note_consumers();
   touched();
+}
+
+// The last consumer of an auto-delete queue may vanish with its node, and so may the leader that
+// knew of it. Every node therefore watches the count.
+void FrontQueue::note_consumers() {
+  if (!record_->auto_delete) return;
+  if (statistics_.gauges.consumers != 0) {
+    has_had_consumers_ = true;
+    abandoned_at_ = UINT64_MAX;
+  } else if (has_had_consumers_ && abandoned_at_ == UINT64_MAX) {
+    abandoned_at_ = host_.uptime() + kUntilAbandoned;
+    host_.wake_queue_at_uptime(id_, abandoned_at_);
+  }
+}
+
+// This is repeated until the queue is gone or has a consumer.
+void FrontQueue::delete_if_abandoned() {
+  if (host_.uptime() < abandoned_at_) return;
+  abandoned_at_ = UINT64_MAX;
+  note_consumers();
+  if (!leads_here()) return;
+  const auto then = [&host = host_, id = id_](const QueueAnswer& answer) {
+    if (answer.status == QueueStatus::kOk) host.delete_queue(id);
+  };
+  call(DeleteCall{.if_unused = true}, {.then = then});
 }
 
 // The leader's are the queue's.
@@ -595,6 +623,7 @@ QueueUpdate FrontQueue::report() {
       turn_ends();
     }
     statistics_ = now;
+    note_consumers();
     is_told_ = true;
   }
   QueueUpdate update = Queue::report();
@@ -668,6 +697,7 @@ void FrontQueue::retry_dead_letters() {
 void FrontQueue::on_time() {
   join();
   give_up_calls();
+  delete_if_abandoned();
   if (group()) member_->on_time();
 }
 void FrontQueue::visit_tenants(const std::function<void(DiskTenant&)>& visit) {

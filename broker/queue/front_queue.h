@@ -129,6 +129,8 @@ class FrontQueue final : public Queue, private FrontClients {
   void wake_for(std::uint64_t deadline);
   void give_up_calls();
   void give_up(Sequence number);
+  void note_consumers();
+  void delete_if_abandoned();
   void cancel_unanswered(Asked& asked);
   void serve(FrontConsumer number, Consumer& consumer);
   void serve_gathered();
@@ -176,8 +178,10 @@ class FrontQueue final : public Queue, private FrontClients {
   RaftTerm term_ = 0;                  // of the last leader; 0: there was none
   QueueStatistics statistics_;         // as the leader says
   bool is_told_ = false;               // this node leads, and the others know them
-  bool is_ready_ = false;              // the member has what the disk had
-  bool is_late_ = false;               // others had the queue before this node knew it
+  bool has_had_consumers_ = false;
+  std::uint64_t abandoned_at_ = UINT64_MAX;  // Milliseconds of QueueHost::uptime().
+  bool is_ready_ = false;                    // the member has what the disk had
+  bool is_late_ = false;                     // others had the queue before this node knew it
   bool turn_ends_ = false;
 };
 

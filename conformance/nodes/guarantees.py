@@ -223,6 +223,18 @@ def restored_node() -> None:
         channel.queue_delete("restored")
 
 
+@check("a mirrored auto-delete queue goes when its last consumer has ended with its node")
+def abandoned_queue() -> None:
+    coneyctl("set_policy", "abandoned", "^abandoned$", '{"ha-mode": "all"}')
+    channel = pika.BlockingConnection(pika.ConnectionParameters(cluster.nodes[2].host, cluster.nodes[2].port)).channel()
+    channel.queue_declare("abandoned", durable=True, auto_delete=True)
+    channel.basic_consume("abandoned", print)
+    until("the consumer to be counted", lambda: api(0, "queues/%2F/abandoned")[1].get("consumers"))
+    with without(2):
+        until("the queue to go", lambda: not exists(0, "abandoned"), pause=0.2)
+    coneyctl("clear_policy", "abandoned")
+
+
 @check("a caller that claims to be a node of 0.2.0 gets no proof from which to guess the secret")
 def old_handshake() -> None:
     settings = dict(re.findall(r"^cluster\.(ip|port) = (.+)$", cluster.nodes[0].config.read_text(), re.M))
