@@ -71,6 +71,7 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
 
 // Also of a duplicate: the first of them may not be on disk yet.
 PublishOutcome MessageQueue::confirm_behind_log(const PublishId& id) {
+  touched();  // The publish is counted, even if nothing else has changed.
   const Durability durability = host_.config().durability_of(record_->vhost);
   if (!logs() || id.sequence == 0 || durability == Durability::kNone) return PublishOutcome::kTaken;
   journal_.confirm_when(durability, {id});
