@@ -12,7 +12,9 @@ class Network:
 
     def __init__(self, size):
         self.tag = f"coney{os.getpid() % 100_000}"
-        subnet = f"10.213.{random.randrange(1, 255)}"
+        # Another run, or one that was killed, may hold a subnet.
+        taken = subprocess.run(["ip", "-brief", "address"], check=True, capture_output=True, text=True).stdout
+        subnet = random.choice([f"10.213.{n}" for n in range(1, 255) if f"10.213.{n}." not in taken])
         self.hosts = [f"{subnet}.{number}" for number in range(1, size + 1)]
         self.names = [f"{self.tag}-{number}" for number in range(1, size + 1)]
         try:
