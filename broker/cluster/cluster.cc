@@ -51,8 +51,8 @@ std::optional<std::string> Cluster::open(const Config& config, const DataDirecto
 }
 
 Cluster::Cluster(const Config& config, LinkPlace place, std::unique_ptr<MemberStore> store)
-    : config_(config), store_(std::move(store)), nodes_(store_->nodes()) {
-  mesh_ = std::make_unique<Mesh>(store_->identity(), std::move(place), *this);
+    : config_(config), place_(std::move(place)), store_(std::move(store)), nodes_(store_->nodes()) {
+  mesh_ = std::make_unique<Mesh>(store_->identity(), place_, *this);
   mesh_->set_nodes(nodes_);
 }
 
@@ -88,7 +88,7 @@ Standing Cluster::ask_standing() {
   std::unique_lock lock(mutex_);
   const std::vector<NodeRecord> nodes = nodes_;
   lock.unlock();
-  return coney::ask_standing(config_, store_->identity(), nodes);
+  return coney::ask_standing(config_, place_, store_->identity(), nodes);
 }
 
 // --- links ---------------------------------------------------------------------------------------

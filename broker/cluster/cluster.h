@@ -103,6 +103,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   void let_go(const EnrolmentRequest& request, std::function<void(std::string)> answer);
 
   const Config config_;
+  const LinkPlace place_;
   const std::unique_ptr<MemberStore> store_;        // of the topology thread once it runs
   std::array<std::atomic<bool>, 256> connected_{};  // by number
   std::vector<Shard*> shards_;

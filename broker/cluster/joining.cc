@@ -206,12 +206,10 @@ std::optional<std::string> leave_cluster(const Config& config, const DataDirecto
          ". 'coneyctl force_reset' does without them";
 }
 
-Standing ask_standing(const Config& config, const NodeIdentity& identity,
+Standing ask_standing(const Config& config, const LinkPlace& place, const NodeIdentity& identity,
                       const std::vector<NodeRecord>& nodes) {
   const std::vector<std::string> others = others_in(nodes, config.node_name);
-  const auto place = place_of(config);
-  if (!place) return Standing::kMember;
-  Inquiry inquiry(*place, {Request::kVerify, config.node_name, identity.member});
+  Inquiry inquiry(place, {Request::kVerify, config.node_name, identity.member});
   inquiry.ask(others);
   inquiry.run(500ms);
   const auto answers = inquiry.answers();

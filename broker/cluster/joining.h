@@ -38,7 +38,7 @@ enum class Standing : std::uint8_t {
   kOtherCluster,  // They have lost their data, and founded a new cluster.
 };
 // `nodes`: those of its cluster. Takes half a second.
-Standing ask_standing(const Config& config, const NodeIdentity& identity,
+Standing ask_standing(const Config& config, const LinkPlace& place, const NodeIdentity& identity,
                       const std::vector<NodeRecord>& nodes);
 
 }  // namespace coney

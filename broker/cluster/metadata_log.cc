@@ -113,6 +113,7 @@ void MetadataLog::receive(NodeNumber node, std::string message) {
 }
 
 void MetadataLog::push(Event event) {
+  event.came_at = clock_.now();
   {
     std::lock_guard lock(mutex_);
     events_.push_back(std::move(event));
@@ -156,7 +157,7 @@ void MetadataLog::note_leader() {
 void MetadataLog::handle(Event& event) {
   Peer& peer = peers_[event.node];
   if (event.kind == Event::Kind::kMessage) {
-    if (peer.connected) handle_message(peer, event.node, event.message);
+    if (peer.connected) handle_message(peer, event);
     return;
   }
   peer.has_ended = event.kind == Event::Kind::kEnded && !peer.connected;
@@ -195,7 +196,9 @@ void MetadataLog::tell_version(NodeNumber to) {
   links_.send_metadata(to, message);
 }
 
-void MetadataLog::handle_message(Peer& peer, NodeNumber node, std::string_view message) {
+void MetadataLog::handle_message(Peer& peer, const Event& event) {
+  const NodeNumber node = event.node;
+  const std::string_view message = event.message;
   if (message.empty()) return;
   const auto kind = static_cast<Kind>(message[0]);
   FieldReader fields(message.substr(1));
@@ -203,7 +206,7 @@ void MetadataLog::handle_message(Peer& peer, NodeNumber node, std::string_view m
   switch (kind) {
     case Kind::kRaft:
       if (auto received = decode_raft_message(message.substr(1))) {
-        receive_raft(node, std::move(*received));
+        receive_raft(node, std::move(*received), event.came_at);
       }
       break;
     case Kind::kRestoreGuard:
@@ -257,9 +260,9 @@ void MetadataLog::handle_message(Peer& peer, NodeNumber node, std::string_view m
 
 // --- the group -----------------------------------------------------------------------------------
 
-void MetadataLog::receive_raft(NodeNumber node, RaftMessage message) {
+void MetadataLog::receive_raft(NodeNumber node, RaftMessage message, Time came_at) {
   if (message.kind == kEngineAppend || message.kind == kEngineInstall) {
-    guard_.heard_leader(clock_.now());
+    guard_.heard_leader(came_at);
   }
   if (!group_ || !guard_.trusts(node)) return;
   try {

@@ -112,6 +112,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
     NodeNumber node{};
     LinkGreeting greeting{};
     std::string message{};
+    Time came_at{};  // This thread may handle it much later, above all while the node starts.
   };
   struct Peer {
     MemberId member{};
@@ -153,11 +154,11 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void wait_until(Time until);
   void process();
   void note_leader();
-  void receive_raft(NodeNumber node, RaftMessage message);
+  void receive_raft(NodeNumber node, RaftMessage message, Time came_at);
   void handle(Event& event);
   void update_version();
   void tell_version(NodeNumber to);
-  void handle_message(Peer& peer, NodeNumber node, std::string_view message);
+  void handle_message(Peer& peer, const Event& event);
 
   void restart_group();
   GroupStart found() const;
