@@ -22,6 +22,7 @@ bool MessageQueue::is_idle() {
 MessageQueue::Judgement MessageQueue::judge(const PublishRequest& publish) {
   count_publish();
   MessageRef message = publish.message;
+  if (!core_.leads()) group_->unserved_since = std::min(group_->unserved_since, host_.wall_time());
   if (relay_ || core_.has_ttl(*message)) set_time();
   if (core_.refuses(message->body().size())) {
     core_.refuse(std::move(message));

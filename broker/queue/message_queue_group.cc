@@ -33,7 +33,7 @@ void MessageQueue::lead() {
 
 void MessageQueue::serve(bool may) {
   set_time();
-  core_.lead(may);
+  may ? core_.lead_as_of(std::exchange(group_->unserved_since, UINT64_MAX)) : core_.lead(false);
   group_->has_applied = true;  // calls may have waited for it
   changed();
   if (may && restoring()) end_restore();
@@ -52,6 +52,7 @@ void MessageQueue::follow() {
   group_->seen.clear();
   group_->horizon.stop_leading();
   group_->has_getter = false;
+  group_->unserved_since = UINT64_MAX;
   group_->consumers.clear();
   group_->got.clear();
   group_->latest = 0;

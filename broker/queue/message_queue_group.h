@@ -47,6 +47,8 @@ struct MessageQueue::Group {
 
   // Of fronts, while it leads:
   MessageRef judged;  // the last one
+  // When the first message came while the leader was still waiting for the other nodes' consumers.
+  std::uint64_t unserved_since = UINT64_MAX;
   FrontConsumers consumers;
   std::map<QueuePosition, NodeNumber> got;  // by basic.get
   QueuePosition latest = 0;                 // that was delivered

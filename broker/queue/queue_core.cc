@@ -523,6 +523,12 @@ void QueueCore::stop_or_go_on() {
   stopped_ = idle_ || paused_;
 }
 
+void QueueCore::lead_as_of(std::uint64_t time) {
+  const std::uint64_t now = std::exchange(now_, std::min(now_, time - 1));  // For a TTL of 0.
+  lead(true);
+  now_ = now;
+}
+
 void QueueCore::lead(bool leads) {
   if (std::exchange(leads_, leads) == leads) return;
   stop_or_go_on();

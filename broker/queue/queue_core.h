@@ -199,6 +199,8 @@ class QueueCore final : private LaneOwner {
   bool is_held() const { return held_; }
   // Of a replicated queue: while another member leads, or may lead, nothing is decided here.
   void lead(bool leads);
+  // As lead(true), but waiting consumers are first offered what had not expired at `time`.
+  void lead_as_of(std::uint64_t time);
   bool leads() const { return leads_; }
   // Another member decides now: there are no consumers here any more, and nothing that they have.
   void start_over();

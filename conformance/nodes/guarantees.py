@@ -235,6 +235,21 @@ def abandoned_queue() -> None:
     coneyctl("clear_policy", "abandoned")
 
 
+@check("the first message of a new quorum queue reaches a waiting consumer, although its TTL is 0")
+def first_message() -> None:
+    queues = [f"first.{number}" for number in range(100)]
+    came: list[str] = []
+    with channel_at(0) as channel:
+        channel.confirm_delivery()
+        for queue in queues:
+            channel.queue_declare(queue, durable=True, arguments={**QUORUM, "x-message-ttl": 0})
+            channel.basic_consume(queue, lambda _, method, *rest: came.append(method.routing_key), auto_ack=True)
+            channel.basic_publish("", queue, b"m", PERSISTENT)
+        until("all messages", lambda: channel.connection.sleep(0.01) or len(came) == len(queues))
+        for queue in queues:
+            channel.queue_delete(queue)
+
+
 @check("a caller that claims to be a node of 0.2.0 gets no proof from which to guess the secret")
 def old_handshake() -> None:
     settings = dict(re.findall(r"^cluster\.(ip|port) = (.+)$", cluster.nodes[0].config.read_text(), re.M))
