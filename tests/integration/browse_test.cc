@@ -281,7 +281,8 @@ TEST_F(Browse, QueueThatIsGoneSaysSo) {
   client_->declare("q");
   publish("q", {"a"});
   client_->delete_queue("q");
-  EXPECT_TRUE(slice("q", {}).gone);
+  // The topology retires a queue after it has answered the deletion.
+  EXPECT_TRUE(becomes_true([&] { return slice("q", {}).gone; }));
 }
 
 // ---- what an operator does to a queue ----
