@@ -98,6 +98,8 @@ class Client:
     def _is_caused(self, action, error):
         """By another client, or by the end of a node."""
         if isinstance(error, pika.exceptions.ChannelClosedByBroker):
+            if "partial tx completion" in error.reply_text:    # A bound plain queue is away with its node.
+                return self.are_nodes_lost
             return error.reply_code == 404 and (self.are_nodes_lost or action not in (self.declare, self.delete))
         return self.are_nodes_lost
 
