@@ -81,6 +81,8 @@ def things():
             expect((declare, len(admin.rows("list", listed)) > shown), (declare, True))
         for _, _, delete in reversed(things_known):
             expect("deleted" in admin("delete", *delete.split(" ")), True)
+        if "vhost_limit" in names:    # As with RabbitMQ, the parameter stays when its last limit is deleted.
+            expect("deleted" in admin("delete", "parameter", "component=vhost-limits", "name=limits"), True)
         for listed, count in before.items():
             expect((listed, len(admin.rows("list", listed))), (listed, count))
 
