@@ -209,12 +209,30 @@ void QueueCore::drop_what_may_not_stay() {
   if (quorum_) shorten();
 }
 
-// Quorum queues notice only afterwards that there is too much.
 bool QueueCore::is_full_for(std::size_t body_bytes) const {
+  // Quorum queues notice only afterwards that there is too much.
+  const auto is_full_with = [&](std::uint64_t count, std::uint64_t bytes) {
+    if (!quorum_) return is_too_long(count + 1, bytes + body_bytes);
+    return settings_->overflow == Overflow::kRejectPublish &&
+           is_too_long(count + pending_letters_, bytes + pending_bytes_);
+  };
   const std::uint64_t count = ready_count() + under_way_, bytes = ready_bytes() + under_way_bytes_;
-  if (!quorum_) return is_too_long(count + 1, bytes + body_bytes);
-  return settings_->overflow == Overflow::kRejectPublish &&
-         is_too_long(count + pending_letters_, bytes + pending_bytes_);
+  if (!is_full_with(count, bytes)) return false;
+  if (under_way_ == 0 || stopped_) return true;
+
+  // A queue without replicas would already have delivered what its consumers have room for.
+  std::uint64_t left = count;
+  for (const auto& [priority, turns] : turns_) {
+    if (turns.empty()) continue;
+    std::uint32_t index = turns.front;
+    do {
+      const Consumer& each = consumers_[index];
+      if (each.options.no_ack || each.options.prefetch == 0) return is_full_with(0, 0);
+      left -= std::min<std::uint64_t>(left, each.options.prefetch - each.unacked);
+      index = each.next_turn;
+    } while (left != 0 && index != turns.front);
+  }
+  return left == count || is_full_with(left, bytes / count * left);
 }
 
 void QueueCore::refuse(MessageRef message) {

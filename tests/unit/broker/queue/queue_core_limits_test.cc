@@ -317,6 +317,22 @@ TEST(QueueCoreLength, PublishIsRefusedExactlyWhenItDoesNotFit) {
   EXPECT_EQ(queue.get_all(), "a");
 }
 
+TEST(QueueCoreLength, MessagesUnderWayCountOnlyWhenNoConsumerHasRoomForThem) {
+  World queue({.max_length = 1, .overflow = Overflow::kRejectPublish});
+  queue.core.set_under_way(1, 1);
+  EXPECT_TRUE(queue.core.refuses(1));
+  queue.consume(1, 1);
+  queue.consume(2, 2);
+  queue.core.set_under_way(3, 3);
+  EXPECT_FALSE(queue.core.refuses(1));
+  queue.core.set_under_way(4, 4);
+  EXPECT_TRUE(queue.core.refuses(1));
+  queue.consume(3);
+  EXPECT_FALSE(queue.core.refuses(1));
+  queue.core.pause(true);
+  EXPECT_TRUE(queue.core.refuses(1));
+}
+
 TEST(QueueCoreLength, WhatIsRefusedMayGoToTheDeadLetterExchange) {
   World queue(
       {.max_length = 1, .overflow = Overflow::kRejectPublishDlx, .dead_letter_exchange = "x"});
