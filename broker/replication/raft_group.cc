@@ -269,7 +269,7 @@ void RaftGroup::say_again(Milliseconds now) {
   if (promise_) return write_promise();
   const RaftIndex needed = std::min(needed_from(), applied_);
   const auto trailing =
-      static_cast<unsigned>(std::max<RaftIndex>(options_.trailing, applied_ - needed));
+      static_cast<unsigned>(std::max<RaftIndex>(options_.trailing, applied_ - needed + 1));
   if (applied_ > snapshot_.index) forget_applied(trailing, now);
   RaftSnapshot snapshot{applied_, snapshot_.term, members_index_, members_, machine_.state()};
   if (applied_ > 0) write(StateRecord{std::move(snapshot)});
@@ -378,16 +378,17 @@ void RaftGroup::forget_too_much(Milliseconds now) {
   unsigned trailing = 0;
   std::size_t bytes = 0;
   for (RaftIndex index = applied_;
-       index >= first_ && (index > needed || trailing < options_.trailing); --index) {
+       index >= first_ && (index >= needed || trailing < options_.trailing); --index) {
     if (at(index).payload) bytes += at(index).payload->size();
-    const std::size_t most = index > needed ? options_.kept_for_copies : options_.kept;
+    const std::size_t most = index >= needed ? options_.kept_for_copies : options_.kept;
     if (bytes > most && trailing > options_.in_flight) break;
     ++trailing;
   }
   if (applied_ >= first_ + trailing) forget_applied(trailing, now);
 }
 
-// By members that get the state, and then what came after it.
+// The first entry that members need who get the state, and then what came after it. They have that
+// entry already, but without its term the engine would send the state again.
 RaftIndex RaftGroup::needed_from() {
   RaftIndex needed = last();
   for (auto copy = copying_.begin(); copy != copying_.end();) {

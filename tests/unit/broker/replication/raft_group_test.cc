@@ -219,6 +219,30 @@ TEST_F(GroupOfThree, ForgetsAnEntryWhenAllHaveItAndNotBefore) {
   EXPECT_EQ(entry.owner().use_count(), 1);
 }
 
+TEST_F(GroupOfThree, SendsTheStateOnceHoweverMuchComesWhileItIsCopied) {
+  const auto submit_many = [this] {
+    for (int n = 0; n != 3000; ++n) {
+      member(1).submit(word("w"), now_);
+      if (n % 100 == 0) pass(2);
+    }
+  };
+  member(1).keep_at_most(100);
+  cut_off(3);
+  submit_many();
+  unsigned states = 0;
+  is_held_ = [&states](const RaftMessage& each) {
+    states += each.kind == kEngineInstall ? 1 : 0;
+    return false;
+  };
+  pass(1000);
+  ASSERT_EQ(states, 1U);
+  submit_many();
+  member(3).installed();
+  pass(1000);
+  EXPECT_EQ(states, 1U);
+  EXPECT_EQ(member(3).applied(), member(1).applied());
+}
+
 // An acceptance would count as having all that the answer's index says.
 TEST(MemberOfThree, RefusesLateEntriesFromTheBeginning) {
   Words words;
