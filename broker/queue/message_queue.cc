@@ -114,6 +114,9 @@ void MessageQueue::settle(QueuePosition first, std::uint64_t count, Settlement s
 }
 
 void MessageQueue::requeue(QueuePosition first, std::uint64_t count, Return how, bool more) {
+  // As in RabbitMQ, what the last consumer of an auto-delete queue held never becomes a dead
+  // letter.
+  if (going_) return;
   core_.requeue(first, count, how, more);
   if (QueueStorage* storage = find_storage(level_of(first))) {
     storage->returned(place_of(first), count);

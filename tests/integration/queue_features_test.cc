@@ -172,6 +172,22 @@ TEST_P(QueueFeatures, RefusalOfAFullQueueHoldsOverARestart) {
   EXPECT_EQ(drain("q"), "12345");
 }
 
+TEST_P(QueueFeatures, WhatTheLastConsumerOfAnAutoDeleteQueueHeldIsNoDeadLetter) {
+  client_->declare("dead", kDurable);
+  Table arguments = dead_letters_to("dead");
+  arguments.set("x-max-length", Value::int32(1));
+  client_->declare("q", {.auto_delete = true}, arguments);
+  Client last = connect();
+  last.consume("q", "1");
+  for (const char* body : {"a", "b"}) {
+    store("q", body);
+    client_->flush();
+    EXPECT_EQ(last.next_delivery().body, body);
+  }
+  last.close();
+  EXPECT_EQ(drain("dead"), "");
+}
+
 TEST_P(QueueFeatures, OnlyTheActiveConsumerReceives) {
   client_->declare("q", {}, {{"x-single-active-consumer", Value::boolean(true)}});
   Client first = connect(), second = connect();
