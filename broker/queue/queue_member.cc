@@ -150,7 +150,11 @@ void QueueMember::end_turn() {
 
 void QueueMember::hand_out() {
   RaftOutput output = raft_->take_output();
-  for (const GroupRecord& record : output.records) write(record);
+  for (const GroupRecord& record : output.records) {
+    const auto* entry = std::get_if<EntryRecord>(&record);
+    if (entry) entry_epochs_.note(entry->index, journal_.epoch(), applied());
+    write(record);
+  }
   records_ += output.records.size();
   if (!output.records.empty()) turns_.back().records = records_;
   for (RaftMessage& message : output.messages) {
@@ -169,7 +173,7 @@ void QueueMember::hand_out() {
 void QueueMember::write(const GroupRecord& record) {
   journal_.log().group(stored_id_, record);
   if (!turns_.empty() && turns_.back().number == journal_.turn()) return;
-  turns_.push_back({journal_.turn(), records_, journal_.epoch()});
+  turns_.push_back({journal_.turn(), records_});
   journal_.tell_when(Durability::kFsync, id_);
 }
 
@@ -182,7 +186,6 @@ void QueueMember::logged(bool durable) {
     said_in_ = {};  // that may be among what is lost, and the old files all that there is
     return journal_.retry_soon();
   }
-  epoch_ = turn.epoch;
   raft_->logged(turn.records, host_.uptime());
   if (copy_ && ask_again_at_ <= host_.uptime() + 1) ask_for_copy();
   host_.end_turn_later(id_);

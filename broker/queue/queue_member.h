@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "broker/queue/disk_tenant.h"
+#include "broker/queue/entry_epochs.h"
 #include "broker/queue/group_links.h"
 #include "broker/queue/queue_host.h"
 #include "broker/queue/queue_journal.h"
@@ -66,8 +67,8 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   void retry();
   // Some of what was decided may be lost, so that nothing more is taken.
   bool has_failed() const { return failed_; }
-  // Since then the log has what is being applied.
-  LogEpoch epoch() const { return epoch_; }
+  // The entry that is being applied was logged in this epoch, or in a later one.
+  LogEpoch epoch() const { return entry_epochs_.of(applied()); }
   // There are others: what is here when it takes the lead may have been delivered by them.
   bool has_others() const { return raft_->members().size() > 1; }
   // Other nodes are to have it from here on.
@@ -107,7 +108,6 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   struct Turn {
     std::uint64_t number = 0;
     std::uint64_t records = 0;  // with all before them
-    LogEpoch epoch{};
   };
 
   MemberId self() const;
@@ -139,7 +139,7 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   std::unique_ptr<RaftGroup> raft_;
   std::deque<Turn> turns_;  // that are not on disk yet
   std::uint64_t records_ = 0;
-  LogEpoch epoch_{};
+  EntryEpochs entry_epochs_;
   LogEpoch said_in_{};               // all that is needed was said then, or later
   bool failed_ = false;              // what is not on disk has to be said again
   std::uint64_t said_again_in_ = 0;  // earlier turns say nothing any more
