@@ -15,7 +15,8 @@ void Deliveries::deliver(DeliverMail& mail) {
   const Consumer* consumer = consumers_.find(mail.consumer.number);
   if (!consumer) {  // cancelled meanwhile
     if (mail.limited) consumers_.limit().give_back(1);
-    return client_.shard().settle(unseen(mail));
+    // By mail, because the queue may still have the consumer and would deliver again at once.
+    return client_.shard().post(mail.queue.shard, unseen(mail));
   }
   const bool is_remote = node_of(mail.queue.shard) != NodeNumber{};
   if (!is_remote || !consumers_.limit().active()) return send(*consumer, mail);

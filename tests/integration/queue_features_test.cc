@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "tests/integration/becomes_true.h"
 #include "tests/integration/many_lives.h"
 #include "tests/integration/users.h"
 
@@ -153,6 +154,25 @@ TEST_P(QueueFeatures, SingleActiveConsumerHoldsOverARestart) {
   first.close();
   EXPECT_EQ(second.next_delivery().body, "a");
   EXPECT_EQ(second.next_delivery().body, "b");
+}
+
+// The first cancellation makes the queue deliver to the second consumer, which is gone, too.
+TEST_P(QueueFeatures, TwoSingleActiveConsumersOfOneChannelEndTogether) {
+  client_->declare("q", kDurable, {{"x-single-active-consumer", Value::boolean(true)}});
+  store("q", "a");
+  store("q", "b");
+  store("q", "c");
+  ASSERT_EQ(client_->counts("q").messages, 3U);
+  // One of these connections is on the queue's shard, where deliveries need no mail.
+  Client first = connect(), second = connect();
+  for (Client* both : {&first, &second}) {
+    both->qos(1);
+    both->consume("q", "1");
+    both->consume("q", "2");
+    EXPECT_EQ(both->next_delivery().body, "a");
+    both->close();
+  }
+  EXPECT_TRUE(becomes_true([&] { return client_->counts("q").messages == 3; }));
 }
 
 TEST_P(QueueFeatures, RefusalOfAFullQueueHoldsOverARestart) {
