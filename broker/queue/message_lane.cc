@@ -79,6 +79,7 @@ void MessageLane::clear() {
   paged_.clear();
   departures_.clear();
   returned_ = {};
+  arrivals_ = {};
   fresh_ = ready_bytes_ = resident_bytes_ = unacked_bytes_ = tracked_ = leaving_ = 0;
   paged_count_ = paged_bytes_ = paged_tracked_ = 0;
   next_fresh_ = messages_.end();
