@@ -426,6 +426,7 @@ void RaftGroup::send(RaftMessage message, Milliseconds now) {
   // beginning that is 0, which says that they were taken, and up to an index that it has not set.
   const bool late = received_ && received_->term < term();
   if (late && message.kind == kEngineAppendResult && message.rejected == 0) return;
+  if (late && message.kind == kEngineAppendResult) message.index = 0;
   if (message.kind == kEngineAppendResult && promise_) say_promise(message);
   message.to = MemberId{message.peer};
   message.said = message.kind == kEngineAppendResult ? said_ : now;
