@@ -230,13 +230,9 @@ ProtocolError condition_not_supported(const std::string& queue, bool if_unused) 
                               " flag set are not supported by quorum queues");
 }
 
-}  // namespace
-
-void handle(ChannelClient& client, const amqp::QueueDelete& remove) {
-  const auto given = queue_name(client, remove.queue);
-  if (!given) return;
-  const std::string name = without_line_ends(*given);
-  if (!check_access(client, Access::kConfigure, "queue", name)) return;
+// The name's view in `remove` is not used.
+void delete_known_queue(ChannelClient& client, const std::string& name,
+                        const amqp::QueueDelete& remove) {
   auto deleted = [&client, no_wait = remove.no_wait](std::uint64_t messages) {
     if (no_wait) return;
     client.send(amqp::QueueDeleteOk{.message_count = static_cast<std::uint32_t>(messages)});
@@ -269,6 +265,25 @@ void handle(ChannelClient& client, const amqp::QueueDelete& remove) {
               client.fail(*done.error);
             });
       });
+}
+
+}  // namespace
+
+void handle(ChannelClient& client, const amqp::QueueDelete& remove) {
+  const auto given = queue_name(client, remove.queue);
+  if (!given) return;
+  const std::string name = without_line_ends(*given);
+  if (!check_access(client, Access::kConfigure, "queue", name)) return;
+  const bool is_alone = client.shard().server().cluster.self == NodeNumber{};
+  if (is_alone || client.vhost().find_queue(name)) return delete_known_queue(client, name, remove);
+  // This node may only be behind. A deletion that fits no queue brings it up to date.
+  constexpr StoredQueueId kNoQueue{UINT64_MAX};
+  client.connection().ask_topology(DeleteQueue{client.vhost_name(), name, kNoQueue}, nullptr,
+                                   [&client, name, remove](TopologyAnswer& done) {
+                                     client.handles(amqp::QueueDelete::kMethod.id);
+                                     done.error ? client.fail(*done.error)
+                                                : delete_known_queue(client, name, remove);
+                                   });
 }
 
 }  // namespace coney

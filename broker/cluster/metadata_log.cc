@@ -473,7 +473,7 @@ bool MetadataLog::reaches_majority() const {
 ChangeLog::Outcome MetadataLog::commit(const Changes& changes) {
   entry_ = 0;
   process();
-  if (changes.empty() && up_to_date_) {
+  if (changes.empty() && up_to_date_ && !requires_entry_) {
     if (std::exchange(was_late_, false)) pass();
     return Outcome::kCommitted;
   }

@@ -93,6 +93,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   // ---- ChangeLog ----
   Time now() const override { return clock_.now(); }
   Outcome commit(const Changes& changes) override;
+  void require_entry(bool is_required) override { requires_entry_ = is_required; }
   std::uint64_t entry() const override { return entry_; }
   std::optional<News> next() override;
   void refused() override;
@@ -220,6 +221,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::optional<std::pair<Origin, Payload>> proposal_;
   std::uint64_t proposals_ = 0;
   bool up_to_date_ = false;  // since it has committed something in this run
+  bool requires_entry_ = false;
   bool was_late_ = false;
   std::uint64_t entry_ = 0;
   Time committed_at_{};

@@ -32,6 +32,9 @@ class ChangeLog {
 
   // One entry on top of those that this node has applied.
   virtual Outcome commit(const Changes& changes) = 0;
+  // While this is set, commit() makes an entry even without changes. That proves that this
+  // node had all earlier entries when it found nothing to do.
+  virtual void require_entry(bool /*is_required*/) {}
   // Of what was committed last; 0: it has no index.
   virtual std::uint64_t entry() const { return 0; }
   // What is to be applied next.

@@ -58,6 +58,7 @@ class Topology::Thread {
   void end_turn(std::vector<Submitted>& batch);
   bool wait(std::optional<ChangeLog::Time> until, std::vector<Submitted>& batch);
   void execute_batch(std::span<const Submitted> left);
+  static bool promises_absence(const Submitted& one);
   static bool is_import(const Submitted& one);
   void execute_import(const Submitted& one);
   static ProtocolError not_stored(const StorageError& failed);
@@ -244,6 +245,14 @@ bool Topology::Thread::is_import(const Submitted& one) {
   return command && std::holds_alternative<ImportDefinitions>(*command);
 }
 
+// A node that is behind does not know the object, and would answer that it is gone.
+bool Topology::Thread::promises_absence(const Submitted& one) {
+  const bool removes = std::holds_alternative<DeleteQueue>(one.command) ||
+                       std::holds_alternative<DeleteExchange>(one.command) ||
+                       std::holds_alternative<Unbind>(one.command);
+  return removes && (one.then || one.reply_to.valid());
+}
+
 // In a transaction of its own, which a fault in the middle takes back.
 void Topology::Thread::execute_import(const Submitted& one) {
   TopologyAnswer answer;
@@ -326,11 +335,13 @@ ProtocolError Topology::Thread::not_stored(const StorageError& failed) {
 void Topology::Thread::execute_all(std::span<const Submitted> batch) {
   std::vector<TopologyAnswer> answers;
   failed_chains_.clear();
+  log_->require_entry(std::ranges::any_of(batch, promises_absence));
   auto failed = commit([&] {
     answers.clear();
     forgive_chains();
     for (const Submitted& one : batch) answers.push_back(execute_one(one));
   });
+  log_->require_entry(false);
   if (failed) {
     if (batch.size() > 1) {
       forgive_chains();
