@@ -146,6 +146,21 @@ void QueueMember::end_turn() {
   FrontedGroup::end_turn(*raft_, host_.uptime());
   hand_out();
   arm();
+  if (log::enabled(log::Category::kRaft, log::Level::kDebug)) log_change_of_lead();
+}
+
+void QueueMember::log_change_of_lead() {
+  const auto state = std::tuple(raft_->term(), raft_->leader(), raft_->members().size());
+  if (std::exchange(logged_state_, state) == state) return;
+  std::string replicas;
+  for (const Member& member : raft_->members()) {
+    replicas += fmt::format(" {}{}", static_cast<int>(node_of(member.id)), member.votes ? "" : "?");
+  }
+  log::debug(log::Category::kRaft,
+             "queue '{}' in vhost '{}': term {}, node {} leads, {} of {} entries are applied, the "
+             "replicas are on the nodes{}",
+             queue_.queue_record().name, queue_.queue_record().vhost, raft_->term(),
+             static_cast<int>(node_of(raft_->leader())), raft_->applied(), raft_->last(), replicas);
 }
 
 void QueueMember::hand_out() {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "broker/queue/disk_tenant.h"
@@ -124,6 +125,7 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
     return EntryRecord{0, 0, {0, RaftEntry::Kind::kCopied, messages}};
   }
   void write(const GroupRecord& record);
+  void log_change_of_lead();
   void arm();
   void look_after_members();
   bool leaves_lead();
@@ -144,6 +146,7 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   bool failed_ = false;              // what is not on disk has to be said again
   std::uint64_t said_again_in_ = 0;  // earlier turns say nothing any more
 
+  std::tuple<RaftTerm, MemberId, std::size_t> logged_state_;  // see log_change_of_lead()
   Milliseconds wakes_at_ = UINT64_MAX;
   Milliseconds members_at_ = 0;  // when to look after them again
   NodeNumber behind_{};
