@@ -197,13 +197,14 @@ void Consumers::on(const amqp::BasicCancel& cancel) {
   auto answer = [this, tag = std::string(cancel.consumer_tag), no_wait = cancel.no_wait] {
     if (!no_wait) client_.send(amqp::BasicCancelOk{.consumer_tag = tag});
   };
-  const Consumer* consumer = find_tag(cancel.consumer_tag);
+  Consumer* consumer = find_tag(cancel.consumer_tag);
   if (!consumer) return answer();
   const ConsumerNumber number = consumer->number;
   if (consumer->direct_reply) {
     remove(number);
     return answer();
   }
+  consumer->elsewhere.reset();  // It must not subscribe again if the queue's node is lost now.
   // What is on its way from the queue still reaches the client, in front of cancel-ok.
   client_.ask(consumer->queue, CancelCall{consumer->key},
               [this, answer, number, queue = consumer->queue,
