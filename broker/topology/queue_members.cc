@@ -112,12 +112,12 @@ bool apply_ha_mode(const PolicyMatch& policies, const Catalog& catalog, Allowed&
 }
 
 // Of queues that always have members: what says how many. Empty: policies do.
-std::string_view size_argument_of(QueueType type) {
+std::string_view size_key_of(QueueType type) {
   switch (type) {
     case QueueType::kQuorum:
-      return "x-quorum-initial-group-size";
+      return "quorum-initial-group-size";
     case QueueType::kStream:
-      return "x-initial-cluster-size";
+      return "initial-cluster-size";
     case QueueType::kClassic:
       break;
   }
@@ -158,7 +158,7 @@ bool has_running_majority(const Catalog& catalog, const NodeStates& states,
 std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, const QueuePut& queue,
                                      bool spreads_leaders, const NodeStates& states) {
   const QueueRecord& record = *queue.record;
-  const std::size_t asked_size = replicas_asked_for(record, queue.settings->type);
+  const std::size_t asked_size = replicas_asked_for(catalog, record, queue.settings->type);
   const bool is_replicated = asked_size != 0 || queue.settings->mirrored;
   const Vhost* vhost = catalog.find_vhost(record.vhost);
   if (self == NodeNumber{} || !vhost || !record.durable || record.exclusive || !is_replicated) {
@@ -216,10 +216,13 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
   return is_safe ? chosen : queue.members;
 }
 
-std::size_t replicas_asked_for(const QueueRecord& queue, QueueType type) {
-  const std::string_view argument = size_argument_of(type);
-  if (argument.empty()) return 0;
-  const amqp::Value* size = queue.arguments.find(argument);
+std::size_t replicas_asked_for(const Catalog& catalog, const QueueRecord& queue, QueueType type) {
+  const std::string_view key = size_key_of(type);
+  if (key.empty()) return 0;
+  const Vhost* vhost = catalog.find_vhost(queue.vhost);
+  const PolicyMatch policies =
+      vhost ? vhost->policies.match_queue(queue.name, type) : PolicyMatch{};
+  const amqp::Value* size = asked_for(queue, policies, std::array{key});
   return size ? as_many(size->as_integer().value_or(kUsual)) : kUsual;
 }
 
@@ -228,7 +231,7 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
   const auto is_forgotten = [&catalog](MemberId id) {
     return !catalog.nodes().contains(node_of(id));
   };
-  const std::size_t asked = replicas_asked_for(*queue.record, queue.settings->type);
+  const std::size_t asked = replicas_asked_for(catalog, *queue.record, queue.settings->type);
   const auto forgotten =
       static_cast<std::size_t>(std::ranges::count_if(queue.members, is_forgotten));
   if (forgotten == 0 && queue.members.size() >= asked) return queue.members;

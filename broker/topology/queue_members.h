@@ -20,7 +20,7 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
                                      const CatalogQueue& queue, const NodeStates& states = {});
 
 // How many replicas a quorum queue or stream asks for; 0 for a classic queue.
-std::size_t replicas_asked_for(const QueueRecord& queue, QueueType type);
+std::size_t replicas_asked_for(const Catalog& catalog, const QueueRecord& queue, QueueType type);
 
 // Of a quorum queue or stream that is there. Running nodes take the place of forgotten ones, and
 // the queue grows to the size that it asks for. A queue without founders has lost a replica before,

@@ -52,7 +52,8 @@ Reply show_replication(Call& call) {
   for (const auto& [vhost_name, vhost] : call.catalog().vhosts()) {
     for (const auto& [name, queue] : vhost->queues) {
       look_at(call, *queue, lagging);
-      const std::size_t asked = replicas_asked_for(*queue->record, queue->settings->type);
+      const std::size_t asked =
+          replicas_asked_for(call.catalog(), *queue->record, queue->settings->type);
       if (queue_state(call, *queue) == "minority") {
         without_majority.add(*queue->record);
       } else if (replica_count(call, *queue) < asked && is_meant_as_cluster(call)) {
