@@ -14,6 +14,7 @@ constexpr MemberId kAlone{1};
 constexpr Milliseconds kLookAfterMembers = 1000;
 constexpr Milliseconds kNextStep = 50;
 constexpr Milliseconds kAskAgain = 3000;
+constexpr Milliseconds kAwaitOthers = 4000;
 constexpr std::size_t kUnloggedParts = 4;
 constexpr RaftIndex kMuch = 256;  // entries; those on their way to a node are fewer
 // Thousands of groups have something to do several times a second: they do so together.
@@ -129,6 +130,7 @@ void QueueMember::begin(GroupStart start, bool is_new) {
     }
   }
   const Milliseconds now = host_.uptime();
+  begun_at_ = now;
   raft_ = std::make_unique<RaftGroup>(self(), options(), *this, std::move(start), now);
   // The log is to know the group from its first record on.
   if (is_new) say_again();
@@ -238,10 +240,28 @@ void QueueMember::arm() {
   host_.wake_queue_at_uptime(id_, next);
 }
 
+// The queue's only replica was on a disk that this node has lost. Replicas that were about to be
+// dropped may still have the queue, and get some time to speak up. The term is beyond all that
+// other nodes may remember.
+void QueueMember::begin_anew_if_lost(Milliseconds now) {
+  const bool was_only_here = is_only_here(place_.nodes) && place_.nodes.front() != self();
+  if (!was_only_here || !raft_->members().empty() || raft_->leader_heard_at(now) != 0) return;
+  if (now < begun_at_ + kAwaitOthers || copy_ || !turns_.empty()) return;
+  log::warning(log::Category::kQueue,
+               "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and begins "
+               "again without messages",
+               queue_.queue_record().name, queue_.queue_record().vhost);
+  GroupStart start = founded_alone();
+  start.term = place_.links->self().run;
+  records_ = 0;
+  begin(std::move(start), true);
+}
+
 void QueueMember::on_time() {
   const Milliseconds now = host_.uptime();
   if (!place_.links || now < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
+  begin_anew_if_lost(now);
   raft_->keep_at_most(std::min(RaftOptions().kept, kKeptByAll / place_.links->group_count()));
   const bool was_quiescent = raft_->rests();
   if (now >= raft_->next_tick()) raft_->tick(now);

@@ -116,6 +116,7 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   GroupStart founded() const;
   GroupStart founded_alone() const;
   void begin(GroupStart start, bool is_new);
+  void begin_anew_if_lost(Milliseconds now);
   bool is_only_here(const std::vector<MemberId>& nodes) const;
   void go_on_without_lost(GroupStart& start) const;
   RaftOptions options() const;
@@ -147,6 +148,7 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   std::uint64_t said_again_in_ = 0;  // earlier turns say nothing any more
 
   std::tuple<RaftTerm, MemberId, std::size_t> logged_state_;  // see log_change_of_lead()
+  Milliseconds begun_at_ = 0;
   Milliseconds wakes_at_ = UINT64_MAX;
   Milliseconds members_at_ = 0;  // when to look after them again
   NodeNumber behind_{};
