@@ -83,11 +83,18 @@ void FrontQueue::take_over(const MemberQueue::Clients& clients) {
                                                   .reading = each.reading,
                                                   .unsettled = each.unsettled});
     numbers_[each.key] = last_consumer_;
+    note_node(last_consumer_, each.key);
   }
+  std::map<ConsumerKey, FrontConsumer> holders = numbers_;
   for (const auto& [position, key] : clients.held) {
-    const auto number = key ? numbers_.find(*key) : numbers_.end();
-    front_.take(position, number != numbers_.end() ? number->second : FrontConsumer{0});
+    if (key && !holders.contains(*key)) note_node(holders[*key] = ++last_consumer_, *key);
+    front_.take(position, key ? holders.at(*key) : FrontConsumer{0});
   }
+}
+
+void FrontQueue::note_node(FrontConsumer number, const ConsumerKey& key) {
+  const NodeNumber node = node_of(key.connection.shard);
+  if (node != NodeNumber{}) of_other_nodes_.emplace(node, number);
 }
 
 // One that goes stays until the others have agreed on it: without it they may be no majority.
@@ -301,10 +308,10 @@ void FrontQueue::settle(QueuePosition first, std::uint64_t count, Settlement set
 // Of one whose clients had the queue before it was replicated, and use it by way of this node.
 void FrontQueue::node_lost(NodeNumber node) {
   serve_gathered();
-  for (const auto& [key, number] : numbers_) {
-    if (node_of(key.connection.shard) != node) continue;
-    front_.settle_all(number, Settlement::kRequeue);
-  }
+  const auto [first, end] = of_other_nodes_.equal_range(node);
+  for (auto each = first; each != end; ++each)
+    front_.settle_all(each->second, Settlement::kRequeue);
+  of_other_nodes_.erase(node);
   turn_ends();
 }
 
@@ -417,6 +424,7 @@ Payload FrontQueue::wired(const SubscribeCall& call, Asked& asked) {
   Payload bytes = subscription(asked.consumer, consumer);
   consumers_.emplace(asked.consumer, std::move(consumer));
   numbers_[call.key] = asked.consumer;
+  note_node(asked.consumer, call.key);
   return bytes;
 }
 

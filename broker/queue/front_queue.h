@@ -146,6 +146,7 @@ class FrontQueue final : public Queue, private FrontClients {
   void wake_member();
   std::unique_ptr<MemberQueue> make_member(std::uint64_t founders);
   void take_over(const MemberQueue::Clients& clients);
+  void note_node(FrontConsumer number, const ConsumerKey& key);
   void ask_who_leads();
   bool is_here() const;
   void join();
@@ -170,6 +171,8 @@ class FrontQueue final : public Queue, private FrontClients {
   std::map<Sequence, Asked> asked_;
   std::map<FrontConsumer, Consumer> consumers_;
   std::map<ConsumerKey, FrontConsumer> numbers_;
+  // Consumers whose connections are on other nodes. Cancelled ones may still hold messages.
+  std::multimap<NodeNumber, FrontConsumer> of_other_nodes_;
   std::uint64_t gives_up_at_ = UINT64_MAX;  // No call has an earlier deadline.
   FrontConsumer last_consumer_ = 0;
   FrontConsumer gathers_ = 0;  // its deliveries wait for more of the same turn
