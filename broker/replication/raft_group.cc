@@ -348,6 +348,8 @@ void RaftGroup::apply(Milliseconds now) {
     machine_.apply(index, entry);
     if (entry.kind == RaftEntry::Kind::kMembers) members_committed(index, entry, now);
   }
+  // A restart may leave a snapshot at index 1, which libraft would never send to a new member.
+  if (snapshot_.index == 1 && leads_surely()) return forget_applied(options_.trailing, now);
   // With nobody else there to ask for them.
   if (members_.size() == 1 && applied_ >= first_ + kKeptAlone) return forget_applied(0, now);
   if (logged_bytes_ > too_much_forgotten_at_ + options_.kept) forget_too_much(now);
