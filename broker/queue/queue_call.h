@@ -123,11 +123,12 @@ struct QueueAnswer {
   bool wants_more = false;  // the same: QueueCore::wants_more()
 };
 
-// The queue has not carried out the call, or nobody knows: it has no leader, or the link to its
-// node was lost.
+// The queue has not carried out the call, or nobody knows: it has no leader, its node is down, or
+// the link to its node was lost.
 inline bool is_unanswered(QueueId queue, const QueueAnswer& answer) {
+  const bool is_here = queue.valid() && node_of(queue.shard) == NodeNumber{};
   return answer.status == QueueStatus::kNoLeader ||
-         (answer.status == QueueStatus::kGone && node_of(queue.shard) != NodeNumber{});
+         (answer.status == QueueStatus::kGone && !is_here);
 }
 
 // Who waits for an answer: a connection, or whoever gave a function, which is called on the queue's
