@@ -1,6 +1,7 @@
 #include "broker/cluster/link.h"
 
 #include <boost/asio/buffer.hpp>
+#include <cassert>
 #include <cstring>
 #include <utility>
 
@@ -48,6 +49,8 @@ void Link::start() {
 }
 
 void Link::begin_tls() {
+  assert(state_ == State::kConnecting && !tls_);
+  assert(!place_.shared_key != !place_.certificates);
   state_ = State::kTls;
   if (place_.shared_key) {
     tls_.emplace(place_.shared_key->native(), dials_);
@@ -57,6 +60,7 @@ void Link::begin_tls() {
 }
 
 void Link::shake_hands() {
+  assert(state_ == State::kTls && tls_);
   using Handshake = LinkTls::Handshake;
   const Handshake result = tls_->shake_hands();
   write();  // After a failure this is the alert.
@@ -71,6 +75,7 @@ void Link::shake_hands() {
 
 // This gives nothing away, because the other node has to prove the secret first.
 void Link::dial_without_tls() {
+  assert(dials_ && fallback_ && state_ == State::kTls);
   ++connection_;
   tls_.reset();
   encrypted_.clear();
@@ -124,6 +129,7 @@ void Link::take_greeting(std::string_view message) {
 }
 
 void Link::answer_greeting() {
+  assert(!dials_ && state_ == State::kAdmission);
   if (!tls_ && !owner_.admits_old_handshake(peer_)) return;
   LinkGreeting answer = greeting_;
   answer.lane = peer_.lane;
@@ -284,6 +290,7 @@ void Link::write() {
 }
 
 void Link::written(std::size_t count) {
+  assert(writes_);
   std::deque<Payload>& pieces = for_socket();
   for (; !pieces.empty() && pieces.front()->size() <= count; pieces.pop_front()) {
     count -= pieces.front()->size();

@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <cassert>
 #include <mutex>
 #include <random>
 #include <thread>
@@ -148,6 +149,7 @@ void Mesh::Impl::accept() {
 
 // The node with the lower number does, with each tick: the system would try again after seconds.
 void Mesh::Impl::dial(NodeNumber node) {
+  assert(node > self() && !peer(node).connected);
   drop(node, "not all of its links came");
   if (std::exchange(peer(node).resolves, true)) return;
   resolver_.async_resolve(host_of(name(node)), std::to_string(place_.port),
@@ -330,6 +332,7 @@ void Mesh::Impl::link_received(Link& link, Payload message) {
 }
 
 void Mesh::Impl::take(NodeNumber node, Lane lane, Payload message) {
+  assert(peer(node).connected && !message->empty());
   if (Tunnels::is_ours(message)) return tunnels_->receive(node, lane, message);
   events_.received(node, lane, std::move(message));
 }
@@ -356,6 +359,7 @@ void Mesh::Impl::hand_out() {
       for (Parcel& message : each.messages) tunnels_->send(each.to, each.lane, std::move(message));
       continue;
     }
+    assert(other.session != 0 && other.links[0] && other.links[1]);
     Link& link = *other.links[static_cast<std::size_t>(each.lane)];
     for (Parcel& message : each.messages) link.add(std::move(message));
     link.write();

@@ -1,6 +1,7 @@
 #include "broker/cluster/metadata_log.h"
 
 #include <algorithm>
+#include <cassert>
 #include <random>
 #include <stdexcept>
 
@@ -322,6 +323,7 @@ void MetadataLog::go_on_without(NodeNumber node) {
 }
 
 void MetadataLog::start_group(GroupStart start, bool is_new) {
+  assert(!restart_at_);
   // What this node's catalog has needs no state of the group's own.
   if (!start.snapshot.state) applied_ = std::max(applied_, start.snapshot.index);
   // A new member takes the leader's state, whatever the definitions of the former one say.
@@ -375,6 +377,7 @@ void MetadataLog::send(RaftMessage message) {
 }
 
 void MetadataLog::look_after_members() {
+  assert(group_);
   if (!group_->leads()) return;
   std::vector<MemberId> members;
   const std::vector<MemberId>& lost = store_.lost();
@@ -523,6 +526,7 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes) {
 }
 
 void MetadataLog::propose() {
+  assert(proposal_ && committed_.empty());
   if (!group_) return;
   const auto& [origin, entry] = *proposal_;
   if (group_->leads()) return accept(origin, applied_, entry);
@@ -606,6 +610,7 @@ std::optional<ChangeLog::News> MetadataLog::next() {
 }
 
 void MetadataLog::refused() {
+  assert(committed_.empty() || committed_.front().index > last_.index);
   committed_.push_front(last_);
   entry_ = 0;
 }
@@ -707,6 +712,7 @@ void MetadataLog::ask_for_places() {
 }
 
 void MetadataLog::tell_places(NodeNumber to) {
+  assert(to != self());
   std::string places;
   FieldWriter fields(places);
   std::uint64_t count = 0;

@@ -122,6 +122,7 @@ void FrontQueue::join() {
 void FrontQueue::leave() {
   if (!group() || is_here()) return;
   front_.disconnected(links_.self().node);
+  assert(until_resigned_ == 0);
   until_resigned_ = group()->resign();
   former_ = std::move(member_);
   left_at_ = host_.uptime();
@@ -251,6 +252,7 @@ void FrontQueue::pass_on(MessageRef message, MessageFacts facts, const Publisher
   }
   const Sequence sequence = front_.publish(StoredMessage::as_persistent(std::move(message)), facts);
   if (publishers_.empty()) first_publisher_ = sequence;
+  assert(sequence == first_publisher_ + publishers_.size());
   publishers_.emplace_back(publisher);
 }
 

@@ -1,5 +1,7 @@
 #include "broker/queue/message_queue_group.h"
 
+#include <cassert>
+
 #include "broker/message/stored_message.h"
 #include "broker/queue/message_queue_relay.h"
 
@@ -25,6 +27,7 @@ MessageQueue::~MessageQueue() = default;
 // ---- the lead ----
 
 void MessageQueue::lead() {
+  assert(group_->under_way.empty() && group_->bytes == 0 && core_.consumer_count() == 0);
   group_->has_led = true;
   used();  // This replica does not know when the queue was last used at the former leader.
   inherit_horizon();
@@ -221,6 +224,7 @@ MessageRef MessageQueue::take_content(const PublishOperation& publish) {
   }
   MessageRef message = std::move(under_way.front().message);
   group_->confirm(under_way.front().id);
+  assert(group_->bytes >= message->body().size());
   group_->bytes -= message->body().size();
   under_way.pop_front();
   return message;

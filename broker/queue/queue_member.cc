@@ -1,6 +1,7 @@
 #include "broker/queue/queue_member.h"
 
 #include <algorithm>
+#include <cassert>
 #include <span>
 #include <utility>
 
@@ -195,6 +196,7 @@ void QueueMember::write(const GroupRecord& record) {
 }
 
 void QueueMember::logged(bool durable) {
+  assert(!turns_.empty());
   const Turn turn = turns_.front();
   turns_.pop_front();
   if (turn.number < said_again_in_) return;
@@ -276,6 +278,7 @@ void QueueMember::on_time() {
 
 // A node that has lost its disk has another member now, one that was taken out has none.
 void QueueMember::look_after_members() {
+  assert(leads() && place_.links);
   const Milliseconds now = host_.uptime();
   members_at_ = now + kLookAfterMembers;
   if (leaves_lead()) return;
@@ -411,6 +414,7 @@ void QueueMember::receive(NodeNumber from, const CopyRequest& request) {
 
 // No faster than the disk takes it, or the whole queue would wait for that in memory.
 void QueueMember::ask_for_copy() {
+  assert(copy_ && !raft_->leads());
   if (journal_.congested() || turns_.size() > kUnloggedParts) {
     ask_again_at_ = host_.uptime() + 1;
     return;

@@ -1,6 +1,7 @@
 #include "broker/replication/fronted_group.h"
 
 #include <algorithm>
+#include <cassert>
 #include <iterator>
 
 #include "broker/message/stored_message.h"
@@ -15,6 +16,7 @@ constexpr Milliseconds kAttachWithin = 1000;
 // --- the lead ------------------------------------------------------------------------------------
 
 void FrontedGroup::began_to_lead(Milliseconds now) {
+  assert(attached_.empty() && settled_.empty() && while_waking_.empty());
   waiting_ = links_;
   wait_until_ = now + kAttachWithin;
   for (const NodeNumber node : links_) announce(node);
@@ -121,6 +123,7 @@ void FrontedGroup::handle(const FrontId& from, const PublishRequest& request) {
 }
 
 void FrontedGroup::take(const FrontId& from, const PublishRequest& request) {
+  assert(leads() && !has_rested_);
   const FrontedQueue::Judgement judgement = queue_.judge(request);
   const PublishOrigin origin{from, request.sequence, request.answered};
   if (judgement.refused) {

@@ -91,6 +91,7 @@ void QueueFront::take_answer(Sequence sequence, bool stored) {
   Publish& publish = publishes_[sequence - answered() - 1];
   if (publish.answered) return;
   publish.answered = true;
+  assert(bytes_ >= publish.message->size());
   bytes_ -= publish.message->size();
   while (!publishes_.empty() && publishes_.front().answered) publishes_.pop_front();
   clients_.answered(sequence, stored);

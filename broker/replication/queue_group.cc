@@ -1,5 +1,7 @@
 #include "broker/replication/queue_group.h"
 
+#include <cassert>
+
 namespace coney {
 
 // --- the lead ------------------------------------------------------------------------------------
@@ -18,10 +20,13 @@ void QueueGroup::end_turn(RaftGroup& group, Milliseconds now) {
 }
 
 void QueueGroup::serve(bool may) {
+  assert(!may || leads());
   if (std::exchange(serves_, may) != may) queue_.serve(may);
 }
 
 void QueueGroup::begin_to_lead(RaftTerm term, Milliseconds now) {
+  assert(term != 0 && !leads() && !serves_);
+  assert(next_.empty() && !entry_);
   term_ = term;
   last_entry_ = applied_;
   queue_.lead();
@@ -44,12 +49,14 @@ void QueueGroup::write_down(RaftGroup& group, Milliseconds now) {
     if (!entry_) return;
     const std::optional<RaftIndex> index = group.submit(entry_, now);
     if (!index) return;  // the lead is being handed over; if that fails, it is taken later
+    assert(*index > last_entry_);
     last_entry_ = *index;
     entry_ = nullptr;
   }
 }
 
 QueuePosition QueueGroup::publish(QueueLevel level, PublishOperation publish) {
+  assert(leads());
   auto next = next_.find(level);
   if (next == next_.end()) next = next_.emplace(level, queue_.end(level)).first;
   publish.position = next->second++;

@@ -251,6 +251,7 @@ int RaftGroup::submit_entry(RaftEntry entry, Milliseconds now) {
 }
 
 void RaftGroup::logged(std::uint64_t records, Milliseconds now) {
+  assert(synced_ <= records && records <= written_);
   synced_ = records;
   while (!held_.empty() && held_.front().record <= synced_) {
     output_.messages.push_back(std::move(held_.front().message));
@@ -406,6 +407,7 @@ RaftIndex RaftGroup::needed_from() {
 }
 
 void RaftGroup::forget_applied(unsigned trailing, Milliseconds now) {
+  assert(!promise_ && first_ <= applied_ && applied_ <= last());
   snapshot_ = {applied_, at(applied_).term, members_index_, members_, nullptr};
   for (; first_ + trailing <= applied_; ++first_) entries_.pop_front();
   const auto members = coney::for_engine(members_);
