@@ -11,10 +11,7 @@
 #include "broker/log/log.h"
 #include "broker/server/server.h"
 #include "broker/server/start_check.h"
-#include "mgmt-ui/api/local/local_address.h"
-#include "mgmt-ui/api/local/local_door.h"
-#include "mgmt-ui/api/local/stopped_node.h"
-#include "mgmt-ui/api/management.h"
+#include "mgmt-ui/api/node_process.h"
 #include "persistence/file/file.h"
 #include "persistence/recovery/check.h"
 
@@ -52,29 +49,6 @@ int check_data(const std::string& directory) {
   return report->sound && std::cout ? 0 : 1;
 }
 
-// A node that could not start again waits for another try.
-struct Served {
-  coney::Server::End end = coney::Server::End::kPaused;
-  std::optional<std::string> failure{};
-};
-
-Served serve(const coney::LoadedConfig& loaded, coney::management::LocalDoor& door) {
-  for (;;) {
-    coney::Server server(loaded.config);
-    server.extend(coney::management::make_management(loaded, &door));
-    if (auto failure = server.start()) return {.failure = std::move(failure)};
-    const coney::Server::End end = server.run();
-    if (end != coney::Server::End::kStartAgain) return {.end = end};
-  }
-}
-
-// False: the process is to end.
-bool wait_for_start(const coney::Config& config, coney::management::LocalDoor& door,
-                    std::string failure) {
-  using coney::management::StoppedNode;
-  return StoppedNode(config, door, std::move(failure)).wait() == StoppedNode::Next::kStart;
-}
-
 int run_broker(const coney::LoadedConfig& loaded) {
   using coney::log::Category;
   ::umask(027);  // password hashes and messages are not for everyone
@@ -87,17 +61,10 @@ int run_broker(const coney::LoadedConfig& loaded) {
   for (const coney::Diagnostic& warning : loaded.warnings) {
     coney::log::warning(Category::kDefault, "{}", to_string(warning));
   }
-  coney::management::LocalDoor door(loaded.config.data_dir + "/" +
-                                    coney::management::kLocalSocketName);
-  Served served = serve(loaded, door);
-  const bool started = !served.failure;
-  while (started && served.end == coney::Server::End::kPaused) {
-    if (!wait_for_start(loaded.config, door, served.failure.value_or(""))) break;
-    served = serve(loaded, door);
-  }
+  const std::optional<std::string> failure = coney::management::run_node(loaded);
   coney::log::stop();
-  if (!started) std::cerr << "coney: cannot start: " << *served.failure << '\n';
-  return started ? 0 : 1;
+  if (failure) std::cerr << "coney: cannot start: " << *failure << '\n';
+  return failure ? 1 : 0;
 }
 
 }  // namespace

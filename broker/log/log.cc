@@ -13,6 +13,7 @@
 #include "broker/log/log_level.h"
 #include "broker/log/log_line.h"
 #include "broker/log/log_output.h"
+#include "broker/log/log_redirect.h"
 #include "broker/log/log_tail.h"
 
 namespace coney::log {
@@ -121,6 +122,7 @@ struct Log {
   std::atomic<int> level_set = kNoLevel;  // while it runs
 };
 std::unique_ptr<Log> running;
+Receiver redirected = nullptr;
 
 // Null: there is no log.
 void open_gates(const Log* log) {
@@ -159,6 +161,7 @@ void write(Category category, Level level, fmt::string_view format, fmt::format_
   try {
     fmt::memory_buffer text;
     fmt::vformat_to(std::back_inserter(text), format, arguments);
+    if (redirected) return redirected(level, {text.data(), text.size()});
     if (!running) return;
     running->logger->log(pack(category, level), spdlog::level::info,
                          spdlog::string_view_t(text.data(), text.size()));
@@ -183,6 +186,11 @@ std::optional<std::string> start(const LogConfig& config) {
   open_gates(log.get());
   running = std::move(log);
   return wrong;
+}
+
+void redirect(Level threshold, Receiver receiver) {
+  redirected = receiver;
+  for (detail::Gate& gate : detail::gates) gate.threshold = threshold;
 }
 
 void stop() {

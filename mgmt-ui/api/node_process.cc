@@ -1,0 +1,46 @@
+#include "mgmt-ui/api/node_process.h"
+
+#include "broker/server/server.h"
+#include "mgmt-ui/api/local/local_address.h"
+#include "mgmt-ui/api/local/local_door.h"
+#include "mgmt-ui/api/local/stopped_node.h"
+#include "mgmt-ui/api/management.h"
+
+namespace coney::management {
+namespace {
+
+// A node that could not start again waits for another try.
+struct Served {
+  Server::End end = Server::End::kPaused;
+  std::optional<std::string> failure{};
+};
+
+Served serve(const LoadedConfig& loaded, const StorageOptions& storage, LocalDoor& door) {
+  for (;;) {
+    Server server(loaded.config, system_resources(), storage);
+    server.extend(make_management(loaded, &door));
+    if (auto failure = server.start()) return {.failure = std::move(failure)};
+    const Server::End end = server.run();
+    if (end != Server::End::kStartAgain) return {.end = end};
+  }
+}
+
+// False: the process is to end.
+bool wait_for_start(const Config& config, LocalDoor& door, std::string failure) {
+  return StoppedNode(config, door, std::move(failure)).wait() == StoppedNode::Next::kStart;
+}
+
+}  // namespace
+
+std::optional<std::string> run_node(const LoadedConfig& loaded, const StorageOptions& storage) {
+  LocalDoor door(loaded.config.data_dir + "/" + kLocalSocketName);
+  Served served = serve(loaded, storage, door);
+  if (served.failure) return served.failure;
+  while (served.end == Server::End::kPaused &&
+         wait_for_start(loaded.config, door, served.failure.value_or(""))) {
+    served = serve(loaded, storage, door);
+  }
+  return std::nullopt;
+}
+
+}  // namespace coney::management
