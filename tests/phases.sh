@@ -9,10 +9,10 @@ gate_phases=(
   "build           the one build of the gate, with assertions"
   "lint            clang-tidy, ruff and eslint on changed files"
   "types           mypy and tsc"
-  "layers          the include graph, and the tests of this runner"
+  "layers          the include graph, the calls to the system, and the tests of this runner"
   "unit            unit and property tests"
   "integration     brokers and a cluster with clients on their sockets"
-  "simulator       simulated clusters"
+  "simulator       whole clusters and Raft groups in a simulation"
   "crash           a few kills and power losses of one node"
   "wire            the rules of the protocol, and RabbitMQ's recorded answers"
   "pika            a real client"
@@ -123,8 +123,9 @@ phase_types() {
 }
 
 phase_layers() {
-  use gate
+  use gate coney-sim
   ctest_label gate sources
+  tests/layers/check_system_calls.py . build/gate/bin/{coney-sim,coney,coneyctl}
 }
 
 phase_unit() {
@@ -139,7 +140,9 @@ phase_integration() {
 
 phase_simulator() {
   use gate coney-sim
-  simulate gate 400 20
+  build/gate/bin/coney-sim --from "$CONEY_SEED" --seeds 400
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --twice
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 50 --list tests/sim/cluster/regressions.txt
 }
 
 phase_crash() {
@@ -178,12 +181,6 @@ phase_sameness() {
   python3 -B conformance/sameness/check.py 10
 }
 
-# simulate PRESET QUEUE_SEEDS METADATA_SEEDS
-simulate() {
-  "build/$1/bin/coney-sim" --from "$CONEY_SEED" --seeds "$2"
-  "build/$1/bin/coney-sim" --from "$CONEY_SEED" --seeds "$3" --metadata
-}
-
 # --- everything else -----------------------------------------------------------------------------
 
 phase_lint-all() {
@@ -204,8 +201,10 @@ phase_release() {
 
 phase_simulator-long() {
   use release coney-sim
-  simulate release 2000 60
+  build/release/bin/coney-sim --from "$CONEY_SEED" --seeds 2000
   build/release/bin/coney-sim --rules --seeds 20000
+  use gate coney-sim
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 300
 }
 
 phase_crash-long() {

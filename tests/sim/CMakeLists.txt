@@ -1,10 +1,33 @@
-# Several nodes in one process. All but main.cc is a library: the group's rules have unit tests on it.
+# Several nodes in one process. The Raft groups' simulation is a library, because their rules have
+# unit tests on it.
 find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "/main\\.cc$")
 add_library(coney_sim STATIC ${sources})
 coney_in_batches(coney_sim)
 target_link_libraries(coney_sim PUBLIC coney_broker)
-file(GLOB sources CONFIGURE_DEPENDS metadata/*.cc)
-add_executable(coney-sim main.cc ${sources})
-target_link_libraries(coney-sim PRIVATE coney_sim CLI11::CLI11)
+
+# The sanitizers call the C library before they are ready to check anything.
+file(GLOB sources CONFIGURE_DEPENDS libc/*.cc)
+add_library(coney_sim_libc OBJECT ${sources})
+coney_in_batches(coney_sim_libc ALONE sockets.cc)
+target_link_libraries(coney_sim_libc PRIVATE coney_options)
+target_compile_options(coney_sim_libc PRIVATE -U_FORTIFY_SOURCE)
+get_target_property(sources coney_sim_libc SOURCES)
+set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -fno-sanitize=all)
+
+file(GLOB sources CONFIGURE_DEPENDS system/*.cc)
+add_library(coney_sim_system STATIC ${sources})
+coney_in_batches(coney_sim_system)
+target_link_libraries(coney_sim_system PUBLIC coney_options boost_context)
+
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS cluster/*.cc)
+add_library(coney_sim_cluster STATIC ${sources})
+coney_in_batches(coney_sim_cluster)
+coney_compiled_plainly(coney_sim_cluster)
+target_link_libraries(coney_sim_cluster PUBLIC coney_sim_system coney_management coney_cli)
+
+add_executable(coney-sim main.cc)
+target_link_libraries(coney-sim PRIVATE coney_sim coney_sim_cluster coney_sim_libc CLI11::CLI11)
+# Shared libraries are to call the simulated C library, too.
+set_target_properties(coney-sim PROPERTIES ENABLE_EXPORTS ON)

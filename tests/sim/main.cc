@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "tests/sim/metadata/metadata_trial.h"
+#include "tests/sim/cluster/runner.h"
 #include "tests/sim/rules.h"
 
 namespace {
@@ -37,10 +37,6 @@ void add(Sum& sum, std::uint64_t seed, const TrialResult& result) {
   sum.first = result.violation;
 }
 
-TrialResult run_one(const TrialOptions& options) {
-  return options.metadata ? run_metadata_trial(options) : run_trial(options);
-}
-
 // On all processors; each trial has one.
 Sum run_seeds(const TrialOptions& options, std::uint64_t seeds, bool until_first) {
   std::atomic<std::uint64_t> next = options.seed;
@@ -48,7 +44,7 @@ Sum run_seeds(const TrialOptions& options, std::uint64_t seeds, bool until_first
   Sum sum;
   const auto work = [&] {
     for (TrialOptions one = options; (one.seed = next++) < options.seed + seeds;) {
-      const TrialResult result = run_one(one);
+      const TrialResult result = run_trial(one);
       const std::lock_guard lock(mutex);
       add(sum, one.seed, result);
       if (until_first && sum.violations > 0) return;
@@ -95,6 +91,31 @@ int check_rules(const TrialOptions& options, std::uint64_t seeds) {
   return unnoticed == 0 ? 0 : 1;
 }
 
+CLI::App* add_cluster_command(CLI::App& app, coney::sim::cluster::RunnerOptions& options) {
+  CLI::App* const command =
+      app.add_subcommand("cluster", "Whole nodes, with clients and an operator");
+  CLI::Option* const seeds = command->add_option("--seeds", options.seeds, "Run so many seeds");
+  command->add_option("--from", options.from, "The first seed of --seeds")->capture_default_str();
+  command->add_option("--seconds", options.seconds, "Start no further seed after this time");
+  command->add_option("--jobs", options.jobs, "Runs at once; by default one for each processor");
+  command->add_option("--list", options.list, "Run the seeds of this file")
+      ->check(CLI::ExistingFile);
+  command->add_option("--failures", options.most_failures, "Stop after so many failed seeds")
+      ->capture_default_str();
+  command->add_flag("--twice", options.twice, "Run each seed twice, and compare every byte");
+  CLI::Option* const seed =
+      command->add_option("--seed", options.seed, "Run one seed, and print what happens")
+          ->excludes(seeds);
+  command->add_option("--steps", options.steps, "Run only these steps of the seed's plan")
+      ->delimiter(',')
+      ->needs(seed);
+  command->add_flag("--shrink,!--no-shrink", options.shrinks,
+                    "Look for the fewest steps that still fail; the default except with --seed");
+  command->add_flag("-v", options.verbosity,
+                    "With --seed: -v adds the nodes' logs, -vv every message and the debug log");
+  return command;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -109,13 +130,14 @@ int main(int argc, char** argv) {
   app.add_option("--seeds", seeds, "Run so many trials")->check(CLI::PositiveNumber);
   app.add_option("--from", from, "The first seed of --seeds")->capture_default_str();
   CLI::Option* const one = app.add_option("--seed", seed, "Run one trial and print what happens");
-  app.add_flag("--metadata", options.metadata,
-               "The cluster's definitions, in place of replicated queues");
   app.add_flag("--messages", messages, "With --seed: also what members say to each other");
   app.add_option("--break", broken, "Leave out a rule (--rules names them)");
   app.add_flag("--rules", rules,
                "Leave out each rule in turn until it is missed, in --seeds trials");
+  coney::sim::cluster::RunnerOptions cluster_options;
+  const CLI::App* const cluster = add_cluster_command(app, cluster_options);
   CLI11_PARSE(app, argc, argv);
+  if (*cluster) return coney::sim::cluster::run(cluster_options);
 
   for (const std::string& name : broken) {
     const Rule* const rule = coney::sim::find_rule(name);
@@ -131,6 +153,6 @@ int main(int argc, char** argv) {
   options.seed = seed;
   options.trace = messages ? coney::sim::Detail::kMessages : coney::sim::Detail::kEvents;
   Sum sum;
-  add(sum, seed, run_one(options));
+  add(sum, seed, run_trial(options));
   return report(sum);
 }

@@ -14,7 +14,6 @@ struct TrialOptions {
   Detail trace = Detail::kNone;
   RaftRules raft;
   bool reuse_ids = false;
-  bool metadata = false;  // see metadata/metadata_trial.h
 };
 
 struct TrialResult {

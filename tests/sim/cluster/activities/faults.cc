@@ -1,0 +1,187 @@
+// What goes wrong with machines, disks and the network. Each fault ends by itself.
+
+#include <deque>
+
+#include "tests/sim/cluster/activities/claim.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+void let_it_last(const World& world, Dice& dice) {
+  sleep(os::draw(dice, 0s, world.plan.longest_fault));
+}
+
+void bring_down(Node& node, Dice& dice) {
+  const std::uint64_t way = dice.below(3);
+  note("{} {}", std::array{"kills", "cuts the power of", "stops"}[way], node.name());
+  way == 0 ? node.kill() : way == 1 ? node.cut_power() : node.stop();
+  if (dice.one_in(4)) node.shards = static_cast<unsigned>(dice.between(1, 3));
+}
+
+void restart_node(World& world, Dice& dice) {
+  Node* const node = unclaimed_node(world, dice);
+  if (!node) return;
+  const Claim claim(world, *node);
+  bring_down(*node, dice);
+  if (!dice.one_in(3)) let_it_last(world, dice);
+  while (dice.one_in(4)) {
+    note("starts {} for a moment", node->name());
+    node->start();
+    sleep(os::draw(dice, 0s, pick<Time>(dice, {30ms, 300ms, 2s})));
+    bring_down(*node, dice);
+  }
+}
+
+void restart_most_nodes(World& world, Dice& dice) {
+  std::deque<Claim> claims;
+  for (Node& node : world.nodes) {
+    if (node.is_claimed || dice.one_in(4)) continue;
+    claims.emplace_back(world, node);
+    bring_down(node, dice);
+  }
+  let_it_last(world, dice);
+  for (; !claims.empty(); sleep(os::draw(dice, 0s, 2s))) {
+    dice.one_in(2) ? claims.pop_back() : claims.pop_front();
+  }
+}
+
+void pause_node(World& world, Dice& dice) {
+  Node* const node = unclaimed_node(world, dice);
+  if (!node) return;
+  const Disturbance disturbance(world);
+  const Holding stalled(node->stalled);
+  os::Process& process = *node->process();
+  node->is_claimed = true;
+  note("pauses {}", node->name());
+  process.pause();
+  let_it_last(world, dice);
+  note("resumes {}", node->name());
+  process.resume();
+  node->is_claimed = false;
+}
+
+void cut_link(World& world, Dice& dice) {
+  const Disturbance disturbance(world);
+  Node& from = world.any_node(dice);
+  Node& to = other_node(world, dice, from);
+  const bool is_one_way = dice.one_in(2);
+  note("cuts the link from {} to {}{}", from.name(), to.name(), is_one_way ? "" : " and back");
+  Cuts cuts;
+  is_one_way ? cuts.cut(from, to) : cuts.cut_both_ways(from, to);
+  let_it_last(world, dice);
+  note("mends the link");
+}
+
+void split_network(World& world, Dice& dice) {
+  const Disturbance disturbance(world);
+  Node& first = world.any_node(dice);
+  Node& second = dice.one_in(3) ? world.any_node(dice) : first;
+  note("cuts off {}{}", first.name(), &first == &second ? "" : " with " + second.name());
+  Cuts cuts;
+  for (const Node& other : world.nodes) {
+    if (&other == &first || &other == &second) continue;
+    cuts.cut_both_ways(first, other);
+    cuts.cut_both_ways(second, other);
+  }
+  let_it_last(world, dice);
+  note("mends the network");
+}
+
+void silence_connections(World& world, Dice& dice) {
+  const Disturbance disturbance(world);
+  Node& one = world.any_node(dice);
+  Node& other = other_node(world, dice, one);
+  note("leaves the connections between {} and {} half open", one.name(), other.name());
+  os::system().network.silence_connections(one.machine(), other.machine());
+}
+
+void slow_link(World& world, Dice& dice) {
+  const Disturbance disturbance(world);
+  Node& from = world.any_node(dice);
+  Node& to = other_node(world, dice, from);
+  const Time delay = pick<Time>(dice, {50ms, 400ms, 1500ms});
+  note("delays the link from {} to {} by {} s", from.name(), to.name(), seconds(delay));
+  Time& route_delay = os::system().network.route(from.machine(), to.machine()).delay;
+  route_delay += delay;
+  let_it_last(world, dice);
+  route_delay -= delay;
+  note("ends the delay");
+}
+
+void upset_disk(World& world, Dice& dice) {
+  using enum os::Disk::Health;
+  Node& node = world.any_node(dice);
+  os::Disk::Health& health = node.machine().disk.health;
+  if (health != kSound) return;
+  const Disturbance disturbance(world);
+  const Holding stalled(node.stalled);
+  health = pick(dice, {kSlow, kFull, kFailing});
+  note("the disk of {} is {}", node.name(),
+       health == kSlow   ? "slow"
+       : health == kFull ? "full"
+                         : "failing");
+  let_it_last(world, dice);
+  health = kSound;
+  note("the disk of {} is sound", node.name());
+  sleep(1500ms);  // A slow sync may be under way.
+}
+
+void lose_disk(World& world, Dice& dice) {
+  Node* const node = unclaimed_node(world, dice);
+  if (!node) return;
+  const Claim claim(world, *node);
+  bring_down(*node, dice);
+  node->wipe();
+  let_it_last(world, dice);
+}
+
+// The nodes notice a copy only if it is older than two seconds, and if they were in touch then.
+void restore_backup(World& world, Dice& dice) {
+  Node* const node = unclaimed_node(world, dice);
+  if (!node) return;
+  note("takes a backup of {}", node->name());
+  const os::Disk backup = node->machine().disk.copy();
+  const Time taken_at = now();
+  sleep(os::draw(dice, 5s, 10s));
+  if (node->is_claimed || world.disturbed.last_held() > std::max(taken_at, now() - 5s)) return;
+  const Claim claim(world, *node);
+  bring_down(*node, dice);
+  note("restores the backup of {}", node->name());
+  node->has_lost_data = true;
+  node->machine().disk = backup.copy();
+  let_it_last(world, dice);
+}
+
+void step_clock(World& world, Dice& dice) {
+  const Disturbance disturbance(world);
+  Node& node = world.any_node(dice);
+  const Time step = pick<Time>(dice, {-1h, -5s, 5s, 1h});
+  note("sets the clock of {} by {} s", node.name(), seconds(step));
+  world.has_moved_clocks = true;
+  node.machine().step_wall_clock(step);
+  let_it_last(world, dice);
+  node.machine().step_wall_clock(-step);
+  note("sets the clock of {} right", node.name());
+}
+
+constexpr Activity kFaults[] = {
+    {"restart a node", 6, 0, restart_node},
+    {"restart most nodes", 2, 0, restart_most_nodes},
+    {"pause", 3, 0, pause_node},
+    {"cut a link", 3, Activity::kNeedsCluster, cut_link},
+    {"split the network", 4, Activity::kNeedsCluster, split_network},
+    {"half-open links", 1, Activity::kNeedsCluster, silence_connections},
+    {"slow link", 1, Activity::kNeedsCluster, slow_link},
+    {"upset a disk", 2, 0, upset_disk},
+    {"lose a disk", 2, Activity::kLosesDisk, lose_disk},
+    {"restore a backup", 2, Activity::kLosesDisk, restore_backup},
+    {"step a clock", 1, 0, step_clock},
+};
+
+}  // namespace
+
+std::span<const Activity> fault_activities() {
+  return kFaults;
+}
+
+}  // namespace coney::sim::cluster

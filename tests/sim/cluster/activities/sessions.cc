@@ -1,0 +1,231 @@
+// Clients that declare what they use, and have it only for a while.
+
+#include "tests/sim/cluster/checks/sameness.h"
+#include "tests/sim/cluster/publisher.h"
+#include "tests/sim/cluster/setup.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+std::string fresh_name(Dice& dice, std::string_view kind) {
+  return fmt::format("{}.{}", kind, dice.below(1'000'000'000));
+}
+
+// Returns whether the session went through.
+bool attempt(World& world, Node& node, const std::function<void(Client&)>& session) {
+  const Time began = now();
+  try {
+    Client client(node);
+    session(client);
+    return true;
+  } catch (const Closed& closed) {
+    world.judge(closed, began, nullptr);
+    return false;
+  }
+}
+
+Queue& new_queue(World& world, Dice& dice) {
+  const QueueType type = pick(dice, {QueueType::kClassic, QueueType::kQuorum});
+  Queue& queue = world.queues.emplace_back(Queue{fresh_name(dice, "new"), Settings{type}});
+  queue.settings.arguments = draw_arguments(dice, type, queue.name, 0);
+  queue.may_vanish = true;  // until a declaration was answered
+  queue.was_single = queue.settings.replicas(world.nodes.size()) == 1;
+  return queue;
+}
+
+// Several instances of an application start at once.
+void declare_everywhere(World& world, Dice& dice) {
+  Queue& queue = new_queue(world, dice);
+  note("declares {} {} at all nodes", queue.name, to_json(queue.settings.arguments));
+  std::vector<os::Thread*> instances;
+  for (Node& node : world.nodes) {
+    instances.push_back(&World::start_thread("declarer", [&] {
+      attempt(world, node, [&](Client& client) {
+        Publisher publisher(world, client);
+        declare(client, queue);
+        queue.may_vanish = false;
+        publisher.publish(route_to(queue), {});
+        publisher.await_confirms();
+      });
+    }));
+  }
+  for (os::Thread* instance : instances) World::join(*instance);
+}
+
+// A node that is cut off may route by old bindings for five seconds.
+void bind_and_publish(World& world, Dice& dice) {
+  Queue& queue = new_queue(world, dice);
+  const Time began = now();
+  Node& node = world.any_node(dice);
+  note("declares and binds {} {} at {}", queue.name, to_json(queue.settings.arguments),
+       node.name());
+  const bool is_bound = attempt(world, node, [&](Client& client) {
+    declare(client, queue);
+    queue.may_vanish = false;
+    client.call<amqp::QueueBindOk>(amqp::QueueBind{0, queue.name, "amq.direct", queue.name});
+  });
+  if (!is_bound) return;
+  for (const Time pause : {0s, 6s}) {
+    sleep(pause);
+    const bool is_known = pause != 0s || world.is_calm_since(began);
+    for (Node& other : world.nodes) {
+      attempt(world, other, [&](Client& client) {
+        Publisher publisher(world, client);
+        Route route{"amq.direct", queue.name};
+        if (is_known && (pause != 0s || world.is_calm_since(began))) route.queues = {&queue};
+        publisher.publish(route, {}, false);
+        client.serve(now() + 100ms, [&] { return publisher.unanswered() == 0; });
+      });
+    }
+  }
+}
+
+// Guarantee 12: the queue is there for as long as its connection is.
+void own_exclusive_queue(World& world, Dice& dice) {
+  const std::string name = fresh_name(dice, "exclusive");
+  Node& node = world.any_node(dice);
+  note("declares {} at {}", name, node.name());
+  world.definitions[{"live queues", name}] = false;
+  const Time began = now();
+  bool is_declared = false;
+  try {
+    Client client(node);
+    client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = name, .exclusive = true});
+    is_declared = true;
+    while (!world.is_over) {
+      client.serve(now() + 2s);
+      client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = name, .passive = true});
+    }
+    if (dice.one_in(2)) client.close();
+  } catch (const Closed& closed) {
+    world.judge(closed, began, nullptr);
+    const bool is_given_up = closed.text.find(name) != std::string::npos;
+    const bool may_be_given_up = node.has_lost_data || now() > began + 50s;
+    if (is_declared && is_given_up &&
+        (closed.code == 404 ? !node.has_lost_data : !may_be_given_up)) {
+      violate(12, "{} is gone while its owner is connected: {}", name, closed.text);
+    }
+  }
+}
+
+// A subscriber whose connection drops, and that comes back at once.
+void resubscribe(World& world, Dice& dice) {
+  const std::string name = fresh_name(dice, "auto-delete");
+  note("subscribes to {} again and again", name);
+  Node& home = world.any_node(dice);
+  bool is_last_subscribed = false;
+  for (std::uint64_t n = dice.between(1, 8); n != 0; --n) {
+    is_last_subscribed =
+        attempt(world, dice.one_in(2) ? home : world.any_node(dice), [&](Client& client) {
+          client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = name, .auto_delete = true});
+          try {
+            client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name});
+          } catch (Closed& closed) {
+            // The former consumer's end may come between the two calls.
+            if (closed.code == 404) closed = {403, "the queue was in exclusive use"};
+            throw;
+          }
+          client.serve(now() + pick<Time>(dice, {0s, 10ms, 1s}));
+        });
+  }
+  if (is_last_subscribed) world.definitions[{"live queues", name}] = false;
+}
+
+// One client deletes a queue at the moment at which others begin to use it.
+void delete_under_users(World& world, Dice& dice) {
+  Queue& queue = new_queue(world, dice);
+  note("deletes {} {} while it is used", queue.name, to_json(queue.settings.arguments));
+  if (!attempt(world, world.any_node(dice), [&](Client& client) { declare(client, queue); }))
+    return;
+  const Time moment = now() + 200ms;
+  std::vector<os::Thread*> users;
+  for (Node& node : world.nodes) {
+    users.push_back(
+        &World::start_thread("user", [&, delay = os::draw(dice, 0s, 30ms), gets = dice.one_in(3)] {
+          try {
+            Client client(node);
+            client.on_delivery = [](const Delivery&) {};
+            client.serve(moment + delay / (1 + delay.count() % 20));
+            gets ? void(client.get(queue.name, true))
+                 : void(client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = queue.name}));
+            const auto is_told = [&] { return gets || client.was_cancelled; };
+            while (!client.serve(now() + 1s, is_told) && !world.is_over) {
+            }
+            if (!is_told() && queue.is_deleted)
+              violate(8, "a consumer of {} is not cancelled", queue.name);
+          } catch (const Closed& closed) {
+            world.judge(closed, moment, &queue);
+          }
+        }));
+  }
+  queue.is_deleted = attempt(world, world.any_node(dice), [&](Client& client) {
+    client.serve(moment);
+    client.call<amqp::QueueDeleteOk>(amqp::QueueDelete{.queue = queue.name});
+  });
+  for (os::Thread* user : users) World::join(*user);
+}
+
+void call_by_direct_reply(World& world, Dice& dice) {
+  const std::string name = fresh_name(dice, "requests");
+  note("calls a server at {}", name);
+  const Time began = now();
+  attempt(world, world.any_node(dice), [&](Client& server) {
+    server.on_delivery = [&](const Delivery& request) {
+      server.publish({.routing_key = request.decoded().reply_to.value()}, {}, request.body);
+    };
+    server.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = name, .exclusive = true});
+    server.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name, .no_ack = true});
+    constexpr std::string_view kReplyTo = "amq.rabbitmq.reply-to";
+    Client caller(world.any_node(dice));
+    std::string reply;
+    caller.on_delivery = [&](const Delivery& delivery) { reply = delivery.body; };
+    caller.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = kReplyTo, .no_ack = true});
+    for (const std::string request : {"one", "two", "three"}) {
+      caller.publish({.routing_key = name}, {.reply_to = kReplyTo}, request);
+      caller.serve(now());
+      server.serve(now() + 500ms);
+      const bool is_answered = caller.serve(now() + 500ms, [&] { return reply == request; });
+      if (!is_answered && world.is_calm_since(began)) violate(8, "a direct reply does not come");
+    }
+  });
+}
+
+void churn_exchanges(World& world, Dice& dice) {
+  for (std::uint64_t n = dice.between(1, 6); n != 0; --n) {
+    const std::pair<std::string, std::string> key("exchanges", fresh_name(dice, "exchange"));
+    const std::string& name = key.second;
+    const bool is_declared = attempt(world, world.any_node(dice), [&](Client& client) {
+      client.call<amqp::ExchangeDeclareOk>(
+          amqp::ExchangeDeclare{.exchange = name, .type = "topic", .durable = true});
+    });
+    if (is_declared && dice.one_in(2)) {
+      world.definitions[key] = true;
+    } else if (is_declared) {
+      const bool is_deleted = attempt(world, world.any_node(dice), [&](Client& client) {
+        client.call<amqp::ExchangeDeleteOk>(amqp::ExchangeDelete{.exchange = name});
+      });
+      if (is_deleted) world.definitions[key] = false;
+    }
+    sleep(os::draw(dice, 0s, 1s));
+  }
+}
+
+constexpr Activity kSessions[] = {
+    {"bind and publish", 3, 0, bind_and_publish},
+    {"declare everywhere", 2, 0, declare_everywhere},
+    {"own an exclusive queue", 2, Activity::kLingers, own_exclusive_queue},
+    {"resubscribe", 2, 0, resubscribe},
+    {"delete under users", 2, Activity::kLingers, delete_under_users},
+    {"call by direct reply", 1, 0, call_by_direct_reply},
+    {"churn exchanges", 2, 0, churn_exchanges},
+    {"compare with one node", 8, Activity::kNeedsCalm | Activity::kNeedsCluster,
+     compare_with_one_node},
+};
+
+}  // namespace
+
+std::span<const Activity> session_activities() {
+  return kSessions;
+}
+
+}  // namespace coney::sim::cluster

@@ -1,0 +1,18 @@
+#pragma once
+// What is checked after the faults, in this order.
+
+#include "tests/sim/cluster/world.h"
+
+namespace coney::sim::cluster {
+
+// Guarantees 7 and 8, while consumers are still there: every queue confirms through every node and
+// serves its consumers. In some runs this is tried again with a node down or a link cut.
+void check_service(World& world, Dice& dice);
+// Guarantees 1, 2 and 4: takes every message out of every queue.
+void check_messages(World& world, Dice& dice);
+// Guarantees 4, 8 and 9: the nodes agree, and nothing is left behind.
+void check_convergence(World& world);
+// Guarantee 10: idle nodes are idle, and SIGTERM ends them.
+void check_rest(World& world);
+
+}  // namespace coney::sim::cluster

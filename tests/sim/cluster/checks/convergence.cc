@@ -1,0 +1,137 @@
+// What the nodes say of themselves when the clients have gone.
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+
+#include "tests/sim/cluster/checks/audit.h"
+#include "tests/sim/cluster/checks/listing.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+namespace json = boost::json;
+
+struct Complaint {
+  int guarantee = 0;
+  std::string text;
+};
+using Finding = std::optional<Complaint>;
+
+Finding check_replicas(const World& world, const Queue& queue, const QueueRow& row) {
+  if (queue.has_unknown_policy || world.nodes.size() == 1) return std::nullopt;
+  const std::size_t wanted = queue.settings.replicas(world.nodes.size());
+  const std::size_t actual = std::max<std::size_t>(row.members.size(), 1);
+  if (row.online == row.members && (actual == wanted || queue.has_changed_members))
+    return std::nullopt;
+  return Complaint{9, fmt::format("{} asks for {} replicas, has {}, and {} are online", queue.name,
+                                  wanted, row.members, row.online)};
+}
+
+Finding check_queue(const World& world, const Queue& queue, const Listing& listing) {
+  const auto found = listing.find(queue.name);
+  if (found == listing.end()) {
+    if (world.may_be_gone(queue)) return std::nullopt;
+    return Complaint{4, queue.name + " was declared, and is gone"};
+  }
+  const QueueRow& row = found->second;
+  if (queue.is_deleted) return Complaint{4, queue.name + " was deleted, and is still there"};
+  if (queue.shovelled_to) return check_replicas(world, queue, row);
+  if (queue.settings.has("expires") && !queue.has_unknown_policy) {
+    return Complaint{9, queue.name + " does not expire"};
+  }
+  if (row.consumers == 0 && row.unacknowledged == 0) return check_replicas(world, queue, row);
+  return Complaint{8,
+                   fmt::format("{} has {} consumers and {} unacknowledged messages, but no client",
+                               queue.name, row.consumers, row.unacknowledged)};
+}
+
+Finding check_object(const std::string& section, const std::string& name, bool is_wanted,
+                     const json::value& definitions, const Listing& listing) {
+  if (section == "live queues") {
+    if (listing.contains(name) == is_wanted) return std::nullopt;
+    return Complaint{9, name + " outlives its last user"};
+  }
+  const auto has_the_name = [&](const json::value& each) {
+    return each.at("name") == name.c_str();
+  };
+  if (std::ranges::any_of(definitions.at(section).as_array(), has_the_name) == is_wanted) {
+    return std::nullopt;
+  }
+  return Complaint{
+      4, name + (is_wanted ? " was made, and is gone" : " was deleted, and is still there")};
+}
+
+Finding check_node(World& world, Node& node, std::optional<json::value>& common) {
+  const std::optional<Listing> listing = list_queues(node);
+  const std::optional<json::value> definitions = node.get("/api/definitions");
+  if (!listing || !definitions) return Complaint{6, "its queues or definitions cannot be read"};
+  if (!common) common = definitions;
+  for (const auto& [section, objects] : definitions->as_object()) {
+    if (objects == common->at(section) || !objects.is_array()) continue;
+    return Complaint{9, fmt::format("it has {}, but another node has {}", json::serialize(objects),
+                                    json::serialize(common->at(section)))};
+  }
+  for (const Queue& queue : world.queues) {
+    if (Finding finding = check_queue(world, queue, *listing)) return finding;
+  }
+  for (const auto& [key, is_wanted] : world.definitions) {
+    if (Finding finding = check_object(key.first, key.second, is_wanted, *definitions, *listing)) {
+      return finding;
+    }
+  }
+  return std::nullopt;
+}
+
+// A node that restarts forgets what its own clients did before.
+Finding check_statistics(World& world) {
+  if (world.has_restarted) return std::nullopt;
+  std::set<std::string> sums;
+  for (const Node& node : world.nodes) {
+    const json::value overview = node.get("/api/overview").value_or(nullptr);
+    boost::system::error_code missing;
+    const json::value* sum = overview.find_pointer("/message_stats/publish", missing);
+    sums.insert(sum ? json::serialize(*sum) : "0");
+  }
+  if (sums.size() == 1) return std::nullopt;
+  return Complaint{9, fmt::format("the nodes count {} publishes", sums)};
+}
+
+Finding check_all_nodes(World& world) {
+  std::optional<json::value> common;
+  for (Node& node : world.nodes) {
+    Finding finding = check_node(world, node, common);
+    if (!finding) continue;
+    finding->text = "at " + node.name() + ": " + finding->text;
+    return finding;
+  }
+  return check_statistics(world);
+}
+
+}  // namespace
+
+void check_convergence(World& world) {
+  Finding finding;
+  if (becomes_true(
+          40s, [&] { return !(finding = check_all_nodes(world)); }, 5s))
+    return;
+  violate(finding->guarantee, "{}", finding->text);
+}
+
+// A thread that is run is taken to use 20 microseconds, so the limit is 4 % of a processor.
+void check_rest(World& world) {
+  constexpr std::uint64_t kMostSlicesPerSecond = 2000;
+  std::vector<std::uint64_t> before;
+  for (const Node& node : world.nodes) before.push_back(node.process()->slices());
+  sleep(1s);
+  for (std::size_t n = 0; n != world.nodes.size(); ++n) {
+    const std::uint64_t slices = world.nodes[n].process()->slices() - before[n];
+    if (slices <= kMostSlicesPerSecond) continue;
+    violate(10, "the threads of {} wake {} times a second while idle", world.nodes[n].name(),
+            slices);
+  }
+  for (Node& node : world.nodes) node.stop();
+}
+
+}  // namespace coney::sim::cluster

@@ -1,0 +1,153 @@
+#include "tests/sim/cluster/checks/ledger.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "tests/sim/cluster/world.h"
+
+namespace coney::sim::cluster {
+
+MessageId Ledger::add(Message message) {
+  message.published_at = now();
+  messages_.push_back(std::move(message));
+  return messages_.size() - 1;
+}
+
+std::string Ledger::body_of(MessageId id) const {
+  std::string body = fmt::format("{} ", id);
+  body.append(messages_[id].size, static_cast<char>('a' + id % 26));
+  return body;
+}
+
+MessageId Ledger::id_of(const Delivery& delivery) const {
+  MessageId id = messages_.size();
+  std::from_chars(delivery.body.data(), delivery.body.data() + delivery.body.size(), id);
+  if (id >= messages_.size() || delivery.body != body_of(id)) {
+    violate(1, "a message has come that nobody published: '{:.40}'", delivery.body);
+  }
+  return id;
+}
+
+void Ledger::confirmed(MessageId id) {
+  trace(Verbosity::kMessages, "message {} is confirmed", id);
+  messages_[id].confirmed_at = now();
+  ++confirmed_;
+}
+
+void Ledger::returned(MessageId id) {
+  for (const Queue* queue : messages_[id].queues) {
+    if (world_.may_be_gone(*queue)) continue;
+    violate(1, "message {} was returned, although it is routed to {}", id, queue->name);
+  }
+}
+
+MessageId Ledger::delivered(Queue& queue, const Delivery& delivery, Progress& seen, Time asked_at) {
+  const MessageId id = id_of(delivery);
+  trace(Verbosity::kMessages, "message {} comes from {}{}", id, queue.name,
+        delivery.redelivered ? ", redelivered" : "");
+  Copy& copy = queue.copies[id];
+  ++copy.deliveries;
+  const bool may_repeat = queue.is_target || messages_[id].is_delayed;
+  if (queue.is_stream() || may_repeat || world_.may_have_lost(queue)) return id;
+  if (copy.removed_at < asked_at) {
+    violate(4, "{} delivers message {}, whose removal it had confirmed at {:.6f} s", queue.name, id,
+            seconds(copy.removed_at));
+  }
+  check_flag(queue, id, delivery.redelivered, seen);
+  if (copy.deliveries == 1 && delivery.redelivered) check_needless_flags(queue);
+  return id;
+}
+
+// The first delivery may reach its client after the second, so only the number of unflagged ones
+// says something.
+void Ledger::check_flag(Queue& queue, MessageId id, bool redelivered, Progress& seen) const {
+  if (!redelivered && std::exchange(queue.copies[id].came_unflagged, true)) {
+    violate(3, "{} has delivered message {} twice without the flag", queue.name, id);
+  }
+  const std::pair lane(messages_[id].publisher, messages_[id].priority);
+  if (!redelivered && seen[lane] > id) {
+    violate(3, "{} delivers message {} after {} without the flag", queue.name, id, seen[lane]);
+  }
+  seen[lane] = std::max(seen[lane], id);
+  queue.progress[lane] = std::max(queue.progress[lane], id);
+}
+
+// A disturbance may change the leader several times. A single replica flags all its messages after
+// a power loss, as a single node does.
+void Ledger::check_needless_flags(Queue& queue) const {
+  constexpr std::uint64_t kConstant = 32, kPriorities = 3, kChangesOfLeader = 3;
+  if (queue.settings.type != QueueType::kQuorum || queue.was_single || queue.has_changed_members)
+    return;
+  const std::uint64_t changes = kChangesOfLeader * world_.disturbances;
+  const std::uint64_t most =
+      queue.consumer_credit + changes * kPriorities * (queue.consumer_credit + kConstant);
+  if (++queue.flagged_at_first <= most) return;
+  violate(3, "{} has flagged more than {} messages that no consumer had seen", queue.name, most);
+}
+
+// A message that a consumer holds is not purged, and clients cannot know which those are.
+void Ledger::purged(Queue& queue, Time began) {
+  if (queue.consumer_credit != 0 || queue.shovelled_to) return;
+  for (MessageId id = 0; id != messages_.size(); ++id) {
+    const Message& message = messages_[id];
+    if (message.confirmed_at < began && std::ranges::count(message.queues, &queue) != 0) {
+      queue.copies[id].removed_at = std::min(queue.copies[id].removed_at, now());
+    }
+  }
+}
+
+bool Ledger::is_excused(const Queue& queue, const Message& message) const {
+  if (world_.may_be_gone(queue) || message.published_at <= queue.purged_until) return true;
+  if (message.is_delayed && (world_.has_moved_clocks || queue.purged_until >= 0s)) return true;
+  if (queue.is_target && queue.purged_until >= 0s) return true;
+  const bool is_stored = message.is_persistent || queue.settings.type != QueueType::kClassic;
+  return queue.had_auto_ack || (!is_stored && world_.disturbances != 0);
+}
+
+const Queue* Ledger::loser(const Queue& queue, MessageId id) const {
+  constexpr unsigned kNearDefaultDeliveryLimit = 10;
+  const Message& message = messages_[id];
+  const auto found = queue.copies.find(id);
+  const Copy copy = found == queue.copies.end() ? Copy{} : found->second;
+  if (copy.is_acked || is_excused(queue, message)) return nullptr;
+  const bool may_be_dead = copy.is_rejected || queue.may_drop || message.expires ||
+                           copy.deliveries >= kNearDefaultDeliveryLimit;
+  if (!may_be_dead) return queue.shovelled_to ? loser(*queue.shovelled_to, id) : &queue;
+  const bool must_arrive = queue.settings.keeps_dead_letters() ||
+                           (queue.settings.has("dead-letter-exchange") && world_.disturbances == 0);
+  if (!must_arrive || queue.was_reconfigured || queue.shovelled_to || queue.is_target)
+    return nullptr;
+  for (const Queue* target : queue.dead_letter_queues) {
+    const bool has_arrived = target->copies.contains(id) && target->copies.at(id).deliveries != 0;
+    const bool is_mortal = target->may_drop || target->shovelled_to;
+    if (!has_arrived && !is_mortal && !is_excused(*target, message)) return target;
+  }
+  return nullptr;
+}
+
+bool Ledger::misses_messages() const {
+  for (MessageId id = 0; id != messages_.size(); ++id) {
+    if (messages_[id].confirmed_at == os::kNever) continue;
+    const auto has_lost_it = [&](const Queue* queue) { return loser(*queue, id) != nullptr; };
+    if (std::ranges::any_of(messages_[id].queues, has_lost_it)) return true;
+  }
+  return false;
+}
+
+void Ledger::check_nothing_is_lost() const {
+  for (MessageId id = 0; id != messages_.size(); ++id) {
+    const Message& message = messages_[id];
+    if (message.confirmed_at == os::kNever) continue;
+    for (const Queue* queue : message.queues) {
+      const Queue* lost_by = loser(*queue, id);
+      if (!lost_by) continue;
+      const bool was_stored = lost_by != queue || message.is_delayed || queue->copies.contains(id);
+      violate(was_stored ? 2 : 1,
+              "{} lacks message {}, published to {} at {:.6f} s and confirmed at {:.6f} s",
+              lost_by->name, id, queue->name, seconds(message.published_at),
+              seconds(message.confirmed_at));
+    }
+  }
+}
+
+}  // namespace coney::sim::cluster

@@ -1,0 +1,63 @@
+#pragma once
+// Every message of a run, and what clients have seen of it. This checks the guarantees 1 to 4.
+
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "tests/sim/cluster/client.h"
+#include "tests/sim/cluster/queue.h"
+
+namespace coney::sim::cluster {
+
+struct World;
+
+struct Message {
+  std::vector<Queue*> queues;  // that must store it
+  std::size_t publisher = 0;   // a number for each connection
+  std::size_t size = 0;
+  int priority = 0;
+  bool is_persistent = true;
+  bool expires = false;
+  bool is_delayed = false;
+  Time published_at{};
+  Time confirmed_at = os::kNever;
+};
+
+class Ledger {
+ public:
+  explicit Ledger(World& world) : world_(world) {}
+
+  std::size_t new_publisher() { return ++publishers_; }
+  MessageId add(Message message);
+  const Message& operator[](MessageId id) const { return messages_[id]; }
+  std::string body_of(MessageId id) const;
+  // Checks that the body is whole.
+  MessageId id_of(const Delivery& delivery) const;
+  std::size_t confirmed_messages() const { return confirmed_; }
+
+  void confirmed(MessageId id);
+  void returned(MessageId id);
+  // `seen`: the queue's progress when the consumer asked, and what the consumer got since.
+  MessageId delivered(Queue& queue, const Delivery& delivery, Progress& seen, Time asked_at);
+  // A purge that began at this time was answered with success.
+  void purged(Queue& queue, Time began);
+
+  // When all queues are drained.
+  void check_nothing_is_lost() const;
+  // A confirmed message is on its way by a dead letter, a shovel or a delay, or is lost.
+  bool misses_messages() const;
+
+ private:
+  void check_flag(Queue& queue, MessageId id, bool redelivered, Progress& seen) const;
+  void check_needless_flags(Queue& queue) const;
+  // The queue that should have had the message and did not; null if there is none.
+  const Queue* loser(const Queue& queue, MessageId id) const;
+  bool is_excused(const Queue& queue, const Message& message) const;
+
+  World& world_;
+  std::deque<Message> messages_;
+  std::size_t publishers_ = 0, confirmed_ = 0;
+};
+
+}  // namespace coney::sim::cluster

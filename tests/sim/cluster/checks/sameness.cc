@@ -1,0 +1,236 @@
+#include "tests/sim/cluster/checks/sameness.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "tests/sim/cluster/setup.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+using Lines = std::vector<std::string>;
+
+std::string describe(const Delivery& delivery) {
+  std::string text = fmt::format("{} as {} to '{}'{}", delivery.body, delivery.tag,
+                                 delivery.consumer, delivery.redelivered ? " redelivered" : "");
+  for (const auto& [key, value] : delivery.headers()) {
+    if (const auto number = value.as_integer()) text += fmt::format(" {}={}", key, *number);
+    if (const std::string* word = value.as_string()) text += fmt::format(" {}={}", key, *word);
+  }
+  return text;
+}
+
+// A client that writes down what it sees, and connects again after an error.
+class Witness {
+ public:
+  Witness(Node& node, const Queue& queue) : node_(node), queue_(queue) {}
+
+  // Both sides get dice in the same state.
+  std::string act(Dice& dice, int number);
+  void listen(Time until);
+  Lines take_lines() { return std::exchange(lines_, {}); }
+
+ private:
+  Client& client();
+  void take(const Delivery& delivery);
+  std::string operate(Dice& dice, int number);
+  std::string publish(Dice& dice, int number);
+  std::string subscribe(Dice& dice, int number);
+  std::string settle(Dice& dice);
+  void closed(const Closed& reason);
+
+  Node& node_;
+  const Queue& queue_;
+  std::optional<Client> client_;
+  std::vector<std::uint64_t> unsettled_;
+  std::vector<std::string> consumers_;
+  int unconfirmed_ = 0;
+  Lines lines_;
+};
+
+Client& Witness::client() {
+  if (client_) return *client_;
+  client_.emplace(node_);
+  client_->on_delivery = std::bind_front(&Witness::take, this);
+  client_->on_return = [this](const Delivery& message) {
+    lines_.push_back(message.body + " returns");
+  };
+  client_->on_confirm = [this](std::uint64_t number, bool, bool is_ack) {
+    lines_.push_back(fmt::format("{} of {}", is_ack ? "ack" : "nack", number));
+    --unconfirmed_;
+  };
+  client_->call<amqp::ConfirmSelectOk>(amqp::ConfirmSelect{});
+  return *client_;
+}
+
+void Witness::take(const Delivery& delivery) {
+  lines_.push_back(describe(delivery));
+  unsettled_.push_back(delivery.tag);
+}
+
+void Witness::closed(const Closed& reason) {
+  lines_.push_back(fmt::format("closed with {} {}", reason.code, reason.text));
+  client_.reset();
+  unsettled_.clear();
+  consumers_.clear();
+  unconfirmed_ = 0;
+}
+
+void Witness::listen(Time until) try {
+  client().serve(until);
+  if (std::exchange(client().was_cancelled, false)) lines_.emplace_back("cancelled");
+} catch (const Closed& reason) {
+  closed(reason);
+}
+
+std::string Witness::publish(Dice& dice, int number) {
+  amqp::PropertyList properties{.delivery_mode = 2};
+  if (dice.one_in(3)) properties.priority = dice.below(6);
+  if (dice.one_in(8)) properties.expiration = pick(dice, {"0", "1310"});
+  client().publish({.routing_key = queue_.name, .mandatory = true}, properties,
+                   fmt::format("m{}", number));
+  ++unconfirmed_;
+  client().serve(now() + 100ms, [this] { return unconfirmed_ == 0; });
+  return fmt::format("publish m{}, priority {}, expiration {}", number,
+                     properties.priority.value_or(0), properties.expiration.value_or("none"));
+}
+
+std::string Witness::subscribe(Dice& dice, int number) {
+  const auto prefetch = static_cast<std::uint16_t>(dice.between(1, 3));
+  const std::string tag = consumers_.emplace_back(fmt::format("c{}", number));
+  client().call<amqp::BasicQosOk>(amqp::BasicQos{.prefetch_count = prefetch});
+  client().call<amqp::BasicConsumeOk>(
+      amqp::BasicConsume{.queue = queue_.name, .consumer_tag = tag});
+  return fmt::format("consume as {}, prefetch {}", tag, prefetch);
+}
+
+std::string Witness::settle(Dice& dice) {
+  if (unsettled_.empty()) return "nothing";
+  const std::uint64_t tag = pick(dice, unsettled_), way = dice.below(4);
+  std::erase(unsettled_, tag);
+  if (way == 0) client().send(amqp::BasicAck{tag});
+  if (way == 1) client().send(amqp::BasicNack{tag, false, true});
+  if (way >= 2) client().send(amqp::BasicReject{tag, way == 2});
+  return fmt::format("{} {}", std::array{"ack", "requeue", "fail", "reject"}[way], tag);
+}
+
+std::string Witness::operate(Dice& dice, int number) {
+  const std::uint64_t choice = dice.below(20);
+  if (choice < 7) return publish(dice, number);
+  if (choice < 12) return settle(dice);
+  if (choice < 14) return subscribe(dice, number);
+  if (choice < 16) {
+    const std::string name = choice == 14 ? queue_.name : queue_.name + ".dead";
+    const std::optional<Delivery> got = client().get(name, false);
+    got ? take(*got) : void(lines_.emplace_back("empty"));
+    return "get from " + name;
+  }
+  if (choice == 16 && !consumers_.empty()) {
+    client().call<amqp::BasicCancelOk>(amqp::BasicCancel{consumers_.back()});
+    consumers_.pop_back();
+    return "cancel";
+  }
+  if (choice == 17 && dice.one_in(2)) {
+    const auto purged = client().call<amqp::QueuePurgeOk>(amqp::QueuePurge{.queue = queue_.name});
+    lines_.push_back(fmt::format("{} purged", purged.message_count));
+    return "purge";
+  }
+  if (choice == 18 && dice.one_in(2)) {
+    client().close();
+    throw Closed{200, "by itself"};
+  }
+  const auto counts = client().call<amqp::QueueDeclareOk>(
+      amqp::QueueDeclare{.queue = queue_.name, .passive = true});
+  lines_.push_back(
+      fmt::format("{} messages, {} consumers", counts.message_count, counts.consumer_count));
+  return "declare passively";
+}
+
+std::string Witness::act(Dice& dice, int number) try {
+  std::string operation = operate(dice, number);
+  client().serve(now());
+  return operation;
+} catch (const Closed& reason) {
+  closed(reason);
+  return "an operation that closes the channel";
+}
+
+void prepare(Node& node, const Queue& queue) {
+  if (!queue.settings.policy.empty()) apply_policy(node, queue.name, queue.settings.policy);
+  Client client(node);
+  const std::string exchange = "dead." + queue.name, target = queue.name + ".dead";
+  client.call<amqp::ExchangeDeclareOk>(
+      amqp::ExchangeDeclare{.exchange = exchange, .type = "fanout"});
+  client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = target, .durable = true});
+  client.call<amqp::QueueBindOk>(amqp::QueueBind{0, target, exchange});
+  client.close();
+}
+
+Queue draw_queue(Dice& dice, std::size_t nodes) {
+  const QueueType type = pick(dice, {QueueType::kClassic, QueueType::kQuorum});
+  Queue queue{fmt::format("same.{}", dice.below(1'000'000'000)), {type}};
+  const bool by_policy = dice.one_in(3);
+  queue.settings.arguments = draw_arguments(dice, type, queue.name, by_policy ? 0 : 15);
+  if (by_policy) queue.settings.policy = draw_policy(dice, type, queue.name, 15);
+  if (type == QueueType::kClassic) draw_mirroring(dice, nodes, queue.settings.policy);
+  return queue;
+}
+
+// Each operation has a second of its own, so that its effects are complete before the next.
+// Returns what was done and seen in each second. The order in which a client hears of a confirm and
+// of a delivery is open.
+Lines run_program(std::array<Node*, 3> nodes, const Queue& queue, Dice dice, Time start) {
+  constexpr int kOperations = 40;
+  Lines program;
+  sleep(start - now());
+  Client declarer(*nodes[2]);
+  declare(declarer, queue);
+  std::array<Witness, 2> witnesses{Witness(*nodes[0], queue), Witness(*nodes[1], queue)};
+  for (int number = 1; number <= kOperations; ++number) {
+    sleep(start + number * 1s - now());
+    const std::uint64_t actor = dice.below(2);
+    Dice own(dice.next());
+    std::string line = fmt::format("client {}: {}", actor, witnesses[actor].act(own, number));
+    for (Witness& witness : witnesses) {
+      witness.listen(start + number * 1s + 900ms);
+      Lines seen = witness.take_lines();
+      std::stable_partition(seen.begin(), seen.end(),
+                            [](const std::string& each) { return each.starts_with("m"); });
+      line += fmt::format(" -> [{}]", fmt::join(seen, "; "));
+    }
+    program.push_back(std::move(line));
+  }
+  return program;
+}
+
+}  // namespace
+
+void compare_with_one_node(World& world, Dice& dice) {
+  const Queue queue = draw_queue(dice, world.nodes.size());
+  note("compares {}: arguments {}, policy {}", queue.name, to_json(queue.settings.arguments),
+       to_json(queue.settings.policy));
+  Node& single = *world.single_nodes.emplace_back(std::make_unique<Node>(
+      "alone." + queue.name.substr(5), "loopback_users = none\n", world.plan.storage));
+  single.start();
+  if (!becomes_true(10s, [&] { return single.is_up(); }))
+    violate(11, "a single node does not start");
+  const std::array nodes{&world.any_node(dice), &world.any_node(dice), &world.any_node(dice)};
+  prepare(single, queue);
+  prepare(*nodes[2], queue);
+  const Time start = now() + 100ms;
+  Lines expected;
+  os::Thread& other = World::start_thread("single node's clients", [&] {
+    expected = run_program({&single, &single, &single}, queue, dice, start);
+  });
+  const Lines actual = run_program(nodes, queue, dice, start);
+  World::join(other);
+  single.stop();
+  const auto [first, second] = std::ranges::mismatch(expected, actual);
+  if (first == expected.end()) return;
+  for (auto line = expected.begin(); line != first; ++line) note("{}", *line);
+  violate(11, "one node: {}; the cluster: {}", *first, *second);
+}
+
+}  // namespace coney::sim::cluster

@@ -1,0 +1,106 @@
+#pragma once
+// An AMQP connection with one channel, for a simulated thread. Its calls block, and check that the
+// node answers them (guarantee 6). Each of them throws Closed when the channel or the connection
+// has ended.
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "amqp/frame.h"
+#include "amqp/methods.h"
+#include "amqp/properties.h"
+#include "tests/sim/cluster/node.h"
+
+namespace coney::sim::cluster {
+
+struct Closed {
+  int code = 0;  // AMQP's reply code; 0 if only the socket has ended
+  std::string text;
+};
+
+struct Delivery {
+  std::uint64_t tag = 0;
+  bool redelivered = false;
+  std::string consumer, properties, body;
+
+  amqp::PropertyList decoded() const { return amqp::PropertyList::decode(properties).value(); }
+  amqp::Table headers() const { return amqp::decode_table(decoded().headers.value_or("")).value(); }
+};
+
+// A table as methods carry it.
+std::string encoded(const amqp::Table& table);
+
+class Client {
+ public:
+  explicit Client(Node& node, std::string_view user = "guest");
+
+  Node& node() const { return node_; }
+
+  template <typename Method>
+  void send(const Method& method, std::uint16_t channel = 1) {
+    std::string payload;
+    amqp::encode_method(payload, method);
+    amqp::append_frame(output_, amqp::FrameType::kMethod, channel, payload);
+  }
+  // The answer's views live until the next call.
+  template <typename Answer, typename Method>
+  Answer call(const Method& method, std::uint16_t channel = 1) {
+    send(method, channel);
+    await_answer(Method::kMethod.name);
+    if (answer_id_ != Answer::kMethod.id.packed()) unexpected(Method::kMethod.name);
+    return amqp::decode_arguments<Answer>(answer_).value();
+  }
+  std::optional<Delivery> get(std::string_view queue, bool no_ack);
+  // Returns the number that its confirm will have.
+  std::uint64_t publish(const amqp::BasicPublish& method, const amqp::PropertyList& properties,
+                        std::string_view body);
+  void close();
+
+  // Sends and receives until the deadline, or until `is_done` holds. Returns whether it does.
+  bool serve(Time deadline, const std::function<bool()>& is_done = {});
+  // The last moment at which the node had a reason not to answer.
+  Time excused_until() const;
+
+  // These may send(), but must not wait.
+  std::function<void(const Delivery&)> on_delivery, on_return;
+  std::function<void(std::uint64_t number, bool multiple, bool is_ack)> on_confirm;
+  bool was_cancelled = false;
+
+ private:
+  // Closes the socket without a word.
+  struct Socket {
+    explicit Socket(int number);
+    Socket(const Socket&) = delete;
+    Socket& operator=(const Socket&) = delete;
+    ~Socket();
+
+    const int fd;
+    const std::shared_ptr<os::Descriptor> stream;
+  };
+
+  void await_answer(std::string_view request);
+  [[noreturn]] void unexpected(std::string_view request) const;
+  [[noreturn]] void end(Closed closed);
+  void flush();
+  bool receive();
+  bool take_frame();
+  void take_method(std::uint32_t id, std::string_view arguments);
+  void finish_content();
+
+  Node& node_;
+  Socket socket_;
+  std::string input_, output_;
+  std::size_t taken_ = 0;  // of the input
+  std::uint64_t published_ = 0;
+  std::optional<std::uint32_t> answer_id_;
+  std::string answer_;
+  std::uint32_t content_id_ = 0;  // the method whose content is coming
+  std::uint64_t content_size_ = 0;
+  Delivery content_;
+  bool is_blocked_ = false;
+  Time unblocked_at_{};
+};
+
+}  // namespace coney::sim::cluster

@@ -1,0 +1,49 @@
+#pragma once
+// Consumes from a queue on a client's channel, and enters each delivery in the ledger.
+
+#include <deque>
+
+#include "tests/sim/cluster/world.h"
+
+namespace coney::sim::cluster {
+
+struct ConsumerOptions {
+  std::uint16_t prefetch = 100;
+  bool no_ack = false;
+  bool exclusive = false;
+  bool in_transactions = false;
+  std::int64_t first_offset = 0;  // of a stream
+};
+
+class Consumer {
+ public:
+  enum class Verdict : std::uint8_t { kAck, kRequeue, kFail, kReject };
+
+  Consumer(World& world, Client& client, Queue& queue, const ConsumerOptions& options);
+  Consumer(const Consumer&) = delete;
+  Consumer& operator=(const Consumer&) = delete;
+
+  std::size_t unsettled() const { return unsettled_.size(); }
+  std::int64_t next_offset() const { return next_offset_; }
+  // Settles the oldest unsettled delivery. kRequeue is basic.nack, kFail is basic.reject.
+  void settle(Verdict verdict);
+  void ack_all();
+  // Makes the acks of a transaction count.
+  void commit();
+
+ private:
+  void take(const Delivery& delivery);
+  void check_offset(const Delivery& delivery, MessageId id);
+
+  World& world_;
+  Client& client_;
+  Queue& queue_;
+  const ConsumerOptions options_;
+  const Time began_;
+  Progress seen_;
+  std::deque<std::pair<std::uint64_t, MessageId>> unsettled_;
+  std::vector<MessageId> uncommitted_;
+  std::int64_t next_offset_;
+};
+
+}  // namespace coney::sim::cluster

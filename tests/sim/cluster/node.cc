@@ -1,0 +1,169 @@
+#include "tests/sim/cluster/node.h"
+
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <boost/json/parse.hpp>
+#include <csignal>
+#include <map>
+#include <sstream>
+
+#include "broker/config/config_loader.h"
+#include "broker/log/log_redirect.h"
+#include "mgmt-ui/api/node_process.h"
+#include "mgmt-ui/cli/cli.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+std::map<const os::Machine*, Node*> nodes_by_machine;
+
+// Waits for a process, but does not count the time for which its node is stalled.
+bool ends_within(os::Process& process, const Node& node, Time patience) {
+  const Time began = now();
+  while (!process.await_end(now() + 1s)) {
+    if (now() > std::max(began, node.stalled.last_held()) + patience) return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+Node::Node(const std::string& host, std::string configuration, StorageOptions storage)
+    : name_("rabbit@" + host),
+      configuration_(std::move(configuration)),
+      storage_(storage),
+      machine_(os::system().add_machine(host)) {
+  nodes_by_machine[&machine_] = this;
+}
+
+void Node::listen_to_logs() {
+  // The level must not depend on the verbosity, because formatting a line may read the clock.
+  log::redirect(log::Level::kDebug, [](log::Level level, std::string_view text) {
+    trace(level == log::Level::kDebug ? Verbosity::kMessages : Verbosity::kLogs, "[{}] {}",
+          log::name(level), text);
+    nodes_by_machine.at(&os::this_machine())->read_log(text);
+  });
+}
+
+void Node::read_log(std::string_view line) {
+  if (line == "Server startup complete") is_up_ = true;
+  if (line.starts_with("starting Coney") || line.starts_with("stopped")) is_up_ = false;
+}
+
+int Node::main() {
+  const std::string text = fmt::format("{}nodename = {}\nshards = {}\ndata_dir = /data\n",
+                                       configuration_, name_, shards);
+  const LoadedConfig loaded = load_config_text(text, {.file = "rabbitmq.conf"});
+  if (!loaded.ok()) os::scheduler().stop("the configuration: " + loaded.errors.front().message);
+  return management::run_node(loaded, storage_) ? 1 : 0;
+}
+
+void Node::start() {
+  assert(!process_);
+  machine_.power_on();
+  is_wanted_ = true;
+  is_up_ = false;
+  ++starts_;
+  os::Process& process = machine_.spawn([this] { return main(); });
+  process_ = &process;
+  os::scheduler().start(os::this_process(), [this, &process, number = starts_] {
+    os::scheduler().running()->name = "service manager";
+    process.await_end();
+    if (!is_wanted_ || starts_ != number) return;
+    note("{} has ended by itself, with exit code {}", name_, process.exit_code());
+    is_up_ = false;
+    sleep(2s);
+    if (!is_wanted_ || starts_ != number) return;
+    process_ = nullptr;
+    start();
+  });
+}
+
+void Node::went_down() {
+  is_wanted_ = false;
+  if (std::exchange(process_, nullptr)) down_since_ = now();
+}
+
+void Node::kill() {
+  if (process_) process_->end(os::Process::kKilled);
+  went_down();
+}
+
+void Node::cut_power() {
+  machine_.power_off();
+  went_down();
+}
+
+void Node::stop() {
+  is_wanted_ = false;
+  process_->send_signal(SIGTERM);
+  if (!ends_within(*process_, *this, 30s)) violate(10, "{} does not end after SIGTERM", name_);
+  went_down();
+}
+
+void Node::install(std::string definitions) {
+  definitions_ = std::move(definitions);
+  os::Disk disk = os::system().empty_disk();
+  disk.create("/definitions.json");
+  disk.write(*disk.find("/definitions.json"), 0, definitions_);
+  machine_.disk = disk.copy();
+}
+
+void Node::wipe() {
+  note("wipes the disk of {}", name_);
+  has_lost_data = true;
+  install(definitions_);
+}
+
+CommandResult Node::control(std::vector<std::string> words, const std::string& input) {
+  const std::string command = fmt::format("coneyctl {}", fmt::join(words, " "));
+  if (!machine_.is_on()) return {.code = -1};
+  words.insert(words.begin(), {"--data-dir", "/data", "--timeout", "60", "--quiet"});
+  std::istringstream in(input);
+  std::ostringstream output, errors;
+  const Time began = now();
+  os::Process& process = machine_.spawn([&] {
+    os::scheduler().running()->name = "coneyctl";
+    return static_cast<int>(cli::run("coneyctl", words, {in, output, errors}));
+  });
+  if (!ends_within(process, *this, 75s)) violate(6, "'{}' at {} does not end", command, name_);
+  CommandResult result{process.exit_code(), output.str(), errors.str()};
+  std::ranges::replace(result.errors, '\n', ' ');
+  note("at {}, {:.3f} s ago: {} -> {} {}", name_, seconds(now() - began), command, result.code,
+       result.errors);
+  return result;
+}
+
+std::optional<boost::json::value> Node::get(const std::string& path) const {
+  const int fd = connect_to(*this, 15672);
+  if (fd < 0) return std::nullopt;
+  const std::shared_ptr<os::Descriptor> socket = os::this_process().find(fd);
+  socket->write("GET " + path + " HTTP/1.0\r\nAuthorization: Basic Z3Vlc3Q6Z3Vlc3Q=\r\n\r\n");
+  std::string answer, piece(4096, '\0');
+  for (long count = 1; count > 0 || count == -EAGAIN;) {
+    count = socket->read(piece);
+    if (count > 0) answer.append(piece, 0, static_cast<std::size_t>(count));
+    if (count == -EAGAIN && !socket->waiters.wait(now() + 60s)) {
+      violate(6, "{} does not answer GET {}", name_, path);
+    }
+  }
+  ::close(fd);
+  const std::size_t body = answer.find("\r\n\r\n");
+  if (body == std::string::npos || answer.substr(8, 5) != " 200 ") return std::nullopt;
+  return boost::json::parse(answer.substr(body + 4));
+}
+
+int connect_to(const Node& node, std::uint16_t port) {
+  const auto socket = std::make_shared<os::Socket>(os::this_machine(), false);
+  socket->is_blocking = false;
+  socket->keeps_alive = true;  // It stands for the client's heartbeats.
+  const int fd = os::this_process().add(socket);
+  socket->connect({node.machine().address(), port});
+  socket->waiters.wait(now() + 500ms);
+  if (socket->remote()) return fd;
+  ::close(fd);
+  return -1;
+}
+
+}  // namespace coney::sim::cluster

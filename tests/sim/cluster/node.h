@@ -1,0 +1,105 @@
+#pragma once
+// A machine that runs the real broker, as a service manager would: a process that ends by itself
+// is started again.
+
+#include <boost/json/value.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/storage/storage_options.h"
+#include "tests/sim/cluster/trace.h"
+
+namespace coney::sim::cluster {
+
+// It holds while any fault that has begun has not ended.
+class Condition {
+ public:
+  void begin() { ++holders_; }
+  void end() {
+    --holders_;
+    ended_at_ = now();
+  }
+  int holders() const { return holders_; }
+  // The last moment at which it held; long ago if it never did.
+  Time last_held() const { return holders_ != 0 ? now() : ended_at_; }
+
+ private:
+  int holders_ = 0;
+  Time ended_at_ = -1h;
+};
+
+class Holding {
+ public:
+  explicit Holding(Condition& condition) : condition_(condition) { condition_.begin(); }
+  Holding(const Holding&) = delete;
+  Holding& operator=(const Holding&) = delete;
+  ~Holding() { condition_.end(); }
+
+ private:
+  Condition& condition_;
+};
+
+struct CommandResult {
+  int code = 0;
+  std::string output, errors;
+
+  explicit operator bool() const { return code == 0; }
+};
+
+class Node {
+ public:
+  // `configuration`: the text of its rabbitmq.conf.
+  Node(const std::string& host, std::string configuration, StorageOptions storage);
+  Node(const Node&) = delete;
+  Node& operator=(const Node&) = delete;
+  // Leads the broker's log to the trace, and to the node that wrote it.
+  static void listen_to_logs();
+
+  const std::string& name() const { return name_; }
+  os::Machine& machine() const { return machine_; }
+  // Null while the node is down.
+  os::Process* process() const { return process_; }
+  // It has logged that it serves clients, and has not stopped since.
+  bool is_up() const { return process_ && is_up_; }
+  Time down_since() const { return process_ ? os::kNever : down_since_; }
+  unsigned starts() const { return starts_; }
+
+  void start();
+  void kill();
+  void cut_power();
+  // Sends SIGTERM, and checks that the process ends.
+  void stop();
+  // These two replace the disk. REQUIRES: the node is down.
+  void install(std::string definitions);
+  void wipe();
+
+  // Runs coneyctl on the node's machine, and checks that it ends.
+  CommandResult control(std::vector<std::string> words, const std::string& input = "");
+  // The JSON that the HTTP API answers with status 200.
+  std::optional<boost::json::value> get(const std::string& path) const;
+
+  unsigned shards = 1;      // of the next start
+  bool is_claimed = false;  // by a step that stops it or changes its disk
+  bool has_lost_data = false;
+  Condition stalled;  // Its process or its disk stands still, so it cannot answer in time.
+
+ private:
+  int main();
+  void went_down();
+  void read_log(std::string_view line);
+
+  const std::string name_, configuration_;
+  std::string definitions_;  // of the file /definitions.json
+  const StorageOptions storage_;
+  os::Machine& machine_;
+  os::Process* process_ = nullptr;
+  bool is_up_ = false, is_wanted_ = false;
+  unsigned starts_ = 0;
+  Time down_since_{};
+};
+
+// A connected, non-blocking socket of the running thread's process; -1 if that has failed.
+int connect_to(const Node& node, std::uint16_t port);
+
+}  // namespace coney::sim::cluster

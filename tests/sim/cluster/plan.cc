@@ -1,0 +1,96 @@
+#include "tests/sim/cluster/plan.h"
+
+#include <algorithm>
+
+namespace coney::sim::cluster {
+namespace {
+
+os::SystemOptions draw_system(Dice& dice, bool is_calm) {
+  os::SystemOptions options;
+  options.scheduling.preemption_percent = pick(dice, {0U, 0U, 5U, 30U});
+  options.scheduling.starved_percent = is_calm ? 0 : pick(dice, {0U, 0U, 10U, 30U});
+  options.network.longest_latency = pick<Time>(dice, {100us, 400us, 3ms});
+  options.network.window = pick<std::size_t>(dice, {8 << 10, 256 << 10, 2 << 20});
+  options.longest_sync = pick<Time>(dice, {200us, 2ms, 10ms});
+  return options;
+}
+
+// With small files and windows, a few hundred messages reach what otherwise takes millions.
+StorageOptions draw_storage(Dice& dice) {
+  StorageOptions options;
+  options.log_file_bytes = pick<std::uint64_t>(dice, {128 << 10, 256 << 10, 1 << 20});
+  options.segment_bytes = pick<std::uint64_t>(dice, {256 << 10, 1 << 20});
+  options.queue_window = pick<std::uint64_t>(dice, {16 << 10, 256 << 10, 16 << 20});
+  return options;
+}
+
+// A run that uses a few activities heavily reaches rarer states than one that uses all.
+void add_steps(Plan& plan, Dice& dice, std::span<const Activity> table, std::uint64_t count,
+               unsigned& excluded) {
+  std::vector<const Activity*> urn;
+  const unsigned share = pick(dice, {30U, 60U, 100U});
+  for (const Activity& activity : table) {
+    if (dice.percent(share) || &activity == table.data()) {
+      urn.insert(urn.end(), activity.weight, &activity);
+    }
+  }
+  for (; count != 0; --count) {
+    const Activity& activity = *pick(dice, urn);
+    const bool is_early = (activity.traits & Activity::kLingers) != 0 && !dice.one_in(3);
+    const Time start = os::draw(dice, 0s, is_early ? plan.duration / 10 : plan.duration);
+    const std::uint64_t seed = dice.next();
+    if ((activity.traits & excluded) != 0) continue;
+    if ((activity.traits & Activity::kLosesDisk) != 0) excluded |= Activity::kRemovesReplicas;
+    if ((activity.traits & (Activity::kLosesDisk | Activity::kRemovesReplicas)) != 0) {
+      excluded |= Activity::kLosesDisk;
+    }
+    plan.steps.push_back({0, &activity, start, seed});
+  }
+}
+
+// Most faults of a cluster need one event to happen while another is under way.
+void draw_together(std::vector<Step>& steps, Dice& dice) {
+  std::vector<Step*> events;
+  for (Step& step : steps) {
+    if ((step.activity->traits & Activity::kLingers) == 0) events.push_back(&step);
+  }
+  for (Step* event : events) {
+    if (dice.one_in(3)) continue;
+    const Time moment = pick(dice, events)->start;
+    // After about 2.3 s of silence links end, and leaders are elected.
+    const Time offset = pick<Time>(dice, {0s, 0s, 2200ms});
+    event->start = moment + offset + os::draw(dice, 0s, pick<Time>(dice, {10ms, 100ms, 800ms}));
+  }
+}
+
+}  // namespace
+
+Plan::Plan(std::uint64_t seed) {
+  Dice dice(Dice(seed).next());
+  const bool is_calm = dice.one_in(8);
+  nodes = pick<std::size_t>(dice, {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5});
+  system = draw_system(dice, is_calm);
+  storage = draw_storage(dice);
+  duration = pick<Time>(dice, {5s, 15s, 30s});
+  longest_fault = pick<Time>(dice, {3s, 8s, 8s, 15s, 15s, 15s, 30s, 90s});
+  system_seed = dice.next();
+  setup_seed = dice.next();
+  audit_seed = dice.next();
+
+  unsigned excluded = is_calm ? 0U : Activity::kNeedsCalm;
+  if (nodes == 1) excluded |= Activity::kNeedsCluster;
+  if (nodes < 3) excluded |= Activity::kLosesDisk | Activity::kRemovesReplicas;
+  add_steps(*this, dice, traffic_activities(), dice.between(2, 12), excluded);
+  add_steps(*this, dice, session_activities(), dice.between(0, is_calm ? 12 : 6), excluded);
+  if (!is_calm) {
+    add_steps(*this, dice, operator_activities(), pick(dice, {0U, 2U, 5U, 10U}), excluded);
+    add_steps(*this, dice, fault_activities(), pick(dice, {0U, 1U, 2U, 3U, 5U, 8U}), excluded);
+  }
+  // A later addition to the plan gets dice of its own, so that seeds keep their meaning.
+  constexpr std::uint64_t kTiming = 25;
+  if (Dice timing(Dice(seed).next() ^ kTiming); timing.one_in(2)) draw_together(steps, timing);
+  std::ranges::stable_sort(steps, {}, &Step::start);
+  for (std::size_t n = 0; n != steps.size(); ++n) steps[n].number = n + 1;
+}
+
+}  // namespace coney::sim::cluster

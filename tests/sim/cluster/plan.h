@@ -1,0 +1,59 @@
+#pragma once
+// What a seed stands for: the cluster, and the steps that begin at their times. Each step has dice
+// of its own, so that leaving one out changes the others as little as possible.
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "broker/storage/storage_options.h"
+#include "tests/sim/cluster/trace.h"
+
+namespace coney::sim::cluster {
+
+struct World;
+
+// A kind of step. It runs on a simulated thread of its own.
+struct Activity {
+  enum Trait : unsigned {
+    kNeedsCluster = 1,
+    // A plan has at most one step that loses a disk, and then none that removes replicas, so that
+    // every replicated queue keeps a majority of its disks.
+    kLosesDisk = 2,
+    kRemovesReplicas = 4,
+    kNeedsCalm = 8,  // Only a plan without faults and operator has it.
+    kLingers = 16,   // It goes on after the faults, until the audit ends it.
+  };
+
+  std::string_view name;
+  unsigned weight;
+  unsigned traits;
+  void (*run)(World& world, Dice& dice);
+};
+
+// The tables of activities/.
+std::span<const Activity> traffic_activities();
+std::span<const Activity> session_activities();
+std::span<const Activity> operator_activities();
+std::span<const Activity> fault_activities();
+
+struct Step {
+  std::size_t number = 0;
+  const Activity* activity = nullptr;
+  Time start{};  // after the cluster was set up
+  std::uint64_t seed = 0;
+};
+
+struct Plan {
+  explicit Plan(std::uint64_t seed);
+
+  std::size_t nodes = 3;
+  os::SystemOptions system;
+  StorageOptions storage;
+  Time duration{};       // within which the steps begin
+  Time longest_fault{};  // how long one fault may last
+  std::uint64_t system_seed = 0, setup_seed = 0, audit_seed = 0;
+  std::vector<Step> steps;
+};
+
+}  // namespace coney::sim::cluster

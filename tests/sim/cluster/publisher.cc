@@ -1,0 +1,69 @@
+#include "tests/sim/cluster/publisher.h"
+
+namespace coney::sim::cluster {
+
+Publisher::Publisher(World& world, Client& client, bool in_transactions)
+    : world_(world), client_(client), number_(world.ledger.new_publisher()) {
+  client.on_confirm = std::bind_front(&Publisher::take_confirm, this);
+  client.on_return = [&ledger = world.ledger](const Delivery& returned) {
+    ledger.returned(ledger.id_of(returned));
+  };
+  in_transactions ? void(client.call<amqp::TxSelectOk>(amqp::TxSelect{}))
+                  : void(client.call<amqp::ConfirmSelectOk>(amqp::ConfirmSelect{}));
+}
+
+MessageId Publisher::publish(const Route& route, Message message, bool mandatory) {
+  message.queues = route.queues;
+  message.publisher = number_;
+  amqp::PropertyList properties{.delivery_mode = message.is_persistent ? 2 : 1};
+  if (message.priority != 0) properties.priority = message.priority;
+  if (message.expires) properties.expiration = "390";
+  const std::string headers = encoded({{"x-delay", amqp::Value::int64(1310)}});
+  if (message.is_delayed) properties.headers = headers;
+  const MessageId id = world_.ledger.add(std::move(message));
+  trace(Verbosity::kMessages, "message {} goes to '{}' '{}' at {}", id, route.exchange, route.key,
+        client_.node().name());
+  const amqp::BasicPublish method{0, route.exchange, route.key, mandatory};
+  unanswered_[client_.publish(method, properties, world_.ledger.body_of(id))] = id;
+  return id;
+}
+
+void Publisher::take_confirm(std::uint64_t number, bool multiple, bool is_ack) {
+  const auto last = unanswered_.upper_bound(number);
+  const auto first = multiple ? unanswered_.begin() : unanswered_.find(number);
+  if (first == unanswered_.end()) violate(1, "publish {} is answered twice", number);
+  for (auto each = first; each != last; ++each) {
+    is_ack ? world_.ledger.confirmed(each->second)
+           : trace(Verbosity::kMessages, "message {} is refused", each->second);
+  }
+  unanswered_.erase(first, last);
+}
+
+void Publisher::await_confirms(std::size_t most) {
+  const Time began = now();
+  while (!client_.serve(now() + 1s, [&] { return unanswered() <= most; })) {
+    if (now() < began + 10s || !world_.is_calm_since(now() - 2s)) continue;
+    const MessageId id = unanswered_.begin()->second;
+    const std::vector<Queue*>& queues = world_.ledger[id].queues;
+    const auto is_stuck = [this](const Queue* queue) {
+      return world_.may_be_stuck(*queue) && !queue->is_deleted;
+    };
+    if (std::ranges::any_of(queues, is_stuck)) continue;
+    violate(7, "{} does not confirm message {} for {}", client_.node().name(), id,
+            queues.empty() ? "a new queue" : queues.front()->name);
+  }
+}
+
+void Publisher::commit() {
+  client_.call<amqp::TxCommitOk>(amqp::TxCommit{});
+  for (const auto& [number, id] : std::exchange(unanswered_, {})) world_.ledger.confirmed(id);
+}
+
+void Publisher::roll_back() {
+  client_.call<amqp::TxRollbackOk>(amqp::TxRollback{});
+  for (const auto& [number, id] : std::exchange(unanswered_, {})) {
+    for (Queue* queue : world_.ledger[id].queues) queue->copies[id].removed_at = {};
+  }
+}
+
+}  // namespace coney::sim::cluster

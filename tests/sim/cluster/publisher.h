@@ -1,0 +1,38 @@
+#pragma once
+// Publishes on a client's channel, and enters each message and its confirm in the ledger.
+
+#include <map>
+
+#include "tests/sim/cluster/world.h"
+
+namespace coney::sim::cluster {
+
+class Publisher {
+ public:
+  // In a transaction, commit() takes the place of confirms.
+  Publisher(World& world, Client& client, bool in_transactions = false);
+  Publisher(const Publisher&) = delete;
+  Publisher& operator=(const Publisher&) = delete;
+
+  // `message` has the properties; its queues and its publisher are filled in.
+  MessageId publish(const Route& route, Message message, bool mandatory = true);
+  std::size_t unanswered() const { return unanswered_.size(); }
+  // Waits until at most so many publishes are unanswered. Once all is calm, that has to happen.
+  void await_confirms(std::size_t most = 0);
+  void commit();
+  void roll_back();
+
+ private:
+  void take_confirm(std::uint64_t number, bool multiple, bool is_ack);
+
+  World& world_;
+  Client& client_;
+  const std::size_t number_;
+  std::map<std::uint64_t, MessageId> unanswered_;
+};
+
+inline Route route_to(Queue& queue) {
+  return {"", queue.name, {&queue}};
+}
+
+}  // namespace coney::sim::cluster

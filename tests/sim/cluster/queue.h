@@ -1,0 +1,59 @@
+#pragma once
+// What the clients and the operator know of a queue, and have done to it.
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tests/sim/cluster/node.h"
+#include "tests/sim/cluster/settings.h"
+
+namespace coney::sim::cluster {
+
+using MessageId = std::size_t;
+
+// What happened to one message in one queue.
+struct Copy {
+  unsigned deliveries = 0;
+  bool came_unflagged = false;
+  bool is_acked = false;  // An ack was sent, or none was needed.
+  bool is_rejected = false;
+  Time removed_at = os::kNever;  // From then on the queue has promised not to deliver it.
+};
+
+// The last message of each publisher's connection and priority that was delivered.
+using Progress = std::map<std::pair<std::size_t, int>, MessageId>;
+
+struct Queue {
+  std::string name;
+  Settings settings;
+  bool is_durable = true;
+  Node* home = nullptr;  // where it was declared; null if it may have moved since
+
+  std::vector<Queue*> dead_letter_queues{};
+  Queue* shovelled_to = nullptr;
+  bool is_target = false;  // It takes dead letters or a shovel's messages, which may come twice.
+
+  // These stay true when the reason has passed.
+  bool may_drop = false;
+  bool may_vanish = false;          // It may expire, or somebody has tried to delete it.
+  bool was_single = false;          // It had only one replica at some time.
+  bool was_reconfigured = false;    // Its policy was changed.
+  bool has_unknown_policy = false;  // A change of its policy has failed, and may still happen.
+  bool has_changed_members = false;
+  bool had_auto_ack = false;
+  bool is_deleted = false;  // A deletion was answered with success.
+  Time purged_until = -1s;  // Messages that were published before may have been purged.
+
+  std::map<MessageId, Copy> copies{};
+  Progress progress{};
+  std::map<std::int64_t, MessageId> offsets{};  // of a stream
+  std::uint64_t consumer_credit = 0;            // of all consumers that it ever had
+  std::uint64_t flagged_at_first = 0;           // messages whose first delivery was flagged
+  int serving_consumers = 0;                    // They are subscribed now, and settle everything.
+
+  bool is_stream() const { return settings.type == QueueType::kStream; }
+};
+
+}  // namespace coney::sim::cluster

@@ -1,0 +1,40 @@
+#pragma once
+// Random settings of queues. The keys come from the broker's own tables of arguments and policy
+// keys, and a run fails if a key there has no values here.
+
+#include <optional>
+#include <string>
+
+#include "amqp/table.h"
+#include "broker/arguments/queue_type.h"
+#include "tests/sim/dice.h"
+
+namespace coney::sim::cluster {
+
+struct Settings {
+  QueueType type = QueueType::kClassic;
+  amqp::Table arguments, policy;
+
+  // `key` is without its "x-". An argument hides the policy's value.
+  const amqp::Value* find(const std::string& key) const;
+  bool has(const std::string& key) const { return find(key) != nullptr; }
+  bool says(const std::string& key, std::string_view word) const;
+  std::optional<std::int64_t> number(const std::string& key) const;
+
+  bool is_replicated() const { return type != QueueType::kClassic || has("ha-mode"); }
+  // How many replicas it asks for in a cluster of so many nodes.
+  std::size_t replicas(std::size_t nodes) const;
+  // It drops or dead-letters messages that no consumer has rejected.
+  bool drops_messages() const;
+  bool keeps_dead_letters() const;
+};
+
+// Each key is taken with the given chance. Dead letters go to the exchange "dead.NAME".
+amqp::Table draw_arguments(Dice& dice, QueueType type, const std::string& name, unsigned percent);
+amqp::Table draw_policy(Dice& dice, QueueType type, const std::string& name, unsigned percent);
+// Adds the ha-* keys.
+void draw_mirroring(Dice& dice, std::size_t nodes, amqp::Table& policy);
+
+std::string to_json(const amqp::Table& table);
+
+}  // namespace coney::sim::cluster

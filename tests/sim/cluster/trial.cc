@@ -1,0 +1,57 @@
+#include "tests/sim/cluster/trial.h"
+
+#include "tests/sim/cluster/checks/audit.h"
+#include "tests/sim/cluster/setup.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+os::Thread& start_step(World& world, const Step& step) {
+  const std::string name = fmt::format("{} {}", step.number, step.activity->name);
+  return World::start_thread(name, [&world, &step] {
+    sleep(step.start);
+    Dice dice(step.seed);
+    step.activity->run(world, dice);
+  });
+}
+
+void direct(World& world) {
+  os::scheduler().running()->name = "director";
+  note("{} nodes", world.plan.nodes);
+  set_up(world);
+  world.busy_until = now() + world.plan.duration + 3s;
+  std::vector<os::Thread*> passing, lingering;
+  for (const Step& step : world.plan.steps) {
+    const bool lingers = (step.activity->traits & Activity::kLingers) != 0;
+    (lingers ? lingering : passing).push_back(&start_step(world, step));
+  }
+  for (os::Thread* thread : passing) World::join(*thread);
+  sleep(world.busy_until - now());
+
+  Dice dice(world.plan.audit_seed);
+  note("the audit begins");
+  check_service(world, dice);
+  world.is_over = true;
+  for (os::Thread* thread : lingering) World::join(*thread);
+  note("the clients have gone");
+  check_messages(world, dice);
+  check_convergence(world);
+  check_rest(world);
+}
+
+}  // namespace
+
+Outcome run_trial(const Plan& plan) {
+  os::System& system = os::System::create(plan.system_seed, plan.system);
+  Node::listen_to_logs();
+  World& world = *new World(plan);  // Threads that never end refer to it.
+  system.add_machine("clients").spawn([&world]() -> int {
+    direct(world);
+    os::scheduler().stop("");
+  });
+  system.scheduler.run();
+  return {system.scheduler.failure(), system.digest(), seconds(now()),
+          world.ledger.confirmed_messages()};
+}
+
+}  // namespace coney::sim::cluster

@@ -1,0 +1,50 @@
+#include "tests/sim/cluster/world.h"
+
+#include <algorithm>
+
+namespace coney::sim::cluster {
+
+bool World::has_lost_data() const {
+  return std::ranges::any_of(nodes, &Node::has_lost_data);
+}
+
+bool World::may_have_lost(const Queue& queue) const {
+  return queue.was_single && (queue.home ? queue.home->has_lost_data : has_lost_data());
+}
+
+bool World::may_be_gone(const Queue& queue) const {
+  if (queue.may_vanish || may_have_lost(queue)) return true;
+  return !queue.is_durable && (has_restarted || (disturbances != 0 && plan.longest_fault >= 15s));
+}
+
+void World::judge(const Closed& closed, Time session_began, const Queue* queue) const {
+  constexpr int kRefused = 403, kNotFound = 404, kPreconditionFailed = 406;
+  if (!is_calm_since(session_began)) return;
+  if (closed.code == kNotFound && queue && may_be_gone(*queue)) return;
+  if (closed.code == kRefused && closed.text.find("in exclusive use") != std::string::npos) return;
+  const auto may_refuse = [](const Queue& each) { return each.settings.has("overflow"); };
+  if (closed.code == kPreconditionFailed && std::ranges::any_of(queues, may_refuse)) return;
+  violate(disturbances == 0 ? 11 : 7, "a session has failed while all was calm: {} {}", closed.code,
+          closed.text);
+}
+
+Queue* World::any_queue(Dice& dice, const std::function<bool(const Queue&)>& suits) {
+  std::vector<Queue*> suitable;
+  for (Queue& queue : queues) {
+    if (queue.name.starts_with("q") && suits(queue)) suitable.push_back(&queue);
+  }
+  return suitable.empty() ? nullptr : pick(dice, suitable);
+}
+
+os::Thread& World::start_thread(std::string name, std::function<void()> work) {
+  os::Thread& thread = os::scheduler().start(os::this_process(), std::move(work));
+  thread.name = std::move(name);
+  thread.is_starved = false;
+  return thread;
+}
+
+void World::join(os::Thread& thread) {
+  while (!thread.fiber.has_ended()) thread.joiners.wait();
+}
+
+}  // namespace coney::sim::cluster
