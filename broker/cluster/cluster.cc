@@ -68,8 +68,8 @@ std::optional<std::string> Cluster::start(Topology& topology, const std::vector<
   shards_ = shards;
   topology_ = &topology;
   metadata_ = std::make_unique<MetadataLog>(
-      *store_, topology.catalog(), *this, clock_, topology.last_entry(),
-      [&topology] { topology.wake(); }, config_.cluster.net_ticktime);
+      *store_, topology.catalog(), *this, topology.last_entry(), [&topology] { topology.wake(); },
+      config_.cluster.net_ticktime);
   topology.set_change_log(*metadata_);
   return mesh_->start(static_cast<unsigned>(shards.size()));
 }

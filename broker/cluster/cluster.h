@@ -111,7 +111,6 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   ConnectionLimits* limits_ = nullptr;
   std::unique_ptr<Mesh> mesh_;
   NodeListener* listener_ = nullptr;
-  SystemClock clock_;
   std::unique_ptr<MetadataLog> metadata_;
 
   std::mutex mutex_;

@@ -60,27 +60,12 @@ void make_local(SlotId<Tag>& id) {
 
 }  // namespace
 
-void SystemClock::wait(Time until) {
-  std::unique_lock lock(mutex_);
-  woken_.wait_until(lock, until, [this] { return is_woken_; });
-  is_woken_ = false;
-}
-
-void SystemClock::wake() {
-  {
-    std::lock_guard lock(mutex_);
-    is_woken_ = true;
-  }
-  woken_.notify_one();
-}
-
 MetadataLog::MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLinks& links,
-                         MetadataClock& clock, std::uint64_t last_entry, std::function<void()> wake,
+                         std::uint64_t last_entry, std::function<void()> wake,
                          std::chrono::seconds gone_after)
     : store_(store),
       catalog_(catalog),
       links_(links),
-      clock_(clock),
       wake_(std::move(wake)),
       gone_after_(gone_after),
       guard_(store,
@@ -92,7 +77,7 @@ MetadataLog::MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLin
 }
 
 Milliseconds MetadataLog::milliseconds() const {
-  return static_cast<Milliseconds>((clock_.now() - started_) / 1ms) + 1;
+  return static_cast<Milliseconds>((Clock::now() - started_) / 1ms) + 1;
 }
 
 // --- what comes from others ----------------------------------------------------------------------
@@ -114,17 +99,21 @@ void MetadataLog::receive(NodeNumber node, std::string message) {
 }
 
 void MetadataLog::push(Event event) {
-  event.came_at = clock_.now();
+  event.came_at = Clock::now();
   {
     std::lock_guard lock(mutex_);
     events_.push_back(std::move(event));
   }
-  clock_.wake();
+  event_came_.notify_one();
   wake_();
 }
 
 void MetadataLog::wait_until(Time until) {
-  clock_.wait(std::min(until, next_tick()));
+  until = std::min(until, next_tick());
+  {
+    std::unique_lock lock(mutex_);
+    event_came_.wait_until(lock, until, [this] { return !events_.empty(); });
+  }
   process();
 }
 
@@ -135,9 +124,9 @@ void MetadataLog::process() {
     events.swap(events_);
   }
   for (Event& event : events) handle(event);
-  guard_.tick(clock_.now());
+  guard_.tick(Clock::now());
   update_version();
-  if (restart_at_ && clock_.now() >= *restart_at_) restart_group();
+  if (restart_at_ && Clock::now() >= *restart_at_) restart_group();
   if (!group_) return;
   if (milliseconds() >= group_->next_tick()) group_->tick(milliseconds());
   look_after_members();
@@ -169,7 +158,7 @@ void MetadataLog::handle(Event& event) {
   peer.reaches.reset();
   peer.moved = peer.lost = true;
   if (!peer.connected) {
-    peer.lost_at = clock_.now();
+    peer.lost_at = Clock::now();
     return guard_.disconnected(event.node);
   }
   guard_.connected(event.node, event.greeting.member);
@@ -211,7 +200,7 @@ void MetadataLog::handle_message(Peer& peer, const Event& event) {
       }
       break;
     case Kind::kRestoreGuard:
-      guard_.receive(node, message.substr(1), clock_.now());
+      guard_.receive(node, message.substr(1), Clock::now());
       break;
     case Kind::kClusterVersion:
       fields(number);
@@ -282,7 +271,7 @@ void MetadataLog::restart_group() {
   auto start = store_.load();
   if (!start) {
     log::error(Category::kStorage, "{}", start.error().message);
-    restart_at_ = clock_.now() + kRestart;
+    restart_at_ = Clock::now() + kRestart;
     return;
   }
   const bool is_new = !start->has_value();
@@ -361,7 +350,7 @@ void MetadataLog::write_records() {
     if (!written) {
       log::error(Category::kStorage, "{}", written.error().message);
       group_.reset();
-      restart_at_ = clock_.now() + kRestart;
+      restart_at_ = Clock::now() + kRestart;
       return;
     }
     records_ += output.records.size();
@@ -398,7 +387,7 @@ void MetadataLog::tell_nodes() {
   for (const auto& [number, node] : told_nodes_) {
     if (number == self()) continue;
     Peer& peer = peers_[number];
-    if (!peer.connected && !peer.lost_at) peer.lost_at = clock_.now();
+    if (!peer.connected && !peer.lost_at) peer.lost_at = Clock::now();
   }
   std::vector<NodeRecord> nodes;
   // Maintenance changes nothing about links.
@@ -453,7 +442,7 @@ void MetadataLog::compact() {
 
 ChangeLog::Time MetadataLog::next_tick() const {
   if (restart_at_) return *restart_at_;
-  if (!group_) return clock_.now() + kPatience;
+  if (!group_) return Clock::now() + kPatience;
   return started_ + std::chrono::milliseconds(group_->next_tick());
 }
 
@@ -488,11 +477,11 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes) {
   fields(encode_changes(changes));
   proposal_ = {origin, std::make_shared<const std::string>(std::move(entry))};
 
-  const Time give_up = clock_.now() + kPatience;
-  Time again = clock_.now();
+  const Time give_up = Clock::now() + kPatience;
+  Time again = Clock::now();
   RaftIndex based_on = 0;
   while (committed_.empty()) {
-    const Time now = clock_.now();
+    const Time now = Clock::now();
     if (!reaches_majority()) {
       for (const Change& change : changes) {
         if (const auto* gone = std::get_if<NodeRemoved>(&change)) go_on_without(gone->number);
@@ -519,9 +508,9 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes) {
   committed_.pop_front();
   if (std::exchange(was_late_, false)) pass();
   up_to_date_ = true;
-  guard_.caught_up(clock_.now());
+  guard_.caught_up(Clock::now());
   entry_ = in_shards_ = last_.index;
-  committed_at_ = clock_.now();
+  committed_at_ = Clock::now();
   return Outcome::kCommitted;
 }
 
@@ -552,7 +541,7 @@ void MetadataLog::accept(const Origin& origin, RaftIndex based_on, Payload entry
 
 // Large changes would never get through between many small ones.
 bool MetadataLog::has_turn(NodeNumber node) {
-  const Time now = clock_.now();
+  const Time now = Clock::now();
   std::erase_if(turns_, [&](const Turn& turn) {
     return now >= turn.until || (turn.node != self() && !peers_[turn.node].connected);
   });
@@ -561,7 +550,7 @@ bool MetadataLog::has_turn(NodeNumber node) {
 
 void MetadataLog::ask_for_turn(NodeNumber node) {
   const auto is_it = [node](const Turn& turn) { return turn.node == node; };
-  if (std::ranges::none_of(turns_, is_it)) turns_.push_back({node, clock_.now() + kLongestTurn});
+  if (std::ranges::none_of(turns_, is_it)) turns_.push_back({node, Clock::now() + kLongestTurn});
 }
 
 void MetadataLog::pass() {
@@ -625,7 +614,7 @@ void MetadataLog::published() {
 }
 
 bool MetadataLog::is_everywhere() {
-  if (entry_ == 0 || clock_.now() >= committed_at_ + kWaitForOthers) return true;
+  if (entry_ == 0 || Clock::now() >= committed_at_ + kWaitForOthers) return true;
   return std::ranges::all_of(peers_, [this](const auto& each) {
     const Peer& peer = each.second;
     return !peer.connected || peer.applied >= entry_ || peer.applied + kFarBehind < entry_;
@@ -671,7 +660,7 @@ void MetadataLog::place(QueuePut& put, const Origin& origin, bool is_state) {
   const auto found = home.places.find(put.stored_id);
   if (found != home.places.end()) put.id = found->second;
   if (found != home.places.end() && !home.moved) home.places.erase(found);
-  if (!put.id.valid() && !ask_again_at_) ask_again_at_ = clock_.now() + kAskAgain;
+  if (!put.id.valid() && !ask_again_at_) ask_again_at_ = Clock::now() + kAskAgain;
 }
 
 void MetadataLog::move_queues() {
@@ -690,13 +679,13 @@ void MetadataLog::move_queues() {
     }
   }
   for (auto& [node, peer] : peers_) peer.moved = peer.lost = false;
-  ask_again_at_ = clock_.now() + kAskAgain;  // when these are in the catalog
+  ask_again_at_ = Clock::now() + kAskAgain;  // when these are in the catalog
   if (!changes.empty()) moved_.push_back(std::move(changes));
 }
 
 // A home that has come back may have answered before it knew of a queue that the others knew of.
 void MetadataLog::ask_for_places() {
-  if (!ask_again_at_ || clock_.now() < *ask_again_at_) return;
+  if (!ask_again_at_ || Clock::now() < *ask_again_at_) return;
   ask_again_at_.reset();
   std::set<NodeNumber> homes;
   for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
@@ -707,7 +696,7 @@ void MetadataLog::ask_for_places() {
   for (const NodeNumber home : homes) {
     if (!peers_[home].connected) continue;
     links_.send_metadata(home, begin(Kind::kAskPlaces));
-    ask_again_at_ = clock_.now() + kAskAgain;
+    ask_again_at_ = Clock::now() + kAskAgain;
   }
 }
 
@@ -761,7 +750,7 @@ NodeStates MetadataLog::node_states() const {
 
 NodeState MetadataLog::state_of(const Peer& peer) const {
   if (peer.connected) return NodeState::kRunning;
-  const auto silence = clock_.now() - peer.lost_at.value_or(clock_.now());
+  const auto silence = Clock::now() - peer.lost_at.value_or(Clock::now());
   if (silence < kAwayAfter) return NodeState::kSilent;
   return peer.has_ended || silence >= gone_after_ ? NodeState::kGone : NodeState::kAway;
 }

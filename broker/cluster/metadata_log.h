@@ -45,36 +45,13 @@ class MetadataLinks {
   virtual void set_nodes(std::vector<NodeRecord> nodes) = 0;
 };
 
-// Time, and how the topology thread waits for the links. A simulation has its own.
-class MetadataClock {
- public:
-  using Time = ChangeLog::Time;
-  virtual ~MetadataClock() = default;
-  virtual Time now() = 0;
-  // Until then, or until somebody has called wake().
-  virtual void wait(Time until) = 0;
-  virtual void wake() = 0;  // any thread
-};
-
-class SystemClock final : public MetadataClock {
- public:
-  Time now() override { return std::chrono::steady_clock::now(); }
-  void wait(Time until) override;
-  void wake() override;
-
- private:
-  std::mutex mutex_;
-  std::condition_variable woken_;
-  bool is_woken_ = false;  // guarded by mutex_
-};
-
 class MetadataLog final : public ChangeLog, private GroupMachine {
  public:
   // All of which outlive it. `last_entry`: that the catalog has. `wake`: any thread; work() is to
   // be called soon. `gone_after`: see NodeState::kGone.
   // REQUIRES: the node is in a cluster.
   MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLinks& links,
-              MetadataClock& clock, std::uint64_t last_entry, std::function<void()> wake,
+              std::uint64_t last_entry, std::function<void()> wake,
               std::chrono::seconds gone_after = std::chrono::seconds(60));
 
   // ---- the links, any thread ----
@@ -86,12 +63,11 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
 
   // Any thread. This node has heard from the leader within five seconds, so its definitions are
   // those of the cluster.
-  bool is_current() const { return clock_.now() < current_until_.load(std::memory_order_relaxed); }
+  bool is_current() const { return Clock::now() < current_until_.load(std::memory_order_relaxed); }
   // Any thread. The node has to join its cluster as a new member; see restore_guard.h.
   bool must_rejoin() const { return guard_.must_rejoin(); }
 
   // ---- ChangeLog ----
-  Time now() const override { return clock_.now(); }
   Outcome commit(const Changes& changes) override;
   void require_entry(bool is_required) override { requires_entry_ = is_required; }
   std::uint64_t entry() const override { return entry_; }
@@ -191,15 +167,15 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   MemberStore& store_;
   const Catalog& catalog_;
   MetadataLinks& links_;
-  MetadataClock& clock_;
   const std::function<void()> wake_;
   const std::chrono::seconds gone_after_;
-  const Time started_ = clock_.now();
+  const Time started_ = Clock::now();
   RestoreGuard guard_;
   ClusterVersion version_{store_, LinkGreeting{}.version};
 
   std::mutex mutex_;
   std::vector<Event> events_;  // guarded by mutex_
+  std::condition_variable event_came_;
   std::atomic<Time> current_until_{};
 
   std::map<NodeNumber, Peer> peers_;

@@ -14,7 +14,8 @@ namespace coney {
 
 class ChangeLog {
  public:
-  using Time = std::chrono::steady_clock::time_point;
+  using Clock = std::chrono::steady_clock;
+  using Time = Clock::time_point;
   enum class Outcome {
     kCommitted,
     kStale,       // others were quicker: nothing was done, next() has what they did
@@ -28,7 +29,6 @@ class ChangeLog {
   };
 
   virtual ~ChangeLog() = default;
-  virtual Time now() const { return std::chrono::steady_clock::now(); }
 
   // One entry on top of those that this node has applied.
   virtual Outcome commit(const Changes& changes) = 0;

@@ -48,7 +48,6 @@ class Topology::Thread {
   std::optional<std::string> prepare(const std::function<std::optional<std::string>()>& fill);
   bool catch_up();
   bool finds_all_queues();
-  std::optional<ChangeLog::Time> turn();
   void publish();
 
  private:
@@ -168,19 +167,6 @@ void Topology::Thread::run() {
   while (wait(look_after_log(), batch)) end_turn(batch);
 }
 
-std::optional<ChangeLog::Time> Topology::Thread::turn() {
-  const auto next = look_after_log();
-  std::vector<Submitted> batch;
-  {
-    std::lock_guard lock(mutex_);
-    batch = std::exchange(submitted_, {});
-  }
-  const bool is_idle = batch.empty() && (!next || *next > log_->now());
-  if (is_idle) return next;
-  end_turn(batch);
-  return log_->now();
-}
-
 std::optional<ChangeLog::Time> Topology::Thread::look_after_log() {
   auto next = log_->work();
   if (apply_news()) reconcile();
@@ -195,7 +181,7 @@ void Topology::Thread::reconcile() {
   NodeStates nodes = log_->node_states();
   if (reconciled_ && reconciled_->nodes == nodes &&
       (reconciled_->catalog_version == state_.catalog().version() ||
-       log_->now() < reconciled_->time + kReconcileAgain)) {
+       ChangeLog::Clock::now() < reconciled_->time + kReconcileAgain)) {
     return;
   }
   const auto failed = commit([this] {
@@ -205,12 +191,13 @@ void Topology::Thread::reconcile() {
     state_.review_replicas();
   });
   finish({}, {});
-  reconciled_ = {std::move(nodes), failed ? 0 : state_.catalog().version(), log_->now()};
+  reconciled_ = {std::move(nodes), failed ? 0 : state_.catalog().version(),
+                 ChangeLog::Clock::now()};
   apply_news();
 }
 
 void Topology::Thread::end_turn(std::vector<Submitted>& batch) {
-  if (log_->now() >= try_again_at_) {
+  if (ChangeLog::Clock::now() >= try_again_at_) {
     std::ranges::move(std::exchange(postponed_, {}), std::back_inserter(batch));
   }
   execute_batch(batch);
@@ -366,7 +353,7 @@ void Topology::Thread::postpone(const Submitted& one) {
     return known && known->id == deletion->id;
   };
   if (!deletion || std::ranges::none_of(postponed_, is_same)) postponed_.push_back(one);
-  try_again_at_ = log_->now() + kTryAgain;
+  try_again_at_ = ChangeLog::Clock::now() + kTryAgain;
 }
 
 // In RabbitMQ's words.
@@ -477,10 +464,6 @@ bool Topology::catch_up() {
 
 bool Topology::finds_all_queues() {
   return thread_->finds_all_queues();
-}
-
-std::optional<ChangeLog::Time> Topology::turn() {
-  return thread_->turn();
 }
 
 void Topology::start() {

@@ -181,9 +181,6 @@ class Topology {
 
   void start();
   void stop();  // finishes what was submitted
-  // In place of both, on the calling thread: does what there is to do, and says when it wants to be
-  // called again if nothing comes.
-  std::optional<std::chrono::steady_clock::time_point> turn();
 
   // Any thread. `reply_to` invalid: nobody waits for the answer. The answers to one connection come
   // in the order of its commands. `user`: whom events name.

@@ -34,7 +34,7 @@ class Node final : public MetadataLinks {
     EXPECT_EQ(node_of(store_->identity().member), number);
     topology_.join_cluster(store_->identity().member, name_of(number), 1);
     EXPECT_EQ(topology_.load(), std::nullopt);
-    log_ = std::make_unique<MetadataLog>(*store_, topology_.catalog(), *this, clock_,
+    log_ = std::make_unique<MetadataLog>(*store_, topology_.catalog(), *this,
                                          topology_.last_entry(), [this] { topology_.wake(); });
     topology_.set_change_log(*log_);
   }
@@ -63,7 +63,6 @@ class Node final : public MetadataLinks {
   const NodeNumber number_;
   std::unique_ptr<MemberStore> store_;
   RecordingSink sink_;
-  SystemClock clock_;
   std::unique_ptr<MetadataLog> log_;
   Topology topology_;
 };
