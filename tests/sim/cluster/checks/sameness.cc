@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "tests/sim/cluster/setup.h"
 
@@ -46,7 +47,7 @@ class Witness {
   std::optional<Client> client_;
   std::vector<std::uint64_t> unsettled_;
   std::vector<std::string> consumers_;
-  int unconfirmed_ = 0;
+  std::map<std::uint64_t, std::optional<bool>> confirms_;  // By the number of the publish.
   Lines lines_;
 };
 
@@ -57,9 +58,10 @@ Client& Witness::client() {
   client_->on_return = [this](const Delivery& message) {
     lines_.push_back(message.body + " returns");
   };
-  client_->on_confirm = [this](std::uint64_t number, bool, bool is_ack) {
-    lines_.push_back(fmt::format("{} of {}", is_ack ? "ack" : "nack", number));
-    --unconfirmed_;
+  client_->on_confirm = [this](std::uint64_t number, bool multiple, bool is_ack) {
+    for (auto& [each, confirm] : confirms_) {
+      if (!confirm && (multiple ? each <= number : each == number)) confirm = is_ack;
+    }
   };
   client_->call<amqp::ConfirmSelectOk>(amqp::ConfirmSelect{});
   return *client_;
@@ -75,7 +77,7 @@ void Witness::closed(const Closed& reason) {
   client_.reset();
   unsettled_.clear();
   consumers_.clear();
-  unconfirmed_ = 0;
+  confirms_.clear();
 }
 
 void Witness::listen(Time until) try {
@@ -89,11 +91,17 @@ std::string Witness::publish(Dice& dice, int number) {
   amqp::PropertyList properties{.delivery_mode = 2};
   if (dice.one_in(3)) properties.priority = dice.below(6);
   if (dice.one_in(8)) properties.expiration = pick(dice, {"0", "1310"});
-  client().publish({.routing_key = queue_.name, .mandatory = true}, properties,
-                   fmt::format("m{}", number));
-  ++unconfirmed_;
-  client().serve(now() + 100ms, [this] { return unconfirmed_ == 0; });
-  return fmt::format("publish m{}, priority {}, expiration {}", number,
+  const int count = pick(dice, {1, 1, 1, 2, 4});
+  for (int n = 0; n != count; ++n) {
+    const amqp::BasicPublish method{.routing_key = queue_.name, .mandatory = true};
+    confirms_[client().publish(method, properties, fmt::format("m{:02}.{}", number, n))];
+  }
+  const auto is_answered = [](const auto& each) { return each.second.has_value(); };
+  client().serve(now() + 100ms, [&] { return std::ranges::all_of(confirms_, is_answered); });
+  for (const auto& [each, is_ack] : std::exchange(confirms_, {})) {
+    lines_.push_back(fmt::format("{} of {}", !is_ack ? "nothing" : *is_ack ? "ack" : "nack", each));
+  }
+  return fmt::format("publish {} of m{:02}, priority {}, expiration {}", count, number,
                      properties.priority.value_or(0), properties.expiration.value_or("none"));
 }
 
