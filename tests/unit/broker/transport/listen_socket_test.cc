@@ -150,6 +150,8 @@ TEST(ListenSocket, RunningOutOfDescriptorsIsNoEnd) {
   auto listeners = open_all("127.0.0.1");
   FileDescriptor client = connect_to(local("127.0.0.1", listeners[0]));
   ASSERT_TRUE(wait_for(listeners[0].fd(), POLLIN));
+  // UBSan needs a pipe when it checks an object's type for the first time, so that happens here.
+  ASSERT_EQ(std::system_category().message(EMFILE), "Too many open files");
   rlimit before;
   ::getrlimit(RLIMIT_NOFILE, &before);
   rlimit none{0, before.rlim_max};
