@@ -202,7 +202,7 @@ phase_release() {
 phase_simulator-long() {
   use release coney-sim
   build/release/bin/coney-sim --from "$CONEY_SEED" --seeds 2000
-  build/release/bin/coney-sim --rules --seeds 20000
+  build/release/bin/coney-sim --rules --seeds 100000
   use gate coney-sim
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 300
 }
