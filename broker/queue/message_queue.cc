@@ -352,6 +352,7 @@ void MessageQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<Grou
     } else {
       lane_of(lane.level).restore(lane.queue.next_position, lane.queue.next_position);
       lane_of(lane.level).restored();
+      if (group_) storage_of(lane.level);  // Otherwise image() would leave out the lane's end.
     }
   }
   core_.expire();

@@ -96,6 +96,7 @@ void MessageQueue::restore(std::string_view image) {
     if (!state) continue;
     MessageLane& lane = lane_of(level_of(state->next));
     lane.skip_to(std::max(lane.end(), place_of(state->next)));
+    storage_of(level_of(state->next));  // Otherwise image() would leave out the lane's end.
   }
 }
 

@@ -191,14 +191,17 @@ void MessageQueue::note_left(const SettleOperation& settle) {
 }
 
 void MessageQueue::place(const PublishOperation& publish) {
-  const MessageLane& lane = lane_of(level_of(publish.position));
+  MessageLane& lane = lane_of(level_of(publish.position));
   if (place_of(publish.position) < lane.end()) return;  // it is there, or has been
+  // A snapshot of 0.2.0 may leave out an empty lane, so that its end is not known here.
+  if (place_of(publish.position) != lane.end()) lane.skip_to(place_of(publish.position));
   if (keep(publish) && !keeps_letters(level_of(publish.position))) ++group_->placed;
 }
 
 // REQUIRES: its place is the next one.
 bool MessageQueue::keep(const PublishOperation& publish) {
   const QueueLevel level = level_of(publish.position);
+  assert(place_of(publish.position) == lane_of(level).end());
   MessageRef message = take_content(publish);
   if (!message) return false;
   if (keeps_letters(level)) {
