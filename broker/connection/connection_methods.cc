@@ -229,8 +229,10 @@ void Connection::close_by_client() {
       watch_->wait_readable();
     };
     if (!has_exclusive_queues_) return answer();
-    has_exclusive_queues_ = false;
-    ask_topology(DeleteExclusiveQueues{id_}, nullptr, [answer](TopologyAnswer&) { answer(); });
+    ask_topology(DeleteExclusiveQueues{id_}, nullptr, [this, answer](TopologyAnswer& deleted) {
+      has_exclusive_queues_ = deleted.error.has_value();  // Then the destructor asks again.
+      answer();
+    });
   };
   for (auto& [number, channel] : channels_) channel->release(done);
   done();

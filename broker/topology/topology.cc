@@ -234,6 +234,8 @@ bool Topology::Thread::is_import(const Submitted& one) {
 
 // A node that is behind does not know the object, and would answer that it is gone.
 bool Topology::Thread::promises_absence(const Submitted& one) {
+  // A declaration that was answered with an error may have been committed all the same.
+  if (std::holds_alternative<DeleteExclusiveQueues>(one.command)) return true;
   const bool removes = std::holds_alternative<DeleteQueue>(one.command) ||
                        std::holds_alternative<DeleteExchange>(one.command) ||
                        std::holds_alternative<Unbind>(one.command);
