@@ -65,6 +65,8 @@ class Link final : public std::enable_shared_from_this<Link> {
   void tick();
 
   const LinkGreeting& peer() const { return peer_; }
+  // Of a link that this node has dialled, also before it is answered; otherwise 0.
+  std::uint64_t dialled_session() const { return dials_ ? greeting_.session : 0; }
   bool is_open() const { return state_ == State::kOpen; }
   bool was_closed_by_peer() const { return was_closed_by_peer_; }
 

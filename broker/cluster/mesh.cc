@@ -232,11 +232,11 @@ void Mesh::Impl::link_closed(Link& link, const std::string& reason) {
   if (link.peer().lane == kEnrolmentLane) return;
   const NodeNumber node = node_of(link.peer().member);
   if (name(node).empty()) {
-    // A node that is still joining answers without a number. It is dialled again with the next
-    // tick, before its messages take a detour that would soon have to be given up.
-    const auto dialled = std::ranges::find(peers_, link.peer().session, &Peer::session);
+    // A node that is still joining hangs up, or answers without a number. It is dialled again with
+    // the next tick, before its messages take a detour that would soon have to be given up.
+    const auto dialled = std::ranges::find(peers_, link.dialled_session(), &Peer::session);
     if (dialled != peers_.end() && dialled->session != 0 && !dialled->connected) {
-      return drop(static_cast<NodeNumber>(dialled - peers_.begin()), reason);
+      drop(static_cast<NodeNumber>(dialled - peers_.begin()), reason);
     }
     if (std::exchange(last_stranger_, reason) == reason) return;  // it tries again and again
     return log::warning(Category::kDefault, "a link between nodes has ended before it was one: {}",
