@@ -94,14 +94,17 @@ int check_rules(const TrialOptions& options, std::uint64_t seeds) {
 CLI::App* add_cluster_command(CLI::App& app, coney::sim::cluster::RunnerOptions& options) {
   CLI::App* const command =
       app.add_subcommand("cluster", "Whole nodes, with clients and an operator");
-  CLI::Option* const seeds = command->add_option("--seeds", options.seeds, "Run so many seeds");
+  CLI::Option* const seeds = command->add_option("--seeds", options.seeds, "Run so many seeds")
+                                 ->check(CLI::PositiveNumber);
   command->add_option("--from", options.from, "The first seed of --seeds")->capture_default_str();
-  command->add_option("--seconds", options.seconds, "Start no further seed after this time");
+  command->add_option("--seconds", options.seconds, "Start no further seed after this time")
+      ->check(CLI::PositiveNumber);
   command->add_option("--jobs", options.jobs, "Runs at once; by default one for each processor");
   command->add_option("--list", options.list, "Run the seeds of this file")
       ->check(CLI::ExistingFile);
   command->add_option("--failures", options.most_failures, "Stop after so many failed seeds")
-      ->capture_default_str();
+      ->capture_default_str()
+      ->check(CLI::PositiveNumber);
   command->add_flag("--twice", options.twice, "Run each seed twice, and compare every byte");
   CLI::Option* const seed =
       command->add_option("--seed", options.seed, "Run one seed, and print what happens")
@@ -109,8 +112,10 @@ CLI::App* add_cluster_command(CLI::App& app, coney::sim::cluster::RunnerOptions&
   command->add_option("--steps", options.steps, "Run only these steps of the seed's plan")
       ->delimiter(',')
       ->needs(seed);
-  command->add_flag("--shrink,!--no-shrink", options.shrinks,
-                    "Look for the fewest steps that still fail; the default except with --seed");
+  // CLI11 would set an optional flag to false when it is not given.
+  command->add_flag_function(
+      "--shrink,!--no-shrink", [&options](std::int64_t count) { options.shrinks = count > 0; },
+      "Look for the fewest steps that still fail; the default except with --seed");
   command->add_flag("-v", options.verbosity,
                     "With --seed: -v adds the nodes' logs, -vv every message and the debug log");
   return command;

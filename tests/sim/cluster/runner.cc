@@ -5,6 +5,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <charconv>
 #include <fstream>
 #include <list>
 #include <thread>
@@ -53,6 +54,10 @@ void print_shrunk(std::uint64_t seed, const Plan& plan, const Outcome& outcome) 
 int run_one(const RunnerOptions& options) {
   const std::uint64_t seed = *options.seed;
   Plan plan(seed);
+  for (const std::size_t number : options.steps) {
+    if (std::ranges::count(plan.steps, number, &Step::number) != 0) continue;
+    throw std::invalid_argument(fmt::format("seed {} has no step {}", seed, number));
+  }
   std::erase_if(plan.steps, [&](const Step& step) {
     return !options.steps.empty() && std::ranges::count(options.steps, step.number) == 0;
   });
@@ -75,7 +80,12 @@ class Seeds {
     if (options.list.empty()) return;
     std::ifstream file(options.list);
     for (std::string line; std::getline(file, line);) {
-      if (!line.empty() && line.front() != '#') listed_.push_back(std::stoull(line));
+      if (line.find_first_not_of(" \t\r") == std::string::npos || line.front() == '#') continue;
+      if (std::from_chars(line.data(), line.data() + line.size(), listed_.emplace_back()).ec !=
+          std::errc{}) {
+        throw std::invalid_argument(
+            fmt::format("{}: a line does not begin with a seed", options.list));
+      }
     }
     if (!options.seeds && !options.seconds) left_ = 0;
   }
@@ -156,14 +166,17 @@ int run_many(const RunnerOptions& options) {
     print_shrunk(failures[0].first, Plan(failures[0].first), failures[0].second);
   }
   fmt::print("{} passed, {} failed\n", passed, failures.size());
-  return failures.empty() ? 0 : 1;
+  return failures.empty() && passed != 0 ? 0 : 1;
 }
 
 }  // namespace
 
-int run(const RunnerOptions& options) {
+int run(const RunnerOptions& options) try {
   os::prepare_openssl();
   return options.seed ? run_one(options) : run_many(options);
+} catch (const std::invalid_argument& error) {
+  fmt::print(stderr, "coney-sim: {}\n", error.what());
+  return 2;
 }
 
 }  // namespace coney::sim::cluster
