@@ -390,8 +390,8 @@ void RaftGroup::forget_too_much(Milliseconds now) {
   if (applied_ >= first_ + trailing) forget_applied(trailing, now);
 }
 
-// The first entry that members need who get the state, and then what came after it. They have that
-// entry already, but without its term the engine would send the state again.
+// The oldest entry to keep for members that are installing a snapshot. It is the last one that they
+// have: without its term the engine would send the snapshot again.
 RaftIndex RaftGroup::needed_from() {
   RaftIndex needed = last();
   for (auto copy = copying_.begin(); copy != copying_.end();) {
