@@ -23,10 +23,13 @@ class Comparison:
     """Compares a case's steps in order; remembers which connections the broker has already closed."""
 
     def __init__(self):
+        self.closing = set()
         self.closed, self.beating, self.confirmed = set(), set(), {"want": {}, "got": {}}
 
     def same(self, step, answer):
         name = step["do"].get("conn", "A")
+        if step["do"].get("op") in ("connect", "open"):
+            self.closing.discard(name)
         if step["do"].get("method") == "connection.tune-ok" and step["do"]["args"].get("heartbeat"):
             self.beating.add(name)
         want = self._canonical("want", name, step["got"])
@@ -40,9 +43,11 @@ class Comparison:
     def _same_stream(self, name, want, got):
         if name in self.closed:
             want = [event for event in want if event != _CLOSED]
+        if want and want[-1].get("m") == "connection.close":
+            self.closing.add(name)
         if got == want:
             return True
-        if got == want + [_CLOSED] and want and want[-1].get("m") == "connection.close":
+        if got == want + [_CLOSED] and name in self.closing:
             self.closed.add(name)
             return True
         return False

@@ -40,6 +40,11 @@ class CompareTest(unittest.TestCase):
     def test_a_reset_is_an_orderly_end(self):
         self.assertEqual(self.same(([{"tcp": "reset"}], [CLOSED])), [True])
 
+    def test_the_end_after_connection_close_may_show_in_the_next_step(self):
+        fault = close(501, "FRAME_ERROR")
+        self.assertEqual(self.same(([fault], [fault]), ([], [CLOSED])), [True, True])
+        self.assertEqual(self.same(([OK], [OK]), ([], [CLOSED])), [True, False])
+
     def test_the_end_may_come_early_only_after_connection_close(self):
         fault = close(504, "CHANNEL_ERROR")
         self.assertEqual(self.same(([fault], [fault, CLOSED]), ([{"tcp": "reset"}], [])),
