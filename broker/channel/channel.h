@@ -64,7 +64,10 @@ class Channel {
   void end_of_turn() { publisher_.send_confirms(); }
   PublishSequence last_sequence() const { return publisher_.last_sequence(); }
   bool take_flush_mark() { return std::exchange(flush_marked_, false); }
-  TickCount enforce_timeouts(TickCount now) { return timeouts_.enforce(now); }
+  TickCount enforce_timeouts(TickCount now) {
+    transaction_.enforce_deadline(now);
+    return timeouts_.enforce(now);
+  }
   // The channel was told channel.close: everything but close-ok is dropped.
   void set_closing();
   bool closing() const { return client_.closing(); }

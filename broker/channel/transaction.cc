@@ -28,7 +28,7 @@ void Transaction::on(const amqp::TxCommit&) {
   if (!check_selected()) return;
   Uncommitted work = std::exchange(uncommitted_, {.transactional = true});
   Shard& shard = client_.shard();
-  ++begun_;
+  if (begun_++ == 0) begun_at_ = shard.ticks();
   if (!shard.storage().attached()) {
     carry_out(work);
     ++stored_;
@@ -72,6 +72,11 @@ void Transaction::go_on_if(bool is_stored) {
   if (is_stored) return go_on();
   client_.handles(amqp::TxCommit::kMethod.id);
   client_.fail(connection_error(ReplyCode::kInternalError, "the transaction could not be stored"));
+}
+
+void Transaction::enforce_deadline(TickCount now) {
+  constexpr auto kPatience = std::chrono::seconds(55);
+  if (begun_ != 0 && (now - begun_at_) * Shard::kTickInterval >= kPatience) go_on_if(false);
 }
 
 void Transaction::go_on() {

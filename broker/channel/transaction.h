@@ -31,6 +31,8 @@ class Transaction {
   void on(const amqp::TxRollback&);
   // Queues have answered.
   void go_on();
+  // Closes the connection when a commit has waited too long for a majority or for the disk.
+  void enforce_deadline(TickCount now);
   // What it has settled is unacknowledged again, what it has published is dropped.
   void roll_back();
 
@@ -47,6 +49,7 @@ class Transaction {
   Publisher& publisher_;
   Settlements& settlements_;
   std::uint32_t begun_ = 0, stored_ = 0;  // commits without an answer, and those on disk
+  TickCount begun_at_ = 0;                // Of the first commit without an answer.
   std::size_t unflushed_ = 0;  // Queues that have not said that their settlements are committed.
 };
 
