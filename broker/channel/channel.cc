@@ -108,7 +108,7 @@ void Channel::confirm(const ConfirmMail& mail) {
 void Channel::node_lost(NodeNumber node) {
   consumers_.node_lost(node);
   unacked_.visit(0, [node](DeliveryTag, Unacked& delivery) {
-    if (node_of(delivery.queue.shard) == node) delivery.queue.slot = UINT32_MAX;
+    if (node_of(delivery.queue.shard) == node) delivery.lose();
   });
 }
 

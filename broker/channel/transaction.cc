@@ -1,12 +1,21 @@
 #include "broker/channel/transaction.h"
 
 #include <algorithm>
-#include <set>
+#include <map>
 
 #include "broker/shard/server_context.h"
 #include "broker/storage/shard_storage.h"
 
 namespace coney {
+namespace {
+
+bool removes(const Unacked& delivery, Settlement settlement) {
+  return !delivery.stream &&
+         (settlement == Settlement::kAcknowledge || settlement == Settlement::kReject ||
+          settlement == Settlement::kDiscard);
+}
+
+}  // namespace
 
 void Transaction::on(const amqp::TxSelect&) {
   if (publisher_.confirms()) {
@@ -26,6 +35,10 @@ bool Transaction::check_selected() {
 
 void Transaction::on(const amqp::TxCommit&) {
   if (!check_selected()) return;
+  if (removes_lost_message()) {
+    return client_.fail(channel_error(ReplyCode::kPreconditionFailed,
+                                      "a message of the transaction was returned to its queue"));
+  }
   Uncommitted work = std::exchange(uncommitted_, {.transactional = true});
   Shard& shard = client_.shard();
   if (begun_++ == 0) begun_at_ = shard.ticks();
@@ -38,33 +51,42 @@ void Transaction::on(const amqp::TxCommit&) {
   const std::vector<ShardId> others = other_shards(work);
   const TxId id = shard.storage().new_transaction();
   for (ShardId other : others) shard.post(other, TransactionMail{id, true, shard.id()});
-  const std::vector<QueueId> settled = settled_queues(work);
+  announce_removals(work);
   shard.storage().begin_part(id);
   carry_out(work);
   const bool logged = shard.storage().end_part();
   for (ShardId other : others) shard.post(other, TransactionMail{id, false, shard.id()});
-  unflushed_ += settled.size();
   client_.connection().await_commit(id, logged, others, [this](bool durable) {
     ++stored_;
     go_on_if(durable);
   });
-  for (const QueueId queue : settled) {
-    client_.ask(queue, FlushCall{}, [this](const QueueAnswer& answer) {
+}
+
+// The link to the queue's node was lost, so the queue has taken the message back.
+bool Transaction::removes_lost_message() {
+  return std::ranges::any_of(uncommitted_.settled, [this](const auto& each) {
+    const Unacked& delivery = *unacked_.find(each.first);
+    return delivery.is_lost() && removes(delivery, each.second);
+  });
+}
+
+// The queues of this node may be replicated. They answer when they have committed the removals.
+void Transaction::announce_removals(const Uncommitted& work) {
+  if (client_.shard().server().cluster.self == NodeNumber{}) return;
+  std::map<QueueId, FlushCall> calls;
+  for (const auto& [tag, settlement] : work.settled) {
+    const Unacked& delivery = *unacked_.find(tag);
+    if (node_of(delivery.queue.shard) != NodeNumber{} || !removes(delivery, settlement)) continue;
+    calls[delivery.queue].positions.push_back(delivery.position);
+  }
+  unflushed_ += calls.size();
+  for (auto& [queue, call] : calls) {
+    client_.ask(queue, std::move(call), [this](const QueueAnswer& answer) {
       --unflushed_;
+      has_lost_message_ = has_lost_message_ || answer.status == QueueStatus::kTakenBack;
       go_on_if(answer.status != QueueStatus::kNoLeader);
     });
   }
-}
-
-// The queues that may be replicated, and in which the transaction settles something.
-std::vector<QueueId> Transaction::settled_queues(const Uncommitted& work) {
-  if (client_.shard().server().cluster.self == NodeNumber{}) return {};
-  std::set<QueueId> queues;
-  for (const auto& [tag, settlement] : work.settled) {
-    const QueueId queue = unacked_.find(tag)->queue;
-    if (node_of(queue.shard) == NodeNumber{}) queues.insert(queue);
-  }
-  return {queues.begin(), queues.end()};
 }
 
 void Transaction::go_on_if(bool is_stored) {
@@ -81,7 +103,8 @@ void Transaction::enforce_deadline(TickCount now) {
 
 void Transaction::go_on() {
   if (stored_ != begun_ || unflushed_ != 0 || publisher_.awaits_queues()) return;
-  if (begun_ != 0 && publisher_.has_refusal() && !client_.closing()) {
+  const bool is_partial = publisher_.has_refusal() || has_lost_message_;
+  if (begun_ != 0 && is_partial && !client_.closing()) {
     stored_ = begun_ = 0;
     client_.handles(amqp::TxCommit::kMethod.id);
     return client_.fail(channel_error(ReplyCode::kPreconditionFailed, "partial tx completion"));

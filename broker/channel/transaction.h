@@ -39,7 +39,8 @@ class Transaction {
  private:
   bool check_selected();
   std::vector<ShardId> other_shards(const Uncommitted& work);
-  std::vector<QueueId> settled_queues(const Uncommitted& work);
+  bool removes_lost_message();
+  void announce_removals(const Uncommitted& work);
   void go_on_if(bool is_stored);
   void carry_out(Uncommitted& work);
 
@@ -51,6 +52,7 @@ class Transaction {
   std::uint32_t begun_ = 0, stored_ = 0;  // commits without an answer, and those on disk
   TickCount begun_at_ = 0;                // Of the first commit without an answer.
   std::size_t unflushed_ = 0;  // Queues that have not said that their settlements are committed.
+  bool has_lost_message_ = false;  // A queue has ignored a settlement.
 };
 
 }  // namespace coney

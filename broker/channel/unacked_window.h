@@ -23,6 +23,9 @@ struct Unacked {
   bool limited = false;         // counts against the channel's global prefetch
   bool in_transaction = false;  // settled, not committed yet
   bool stream = false;          // of a stream: settling gives its consumer credit
+  // The link to the queue's node was lost, and the queue has taken the message back.
+  void lose() { queue.slot = UINT32_MAX; }
+  bool is_lost() const { return queue.slot == UINT32_MAX; }
   bool present() const { return queue.valid(); }
 };
 

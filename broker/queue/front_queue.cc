@@ -470,13 +470,14 @@ Payload FrontQueue::wired(const Call& call, Asked&) {
 std::optional<QueueAnswer> FrontQueue::call(const QueueCall& call, QueueCaller&& caller) {
   host_.check_thread();
   if (going_) return QueueAnswer{.status = QueueStatus::kGone};
-  const bool flushes = std::holds_alternative<FlushCall>(call);
-  if (flushes && !front_.has_settlements()) return QueueAnswer{};
   Asked asked{.caller = std::move(caller)};
   const auto wire = [&](const auto& each) { return wired(each, asked); };
-  const Sequence number = flushes ? front_.flush() : front_.call(std::visit(wire, call));
+  const auto* flush = std::get_if<FlushCall>(&call);
+  const std::optional<Sequence> number =
+      flush ? front_.flush(flush->positions) : front_.call(std::visit(wire, call));
+  if (!number) return QueueAnswer{.status = QueueStatus::kTakenBack};
   if (!asked.caller.is_nobody()) give_up_after(patience_of(call), asked);
-  asked_.emplace(number, std::move(asked));
+  asked_.emplace(*number, std::move(asked));
   turn_ends();
   return std::nullopt;
 }
@@ -546,13 +547,19 @@ void FrontQueue::call_answered(Sequence number, const Payload& payload) {
   if (asked.browse) {
     return asked.browse(decode_slice(*payload).value_or(BrowseSlice{.gone = true}));
   }
-  QueueAnswer answer;
-  if (payload) answer = decode_answer(*payload).value_or(QueueAnswer{.status = QueueStatus::kGone});
+  QueueAnswer answer = decode_answer(*payload).value_or(QueueAnswer{.status = QueueStatus::kGone});
   if (asked.consumer != 0) subscribed(asked.consumer, answer);
   if (asked.cancels != 0) remove(asked.cancels);
   if (asked.keeps && answer.delivery) front_.take(answer.delivery->position);
   if (asked.deletes) answer.delete_now = true;
   host_.answer(std::move(asked.caller), id_, std::move(answer));
+}
+
+void FrontQueue::flushed(Sequence number, bool is_whole) {
+  const auto found = asked_.extract(number);
+  if (!found) return;
+  const QueueStatus status = is_whole ? QueueStatus::kOk : QueueStatus::kTakenBack;
+  host_.answer(std::move(found.mapped().caller), id_, {.status = status});
 }
 
 void FrontQueue::subscribed(FrontConsumer number, const QueueAnswer& answer) {

@@ -109,6 +109,7 @@ class FrontQueue final : public Queue, private FrontClients {
   // FrontClients
   void answered(Sequence sequence, bool stored) override;
   void call_answered(Sequence number, const Payload& answer) override;
+  void flushed(Sequence number, bool is_whole) override;
   void deliver(const DeliveryNotice& delivery) override;
   void lost(QueuePosition) override {}
   void told(const StatisticsNotice& notice) override;

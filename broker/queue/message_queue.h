@@ -195,6 +195,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   bool get_awaits_horizon();
 
   // message_queue_fronts.cc
+  bool has_left(QueuePosition position);
   void deliver_to_front(const ConsumerKey& key, const ConsumerOptions& consumer,
                         QueuePosition position, const MessageFacts& facts,
                         const MessageRef& message);

@@ -68,7 +68,7 @@ void MessageQueue::attach(const FrontId& front, const AttachRequest& request) {
     const ConsumerKey key = FrontConsumers::key_of(front.node, consumer);
     const bool is_there = group_->consumers.contains(key);
     if (!core_.claim(position, is_there ? &key : nullptr)) {
-      group_->member.send(front, LostNotice{position});
+      if (!has_left(position)) group_->member.send(front, LostNotice{position});
     } else if (!is_there) {
       group_->got.emplace(position, front.node);
     }
@@ -80,6 +80,19 @@ void MessageQueue::attach(const FrontId& front, const AttachRequest& request) {
   }
   core_.lead(serves);
   changed();
+}
+
+// A front repeats the settlements whose answers it has missed. Their messages are not lost.
+bool MessageQueue::has_left(QueuePosition position) {
+  MessageLane& lane = core_.lane(level_of(position));
+  const MessageLane::Entry* entry = lane.find(place_of(position));
+  if (!entry) {
+    const PagedRange* paged = lane.paged_at_or_behind(place_of(position));
+    return !paged || paged->first > place_of(position);
+  }
+  return entry->state() == MessageLane::State::kLeaving ||
+         (entry->state() == MessageLane::State::kUnacked &&
+          core_.whose(*entry) == QueueCore::Whose::kDead);
 }
 
 ConsumerKey MessageQueue::client_of(const ConsumerKey& consumer) const {

@@ -176,12 +176,12 @@ void MessageQueue::apply(const QueueOperation& operation) {
 }
 
 void MessageQueue::note_left(const SettleOperation& settle) {
-  const auto has_left = [&settle](const Group::Taken& each) {
+  const auto is_settled = [&settle](const Group::Taken& each) {
     return each.answer.delivery->position - settle.first < settle.count;
   };
   auto& taken = group_->taken;
   for (auto each = taken.begin(); each != taken.end();) {
-    if (!has_left(*each)) {
+    if (!is_settled(*each)) {
       ++each;
       continue;
     }

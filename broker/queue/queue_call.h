@@ -70,13 +70,20 @@ struct StatusCall {};
 struct TransferCall {
   NodeNumber to{};
 };
-// Is answered once all settlements that this node has made so far are committed. It is never sent
-// to another node.
-struct FlushCall {};
+// Announces that a transaction is about to remove these delivered messages. It is answered once
+// their settlements are committed, or with kTakenBack. It is never sent to another node.
+struct FlushCall {
+  std::vector<QueuePosition> positions;
+};
 
 using QueueCall =
     std::variant<CountCall, GetCall, SubscribeCall, CancelCall, PurgeCall, DeleteCall, PauseCall,
                  RemoveCall, HoldCall, LetGoCall, StatusCall, TransferCall, FlushCall>;
+
+// Settlements do not wait for a queue's leader, and a FlushCall has to stay in front of them.
+inline bool waits_for_leader(const QueueCall& call) {
+  return !std::holds_alternative<FlushCall>(call);
+}
 
 // Milliseconds after which a call to a replicated queue is answered with kNoLeader.
 inline std::uint64_t patience_of(const QueueCall& call) {
@@ -94,6 +101,7 @@ enum class QueueStatus : std::uint8_t {
   kInUse,         // delete if_unused; hold: it is held already
   kNotEmpty,      // delete if_empty
   kNoLeader,      // A replicated queue has not answered in time; see patience_of().
+  kTakenBack,     // The queue has given a message of a FlushCall to another client.
 };
 
 // A member of a replicated queue, as its leader knows it.

@@ -36,6 +36,11 @@ std::vector<PositionRange> HeldMessages::remove(QueuePosition first, std::uint64
   return removed;
 }
 
+bool HeldMessages::contains(QueuePosition position) const {
+  const auto next = runs_.upper_bound(position);
+  return next != runs_.begin() && position < std::prev(next)->second.end;
+}
+
 std::vector<HeldMessage> HeldMessages::all() const {
   std::vector<HeldMessage> held;
   for (const auto& [first, run] : runs_) {

@@ -16,6 +16,7 @@ class HeldMessages {
   void add(QueuePosition position, FrontConsumer consumer);
   // Those among them that were held, in order and in as few ranges as can be.
   std::vector<PositionRange> remove(QueuePosition first, std::uint64_t count);
+  bool contains(QueuePosition position) const;
   std::vector<HeldMessage> all() const;
 
  private:

@@ -18,10 +18,18 @@ Sequence QueueFront::call(Payload call) {
   return last_call_;
 }
 
-Sequence QueueFront::flush() {
-  assert(has_settlements());
-  flushes_.push_back({++last_call_, committed_settlements_ + settlements_.size()});
+std::optional<Sequence> QueueFront::flush(std::span<const QueuePosition> positions) {
+  for (const QueuePosition position : positions) {
+    if (!held_.contains(position)) return std::nullopt;
+  }
+  flushes_.add(++last_call_, positions);
   return last_call_;
+}
+
+void QueueFront::answer_flushes() {
+  for (const auto& [call, is_whole] : flushes_.take_finished(committed_settlements_)) {
+    clients_.flushed(call, is_whole);
+  }
 }
 
 void QueueFront::settle(QueuePosition first, std::uint64_t count, Settlement how, bool more) {
@@ -30,6 +38,7 @@ void QueueFront::settle(QueuePosition first, std::uint64_t count, Settlement how
     settlements_.push_back({next_settlement_++, run.first, run.last - run.first + 1, how,
                             more || &run != &runs.back()});
     send(settlements_.back());
+    flushes_.settled(run, committed_settlements_ + settlements_.size());
   }
 }
 
@@ -102,11 +111,7 @@ void QueueFront::receive(const SettleAnswer& answer) {
     settlements_.pop_front();
     ++committed_settlements_;
   }
-  while (!flushes_.empty() && flushes_.front().settlements <= committed_settlements_) {
-    const Sequence call = flushes_.front().call;
-    flushes_.pop_front();
-    clients_.call_answered(call, nullptr);
-  }
+  answer_flushes();
 }
 
 void QueueFront::receive(const CallAnswer& answer) {
@@ -128,6 +133,8 @@ void QueueFront::receive(const OwnDeliveryNotice& own) {
 
 void QueueFront::receive(const LostNotice& notice) {
   if (!held_.remove(notice.position, 1).empty()) clients_.lost(notice.position);
+  flushes_.lost(notice.position);
+  answer_flushes();
 }
 
 }  // namespace coney

@@ -4,12 +4,15 @@
 // Pure; the shard's that its queue is on.
 
 #include <map>
+#include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "broker/fifo.h"
 #include "broker/replication/front_messages.h"
 #include "broker/replication/held_messages.h"
+#include "broker/replication/pending_flushes.h"
 
 namespace coney {
 
@@ -21,6 +24,8 @@ class FrontClients {
   virtual void answered(Sequence sequence, bool stored) = 0;
   // Once for each call.
   virtual void call_answered(Sequence /*number*/, const Payload& /*answer*/) {}
+  // Once for each flush. `is_whole`: none of its messages was lost before it was settled.
+  virtual void flushed(Sequence /*number*/, bool /*is_whole*/) {}
   virtual void deliver(const DeliveryNotice& delivery) = 0;
   // Of a delivery: the queue has given it to another.
   virtual void lost(QueuePosition position) = 0;
@@ -35,10 +40,9 @@ class QueueFront {
 
   Sequence publish(MessageRef message, const MessageFacts& facts = {});
   Sequence call(Payload call);
-  // A call that the front answers itself, with a null payload, once the settlements so far are
-  // committed. REQUIRES: has_settlements()
-  Sequence flush();
-  bool has_settlements() const { return !settlements_.empty(); }
+  // Waits for the settlements of these messages, which are to follow, and then calls flushed().
+  // Returns the number of that call, or nullopt if a message is lost already.
+  std::optional<Sequence> flush(std::span<const QueuePosition> positions);
   // Nobody waits for its answer any more.
   void forget_call(Sequence number) { calls_.erase(number); }
   // The next leader knows nothing of what has reached whom.
@@ -68,10 +72,6 @@ class QueueFront {
     MessageFacts facts;
     bool answered = false;
   };
-  struct Flush {
-    Sequence call = 0;
-    std::uint64_t settlements = 0;  // It is answered when so many are committed in all.
-  };
 
   void receive(const LeadsNotice&) {}
   void receive(const PublishedNotice& answer);
@@ -82,6 +82,7 @@ class QueueFront {
   void receive(const LostNotice& notice);
   void receive(const StatisticsNotice& notice) { clients_.told(notice); }
   void take_answer(Sequence sequence, bool stored);
+  void answer_flushes();
   void attach();
   template <typename Request>
   void send(Request&& request) {
@@ -102,7 +103,7 @@ class QueueFront {
   Fifo<SettleRequest> settlements_;  // not committed
   Sequence next_settlement_ = 1;
   std::uint64_t committed_settlements_ = 0;
-  Fifo<Flush> flushes_;
+  PendingFlushes flushes_;
   HeldMessages held_;
   HeldMessage latest_;  // that was delivered
   std::vector<FrontMessage> messages_;

@@ -213,7 +213,8 @@ void Shard::handle(Mail& mail) {
 
 void Shard::handle_call(QueueCallMail& mail) {
   Queue* queue = find(mail.queue);
-  if (must_wait(queue, mail.queue)) return wait_for(mail.queue, std::move(mail));
+  if (waits_for_leader(mail.call) && must_wait(queue, mail.queue))
+    return wait_for(mail.queue, std::move(mail));
   if (!queue) return answer(std::move(mail.caller), mail.queue, {.status = QueueStatus::kGone});
   const bool nobody_waits = mail.caller.is_nobody();
   std::optional<QueueAnswer> answered = queue->call(mail.call, std::move(mail.caller));

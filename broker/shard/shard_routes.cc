@@ -301,7 +301,7 @@ void Shard::resume(std::vector<ConsumerTurn> turns) {
 }
 
 std::optional<QueueAnswer> Shard::ask(QueueId id, QueueCall call, ConnectionId caller) {
-  if (!goes_by_mail(id)) {
+  if (waits_for_leader(call) ? !goes_by_mail(id) : id.shard == id_) {
     Queue* queue = find(id);
     if (!queue) return QueueAnswer{.status = QueueStatus::kGone};
     return queue->call(call, {caller});

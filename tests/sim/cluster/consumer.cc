@@ -81,8 +81,6 @@ void Consumer::commit() {
   if (!options_.in_transactions) return;
   const std::vector<MessageId> acked = std::exchange(uncommitted_, {});
   client_.call<amqp::TxCommitOk>(amqp::TxCommit{});
-  // A queue that has lost this node has taken its messages back, and ignores the acknowledgements.
-  if (!world_.is_calm_since(began_)) return;
   for (const MessageId id : acked) {
     queue_.copies[id].removed_at = std::min(queue_.copies[id].removed_at, now());
   }

@@ -439,17 +439,69 @@ TEST_F(FrontQueueTest, APurgeIsAnsweredWhenAMajorityHasIt) {
   EXPECT_EQ(purged, 1U);
 }
 
-TEST_F(FrontQueueTest, AFlushIsAnsweredWhenTheNextLeaderHasCommittedTheAcks) {
-  publish(2, "a");
-  consume(2);
+// The consumer of node 2 has a message, which a transaction is to acknowledge.
+class AckInATransaction : public QueueNodes {
+ protected:
+  AckInATransaction() {
+    publish(2, "a");
+    consume(2);
+    run();
+  }
+  void commit() {
+    const QueuePosition position = node(2).host.delivered.at(0).position;
+    const auto then = [this](const QueueAnswer& answer) { status_ = answer.status; };
+    if (const auto answer = node(2).queue->call(FlushCall{{position}}, {.then = then}))
+      then(*answer);
+    node(2).queue->settle(position, 1, Settlement::kAcknowledge, false);
+  }
+  void cut_off_until_node_3_has_the_message() {
+    set_reachable(2, false);
+    consume(3);
+    run();
+    ASSERT_EQ(delivered(3).size(), 1U);
+  }
+  void come_back() {
+    set_reachable(2, true);
+    wait(1000);
+  }
+
+  std::optional<QueueStatus> status_;
+};
+
+TEST_F(AckInATransaction, IsAnsweredWhenTheNextLeaderHasCommittedIt) {
   lose(1);
-  node(2).queue->settle(node(2).host.delivered[0].position, 1, Settlement::kAcknowledge, false);
-  bool is_flushed = false;
-  EXPECT_FALSE(node(2).queue->call(FlushCall{}, {.then = [&](const auto&) { is_flushed = true; }}));
-  EXPECT_FALSE(is_flushed);
+  commit();
+  EXPECT_EQ(status_, std::nullopt);
   wait(1000);
-  EXPECT_TRUE(is_flushed);
-  EXPECT_TRUE(node(2).queue->call(FlushCall{}, {}));
+  EXPECT_EQ(status_, QueueStatus::kOk);
+}
+
+TEST_F(AckInATransaction, FailsWhenTheMessageWasGivenToAnotherConsumerBefore) {
+  cut_off_until_node_3_has_the_message();
+  come_back();
+  commit();
+  EXPECT_EQ(status_, QueueStatus::kTakenBack);
+}
+
+TEST_F(AckInATransaction, FailsWhenItReachesTheLeaderTooLate) {
+  cut_off_until_node_3_has_the_message();
+  commit();
+  come_back();
+  EXPECT_EQ(status_, QueueStatus::kTakenBack);
+}
+
+TEST_F(AckInATransaction, SucceedsWhenOnlyItsAnswerWasLost) {
+  commit();
+  while (step()) {
+    std::erase_if(wire_, [](const OnItsWay& each) {
+      const auto* said = std::get_if<LeaderMessage>(&each.message);
+      return said && std::holds_alternative<SettleAnswer>(said->what);
+    });
+  }
+  ASSERT_EQ(status_, std::nullopt);
+  lose(1);
+  wait(1000);
+  EXPECT_EQ(status_, QueueStatus::kOk);
 }
 
 TEST_F(FrontQueueTest, AQueueWhoseDeletionHasFailedKeepsWhatItConfirms) {
