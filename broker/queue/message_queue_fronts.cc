@@ -34,15 +34,15 @@ MessageQueue::Judgement MessageQueue::judge(const PublishRequest& publish) {
   storage_of(judgement.level);
   // The horizon of a new lane is to be committed before its first message.
   if (!group_->horizon.has(judgement.level)) plan_horizon();
-  group_->judged = std::move(message);
+  group_->judged = {0, {}, std::move(message), !core_.will_expire_on_arrival(judgement.facts)};
   return judgement;
 }
 
 void MessageQueue::taken(QueuePosition position) {
-  if (!group_->judged) return;
-  group_->bytes += group_->judged->body().size();
-  group_->under_way.push_back({position, {}, std::move(group_->judged)});
-  core_.set_under_way(group_->under_way.size(), group_->bytes);
+  if (!group_->judged.message) return;
+  group_->judged.position = position;
+  group_->add(std::move(group_->judged));
+  core_.set_under_way(group_->count, group_->bytes);
   group_decides();
 }
 

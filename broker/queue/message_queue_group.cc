@@ -60,7 +60,7 @@ void MessageQueue::follow() {
   group_->got.clear();
   group_->latest = 0;
   group_->under_way.clear();
-  group_->bytes = 0;
+  group_->count = group_->bytes = 0;
   core_.set_under_way(0, 0);
 }
 
@@ -109,9 +109,8 @@ PublishOutcome MessageQueue::publish_to_group(MessageRef message, const PublishI
   const StoredMessage stored(*message);
   const QueuePosition position =
       group_->member.publish(level, {0, {}, facts, stored.prefix(), stored.data()});
-  group_->bytes += message->body().size();
-  group_->under_way.push_back({position, id, std::move(message)});
-  core_.set_under_way(group_->under_way.size(), group_->bytes);
+  group_->add({position, id, std::move(message), !core_.will_expire_on_arrival(facts)});
+  core_.set_under_way(group_->count, group_->bytes);
   group_decides();
   return id.sequence != 0 ? PublishOutcome::kLater : PublishOutcome::kTaken;
 }
@@ -148,7 +147,7 @@ void MessageQueue::logged(bool durable) {
 // What has become certain is told to who waits for it.
 void MessageQueue::tell_of_group() {
   group_->has_applied = false;
-  core_.set_under_way(group_->under_way.size(), group_->bytes);
+  core_.set_under_way(group_->count, group_->bytes);
   changed();
   for (const ConfirmMail& confirm : std::exchange(group_->confirms, {})) host_.confirm(confirm);
   for (Group::Taken& each : std::exchange(group_->given, {})) {
@@ -225,12 +224,7 @@ MessageRef MessageQueue::take_content(const PublishOperation& publish) {
                                   publish.prefix.size() + publish.data.size());
     return StoredMessage::decode(stored, true);
   }
-  MessageRef message = std::move(under_way.front().message);
-  group_->confirm(under_way.front().id);
-  assert(group_->bytes >= message->body().size());
-  group_->bytes -= message->body().size();
-  under_way.pop_front();
-  return message;
+  return group_->arrive();
 }
 
 std::string MessageQueue::image() const {

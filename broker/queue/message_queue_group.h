@@ -1,6 +1,7 @@
 #pragma once
 // What a message queue remembers while it is replicated; for the queue's own files.
 
+#include <cassert>
 #include <map>
 #include <memory>
 #include <utility>
@@ -19,6 +20,7 @@ struct MessageQueue::Group {
     QueuePosition position = 0;
     PublishId id;
     MessageRef message;
+    bool takes_room = true;  // See QueueCore::will_expire_on_arrival().
   };
   // A message that was taken without acks.
   struct Taken {
@@ -31,11 +33,11 @@ struct MessageQueue::Group {
 
   QueueMember member;
   Fifo<UnderWay> under_way;
-  std::uint64_t bytes = 0;   // of their bodies
-  std::uint64_t placed = 0;  // so far
-  bool decides = false;      // in this turn
-  bool has_led = false;      // since its messages came from another
-  bool has_applied = false;  // and nobody was told
+  std::uint64_t count = 0, bytes = 0;  // Of those that take room, and of their bodies.
+  std::uint64_t placed = 0;            // so far
+  bool decides = false;                // in this turn
+  bool has_led = false;                // since its messages came from another
+  bool has_applied = false;            // and nobody was told
   std::vector<ConfirmMail> confirms;
   Fifo<Taken> taken;
   std::vector<Taken> given;  // have left for certain
@@ -46,13 +48,32 @@ struct MessageQueue::Group {
   bool has_getter = false;   // Somebody has used basic.get in this term.
 
   // Of fronts, while it leads:
-  MessageRef judged;  // the last one
+  UnderWay judged;  // The last one, which has no position yet.
   // When the first message came while the leader was still waiting for the other nodes' consumers.
   std::uint64_t unserved_since = UINT64_MAX;
   FrontConsumers consumers;
   std::map<QueuePosition, NodeNumber> got;  // by basic.get
   QueuePosition latest = 0;                 // that was delivered
 
+  void add(UnderWay next) {
+    if (next.takes_room) {
+      ++count;
+      bytes += next.message->body().size();
+    }
+    under_way.push_back(std::move(next));
+  }
+  // The first message that is under way is committed.
+  MessageRef arrive() {
+    UnderWay first = std::move(under_way.front());
+    under_way.pop_front();
+    confirm(first.id);
+    if (first.takes_room) {
+      assert(count != 0 && bytes >= first.message->body().size());
+      --count;
+      bytes -= first.message->body().size();
+    }
+    return std::move(first.message);
+  }
   void confirm(const PublishId& id) {
     if (id.sequence == 0) return;
     if (!confirms.empty()) {

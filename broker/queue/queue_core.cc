@@ -218,21 +218,32 @@ bool QueueCore::is_full_for(std::size_t body_bytes) const {
   };
   const std::uint64_t count = ready_count() + under_way_, bytes = ready_bytes() + under_way_bytes_;
   if (!is_full_with(count, bytes)) return false;
-  if (under_way_ == 0 || stopped_) return true;
+  if (under_way_ == 0) return true;
+  const std::uint64_t left = beyond_credit(count);
+  return left == count || is_full_with(left, bytes / count * left);
+}
 
-  // A queue without replicas would already have delivered what its consumers have room for.
-  std::uint64_t left = count;
+// Of so many messages, a queue without replicas would already have delivered those that its
+// consumers have room for. Returns the number of the others.
+std::uint64_t QueueCore::beyond_credit(std::uint64_t count) const {
+  if (stopped_) return count;
   for (const auto& [priority, turns] : turns_) {
     if (turns.empty()) continue;
     std::uint32_t index = turns.front;
     do {
       const Consumer& each = consumers_[index];
-      if (each.options.no_ack || each.options.prefetch == 0) return is_full_with(0, 0);
-      left -= std::min<std::uint64_t>(left, each.options.prefetch - each.unacked);
+      if (each.options.no_ack || each.options.prefetch == 0) return 0;
+      count -= std::min<std::uint64_t>(count, each.options.prefetch - each.unacked);
       index = each.next_turn;
-    } while (left != 0 && index != turns.front);
+    } while (count != 0 && index != turns.front);
   }
-  return left == count || is_full_with(left, bytes / count * left);
+  return count;
+}
+
+// Only the message at the head of a queue expires.
+bool QueueCore::will_expire_on_arrival(const MessageFacts& facts) const {
+  if (!limited_ || facts.time == 0 || facts.time > now_ || relays_) return false;
+  return beyond_credit(ready_count() + under_way_ + 1) == 1;
 }
 
 void QueueCore::refuse(MessageRef message) {

@@ -147,6 +147,8 @@ class QueueCore final : private LaneOwner {
     under_way_ = count;
     under_way_bytes_ = bytes;
   }
+  // Such a message does not count, because it never waits in the queue. `facts`: from judge().
+  bool will_expire_on_arrival(const MessageFacts& facts) const;
   // A message that refuses() is about: it goes to the dead letter exchange.
   void refuse(MessageRef message);
 
@@ -322,6 +324,7 @@ class QueueCore final : private LaneOwner {
   void let_die(MessageLane& lane, DeathReason reason);
   void die(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason);
   bool is_full_for(std::size_t body_bytes) const;
+  std::uint64_t beyond_credit(std::uint64_t count) const;
   bool is_too_long(std::uint64_t count, std::uint64_t bytes) const;
   bool drop_paged();
   void shorten();

@@ -439,6 +439,19 @@ TEST_F(FrontQueueTest, APurgeIsAnsweredWhenAMajorityHasIt) {
   EXPECT_EQ(purged, 1U);
 }
 
+TEST_F(FrontQueueTest, ABurstThatExpiresOnArrivalDoesNotFillTheQueue) {
+  configure([](QueueSettings& settings) {
+    settings.message_ttl = 0;
+    settings.max_length = 1;
+    settings.overflow = Overflow::kRejectPublish;
+  });
+  consume(3, 1);
+  for (const char* body : {"a", "b", "c", "d", "e"}) publish(2, body);
+  run();
+  EXPECT_EQ(confirmed(2), 5U);
+  EXPECT_EQ(delivered(3), std::vector<std::string>{"a"});
+}
+
 // The consumer of node 2 has a message, which a transaction is to acknowledge.
 class AckInATransaction : public QueueNodes {
  protected:
