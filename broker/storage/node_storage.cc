@@ -80,6 +80,7 @@ StorageResult<std::unique_ptr<NodeStorage>> NodeStorage::open(const StorageOptio
     storage->damaged_before_ = log.history.next;
   }
   storage->delivery_map_->keep_only(known);
+  storage->use_delivery_map(*recovery);
   if (auto started = storage->start(directory, *recovery); !started) return started.error();
   auto lanes = lanes_by_queue(*recovery);
   for (const KnownQueue& queue : queues) {
@@ -89,6 +90,25 @@ StorageResult<std::unique_ptr<NodeStorage>> NodeStorage::open(const StorageOptio
     storage->shards_[index_of(queue.id.shard)]->mail(std::move(mail));
   }
   return storage;
+}
+
+// After a power loss any message may have been delivered. A queue with other replicas knows better,
+// because its leaders commit how far they deliver.
+void NodeStorage::use_delivery_map(Recovery& recovery) {
+  StorageResult<void> stored;
+  if (delivery_map_->is_of_other_boot(options_.boot_id)) {
+    DeliveryMarks marks;
+    for (auto& [id, queue] : recovery.queues) {
+      const auto group = recovery.groups.find(stored_queue(id));
+      if (group != recovery.groups.end() && group->second.newest_members().size() > 1) continue;
+      queue.delivered = std::max(queue.delivered, queue.next_position);
+      if (const auto slot = delivery_map_->slot(id)) marks.set(*slot, queue.delivered);
+    }
+    stored = marks.write(*delivery_map_);
+  }
+  if (stored) stored = delivery_map_->begin_use(options_.boot_id);
+  if (!stored) log::error(kCategory, "{}", stored.error().message);
+  uses_delivery_map_ = bool(stored);
 }
 
 StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory,
@@ -122,7 +142,8 @@ NodeStorage::~NodeStorage() {
   }
   segments_.reset();
   if (!delivery_map_) return;
-  if (auto synced = delivery_map_->sync(); !synced) {
+  if (auto synced = uses_delivery_map_ ? delivery_map_->end_use() : delivery_map_->sync();
+      !synced) {
     log::error(kCategory, "{}", synced.error().message);
   }
 }

@@ -81,6 +81,7 @@ class NodeStorage final : private CompactionSink {
         queue_window_(options.queue_window),
         shard_spaces_(shards_.size()) {}
 
+  void use_delivery_map(Recovery& recovery);
   StorageResult<void> start(const DataDirectoryPaths& directory, const Recovery& recovery);
 
   // CompactionSink
@@ -90,6 +91,7 @@ class NodeStorage final : private CompactionSink {
   const StorageOptions options_;
   const std::vector<ShardStorage*> shards_;
   std::unique_ptr<DeliveryMap> delivery_map_;
+  bool uses_delivery_map_ = false;  // Its marks are not those of an earlier boot.
   std::unique_ptr<SegmentStore> segments_;
   std::unique_ptr<Log> log_;
   std::atomic<std::uint64_t> queue_window_;

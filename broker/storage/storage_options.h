@@ -2,7 +2,9 @@
 // What a node's storage works with; tests make it small, or give it a disk that fails.
 
 #include <cstdint>
+#include <string>
 
+#include "persistence/deliveries/boot_id.h"
 #include "persistence/file/file.h"
 
 namespace coney {
@@ -13,6 +15,7 @@ struct StorageOptions {
   std::size_t closed_log_files = 2;  // see LogOptions
   std::uint64_t segment_bytes = 32 << 20;
   std::uint64_t queue_window = 16 << 20;  // of ready messages that one queue keeps in memory
+  std::string boot_id = read_boot_id();
 };
 
 }  // namespace coney

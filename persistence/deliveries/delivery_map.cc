@@ -27,6 +27,15 @@ struct Header {
 };
 static_assert(sizeof(Header) == 16);
 
+// The boot stands behind the header, padded with zeros.
+constexpr std::size_t kBootBytes = 48;
+
+std::string padded(std::string_view boot_id) {
+  std::string field(boot_id);
+  field.resize(kBootBytes);
+  return field;
+}
+
 std::uint32_t header_crc(const Header& header) {
   return crc32c({reinterpret_cast<const char*>(&header), offsetof(Header, crc)});
 }
@@ -126,6 +135,8 @@ StorageResult<void> DeliveryMap::write_header() {
 StorageResult<void> DeliveryMap::load() {
   const auto size = file_->size();
   if (!size) return size.error();
+  boot_ = padded({});
+  if (const auto read = file_->read_at(sizeof(Header), boot_); !read) return read.error();
   std::vector<SlotNumber> cleared;
   for (std::uint64_t at = kHeaderBytes; at < *size; at += kPieceBytes) {
     add_piece();
@@ -280,6 +291,21 @@ void DeliveryMap::keep_only(std::span<const StoredQueueId> queues) {
   });
   std::ranges::sort(released);
   (void)write(released);
+}
+
+bool DeliveryMap::is_of_other_boot(std::string_view boot_id) const {
+  return boot_ != padded({}) && boot_ != padded(boot_id);
+}
+
+StorageResult<void> DeliveryMap::begin_use(std::string_view boot_id) {
+  boot_ = padded(boot_id);
+  if (auto written = file_->write_at(sizeof(Header), boot_); !written) return written;
+  return sync();
+}
+
+StorageResult<void> DeliveryMap::end_use() {
+  if (auto synced = sync(); !synced) return synced;
+  return begin_use({});
 }
 
 StorageResult<void> DeliveryMap::sync() {

@@ -1,8 +1,8 @@
 #pragma once
 // deliveries.map: for every stored queue, how far it has delivered. All of it is in memory; what
 // changes is written to the file and survives the end of the process. The operating system brings
-// it to the disk when it likes, so that power loss may bring back older marks: then some messages
-// that had been delivered come without the redelivered flag. persistence/FORMAT.md has the bytes.
+// it to the disk when it likes, so that power loss may bring back older marks. The header therefore
+// names the boot in which the map is in use. persistence/FORMAT.md has the bytes.
 
 #include <cstdint>
 #include <filesystem>
@@ -10,6 +10,8 @@
 #include <mutex>
 #include <optional>
 #include <span>
+#include <string>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
@@ -76,6 +78,13 @@ class DeliveryMap {
 
   const Report& report() const { return report_; }
 
+  // The map was in use when its machine went down, so the marks may be too low.
+  bool is_of_other_boot(std::string_view boot_id) const;
+  // Stores the boot on the disk, before any message is delivered. Errors: kNoSpace, kIo.
+  StorageResult<void> begin_use(std::string_view boot_id);
+  // Stores the marks, and then that they are complete. Errors: kNoSpace, kIo.
+  StorageResult<void> end_use();
+
   // Any thread, as are the following. The queue's mark; nullopt when it has none, because it is new
   // or its slot was damaged: if it has messages, any of them may have been delivered.
   std::optional<QueuePosition> find(StoredQueueId queue) const;
@@ -121,6 +130,7 @@ class DeliveryMap {
 
   const std::unique_ptr<File> file_;
   Report report_;
+  std::string boot_;  // As the header has it.
   mutable std::mutex mutex_;
   std::vector<std::unique_ptr<Slot[]>> pieces_;
   std::vector<SlotNumber> free_;

@@ -16,8 +16,8 @@ std::uint64_t fresh_key(ConsumerNumber consumer, PublisherNumber publisher) {
 
 }  // namespace
 
-Ledger::Ledger(std::vector<QueueTraits> queues, std::size_t publishers, bool flags_may_be_wrong)
-    : flags_may_be_wrong_(flags_may_be_wrong), publishers_(publishers) {
+Ledger::Ledger(std::vector<QueueTraits> queues, std::size_t publishers, bool may_flag_all)
+    : may_flag_all_(may_flag_all), publishers_(publishers) {
   for (QueueTraits& traits : queues) {
     queues_.push_back({std::move(traits), std::vector<Heights>(publishers)});
   }
@@ -214,11 +214,10 @@ void Ledger::judge_presence(const CopyName& each, Entry& of, Copy& found) {
 }
 
 void Ledger::judge_flag(const CopyName& each, const Copy& found, bool redelivered) {
-  if (flags_may_be_wrong_) return;
   if (found.seen && !redelivered) {
     fault(name(each.queue, each.key) + ": delivered before, but not flagged redelivered");
   }
-  if (!found.seen && redelivered && queue(each.queue).traits.untouched) {
+  if (!found.seen && redelivered && queue(each.queue).traits.untouched && !may_flag_all_) {
     fault(name(each.queue, each.key) + ": flagged redelivered, but the queue had no consumer");
   }
 }
@@ -236,9 +235,7 @@ void Ledger::judge_order(const CopyName& each, ConsumerNumber consumer, bool red
     heights.in_this_drain = height;
   }
   if (!redelivered) {
-    if (!flags_may_be_wrong_) {
-      behind(heights.in_earlier_lives, ", of an earlier life, and is not flagged redelivered");
-    }
+    behind(heights.in_earlier_lives, ", of an earlier life, and is not flagged redelivered");
     std::uint64_t& last = fresh_[fresh_key(consumer, each.key.publisher)];
     if (!of.loose) behind(last, ", and is not flagged redelivered");
     last = height;

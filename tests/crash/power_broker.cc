@@ -26,6 +26,7 @@ void PowerBroker::make_server() {
   // Small files, so that there is always one that ends, is moved out of or given back.
   StorageOptions storage;
   storage.files = &disk_;
+  storage.boot_id = std::to_string(random_());
   storage.log_file_bytes = random_() % 2 == 0 ? 1 << 20 : 8 << 20;
   storage.segment_bytes = random_() % 2 == 0 ? 1 << 20 : 8 << 20;
   storage.queue_window = random_() % 2 == 0 ? 1 << 20 : 16 << 20;

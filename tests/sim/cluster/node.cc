@@ -56,7 +56,9 @@ int Node::main() {
                                        configuration_, name_, shards);
   const LoadedConfig loaded = load_config_text(text, {.file = "rabbitmq.conf"});
   if (!loaded.ok()) os::scheduler().stop("the configuration: " + loaded.errors.front().message);
-  return management::run_node(loaded, storage_) ? 1 : 0;
+  StorageOptions storage = storage_;
+  storage.boot_id = fmt::format("{} {}", name_, machine_.booted_at().count());
+  return management::run_node(loaded, storage) ? 1 : 0;
 }
 
 void Node::start() {

@@ -77,6 +77,7 @@ class Machine {
   void power_off();
   void power_on();
   bool is_on() const { return is_on_; }
+  Time booted_at() const { return booted_at_; }
 
   Time monotonic_clock() const;
   Time wall_clock() const { return wall_clock_at_boot_ + monotonic_clock(); }

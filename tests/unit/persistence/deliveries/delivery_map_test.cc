@@ -57,6 +57,17 @@ class DeliveryMapTest : public ::testing::Test {
   std::unique_ptr<DeliveryMap> map;
 };
 
+TEST_F(DeliveryMapTest, MarksAreInDoubtOnlyWhenTheMachineWentDownDuringUse) {
+  EXPECT_FALSE(map->is_of_other_boot("first"));
+  ASSERT_TRUE(map->begin_use("first"));
+  open();
+  EXPECT_FALSE(map->is_of_other_boot("first"));
+  EXPECT_TRUE(map->is_of_other_boot("second"));
+  ASSERT_TRUE(map->end_use());
+  open();
+  EXPECT_FALSE(map->is_of_other_boot("second"));
+}
+
 TEST(DeliveryMark, EveryWrongBitShows) {
   std::mt19937_64 random(3);
   for (int round = 0; round < 1000; ++round) {
