@@ -57,7 +57,7 @@ class Topology::Thread {
   void end_turn(std::vector<Submitted>& batch);
   bool wait(std::optional<ChangeLog::Time> until, std::vector<Submitted>& batch);
   void execute_batch(std::span<const Submitted> left);
-  static bool promises_absence(const Submitted& one);
+  static bool needs_current_definitions(const Submitted& one);
   static bool is_import(const Submitted& one);
   void execute_import(const Submitted& one);
   static ProtocolError not_stored(const StorageError& failed);
@@ -232,23 +232,27 @@ bool Topology::Thread::is_import(const Submitted& one) {
   return command && std::holds_alternative<ImportDefinitions>(*command);
 }
 
-// A node that is behind does not know the object, and would answer that it is gone.
-bool Topology::Thread::promises_absence(const Submitted& one) {
+// A node that is behind would answer that an object which it does not know is gone, or that a
+// setting which the others have changed is still in force.
+bool Topology::Thread::needs_current_definitions(const Submitted& one) {
   // A declaration that was answered with an error may have been committed all the same.
   if (std::holds_alternative<DeleteExclusiveQueues>(one.command)) return true;
-  const bool removes = std::holds_alternative<DeleteQueue>(one.command) ||
-                       std::holds_alternative<DeleteExchange>(one.command) ||
-                       std::holds_alternative<Unbind>(one.command);
-  return removes && (one.then || one.reply_to.valid());
+  const bool promises = std::holds_alternative<AdministrationCommand>(one.command) ||
+                        std::holds_alternative<DeleteQueue>(one.command) ||
+                        std::holds_alternative<DeleteExchange>(one.command) ||
+                        std::holds_alternative<Unbind>(one.command);
+  return promises && (one.then || one.reply_to.valid());
 }
 
 // In a transaction of its own, which a fault in the middle takes back.
 void Topology::Thread::execute_import(const Submitted& one) {
   TopologyAnswer answer;
+  log_->require_entry(needs_current_definitions(one));
   auto failed = commit([&] {
     answer = execute_one(one);
     if (answer.refused) state_.rollback();
   });
+  log_->require_entry(false);
   if (failed) answer = {.error = std::move(failed)};
   std::vector<TopologyAnswer> answers;
   answers.push_back(std::move(answer));
@@ -324,7 +328,7 @@ ProtocolError Topology::Thread::not_stored(const StorageError& failed) {
 void Topology::Thread::execute_all(std::span<const Submitted> batch) {
   std::vector<TopologyAnswer> answers;
   failed_chains_.clear();
-  log_->require_entry(std::ranges::any_of(batch, promises_absence));
+  log_->require_entry(std::ranges::any_of(batch, needs_current_definitions));
   auto failed = commit([&] {
     answers.clear();
     forgive_chains();
