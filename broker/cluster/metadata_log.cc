@@ -27,6 +27,7 @@ enum class Kind : std::uint8_t {
   kAskPlaces,
   kRestoreGuard,
   kClusterVersion,
+  kNodeList,
 };
 
 constexpr auto kPatience = 10s;        // of who changes something
@@ -125,6 +126,7 @@ void MetadataLog::process() {
   }
   for (Event& event : events) handle(event);
   guard_.tick(Clock::now());
+  take_newer_nodes();
   update_version();
   if (restart_at_ && Clock::now() >= *restart_at_) restart_group();
   if (!group_) return;
@@ -165,6 +167,7 @@ void MetadataLog::handle(Event& event) {
   peer.member = event.greeting.member;
   peer.run = event.greeting.run;
   peer.lost_at.reset();
+  peers_lack_nodes_ = true;
   links_.send_metadata(event.node, begin(Kind::kAskPlaces));
   version_.connected(event.node, event.greeting.version);
   tell_version(event.node);
@@ -205,6 +208,11 @@ void MetadataLog::handle_message(Peer& peer, const Event& event) {
     case Kind::kClusterVersion:
       fields(number);
       version_.told(number);
+      break;
+    case Kind::kNodeList:
+      if (auto list = decode_node_list(message.substr(1))) {
+        newer_nodes_.told(std::move(*list), Clock::now());
+      }
       break;
     case Kind::kProposal: {
       Origin origin;
@@ -377,8 +385,15 @@ void MetadataLog::look_after_members() {
 }
 
 void MetadataLog::tell_nodes() {
-  if (catalog_.nodes() == told_nodes_) return;
+  if (catalog_.nodes() != told_nodes_) change_nodes();
+  if (!links_lack_nodes_ || newer_nodes_.is_ahead_of(in_shards_)) return;
+  links_lack_nodes_ = false;
+  links_.set_nodes(linked_nodes());
+}
+
+void MetadataLog::change_nodes() {
   told_nodes_ = catalog_.nodes();
+  links_lack_nodes_ = peers_lack_nodes_ = true;
   for (auto& [number, peer] : peers_) {
     if (told_nodes_.contains(number)) continue;
     peer.lost_at.reset();  // The number may be given to another node.
@@ -389,11 +404,28 @@ void MetadataLog::tell_nodes() {
     Peer& peer = peers_[number];
     if (!peer.connected && !peer.lost_at) peer.lost_at = Clock::now();
   }
+}
+
+// Maintenance changes nothing about links.
+std::vector<NodeRecord> MetadataLog::linked_nodes() const {
   std::vector<NodeRecord> nodes;
-  // Maintenance changes nothing about links.
   for (const auto& [number, node] : told_nodes_)
     nodes.push_back({number, node->name, node->member});
-  links_.set_nodes(std::move(nodes));
+  return nodes;
+}
+
+void MetadataLog::tell_node_list() {
+  if (!committed_.empty() || guard_.is_outdated()) return;
+  if (!std::exchange(peers_lack_nodes_, false)) return;
+  tell_all(begin(Kind::kNodeList) + encode_node_list({applied_, linked_nodes()}));
+}
+
+void MetadataLog::take_newer_nodes() {
+  if (is_current()) return newer_nodes_.forget_if_old(Clock::now());
+  auto nodes = newer_nodes_.take_if_newer(applied_);
+  if (!nodes) return;
+  links_lack_nodes_ = true;
+  links_.set_nodes(std::move(*nodes));
 }
 
 void MetadataLog::apply(RaftIndex index, const RaftEntry& entry) {
@@ -628,6 +660,7 @@ void MetadataLog::wait() {
 std::optional<ChangeLog::Time> MetadataLog::work() {
   tell_nodes();
   process();
+  tell_node_list();
   send_states();
   compact();
   move_queues();

@@ -28,6 +28,7 @@
 
 #include "broker/cluster/cluster_version.h"
 #include "broker/cluster/link_proof.h"
+#include "broker/cluster/newer_nodes.h"
 #include "broker/cluster/restore_guard.h"
 #include "broker/replication/raft_group.h"
 #include "broker/topology/catalog.h"
@@ -142,6 +143,10 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void start_group(GroupStart start, bool is_new);
   void go_on_without(NodeNumber node);
   void tell_nodes();
+  void change_nodes();
+  std::vector<NodeRecord> linked_nodes() const;
+  void tell_node_list();
+  void take_newer_nodes();
   void carry_out();
   void write_records();
   void send(RaftMessage message);
@@ -172,6 +177,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   const Time started_ = Clock::now();
   RestoreGuard guard_;
   ClusterVersion version_{store_, LinkGreeting{}.version};
+  NewerNodes newer_nodes_{store_.identity().member};
 
   std::mutex mutex_;
   std::vector<Event> events_;  // guarded by mutex_
@@ -182,6 +188,8 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::unique_ptr<RaftGroup> group_;  // null: the disk has failed
   std::optional<Time> restart_at_{};  // of the group
   Catalog::Nodes told_nodes_;         // as committed
+  bool links_lack_nodes_ = false;     // They have another list than told_nodes_.
+  bool peers_lack_nodes_ = false;     // One of them may not have been told that list.
   std::uint64_t records_ = 0;         // of the group, written
   std::uint64_t kept_records_ = 0;    // in the file
   bool compacting_ = false;

@@ -6,6 +6,7 @@
 #include "broker/cluster/connection_counts.h"
 #include "broker/cluster/enrolment.h"
 #include "broker/cluster/link_proof.h"
+#include "broker/cluster/newer_nodes.h"
 #include "broker/cluster/tunnels.h"
 #include "broker/queue/call_coding.h"
 #include "broker/replication/group_coding.h"
@@ -55,6 +56,7 @@ inline void enrolment(std::string_view input) {
   const auto write = [](const auto& message) { return encode(message); };
   round_trip(input, decode_enrolment_request, write);
   round_trip(input, decode_enrolment_answer, write);
+  round_trip(input, decode_node_list, encode_node_list);
 }
 
 inline void counts(std::string_view input) {
