@@ -176,6 +176,7 @@ void Mesh::Impl::dial(NodeNumber node, const tcp::resolver::results_type& places
 }
 
 void Mesh::Impl::answered(NodeNumber node, tcp::socket socket, Lane lane) {
+  assert(node > self() && !peer(node).connected);
   Peer& other = peer(node);
   hang_up(other, 0);
   if (lane == Lane::kAgreement) other.session = random_();
@@ -250,6 +251,7 @@ void Mesh::Impl::link_closed(Link& link, const std::string& reason) {
 
 void Mesh::Impl::drop(NodeNumber node, const std::string& reason) {
   Peer& other = peer(node);
+  assert(other.session != 0 || !other.connected);
   if (std::exchange(other.session, 0) == 0) return;
   other.next_dial = {};
   hang_up(other, 0);
@@ -338,6 +340,7 @@ void Mesh::Impl::take(NodeNumber node, Lane lane, Payload message) {
 }
 
 void Mesh::Impl::send(NodeNumber to, Lane lane, std::vector<Parcel> messages) {
+  assert(to != self());
   bool is_first = false;
   {
     std::lock_guard lock(mutex_);

@@ -74,6 +74,7 @@ MetadataLog::MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLin
                links.send_metadata(to, begin(Kind::kRestoreGuard) + message);
              }),
       applied_(last_entry) {
+  assert(store.identity().cluster != 0);
   restart_at_ = started_;
 }
 
@@ -147,6 +148,7 @@ void MetadataLog::note_leader() {
 }
 
 void MetadataLog::handle(Event& event) {
+  assert(event.node != self());
   Peer& peer = peers_[event.node];
   if (event.kind == Event::Kind::kMessage) {
     if (peer.connected) handle_message(peer, event);
@@ -190,6 +192,7 @@ void MetadataLog::tell_version(NodeNumber to) {
 }
 
 void MetadataLog::handle_message(Peer& peer, const Event& event) {
+  assert(peer.connected);
   const NodeNumber node = event.node;
   const std::string_view message = event.message;
   if (message.empty()) return;
@@ -368,6 +371,7 @@ void MetadataLog::write_records() {
 }
 
 void MetadataLog::send(RaftMessage message) {
+  assert(message.to != store_.identity().member);
   if (!guard_.trusts(node_of(message.to))) return;
   if (message.kind == kEngineInstall) return states_.push_back(std::move(message));
   links_.send_metadata(node_of(message.to), begin(Kind::kRaft) + encode_raft_message(message));
@@ -430,6 +434,7 @@ void MetadataLog::take_newer_nodes() {
 
 void MetadataLog::apply(RaftIndex index, const RaftEntry& entry) {
   if (index <= applied_) return;
+  assert(committed_.empty() || committed_.back().index < index);
   applied_ = index;
   if (entry.kind == RaftEntry::Kind::kOperations) committed_.push_back({index, entry.payload});
 }
@@ -529,6 +534,7 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes) {
     }
     wait_until(again);
   }
+  assert(committed_.front().index <= applied_);
   Origin first;
   FieldReader came(*committed_.front().payload);
   if (!committed_.front().is_state) visit_origin(came, first);
@@ -562,6 +568,7 @@ void MetadataLog::propose() {
 
 // Who is refused learns it by the entry that came in between.
 void MetadataLog::accept(const Origin& origin, RaftIndex based_on, Payload entry) {
+  assert(entry);
   if (!group_ || !group_->leads_surely()) return;
   Origin& taken = last_taken_[origin.node];
   if (taken == origin) return;  // it was sent twice
@@ -586,6 +593,7 @@ void MetadataLog::ask_for_turn(NodeNumber node) {
 }
 
 void MetadataLog::pass() {
+  assert(!was_late_);
   std::erase_if(turns_, [this](const Turn& turn) { return turn.node == self(); });
   tell_all(begin(Kind::kPass));
 }

@@ -1,6 +1,7 @@
 #include "broker/cluster/restore_guard.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "broker/log/log.h"
 #include "persistence/fields.h"
@@ -98,6 +99,7 @@ void RestoreGuard::tick(Time now) {
 // A node that remembers more would contradict what the restored ones are about to commit. It has to
 // start anew, unless there is no majority without it.
 void RestoreGuard::go_on() {
+  assert(is_outdated() && !must_rejoin());
   log::warning(log::Category::kDefault,
                "no majority of the nodes has current data, so this node goes on from its older "
                "copy; what was confirmed after the copy was made may be lost");

@@ -1,5 +1,7 @@
 #include "broker/cluster/tunnels.h"
 
+#include <cassert>
+
 #include "broker/log/log.h"
 #include "persistence/encoding.h"
 
@@ -49,6 +51,7 @@ void Tunnels::tick(Time now) {
 }
 
 void Tunnels::try_to_open(NodeNumber to) {
+  assert(to > self() && !nodes_.at(to).is_linked);
   close(to);
   std::vector<NodeNumber> ways;
   for (const auto& [number, node] : nodes_) {
@@ -61,6 +64,7 @@ void Tunnels::try_to_open(NodeNumber to) {
 }
 
 void Tunnels::opened(NodeNumber node, const LinkGreeting& greeting) {
+  assert(!nodes_.at(node).is_linked && !nodes_.at(node).tunnel.is_open);
   Node& other = nodes_.at(node);
   other.tunnel.is_open = true;
   log::warning(log::Category::kDefault, "node {} is reached through node {}", other.record.name,
@@ -143,6 +147,7 @@ void Tunnels::take_neighbours(NodeNumber neighbour, std::string_view numbers) {
 }
 
 void Tunnels::take(NodeNumber neighbour, Lane lane, const Head& head, const Payload& body) {
+  assert(head.to == self() && head.from != self());
   Node& other = nodes_.at(head.from);
   const bool greets = head.kind == Kind::kOpen || head.kind == Kind::kAccept;
   const auto greeting = greets ? decode_greeting(*body) : std::nullopt;

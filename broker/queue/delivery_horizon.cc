@@ -1,6 +1,7 @@
 #include "broker/queue/delivery_horizon.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace coney {
@@ -35,6 +36,7 @@ std::optional<QueuePosition> DeliveryHorizon::inherited(QueueLevel level) const 
 
 void DeliveryHorizon::plan(QueueLevel level, QueuePosition next, QueuePosition end,
                            bool may_retreat) {
+  assert(next <= end && retreats_at_ <= uncommitted_ + 1);
   const auto [found, is_new] = lanes_.try_emplace(level);
   Lane& lane = found->second;
   const bool advances =

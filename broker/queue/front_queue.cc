@@ -1,6 +1,7 @@
 #include "broker/queue/front_queue.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "broker/message/stored_message.h"
 #include "broker/message/waiting_message.h"
@@ -75,6 +76,7 @@ std::unique_ptr<MemberQueue> FrontQueue::make_member(std::uint64_t founders) {
 
 // To the group they are the clients of this front, which has taken them over from a leader.
 void FrontQueue::take_over(const MemberQueue::Clients& clients) {
+  assert(consumers_.empty() && numbers_.empty());
   for (const QueueCore::Subscription& each : clients.consumers) {
     consumers_.emplace(++last_consumer_, Consumer{.key = each.key,
                                                   .options = each.options,
@@ -245,6 +247,7 @@ void FrontQueue::link_changed(NodeNumber node, bool is_linked) {
 // ---- publishers ----
 
 void FrontQueue::pass_on(MessageRef message, MessageFacts facts, const Publisher& publisher) {
+  assert(!going_);
   turn_ends();
   if (settings_->relays()) [[unlikely]] {
     facts = {.time = host_.wall_time()};
@@ -376,6 +379,7 @@ void FrontQueue::serve_gathered() {
 
 // One message, and those that make a run with it until that has `room` bytes.
 DeliverMail FrontQueue::next_mail(Consumer& consumer, std::uint64_t room) {
+  assert(!consumer.waiting.empty());
   auto& waiting = consumer.waiting;
   DeliveryNotice& next = waiting.front();
   DeliverMail mail{.consumer = consumer.key,

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cassert>
 
 #include "broker/queue/call_coding.h"
 #include "broker/queue/message_queue_group.h"
@@ -20,6 +21,7 @@ bool MessageQueue::is_idle() {
 // ---- publishers ----
 
 MessageQueue::Judgement MessageQueue::judge(const PublishRequest& publish) {
+  assert(group_->member.leads());
   count_publish();
   MessageRef message = publish.message;
   if (!core_.leads()) group_->unserved_since = std::min(group_->unserved_since, host_.wall_time());
@@ -146,6 +148,7 @@ void MessageQueue::settle(const FrontId& front, const SettleRequest& request) {
 void MessageQueue::deliver_to_front(const ConsumerKey& key, const ConsumerOptions& consumer,
                                     QueuePosition position, const MessageFacts& facts,
                                     const MessageRef& message) {
+  assert(group_->member.leads());
   DeliveryNotice notice{.position = position,
                         .redelivered = facts.redelivered || was_seen(position),
                         .message = message,

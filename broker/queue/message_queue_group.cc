@@ -35,6 +35,7 @@ void MessageQueue::lead() {
 }
 
 void MessageQueue::serve(bool may) {
+  assert(group_->member.leads());
   set_time();
   may ? core_.lead_as_of(std::exchange(group_->unserved_since, UINT64_MAX)) : core_.lead(false);
   group_->has_applied = true;  // calls may have waited for it

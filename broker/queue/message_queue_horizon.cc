@@ -1,6 +1,7 @@
 // Which messages of a replicated queue a client may have seen; see delivery_horizon.h.
 
 #include <algorithm>
+#include <cassert>
 
 #include "broker/queue/message_queue_group.h"
 
@@ -54,6 +55,7 @@ void MessageQueue::prepare_handover() {
 }
 
 void MessageQueue::plan_horizon(std::uint64_t window, bool may_retreat) {
+  assert(keeps_horizon());
   core_.for_each_lane([&](QueueLevel level, MessageLane& lane) {
     lane.has_next();  // This moves next_fresh() over the messages that have left.
     const auto seen = group_->seen.find(level);

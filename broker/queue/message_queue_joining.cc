@@ -1,3 +1,5 @@
+#include <cassert>
+
 #include "broker/message/stored_message.h"
 #include "broker/queue/message_queue_group.h"
 
@@ -13,6 +15,7 @@ bool MessageQueue::is_to_be_replicated() const {
 }
 
 void MessageQueue::join_group() {
+  assert(!group_);
   replicated_ = true;
   core_.leave_in_two_steps();
   core_.lead(false);
@@ -61,6 +64,7 @@ MessageQueue::Clients MessageQueue::clients() {
 }
 
 MessageQueue::Clients MessageQueue::replicate(QueuePlace place) {
+  assert(may_be_replicated() && place.links);
   Clients clients = this->clients();
   place_ = std::move(place);
   join_group();

@@ -300,6 +300,7 @@ void QueueMember::look_after_members() {
 }
 
 void QueueMember::look_who_is_behind() {
+  assert(leads());
   NodeNumber found{};
   for (const MemberId wanted : place_.nodes) {
     const NodeNumber node = node_of(wanted);

@@ -58,6 +58,7 @@ void FrontedGroup::end_turn(RaftGroup& group, Milliseconds now) {
 }
 
 void FrontedGroup::answer_committed() {
+  assert(leads());
   for (; !settled_.empty() && settled_.front().index <= applied(); settled_.pop_front())
     send(attached_[settled_.front().node].front, SettleAnswer{settled_.front().sequence});
   for (; !deferred_.empty(); deferred_.pop_front()) {
@@ -100,6 +101,7 @@ void FrontedGroup::receive(const FrontMessage& message) {
 }
 
 void FrontedGroup::handle(const FrontId& from, const AttachRequest& request) {
+  assert(leads() && !has_rested_);
   Attached& attached = attached_[from.node];
   if (attached.front != from) attached = {from, false, 0, 0};
   attached.here = true;
@@ -151,6 +153,7 @@ void FrontedGroup::send(const FrontId& front, decltype(LeaderMessage::what) what
 }
 
 void FrontedGroup::send_when_committed(const FrontId& front, CallAnswer answer) {
+  assert(leads());
   deferred_.push_back({0, front, std::move(answer)});
 }
 

@@ -96,6 +96,7 @@ void QueueFront::receive(const PublishedNotice& answer) {
 }
 
 void QueueFront::take_answer(Sequence sequence, bool stored) {
+  assert(sequence < next_);
   if (sequence <= answered()) return;
   Publish& publish = publishes_[sequence - answered() - 1];
   if (publish.answered) return;

@@ -34,6 +34,7 @@ void QueueGroup::begin_to_lead(RaftTerm term, Milliseconds now) {
 }
 
 void QueueGroup::stop_leading() {
+  assert(leads());
   serve(false);
   term_ = 0;
   next_.clear();
@@ -44,6 +45,7 @@ void QueueGroup::stop_leading() {
 }
 
 void QueueGroup::write_down(RaftGroup& group, Milliseconds now) {
+  assert(leads());
   for (;;) {
     if (!entry_ && !decided_.empty()) entry_ = decided_.take();
     if (!entry_) return;

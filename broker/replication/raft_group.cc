@@ -91,6 +91,7 @@ void RaftGroup::start_engine(RaftTerm term, MemberId vote, const RaftSnapshot& s
 // The engine would lead the term that it led before. Members without a vote may have got entries of
 // that term which were not synced here, and would take them for those that replace them.
 void RaftGroup::stand_alone(GroupStart& start) {
+  assert(!engine_);
   ++start.term;
   start.vote = self_;
   write(VoteRecord{start.term, start.vote});
@@ -315,6 +316,7 @@ void RaftGroup::carry_out(int error, Given given, Milliseconds now) {
 
 // The engine submits an entry itself only when it knows of some that are not committed.
 void RaftGroup::begin_to_lead(Milliseconds now) {
+  assert(leads() && !promise_);
   if (keeps(RaftRule::kNothing)) submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
 }
 
@@ -341,6 +343,7 @@ void RaftGroup::log_entries(Given given) {
 
 void RaftGroup::apply(Milliseconds now) {
   if (promise_) return;
+  assert(snapshot_.index <= applied_ && first_ <= applied_ + 1);
   commit_ = std::max(commit_, coney_engine_commit(engine_));
   while (applied_ < std::min(commit_, last())) {
     const RaftIndex index = ++applied_;
@@ -416,6 +419,7 @@ void RaftGroup::forget_applied(unsigned trailing, Milliseconds now) {
 }
 
 void RaftGroup::members_committed(RaftIndex index, const RaftEntry& entry, Milliseconds now) {
+  assert(index == applied_ && index <= commit_);
   members_ = decode_members(*entry.payload).value_or(Members{});
   members_index_ = index;
   const auto list = coney::for_engine(members_);

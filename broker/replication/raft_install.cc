@@ -1,6 +1,8 @@
 // A member that lacks entries which nobody has any more gets a whole state. Its own log goes first:
 // until the state is there the member votes as if it had it already, never leads, and takes nothing
 // else, also when it has been started again meanwhile.
+#include <cassert>
+
 #include "broker/replication/raft_group.h"
 
 namespace coney {
@@ -21,6 +23,7 @@ void RaftGroup::begin_install(const RaftMessage& state, Milliseconds now) {
 }
 
 void RaftGroup::drop_log(const GroupPromise& promise, Milliseconds now) {
+  assert(!promise_ && !installing_);
   promise_ = promise;
   entries_.clear();
   unsynced_.clear();
@@ -31,6 +34,7 @@ void RaftGroup::drop_log(const GroupPromise& promise, Milliseconds now) {
 }
 
 void RaftGroup::write_promise() {
+  assert(promise_ && entries_.empty());
   write(
       EntryRecord{promise_->index, applied_, {promise_->term, RaftEntry::Kind::kCopied, nullptr}});
   if (!installing_ || promise_record_ != 0) promise_record_ = written_;
@@ -61,6 +65,8 @@ void RaftGroup::installed() {
 }
 
 void RaftGroup::finish_install(Milliseconds now) {
+  assert(installing_ && promise_ && promise_->index <= snapshot_.index);
+  assert(entries_.empty() && first_ == snapshot_.index + 1);
   machine_.restore(snapshot_.state);
   snapshot_.state = nullptr;
   applied_ = commit_ = snapshot_.index;
@@ -84,6 +90,7 @@ void RaftGroup::finish_install(Milliseconds now) {
 // What it was promised is committed, although who leads now may not know that yet, and could not
 // find out without this member.
 void RaftGroup::say_promise(RaftMessage& answer) const {
+  assert(promise_);
   answer.granted = !installing_;  // it asks for a state
   answer.commit = installing_ ? snapshot_.index : promise_->index;
   answer.index_term = installing_ ? snapshot_.term : promise_->term;
@@ -102,6 +109,7 @@ void RaftGroup::hear_promise(const RaftMessage& answer, Milliseconds now) {
 }
 
 void RaftGroup::send_state(MemberId to, Milliseconds now) {
+  assert(leads() && to != self_);
   RaftMessage state{};
   state.kind = kEngineInstall;
   state.peer = static_cast<std::uint64_t>(to);

@@ -1,6 +1,7 @@
 // Changes of members: one at a time, and of the leader itself only after it has handed the lead
 // over.
 #include <algorithm>
+#include <cassert>
 
 #include "broker/replication/raft_group.h"
 
@@ -62,6 +63,7 @@ RaftGroup::Step RaftGroup::change_members(std::span<const MemberId> wanted, Mill
 }
 
 RaftGroup::Step RaftGroup::promote(MemberId member, Milliseconds now) {
+  assert(may_change_members() && find(members_, member) != members_.end());
   const auto id = static_cast<std::uint64_t>(member);
   if (coney_engine_catching_up(engine_, id)) return Step::kNotNow;
   if (!coney_engine_caught_up(engine_, id)) {
@@ -78,6 +80,7 @@ RaftGroup::Step RaftGroup::promote(MemberId member, Milliseconds now) {
 
 RaftGroup::Step RaftGroup::remove(MemberId member, std::span<const MemberId> wanted,
                                   Milliseconds now) {
+  assert(may_change_members() && !contains(wanted, member));
   if (member == self_) {
     const auto other = std::find_if(members_.begin(), members_.end(), [&](const Member& one) {
       return one.votes && one.id != self_ && contains(wanted, one.id);
@@ -92,6 +95,8 @@ RaftGroup::Step RaftGroup::remove(MemberId member, std::span<const MemberId> wan
 }
 
 bool RaftGroup::submit_members(const Members& members, Milliseconds now) {
+  assert(may_change_members() && find(members, self_) != members.end());
+  assert(members.size() <= members_.size() + 1 && members_.size() <= members.size() + 1);
   return submit_entry({term(), RaftEntry::Kind::kMembers, encode_members(members)}, now) == 0;
 }
 

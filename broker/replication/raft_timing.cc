@@ -1,5 +1,6 @@
 // When members speak unasked: sooner after a leader is lost, and seldom while a group rests.
 #include <algorithm>
+#include <cassert>
 
 #include "broker/replication/raft_group.h"
 
@@ -96,6 +97,7 @@ void RaftGroup::calm_down() {
 
 // It names what the member is known to have, so that it may overtake entries.
 void RaftGroup::beat(MemberId to, Milliseconds now) {
+  assert(leads());
   const RaftIndex has = match(to);
   if (to == self_ || has == 0 || term_of(has) == 0) return;
   RaftMessage heartbeat{};
@@ -123,6 +125,7 @@ void RaftGroup::tell_commit(Milliseconds now) {
 }
 
 void RaftGroup::look_at_members(Milliseconds now) {
+  assert(leads() && !rests());
   looks_at_ = now + options_.heartbeat;
   const bool is_unused = options_.rest_after != 0 && now >= used_at_ + options_.rest_after;
   if (is_unused && shared() == last() && leads_alone(now)) {

@@ -357,6 +357,7 @@ void Shard::give_up_calls(QueueId queue) {
 }
 
 void Shard::restored(QueueId queue) {
+  assert(waited_for_ != 0);
   --waited_for_;
   for (WaitingMail& each : std::exchange(queues_[queue.slot].waiting, {})) handle(each.mail);
 }

@@ -1,5 +1,7 @@
 // Where something is done: on this shard at once, or on another by mail.
 
+#include <cassert>
+
 #include "broker/queue/consumer_gate.h"
 #include "broker/queue/queue.h"
 #include "broker/shard/peer.h"
@@ -233,6 +235,7 @@ void Shard::handle_publish(PublishMail& mail) {
 
 PublishProgress Shard::publish(std::span<const QueueId> queues, MessageRun&& messages,
                                const PublishId& id, const std::string& vhost) {
+  assert(!queues.empty() && !messages.empty());
   const std::uint32_t count = messages.size();
   const BodyId body = queues.size() == 1 ? BodyId{} : log_once(messages, queues);
   PublishProgress progress;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <functional>
 #include <span>
 
@@ -53,6 +54,7 @@ std::vector<MemberId> named(const amqp::Value* names, const std::vector<MemberId
 
 // Another one first for each queue. REQUIRES: there are nodes.
 void begin_at(std::vector<MemberId>& nodes, StoredQueueId queue) {
+  assert(!nodes.empty());
   const auto first = static_cast<std::uint64_t>(queue) % nodes.size();
   std::rotate(nodes.begin(), nodes.begin() + static_cast<std::ptrdiff_t>(first), nodes.end());
 }
