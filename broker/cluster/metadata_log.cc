@@ -390,7 +390,7 @@ void MetadataLog::look_after_members() {
 
 void MetadataLog::tell_nodes() {
   if (catalog_.nodes() != told_nodes_) change_nodes();
-  if (!links_lack_nodes_ || newer_nodes_.is_ahead_of(in_shards_)) return;
+  if (!links_lack_nodes_ || told_nodes_.empty() || newer_nodes_.is_ahead_of(in_shards_)) return;
   links_lack_nodes_ = false;
   links_.set_nodes(linked_nodes());
 }
@@ -426,7 +426,7 @@ void MetadataLog::tell_node_list() {
 
 void MetadataLog::take_newer_nodes() {
   if (is_current()) return newer_nodes_.forget_if_old(Clock::now());
-  auto nodes = newer_nodes_.take_if_newer(applied_);
+  auto nodes = newer_nodes_.take_if_newer(applied_, Clock::now());
   if (!nodes) return;
   links_lack_nodes_ = true;
   links_.set_nodes(std::move(*nodes));

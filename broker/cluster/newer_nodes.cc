@@ -34,17 +34,18 @@ void NewerNodes::told(NodeList list, Time now) {
   const bool has_self = std::ranges::count(list.nodes, self_, &NodeRecord::member) != 0;
   if (!has_self || list.entry <= newest_.entry) return;
   newest_ = std::move(list);
-  told_at_ = now;
+  needed_at_ = now;
 }
 
 void NewerNodes::forget_if_old(Time now) {
   constexpr std::chrono::seconds kLongestCatchUp{30};
-  if (now < told_at_ + kLongestCatchUp) return;
+  if (now < needed_at_ + kLongestCatchUp) return;
   newest_ = {};
   taken_ = 0;
 }
 
-std::optional<std::vector<NodeRecord>> NewerNodes::take_if_newer(RaftIndex applied) {
+std::optional<std::vector<NodeRecord>> NewerNodes::take_if_newer(RaftIndex applied, Time now) {
+  needed_at_ = now;
   if (newest_.entry <= std::max(applied, taken_)) return std::nullopt;
   taken_ = newest_.entry;
   return newest_.nodes;

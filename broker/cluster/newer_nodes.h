@@ -37,14 +37,14 @@ class NewerNodes {
   void forget_if_old(Time now);
   // For a node that hears no leader and has the entries up to `applied`. Returns the list for its
   // links, once, if there is a newer one.
-  std::optional<std::vector<NodeRecord>> take_if_newer(RaftIndex applied);
+  std::optional<std::vector<NodeRecord>> take_if_newer(RaftIndex applied, Time now);
   // The links have a list that is newer than the definitions with the entries up to `applied`.
   bool is_ahead_of(RaftIndex applied) const { return taken_ > applied; }
 
  private:
   const MemberId self_;
   NodeList newest_;
-  Time told_at_{};
+  Time needed_at_{};
   RaftIndex taken_ = 0;
 };
 
