@@ -243,6 +243,7 @@ std::uint64_t QueueCore::beyond_credit(std::uint64_t count) const {
 // Only the message at the head of a queue expires.
 bool QueueCore::will_expire_on_arrival(const MessageFacts& facts) const {
   if (!limited_ || facts.time == 0 || facts.time > now_ || relays_) return false;
+  if (settings_->dead_letters_must_arrive()) return false;  // It then waits as a dead letter.
   return beyond_credit(ready_count() + under_way_ + 1) == 1;
 }
 
