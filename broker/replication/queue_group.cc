@@ -69,6 +69,8 @@ QueuePosition QueueGroup::publish(QueueLevel level, PublishOperation publish) {
 // --- what is committed ---------------------------------------------------------------------------
 
 void QueueGroup::apply(RaftIndex index, const RaftEntry& entry) {
+  // A leader that was paused hears of its successor and of that one's entries in the same turn.
+  if (leads() && entry.term > term_) stop_leading();
   applied_ = index;
   queue_.enter_term(entry.term);
   if (entry.kind != RaftEntry::Kind::kOperations) return;

@@ -452,6 +452,23 @@ TEST_F(FrontQueueTest, ABurstThatExpiresOnArrivalDoesNotFillTheQueue) {
   EXPECT_EQ(delivered(3), std::vector<std::string>{"a"});
 }
 
+TEST_F(FrontQueueTest, AFormerLeaderDoesNotStoreItsOwnMessageInPlaceOfItsSuccessors) {
+  publish(1, "of the former leader");
+  node(1).queue->end_turn();
+  wire_.clear();
+  lose(1);
+  publish(2, "of the successor");
+  wait(1000);
+  ASSERT_EQ(confirmed(2), 1U);
+  node(1).is_up = true;
+  change_links(1, true);
+  wait(3000);
+  transfer_to(1);
+  consume(3);
+  run();
+  EXPECT_EQ(delivered(3), (std::vector<std::string>{"of the successor", "of the former leader"}));
+}
+
 // The consumer of node 2 has a message, which a transaction is to acknowledge.
 class AckInATransaction : public QueueNodes {
  protected:
