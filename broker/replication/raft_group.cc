@@ -106,6 +106,7 @@ RaftGroup::~RaftGroup() {
 
 void RaftGroup::receive(RaftMessage message, Milliseconds now) {
   message.peer = static_cast<std::uint64_t>(message.from);
+  if (message.kind == kEngineAppendResult && message.rejected != 0) sent_.erase(message.from);
   if (keeps(RaftRule::kStale) && is_stale(message)) return;
   if (!keeps(RaftRule::kVersion)) message.version = 1;
   if (message.kind == kEngineVoteRequest) hear_candidate(message, now);
@@ -304,6 +305,7 @@ void RaftGroup::carry_out(int error, Given given, Milliseconds now) {
     own_term_applied_ = false;
     heard_by_.clear();
     told_.clear();
+    sent_.clear();
     handed_over_ = 0;
     if (hurry_ != 0) hurry(2 * hurry_);
   }
@@ -464,6 +466,7 @@ void RaftGroup::fill(RaftMessage& message) {
       throw std::runtime_error(
           fmt::format("the Raft engine sends {} entries behind {}, and {} to {} are there",
                       message.entries, message.index, first_, last()));
+    leave_out_sent(message);
     const auto from = entries_.begin() + static_cast<std::ptrdiff_t>(message.index + 1 - first_);
     message.list.assign(from, from + message.entries);
   } else if (message.kind == kEngineInstall && keeps(RaftRule::kInstall)) {
@@ -471,6 +474,25 @@ void RaftGroup::fill(RaftMessage& message) {
     message.state = machine_.state();
     copying_.try_emplace(message.to, message.index);
   }
+}
+
+// The engine repeats unanswered entries with each heartbeat, which would jam a link that needs
+// longer for them. Links keep their order, so the message can begin behind them instead. If they
+// were lost after all, the member refuses it, and gets them with the next heartbeat.
+void RaftGroup::leave_out_sent(RaftMessage& message) {
+  constexpr std::size_t kCheapToRepeat = std::size_t{64} << 10;
+  const RaftIndex end = message.index + message.entries;
+  RaftIndex& sent = sent_[message.to];
+  const RaftIndex repeated = std::min(sent, end);
+  sent = std::max(sent, end);
+  std::size_t bytes = 0;
+  for (RaftIndex index = message.index + 1; index <= repeated; ++index) {
+    bytes += at(index).payload->size();
+  }
+  if (bytes <= kCheapToRepeat) return;
+  message.index = repeated;
+  message.index_term = term_of(repeated);
+  message.entries = static_cast<unsigned>(end - repeated);
 }
 
 void RaftGroup::write(GroupRecord record) {

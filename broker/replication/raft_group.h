@@ -164,6 +164,7 @@ class RaftGroup {
   void log_entries(Given given);
   void send(RaftMessage message, Milliseconds now);
   void fill(RaftMessage& message);
+  void leave_out_sent(RaftMessage& message);
   void begin_to_lead(Milliseconds now);
   void apply(Milliseconds now);
   void forget_applied(unsigned trailing, Milliseconds now);
@@ -246,9 +247,10 @@ class RaftGroup {
   Milliseconds said_ = 0;   // its clock then
   std::map<MemberId, Milliseconds> heard_by_;  // while it leads: said_ of the others
   std::map<MemberId, RaftIndex> told_;         // of the others: up to where all is committed
-  std::map<MemberId, RaftIndex> copying_;      // who is sent the state, as of this entry
-  RaftIndex handed_over_ = 0;                  // the last entry when the lead was to be handed over
-  MemberId successor_{};                       // then, until it has everything
+  std::map<MemberId, RaftIndex> sent_;     // The last entry that each has, or that is on its way.
+  std::map<MemberId, RaftIndex> copying_;  // who is sent the state, as of this entry
+  RaftIndex handed_over_ = 0;              // the last entry when the lead was to be handed over
+  MemberId successor_{};                   // then, until it has everything
   // The leader is gone: milliseconds in place of RaftOptions::election; 0: it is not.
   unsigned hurry_ = 0;
   Milliseconds stands_at_ = UINT64_MAX;    // then, when nobody leads by then

@@ -48,6 +48,7 @@ void RaftGroup::tick(Milliseconds now) {
 void RaftGroup::lost(MemberId member, Milliseconds now) {
   heard_by_.erase(member);
   copying_.erase(member);
+  sent_.erase(member);
   // It was given up before its link was, and that election has found nobody.
   if (leader() == MemberId{} && heard_ != 0 && now - heard_ >= options_.election) {
     heard_ = 0;

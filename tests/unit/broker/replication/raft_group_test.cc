@@ -147,6 +147,21 @@ TEST_F(GroupOfThree, SaysLittleAtRestAndKeepsItsLeader) {
   EXPECT_EQ(member(1).term(), term);
 }
 
+TEST_F(GroupOfThree, LargeEntriesAreSentAgainOnlyWhenTheyWereLost) {
+  const std::string large(100'000, 'x');
+  unsigned times = 0;
+  is_held_ = [&times](const RaftMessage& each) {
+    times += each.to == MemberId{3} && !each.list.empty() ? 1 : 0;
+    return each.to == MemberId{3};
+  };
+  ASSERT_TRUE(member(1).submit(word(large.c_str()), now_));
+  pass(900);
+  EXPECT_EQ(times, 1U);
+  cut_off(0);
+  pass(1000);
+  EXPECT_EQ(nodes_[2].words.text.size(), large.size());
+}
+
 TEST_F(GroupOfThree, LeaderThatHasRestedAsksBeforeItLeadsAlone) {
   cut_off(1);
   pass(2000);
