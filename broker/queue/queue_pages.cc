@@ -59,9 +59,25 @@ void QueuePages::page_out(std::uint64_t keep) {
     write_rest(*from);
     at = at_or_behind(*from);
   }
+  note_holes(*at, *from);
   lane_.page_out(*from, at->positions.last);
   at->paged_from = *from;
   at->paged_count = lane_.last_paged().count;
+}
+
+// A follower's messages leave in the order in which the leader's consumers settle them. Those that
+// have left must not come back with the chunk, nor be counted when they are named again.
+void QueuePages::note_holes(Page& page, QueuePosition from) {
+  std::vector<PositionRange> lives;
+  if (page.positions.first < from) lives.push_back({page.positions.first, from - 1});
+  lane_.visit(from, [&](const ResidentMessage& each) {
+    if (each.position > page.positions.last) return false;
+    if (lives.empty() || lives.back().last + 1 != each.position)
+      lives.push_back({each.position, 0});
+    lives.back().last = each.position;
+    return true;
+  });
+  if (lives != std::vector{page.positions}) page.lives = std::move(lives);
 }
 
 // A chunk of what stands from there on, up to the next one that there is.
@@ -182,6 +198,29 @@ void QueuePages::departed(const PositionRun& run) {
     }
     if (first < end) left += end - first;
     at = shrink(at, left);
+  }
+}
+
+void QueuePages::left_group(const PositionRun& run) {
+  const auto overlaps = [&run](const PositionRun& other) {
+    return other.first < run.end() && run.first < other.end();
+  };
+  for (auto dropped = std::ranges::find_if(departing_, overlaps); dropped != departing_.end();
+       dropped = std::ranges::find_if(departing_, overlaps)) {
+    const PositionRun whole = *dropped;
+    lane_.left(whole);
+    departed(whole);
+  }
+  if (chunks_.empty()) return lane_.left(run);
+  for (QueuePosition at = run.first; at != run.end();) {
+    PositionRun present{at, 0};
+    for (; at != run.end() && lane_.find(at); ++at) ++present.count;
+    if (present.count == 0) {
+      ++at;
+      continue;
+    }
+    lane_.left(present);
+    departed(present);
   }
 }
 

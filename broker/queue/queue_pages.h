@@ -72,6 +72,9 @@ class QueuePages {
   // They have left the queue in a transaction that is open: on disk they have not yet, until
   // departed() is called for the same run.
   void departing(const PositionRun& run) { departing_.push_back(run); }
+  // The queue's group has committed that these messages have left, which is told to the lane, too.
+  // Some may have left before. REQUIRES: the lane has none of them paged out.
+  void left_group(const PositionRun& run);
 
   // Answers of the disk. kCorrupt of a read gives the messages up, any other error is for retry().
   void written(ChunkNumber number, StorageResult<ChunkRef> place);
@@ -137,6 +140,7 @@ class QueuePages {
   Page& add(Chunk chunk);
   Page& first_paged();
   bool is_near() const;
+  void note_holes(Page& page, QueuePosition from);
   void write_rest(QueuePosition from);
   void take_what_is_there();
   void put_back(Page& page, const Chunk& chunk);

@@ -94,9 +94,7 @@ void QueueStorage::left(const PositionRun& run) {
     const PagedRange* range = lane_.paged_at_or_behind(at);
     const QueuePosition next = range ? std::clamp(range->first, at, run.end()) : run.end();
     if (next != at) {
-      const PositionRun resident{at, next - at};
-      lane_.left(resident);
-      pages_.departed(resident);
+      pages_.left_group({at, next - at});
       at = next;
     } else {
       for (const auto end = std::min(range->last + 1, run.end()); at != end; ++at) {

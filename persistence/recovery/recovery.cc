@@ -15,6 +15,10 @@
 namespace coney {
 namespace {
 
+bool has_holes(const StoredChunk& chunk) {
+  return chunk.positions.last - chunk.positions.first >= chunk.count;
+}
+
 // A queue while the log is being read.
 struct Building {
   std::vector<StoredChunk> chunks;      // as they were found; by first position once sorted
@@ -153,10 +157,6 @@ class LogMerge final : public LogVisitor {
     return std::make_shared<const std::string>(std::move(bytes));
   }
 
-  static bool has_holes(const StoredChunk& chunk) {
-    return chunk.positions.last - chunk.positions.first >= chunk.count;
-  }
-
   static void put(Building& to, QueuePosition position, const MessageFacts& facts, Bytes payload) {
     to.messages[position] = {position, facts, std::move(payload)};
   }
@@ -281,7 +281,7 @@ class Recovering {
     RecoveredQueue queue;
     PositionSet covered;
     for (const StoredChunk& stored : building.chunks) {
-      take_chunk(stored, building, covered, queue);
+      take_chunk(stored, building, covered, queue, recovery_.groups.contains(stored_queue(id)));
     }
     for (const StoredChunk& stored : building.unreadable) leave_behind(stored, queue);
     for (auto& [position, message] : building.messages) {
@@ -309,9 +309,10 @@ class Recovering {
   }
 
   // A chunk of which all lives is not read. One of which only a part does, or that overlaps with
-  // another (a copy that a crash has left), is read to know exactly what is in it.
+  // another (a copy that a crash has left), is read to know exactly what is in it. So is a
+  // replica's chunk with holes, because its leader may name their positions again.
   void take_chunk(const StoredChunk& stored, Building& building, PositionSet& covered,
-                  RecoveredQueue& queue) {
+                  RecoveredQueue& queue, bool is_replicated) {
     const bool copy = covered.intersects(stored.positions);
     const bool touched = building.gone.intersects(stored.positions);
     RecoveredChunk chunk{
@@ -321,7 +322,8 @@ class Recovering {
     }
     std::vector<QueuePosition> positions;
     // A chunk that cannot be read is left as it is: what is wrong is said when it is needed.
-    if ((copy || touched) && read_positions(stored.ref, positions)) {
+    const bool is_sparse = is_replicated && has_holes(stored);
+    if ((copy || touched || is_sparse) && read_positions(stored.ref, positions)) {
       chunk.count = 0;
       for (QueuePosition position : positions) {
         if (building.gone.contains(position) || (copy && covered.contains(position))) continue;
@@ -335,7 +337,7 @@ class Recovering {
         return leave_behind(stored, queue);
       }
       chunk.positions = {chunk.lives.front().first, chunk.lives.back().last};
-      if (chunk.count == stored.count - stored.left_out) chunk.lives.clear();
+      if (chunk.count == stored.count - stored.left_out && !is_sparse) chunk.lives.clear();
     }
     for (const PositionRange& range :
          chunk.lives.empty() ? std::vector{chunk.positions} : chunk.lives) {

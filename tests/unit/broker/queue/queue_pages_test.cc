@@ -97,6 +97,32 @@ TEST_F(QueuePagesTest, WhatIsDroppedInAnOpenTransactionLivesOnce) {
   EXPECT_EQ(pages_.live_positions(), (std::vector<PositionRange>{{0, 19'999}, {20'001, 20'001}}));
 }
 
+TEST_F(QueuePagesTest, AMessageThatHasLeftItsGroupDoesNotComeBackWithItsChunk) {
+  for (int n = 0; n != 5; ++n) core_.publish(message(10), true);
+  pages_.store(5);
+  finish_writes();
+  pages_.left_group({2, 1});
+  pages_.page_out(0);
+  ASSERT_TRUE(lane_.is_paged());
+  EXPECT_EQ(pages_.live_positions(), (std::vector<PositionRange>{{0, 1}, {3, 4}}));
+  pages_.read_ahead();
+  finish_reads();
+  pages_.read_ahead();
+  EXPECT_FALSE(lane_.is_paged());
+  EXPECT_EQ(lane_.ready_count(), 4U);
+}
+
+TEST_F(QueuePagesTest, MessagesThatAreSaidToLeaveTwiceDoNotTakeTheirChunkAlong) {
+  for (int n = 0; n != 5; ++n) core_.publish(message(10), true);
+  pages_.store(5);
+  finish_writes();
+  pages_.left_group({0, 3});
+  pages_.left_group({0, 4});
+  EXPECT_NE(files_.at(0)->live_bytes(), 0U);
+  pages_.left_group({0, 5});
+  EXPECT_EQ(files_.at(0)->live_bytes(), 0U);
+}
+
 TEST_F(QueuePagesTest, MovedMessagesAreReadFromTheirNewFile) {
   page_out(1);
   pages_.leave(files_[0]);
