@@ -143,10 +143,12 @@ std::optional<boost::json::value> Node::get(const std::string& path) const {
   const std::shared_ptr<os::Descriptor> socket = os::this_process().find(fd);
   socket->write("GET " + path + " HTTP/1.0\r\nAuthorization: Basic Z3Vlc3Q6Z3Vlc3Q=\r\n\r\n");
   std::string answer, piece(4096, '\0');
+  const Time began = now();
   for (long count = 1; count > 0 || count == -EAGAIN;) {
     count = socket->read(piece);
     if (count > 0) answer.append(piece, 0, static_cast<std::size_t>(count));
-    if (count == -EAGAIN && !socket->waiters.wait(now() + 60s)) {
+    if (count == -EAGAIN && !socket->waiters.wait(now() + 1s) &&
+        now() > std::max(began, stalled.last_held()) + 60s) {
       violate(6, "{} does not answer GET {}", name_, path);
     }
   }
