@@ -53,6 +53,7 @@ class Execution {
   TopologyAnswer operator()(const SetMaintenance& command);
   TopologyAnswer operator()(const ChangeReplica& command);
   TopologyAnswer operator()(const SetTracing& command);
+  TopologyAnswer operator()(const CatchUp&) { return {}; }
   TopologyAnswer operator()(const AdministrationCommand& command) {
     return execute(state_, command);
   }

@@ -238,6 +238,7 @@ bool Topology::Thread::needs_current_definitions(const Submitted& one) {
   // A declaration that was answered with an error may have been committed all the same.
   if (std::holds_alternative<DeleteExclusiveQueues>(one.command)) return true;
   const bool promises = std::holds_alternative<AdministrationCommand>(one.command) ||
+                        std::holds_alternative<CatchUp>(one.command) ||
                         std::holds_alternative<DeleteQueue>(one.command) ||
                         std::holds_alternative<DeleteExchange>(one.command) ||
                         std::holds_alternative<Unbind>(one.command);

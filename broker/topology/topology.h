@@ -100,11 +100,13 @@ struct SetTracing {
   std::string vhost;
   bool on = false;
 };
+// Changes nothing. It is answered when this node has all that the cluster had committed before.
+struct CatchUp {};
 
 using TopologyCommand =
     std::variant<DeclareExchange, DeleteExchange, DeclareQueue, DeleteQueue, DeleteExclusiveQueues,
                  Bind, Unbind, EndRun, AddNode, RemoveNode, SetMaintenance, ChangeReplica,
-                 SetTracing, AdministrationCommand>;
+                 SetTracing, CatchUp, AdministrationCommand>;
 
 struct TopologyAnswer {
   std::optional<ProtocolError> error{};

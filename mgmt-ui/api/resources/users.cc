@@ -107,11 +107,14 @@ Reply delete_users(Call& call) {
   if (body->faults().any()) return bad_request(body->faults());
   if (names.empty()) return no_content();
   return Later([&call, names = std::move(names)](Respond respond) {
-    for (std::size_t i = 0; i + 1 < names.size(); ++i) {
-      submit_logged(call, DeleteUser{names[i]}, [](TopologyAnswer) {});
+    const auto failure = std::make_shared<std::optional<ProtocolError>>();
+    for (std::size_t i = 0; i != names.size(); ++i) {
+      const bool is_last = i + 1 == names.size();
+      submit_logged(call, DeleteUser{names[i]}, [=](const TopologyAnswer& answer) {
+        if (answer.error) *failure = answer.error;
+        if (is_last) respond(*failure ? error_answer(**failure) : no_content());
+      });
     }
-    submit_logged(call, DeleteUser{names.back()},
-                  [respond](TopologyAnswer) { respond(no_content()); });
   });
 }
 

@@ -68,6 +68,12 @@ Reply pass_on_by_path(Call& call) {
   return node ? pass_on(call, *node) : no_such_object();
 }
 
+// Connections are no definitions, and can be closed without a majority.
+bool deletes_from_cluster(const Call& call) {
+  return call.request.method == Method::kDelete && call.catalog().nodes().size() > 1 &&
+         call.request.path.at(1) != "connections";
+}
+
 }  // namespace
 
 Api::Api(const Directory& directory, Services& services, RouteTable routes, Now now)
@@ -187,11 +193,25 @@ void Api::carry_out(Admitted admitted, Respond respond) {
     if (answer.rest) answer.owner = call;
     respond(std::move(answer));
   };
+  if (deletes_from_cluster(*admitted.call)) {
+    finish = retry_if_not_found(admitted.handler, admitted.call, std::move(finish));
+  }
   if (!admitted.call->is_current) return call_handler(admitted.handler, *admitted.call, finish);
   services_.refresh_statistics(
       [handler = admitted.handler, call = admitted.call, finish = std::move(finish)] {
         call_handler(handler, *call, finish);
       });
+}
+
+// Callers take 404 to mean that the object is gone, but a node that is behind may not know it yet.
+Respond Api::retry_if_not_found(Handler handler, std::shared_ptr<Call> call, Respond respond) {
+  return [handler, call = std::move(call), respond = std::move(respond)](Answer answer) {
+    if (answer.status != 404) return respond(std::move(answer));
+    submit_logged(*call, CatchUp{}, [handler, call, respond](const TopologyAnswer& caught_up) {
+      caught_up.error ? respond(error_answer(*caught_up.error))
+                      : call_handler(handler, *call, respond);
+    });
+  };
 }
 
 void Api::call_handler(Handler handler, Call& call, const Respond& respond) {

@@ -46,6 +46,7 @@ class Api {
 
  private:
   std::variant<Answer, Admitted> admit_to(const Route& route, Request& request);
+  static Respond retry_if_not_found(Handler handler, std::shared_ptr<Call> call, Respond respond);
   static void call_handler(Handler handler, Call& call, const Respond& respond);
   std::optional<Answer> check_method(const Route& route, const Request& request) const;
   Answer outside(const Request& request) const;
