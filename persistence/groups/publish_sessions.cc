@@ -6,8 +6,8 @@ namespace coney {
 
 void PublishSessions::note(const PublishOrigin& origin, Outcome outcome) {
   Session& session = sessions_[origin.front.node];
-  if (origin.front.run < session.run) return;
-  if (origin.front.run > session.run) session = {origin.front.run, 0, {}};
+  // The number of a run follows the clock, and may be lower on a machine that replaces another.
+  if (origin.front.run != session.run) session = {origin.front.run, 0, {}};
   for (; session.answered < origin.answered; ++session.answered)
     if (!session.outcomes.empty()) session.outcomes.pop_front();
   if (origin.sequence <= session.answered) return;
@@ -24,8 +24,6 @@ const PublishSessions::Session* PublishSessions::session(const FrontId& front) c
 
 std::optional<PublishSessions::Outcome> PublishSessions::find(const FrontId& front,
                                                               Sequence sequence) const {
-  const auto found = sessions_.find(front.node);
-  if (found != sessions_.end() && found->second.run > front.run) return std::nullopt;
   const Session* const known = session(front);
   if (!known) return Outcome::kUnknown;
   if (sequence <= known->answered) return std::nullopt;

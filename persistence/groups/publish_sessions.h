@@ -17,9 +17,10 @@ class PublishSessions {
  public:
   enum class Outcome : std::uint8_t { kUnknown, kStored, kRefused };
 
-  // Of a committed operation. A newer run of a node replaces the one before.
+  // Of a committed operation. Another run of a node replaces the one before: a node has one link at
+  // a time, so nothing of a run comes after something of the next.
   void note(const PublishOrigin& origin, Outcome outcome);
-  // nullopt: the front had the answer, or is one of an earlier run.
+  // nullopt: the front had the answer.
   std::optional<Outcome> find(const FrontId& front, Sequence sequence) const;
   // The highest of the front that is stored or refused; 0: none.
   Sequence last(const FrontId& front) const;

@@ -28,15 +28,16 @@ TEST(PublishSessions, ForgetWhatTheFrontHasTheAnswerOf) {
   EXPECT_EQ(sessions.find(kFront, 2), Outcome::kStored);
 }
 
-TEST(PublishSessions, NewerRunReplacesTheOneBefore) {
-  PublishSessions sessions;
-  const FrontId next{kFront.node, kFront.run + 1};
-  sessions.note({kFront, 5, 0}, Outcome::kStored);
-  EXPECT_EQ(sessions.find(next, 5), Outcome::kUnknown);
-  sessions.note({next, 1, 0}, Outcome::kStored);
-  sessions.note({kFront, 6, 0}, Outcome::kStored);
-  EXPECT_EQ(sessions.find(kFront, 6), std::nullopt);
-  EXPECT_EQ(sessions.find(next, 1), Outcome::kStored);
+TEST(PublishSessions, TheNextRunReplacesTheOneBeforeEvenWithALowerNumber) {
+  for (const std::uint64_t run : {kFront.run + 1, kFront.run - 1}) {
+    PublishSessions sessions;
+    const FrontId next{kFront.node, run};
+    sessions.note({kFront, 5, 4}, Outcome::kStored);
+    EXPECT_EQ(sessions.find(next, 1), Outcome::kUnknown);
+    sessions.note({next, 1, 0}, Outcome::kStored);
+    EXPECT_EQ(sessions.find(next, 1), Outcome::kStored);
+    EXPECT_EQ(sessions.find(next, 5), Outcome::kUnknown);
+  }
 }
 
 TEST(PublishSessions, ComeBackAsTheyWere) {
