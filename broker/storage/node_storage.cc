@@ -100,7 +100,10 @@ void NodeStorage::use_delivery_map(Recovery& recovery) {
     DeliveryMarks marks;
     for (auto& [id, queue] : recovery.queues) {
       const auto group = recovery.groups.find(stored_queue(id));
-      if (group != recovery.groups.end() && group->second.newest_members().size() > 1) continue;
+      if (group != recovery.groups.end() && group->second.newest_members().size() > 1) {
+        queue.delivered = delivery_map_->find(id).value_or(0);
+        continue;
+      }
       queue.delivered = std::max(queue.delivered, queue.next_position);
       if (const auto slot = delivery_map_->slot(id)) marks.set(*slot, queue.delivered);
     }
