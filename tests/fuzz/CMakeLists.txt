@@ -18,13 +18,6 @@ foreach(target chunk segment log)
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
 endforeach()
 
-file(GLOB config_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/broker/config/*.cc)
-list(FILTER config_sources EXCLUDE REGEX "/(command_line|config_document)\\.cc$")
-file(GLOB pattern_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/broker/pattern/*.cc)
-add_executable(fuzz_config config.cc ${config_sources} ${pattern_sources})
-target_link_libraries(fuzz_config PRIVATE coney_options fmt re2 pcre2-8)
-target_link_options(fuzz_config PRIVATE -fsanitize=fuzzer)
-
 add_executable(fuzz_proxy_protocol proxy_protocol.cc
   ${PROJECT_SOURCE_DIR}/broker/transport/proxy_protocol.cc
   ${PROJECT_SOURCE_DIR}/broker/transport/socket_address.cc)
@@ -33,7 +26,7 @@ target_link_options(fuzz_proxy_protocol PRIVATE -fsanitize=fuzzer)
 
 # The whole broker: what the other targets leave out comes with it.
 # Seeds of definitions: tests/unit/broker/definitions/data.
-foreach(target changes connection definitions link)
+foreach(target changes config connection definitions link)
   add_executable(fuzz_${target} ${target}.cc)
   target_link_libraries(fuzz_${target} PRIVATE coney_broker)
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
