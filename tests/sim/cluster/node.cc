@@ -32,7 +32,7 @@ bool ends_within(os::Process& process, const Node& node, Time patience) {
 Node::Node(const std::string& host, std::string configuration, StorageOptions storage)
     : name_("rabbit@" + host),
       configuration_(std::move(configuration)),
-      storage_(storage),
+      storage_(std::move(storage)),
       machine_(os::system().add_machine(host)) {
   nodes_by_machine[&machine_] = this;
 }
