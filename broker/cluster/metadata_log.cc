@@ -120,6 +120,7 @@ void MetadataLog::wait_until(Time until) {
 }
 
 void MetadataLog::process() {
+  note_leader();
   std::vector<Event> events;
   {
     std::lock_guard lock(mutex_);
@@ -137,14 +138,26 @@ void MetadataLog::process() {
   note_leader();
 }
 
-// Nothing can change without a node that is the only member, however long this thread is busy.
 void MetadataLog::note_leader() {
-  const Milliseconds heard = group_ ? group_->leader_heard_at(milliseconds()) : 0;
-  if (heard == 0) return;
-  const bool is_alone = group_->members().size() == 1 && group_->leads();
-  current_until_.store(
-      is_alone ? Time::max() : started_ + std::chrono::milliseconds(heard) + kStaleAfter,
-      std::memory_order_relaxed);
+  if (!group_) return;
+  // Nothing can change without a node that is the only member, however long this thread is busy.
+  if (group_->members().size() == 1 && group_->leads()) {
+    return current_until_.store(Time::max(), std::memory_order_relaxed);
+  }
+  if (current_until_.load(std::memory_order_relaxed) == Time::max()) {
+    current_until_.store(Clock::now() + kStaleAfter, std::memory_order_relaxed);
+  }
+  if (group_->leads_alone(milliseconds())) hear({Clock::now(), applied_});
+  const RaftIndex in_catalog = committed_.empty() ? applied_ : committed_.front().index - 1;
+  if (!heard_ || heard_->commit > in_catalog) return;
+  const Time until = current_until_.load(std::memory_order_relaxed);
+  current_until_.store(std::max(until, heard_->at + kStaleAfter), std::memory_order_relaxed);
+  heard_.reset();
+}
+
+// An older word is kept until it is reached, or a busy leader would always be ahead.
+void MetadataLog::hear(Heard heard) {
+  if (!heard_ || heard.commit <= heard_->commit) heard_ = heard;
 }
 
 void MetadataLog::handle(Event& event) {
@@ -266,6 +279,10 @@ void MetadataLog::receive_raft(NodeNumber node, RaftMessage message, Time came_a
     guard_.heard_leader(came_at);
   }
   if (!group_ || !guard_.trusts(node)) return;
+  // A heartbeat that overtakes entries does not say how far the leader is.
+  if (message.kind == kEngineAppend && !message.overtakes && message.term >= group_->term()) {
+    hear({came_at, message.commit});
+  }
   try {
     group_->receive(std::move(message), milliseconds());
   } catch (const std::runtime_error& error) {
@@ -547,6 +564,7 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes) {
   if (std::exchange(was_late_, false)) pass();
   up_to_date_ = true;
   guard_.caught_up(Clock::now());
+  if (!is_current()) current_until_.store(Clock::now() + kStaleAfter, std::memory_order_relaxed);
   entry_ = in_shards_ = last_.index;
   committed_at_ = Clock::now();
   return Outcome::kCommitted;

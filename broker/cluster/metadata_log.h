@@ -62,8 +62,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void ended(NodeNumber node);
   void receive(NodeNumber node, std::string message);
 
-  // Any thread. This node has heard from the leader within five seconds, so its definitions are
-  // those of the cluster.
+  // Any thread. This node has the definitions that the leader had at most five seconds ago.
   bool is_current() const { return Clock::now() < current_until_.load(std::memory_order_relaxed); }
   // Any thread. The node has to join its cluster as a new member; see restore_guard.h.
   bool must_rejoin() const { return guard_.must_rejoin(); }
@@ -116,6 +115,11 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
     Payload payload;
     bool is_state = false;  // of all, in place of the entries up to it
   };
+  // At this time the leader had committed the entries up to this one.
+  struct Heard {
+    Time at{};
+    RaftIndex commit = 0;
+  };
   struct Turn {
     NodeNumber node{};
     Time until{};
@@ -132,6 +136,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void wait_until(Time until);
   void process();
   void note_leader();
+  void hear(Heard heard);
   void receive_raft(NodeNumber node, RaftMessage message, Time came_at);
   void handle(Event& event);
   void update_version();
@@ -183,6 +188,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::vector<Event> events_;  // guarded by mutex_
   std::condition_variable event_came_;
   std::atomic<Time> current_until_{};
+  std::optional<Heard> heard_;  // It makes this node current once the catalog has those entries.
 
   std::map<NodeNumber, Peer> peers_;
   std::unique_ptr<RaftGroup> group_;  // null: the disk has failed
