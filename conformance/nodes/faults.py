@@ -185,7 +185,8 @@ def await_copies(cluster):
     for queue in QUEUES:
         last = 0
         while True:
-            rows = members(queue)
+            # Without an answer of the leader the rows have no indexes.
+            rows = [row for row in members(queue) if row["Last Log Index"] is not None]
             last = last or max((row["Last Log Index"] for row in rows), default=0)
             has_all = [row for row in rows if row["Membership"] == "voter" and row["Last Log Index"] >= last > 0]
             if len(has_all) == len(rows) == len(cluster.nodes):
