@@ -20,11 +20,17 @@ def _redelivered_letter(answer):
         answer.pop("redelivered", None)
 
 
+def _copies_of_letter(answer):
+    if "x-death" in _headers(answer):
+        _headers(answer).pop("CC", None)
+
+
 # Kinds of brokers (none: all), reason, what is done about it.
 DIFFERENCES = (
     ((), "a dead letter has the second in which it died", _time_of_death),
     (("rabbitmq-3",), "x-last-death-* came with RabbitMQ 3.13", _last_death),
     (("rabbitmq-3",), "with RabbitMQ 4.3 a dead letter may keep its mark as redelivered", _redelivered_letter),
+    (("rabbitmq-3",), "with RabbitMQ 4.3 a dead letter with a new routing key keeps the header CC", _copies_of_letter),
 )
 
 
