@@ -231,11 +231,13 @@ TopologyAnswer Execution::operator()(const RemoveNode& command) {
                 Refusal{Refusal::Kind::kNotFound, "The node selected is not in the cluster."}};
   }
   const NodeNumber number = node->first;
-  // What other nodes have as well stays.
-  remove_queues([number](const CatalogQueue& queue) {
-    const auto is_there = [number](MemberId member) { return node_of(member) == number; };
+  // A queue stays if one of the remaining nodes has a replica.
+  const auto remains = [this, number](MemberId member) {
+    return node_of(member) != number && catalog_.nodes().contains(node_of(member));
+  };
+  remove_queues([&](const CatalogQueue& queue) {
     return queue.members.empty() ? queue.home == number
-                                 : std::ranges::all_of(queue.members, is_there);
+                                 : std::ranges::none_of(queue.members, remains);
   });
   state_.apply(NodeRemoved{number});
   return {};

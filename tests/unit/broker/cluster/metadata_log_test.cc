@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <random>
+#include <set>
 #include <thread>
 
 #include "broker/cluster/recovering.h"
@@ -69,6 +70,8 @@ class Node final : public MetadataLinks {
 
 class Network {
  public:
+  static constexpr int kMostNodes = 4;
+
   explicit Network(int size = 3) {
     for (int node = 1; node <= size; ++node) {
       begin(node);
@@ -77,7 +80,7 @@ class Network {
   }
   // Those that still run must not send to one that is being destroyed.
   ~Network() {
-    for (int node = 1; node <= 3; ++node) end(node);
+    for (int node = 1; node <= kMostNodes; ++node) end(node);
   }
 
   Node& at(int node) { return *nodes_[static_cast<std::size_t>(node)]; }
@@ -89,7 +92,7 @@ class Network {
         std::make_unique<Node>(*this, static_cast<NodeNumber>(node), directories_[index]->path());
     std::lock_guard lock(mutex_);
     nodes_[index] = std::move(made);
-    for (std::size_t other = 1; other <= 3; ++other) {
+    for (std::size_t other = 1; other <= kMostNodes; ++other) {
       if (other == index || !nodes_[other]) continue;
       greet(*nodes_[other], *nodes_[index], index);
       greet(*nodes_[index], *nodes_[other], other);
@@ -142,12 +145,12 @@ class Network {
   }
 
   std::vector<std::unique_ptr<TemporaryDirectory>> directories_ = [] {
-    std::vector<std::unique_ptr<TemporaryDirectory>> made(4);
+    std::vector<std::unique_ptr<TemporaryDirectory>> made(kMostNodes + 1);
     for (auto& each : made) each = std::make_unique<TemporaryDirectory>(memory_directory());
     return made;
   }();
   std::mutex mutex_;
-  std::array<std::unique_ptr<Node>, 4> nodes_;
+  std::array<std::unique_ptr<Node>, kMostNodes + 1> nodes_;
 };
 
 void Node::send_metadata(NodeNumber to, std::string message) {
@@ -271,6 +274,32 @@ TEST(MetadataLog, WhoIsLeftGoesOnAloneWhenItIsMadeTo) {
     EXPECT_TRUE(network.at(left).run(queue("there")).existed) << left;
     EXPECT_FALSE(network.at(left).run(queue("new")).error) << left;
   }
+}
+
+TEST(MetadataLog, AReplicatedQueueGoesWithTheLastNodeThatHasIt) {
+  Network network(4);
+  DeclareQueue replicated = queue("replicated");
+  replicated.record.type = "quorum";
+  replicated.record.arguments = {{"x-queue-type", amqp::Value::text("quorum")}};
+  ASSERT_FALSE(network.at(1).run(replicated).error);
+  const auto find = [&](int node) {
+    return network.at(node).shard().find_vhost("/")->find_queue("replicated");
+  };
+  std::set<int> others{1, 2, 3, 4};
+  const std::vector<MemberId> members = find(1)->members;
+  for (const MemberId member : members) others.erase(static_cast<int>(node_of(member)));
+  ASSERT_EQ(others.size(), 1u);
+  const int left = *others.begin();
+  for (const int node : {1, 2, 3, 4}) network.end(node);
+  ASSERT_EQ(recover_majority(DataDirectoryPaths(network.directory(left))), std::nullopt);
+  network.begin(left);
+  // The server also forgets the lost nodes together, before its topology thread starts.
+  for (const MemberId member : members) {
+    network.at(left).topology().submit({}, RemoveNode{name_of(node_of(member))});
+  }
+  network.at(left).start();
+  EXPECT_FALSE(network.at(left).run(queue("new")).error);
+  EXPECT_FALSE(find(left));
 }
 
 TEST(MetadataLog, NumberOfANodeThatHasLeftIsForTheNext) {
