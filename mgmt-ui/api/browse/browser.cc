@@ -3,6 +3,16 @@
 #include <algorithm>
 
 namespace coney::management {
+namespace {
+
+// The messages of a chunk are ascending, also when another node has read them from it.
+bool is_ascending(const std::vector<BrowsedMessage>& messages) {
+  if (messages.empty()) return false;
+  const MessagePlace first = messages.front().place, last = messages.back().place;
+  return first.level == last.level && first.position < last.position;
+}
+
+}  // namespace
 
 void Browser::step() {
   BrowseCall call = order_.call;
@@ -24,10 +34,8 @@ void Browser::take(BrowseSlice slice) {
   if (slice.failed) outcome_.unreadable += slice.in_chunk;
   outcome_.scanned += slice.passed;
   std::vector<BrowsedMessage> messages = std::move(slice.messages);
-  if (slice.chunk) {
-    messages = messages_of(*slice.chunk, outcome_.unreadable);
-    if (order_.call.backward) std::ranges::reverse(messages);
-  }
+  if (slice.chunk) messages = messages_of(*slice.chunk, outcome_.unreadable);
+  if (order_.call.backward && is_ascending(messages)) std::ranges::reverse(messages);
   if (visit_all(std::move(messages), slice.next.has_value())) go_on_at(slice.next);
 }
 

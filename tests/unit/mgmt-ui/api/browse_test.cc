@@ -47,6 +47,7 @@ class BrowseApiTest : public ApiTest {
       }
       slice.messages.push_back(messages_[call.backward ? --at : at++]);
     }
+    if (call.backward && come_from_chunks_) std::ranges::reverse(slice.messages);
     then(std::move(slice));
   }
 
@@ -62,6 +63,7 @@ class BrowseApiTest : public ApiTest {
   std::vector<BrowsedMessage> messages_;
   std::uint32_t most_ = 2;  // in a slice
   int fails_ = 0, slices_ = 0;
+  bool come_from_chunks_ = false;
   json::value last_;
 };
 
@@ -75,6 +77,13 @@ TEST_F(BrowseApiTest, PagesFollowEachOtherInBothDirections) {
   EXPECT_EQ(last_.at("next"), "0-1");
   EXPECT_EQ(bodies("limit=5"), "a b c d e ");
   EXPECT_TRUE(last_.at("next").is_null()) << "nothing follows the last one";
+}
+
+TEST_F(BrowseApiTest, MessagesFromTheDiskOfAnotherNodeAreShownBackward) {
+  for (const char* body : {"a", "b", "c", "d", "e"}) add("k", body);
+  come_from_chunks_ = true;
+  EXPECT_EQ(bodies("limit=3&direction=backward"), "e d c ");
+  EXPECT_EQ(last_.at("next"), "0-2");
 }
 
 TEST_F(BrowseApiTest, RowsShowWhatIsKnownOfAMessage) {
