@@ -106,7 +106,7 @@ struct Peer::Posting {
   // Its part there has a transaction of its own.
   void operator()(TransactionEndedMail&&) {}
   void operator()(BrowseMail&& mail) {
-    if (!peer.connected_) return mail.then({.gone = true});
+    if (!peer.connected_) return mail.then({.failed = true});
     const std::uint64_t number = ++peer.last_number_;
     peer.browses_.emplace(number, std::move(mail.then));
     peer.write(to, PeerBrowse{number, mail.queue, mail.call});
@@ -465,7 +465,7 @@ void Peer::end_questions() {
     shard_.answer(std::move(call.caller), call.queue, {.status = QueueStatus::kGone});
   }
   for (const auto& [number, then] : std::exchange(requests_, {})) then({});
-  for (const auto& [number, then] : std::exchange(browses_, {})) then({.gone = true});
+  for (const auto& [number, then] : std::exchange(browses_, {})) then({.failed = true});
   for (const TxId id : std::exchange(parts_, {})) {
     shard_.post(shard_.id(), TransactionPartMail{.id = id, .lost = true});
   }

@@ -25,7 +25,8 @@ void Browser::step() {
 
 void Browser::take(BrowseSlice slice) {
   outcome_.gone = slice.gone;
-  if (slice.gone) return finish(std::nullopt, false);
+  outcome_.is_unanswered = is_unanswered(slice);
+  if (slice.gone || outcome_.is_unanswered) return finish(std::nullopt, false);
   if (slice.failed && !tried_twice_) {  // a chunk may have been consumed or moved meanwhile
     tried_twice_ = true;
     return step();

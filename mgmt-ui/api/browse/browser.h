@@ -17,8 +17,14 @@ struct BrowseOrder {
   std::uint64_t scan = 0;  // messages that may be looked at
 };
 
+// The queue has no leader, or the link to its node was lost. No chunk was tried.
+inline bool is_unanswered(const BrowseSlice& slice) {
+  return slice.failed && slice.in_chunk == 0;
+}
+
 struct BrowseOutcome {
   bool gone = false;  // the queue is
+  bool is_unanswered = false;
   std::optional<MessagePlace> next{};
   std::uint64_t scanned = 0;
   bool scan_limited = false;     // that ended it

@@ -13,6 +13,11 @@ void Mover::stop(std::string_view why) {
   if (outcome_.stopped.empty()) outcome_.stopped = why;
 }
 
+void Mover::stop_for(const QueueAnswer& answer) {
+  if (coney::is_unanswered(source_, answer)) return stop("source_unavailable");
+  stop(answer.status == QueueStatus::kInUse ? "in_use" : "source_gone");
+}
+
 // ---- a batch ----
 
 void Mover::next_batch() {
@@ -36,7 +41,7 @@ void Mover::held(const QueueAnswer& answer) {
     hold_ = answer.messages;
     return look();
   }
-  stop(answer.status == QueueStatus::kInUse ? "in_use" : "source_gone");
+  stop_for(answer);
   next_batch();
 }
 
@@ -55,6 +60,10 @@ void Mover::take(BrowseSlice slice) {
   if (slice.gone) {
     stop("source_gone");
     return next_batch();
+  }
+  if (is_unanswered(slice)) {
+    stop("source_unavailable");
+    return end_batch();
   }
   if (slice.failed && !std::exchange(tried_twice_, true)) return look();  // it may have moved
   tried_twice_ = false;
@@ -164,14 +173,18 @@ void Mover::remove(std::map<QueueLevel, std::vector<ReadyMessage>> lanes) {
       [self = shared_from_this(), arrived, rest = std::move(lanes)](const QueueAnswer& answer) {
         self->outcome_.moved += answer.messages;
         self->outcome_.left_meanwhile += arrived - answer.messages;
-        if (answer.status != QueueStatus::kOk) self->stop("source_gone");
+        if (answer.status != QueueStatus::kOk) self->stop_for(answer);
         self->remove(rest);
       });
 }
 
+// A queue that has just failed to answer is not waited for again.
 void Mover::end_batch() {
-  services_.ask(source_, LetGoCall{hold_},
-                [self = shared_from_this()](const QueueAnswer&) { self->next_batch(); });
+  const bool waits = outcome_.stopped != "source_unavailable";
+  services_.ask(source_, LetGoCall{hold_}, [self = shared_from_this(), waits](const QueueAnswer&) {
+    if (waits) self->next_batch();
+  });
+  if (!waits) next_batch();
 }
 
 }  // namespace coney::management

@@ -80,6 +80,7 @@ class Mover : public std::enable_shared_from_this<Mover> {
   };
 
   void next_batch();
+  void stop_for(const QueueAnswer& answer);
   void held(const QueueAnswer& answer);
   void look();
   void take(BrowseSlice slice);

@@ -79,6 +79,7 @@ class Showing {
   }
   Answer answer(const BrowseOutcome& outcome) {
     if (outcome.gone) return no_such_object();
+    if (outcome.is_unanswered) return queue_unavailable();
     const json::value next = outcome.next ? json::value(cursor_text(*outcome.next)) : json::value();
     return json_answer(json::object{{"messages", std::move(rows_)},
                                     {"next", next},

@@ -128,6 +128,7 @@ std::optional<Answer> check_destination(const Call& call, const CatalogQueue& so
 
 Answer outcome_answer(const MoveOutcome& outcome) {
   if (outcome.scanned == 0 && outcome.stopped == "source_gone") return no_such_object();
+  if (outcome.scanned == 0 && outcome.stopped == "source_unavailable") return queue_unavailable();
   if (outcome.scanned == 0 && outcome.stopped == "in_use") {
     return error_answer(409, "in_use", "messages of the queue are being moved already");
   }

@@ -50,6 +50,7 @@ class Removing : public std::enable_shared_from_this<Removing> {
   void found(const BrowseOutcome& outcome) {
     outcome_ = outcome;
     if (outcome.gone) return respond_(no_such_object());
+    if (outcome.is_unanswered) return respond_(queue_unavailable());
     if (preview_) return answer();
     remove_next();
   }
@@ -58,6 +59,9 @@ class Removing : public std::enable_shared_from_this<Removing> {
     auto lane = places_.extract(places_.begin());
     call_.services.ask(queue_, RemoveCall{lane.key(), std::move(lane.mapped())},
                        [self = shared_from_this()](QueueAnswer answer) {
+                         if (coney::is_unanswered(self->queue_, answer)) {
+                           return self->respond_(queue_unavailable());
+                         }
                          self->removed_ += answer.messages;
                          self->remove_next();
                        });

@@ -71,6 +71,7 @@ const char* reason_text(std::string_view stopped) {
   if (stopped == "rejected") return "the destination does not take more";
   if (stopped == "destination_gone") return "the destination is gone";
   if (stopped == "source_gone") return "the queue is gone";
+  if (stopped == "source_unavailable") return "the queue has no leader, or cannot be reached";
   if (stopped == "alarm") return "the node blocks publishers: it is short of memory or disk";
   if (stopped == "in_use") return "its messages are being moved by somebody else, too";
   return "the destination may not be published to";

@@ -36,6 +36,7 @@ const kStops: Record<string, string> = {
   rejected: 'The destination takes no more: it is full, or it refuses.',
   destination_gone: 'The destination is gone.',
   source_gone: 'The queue is gone.',
+  source_unavailable: 'The queue has no leader, or cannot be reached.',
   alarm: 'An alarm stops publishing.',
   in_use: 'Somebody else moves messages of this queue.',
   access_refused: 'You may not publish there any more.',

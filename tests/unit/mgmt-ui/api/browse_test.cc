@@ -33,6 +33,7 @@ class BrowseApiTest : public ApiTest {
   }
   void browse(QueueId, BrowseCall call, ThenSlice then) override {
     ++slices_;
+    if (has_no_leader_) return then({.failed = true});
     if (fails_ != 0) {
       --fails_;
       return then({.failed = true, .in_chunk = 3, .next = MessagePlace{0, 2}});
@@ -63,7 +64,7 @@ class BrowseApiTest : public ApiTest {
   std::vector<BrowsedMessage> messages_;
   std::uint32_t most_ = 2;  // in a slice
   int fails_ = 0, slices_ = 0;
-  bool come_from_chunks_ = false;
+  bool come_from_chunks_ = false, has_no_leader_ = false;
   json::value last_;
 };
 
@@ -84,6 +85,19 @@ TEST_F(BrowseApiTest, MessagesFromTheDiskOfAnotherNodeAreShownBackward) {
   come_from_chunks_ = true;
   EXPECT_EQ(bodies("limit=3&direction=backward"), "e d c ");
   EXPECT_EQ(last_.at("next"), "0-2");
+}
+
+TEST_F(BrowseApiTest, AQueueWithoutALeaderIsNotShownAsEmpty) {
+  add("k", "a");
+  has_no_leader_ = true;
+  EXPECT_EQ(get("/api/coney/queues/%2F/q/browse").status, 503u);
+  EXPECT_EQ(remove("/api/coney/queues/%2F/q/messages?body=a").status, 503u);
+}
+
+TEST_F(BrowseApiTest, ADeletionThatTheQueueDoesNotAnswerFails) {
+  add("k", "a");
+  answer_queue_ = [](const QueueCall&) { return QueueAnswer{.status = QueueStatus::kNoLeader}; };
+  EXPECT_EQ(remove("/api/coney/queues/%2F/q/messages?body=a").status, 503u);
 }
 
 TEST_F(BrowseApiTest, RowsShowWhatIsKnownOfAMessage) {

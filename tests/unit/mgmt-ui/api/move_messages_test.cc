@@ -52,6 +52,7 @@ class MoveApiTest : public ApiTest {
   }
   void browse(QueueId, BrowseCall call, ThenSlice then) override {
     if (source_gone_) return then({.gone = true});
+    if (loses_leader_ && call.from && call.from->position != 0) return then({.failed = true});
     EXPECT_TRUE(held_ || dry_run_);
     BrowseSlice slice;
     for (const BrowsedMessage& each : messages_) {
@@ -90,10 +91,19 @@ class MoveApiTest : public ApiTest {
   std::vector<BrowsedMessage> messages_;
   QueuePosition next_ = 0;
   std::uint32_t most_ = 2;  // in a slice
-  bool held_ = false, dry_run_ = false, source_gone_ = false;
+  bool held_ = false, dry_run_ = false, source_gone_ = false, loses_leader_ = false;
 };
 
 constexpr auto kToQueue = R"({"destination_queue":"to"})";
+
+TEST_F(MoveApiTest, AMoveWhoseQueueLosesItsLeaderSaysWhereToGoOn) {
+  for (const char* body : {"a", "b", "c"}) add("k", body);
+  loses_leader_ = true;
+  const json::value outcome = move(kToQueue);
+  EXPECT_EQ(outcome.at("stopped"), "source_unavailable");
+  EXPECT_EQ(outcome.at("next"), "0-2");
+  EXPECT_EQ(left(), "c ");
+}
 
 TEST_F(MoveApiTest, AllOfAQueueGoesToAnotherInOrderAndUnchanged) {
   for (const char* body : {"a", "b", "c", "d", "e"}) add("k", body);
