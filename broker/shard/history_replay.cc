@@ -1,6 +1,7 @@
 #include "broker/shard/history_replay.h"
 
 #include "broker/message/message_draft.h"
+#include "broker/shard/publish_in_time.h"
 #include "broker/shard/shard.h"
 #include "broker/topology/exchange_queues.h"
 
@@ -43,9 +44,10 @@ class HistoryReplay : public std::enable_shared_from_this<HistoryReplay> {
     if (!next_) left_ = 0;
     answers_ = copies.size();
     for (auto& [queue, messages] : copies) {
-      shard_.publish_to(queue, std::move(messages), [self = shared_from_this()](PublishAnswer) {
-        if (--self->answers_ == 0) self->look();
-      });
+      publish_in_time(shard_, queue, std::move(messages),
+                      [self = shared_from_this()](PublishAnswer) {
+                        if (--self->answers_ == 0) self->look();
+                      });
     }
     if (copies.empty()) look();
   }

@@ -16,6 +16,7 @@
 #include "broker/server/server.h"
 #include "broker/shard/history_replay.h"
 #include "broker/shard/peer_links.h"
+#include "broker/shard/publish_in_time.h"
 #include "broker/shard/shard.h"
 #include "broker/steady_time.h"
 #include "broker/storage/node_storage.h"
@@ -501,8 +502,12 @@ void Management::ask(QueueId queue, QueueCall call, ThenQueue then) {
 }
 
 void Management::publish_to(QueueId queue, std::vector<MessageRef> messages, ThenPublished then) {
-  post(queue.shard,
-       PublishRequestMail{queue, std::move(messages), mailbox_->way_back(std::move(then))});
+  const bool is_here = node_of(queue.shard) == NodeNumber{};
+  Shard* shard = server_->context().shards[is_here ? index_of(queue.shard) : 0];
+  shard->deliver_task([shard, queue, messages = std::move(messages),
+                       then = mailbox_->way_back(std::move(then))]() mutable {
+    publish_in_time(*shard, queue, std::move(messages), std::move(then));
+  });
 }
 
 void Management::browse(QueueId queue, BrowseCall call, ThenSlice then) {
