@@ -47,6 +47,7 @@ void MessageQueue::serve(bool may) {
 void MessageQueue::follow() {
   core_.lead(false);
   core_.start_over();
+  core_.pause(false);  // This replica would not hear that the next leader was told to resume.
   if (dead_letters_) dead_letters_->start_over();
   going_ = false;  // The next leader decides that for itself.
   waiting_calls_.clear();
