@@ -620,12 +620,12 @@ void FrontQueue::note_consumers() {
   }
 }
 
-// This is repeated until the queue is gone or has a consumer.
+// This is repeated until the queue is gone or has a consumer. Every node asks, because the leader
+// may have restarted and never have seen a consumer.
 void FrontQueue::delete_if_abandoned() {
   if (host_.uptime() < abandoned_at_) return;
   abandoned_at_ = UINT64_MAX;
   note_consumers();
-  if (!leads_here()) return;
   const auto then = [&host = host_, id = id_](const QueueAnswer& answer) {
     if (answer.status == QueueStatus::kOk) host.delete_queue(id);
   };
