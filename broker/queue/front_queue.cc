@@ -177,6 +177,8 @@ void FrontQueue::hear(NodeNumber from, const LeaderMessage& message) {
   const bool leads = std::holds_alternative<LeadsNotice>(message.what) && message.term > term_;
   if (leads && std::exchange(term_, message.term) != 0) cancel_who_asked();
   front_.receive(from, message);
+  // The replica reports no further change until report() has asked it, which needs the lead.
+  if (leads) touched();
 }
 
 // By x-cancel-on-ha-failover. One that has no answer yet begins with the new leader.
