@@ -13,7 +13,10 @@ namespace {
 using boost::asio::ip::tcp;
 using namespace std::chrono_literals;
 
+using Clock = std::chrono::steady_clock;
+
 constexpr auto kBeat = 250ms;
+constexpr auto kLongestDial = 1s;  // A host that is down does not even refuse.
 
 }  // namespace
 
@@ -43,6 +46,12 @@ class Inquiry::Impl final : public LinkOwner {
       if (node.answer) answers[name] = *node.answer;
     }
     return answers;
+  }
+  bool expects_answer() const {
+    return std::ranges::any_of(asked_, [now = Clock::now()](const auto& each) {
+      const Asked& node = each.second;
+      return node.link ? !node.answer : node.dialling && now < node.dialled_at + kLongestDial;
+    });
   }
   std::string trouble() const { return trouble_; }
 
@@ -76,6 +85,7 @@ class Inquiry::Impl final : public LinkOwner {
     std::shared_ptr<Link> link;
     std::optional<EnrolmentAnswer> answer;
     bool dialling = false;
+    Clock::time_point dialled_at;
     bool ask_again = false;
   };
 
@@ -106,6 +116,7 @@ class Inquiry::Impl final : public LinkOwner {
     const auto places = resolver_.resolve(host_of(name), std::to_string(place_.port), error);
     if (error) return void(trouble_ = host_of(name) + ": " + error.message());
     node.dialling = true;
+    node.dialled_at = Clock::now();
     auto socket = std::make_shared<tcp::socket>(context_);
     boost::asio::async_connect(*socket, places,
                                [this, &node, name, socket](const auto& failed, const auto&) {
@@ -158,6 +169,9 @@ void Inquiry::run(std::chrono::milliseconds time) {
 }
 std::map<std::string, EnrolmentAnswer> Inquiry::answers() const {
   return impl_->answers();
+}
+bool Inquiry::expects_answer() const {
+  return impl_->expects_answer();
 }
 std::string Inquiry::trouble() const {
   return impl_->trouble();

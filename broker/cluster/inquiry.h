@@ -28,6 +28,8 @@ class Inquiry {
 
   // The last answer of each node that can be reached, by its name.
   std::map<std::string, EnrolmentAnswer> answers() const;
+  // A node has taken the connection and has not answered yet, or was dialled just now.
+  bool expects_answer() const;
   // Why one cannot be reached, when none can.
   std::string trouble() const;
 

@@ -159,7 +159,9 @@ std::optional<std::string> find_cluster(const Config& config, bool is_new, Membe
       log::warning(Category::kDefault, "the cluster does not take this node: {}", refused);
     }
     const bool is_majority = answers.size() + 1 > (nodes.others.size() + 1) / 2;
-    if (nodes.may_found && !decided && is_majority) return found(store);
+    // A node of a cluster answers later than the others, because it has to commit the admission.
+    if (nodes.may_found && !decided && is_majority && !inquiry.expects_answer())
+      return found(store);
     inquiry.run(kPause);
   }
   return "ended while it looked for its cluster";
