@@ -226,7 +226,7 @@ bool QueueCore::is_full_for(std::size_t body_bytes) const {
 // Of so many messages, a queue without replicas would already have delivered those that its
 // consumers have room for. Returns the number of the others.
 std::uint64_t QueueCore::beyond_credit(std::uint64_t count) const {
-  if (stopped_) return count;
+  if (paused_ || held_) return count;  // A new leader is about to deliver.
   for (const auto& [priority, turns] : turns_) {
     if (turns.empty()) continue;
     std::uint32_t index = turns.front;

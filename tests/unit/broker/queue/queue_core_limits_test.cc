@@ -333,6 +333,14 @@ TEST(QueueCoreLength, MessagesUnderWayCountOnlyWhenNoConsumerHasRoomForThem) {
   EXPECT_TRUE(queue.core.refuses(1));
 }
 
+TEST(QueueCoreLength, ConsumersHaveRoomAlsoWhileANewLeaderWaitsForOtherNodes) {
+  World queue({.max_length = 1, .overflow = Overflow::kRejectPublish});
+  queue.consume(1, 2);
+  queue.core.lead(false);
+  queue.core.set_under_way(2, 2);
+  EXPECT_FALSE(queue.core.refuses(1));
+}
+
 TEST(QueueCoreLength, WhatIsRefusedMayGoToTheDeadLetterExchange) {
   World queue(
       {.max_length = 1, .overflow = Overflow::kRejectPublishDlx, .dead_letter_exchange = "x"});
