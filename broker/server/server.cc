@@ -328,8 +328,11 @@ Server::Failure Server::join_cluster() {
     if (tries == kLong) {
       log::info(Category::kDefault, "waiting for a majority of the cluster's nodes");
     }
-    if (tries % kLong == 0) {
-      if (Failure failure = check_standing()) return failure;
+    if (Failure forgotten = tries % kLong == 0 ? check_standing() : std::nullopt) {
+      if (topology_->last_entry() != 0) return forgotten;
+      // An earlier request of this node was carried out late. The node has nothing to lose yet.
+      cluster_->stop();
+      return rejoin(storage_->first_file(), "the cluster has withdrawn its admission");
     }
     if (has_to_end()) return "ended while it waited for a majority of the nodes";
   }
