@@ -9,16 +9,19 @@ Consumer::Consumer(World& world, Client& client, Queue& queue, const ConsumerOpt
       options_(options),
       began_(now()),
       seen_(queue.progress),
-      next_offset_(options.first_offset) {
+      next_offset_(options.first_offset.value_or(0)) {
   constexpr std::uint64_t kUnlimitedCredit = 32768;
   client.on_delivery = std::bind_front(&Consumer::take, this);
   if (options.in_transactions) client.call<amqp::TxSelectOk>(amqp::TxSelect{});
-  client.call<amqp::BasicQosOk>(amqp::BasicQos{.prefetch_count = options.prefetch});
+  client.call<amqp::BasicQosOk>(
+      amqp::BasicQos{.prefetch_count = options.prefetch, .global = options.shares_prefetch});
   queue.consumer_credit +=
       options.prefetch == 0 || options.no_ack ? kUnlimitedCredit : options.prefetch;
   queue.had_auto_ack |= options.no_ack;
-  amqp::Table table;
-  if (queue.is_stream()) table.set("x-stream-offset", amqp::Value::int64(options.first_offset));
+  amqp::Table table = options.arguments;
+  if (queue.is_stream() && options.first_offset) {
+    table.set("x-stream-offset", amqp::Value::int64(*options.first_offset));
+  }
   const std::string arguments = encoded(table);
   client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = queue.name,
                                                        .consumer_tag = "c",
@@ -38,7 +41,12 @@ void Consumer::check_offset(const Delivery& delivery, MessageId id) {
   const std::int64_t offset = delivery.headers().find("x-stream-offset")->as_integer().value();
   const std::int64_t expected = std::exchange(next_offset_, offset + 1);
   if (world_.may_be_gone(queue_)) return;
-  if (offset < expected || (offset > expected && !queue_.may_drop)) {
+  const bool is_filtered = options_.arguments.find("x-stream-filter") != nullptr;
+  if (is_filtered && filter_value_of(id) != "rare") {
+    violate(11, "{} delivers message {} against the filter", queue_.name, id);
+  }
+  const bool may_skip = queue_.may_drop || is_filtered || (!options_.first_offset && expected == 0);
+  if (offset < expected || (offset > expected && !may_skip)) {
     violate(offset < expected ? 3 : 2, "{} delivers offset {} in place of {}", queue_.name, offset,
             expected);
   }
@@ -68,7 +76,7 @@ void Consumer::settle(Verdict verdict) {
 }
 
 void Consumer::ack_all() {
-  if (unsettled_.empty()) return;
+  if (unsettled_.empty() || !aside_.empty()) return;
   client_.send(amqp::BasicAck{unsettled_.back().first, true});
   for (const auto& [tag, id] : std::exchange(unsettled_, {})) {
     trace(Verbosity::kMessages, "message {} is acked", id);
@@ -77,13 +85,20 @@ void Consumer::ack_all() {
   }
 }
 
+void Consumer::set_aside() {
+  aside_.push_back(unsettled_.front());
+  unsettled_.pop_front();
+}
+
+void Consumer::take_up() {
+  for (; !aside_.empty(); aside_.pop_back()) unsettled_.push_front(aside_.back());
+}
+
 void Consumer::commit() {
   if (!options_.in_transactions) return;
   const std::vector<MessageId> acked = std::exchange(uncommitted_, {});
   client_.call<amqp::TxCommitOk>(amqp::TxCommit{});
-  for (const MessageId id : acked) {
-    queue_.copies[id].removed_at = std::min(queue_.copies[id].removed_at, now());
-  }
+  for (const MessageId id : acked) queue_.copies[id].remove(now());
 }
 
 }  // namespace coney::sim::cluster

@@ -12,7 +12,10 @@ struct ConsumerOptions {
   bool no_ack = false;
   bool exclusive = false;
   bool in_transactions = false;
-  std::int64_t first_offset = 0;  // of a stream
+  bool shares_prefetch = false;  // The limit is that of the channel.
+  // Of a stream. Without it the arguments say where to begin, and which messages to leave out.
+  std::optional<std::int64_t> first_offset = 0;
+  amqp::Table arguments{};
 };
 
 class Consumer {
@@ -28,6 +31,10 @@ class Consumer {
   // Settles the oldest unsettled delivery. kRequeue is basic.nack, kFail is basic.reject.
   void settle(Verdict verdict);
   void ack_all();
+  // The oldest unsettled delivery does not count until take_up(), like a job that takes long.
+  // REQUIRES: unsettled() != 0
+  void set_aside();
+  void take_up();
   // Makes the acks of a transaction count.
   void commit();
 
@@ -41,7 +48,7 @@ class Consumer {
   const ConsumerOptions options_;
   const Time began_;
   Progress seen_;
-  std::deque<std::pair<std::uint64_t, MessageId>> unsettled_;
+  std::deque<std::pair<std::uint64_t, MessageId>> unsettled_, aside_;
   std::vector<MessageId> uncommitted_;
   std::int64_t next_offset_;
 };

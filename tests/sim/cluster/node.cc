@@ -4,7 +4,9 @@
 #include <unistd.h>
 
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <csignal>
+#include <cstring>
 #include <map>
 #include <sstream>
 
@@ -27,6 +29,18 @@ bool ends_within(os::Process& process, const Node& node, Time patience) {
   return true;
 }
 
+// An answer that a fault has cut short counts as a failed connection.
+HttpAnswer parse_answer(const std::string& bytes) {
+  const std::size_t end_of_head = bytes.find("\r\n\r\n");
+  if (end_of_head == std::string::npos) return {};
+  HttpAnswer answer{std::stoi(bytes.substr(std::strlen("HTTP/1.0 "), 3))};
+  if (bytes.find("application/json") > end_of_head) return answer;
+  const std::string_view body = std::string_view(bytes).substr(end_of_head + 4);
+  boost::system::error_code error;
+  if (!body.empty()) answer.body = boost::json::parse(body, error);
+  return error ? HttpAnswer{} : answer;
+}
+
 }  // namespace
 
 Node::Node(const std::string& host, std::string configuration, StorageOptions storage)
@@ -47,8 +61,12 @@ void Node::listen_to_logs() {
 }
 
 void Node::read_log(std::string_view line) {
-  if (line == "Server startup complete") is_up_ = true;
+  if (line == "Server startup complete") {
+    is_up_ = true;
+    up_since_ = now();
+  }
   if (line.starts_with("starting Coney") || line.starts_with("stopped")) is_up_ = false;
+  if (line.find("needs an empty one") != std::string_view::npos) was_told_to_erase_ = true;
 }
 
 int Node::main() {
@@ -58,7 +76,9 @@ int Node::main() {
   if (!loaded.ok()) os::scheduler().stop("the configuration: " + loaded.errors.front().message);
   StorageOptions storage = storage_;
   storage.boot_id = fmt::format("{} {}", name_, machine_.booted_at().count());
-  return management::run_node(loaded, storage) ? 1 : 0;
+  const std::optional<std::string> failure = management::run_node(loaded, storage);
+  if (failure) read_log(*failure);
+  return failure ? 1 : 0;
 }
 
 void Node::start() {
@@ -115,6 +135,7 @@ void Node::install(std::string definitions) {
 void Node::wipe() {
   note("wipes the disk of {}", name_);
   has_lost_data = true;
+  was_told_to_erase_ = false;
   install(definitions_);
 }
 
@@ -137,25 +158,35 @@ CommandResult Node::control(std::vector<std::string> words, const std::string& i
   return result;
 }
 
-std::optional<boost::json::value> Node::get(const std::string& path) const {
+HttpAnswer Node::request(std::string_view method, const std::string& path,
+                         const boost::json::value& body) const {
   const int fd = connect_to(*this, 15672);
-  if (fd < 0) return std::nullopt;
+  if (fd < 0) return {};
   const std::shared_ptr<os::Descriptor> socket = os::this_process().find(fd);
-  socket->write("GET " + path + " HTTP/1.0\r\nAuthorization: Basic Z3Vlc3Q6Z3Vlc3Q=\r\n\r\n");
-  std::string answer, piece(4096, '\0');
+  const std::string content = body.is_null() ? "" : boost::json::serialize(body);
+  std::string unsent = fmt::format(
+      "{} {} HTTP/1.0\r\nAuthorization: Basic Z3Vlc3Q6Z3Vlc3Q=\r\n"
+      "Content-Type: application/json\r\nContent-Length: {}\r\n\r\n{}",
+      method, path, content.size(), content);
+  std::string received, piece(4096, '\0');
   const Time began = now();
   for (long count = 1; count > 0 || count == -EAGAIN;) {
+    if (!unsent.empty()) {
+      unsent.erase(0, static_cast<std::size_t>(std::max(socket->write(unsent), 0L)));
+    }
     count = socket->read(piece);
-    if (count > 0) answer.append(piece, 0, static_cast<std::size_t>(count));
+    if (count > 0) received.append(piece, 0, static_cast<std::size_t>(count));
     if (count == -EAGAIN && !socket->waiters.wait(now() + 1s) &&
-        now() > std::max(began, stalled.last_held()) + 60s) {
-      violate(6, "{} does not answer GET {}", name_, path);
+        now() > std::max(began, stalled.last_held()) + 75s) {
+      violate(6, "{} does not answer {} {}", name_, method, path);
     }
   }
   ::close(fd);
-  const std::size_t body = answer.find("\r\n\r\n");
-  if (body == std::string::npos || answer.substr(8, 5) != " 200 ") return std::nullopt;
-  return boost::json::parse(answer.substr(body + 4));
+  HttpAnswer answer = parse_answer(received);
+  trace(method == "GET" ? Verbosity::kLogs : Verbosity::kSteps,
+        "at {}, {:.3f} s ago: {} {} {} -> {} {:.300}", name_, seconds(now() - began), method, path,
+        content, answer.status, boost::json::serialize(answer.body));
+  return answer;
 }
 
 int connect_to(const Node& node, std::uint16_t port) {

@@ -2,8 +2,8 @@
 // A machine that runs the real broker, as a service manager would: a process that ends by itself
 // is started again.
 
+#include <algorithm>
 #include <boost/json/value.hpp>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,18 +15,22 @@ namespace coney::sim::cluster {
 // It holds while any fault that has begun has not ended.
 class Condition {
  public:
-  void begin() { ++holders_; }
+  void begin() {
+    ++holders_;
+    first_held_ = std::min(first_held_, now());
+  }
   void end() {
     --holders_;
     ended_at_ = now();
   }
   int holders() const { return holders_; }
+  Time first_held() const { return first_held_; }
   // The last moment at which it held; long ago if it never did.
   Time last_held() const { return holders_ != 0 ? now() : ended_at_; }
 
  private:
   int holders_ = 0;
-  Time ended_at_ = -1h;
+  Time first_held_ = os::kNever, ended_at_ = -1h;
 };
 
 class Holding {
@@ -47,6 +51,13 @@ struct CommandResult {
   explicit operator bool() const { return code == 0; }
 };
 
+struct HttpAnswer {
+  int status = 0;  // 0: the connection has failed
+  boost::json::value body{};
+
+  explicit operator bool() const { return status / 100 == 2; }
+};
+
 class Node {
  public:
   // `configuration`: the text of its rabbitmq.conf.
@@ -62,8 +73,11 @@ class Node {
   os::Process* process() const { return process_; }
   // It has logged that it serves clients, and has not stopped since.
   bool is_up() const { return process_ && is_up_; }
+  Time up_since() const { return is_up() ? up_since_ : os::kNever; }
   Time down_since() const { return process_ ? os::kNever : down_since_; }
   unsigned starts() const { return starts_; }
+  // Its log has said that it needs an empty data directory.
+  bool was_told_to_erase() const { return was_told_to_erase_; }
 
   void start();
   void kill();
@@ -76,8 +90,10 @@ class Node {
 
   // Runs coneyctl on the node's machine, and checks that it ends.
   CommandResult control(std::vector<std::string> words, const std::string& input = "");
-  // The JSON that the HTTP API answers with status 200.
-  std::optional<boost::json::value> get(const std::string& path) const;
+  // Asks the HTTP API as the user guest, and checks that it answers. A null body is not sent.
+  HttpAnswer request(std::string_view method, const std::string& path,
+                     const boost::json::value& body = nullptr) const;
+  HttpAnswer get(const std::string& path) const { return request("GET", path); }
 
   unsigned shards = 1;      // of the next start
   bool is_claimed = false;  // by a step that stops it or changes its disk
@@ -94,9 +110,9 @@ class Node {
   const StorageOptions storage_;
   os::Machine& machine_;
   os::Process* process_ = nullptr;
-  bool is_up_ = false, is_wanted_ = false;
+  bool is_up_ = false, is_wanted_ = false, was_told_to_erase_ = false;
   unsigned starts_ = 0;
-  Time down_since_{};
+  Time up_since_{}, down_since_{};
 };
 
 // A connected, non-blocking socket of the running thread's process; -1 if that has failed.

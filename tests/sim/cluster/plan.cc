@@ -2,13 +2,15 @@
 
 #include <algorithm>
 
+#include "tests/sim/cluster/settings.h"
+
 namespace coney::sim::cluster {
 namespace {
 
-os::SystemOptions draw_system(Dice& dice, bool is_calm) {
+os::SystemOptions draw_system(Dice& dice) {
   os::SystemOptions options;
   options.scheduling.preemption_percent = pick(dice, {0U, 0U, 5U, 30U});
-  options.scheduling.starved_percent = is_calm ? 0 : pick(dice, {0U, 0U, 10U, 30U});
+  options.scheduling.starved_percent = pick(dice, {0U, 0U, 10U, 30U});
   options.network.longest_latency = pick<Time>(dice, {100us, 400us, 3ms});
   options.network.window = pick<std::size_t>(dice, {8 << 10, 256 << 10, 2 << 20});
   options.longest_sync = pick<Time>(dice, {200us, 2ms, 10ms});
@@ -24,13 +26,28 @@ StorageOptions draw_storage(Dice& dice) {
   return options;
 }
 
+std::string draw_configuration(Dice& dice) {
+  std::string text = "loopback_users = none\n";
+  if (dice.one_in(4)) text += "queue_leader_locator = balanced\n";
+  if (dice.one_in(3)) text += "queue_deduplication = still_queued\n";
+  if (dice.one_in(4))
+    text +=
+        "default_limits.vhosts.1.pattern = ^made\n"
+        "default_limits.vhosts.1.max_queues = 100\n"
+        "default_policies.operator.1.vhost_pattern = ^made\n"
+        "default_policies.operator.1.max_length = 100\n"
+        "default_users.made.vhost_pattern = ^made\n"
+        "default_users.made.password = made\n";
+  return text;
+}
+
 // A run that uses a few activities heavily reaches rarer states than one that uses all.
 void add_steps(Plan& plan, Dice& dice, std::span<const Activity> table, std::uint64_t count,
                unsigned& excluded) {
   std::vector<const Activity*> urn;
   const unsigned share = pick(dice, {30U, 60U, 100U});
   for (const Activity& activity : table) {
-    if (dice.percent(share) || &activity == table.data()) {
+    if ((dice.percent(share) || &activity == table.data()) && (activity.traits & excluded) == 0) {
       urn.insert(urn.end(), activity.weight, &activity);
     }
   }
@@ -50,15 +67,16 @@ void add_steps(Plan& plan, Dice& dice, std::span<const Activity> table, std::uin
 
 // Most faults of a cluster need one event to happen while another is under way.
 void draw_together(std::vector<Step>& steps, Dice& dice) {
-  std::vector<Step*> events;
+  std::vector<Step*> events, faults;
   for (Step& step : steps) {
     if ((step.activity->traits & Activity::kLingers) == 0) events.push_back(&step);
+    if ((step.activity->traits & Activity::kIsFault) != 0) faults.push_back(&step);
   }
   for (Step* event : events) {
-    if (dice.one_in(3)) continue;
-    const Time moment = pick(dice, events)->start;
+    if (dice.one_in(3) || (std::ranges::count(faults, event) != 0 && dice.one_in(2))) continue;
+    const Time moment = pick(dice, faults.empty() || dice.one_in(3) ? events : faults)->start;
     // After about 2.3 s of silence links end, and leaders are elected.
-    const Time offset = pick<Time>(dice, {0s, 0s, 2200ms});
+    const Time offset = pick<Time>(dice, {0s, 0s, 2200ms, 3200ms});
     event->start = moment + offset + os::draw(dice, 0s, pick<Time>(dice, {10ms, 100ms, 800ms}));
   }
 }
@@ -69,10 +87,20 @@ Plan::Plan(std::uint64_t seed) {
   Dice dice(Dice(seed).next());
   const bool is_calm = dice.one_in(8);
   nodes = pick<std::size_t>(dice, {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5});
-  system = draw_system(dice, is_calm);
+  system = draw_system(dice);
   storage = draw_storage(dice);
   duration = pick<Time>(dice, {5s, 15s, 30s});
-  longest_fault = pick<Time>(dice, {3s, 8s, 8s, 15s, 15s, 15s, 30s, 90s});
+  longest_fault = pick<Time>(dice, {3s, 8s, 8s, 15s, 15s, 15s, 30s, 70s});
+  focus_percent = pick(dice, {0U, 50U, 70U});
+  focused_node = dice.below(nodes);
+  common_key = draw_common_key(dice);
+  if (!dice.one_in(3)) common_type = pick(dice, {QueueType::kClassic, QueueType::kQuorum});
+  if (common_key == "dead-letter-strategy") common_type = QueueType::kQuorum;
+  mirrored_percent = pick(dice, {0U, 50U, 100U});
+  repeats_faults = dice.one_in(3);
+  if (repeats_faults) longest_fault = 4s;
+  // With a small window a distant link would carry a large message for seconds.
+  distance = dice.below(2) == 1 && system.network.window > (8 << 10) ? 15ms : 0ms;
   system_seed = dice.next();
   setup_seed = dice.next();
   audit_seed = dice.next();
@@ -81,14 +109,16 @@ Plan::Plan(std::uint64_t seed) {
   if (nodes == 1) excluded |= Activity::kNeedsCluster;
   if (nodes < 3) excluded |= Activity::kLosesDisk | Activity::kRemovesReplicas;
   add_steps(*this, dice, traffic_activities(), dice.between(2, 12), excluded);
-  add_steps(*this, dice, session_activities(), dice.between(0, is_calm ? 12 : 6), excluded);
+  add_steps(*this, dice, session_activities(), pick(dice, {2U, 6U, 16U}), excluded);
   if (!is_calm) {
-    add_steps(*this, dice, operator_activities(), pick(dice, {0U, 2U, 5U, 10U}), excluded);
-    add_steps(*this, dice, fault_activities(), pick(dice, {0U, 1U, 2U, 3U, 5U, 8U}), excluded);
+    add_steps(*this, dice, operator_activities(), pick(dice, {0U, 2U, 6U, 16U}), excluded);
+    add_steps(*this, dice, fault_activities(), pick(dice, {0U, 1U, 1U, 2U, 3U, 5U, 8U}), excluded);
   }
-  // A later addition to the plan gets dice of its own, so that seeds keep their meaning.
-  constexpr std::uint64_t kTiming = 25;
-  if (Dice timing(Dice(seed).next() ^ kTiming); timing.one_in(2)) draw_together(steps, timing);
+  if (!is_calm)
+    add_steps(*this, dice, message_activities(), pick(dice, {0U, 0U, 2U, 6U}), excluded);
+  add_steps(*this, dice, definition_activities(), pick(dice, {0U, 0U, 1U, 4U}), excluded);
+  if (!dice.one_in(3)) draw_together(steps, dice);
+  configuration = draw_configuration(dice);
   std::ranges::stable_sort(steps, {}, &Step::start);
   for (std::size_t n = 0; n != steps.size(); ++n) steps[n].number = n + 1;
 }

@@ -2,10 +2,12 @@
 // What a seed stands for: the cluster, and the steps that begin at their times. Each step has dice
 // of its own, so that leaving one out changes the others as little as possible.
 
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
 
+#include "broker/arguments/queue_type.h"
 #include "broker/storage/storage_options.h"
 #include "tests/sim/cluster/trace.h"
 
@@ -23,6 +25,7 @@ struct Activity {
     kRemovesReplicas = 4,
     kNeedsCalm = 8,  // Only a plan without faults and operator has it.
     kLingers = 16,   // It goes on after the faults, until the audit ends it.
+    kIsFault = 32,
   };
 
   std::string_view name;
@@ -35,6 +38,8 @@ struct Activity {
 std::span<const Activity> traffic_activities();
 std::span<const Activity> session_activities();
 std::span<const Activity> operator_activities();
+std::span<const Activity> message_activities();
+std::span<const Activity> definition_activities();
 std::span<const Activity> fault_activities();
 
 struct Step {
@@ -50,8 +55,18 @@ struct Plan {
   std::size_t nodes = 3;
   os::SystemOptions system;
   StorageOptions storage;
-  Time duration{};       // within which the steps begin
-  Time longest_fault{};  // how long one fault may last
+  std::string configuration;  // lines of rabbitmq.conf that all nodes have
+  // Most faults need several things to happen to the same node and queue, so this share of all
+  // choices falls on one of each.
+  unsigned focus_percent = 0;
+  std::size_t focused_node = 0;
+  std::string_view common_key;  // Most queues have this argument or policy key.
+  std::optional<QueueType> common_type;
+  unsigned mirrored_percent = 0;  // of classic queues
+  bool repeats_faults = false;    // Each fault comes again and again while clients are busy.
+  Time distance{};                // between the last node and the others
+  Time duration{};                // within which the steps begin
+  Time longest_fault{};           // how long one fault may last
   std::uint64_t system_seed = 0, setup_seed = 0, audit_seed = 0;
   std::vector<Step> steps;
 };

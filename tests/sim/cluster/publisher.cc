@@ -1,6 +1,18 @@
 #include "tests/sim/cluster/publisher.h"
 
 namespace coney::sim::cluster {
+namespace {
+
+amqp::Table headers_of(MessageId id, const Message& message) {
+  amqp::Table headers;
+  if (message.is_relayed) headers.set("x-delay", amqp::Value::int64(1310));
+  if (!message.has_headers) return headers;
+  headers.set("x-deduplication-header", amqp::Value::text(std::to_string(id)));
+  headers.set("x-stream-filter-value", amqp::Value::text(filter_value_of(id)));
+  return headers;
+}
+
+}  // namespace
 
 Publisher::Publisher(World& world, Client& client, bool in_transactions)
     : world_(world), client_(client), number_(world.ledger.new_publisher()) {
@@ -14,13 +26,14 @@ Publisher::Publisher(World& world, Client& client, bool in_transactions)
 
 MessageId Publisher::publish(const Route& route, Message message, bool mandatory) {
   message.queues = route.queues;
+  message.is_relayed = route.is_relayed;
   message.publisher = number_;
   amqp::PropertyList properties{.delivery_mode = message.is_persistent ? 2 : 1};
   if (message.priority != 0) properties.priority = message.priority;
   if (message.expires) properties.expiration = "390";
-  const std::string headers = encoded({{"x-delay", amqp::Value::int64(1310)}});
-  if (message.is_delayed) properties.headers = headers;
   const MessageId id = world_.ledger.add(std::move(message));
+  const std::string headers = encoded(headers_of(id, world_.ledger[id]));
+  if (!headers.empty()) properties.headers = headers;
   trace(Verbosity::kMessages, "message {} goes to '{}' '{}' at {}", id, route.exchange, route.key,
         client_.node().name());
   const amqp::BasicPublish method{0, route.exchange, route.key, mandatory};
@@ -33,8 +46,7 @@ void Publisher::take_confirm(std::uint64_t number, bool multiple, bool is_ack) {
   const auto first = multiple ? unanswered_.begin() : unanswered_.find(number);
   if (first == unanswered_.end()) violate(1, "publish {} is answered twice", number);
   for (auto each = first; each != last; ++each) {
-    is_ack ? world_.ledger.confirmed(each->second)
-           : trace(Verbosity::kMessages, "message {} is refused", each->second);
+    is_ack ? world_.ledger.confirmed(each->second) : world_.ledger.refused(each->second);
   }
   unanswered_.erase(first, last);
 }

@@ -1,6 +1,7 @@
 #pragma once
 // What the clients and the operator know of a queue, and have done to it.
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -19,7 +20,10 @@ struct Copy {
   bool came_unflagged = false;
   bool is_acked = false;  // An ack was sent, or none was needed.
   bool is_rejected = false;
+  bool is_purged_unsynced = false;
   Time removed_at = os::kNever;  // From then on the queue has promised not to deliver it.
+
+  void remove(Time time) { removed_at = std::min(removed_at, time); }
 };
 
 // The last message of each publisher's connection and priority that was delivered.
@@ -33,11 +37,16 @@ struct Queue {
 
   std::vector<Queue*> dead_letter_queues{};
   Queue* shovelled_to = nullptr;
-  bool is_target = false;  // It takes dead letters or a shovel's messages, which may come twice.
+  Queue* moved_to = nullptr;  // by an operator
+  bool is_target = false;     // It takes the messages of another queue, which may come twice.
+
+  // Its declaration is not answered, or somebody has tried to delete it.
+  bool may_vanish = false;
+  bool was_not_found = false;  // by the audit, when all was calm
 
   // These stay true when the reason has passed.
   bool may_drop = false;
-  bool may_vanish = false;          // It may expire, or somebody has tried to delete it.
+  bool may_expire = false;
   bool was_single = false;          // It had only one replica at some time.
   bool was_reconfigured = false;    // Its policy was changed.
   bool has_unknown_policy = false;  // A change of its policy has failed, and may still happen.
@@ -48,11 +57,24 @@ struct Queue {
 
   std::map<MessageId, Copy> copies{};
   Progress progress{};
+  Time last_delivery_at{};
   std::map<std::int64_t, MessageId> offsets{};  // of a stream
   std::uint64_t consumer_credit = 0;            // of all consumers that it ever had
   std::uint64_t flagged_at_first = 0;           // messages whose first delivery was flagged
   int serving_consumers = 0;                    // They are subscribed now, and settle everything.
 
+  // The queues that take messages from this one.
+  std::vector<Queue*> targets() const {
+    std::vector<Queue*> all = dead_letter_queues;
+    all.insert(all.end(), {shovelled_to, moved_to});
+    std::erase(all, nullptr);
+    return all;
+  }
+  // A classic queue without mirrors answers a purge before its disk has it.
+  void note_purge(MessageId id) {
+    copies[id].remove(now());
+    copies[id].is_purged_unsynced = was_single && settings.type == QueueType::kClassic;
+  }
   bool is_stream() const { return settings.type == QueueType::kStream; }
 };
 

@@ -37,7 +37,8 @@ const Values& values_of(std::string_view key) {
       {"consumer-timeout", numbers({600'000})},
       {"dead-letter-exchange", words({"dead."})},
       {"dead-letter-routing-key", words({"dead"})},
-      {"dead-letter-strategy", words({"at-least-once", "at-least-once", "at-most-once"})},
+      {"dead-letter-strategy",
+       words({"at-least-once", "at-least-once", "at-least-once", "at-most-once"})},
       {"delayed-retry-max", numbers({390, 1310})},
       {"delayed-retry-min", numbers({130, 1310})},
       {"delayed-retry-type", words({"all", "failed", "returned"})},
@@ -81,7 +82,7 @@ const Values& values_of(std::string_view key) {
 void complete(Dice& dice, amqp::Table& table, const std::string& prefix, const std::string& name) {
   if (table.find(prefix + "dead-letter-strategy")) {
     table.set(prefix + "overflow", Value::text("reject-publish"));
-    if (dice.one_in(2)) table.set(prefix + "message-ttl", pick(dice, values_of("message-ttl")));
+    if (!dice.one_in(3)) table.set(prefix + "message-ttl", pick(dice, values_of("message-ttl")));
   }
   const auto is_about_dead_letters = [&](const amqp::Table::Entry& entry) {
     return entry.first.starts_with(prefix + "dead-letter");
@@ -94,10 +95,10 @@ void complete(Dice& dice, amqp::Table& table, const std::string& prefix, const s
   }
 }
 
-void draw_key(Dice& dice, amqp::Table& table, std::string_view key, unsigned percent) {
+void draw_key(Dice& dice, amqp::Table& table, std::string_view key, Odds odds) {
   const std::string_view name = key.starts_with("x-") ? key.substr(2) : key;
   const Values& values = values_of(name);
-  if (name == "dead-letter-strategy") percent *= 3;
+  const unsigned percent = name == odds.common_key ? 80 : odds.percent;
   if (!values.empty() && dice.percent(percent)) table.set(key, pick(dice, values));
 }
 
@@ -144,19 +145,30 @@ bool Settings::keeps_dead_letters() const {
   return says("dead-letter-strategy", "at-least-once") && says("overflow", "reject-publish");
 }
 
-amqp::Table draw_arguments(Dice& dice, QueueType type, const std::string& name, unsigned percent) {
+std::string_view draw_common_key(Dice& dice) {
+  return pick(dice,
+              {"", "", "", "dead-letter-strategy", "dead-letter-strategy", "dead-letter-strategy",
+               "message-ttl", "max-length", "delayed-retry-type", "single-active-consumer"});
+}
+
+amqp::Table draw_arguments(Dice& dice, QueueType type, const std::string& name, Odds odds) {
   amqp::Table table{{"x-queue-type", Value::text(queue_type_name(type))}};
   for (const QueueArgumentRow& row : queue_argument_rows()) {
-    if (row.known_to(type)) draw_key(dice, table, row.key, percent);
+    if (row.known_to(type)) draw_key(dice, table, row.key, odds);
+  }
+  if (type != QueueType::kStream && dice.percent(odds.percent)) {
+    table.set("x-message-deduplication", Value::boolean(true));
+    table.set("x-cache-size", Value::int64(pick(dice, {2, 1000})));
+    if (dice.one_in(3)) table.set("x-cache-ttl", Value::int64(2390));
   }
   complete(dice, table, "x-", name);
   return table;
 }
 
-amqp::Table draw_policy(Dice& dice, QueueType type, const std::string& name, unsigned percent) {
+amqp::Table draw_policy(Dice& dice, QueueType type, const std::string& name, Odds odds) {
   amqp::Table table;
   for (const PolicyKey& key : policy_keys()) {
-    if (key.supported_by(type)) draw_key(dice, table, key.name, percent);
+    if (key.supported_by(type)) draw_key(dice, table, key.name, odds);
   }
   complete(dice, table, "", name);
   return table;

@@ -29,9 +29,17 @@ struct Settings {
   bool keeps_dead_letters() const;
 };
 
-// Each key is taken with the given chance. Dead letters go to the exchange "dead.NAME".
-amqp::Table draw_arguments(Dice& dice, QueueType type, const std::string& name, unsigned percent);
-amqp::Table draw_policy(Dice& dice, QueueType type, const std::string& name, unsigned percent);
+// How likely a queue is to get each key.
+struct Odds {
+  unsigned percent = 0;
+  std::string_view common_key{};  // This one is likely in any case.
+};
+
+// One of the keys that change most of a queue's behaviour, or none.
+std::string_view draw_common_key(Dice& dice);
+// Dead letters go to the exchange "dead.NAME".
+amqp::Table draw_arguments(Dice& dice, QueueType type, const std::string& name, Odds odds = {});
+amqp::Table draw_policy(Dice& dice, QueueType type, const std::string& name, Odds odds);
 // Adds the ha-* keys.
 void draw_mirroring(Dice& dice, std::size_t nodes, amqp::Table& policy);
 

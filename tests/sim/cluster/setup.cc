@@ -15,17 +15,16 @@ constexpr std::string_view kFirstDefinitions = R"({
   "queues": [{"name": "q.loaded", "vhost": "/", "durable": true, "auto_delete": false,
               "arguments": {"x-queue-type": "quorum"}}]})";
 
-std::string configuration(std::size_t nodes) {
-  std::string text = "loopback_users = none\ncluster.secret = of this simulated cluster\n";
-  for (std::size_t n = 1; n <= nodes; ++n) {
+std::string configuration(const Plan& plan) {
+  std::string text = plan.configuration + "cluster.secret = of this simulated cluster\n";
+  for (std::size_t n = 1; n <= plan.nodes; ++n) {
     text += fmt::format("cluster_formation.classic_config.nodes.{0} = rabbit@node{0}\n", n);
   }
   return text;
 }
 
 void start_nodes(World& world, Dice& dice) {
-  std::string text = configuration(world.plan.nodes);
-  if (dice.one_in(4)) text += "queue_leader_locator = balanced\n";
+  std::string text = configuration(world.plan);
   const bool loads_definitions = dice.one_in(6);
   const bool has_skew = dice.one_in(3);
   if (loads_definitions) text += "load_definitions = /definitions.json\n";
@@ -35,6 +34,12 @@ void start_nodes(World& world, Dice& dice) {
     if (has_skew) node.machine().set_skew(pick(dice, {-100, 100, 1000}));
     if (has_skew) node.machine().step_wall_clock(os::draw(dice, -50ms, 50ms));
     node.install(std::string(kFirstDefinitions));
+  }
+  for (const Node& node : world.nodes) {
+    const os::Machine& last = world.nodes.back().machine();
+    if (&node.machine() == &last) break;
+    os::system().network.route(node.machine(), last).delay = world.plan.distance;
+    os::system().network.route(last, node.machine()).delay = world.plan.distance;
   }
   for (Node& node : world.nodes) {
     sleep(os::draw(dice, 0s, 300ms));
@@ -51,17 +56,25 @@ void start_nodes(World& world, Dice& dice) {
   world.routes.push_back(route_to(queue));
 }
 
-Queue& add_queue(World& world, Dice& dice, std::string name, unsigned percent, bool is_target) {
+// A small target is often full, so that the dead letters for it have to wait.
+enum class Role : std::uint8_t { kSource, kTarget, kSmallTarget };
+
+Queue& add_queue(World& world, Dice& dice, std::string name, Odds odds, Role role) {
   using enum QueueType;
-  const QueueType type = is_target
-                             ? pick(dice, {kClassic, kQuorum})
-                             : pick(dice, {kClassic, kClassic, kQuorum, kQuorum, kQuorum, kStream});
+  const bool is_target = role != Role::kSource;
+  QueueType type = is_target ? pick(dice, {kClassic, kQuorum})
+                             : pick(dice, {kClassic, kQuorum, kQuorum, kStream});
+  if (!is_target && !dice.one_in(4)) type = world.plan.common_type.value_or(type);
   Queue& queue = world.queues.emplace_back(Queue{std::move(name), Settings{type}});
   queue.is_target = is_target;
   const bool by_policy = dice.one_in(3);
-  queue.settings.arguments = draw_arguments(dice, type, queue.name, by_policy ? 0 : percent);
-  if (by_policy) queue.settings.policy = draw_policy(dice, type, queue.name, percent);
-  if (type == kClassic && dice.one_in(2)) {
+  queue.settings.arguments = draw_arguments(dice, type, queue.name, by_policy ? Odds{} : odds);
+  if (by_policy) queue.settings.policy = draw_policy(dice, type, queue.name, odds);
+  if (role == Role::kSmallTarget) {
+    queue.settings.policy.set("max-length", Value::int64(20));
+    queue.settings.policy.set("overflow", Value::text("reject-publish"));
+  }
+  if (type == kClassic && dice.percent(world.plan.mirrored_percent)) {
     draw_mirroring(dice, world.nodes.size(), queue.settings.policy);
   } else if (type == kClassic && !is_target) {
     queue.is_durable = !dice.one_in(5);
@@ -82,11 +95,14 @@ Queue& add_queue(World& world, Dice& dice, std::string name, unsigned percent, b
   return queue;
 }
 
-void add_exchange(Client& client, const Route& route, std::string_view type,
+void add_exchange(Client& client, const std::string& name, std::string_view type,
                   const amqp::Table& arguments = {}) {
   const std::string table = encoded(arguments);
-  client.call<amqp::ExchangeDeclareOk>(amqp::ExchangeDeclare{
-      .exchange = route.exchange, .type = type, .durable = true, .arguments = table});
+  client.call<amqp::ExchangeDeclareOk>(
+      amqp::ExchangeDeclare{.exchange = name, .type = type, .durable = true, .arguments = table});
+}
+
+void bind_queues(Client& client, const Route& route) {
   for (const Queue* queue : route.queues) {
     client.call<amqp::QueueBindOk>(amqp::QueueBind{0, queue->name, route.exchange, route.key});
   }
@@ -94,14 +110,45 @@ void add_exchange(Client& client, const Route& route, std::string_view type,
 
 void add_dead_letter_queues(World& world, Dice& dice, Client& client, Queue& queue) {
   for (std::uint64_t n = dice.between(1, 2); n != 0; --n) {
-    Queue& target = add_queue(world, dice, fmt::format("{}.dead{}", queue.name, n), 0, true);
+    const bool is_small = queue.settings.keeps_dead_letters() && dice.one_in(2);
+    Queue& target = add_queue(world, dice, fmt::format("{}.dead{}", queue.name, n), {},
+                              is_small ? Role::kSmallTarget : Role::kTarget);
     queue.dead_letter_queues.push_back(&target);
   }
-  add_exchange(client, {"dead." + queue.name, "", queue.dead_letter_queues}, "fanout");
+  add_exchange(client, "dead." + queue.name, "fanout");
+  bind_queues(client, {"dead." + queue.name, "", queue.dead_letter_queues});
+}
+
+// In some runs the messages reach the route's exchange by way of another one.
+void add_fanout(World& world, Dice& dice, Client& client, Route route) {
+  add_exchange(client, route.exchange,
+               pick(dice, {"fanout", "direct", "topic", "headers", "x-regex"}));
+  bind_queues(client, route);
+  const std::uint64_t way = dice.below(4);
+  if (way == 0) {
+    add_exchange(client, "first", "direct", {{"alternate-exchange", Value::text(route.exchange)}});
+  } else if (way == 1) {
+    add_exchange(client, "first", "fanout");
+    client.call<amqp::ExchangeBindOk>(amqp::ExchangeBind{0, route.exchange, "first"});
+  }
+  if (way <= 1) route.exchange = "first";
+  world.routes.push_back(route);
+}
+
+void add_relay(World& world, Dice& dice, Client& client, const Route& route) {
+  if (dice.one_in(3)) {
+    add_exchange(client, route.exchange, "x-message-deduplication",
+                 {{"x-cache-size", Value::int64(100)}});
+  } else {
+    add_exchange(client, route.exchange, "x-delayed-message",
+                 {{"x-delayed-type", Value::text("direct")}});
+  }
+  bind_queues(client, route);
+  world.routes.push_back(route);
 }
 
 void add_shovel(World& world, Dice& dice, Queue& source) {
-  source.shovelled_to = &add_queue(world, dice, source.name + ".shovelled", 0, true);
+  source.shovelled_to = &add_queue(world, dice, source.name + ".shovelled", {}, Role::kTarget);
   const auto uri = [&] {
     return dice.one_in(2) ? "amqp://"
                           : "amqp://guest:guest@" + world.any_node(dice).machine().name();
@@ -122,26 +169,20 @@ void add_shovel(World& world, Dice& dice, Queue& source) {
 
 void add_topology(World& world, Dice& dice) {
   Client client(world.any_node(dice));
-  const unsigned percent = pick(dice, {0U, 4U, 10U, 20U});
-  Route fanout{"spread", "a.b"}, delayed{"later", "a.b"};
+  const Odds odds{pick(dice, {0U, 4U, 10U, 20U}), world.plan.common_key};
+  Route fanout{"spread", "a.b"}, relayed{"later", "a.b", {}, true};
   for (std::uint64_t n = 1, count = dice.between(1, 5); n <= count; ++n) {
-    Queue& queue = add_queue(world, dice, fmt::format("q{}", n), percent, false);
+    Queue& queue = add_queue(world, dice, fmt::format("q{}", n), odds, Role::kSource);
     world.routes.push_back(route_to(queue));
     if (queue.settings.has("dead-letter-exchange"))
       add_dead_letter_queues(world, dice, client, queue);
     if (!queue.is_stream() && dice.one_in(12)) add_shovel(world, dice, queue);
     if (dice.one_in(2)) fanout.queues.push_back(&queue);
     const bool may_refuse = queue.settings.has("overflow");
-    if (!may_refuse && dice.one_in(12)) delayed.queues.push_back(&queue);
+    if (!may_refuse && dice.one_in(8)) relayed.queues.push_back(&queue);
   }
-  if (!fanout.queues.empty()) {
-    add_exchange(client, world.routes.emplace_back(fanout),
-                 pick(dice, {"fanout", "direct", "topic"}));
-  }
-  if (!delayed.queues.empty()) {
-    add_exchange(client, world.routes.emplace_back(delayed), "x-delayed-message",
-                 {{"x-delayed-type", Value::text("direct")}});
-  }
+  if (!fanout.queues.empty()) add_fanout(world, dice, client, fanout);
+  if (!relayed.queues.empty()) add_relay(world, dice, client, relayed);
   client.close();
 }
 
@@ -159,9 +200,18 @@ CommandResult apply_policy(Node& node, const std::string& queue, const amqp::Tab
       {"set_policy", "--apply-to", "queues", queue, "^" + queue + "$", to_json(policy)});
 }
 
+Queue& new_queue(World& world, Dice& dice, std::optional<QueueType> wanted) {
+  const QueueType type = wanted.value_or(pick(dice, {QueueType::kClassic, QueueType::kQuorum}));
+  Queue& queue = world.queues.emplace_back(Queue{fresh_name(dice, "new"), Settings{type}});
+  queue.settings.arguments = draw_arguments(dice, type, queue.name);
+  queue.may_vanish = true;
+  note_settings(world, queue);
+  return queue;
+}
+
 void note_settings(const World& world, Queue& queue) {
   queue.may_drop |= queue.settings.drops_messages();
-  queue.may_vanish |= queue.settings.has("expires");
+  queue.may_expire |= queue.settings.has("expires");
   queue.was_single |= queue.settings.replicas(world.nodes.size()) == 1;
 }
 

@@ -8,6 +8,8 @@ namespace coney::sim::cluster {
 // Starts the nodes, and declares the queues and the routes to them.
 void set_up(World& world);
 
+// A classic or quorum queue without further arguments. The caller declares it.
+Queue& new_queue(World& world, Dice& dice, std::optional<QueueType> wanted = std::nullopt);
 // Declares the queue and waits for the answer.
 void declare(Client& client, const Queue& queue);
 // Sets or clears the policy that has the queue's name.

@@ -11,8 +11,25 @@ os::Thread& start_step(World& world, const Step& step) {
   return World::start_thread(name, [&world, &step] {
     sleep(step.start);
     Dice dice(step.seed);
+    const unsigned traits = step.activity->traits;
+    const bool repeats = world.plan.repeats_faults && (traits & Activity::kIsFault) != 0 &&
+                         (traits & Activity::kLosesDisk) == 0;
     step.activity->run(world, dice);
+    while (repeats && now() + 3s < world.busy_until) {
+      sleep(os::draw(dice, 1s, 4s));
+      step.activity->run(world, dice);
+    }
   });
+}
+
+// The first check of the service leaves messages in every queue, which have to survive.
+void check_recovery(World& world, Dice& dice) {
+  check_service(world, dice);
+  sleep(5s);
+  lose_most_disks(world, dice);
+  check_service(world, dice);
+  check_messages(world, dice);
+  check_convergence(world);
 }
 
 void direct(World& world) {
@@ -36,6 +53,7 @@ void direct(World& world) {
   note("the clients have gone");
   check_messages(world, dice);
   check_convergence(world);
+  if (world.nodes.size() > 1 && dice.one_in(8)) check_recovery(world, dice);
   check_rest(world);
 }
 

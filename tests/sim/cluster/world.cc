@@ -13,13 +13,16 @@ bool World::may_have_lost(const Queue& queue) const {
 }
 
 bool World::may_be_gone(const Queue& queue) const {
-  if (queue.may_vanish || may_have_lost(queue)) return true;
+  if (queue.may_vanish || queue.may_expire || may_have_lost(queue)) return true;
   return !queue.is_durable && (has_restarted || (disturbances != 0 && plan.longest_fault >= 15s));
 }
 
 void World::judge(const Closed& closed, Time session_began, const Queue* queue) const {
-  constexpr int kRefused = 403, kNotFound = 404, kPreconditionFailed = 406;
-  if (!is_calm_since(session_began)) return;
+  constexpr int kRefused = 403, kNotFound = 404, kPreconditionFailed = 406, kInternalError = 541;
+  // No request waits for a majority that has been there for a while.
+  const auto is_stuck = [this](const Queue& each) { return may_be_stuck(each); };
+  const bool is_timeout = closed.code == kInternalError && std::ranges::none_of(queues, is_stuck);
+  if (!is_calm_since(is_timeout ? std::max(session_began, now() - 15s) : session_began)) return;
   if (closed.code == kNotFound && queue && may_be_gone(*queue)) return;
   if (closed.code == kRefused && closed.text.find("in exclusive use") != std::string::npos) return;
   const auto may_refuse = [](const Queue& each) { return each.settings.has("overflow"); };
@@ -33,7 +36,20 @@ Queue* World::any_queue(Dice& dice, const std::function<bool(const Queue&)>& sui
   for (Queue& queue : queues) {
     if (queue.name.starts_with("q") && suits(queue)) suitable.push_back(&queue);
   }
-  return suitable.empty() ? nullptr : pick(dice, suitable);
+  if (suitable.empty()) return nullptr;
+  return dice.percent(plan.focus_percent) ? suitable.front() : pick(dice, suitable);
+}
+
+bool World::attempt(Node& node, const std::function<void(Client&)>& session) const {
+  const Time began = now();
+  try {
+    Client client(node);
+    session(client);
+    return true;
+  } catch (const Closed& closed) {
+    judge(closed, began, nullptr);
+    return false;
+  }
 }
 
 os::Thread& World::start_thread(std::string name, std::function<void()> work) {

@@ -18,6 +18,7 @@ namespace coney::sim::cluster {
 struct Route {
   std::string exchange, key;
   std::vector<Queue*> queues;
+  bool is_relayed = false;  // See Message.
 };
 
 struct World {
@@ -25,6 +26,13 @@ struct World {
 
   // No fault and no operator has been at work since ten seconds before this time.
   bool is_calm_since(Time time) const { return disturbed.last_held() + 10s < time; }
+  // The same, but for one disturbance that the caller holds.
+  bool is_only_disturbance(unsigned disturbances_before) const {
+    return disturbed.holders() == 1 && disturbances == disturbances_before + 1;
+  }
+  bool has_changed_members(const Queue& queue) const {
+    return has_changed_all_members || queue.has_changed_members;
+  }
   bool has_lost_data() const;
   // The queue's only replica may have been on a disk that was lost.
   bool may_have_lost(const Queue& queue) const;
@@ -37,9 +45,17 @@ struct World {
   // Sessions end with this. While all is calm, the cluster has no reason to close one.
   void judge(const Closed& closed, Time session_began, const Queue* queue) const;
 
-  Node& any_node(Dice& dice) { return pick(dice, nodes); }
+  // These three prefer the plan's focus.
+  Node& any_node(Dice& dice) {
+    return dice.percent(plan.focus_percent) ? nodes[plan.focused_node] : pick(dice, nodes);
+  }
+  const Route& any_route(Dice& dice) const {
+    return dice.percent(plan.focus_percent) ? routes.front() : pick(dice, routes);
+  }
   // Null if there is none.
   Queue* any_queue(Dice& dice, const std::function<bool(const Queue&)>& suits);
+  // Returns whether the session went through.
+  bool attempt(Node& node, const std::function<void(Client&)>& session) const;
   // Starts a simulated thread of the clients' process.
   static os::Thread& start_thread(std::string name, std::function<void()> work);
   static void join(os::Thread& thread);
@@ -50,16 +66,25 @@ struct World {
   std::deque<Queue> queues;
   std::vector<Route> routes;
   Ledger ledger;
-  // By the section of exported definitions and the name: must the object be there at the end?
-  std::map<std::pair<std::string, std::string>, bool> definitions;
+  // By its path in the HTTP API: must the object be there at the end?
+  std::map<std::string, bool> definitions;
+  // Queues that have to go by themselves, each with a test of whether it is due at the end.
+  std::map<std::string, std::function<bool()>> temporary_queues;
 
   Condition disturbed;
   unsigned disturbances = 0;
   bool has_restarted = false;
   bool has_moved_clocks = false;
-  Time busy_until{};     // Publishers stop then.
-  bool is_over = false;  // Consumers stop, too.
+  bool has_changed_all_members = false;
+  Time busy_until{};        // Publishers stop then.
+  bool is_audited = false;  // The faults have ended, and all nodes serve.
+  bool is_over = false;     // Consumers stop, too.
 };
+
+// A name that no other step uses.
+inline std::string fresh_name(Dice& dice, std::string_view kind) {
+  return fmt::format("{}.{}", kind, dice.below(1'000'000'000));
+}
 
 // A fault or an operator's action lasts while this lives.
 class Disturbance {

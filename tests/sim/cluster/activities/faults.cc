@@ -8,11 +8,24 @@ namespace coney::sim::cluster {
 namespace {
 
 void let_it_last(const World& world, Dice& dice) {
-  sleep(os::draw(dice, 0s, world.plan.longest_fault));
+  const Time longest = world.plan.longest_fault;
+  sleep(dice.one_in(2) ? longest : os::draw(dice, 0s, longest));
+}
+
+// Writes pile up unsynced, and are lost when the power fails next.
+void let_disk_lag(Node& node, Dice& dice) {
+  os::Disk::Health& health = node.machine().disk.health;
+  if (health != os::Disk::Health::kSound) return;
+  const Holding stalled(node.stalled);
+  note("the disk of {} lags", node.name());
+  health = os::Disk::Health::kSlow;
+  sleep(os::draw(dice, 0s, 1s));
+  health = os::Disk::Health::kSound;
 }
 
 void bring_down(Node& node, Dice& dice) {
-  const std::uint64_t way = dice.below(3);
+  const std::size_t way = pick<std::size_t>(dice, {0, 1, 1, 2});
+  if (way == 1 && !dice.one_in(3)) let_disk_lag(node, dice);
   note("{} {}", std::array{"kills", "cuts the power of", "stops"}[way], node.name());
   way == 0 ? node.kill() : way == 1 ? node.cut_power() : node.stop();
   if (dice.one_in(4)) node.shards = static_cast<unsigned>(dice.between(1, 3));
@@ -141,14 +154,20 @@ void restore_backup(World& world, Dice& dice) {
   if (!node) return;
   note("takes a backup of {}", node->name());
   const os::Disk backup = node->machine().disk.copy();
-  const Time taken_at = now();
-  sleep(os::draw(dice, 5s, 10s));
-  if (node->is_claimed || world.disturbed.last_held() > std::max(taken_at, now() - 5s)) return;
+  for (sleep(os::draw(dice, 1s, 5s)); dice.one_in(2); sleep(os::draw(dice, 1s, 3s))) {
+    if (node->is_claimed) break;
+    const Claim claim(world, *node);
+    bring_down(*node, dice);
+  }
+  const Time earliest = now() + 4s;
+  const auto is_ripe = [&] { return now() > earliest && world.disturbed.last_held() < now() - 5s; };
+  if (!becomes_true(40s, is_ripe)) return;
   const Claim claim(world, *node);
   bring_down(*node, dice);
   note("restores the backup of {}", node->name());
   node->has_lost_data = true;
   node->machine().disk = backup.copy();
+  node->machine().disk.health = os::Disk::Health::kSound;
   let_it_last(world, dice);
 }
 
@@ -164,18 +183,21 @@ void step_clock(World& world, Dice& dice) {
   note("sets the clock of {} right", node.name());
 }
 
+constexpr unsigned kOfNode = Activity::kIsFault, kOfLinks = kOfNode | Activity::kNeedsCluster,
+                   kOfData = kOfNode | Activity::kLosesDisk;
+
 constexpr Activity kFaults[] = {
-    {"restart a node", 6, 0, restart_node},
-    {"restart most nodes", 2, 0, restart_most_nodes},
-    {"pause", 3, 0, pause_node},
-    {"cut a link", 3, Activity::kNeedsCluster, cut_link},
-    {"split the network", 4, Activity::kNeedsCluster, split_network},
-    {"half-open links", 1, Activity::kNeedsCluster, silence_connections},
-    {"slow link", 1, Activity::kNeedsCluster, slow_link},
-    {"upset a disk", 2, 0, upset_disk},
-    {"lose a disk", 2, Activity::kLosesDisk, lose_disk},
-    {"restore a backup", 2, Activity::kLosesDisk, restore_backup},
-    {"step a clock", 1, 0, step_clock},
+    {"restart a node", 6, kOfNode, restart_node},
+    {"restart most nodes", 3, kOfNode, restart_most_nodes},
+    {"pause", 3, kOfNode, pause_node},
+    {"cut a link", 3, kOfLinks, cut_link},
+    {"split the network", 6, kOfLinks, split_network},
+    {"half-open links", 1, kOfLinks, silence_connections},
+    {"slow link", 1, kOfLinks, slow_link},
+    {"upset a disk", 2, kOfNode, upset_disk},
+    {"lose a disk", 2, kOfData, lose_disk},
+    {"restore a backup", 3, kOfData, restore_backup},
+    {"step a clock", 1, kOfNode, step_clock},
 };
 
 }  // namespace

@@ -17,6 +17,33 @@ Queue* queue_with_members(World& world, Dice& dice) {
       dice, [](const Queue& queue) { return queue.settings.type != QueueType::kClassic; });
 }
 
+std::set<std::string> running_nodes(const Node& node) {
+  std::set<std::string> names;
+  const HttpAnswer rows = node.get("/api/nodes?columns=name,running");
+  if (!rows) return names;
+  for (const boost::json::value& row : rows.body.as_array()) {
+    if (row.at("running").as_bool()) names.emplace(row.at("name").as_string());
+  }
+  return names;
+}
+
+// Guarantee 5: a command without --force does not drop running replicas in favour of those that the
+// node knows to be away. Returns whether the command has succeeded.
+bool keep_majority(World& world, Node& node, const Queue& queue,
+                   const std::function<CommandResult()>& command) {
+  const unsigned disturbances = world.disturbances;
+  const std::set<std::string> running = running_nodes(node);
+  const QueueRow before = list_queues(node).value_or(Listing{})[queue.name];
+  if (!command()) return false;
+  const QueueRow after = list_queues(node).value_or(Listing{})[queue.name];
+  if (before.state == "running" && after.state == "minority" &&
+      after.members.size() < before.members.size() && running_nodes(node) == running &&
+      world.disturbances == disturbances) {
+    violate(5, "{} has lost its majority by a command without --force", queue.name);
+  }
+  return true;
+}
+
 void transfer_leadership(World& world, Dice& dice) {
   const Disturbance disturbance(world);
   const Queue* const queue = replicated_queue(world, dice);
@@ -31,7 +58,7 @@ void change_policy(World& world, Dice& dice) {
   if (!queue) return;
   const Disturbance disturbance(world);
   Settings& settings = queue->settings;
-  amqp::Table policy = draw_policy(dice, settings.type, queue->name, pick(dice, {0U, 0U, 10U}));
+  amqp::Table policy = draw_policy(dice, settings.type, queue->name, {pick(dice, {0U, 0U, 10U})});
   // Arguments that clients rely on stay.
   for (const char* key : {"overflow", "dead-letter-strategy", "dead-letter-exchange",
                           "dead-letter-routing-key", "initial-cluster-size"}) {
@@ -47,7 +74,14 @@ void change_policy(World& world, Dice& dice) {
   note_settings(world, *queue);
   if (may_mirror) queue->home = nullptr;
   queue->was_reconfigured = queue->has_unknown_policy = true;
-  if (apply_policy(world.any_node(dice), queue->name, policy)) queue->has_unknown_policy = false;
+  Node& node = pick(dice, world.nodes);
+  const auto apply = [&] { return apply_policy(node, queue->name, policy); };
+  if (keep_majority(world, node, *queue, apply)) queue->has_unknown_policy = false;
+}
+
+// A command for all queues also concerns those that are declared while it is under way.
+void note_change_of_members(World& world, Queue& queue, bool concerns_all) {
+  (concerns_all ? world.has_changed_all_members : queue.has_changed_members) = true;
 }
 
 void add_members(World& world, Dice& dice) {
@@ -56,41 +90,23 @@ void add_members(World& world, Dice& dice) {
   const Disturbance disturbance(world);
   const std::string& to = world.any_node(dice).name();
   const bool grows_all = dice.one_in(4);
-  for (Queue& each : world.queues) each.has_changed_members |= grows_all || &each == queue;
+  note_change_of_members(world, *queue, grows_all);
   Node& node = world.any_node(dice);
   grows_all ? node.control({"grow", to, "all"}) : node.control({"add_member", queue->name, to});
-}
-
-// Guarantee 5: without --force, the replicas that remain have a majority that runs.
-void check_majority_remains(World& world, const QueueRow& before, const Node& removed, Time began) {
-  std::size_t remaining = 0, dead = 0;
-  for (const Node& node : world.nodes) {
-    if (&node == &removed || !before.members.contains(node.name())) continue;
-    ++remaining;
-    if (node.down_since() < began - 5s) ++dead;
-  }
-  if (!before.members.contains(removed.name()) || 2 * (remaining - dead) > remaining) return;
-  violate(5, "{} has lost its majority by delete_member without --force", before.name);
 }
 
 void remove_members(World& world, Dice& dice) {
   Queue* const queue = queue_with_members(world, dice);
   if (!queue) return;
   const Disturbance disturbance(world);
-  Node& node = world.any_node(dice);
-  const Node& from = world.any_node(dice);
+  Node& node = pick(dice, world.nodes);
+  const Node& from = pick(dice, world.nodes);
   const bool shrinks_all = dice.one_in(4);
-  const bool is_first_change = !queue->has_changed_members;
-  for (Queue& each : world.queues) each.has_changed_members |= shrinks_all || &each == queue;
-  if (shrinks_all) return void(node.control({"shrink", from.name()}));
-  const unsigned disturbances = world.disturbances;
-  const Listing before = list_queues(node).value_or(Listing{});
-  const Time began = now();
-  const bool is_removed = bool(node.control({"delete_member", queue->name, from.name()}));
-  if (is_removed && is_first_change && world.disturbances == disturbances &&
-      before.contains(queue->name)) {
-    check_majority_remains(world, before.at(queue->name), from, began);
-  }
+  note_change_of_members(world, *queue, shrinks_all);
+  keep_majority(world, node, *queue, [&] {
+    return shrinks_all ? node.control({"shrink", from.name()})
+                       : node.control({"delete_member", queue->name, from.name()});
+  });
 }
 
 void purge_queue(World& world, Dice& dice) {
@@ -110,7 +126,13 @@ void delete_queue(World& world, Dice& dice) {
   if (!queue) return;
   const Disturbance disturbance(world);
   queue->may_vanish = true;
-  if (world.any_node(dice).control({"delete_queue", queue->name})) queue->is_deleted = true;
+  Node& node = world.any_node(dice);
+  const auto delete_by_amqp = [&](Client& client) {
+    client.call<amqp::QueueDeleteOk>(amqp::QueueDelete{.queue = queue->name});
+    note("has deleted {} at {}", queue->name, node.name());
+  };
+  queue->is_deleted |= dice.one_in(2) ? world.attempt(node, delete_by_amqp)
+                                      : bool(node.control({"delete_queue", queue->name}));
 }
 
 void drain_node(World& world, Dice& dice) {
@@ -170,50 +192,17 @@ void replace_node(World& world, Dice& dice) {
   sleep(os::draw(dice, 0s, 5s));
 }
 
-void administer(World& world, Dice& dice) {
-  const bool is_user = dice.one_in(2);
-  const std::pair<std::string, std::string> key(is_user ? "users" : "vhosts",
-                                                fmt::format("made.{}", dice.below(1'000'000'000)));
-  const std::string& name = key.second;
-  Node& node = world.any_node(dice);
-  if (!(is_user ? node.control({"add_user", name, name}) : node.control({"add_vhost", name})))
-    return;
-  if (dice.one_in(2)) return void(world.definitions[key] = true);
-  const std::string vhost = is_user ? "/" : name, user = is_user ? name : "guest";
-  world.any_node(dice).control({"set_permissions", "-p", vhost, user, ".*", ".*", ".*"});
-  sleep(os::draw(dice, 0s, 2s));
-  if (world.any_node(dice).control({is_user ? "delete_user" : "delete_vhost", name})) {
-    world.definitions[key] = false;
-  }
-}
-
-void import_definitions(World& world, Dice& dice) {
-  Queue& queue = world.queues.emplace_back(
-      Queue{fmt::format("imported.{}", dice.below(1'000'000'000)), {QueueType::kQuorum}});
-  queue.may_vanish = true;
-  queue.was_single = world.nodes.size() == 1;
-  const std::string text = fmt::format(
-      R"({{"queues": [{{"name": "{0}", "vhost": "/", "durable": true, "auto_delete": false,
-                        "arguments": {{"x-queue-type": "quorum"}}}}],
-           "bindings": [{{"source": "amq.topic", "vhost": "/", "destination": "{0}",
-                          "destination_type": "queue", "routing_key": "#", "arguments": {{}}}}]}})",
-      queue.name);
-  if (world.any_node(dice).control({"import_definitions", "-"}, text)) queue.may_vanish = false;
-}
-
 constexpr Activity kOperations[] = {
-    {"change a policy", 4, 0, change_policy},
+    {"change a policy", 6, 0, change_policy},
     {"transfer leadership", 4, Activity::kNeedsCluster, transfer_leadership},
     {"add members", 2, Activity::kNeedsCluster | Activity::kRemovesReplicas, add_members},
-    {"remove members", 3, Activity::kRemovesReplicas, remove_members},
+    {"remove members", 4, Activity::kRemovesReplicas, remove_members},
     {"purge", 2, 0, purge_queue},
-    {"delete a queue", 1, 0, delete_queue},
+    {"delete a queue", 2, 0, delete_queue},
     {"drain", 2, 0, drain_node},
     {"stop and start the app", 1, 0, stop_and_start_app},
     {"leave and join", 1, Activity::kLosesDisk, leave_and_join},
     {"replace a node", 2, Activity::kLosesDisk, replace_node},
-    {"users and vhosts", 2, 0, administer},
-    {"import definitions", 1, 0, import_definitions},
 };
 
 }  // namespace

@@ -1,5 +1,7 @@
 // Clients that declare what they use, and have it only for a while.
 
+#include <algorithm>
+
 #include "tests/sim/cluster/checks/sameness.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
@@ -7,44 +9,23 @@
 namespace coney::sim::cluster {
 namespace {
 
-std::string fresh_name(Dice& dice, std::string_view kind) {
-  return fmt::format("{}.{}", kind, dice.below(1'000'000'000));
-}
-
-// Returns whether the session went through.
-bool attempt(World& world, Node& node, const std::function<void(Client&)>& session) {
-  const Time began = now();
-  try {
-    Client client(node);
-    session(client);
-    return true;
-  } catch (const Closed& closed) {
-    world.judge(closed, began, nullptr);
-    return false;
-  }
-}
-
-Queue& new_queue(World& world, Dice& dice) {
-  const QueueType type = pick(dice, {QueueType::kClassic, QueueType::kQuorum});
-  Queue& queue = world.queues.emplace_back(Queue{fresh_name(dice, "new"), Settings{type}});
-  queue.settings.arguments = draw_arguments(dice, type, queue.name, 0);
-  queue.may_vanish = true;  // until a declaration was answered
-  queue.was_single = queue.settings.replicas(world.nodes.size()) == 1;
-  return queue;
-}
-
-// Several instances of an application start at once.
+// Several instances of an application start at once. Some publish without declaring.
 void declare_everywhere(World& world, Dice& dice) {
   Queue& queue = new_queue(world, dice);
   note("declares {} {} at all nodes", queue.name, to_json(queue.settings.arguments));
   std::vector<os::Thread*> instances;
   for (Node& node : world.nodes) {
-    instances.push_back(&World::start_thread("declarer", [&] {
-      attempt(world, node, [&](Client& client) {
+    instances.push_back(&World::start_thread("declarer", [&, declares = !dice.one_in(3)] {
+      world.attempt(node, [&](Client& client) {
         Publisher publisher(world, client);
-        declare(client, queue);
-        queue.may_vanish = false;
-        publisher.publish(route_to(queue), {});
+        if (declares) {
+          declare(client, queue);
+          queue.may_vanish = false;
+        }
+        for (int n = 0; n != (declares ? 1 : 40); ++n) {
+          publisher.publish(route_to(queue), {.may_be_early = !declares});
+          client.serve(now() + 2ms);
+        }
         publisher.await_confirms();
       });
     }));
@@ -59,7 +40,7 @@ void bind_and_publish(World& world, Dice& dice) {
   Node& node = world.any_node(dice);
   note("declares and binds {} {} at {}", queue.name, to_json(queue.settings.arguments),
        node.name());
-  const bool is_bound = attempt(world, node, [&](Client& client) {
+  const bool is_bound = world.attempt(node, [&](Client& client) {
     declare(client, queue);
     queue.may_vanish = false;
     client.call<amqp::QueueBindOk>(amqp::QueueBind{0, queue.name, "amq.direct", queue.name});
@@ -69,7 +50,7 @@ void bind_and_publish(World& world, Dice& dice) {
     sleep(pause);
     const bool is_known = pause != 0s || world.is_calm_since(began);
     for (Node& other : world.nodes) {
-      attempt(world, other, [&](Client& client) {
+      world.attempt(other, [&](Client& client) {
         Publisher publisher(world, client);
         Route route{"amq.direct", queue.name};
         if (is_known && (pause != 0s || world.is_calm_since(began))) route.queues = {&queue};
@@ -85,7 +66,7 @@ void own_exclusive_queue(World& world, Dice& dice) {
   const std::string name = fresh_name(dice, "exclusive");
   Node& node = world.any_node(dice);
   note("declares {} at {}", name, node.name());
-  world.definitions[{"live queues", name}] = false;
+  world.temporary_queues[name] = [] { return true; };
   const Time began = now();
   bool is_declared = false;
   try {
@@ -116,7 +97,7 @@ void resubscribe(World& world, Dice& dice) {
   bool is_last_subscribed = false;
   for (std::uint64_t n = dice.between(1, 8); n != 0; --n) {
     is_last_subscribed =
-        attempt(world, dice.one_in(2) ? home : world.any_node(dice), [&](Client& client) {
+        world.attempt(dice.one_in(2) ? home : world.any_node(dice), [&](Client& client) {
           client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = name, .auto_delete = true});
           try {
             client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name});
@@ -128,16 +109,15 @@ void resubscribe(World& world, Dice& dice) {
           client.serve(now() + pick<Time>(dice, {0s, 10ms, 1s}));
         });
   }
-  if (is_last_subscribed) world.definitions[{"live queues", name}] = false;
+  if (is_last_subscribed) world.temporary_queues[name] = [] { return true; };
 }
 
 // One client deletes a queue at the moment at which others begin to use it.
 void delete_under_users(World& world, Dice& dice) {
   Queue& queue = new_queue(world, dice);
   note("deletes {} {} while it is used", queue.name, to_json(queue.settings.arguments));
-  if (!attempt(world, world.any_node(dice), [&](Client& client) { declare(client, queue); }))
-    return;
-  const Time moment = now() + 200ms;
+  if (!world.attempt(world.any_node(dice), [&](Client& client) { declare(client, queue); })) return;
+  const Time moment = now() + pick<Time>(dice, {200ms, 4s});
   std::vector<os::Thread*> users;
   for (Node& node : world.nodes) {
     users.push_back(
@@ -158,7 +138,7 @@ void delete_under_users(World& world, Dice& dice) {
           }
         }));
   }
-  queue.is_deleted = attempt(world, world.any_node(dice), [&](Client& client) {
+  queue.is_deleted = world.attempt(world.any_node(dice), [&](Client& client) {
     client.serve(moment);
     client.call<amqp::QueueDeleteOk>(amqp::QueueDelete{.queue = queue.name});
   });
@@ -169,7 +149,7 @@ void call_by_direct_reply(World& world, Dice& dice) {
   const std::string name = fresh_name(dice, "requests");
   note("calls a server at {}", name);
   const Time began = now();
-  attempt(world, world.any_node(dice), [&](Client& server) {
+  world.attempt(world.any_node(dice), [&](Client& server) {
     server.on_delivery = [&](const Delivery& request) {
       server.publish({.routing_key = request.decoded().reply_to.value()}, {}, request.body);
     };
@@ -190,34 +170,88 @@ void call_by_direct_reply(World& world, Dice& dice) {
   });
 }
 
-void churn_exchanges(World& world, Dice& dice) {
-  for (std::uint64_t n = dice.between(1, 6); n != 0; --n) {
-    const std::pair<std::string, std::string> key("exchanges", fresh_name(dice, "exchange"));
-    const std::string& name = key.second;
-    const bool is_declared = attempt(world, world.any_node(dice), [&](Client& client) {
-      client.call<amqp::ExchangeDeclareOk>(
-          amqp::ExchangeDeclare{.exchange = name, .type = "topic", .durable = true});
-    });
-    if (is_declared && dice.one_in(2)) {
-      world.definitions[key] = true;
-    } else if (is_declared) {
-      const bool is_deleted = attempt(world, world.any_node(dice), [&](Client& client) {
-        client.call<amqp::ExchangeDeleteOk>(amqp::ExchangeDelete{.exchange = name});
-      });
-      if (is_deleted) world.definitions[key] = false;
+// The subscriber stays until its node fails. A node that has counted it and has not restarted since
+// knows that the queue was used.
+void subscribe_to_mirrored_queue(World& world, Dice& dice) {
+  const std::string name = fresh_name(dice, "auto-delete");
+  note("subscribes to {}, which is mirrored", name);
+  const Time began = now();
+  if (!apply_policy(world.any_node(dice), name, {{"ha-mode", amqp::Value::text("all")}})) return;
+  world.attempt(world.any_node(dice), [&](Client& client) {
+    client.call<amqp::QueueDeclareOk>(
+        amqp::QueueDeclare{.queue = name, .durable = true, .auto_delete = true});
+    client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name});
+    client.serve(now() + 1500ms);
+    if (world.is_calm_since(began)) {
+      world.temporary_queues[name] = [&world, counted_at = now()] {
+        return std::ranges::any_of(world.nodes,
+                                   [&](const Node& node) { return node.up_since() < counted_at; });
+      };
     }
-    sleep(os::draw(dice, 0s, 1s));
-  }
+    while (!world.is_over) client.serve(now() + 1s);
+  });
+}
+
+// Whoever binds to a history exchange gets its last messages, wherever they were published.
+void catch_up_on_history(World& world, Dice& dice) {
+  const std::string name = fresh_name(dice, "history");
+  note("catches up on {}", name);
+  const Time began = now();
+  const bool is_published = world.attempt(world.any_node(dice), [&](Client& client) {
+    client.call<amqp::ExchangeDeclareOk>(
+        amqp::ExchangeDeclare{.exchange = name, .type = "x-recent-history", .durable = true});
+    for (const char* body : {"a", "b", "c"}) client.publish({.exchange = name}, {}, body);
+    client.serve(now() + 500ms);
+  });
+  if (!is_published) return;
+  world.attempt(world.any_node(dice), [&](Client& client) {
+    std::string seen;
+    client.on_delivery = [&](const Delivery& delivery) { seen += delivery.body; };
+    client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = name, .exclusive = true});
+    client.call<amqp::QueueBindOk>(amqp::QueueBind{0, name, name});
+    client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name, .no_ack = true});
+    client.serve(now() + 1s);
+    if (seen != "abc" && world.is_calm_since(began)) violate(11, "the history is '{}'", seen);
+    client.call<amqp::ExchangeDeleteOk>(amqp::ExchangeDelete{.exchange = name});
+  });
+}
+
+// The event exchange tells of a queue that is declared at any node.
+void watch_events(World& world, Dice& dice) {
+  const std::string name = fresh_name(dice, "events"), probe = fresh_name(dice, "watched");
+  note("watches events in {}", name);
+  const Time began = now();
+  world.attempt(world.any_node(dice), [&](Client& client) {
+    int creations = 0;
+    client.on_delivery = [&](const Delivery& event) {
+      const amqp::Table headers = event.headers();
+      const amqp::Value* about = headers.find("name");
+      if (about && *about == amqp::Value::text(probe) && headers.find("durable")) ++creations;
+    };
+    client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = name, .exclusive = true});
+    client.call<amqp::QueueBindOk>(amqp::QueueBind{0, name, "amq.rabbitmq.event", "#"});
+    client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name, .no_ack = true});
+    Client declarer(world.any_node(dice));
+    declarer.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = probe, .exclusive = true});
+    client.serve(now() + 1s);
+    if (creations != 1 && world.is_calm_since(began)) {
+      violate(11, "the declaration of {} has caused {} events", probe, creations);
+    }
+    client.serve(world.busy_until);
+  });
 }
 
 constexpr Activity kSessions[] = {
     {"bind and publish", 3, 0, bind_and_publish},
     {"declare everywhere", 2, 0, declare_everywhere},
-    {"own an exclusive queue", 2, Activity::kLingers, own_exclusive_queue},
+    {"own an exclusive queue", 3, Activity::kLingers, own_exclusive_queue},
     {"resubscribe", 2, 0, resubscribe},
     {"delete under users", 2, Activity::kLingers, delete_under_users},
     {"call by direct reply", 1, 0, call_by_direct_reply},
-    {"churn exchanges", 2, 0, churn_exchanges},
+    {"subscribe to a mirrored queue", 2, Activity::kLingers | Activity::kNeedsCluster,
+     subscribe_to_mirrored_queue},
+    {"catch up on history", 1, 0, catch_up_on_history},
+    {"watch events", 1, Activity::kLingers, watch_events},
     {"compare with one node", 8, Activity::kNeedsCalm | Activity::kNeedsCluster,
      compare_with_one_node},
 };

@@ -2,6 +2,7 @@
 
 #include "tests/sim/cluster/consumer.h"
 #include "tests/sim/cluster/publisher.h"
+#include "tests/sim/cluster/setup.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -27,30 +28,30 @@ void run_sessions(World& world, Dice& dice, const Queue* queue,
 // The kind of messages that one application sends.
 class Style {
  public:
-  Style(Dice& dice, const Route& route)
+  explicit Style(Dice& dice)
       : largest_(pick<std::size_t>(dice, {20, 20, 500, 4000})),
         has_huge_(dice.one_in(8)),
         has_priorities_(dice.one_in(4)),
         has_transient_(dice.one_in(6)),
         has_expiring_(dice.one_in(8)),
-        is_delayed_(route.exchange == "later") {}
+        has_headers_(dice.one_in(3)) {}
 
   Message draw(Dice& dice) const {
     return {.size = has_huge_ && dice.one_in(100) ? 300'000 : dice.below(largest_),
             .priority = has_priorities_ ? pick(dice, {0, 1, 5}) : 0,
             .is_persistent = !has_transient_ || dice.one_in(2),
             .expires = has_expiring_ && dice.one_in(3),
-            .is_delayed = is_delayed_};
+            .has_headers = has_headers_};
   }
 
  private:
   const std::size_t largest_;
-  const bool has_huge_, has_priorities_, has_transient_, has_expiring_, is_delayed_;
+  const bool has_huge_, has_priorities_, has_transient_, has_expiring_, has_headers_;
 };
 
 void publish_steadily(World& world, Dice& dice) {
-  const Route& route = pick(dice, world.routes);
-  const Style style(dice, route);
+  const Route& route = world.any_route(dice);
+  const Style style(dice);
   const std::size_t window = pick<std::size_t>(dice, {0, 10, 200});
   const Time pause = pick<Time>(dice, {100ms, 400ms, 6s});
   const bool mandatory = dice.one_in(2);
@@ -70,8 +71,8 @@ void publish_steadily(World& world, Dice& dice) {
 }
 
 void publish_backlog(World& world, Dice& dice) {
-  const Route& route = pick(dice, world.routes);
-  const Style style(dice, route);
+  const Route& route = world.any_route(dice);
+  const Style style(dice);
   std::uint64_t left = pick(dice, {100U, 500U, 2000U});
   note("publishes {} messages to '{}' '{}'", left, route.exchange, route.key);
   const auto goes_on = [&] { return left != 0 && now() < world.busy_until; };
@@ -87,18 +88,15 @@ void publish_backlog(World& world, Dice& dice) {
 }
 
 void publish_in_transactions(World& world, Dice& dice) {
-  const Route& route = pick(dice, world.routes);
-  const Route& other = pick(dice, world.routes);
-  const Style style(dice, route), other_style(dice, other);
-  note("publishes in transactions to '{}' '{}' and '{}' '{}'", route.exchange, route.key,
-       other.exchange, other.key);
+  const Style style(dice);
+  note("publishes in transactions");
   const auto goes_on = [&] { return now() < world.busy_until; };
   run_sessions(world, dice, nullptr, goes_on, [&](Client& client) {
     Publisher publisher(world, client, true);
     while (goes_on()) {
       for (std::uint64_t n = dice.between(1, 4); n != 0; --n) {
-        dice.one_in(2) ? publisher.publish(route, style.draw(dice))
-                       : publisher.publish(other, other_style.draw(dice));
+        const Route& route = pick(dice, world.routes);
+        publisher.publish(route, style.draw(dice));
       }
       dice.one_in(8) ? publisher.roll_back() : publisher.commit();
       client.serve(now() + os::draw(dice, 0s, 500ms));
@@ -110,6 +108,9 @@ ConsumerOptions draw_consumer(Dice& dice, const Queue& queue) {
   ConsumerOptions options{.prefetch = pick<std::uint16_t>(dice, {1, 3, 20, 200})};
   if (queue.is_stream()) return options;
   if (dice.one_in(10)) options.prefetch = 0;
+  if (dice.one_in(5)) options.arguments.set("x-priority", amqp::Value::int64(pick(dice, {-1, 5})));
+  if (dice.one_in(8)) options.arguments.set("x-cancel-on-ha-failover", amqp::Value::boolean(true));
+  options.shares_prefetch = queue.settings.type == QueueType::kClassic && dice.one_in(8);
   options.no_ack = dice.one_in(20);
   options.in_transactions = !options.no_ack && dice.one_in(6);
   options.exclusive = queue.settings.type == QueueType::kClassic && !queue.shovelled_to &&
@@ -143,8 +144,9 @@ void consume(World& world, Dice& dice) {
   Queue& queue = *world.any_queue(dice, [](const Queue&) { return true; });
   ConsumerOptions options = draw_consumer(dice, queue);
   const unsigned refused_percent = pick(dice, {0U, 0U, 10U, 50U});
-  const Time longest_work = pick<Time>(dice, {1ms, 200ms, 3s});
-  const Time longest_session = pick<Time>(dice, {1s, 10s, 1h, 1h});
+  const Time longest_work = pick<Time>(dice, {1ms, 1ms, 200ms, 3s, 15s});
+  const Time longest_session = pick<Time>(dice, {200ms, 1s, 10s, 1h, 1h});
+  const bool has_long_jobs = dice.one_in(3);
   note("consumes from {}, prefetch {}{}{}{}", queue.name, options.prefetch,
        options.no_ack ? ", without acks" : "", options.exclusive ? ", exclusively" : "",
        options.in_transactions ? ", in transactions" : "");
@@ -154,19 +156,37 @@ void consume(World& world, Dice& dice) {
     Consumer consumer(world, client, queue, options);
     const Serving serving(queue);
     const Time leaves_at = now() + os::draw(dice, 0s, longest_session);
+    bool awaits_long_job = has_long_jobs;
     while (goes_on() && !client.was_cancelled) {
       const bool is_busy = now() < world.busy_until;
+      if (world.is_audited) consumer.take_up();
       const auto has_work = [&] { return consumer.unsettled() != 0; };
       if (client.serve(now() + 500ms, has_work)) {
-        client.serve(now() + (is_busy ? os::draw(dice, 0s, longest_work) : 0s));
+        client.serve(std::min(now() + os::draw(dice, 0s, longest_work), world.busy_until));
       }
-      if (is_busy && now() >= leaves_at) break;
+      if (is_busy && has_work() && std::exchange(awaits_long_job, false)) consumer.set_aside();
+      const bool leaves = is_busy && now() >= leaves_at;
+      if (leaves && dice.one_in(2)) break;
       if (has_work()) settle_some(consumer, dice, is_busy ? refused_percent : 0);
       options.first_offset = consumer.next_offset();
+      if (leaves) break;
     }
     if (dice.one_in(2)) client.call<amqp::BasicCancelOk>(amqp::BasicCancel{"c"});
     client.on_delivery = [](const Delivery&) {};
   });
+}
+
+// Returns null if the queue is empty.
+Copy* get_message(World& world, Client& client, Queue& queue, bool acks) {
+  Progress seen = queue.progress;
+  const Time asked_at = now();
+  ++queue.consumer_credit;
+  const std::optional<Delivery> delivery = client.get(queue.name, false);
+  if (!delivery) return nullptr;
+  Copy& copy = queue.copies[world.ledger.delivered(queue, *delivery, seen, asked_at)];
+  copy.is_acked |= acks;
+  if (acks) client.send(amqp::BasicAck{delivery->tag});
+  return &copy;
 }
 
 void poll_with_get(World& world, Dice& dice) {
@@ -178,27 +198,77 @@ void poll_with_get(World& world, Dice& dice) {
   const auto goes_on = [&] { return now() < world.busy_until; };
   run_sessions(world, dice, queue, goes_on, [&](Client& client) {
     for (int n = 0; n != 30 && goes_on(); ++n) {
-      Progress seen = queue->progress;
-      const Time asked_at = now();
-      ++queue->consumer_credit;
-      if (const auto delivery = client.get(queue->name, false)) {
-        const MessageId id = world.ledger.delivered(*queue, *delivery, seen, asked_at);
-        const bool acks = !dice.one_in(5);
-        queue->copies[id].is_acked |= acks;
-        if (acks) client.send(amqp::BasicAck{delivery->tag});
-        if (dice.one_in(10)) client.call<amqp::BasicRecoverOk>(amqp::BasicRecover{true});
-      }
+      get_message(world, client, *queue, !dice.one_in(5));
+      if (dice.one_in(10)) client.call<amqp::BasicRecoverOk>(amqp::BasicRecover{true});
       client.serve(now() + os::draw(dice, 0s, 500ms));
     }
+  });
+}
+
+// The only client of a queue knows exactly what its commits and purges have removed.
+void work_alone(World& world, Dice& dice) {
+  Queue& queue = new_queue(world, dice, world.plan.common_type);
+  const Time began = now();
+  note("works alone on {} {}", queue.name, to_json(queue.settings.arguments));
+  if (!world.attempt(world.any_node(dice), [&](Client& client) { declare(client, queue); })) return;
+  queue.may_vanish = false;
+  if (!world.is_calm_since(began)) sleep(6s);  // A node that is cut off may not know the queue yet.
+  const auto goes_on = [&] { return now() < world.busy_until; };
+  run_sessions(world, dice, &queue, goes_on, [&](Client& client) {
+    Publisher publisher(world, client, true);
+    std::vector<MessageId> stored;
+    for (; goes_on(); client.serve(now() + os::draw(dice, 0s, 700ms))) {
+      const std::uint64_t choice = stored.size() < 2 ? 0 : dice.below(4);
+      if (choice == 0) {
+        for (int n = 0; n != 4; ++n) stored.push_back(publisher.publish(route_to(queue), {}));
+        publisher.commit();
+      } else if (choice == 1) {
+        const Time former = std::exchange(queue.purged_until, os::kNever);
+        client.call<amqp::QueuePurgeOk>(amqp::QueuePurge{.queue = queue.name});
+        if (former != os::kNever) queue.purged_until = now();
+        for (const MessageId id : std::exchange(stored, {})) queue.note_purge(id);
+      } else if (Copy* const copy = get_message(world, client, queue, true)) {
+        publisher.commit();
+        copy->remove(now());
+      }
+    }
+  });
+}
+
+amqp::Value draw_stream_start(Dice& dice) {
+  using amqp::Value;
+  const auto wall_seconds = static_cast<std::uint64_t>(os::this_machine().wall_clock() / 1s);
+  return pick(dice, {Value::text("first"), Value::text("last"), Value::text("next"),
+                     Value::text("3s"), Value::timestamp(wall_seconds - dice.below(10))});
+}
+
+// Readers begin wherever they like, and may skip what their filter does not name.
+void read_streams(World& world, Dice& dice) {
+  Queue* const queue = world.any_queue(dice, &Queue::is_stream);
+  if (!queue) return;
+  note("reads {} from here and there", queue->name);
+  const auto goes_on = [&] { return now() < world.busy_until; };
+  run_sessions(world, dice, queue, goes_on, [&](Client& client) {
+    ConsumerOptions options{.prefetch = 50, .first_offset = std::nullopt};
+    options.arguments.set("x-stream-offset", draw_stream_start(dice));
+    if (dice.one_in(2)) options.arguments.set("x-stream-filter", amqp::Value::text("rare"));
+    Consumer consumer(world, client, *queue, options);
+    for (int n = 0; n != 10; ++n) {
+      client.serve(now() + 200ms);
+      consumer.ack_all();
+    }
+    client.on_delivery = [](const Delivery&) {};
   });
 }
 
 constexpr Activity kTraffic[] = {
     {"publish", 5, Activity::kLingers, publish_steadily},
     {"publish backlog", 2, Activity::kLingers, publish_backlog},
-    {"publish in transactions", 1, Activity::kLingers, publish_in_transactions},
+    {"work alone", 2, Activity::kLingers, work_alone},
+    {"publish in transactions", 2, Activity::kLingers, publish_in_transactions},
     {"consume", 6, Activity::kLingers, consume},
     {"poll", 1, Activity::kLingers, poll_with_get},
+    {"read streams", 1, Activity::kLingers, read_streams},
 };
 
 }  // namespace

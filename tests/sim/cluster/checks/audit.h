@@ -8,10 +8,13 @@ namespace coney::sim::cluster {
 // Guarantees 7 and 8, while consumers are still there: every queue confirms through every node and
 // serves its consumers. In some runs this is tried again with a node down or a link cut.
 void check_service(World& world, Dice& dice);
-// Guarantees 1, 2 and 4: takes every message out of every queue.
+// Guarantees 1, 2 and 4: takes every message out of every queue, and compares with its length.
 void check_messages(World& world, Dice& dice);
 // Guarantees 4, 8 and 9: the nodes agree, and nothing is left behind.
 void check_convergence(World& world);
+// Guarantee 5: destroys all disks but one, and recovers as the manual says. The nodes are starting
+// when it returns. REQUIRES: all is calm, and there are several nodes.
+void lose_most_disks(World& world, Dice& dice);
 // Guarantee 10: idle nodes are idle, and SIGTERM ends them.
 void check_rest(World& world);
 

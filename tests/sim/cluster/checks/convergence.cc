@@ -23,7 +23,7 @@ Finding check_replicas(const World& world, const Queue& queue, const QueueRow& r
   if (queue.has_unknown_policy || world.nodes.size() == 1) return std::nullopt;
   const std::size_t wanted = queue.settings.replicas(world.nodes.size());
   const std::size_t actual = std::max<std::size_t>(row.members.size(), 1);
-  if (row.online == row.members && (actual == wanted || queue.has_changed_members))
+  if (row.online == row.members && (actual == wanted || world.has_changed_members(queue)))
     return std::nullopt;
   return Complaint{9, fmt::format("{} asks for {} replicas, has {}, and {} are online", queue.name,
                                   wanted, row.members, row.online)};
@@ -37,6 +37,7 @@ Finding check_queue(const World& world, const Queue& queue, const Listing& listi
   }
   const QueueRow& row = found->second;
   if (queue.is_deleted) return Complaint{4, queue.name + " was deleted, and is still there"};
+  if (queue.was_not_found) return Complaint{4, queue.name + " is listed, but cannot be read"};
   if (queue.shovelled_to) return check_replicas(world, queue, row);
   if (queue.settings.has("expires") && !queue.has_unknown_policy) {
     return Complaint{9, queue.name + " does not expire"};
@@ -47,28 +48,17 @@ Finding check_queue(const World& world, const Queue& queue, const Listing& listi
                                queue.name, row.consumers, row.unacknowledged)};
 }
 
-Finding check_object(const std::string& section, const std::string& name, bool is_wanted,
-                     const json::value& definitions, const Listing& listing) {
-  if (section == "live queues") {
-    if (listing.contains(name) == is_wanted) return std::nullopt;
-    return Complaint{9, name + " outlives its last user"};
-  }
-  const auto has_the_name = [&](const json::value& each) {
-    return each.at("name") == name.c_str();
-  };
-  if (std::ranges::any_of(definitions.at(section).as_array(), has_the_name) == is_wanted) {
-    return std::nullopt;
-  }
-  return Complaint{
-      4, name + (is_wanted ? " was made, and is gone" : " was deleted, and is still there")};
+Finding check_object(const Node& node, const std::string& path, bool is_wanted) {
+  if (node.get(path).status == (is_wanted ? 200 : 404)) return std::nullopt;
+  return Complaint{4, path + (is_wanted ? " was made, and is gone" : " is there, but must not be")};
 }
 
 Finding check_node(World& world, Node& node, std::optional<json::value>& common) {
   const std::optional<Listing> listing = list_queues(node);
-  const std::optional<json::value> definitions = node.get("/api/definitions");
+  const HttpAnswer definitions = node.get("/api/definitions");
   if (!listing || !definitions) return Complaint{6, "its queues or definitions cannot be read"};
-  if (!common) common = definitions;
-  for (const auto& [section, objects] : definitions->as_object()) {
+  if (!common) common = definitions.body;
+  for (const auto& [section, objects] : definitions.body.as_object()) {
     if (objects == common->at(section) || !objects.is_array()) continue;
     return Complaint{9, fmt::format("it has {}, but another node has {}", json::serialize(objects),
                                     json::serialize(common->at(section)))};
@@ -76,10 +66,11 @@ Finding check_node(World& world, Node& node, std::optional<json::value>& common)
   for (const Queue& queue : world.queues) {
     if (Finding finding = check_queue(world, queue, *listing)) return finding;
   }
-  for (const auto& [key, is_wanted] : world.definitions) {
-    if (Finding finding = check_object(key.first, key.second, is_wanted, *definitions, *listing)) {
-      return finding;
-    }
+  for (const auto& [name, is_due] : world.temporary_queues) {
+    if (listing->contains(name) && is_due()) return Complaint{9, name + " outlives its last user"};
+  }
+  for (const auto& [path, is_wanted] : world.definitions) {
+    if (Finding finding = check_object(node, path, is_wanted)) return finding;
   }
   return std::nullopt;
 }
@@ -89,7 +80,7 @@ Finding check_statistics(World& world) {
   if (world.has_restarted) return std::nullopt;
   std::set<std::string> sums;
   for (const Node& node : world.nodes) {
-    const json::value overview = node.get("/api/overview").value_or(nullptr);
+    const json::value overview = node.get("/api/overview").body;
     boost::system::error_code missing;
     const json::value* sum = overview.find_pointer("/message_stats/publish", missing);
     sums.insert(sum ? json::serialize(*sum) : "0");

@@ -34,7 +34,20 @@ void Ledger::confirmed(MessageId id) {
   ++confirmed_;
 }
 
+void Ledger::refused(MessageId id) const {
+  trace(Verbosity::kMessages, "message {} is refused", id);
+  const Message& message = messages_[id];
+  const auto may_refuse = [this](const Queue* queue) {
+    return queue->settings.has("overflow") || world_.may_have_lost(*queue);
+  };
+  if (!world_.is_calm_since(message.published_at) ||
+      std::ranges::any_of(message.queues, may_refuse))
+    return;
+  violate(7, "message {} is refused while all is calm", id);
+}
+
 void Ledger::returned(MessageId id) {
+  if (messages_[id].may_be_early) messages_[id].queues.clear();
   for (const Queue* queue : messages_[id].queues) {
     if (world_.may_be_gone(*queue)) continue;
     violate(1, "message {} was returned, although it is routed to {}", id, queue->name);
@@ -47,9 +60,10 @@ MessageId Ledger::delivered(Queue& queue, const Delivery& delivery, Progress& se
         delivery.redelivered ? ", redelivered" : "");
   Copy& copy = queue.copies[id];
   ++copy.deliveries;
-  const bool may_repeat = queue.is_target || messages_[id].is_delayed;
+  queue.last_delivery_at = now();
+  const bool may_repeat = queue.is_target || messages_[id].is_relayed;
   if (queue.is_stream() || may_repeat || world_.may_have_lost(queue)) return id;
-  if (copy.removed_at < asked_at) {
+  if (copy.removed_at < asked_at && !(copy.is_purged_unsynced && world_.has_restarted)) {
     violate(4, "{} delivers message {}, whose removal it had confirmed at {:.6f} s", queue.name, id,
             seconds(copy.removed_at));
   }
@@ -76,7 +90,8 @@ void Ledger::check_flag(Queue& queue, MessageId id, bool redelivered, Progress& 
 // a power loss, as a single node does.
 void Ledger::check_needless_flags(Queue& queue) const {
   constexpr std::uint64_t kConstant = 32, kPriorities = 3, kChangesOfLeader = 3;
-  if (queue.settings.type != QueueType::kQuorum || queue.was_single || queue.has_changed_members)
+  if (queue.settings.type != QueueType::kQuorum || queue.was_single ||
+      world_.has_changed_members(queue))
     return;
   const std::uint64_t changes = kChangesOfLeader * world_.disturbances;
   const std::uint64_t most =
@@ -91,14 +106,28 @@ void Ledger::purged(Queue& queue, Time began) {
   for (MessageId id = 0; id != messages_.size(); ++id) {
     const Message& message = messages_[id];
     if (message.confirmed_at < began && std::ranges::count(message.queues, &queue) != 0) {
-      queue.copies[id].removed_at = std::min(queue.copies[id].removed_at, now());
+      queue.note_purge(id);
     }
   }
 }
 
+std::vector<MessageId> Ledger::untouched(const Queue& queue, Time before) const {
+  std::vector<MessageId> ids;
+  const bool has_takers = queue.consumer_credit != 0 && !queue.is_stream();
+  if (has_takers || queue.may_drop || queue.moved_to) return ids;
+  for (MessageId id = 0; id != messages_.size(); ++id) {
+    const Message& message = messages_[id];
+    if (message.confirmed_at >= before || message.expires || message.is_relayed) continue;
+    if (std::ranges::count(message.queues, &queue) != 0 && !is_excused(queue, message)) {
+      ids.push_back(id);
+    }
+  }
+  return ids;
+}
+
 bool Ledger::is_excused(const Queue& queue, const Message& message) const {
   if (world_.may_be_gone(queue) || message.published_at <= queue.purged_until) return true;
-  if (message.is_delayed && (world_.has_moved_clocks || queue.purged_until >= 0s)) return true;
+  if (message.is_relayed && (world_.has_moved_clocks || queue.purged_until >= 0s)) return true;
   if (queue.is_target && queue.purged_until >= 0s) return true;
   const bool is_stored = message.is_persistent || queue.settings.type != QueueType::kClassic;
   return queue.had_auto_ack || (!is_stored && world_.disturbances != 0);
@@ -110,6 +139,7 @@ const Queue* Ledger::loser(const Queue& queue, MessageId id) const {
   const auto found = queue.copies.find(id);
   const Copy copy = found == queue.copies.end() ? Copy{} : found->second;
   if (copy.is_acked || is_excused(queue, message)) return nullptr;
+  if (queue.moved_to && !loser(*queue.moved_to, id)) return nullptr;
   const bool may_be_dead = copy.is_rejected || queue.may_drop || message.expires ||
                            copy.deliveries >= kNearDefaultDeliveryLimit;
   if (!may_be_dead) return queue.shovelled_to ? loser(*queue.shovelled_to, id) : &queue;
@@ -118,11 +148,15 @@ const Queue* Ledger::loser(const Queue& queue, MessageId id) const {
   if (!must_arrive || queue.was_reconfigured || queue.shovelled_to || queue.is_target)
     return nullptr;
   for (const Queue* target : queue.dead_letter_queues) {
-    const bool has_arrived = target->copies.contains(id) && target->copies.at(id).deliveries != 0;
-    const bool is_mortal = target->may_drop || target->shovelled_to;
-    if (!has_arrived && !is_mortal && !is_excused(*target, message)) return target;
+    if (lacks_dead_letter(*target, id)) return target;
   }
   return nullptr;
+}
+
+bool Ledger::lacks_dead_letter(const Queue& target, MessageId id) const {
+  const bool has_arrived = target.copies.contains(id) && target.copies.at(id).deliveries != 0;
+  if (has_arrived || target.may_drop || is_excused(target, messages_[id])) return false;
+  return !target.moved_to || lacks_dead_letter(*target.moved_to, id);
 }
 
 bool Ledger::misses_messages() const {
@@ -141,7 +175,7 @@ void Ledger::check_nothing_is_lost() const {
     for (const Queue* queue : message.queues) {
       const Queue* lost_by = loser(*queue, id);
       if (!lost_by) continue;
-      const bool was_stored = lost_by != queue || message.is_delayed || queue->copies.contains(id);
+      const bool was_stored = lost_by != queue || message.is_relayed || queue->copies.contains(id);
       violate(was_stored ? 2 : 1,
               "{} lacks message {}, published to {} at {:.6f} s and confirmed at {:.6f} s",
               lost_by->name, id, queue->name, seconds(message.published_at),

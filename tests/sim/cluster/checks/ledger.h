@@ -1,6 +1,7 @@
 #pragma once
 // Every message of a run, and what clients have seen of it. This checks the guarantees 1 to 4.
 
+#include <algorithm>
 #include <deque>
 #include <string>
 #include <vector>
@@ -19,10 +20,16 @@ struct Message {
   int priority = 0;
   bool is_persistent = true;
   bool expires = false;
-  bool is_delayed = false;
+  bool may_be_early = false;  // Its queue is just being declared, so it may be returned.
+  bool has_headers = false;   // Its own value for deduplication, and a value for stream filters.
+  bool is_relayed = false;    // Its exchange passes it on by way of a queue, perhaps twice.
   Time published_at{};
   Time confirmed_at = os::kNever;
 };
+
+inline std::string filter_value_of(MessageId id) {
+  return id % 50 == 0 ? "rare" : "common";
+}
 
 class Ledger {
  public:
@@ -34,9 +41,13 @@ class Ledger {
   std::string body_of(MessageId id) const;
   // Checks that the body is whole.
   MessageId id_of(const Delivery& delivery) const;
+  // Those that were confirmed for the queue before this time, and that nothing may have removed.
+  std::vector<MessageId> untouched(const Queue& queue, Time before) const;
+  bool has_expiring_messages() const { return std::ranges::any_of(messages_, &Message::expires); }
   std::size_t confirmed_messages() const { return confirmed_; }
 
   void confirmed(MessageId id);
+  void refused(MessageId id) const;
   void returned(MessageId id);
   // `seen`: the queue's progress when the consumer asked, and what the consumer got since.
   MessageId delivered(Queue& queue, const Delivery& delivery, Progress& seen, Time asked_at);
@@ -53,6 +64,7 @@ class Ledger {
   void check_needless_flags(Queue& queue) const;
   // The queue that should have had the message and did not; null if there is none.
   const Queue* loser(const Queue& queue, MessageId id) const;
+  bool lacks_dead_letter(const Queue& target, MessageId id) const;
   bool is_excused(const Queue& queue, const Message& message) const;
 
   World& world_;

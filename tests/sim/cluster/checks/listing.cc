@@ -27,6 +27,7 @@ QueueRow read_row(const json::object& fields) {
   add_names(fields, "online", row.online);
   add_names(fields, "slave_nodes", row.members);
   add_names(fields, "synchronised_slave_nodes", row.online);
+  if (fields.contains("state")) row.state = fields.at("state").as_string();
   row.messages = count_of(fields, "messages");
   row.unacknowledged = count_of(fields, "messages_unacknowledged");
   row.consumers = count_of(fields, "consumers");
@@ -36,16 +37,22 @@ QueueRow read_row(const json::object& fields) {
 }  // namespace
 
 std::optional<Listing> list_queues(const Node& node) {
-  const std::optional<json::value> rows = node.get("/api/queues/%2F");
+  const HttpAnswer rows = node.get("/api/queues/%2F");
   if (!rows) return std::nullopt;
   Listing listing;
-  for (const json::value& fields : rows->as_array()) {
+  for (const json::value& fields : rows.body.as_array()) {
     const QueueRow row = read_row(fields.as_object());
     trace(Verbosity::kLogs, "{} lists {}: {} messages, members {}, online {}", node.name(),
           row.name, row.messages, row.members, row.online);
     listing[row.name] = row;
   }
   return listing;
+}
+
+Listing existing_queues(const Node& node) {
+  std::optional<Listing> listing = list_queues(node);
+  if (!listing) violate(6, "{} cannot list the queues", node.name());
+  return std::move(*listing);
 }
 
 }  // namespace coney::sim::cluster

@@ -11,12 +11,14 @@
 namespace coney::sim::cluster {
 
 struct QueueRow {
-  std::string name;
+  std::string name, state{};
   std::set<std::string> members{}, online{};
   std::int64_t messages = 0, unacknowledged = 0, consumers = 0;
 };
 using Listing = std::map<std::string, QueueRow>;
 
 std::optional<Listing> list_queues(const Node& node);
+// The same, of a node that has no reason to fail.
+Listing existing_queues(const Node& node);
 
 }  // namespace coney::sim::cluster

@@ -29,14 +29,15 @@ class Witness {
   Witness(Node& node, const Queue& queue) : node_(node), queue_(queue) {}
 
   // Both sides get dice in the same state.
-  std::string act(Dice& dice, int number);
+  std::string act(Dice& dice, int number, Witness& other);
   void listen(Time until);
   Lines take_lines() { return std::exchange(lines_, {}); }
 
  private:
   Client& client();
   void take(const Delivery& delivery);
-  std::string operate(Dice& dice, int number);
+  std::string operate(Dice& dice, int number, Witness& other);
+  std::string subscribe_and_publish(Dice& dice, int number, Witness& other);
   std::string publish(Dice& dice, int number);
   std::string subscribe(Dice& dice, int number);
   std::string settle(Dice& dice);
@@ -59,6 +60,7 @@ Client& Witness::client() {
     lines_.push_back(message.body + " returns");
   };
   client_->on_confirm = [this](std::uint64_t number, bool multiple, bool is_ack) {
+    trace(Verbosity::kMessages, "{} has answered publish {}", node_.name(), number);
     for (auto& [each, confirm] : confirms_) {
       if (!confirm && (multiple ? each <= number : each == number)) confirm = is_ack;
     }
@@ -90,14 +92,17 @@ void Witness::listen(Time until) try {
 std::string Witness::publish(Dice& dice, int number) {
   amqp::PropertyList properties{.delivery_mode = 2};
   if (dice.one_in(3)) properties.priority = dice.below(6);
-  if (dice.one_in(8)) properties.expiration = pick(dice, {"0", "1310"});
+  if (dice.one_in(3)) properties.expiration = pick(dice, {"0", "1310"});
+  const std::string headers =
+      encoded({{"x-deduplication-header", amqp::Value::text(pick(dice, {"a", "b", "c"}))}});
+  if (dice.one_in(2)) properties.headers = headers;
   const int count = pick(dice, {1, 1, 1, 2, 4});
   for (int n = 0; n != count; ++n) {
     const amqp::BasicPublish method{.routing_key = queue_.name, .mandatory = true};
     confirms_[client().publish(method, properties, fmt::format("m{:02}.{}", number, n))];
   }
   const auto is_answered = [](const auto& each) { return each.second.has_value(); };
-  client().serve(now() + 100ms, [&] { return std::ranges::all_of(confirms_, is_answered); });
+  client().serve(now() + 500ms, [&] { return std::ranges::all_of(confirms_, is_answered); });
   for (const auto& [each, is_ack] : std::exchange(confirms_, {})) {
     lines_.push_back(fmt::format("{} of {}", !is_ack ? "nothing" : *is_ack ? "ack" : "nack", each));
   }
@@ -109,9 +114,29 @@ std::string Witness::subscribe(Dice& dice, int number) {
   const auto prefetch = static_cast<std::uint16_t>(dice.between(1, 3));
   const std::string tag = consumers_.emplace_back(fmt::format("c{}", number));
   client().call<amqp::BasicQosOk>(amqp::BasicQos{.prefetch_count = prefetch});
+  amqp::Table table;
+  if (queue_.is_stream()) {
+    table.set("x-stream-offset", amqp::Value::text(pick(dice, {"first", "last", "next"})));
+  } else if (dice.one_in(4)) {
+    table.set("x-priority", amqp::Value::int64(1));
+  }
+  const std::string arguments = encoded(table);
   client().call<amqp::BasicConsumeOk>(
-      amqp::BasicConsume{.queue = queue_.name, .consumer_tag = tag});
-  return fmt::format("consume as {}, prefetch {}", tag, prefetch);
+      amqp::BasicConsume{.queue = queue_.name, .consumer_tag = tag, .arguments = arguments});
+  return fmt::format("consume as {}, prefetch {}, {}", tag, prefetch, to_json(table));
+}
+
+// A consumer takes its turn from the moment at which its client has read consume-ok.
+std::string Witness::subscribe_and_publish(Dice& dice, int number, Witness& other) {
+  Witness& publisher = dice.one_in(2) ? other : *this;
+  publisher.client();
+  std::string first = subscribe(dice, number);
+  try {
+    return fmt::format("{}, and at once {}", first, publisher.publish(dice, number));
+  } catch (const Closed& reason) {
+    publisher.closed(reason);
+    return first;
+  }
 }
 
 std::string Witness::settle(Dice& dice) {
@@ -124,11 +149,16 @@ std::string Witness::settle(Dice& dice) {
   return fmt::format("{} {}", std::array{"ack", "requeue", "fail", "reject"}[way], tag);
 }
 
-std::string Witness::operate(Dice& dice, int number) {
+std::string Witness::operate(Dice& dice, int number, Witness& other) {
+  if (number == 1) {
+    declare(client(), queue_);
+    return "declare, and " + subscribe_and_publish(dice, number, other);
+  }
   const std::uint64_t choice = dice.below(20);
   if (choice < 7) return publish(dice, number);
   if (choice < 12) return settle(dice);
-  if (choice < 14) return subscribe(dice, number);
+  if (choice == 12) return subscribe(dice, number);
+  if (choice == 13) return subscribe_and_publish(dice, number, other);
   if (choice < 16) {
     const std::string name = choice == 14 ? queue_.name : queue_.name + ".dead";
     const std::optional<Delivery> got = client().get(name, false);
@@ -156,8 +186,8 @@ std::string Witness::operate(Dice& dice, int number) {
   return "declare passively";
 }
 
-std::string Witness::act(Dice& dice, int number) try {
-  std::string operation = operate(dice, number);
+std::string Witness::act(Dice& dice, int number, Witness& other) try {
+  std::string operation = operate(dice, number, other);
   client().serve(now());
   return operation;
 } catch (const Closed& reason) {
@@ -176,31 +206,38 @@ void prepare(Node& node, const Queue& queue) {
   client.close();
 }
 
-Queue draw_queue(Dice& dice, std::size_t nodes) {
-  const QueueType type = pick(dice, {QueueType::kClassic, QueueType::kQuorum});
-  Queue queue{fmt::format("same.{}", dice.below(1'000'000'000)), {type}};
+Queue draw_queue(Dice& dice, const Plan& plan) {
+  using enum QueueType;
+  const QueueType type =
+      pick(dice, {kClassic, kClassic, kClassic, kQuorum, kQuorum, kQuorum, kStream});
+  Queue queue{fresh_name(dice, "same"), {type}};
+  const Odds odds{15, plan.common_key};
   const bool by_policy = dice.one_in(3);
-  queue.settings.arguments = draw_arguments(dice, type, queue.name, by_policy ? 0 : 15);
-  if (by_policy) queue.settings.policy = draw_policy(dice, type, queue.name, 15);
-  if (type == QueueType::kClassic) draw_mirroring(dice, nodes, queue.settings.policy);
+  queue.settings.arguments = draw_arguments(dice, type, queue.name, by_policy ? Odds{} : odds);
+  if (by_policy) queue.settings.policy = draw_policy(dice, type, queue.name, odds);
+  if (type == kClassic && !dice.one_in(3)) draw_mirroring(dice, plan.nodes, queue.settings.policy);
+  // Retention deletes whole segments, and where these end depends on the timing.
+  for (const std::string key : {"max-age", "max-length-bytes"}) {
+    if (type != kStream) break;
+    queue.settings.arguments.erase("x-" + key);
+    queue.settings.policy.erase(key);
+  }
   return queue;
 }
 
 // Each operation has a second of its own, so that its effects are complete before the next.
 // Returns what was done and seen in each second. The order in which a client hears of a confirm and
 // of a delivery is open.
-Lines run_program(std::array<Node*, 3> nodes, const Queue& queue, Dice dice, Time start) {
+Lines run_program(std::array<Node*, 2> nodes, const Queue& queue, Dice dice, Time start) {
   constexpr int kOperations = 40;
   Lines program;
-  sleep(start - now());
-  Client declarer(*nodes[2]);
-  declare(declarer, queue);
   std::array<Witness, 2> witnesses{Witness(*nodes[0], queue), Witness(*nodes[1], queue)};
   for (int number = 1; number <= kOperations; ++number) {
     sleep(start + number * 1s - now());
     const std::uint64_t actor = dice.below(2);
     Dice own(dice.next());
-    std::string line = fmt::format("client {}: {}", actor, witnesses[actor].act(own, number));
+    std::string line = fmt::format("client {}: {}", actor,
+                                   witnesses[actor].act(own, number, witnesses[1 - actor]));
     for (Witness& witness : witnesses) {
       witness.listen(start + number * 1s + 900ms);
       Lines seen = witness.take_lines();
@@ -216,21 +253,21 @@ Lines run_program(std::array<Node*, 3> nodes, const Queue& queue, Dice dice, Tim
 }  // namespace
 
 void compare_with_one_node(World& world, Dice& dice) {
-  const Queue queue = draw_queue(dice, world.nodes.size());
+  const Queue queue = draw_queue(dice, world.plan);
   note("compares {}: arguments {}, policy {}", queue.name, to_json(queue.settings.arguments),
        to_json(queue.settings.policy));
   Node& single = *world.single_nodes.emplace_back(std::make_unique<Node>(
-      "alone." + queue.name.substr(5), "loopback_users = none\n", world.plan.storage));
+      "alone." + queue.name.substr(5), world.plan.configuration, world.plan.storage));
   single.start();
   if (!becomes_true(10s, [&] { return single.is_up(); }))
     violate(11, "a single node does not start");
-  const std::array nodes{&world.any_node(dice), &world.any_node(dice), &world.any_node(dice)};
+  const std::array nodes{&pick(dice, world.nodes), &pick(dice, world.nodes)};
   prepare(single, queue);
-  prepare(*nodes[2], queue);
+  prepare(world.any_node(dice), queue);
   const Time start = now() + 100ms;
   Lines expected;
   os::Thread& other = World::start_thread("single node's clients", [&] {
-    expected = run_program({&single, &single, &single}, queue, dice, start);
+    expected = run_program({&single, &single}, queue, dice, start);
   });
   const Lines actual = run_program(nodes, queue, dice, start);
   World::join(other);

@@ -1,12 +1,12 @@
-// Does the cluster serve its clients again, and does it still have their messages?
+// Does the cluster serve its clients again, also while a minority of it is away?
 
 #include <algorithm>
 
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/audit.h"
 #include "tests/sim/cluster/checks/listing.h"
-#include "tests/sim/cluster/consumer.h"
 #include "tests/sim/cluster/publisher.h"
+#include "tests/sim/cluster/setup.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -15,12 +15,6 @@ using Probes = std::vector<std::pair<Queue*, MessageId>>;
 
 bool may_refuse(const Queue& queue) {
   return queue.settings.has("overflow");
-}
-
-Listing existing_queues(Node& node) {
-  std::optional<Listing> listing = list_queues(node);
-  if (!listing) violate(6, "{} cannot list the queues", node.name());
-  return std::move(*listing);
 }
 
 void probe(World& world, Node& node, const std::vector<Queue*>& queues, Probes& probes) try {
@@ -41,6 +35,33 @@ void probe(World& world, Node& node, const std::vector<Queue*>& queues, Probes& 
   violate(7, "{} does not serve a publisher: {} {}", node.name(), closed.code, closed.text);
 }
 
+void probe_in_transaction(World& world, Node& node, const std::vector<Queue*>& queues) try {
+  Client client(node);
+  Publisher publisher(world, client, true);
+  for (Queue* queue : queues) {
+    if (!may_refuse(*queue) && !queue->may_expire) publisher.publish(route_to(*queue), {});
+  }
+  publisher.commit();
+} catch (const Closed& closed) {
+  violate(7, "{} does not commit a transaction: {} {}", node.name(), closed.code, closed.text);
+}
+
+// The consumers settle everything at once now.
+void check_acks_count(World& world, const Node& node) {
+  const Queue* stuck = nullptr;
+  const auto all_is_settled = [&] {
+    Listing listing = existing_queues(node);
+    const auto is_stuck = [&](const Queue& queue) {
+      return listing[queue.name].unacknowledged != 0 && !queue.shovelled_to &&
+             queue.last_delivery_at < now() - 100ms;
+    };
+    const auto found = std::ranges::find_if(world.queues, is_stuck);
+    stuck = found == world.queues.end() ? nullptr : &*found;
+    return !stuck;
+  };
+  if (!becomes_true(10s, all_is_settled, 1s)) violate(8, "acks for {} have no effect", stuck->name);
+}
+
 // With a TTL of 0, a message is owed to a consumer only if that has room for it at that moment.
 void check_consumers_get(const Probes& probes) {
   for (const auto& [queue, id] : probes) {
@@ -48,6 +69,7 @@ void check_consumers_get(const Probes& probes) {
       return queue->serving_consumers == 0 || queue->copies[id].deliveries != 0;
     };
     if (queue->may_drop || queue->shovelled_to || becomes_true(30s, is_settled)) continue;
+    if (queue->last_delivery_at > now() - 1s) continue;  // It still has a backlog.
     violate(8, "a consumer of {} is neither given message {} nor cancelled", queue->name, id);
   }
 }
@@ -92,42 +114,67 @@ void delete_stuck_queues(World& world, Dice& dice) {
   }
 }
 
-void probe_during_fault(World& world, Dice& dice) {
+void probe_with_link_cut(World& world, Dice& dice) {
   Node& node = world.any_node(dice);
-  const bool is_down = dice.one_in(2);
-  const auto keeps_majority = [&](const QueueRow& row) {
-    return !is_down || row.members.size() >= 3;
-  };
-  const auto queues = queues_where(world, existing_queues(node), keeps_majority);
-  const Claim claim(world, node);
+  Node& other = other_node(world, dice, node);
+  const Listing listing = existing_queues(node);
+  const Disturbance disturbance(world);
+  note("cuts the link between {} and {}", node.name(), other.name());
   Cuts cuts;
-  if (is_down) {
-    note("cuts the power of {}", node.name());
-    node.cut_power();
-  } else {
-    Node& other = other_node(world, dice, node);
-    note("cuts the link between {} and {}", node.name(), other.name());
-    cuts.cut_both_ways(node, other);
-  }
+  cuts.cut_both_ways(node, other);
   sleep(10s);
-  std::vector<Queue*> lasting;
-  std::ranges::copy_if(queues, std::back_inserter(lasting),
-                       [](const Queue* queue) { return queue->is_durable; });
-  probe_all(world, lasting);
+  probe_all(world, queues_where(world, listing, [](const QueueRow&) { return true; }));
 }
 
-void drain(World& world, Node& node, Queue& queue) try {
-  Client client(node);
-  Consumer consumer(world, client, queue, {.prefetch = 50});
-  while (client.serve(now() + 300ms, [&] { return consumer.unsettled() != 0; })) {
-    client.serve(now());
-    consumer.ack_all();
+// A queue that is declared while nodes are down has to work as well.
+Queue& declare_another_queue(World& world, Dice& dice, Node& node) {
+  Queue& queue = new_queue(world, dice, QueueType::kQuorum);
+  if (!world.attempt(node, [&](Client& client) { declare(client, queue); })) {
+    violate(7, "{} cannot be declared at {}", queue.name, node.name());
   }
-  client.close();
-} catch (const Closed& closed) {
-  if (closed.code == 404 && world.may_be_gone(queue)) return;
-  violate(closed.code == 404 ? 4 : 7, "{} cannot be read at {}: {} {}", queue.name, node.name(),
-          closed.code, closed.text);
+  queue.may_vanish = false;
+  return queue;
+}
+
+void probe_with_nodes_down(World& world, Dice& dice) {
+  const Listing listing = existing_queues(world.any_node(dice));
+  std::deque<Claim> claims;
+  std::set<std::string> down;
+  while (2 * (down.size() + 1) < world.nodes.size()) {
+    Node* const node = unclaimed_node(world, dice);
+    if (!node) continue;
+    claims.emplace_back(world, *node);
+    note("cuts the power of {}", node->name());
+    node->cut_power();
+    down.insert(node->name());
+  }
+  sleep(10s);
+  std::vector<Queue*> queues = queues_where(world, listing, [&](const QueueRow& row) {
+    const auto is_down = [&](const std::string& name) { return down.contains(name); };
+    const auto lost = static_cast<std::size_t>(std::ranges::count_if(row.members, is_down));
+    return 2 * lost < row.members.size();
+  });
+  for (Node& node : world.nodes) {
+    if (node.process()) queues.push_back(&declare_another_queue(world, dice, node));
+  }
+  probe_all(world, queues);
+}
+
+// A node that says that it has started serves every queue at once.
+void probe_after_restart(World& world, Dice& dice) {
+  Node& node = pick(dice, world.nodes);
+  const Listing listing = existing_queues(node);
+  const Claim claim(world, node);
+  note("restarts {}", node.name());
+  node.stop();
+  node.start();
+  if (!becomes_true(
+          20s, [&] { return node.is_up(); }, 1ms)) {
+    violate(9, "{} does not come up", node.name());
+  }
+  const auto is_elsewhere = [&](const QueueRow& row) { return !row.members.contains(node.name()); };
+  Probes probes;
+  probe(world, node, queues_where(world, listing, is_elsewhere), probes);
 }
 
 }  // namespace
@@ -138,24 +185,17 @@ void check_service(World& world, Dice& dice) {
     delete_stuck_queues(world, dice);
     sleep(10s);
   }
-  const Listing listing = existing_queues(world.any_node(dice));
-  probe_all(world, queues_where(world, listing, [](const QueueRow&) { return true; }));
-  if (world.nodes.size() < 3 || world.disturbances == 0 || !dice.one_in(3)) return;
-  probe_during_fault(world, dice);
+  world.is_audited = true;
+  Node& node = pick(dice, world.nodes);
+  check_acks_count(world, node);
+  const auto queues =
+      queues_where(world, existing_queues(node), [](const QueueRow&) { return true; });
+  probe_all(world, queues);
+  probe_in_transaction(world, node, queues);
+  if (world.nodes.size() < 3 || world.disturbances == 0 || dice.one_in(3)) return;
+  pick(dice, {probe_with_link_cut, probe_with_nodes_down, probe_after_restart})(world, dice);
   await_all_nodes(world);
   sleep(10s);
-}
-
-// Dead letters, retries and delayed messages come after a while, at the latest after 33 seconds.
-void check_messages(World& world, Dice& dice) {
-  const auto drain_all = [&] {
-    for (Queue& queue : world.queues) {
-      if (!queue.is_deleted) drain(world, world.any_node(dice), queue);
-    }
-    return !world.ledger.misses_messages();
-  };
-  becomes_true(45s, drain_all, 5s);
-  world.ledger.check_nothing_is_lost();
 }
 
 }  // namespace coney::sim::cluster

@@ -1,0 +1,164 @@
+// An operator who looks at messages and works on them through the HTTP API.
+
+#include <algorithm>
+#include <set>
+
+#include "tests/sim/cluster/setup.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+namespace json = boost::json;
+
+std::string path_of(const Queue& queue, std::string_view action) {
+  return fmt::format("/api/coney/queues/%2F/{}/{}", queue.name, action);
+}
+
+Queue* any_but_stream(World& world, Dice& dice) {
+  return world.any_queue(dice, [](const Queue& queue) { return !queue.is_stream(); });
+}
+
+// Pages that have come to their end have shown every message that nobody can have taken.
+void browse(World& world, Dice& dice) {
+  const Queue& queue = *world.any_queue(dice, [](const Queue&) { return true; });
+  const Node& node = world.any_node(dice);
+  const std::string path =
+      path_of(queue, fmt::format("browse?truncate=12&limit={}&direction={}", pick(dice, {50, 500}),
+                                 pick(dice, {"forward", "backward"})));
+  note("browses {} at {}", path, node.name());
+  const Time began = now();
+  std::set<MessageId> shown;
+  for (std::string from;;) {
+    const HttpAnswer page = node.get(path + from);
+    if (!page) return;
+    for (const json::value& row : page.body.at("messages").as_array()) {
+      shown.insert(std::stoull(row.at("payload").as_string().c_str()));
+    }
+    if (page.body.at("next").is_null()) break;
+    from = fmt::format("&from={}", page.body.at("next").as_string().c_str());
+  }
+  // A leader that is cut off shows the messages that it has.
+  const Time known = world.is_calm_since(began) ? began : world.disturbed.first_held();
+  for (const MessageId id : world.ledger.untouched(queue, std::min(began, known))) {
+    if (!shown.contains(id)) violate(4, "browsing {} does not show message {}", queue.name, id);
+  }
+}
+
+// A queue waits for 30 seconds for a mover whose node has failed.
+void move_messages(World& world, Dice& dice) {
+  Queue* const queue = any_but_stream(world, dice);
+  if (!queue || queue->moved_to) return;
+  Queue& target = new_queue(world, dice);
+  target.is_target = true;
+  if (!world.attempt(world.any_node(dice), [&](Client& client) { declare(client, target); }))
+    return;
+  target.may_vanish = false;
+  if (queue->moved_to) return;
+  queue->moved_to = &target;
+  const unsigned disturbances = world.disturbances;
+  const bool was_calm = world.is_calm_since(now());
+  const Disturbance disturbance(world);
+  const Time began = now();
+  const HttpAnswer answer = world.any_node(dice).request(
+      "POST", path_of(*queue, "move"), json::object{{"destination_queue", target.name}});
+  if (answer && answer.body.at("next").is_null() && answer.body.at("stopped").is_null()) {
+    world.ledger.purged(*queue, began);
+  }
+  if (!was_calm || !world.is_only_disturbance(disturbances)) sleep(30s);
+}
+
+void delete_messages(World& world, Dice& dice) {
+  Queue* const queue = any_but_stream(world, dice);
+  if (!queue) return;
+  const Disturbance disturbance(world);
+  queue->purged_until = os::kNever;
+  const Time began = now();
+  const HttpAnswer answer =
+      world.any_node(dice).request("DELETE", path_of(*queue, "messages?state=ready&body=%20"));
+  if (answer && answer.body.at("next").is_null()) world.ledger.purged(*queue, began);
+}
+
+// A pause may take effect although it has failed, so the operator resumes in any case.
+void pause_queue(World& world, Dice& dice) {
+  const Queue* const queue = any_but_stream(world, dice);
+  if (!queue) return;
+  const Disturbance disturbance(world);
+  const Node& node = world.any_node(dice);
+  node.request("POST", path_of(*queue, "pause"));
+  sleep(os::draw(dice, 0s, world.plan.longest_fault));
+  const auto is_resumed = [&] {
+    const HttpAnswer answer = node.request("POST", path_of(*queue, "resume"));
+    return answer || (answer.status == 404 && world.may_be_gone(*queue));
+  };
+  becomes_true(200s, is_resumed, 2s);
+}
+
+void publish_by_http(World& world, Dice& dice) {
+  const Route& route = world.any_route(dice);
+  const std::string path = fmt::format("/api/exchanges/%2F/{}/publish",
+                                       route.exchange.empty() ? "amq.default" : route.exchange);
+  for (std::uint64_t n = dice.between(1, 5); n != 0; --n) {
+    const MessageId id = world.ledger.add({.queues = route.queues,
+                                           .publisher = world.ledger.new_publisher(),
+                                           .is_relayed = route.is_relayed});
+    const json::object message{{"routing_key", route.key},
+                               {"payload", world.ledger.body_of(id)},
+                               {"payload_encoding", "string"},
+                               {"properties", json::object{{"delivery_mode", 2}}}};
+    const HttpAnswer answer = world.any_node(dice).request("POST", path, message);
+    if (answer && answer.body.at("routed").as_bool()) world.ledger.confirmed(id);
+    sleep(os::draw(dice, 0s, 2s));
+  }
+}
+
+// These pages ask a queue or other nodes, and have to answer whatever state those are in.
+void look_around(World& world, Dice& dice) {
+  for (std::uint64_t n = dice.between(3, 12); n != 0; --n) {
+    const Queue& queue = *world.any_queue(dice, [](const Queue&) { return true; });
+    const std::string page = pick<std::string>(
+        dice, {"/api/queues/%2F/" + queue.name, "/api/queues/quorum/%2F/" + queue.name + "/status",
+               path_of(queue, "unacked"), "/api/consumers", "/api/channels", "/api/nodes",
+               "/api/coney/replication", "/api/coney/storage", "/api/coney/delayed/%2F",
+               "/api/health/checks/node-is-quorum-critical"});
+    world.any_node(dice).get(page);
+    sleep(os::draw(dice, 0s, 2s));
+  }
+}
+
+void disconnect_clients(World& world, Dice& dice) {
+  const Disturbance disturbance(world);
+  const Node& node = world.any_node(dice);
+  if (dice.one_in(2)) return void(node.request("DELETE", "/api/connections/username/guest"));
+  const Queue& queue = *world.any_queue(dice, [](const Queue&) { return true; });
+  node.request("DELETE", "/api/consumers/%2F/" + queue.name + "/c");
+}
+
+// The alarm blocks those who publish to the node's queues, wherever they are connected.
+void raise_alarm(World& world, Dice& dice) {
+  const Disturbance disturbance(world);
+  const Node& node = world.any_node(dice);
+  const std::string path = fmt::format("/api/coney/alarms/{}", pick(dice, {"memory", "disk"}));
+  node.request("PUT", path, json::object());
+  sleep(os::draw(dice, 0s, world.plan.longest_fault));
+  becomes_true(
+      200s, [&] { return bool(node.request("DELETE", path)); }, 2s);
+}
+
+constexpr Activity kWorkOnMessages[] = {
+    {"browse", 3, 0, browse},
+    {"move messages", 3, 0, move_messages},
+    {"delete messages", 1, 0, delete_messages},
+    {"pause a queue", 2, 0, pause_queue},
+    {"publish by HTTP", 2, 0, publish_by_http},
+    {"look around", 2, 0, look_around},
+    {"disconnect clients", 1, 0, disconnect_clients},
+    {"raise an alarm", 1, 0, raise_alarm},
+};
+
+}  // namespace
+
+std::span<const Activity> message_activities() {
+  return kWorkOnMessages;
+}
+
+}  // namespace coney::sim::cluster

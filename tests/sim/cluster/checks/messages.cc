@@ -1,0 +1,110 @@
+// Does the cluster still have the messages of its clients, and does it count them correctly?
+
+#include <algorithm>
+
+#include "tests/sim/cluster/checks/audit.h"
+#include "tests/sim/cluster/checks/listing.h"
+#include "tests/sim/cluster/consumer.h"
+#include "tests/sim/cluster/setup.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+// A queue that can be read now has never been deleted, whatever was tried.
+void drain(World& world, Node& node, Queue& queue) try {
+  Client client(node);
+  Consumer consumer(world, client, queue, {.prefetch = 50});
+  queue.may_vanish = false;
+  while (client.serve(now() + 300ms, [&] { return consumer.unsettled() != 0; })) {
+    client.serve(now());
+    consumer.ack_all();
+  }
+  client.close();
+} catch (const Closed& closed) {
+  if (closed.code == 404 && world.may_be_gone(queue)) return void(queue.was_not_found = true);
+  violate(closed.code == 404 ? 4 : 7, "{} cannot be read at {}: {} {}", queue.name, node.name(),
+          closed.code, closed.text);
+}
+
+// The lengths that a node shows for a queue, and the deliveries so far.
+struct Count {
+  std::int64_t own = 0;
+  std::int64_t with_sources = 0;  // Those of the queues that pass messages on to it are added.
+  std::map<MessageId, Copy> copies;
+};
+
+// Messages are counted a moment late, and one that is passed on may be missed at both ends once.
+std::map<const Queue*, Count> count_messages(World& world, Dice& dice) {
+  std::map<const Queue*, Count> counts;
+  for (const Time pause : {3s, 2s}) {
+    sleep(pause);
+    Listing listing = existing_queues(world.any_node(dice));
+    std::map<const Queue*, std::int64_t> sums;
+    for (const Queue& queue : world.queues) {
+      counts[&queue].own = listing[queue.name].messages;
+      sums[&queue] += listing[queue.name].messages;
+      for (const Queue* target : queue.targets()) sums[target] += listing[queue.name].messages;
+    }
+    for (const auto& [queue, sum] : sums) {
+      counts[queue].with_sources = std::max(counts[queue].with_sources, sum);
+    }
+  }
+  for (const Queue& queue : world.queues) counts[&queue].copies = queue.copies;
+  return counts;
+}
+
+void check_count(const World& world, const Queue& queue, Count& count) {
+  if (queue.is_stream() || world.may_be_gone(queue)) return;
+  std::int64_t deliveries = 0, distinct = 0;
+  for (const auto& [id, copy] : queue.copies) {
+    const unsigned drained = copy.deliveries - count.copies[id].deliveries;
+    deliveries += drained;
+    distinct += drained != 0 && !world.ledger[id].is_relayed ? 1 : 0;
+  }
+  const bool may_drop =
+      queue.may_drop || !queue.targets().empty() || world.ledger.has_expiring_messages();
+  if (distinct <= count.with_sources && (may_drop || deliveries >= count.own)) return;
+  violate(9, "{} was shown with {} messages, {} with its sources, but had {}", queue.name,
+          count.own, count.with_sources, distinct);
+}
+
+// Dead letters for a full queue are only tried again now and then.
+void make_room_in_targets(World& world, Dice& dice) {
+  for (Queue& queue : world.queues) {
+    if (!queue.is_target || !queue.settings.has("overflow")) continue;
+    queue.settings.policy.erase("max-length");
+    apply_policy(world.any_node(dice), queue.name, queue.settings.policy);
+  }
+}
+
+// What a follower lacks shows only when it leads. Those that had to copy the queue are likeliest.
+void change_leaders(World& world, Dice& dice) {
+  const auto refilled = std::ranges::find_if(world.nodes, &Node::has_lost_data);
+  Node& node = refilled != world.nodes.end() ? *refilled : pick(dice, world.nodes);
+  const Disturbance disturbance(world);
+  for (const Queue& queue : world.queues) {
+    if (queue.settings.is_replicated() && !queue.is_deleted && queue.name.starts_with("q")) {
+      node.control({"transfer_leadership", queue.name, node.name()});
+    }
+  }
+}
+
+}  // namespace
+
+// Dead letters, retries and delayed messages come after a while, at the latest after 33 seconds.
+void check_messages(World& world, Dice& dice) {
+  std::map<const Queue*, Count> counts = count_messages(world, dice);
+  if (world.disturbances != 0 && world.nodes.size() > 1) change_leaders(world, dice);
+  make_room_in_targets(world, dice);
+  const auto drain_all = [&] {
+    for (Queue& queue : world.queues) {
+      if (!queue.is_deleted) drain(world, world.any_node(dice), queue);
+    }
+    return !world.ledger.misses_messages();
+  };
+  becomes_true(45s, drain_all, 5s);
+  world.ledger.check_nothing_is_lost();
+  for (const Queue& queue : world.queues) check_count(world, queue, counts[&queue]);
+}
+
+}  // namespace coney::sim::cluster
