@@ -124,6 +124,7 @@ phase_types() {
 phase_layers() {
   use gate coney-sim
   ctest_label gate sources
+  tests/sim/known_faults/find.py --check
   tests/layers/check_system_calls.py . build/gate/bin/{coney-sim,coney,coneyctl}
 }
 
