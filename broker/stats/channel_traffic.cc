@@ -1,5 +1,7 @@
 #include "broker/stats/channel_traffic.h"
 
+#include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace coney {
@@ -32,6 +34,10 @@ TrafficUpdate ChannelTraffic::take(ChannelId id) {
   TrafficUpdate update{id, {}, {}};
   update.publishes.reserve(publishes_.size());
   for (auto& [way, traffic] : publishes_) update.publishes.push_back(std::move(traffic));
+  // The table's order depends on addresses, and a simulated run has to repeat exactly.
+  std::ranges::sort(update.publishes, {}, [](const PublishTraffic& each) {
+    return std::tie(each.exchange->name, each.queue);
+  });
   update.deliveries.reserve(deliveries_.size());
   for (const auto& [queue, counters] : deliveries_) update.deliveries.push_back({queue, counters});
   publishes_.clear();
