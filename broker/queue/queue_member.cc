@@ -62,7 +62,7 @@ GroupStart QueueMember::founded() const {
     members.push_back({node, true});
   }
   const auto is_self = [this](const Member& member) { return member.id == self(); };
-  if (std::ranges::none_of(members, is_self)) return {};
+  if (std::ranges::none_of(members, is_self)) return resigned();
   return members.size() == 1 ? founded_alone() : found_group(members);
 }
 
@@ -354,13 +354,13 @@ void QueueMember::drop_if_unwanted(NodeNumber node) {
 }
 
 GroupStart QueueMember::resigned() {
-  return without_entries({});
+  return {.term = kBlankPromise.term, .promise = kBlankPromise};
 }
 
 // Else a restart would find a member that passes for one with all messages.
 std::size_t QueueMember::resign() {
-  const GroupPromise nothing = resigned().promise.value_or(GroupPromise{});
-  write(EntryRecord{nothing.index, 0, {nothing.term, RaftEntry::Kind::kCopied, nullptr}});
+  write(
+      EntryRecord{kBlankPromise.index, 0, {kBlankPromise.term, RaftEntry::Kind::kCopied, nullptr}});
   return turns_.size();
 }
 

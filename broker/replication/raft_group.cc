@@ -106,6 +106,7 @@ RaftGroup::~RaftGroup() {
 
 void RaftGroup::receive(RaftMessage message, Milliseconds now) {
   message.peer = static_cast<std::uint64_t>(message.from);
+  if (counts_on_blank_member(message, now)) return;
   if (message.kind == kEngineAppendResult && message.rejected != 0) sent_.erase(message.from);
   if (keeps(RaftRule::kStale) && is_stale(message)) return;
   if (!keeps(RaftRule::kVersion)) message.version = 1;
@@ -354,8 +355,11 @@ void RaftGroup::apply(Milliseconds now) {
     machine_.apply(index, entry);
     if (entry.kind == RaftEntry::Kind::kMembers) members_committed(index, entry, now);
   }
-  // A restart may leave a snapshot at index 1, which libraft would never send to a new member.
-  if (snapshot_.index == 1 && leads_surely()) return forget_applied(options_.trailing, now);
+  // The snapshot that libraft sends to a new member must not name the members of an earlier time.
+  // A restart may also leave a snapshot at index 1, which libraft would never send.
+  if ((snapshot_.index < members_index_ || snapshot_.index == 1) && leads_surely()) {
+    return forget_applied(static_cast<unsigned>(applied_ - first_ + 1), now);
+  }
   // With nobody else there to ask for them.
   if (members_.size() == 1 && applied_ >= first_ + kKeptAlone) return forget_applied(0, now);
   if (logged_bytes_ > too_much_forgotten_at_ + options_.kept) forget_too_much(now);

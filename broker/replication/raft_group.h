@@ -64,6 +64,10 @@ struct RaftOptions {
   RaftRules rules;
 };
 
+// The promise of a blank member, which has no entries and asks for a snapshot. It neither votes nor
+// counts towards a majority until it has the snapshot.
+inline constexpr GroupPromise kBlankPromise{1, 1};
+
 struct RaftOutput {
   std::vector<GroupRecord> records;
   std::vector<RaftMessage> messages;
@@ -188,6 +192,7 @@ class RaftGroup {
   void beat_all(Milliseconds now);
 
   // raft_install.cc
+  bool counts_on_blank_member(const RaftMessage& message, Milliseconds now);
   bool lacks(const RaftMessage& state) const;
   void begin_install(const RaftMessage& state, Milliseconds now);
   void drop_log(const GroupPromise& promise, Milliseconds now);

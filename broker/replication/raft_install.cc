@@ -7,6 +7,19 @@
 
 namespace coney {
 
+// A node whose replica was removed comes back under the same id, and has forgotten all that it
+// acknowledged. A member that has missed the removal would take it for the voter that it was, and
+// the two would be a second majority.
+bool RaftGroup::counts_on_blank_member(const RaftMessage& message, Milliseconds now) {
+  if (message.kind == kEngineVoteRequest) return promise_ && promise_->index == kBlankPromise.index;
+  const bool is_from_blank_member =
+      message.kind == kEngineAppendResult && message.commit == kBlankPromise.index;
+  if (!is_from_blank_member || !leads() || message.term != term()) return false;
+  heard_by_.erase(message.from);
+  stay_awake(now);
+  return !has_live_majority(members_, now);
+}
+
 bool RaftGroup::lacks(const RaftMessage& state) const {
   return state.index > snapshot_.index && term_of(state.index) != state.index_term;
 }

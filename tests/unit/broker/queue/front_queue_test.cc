@@ -344,6 +344,26 @@ TEST_F(FrontQueueTest, ANodeThatLeftIsAMemberAgainOnceItsDiskHasAnswered) {
   EXPECT_TRUE(is_member());
 }
 
+// Node 2 misses that the queue is left to node 1, and meets node 3, which has dropped its replica.
+TEST_F(FrontQueueTest, AReplicaThatWasDroppedMakesNoMajorityWithOneThatMissedIt) {
+  set_reachable(2, false);
+  for (const std::size_t n : {1, 3}) node(n).queue->change_nodes({member(1)});
+  wait(15'000);
+  lose(1);
+  node(3).queue->change_nodes({member(1), member(2), member(3)});
+  set_reachable(2, true);
+  publish(2, "a");
+  wait(15'000);
+  EXPECT_EQ(confirmed(2), 0U);
+
+  node(1).is_up = true;
+  node(1).queue->change_nodes({member(1), member(2), member(3)});
+  set_reachable(1, true);
+  wait(15'000);
+  EXPECT_EQ(confirmed(2), 1U);
+  EXPECT_EQ(ask(1, CountCall{}).messages, 1U);
+}
+
 TEST_F(FrontQueueTest, AnotherNodeTakesOverAsAsked) {
   publish(1, "a");
   run();
