@@ -75,6 +75,14 @@ GroupStart QueueMember::founded_alone() const {
   return start;
 }
 
+// Other nodes ignore a leader whose term is lower than one that they remember. The number of this
+// node's incarnation follows the clock, and is beyond all terms that a lost disk has known.
+GroupStart QueueMember::founded_again() const {
+  GroupStart start = founded_alone();
+  start.term = place_.links->self().run;
+  return start;
+}
+
 RaftOptions QueueMember::options() const {
   RaftOptions options;
   if (!place_.links) return options;
@@ -103,12 +111,12 @@ void QueueMember::go_on_without_lost(GroupStart& start) const {
     return node != node_of(self()) && links.member_of(node) != MemberId{};
   });
   if (is_last && place_.nodes.size() > 1 && start.newest_members().empty()) {
-    start = founded_alone();
+    start = founded_again();
   }
 }
 
 void QueueMember::restart(std::optional<GroupStart> found) {
-  if (!found && place_.links && is_only_here(place_.nodes)) return begin(founded_alone(), true);
+  if (!found && place_.links && is_only_here(place_.nodes)) return begin(founded_again(), true);
   const bool is_new = !found;
   begin(found ? std::move(*found) : founded(), is_new);
 }
@@ -119,6 +127,7 @@ void QueueMember::begin(GroupStart start, bool is_new) {
   if (!place_.links && start.newest_members().empty()) start.snapshot.members = {{kAlone, true}};
   const Members members = start.newest_members();
   if (place_.links && members.size() == 1 && is_only_here({members.front().id})) {
+    if (members.front().id != self()) start.term = std::max(start.term, founded_again().term);
     start.snapshot.members = {{self(), true}};
   }
   // Of a queue that another member than this one had here something may be missing.
@@ -243,8 +252,7 @@ void QueueMember::arm() {
 }
 
 // The queue's only replica was on a disk that this node has lost. Replicas that were about to be
-// dropped may still have the queue, and get some time to speak up. The term is beyond all that
-// other nodes may remember.
+// dropped may still have the queue, and get some time to speak up.
 void QueueMember::begin_anew_if_lost(Milliseconds now) {
   const bool was_only_here = is_only_here(place_.nodes) && place_.nodes.front() != self();
   if (!was_only_here || !raft_->members().empty() || raft_->leader_heard_at(now) != 0) return;
@@ -253,10 +261,8 @@ void QueueMember::begin_anew_if_lost(Milliseconds now) {
                "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and begins "
                "again without messages",
                queue_.queue_record().name, queue_.queue_record().vhost);
-  GroupStart start = founded_alone();
-  start.term = place_.links->self().run;
   records_ = 0;
-  begin(std::move(start), true);
+  begin(founded_again(), true);
 }
 
 void QueueMember::on_time() {

@@ -115,6 +115,7 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
   bool is_wanted(NodeNumber node) const;
   GroupStart founded() const;
   GroupStart founded_alone() const;
+  GroupStart founded_again() const;
   void begin(GroupStart start, bool is_new);
   void begin_anew_if_lost(Milliseconds now);
   bool is_only_here(const std::vector<MemberId>& nodes) const;
