@@ -1,6 +1,7 @@
 #include "broker/cluster/link.h"
 
 #include <boost/asio/buffer.hpp>
+#include <boost/asio/post.hpp>
 #include <cassert>
 #include <cstring>
 #include <utility>
@@ -154,10 +155,27 @@ void Link::open() {
 
 void Link::close(const std::string& reason) {
   if (state_ == State::kClosed) return;
-  state_ = State::kClosed;
+  const bool was_open = std::exchange(state_, State::kClosed) == State::kOpen;
   boost::system::error_code ignored;
-  socket_.close(ignored);
+  if (was_open && tls_) {
+    // The handler of a write that is under way runs first, and says how far that has come.
+    socket_.cancel(ignored);
+    boost::asio::post(socket_.get_executor(), [self = shared_from_this()] { self->hang_up(); });
+  } else {
+    socket_.close(ignored);
+  }
   owner_.link_closed(*this, reason);
+}
+
+// Without TLS's closing alert the other node would conclude that this node's process has ended,
+// and give up its exclusive queues.
+void Link::hang_up() {
+  boost::system::error_code ignored;
+  if (const Payload alert = encrypted_.empty() ? tls_->close() : nullptr) {
+    socket_.non_blocking(true, ignored);
+    socket_.write_some(boost::asio::buffer(*alert), ignored);
+  }
+  socket_.close(ignored);
 }
 
 void Link::fail(const boost::system::error_code& error) {
@@ -284,8 +302,9 @@ void Link::write() {
     buffers[n] = {pieces[n]->data(), pieces[n]->size()};
   socket_.async_write_some(buffers, [self = shared_from_this(), connection = connection_](
                                         const auto& error, std::size_t count) {
-    if (self->state_ == State::kClosed || self->connection_ != connection) return;
-    error ? self->fail(error) : self->written(count);
+    if (self->connection_ != connection) return;
+    if (!error) return self->written(count);
+    if (self->state_ != State::kClosed) self->fail(error);
   });
 }
 

@@ -79,8 +79,9 @@ Payload LinkTls::take_output() {
 
 // For a call of OpenSSL that has not succeeded. If more input cannot help, this notes why.
 bool LinkTls::needs_input(int result) {
-  if (SSL_get_error(session_.get(), result) == SSL_ERROR_WANT_READ) return true;
-  failure_ = take_openssl_error();
+  const int error = SSL_get_error(session_.get(), result);
+  if (error == SSL_ERROR_WANT_READ) return true;
+  failure_ = error == SSL_ERROR_ZERO_RETURN ? "it has given up the link" : take_openssl_error();
   return false;
 }
 
@@ -112,6 +113,12 @@ std::optional<std::size_t> LinkTls::decrypt(std::span<char> room) {
   const int result = SSL_read_ex(session_.get(), room.data(), room.size(), &count);
   if (result == 1) return count;
   return needs_input(result) ? std::optional<std::size_t>(0) : std::nullopt;
+}
+
+Payload LinkTls::close() {
+  if (!failure_.empty()) return nullptr;
+  SSL_shutdown(session_.get());
+  return take_output();
 }
 
 bool LinkTls::encrypt(std::deque<Payload>& pieces) {

@@ -57,6 +57,8 @@ class LinkTls {
   std::optional<std::size_t> decrypt(std::span<char> room);
   // Takes a few hundred kilobytes from the front of `pieces`. Returns false on an error.
   bool encrypt(std::deque<Payload>& pieces);
+  // Returns the alert that ends the session in good order; null after an error.
+  Payload close();
 
   // The reason of the last error.
   const std::string& failure() const { return failure_; }

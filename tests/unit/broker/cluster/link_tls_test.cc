@@ -55,6 +55,12 @@ TEST_F(LinkTlsTest, PiecesOfAnySizeArriveInOrderAndCannotBeReadOnTheWay) {
   EXPECT_EQ(dialer_.session_key(), acceptor_.session_key());
 }
 
+TEST_F(LinkTlsTest, TheOtherEndLearnsThatTheLinkWasGivenUpOnPurpose) {
+  ASSERT_NO_FATAL_FAILURE(connect());
+  EXPECT_EQ(decrypted(*dialer_.close()), std::nullopt);
+  EXPECT_EQ(acceptor_.failure(), "it has given up the link");
+}
+
 TEST_F(LinkTlsTest, AnAlteredByteIsAnError) {
   ASSERT_NO_FATAL_FAILURE(connect());
   std::string bytes = encrypted({Payload::of("DELETE /api/vhosts/a")});
