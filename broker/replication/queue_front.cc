@@ -55,6 +55,8 @@ void QueueFront::settle_all(FrontConsumer consumer, Settlement how) {
 void QueueFront::receive(NodeNumber from, const LeaderMessage& message) {
   if (message.term < term_) return;
   if (std::holds_alternative<LeadsNotice>(message.what)) {
+    // A second attachment would not name the deliveries that are on their way, and repeat calls.
+    if (message.term == term_ && from == leader_) return;
     term_ = message.term;
     leader_ = from;
     return attach();

@@ -47,6 +47,17 @@ TEST_F(QueueFrontTest, KeepsWhatComesUntilSomebodyLeads) {
   EXPECT_EQ(sent(), "a12");
 }
 
+TEST_F(QueueFrontTest, AttachesOnceToALeaderThatAnnouncesItselfTwice) {
+  publish("1");
+  front_.receive(kOne, {1, LeadsNotice{}});
+  EXPECT_EQ(sent(), "a1");
+  front_.receive(kOne, {1, LeadsNotice{}});
+  EXPECT_EQ(sent(), "");
+  front_.disconnected(kOne);
+  front_.receive(kOne, {1, LeadsNotice{}});
+  EXPECT_EQ(sent(), "a1");
+}
+
 TEST_F(QueueFrontTest, SendsTheNextLeaderWhatIsNotAnswered) {
   front_.receive(kOne, {1, LeadsNotice{}});
   publish("1");

@@ -78,9 +78,8 @@ TEST_F(ReplicatedStreamTest, WhoReadsWhatComesNextGetsItAllAlsoWhenTheLeaderIsLo
 TEST_F(ReplicatedStreamTest, AReaderGetsNothingTwiceWhenItsFrontHasToAskAgain) {
   publish_all(1, {"a", "b"});
   read(3, {Kind::kFirst});
-  change_links(3, false);
-  change_links(3, true);
-  run();
+  set_reachable(3, false);
+  set_reachable(3, true);
   publish_all(1, {"c"});
   EXPECT_EQ(got(3), (Log{"0:a", "1:b", "2:c"}));
 }
