@@ -63,8 +63,11 @@ void Shard::put_queue(const QueuePut& put) {
   if (put.id.slot >= queues_.size()) queues_.resize(put.id.slot + 1);
   QueueSlot& slot = queues_[put.id.slot];
   if (slot.queue && slot.generation == put.id.generation) {
-    return slot.queue->is_replicated() ? slot.queue->change_nodes(put.members) : replicate(put.id);
+    if (slot.queue->is_replicated()) return slot.queue->change_nodes(put.members);
+    slot.founds_group |= put.founders == 1 && put.members.front() == groups_->member();
+    return replicate(put.id);
   }
+  slot.founds_group = false;
   if (slot.queue) retire_queue({id_, put.id.slot, slot.generation});
   slot.generation = put.id.generation;
   slot.queue = make_queue(put);
@@ -114,10 +117,12 @@ void Shard::replicate(QueueId id) {
   std::unique_ptr<Queue>& place = queues_[id.slot].queue;
   waited_for_ -= place->restoring() ? 1 : 0;
   std::unique_ptr<MemberQueue> plain(static_cast<MemberQueue*>(place.release()));
+  QueuePlace first_place{groups_.get(), known->members, known->founders};
+  if (queues_[id.slot].founds_group) first_place = {groups_.get(), {groups_->member()}, 1};
   place = std::make_unique<FrontQueue>(
-      *this, *storage_, std::move(plain), known->settings,
-      QueuePlace{groups_.get(), known->members, known->founders},
+      *this, *storage_, std::move(plain), known->settings, std::move(first_place),
       member_maker(*this, *storage_, id, known->record, known->settings->type, known->stored_id));
+  place->change_nodes(known->members);
   waited_for_ += place->restoring() ? 1 : 0;
   groups_->put(known->stored_id, id);
 }
