@@ -68,6 +68,12 @@ MessageQueue::Clients MessageQueue::replicate(QueuePlace place) {
   Clients clients = this->clients();
   place_ = std::move(place);
   join_group();
+  // What clients hold must not be paged out before this node's proxy has attached and claimed it.
+  for (const Clients::Held& held : clients.held) {
+    core_.claim(held.position, nullptr);
+    group_->got.emplace(held.position, place_.links->self().node);
+  }
+  core_.end_claims();
   core_.for_each_lane([this](QueueLevel level, MessageLane&) { storage_of(level); });
   for (LaneStorage& lane : storages_) lane.storage->join(group_->member);
   OperationWriter transient;
