@@ -242,6 +242,12 @@ std::vector<PositionRange> without(const std::vector<PositionRange>& ranges,
   return left;
 }
 
+bool is_in_runs(const std::vector<PositionRun>& runs, QueuePosition position) {
+  return std::ranges::any_of(runs, [position](const PositionRun& run) {
+    return run.first <= position && position < run.end();
+  });
+}
+
 void add_to(std::vector<PositionRun>& runs, QueuePosition position) {
   if (!runs.empty() && runs.back().end() == position) {
     ++runs.back().count;
@@ -270,6 +276,7 @@ std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& mes
     std::vector<QueuePosition> gone;
     std::uint64_t paged = 0;
     for (; each != messages.end() && each->position <= at->positions.last; ++each) {
+      if (is_in_runs(departing_, each->position)) continue;  // The lane has dropped it already.
       if (is_paged_out(*at, each->position)) {
         next_may_differ = lane_.remove_paged(*each) || next_may_differ;
         add_to(removed, each->position);
@@ -380,10 +387,7 @@ void QueuePages::left(const std::shared_ptr<SegmentFile>& file) {
 
 bool QueuePages::lives(const Page& page, const ChunkEntry& entry) {
   if (page.paged_from && entry.position >= *page.paged_from) return is_wanted(page, entry);
-  return lane_.has_stored(entry.position) ||
-         std::any_of(departing_.begin(), departing_.end(), [&](const PositionRun& run) {
-           return run.first <= entry.position && entry.position < run.end();
-         });
+  return lane_.has_stored(entry.position) || is_in_runs(departing_, entry.position);
 }
 
 void QueuePages::write_copy(Page& page, const Chunk& chunk) {

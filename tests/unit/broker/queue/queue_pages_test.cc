@@ -97,6 +97,15 @@ TEST_F(QueuePagesTest, WhatIsDroppedInAnOpenTransactionLivesOnce) {
   EXPECT_EQ(pages_.live_positions(), (std::vector<PositionRange>{{0, 19'999}, {20'001, 20'001}}));
 }
 
+TEST_F(QueuePagesTest, AMessageThatWasDroppedAndIsNotYetCommittedCannotBeRemoved) {
+  page_out(2);
+  const PagedRange dropped = lane_.first_paged();
+  lane_.drop_first_paged();
+  pages_.departing({dropped.first, dropped.last - dropped.first + 1});
+  EXPECT_TRUE(pages_.remove({{dropped.first, 300'000, true}}).empty());
+  EXPECT_EQ(lane_.paged_count(), 1U);
+}
+
 TEST_F(QueuePagesTest, AMessageThatHasLeftItsGroupDoesNotComeBackWithItsChunk) {
   for (int n = 0; n != 5; ++n) core_.publish(message(10), true);
   pages_.store(5);
