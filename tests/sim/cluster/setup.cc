@@ -221,7 +221,9 @@ void set_up(World& world) {
   try {
     add_topology(world, dice);
   } catch (const Closed& closed) {
-    world.judge(closed, now(), nullptr);
+    // With slow disks a queue may expire before it is bound.
+    const auto expiring = std::ranges::find_if(world.queues, &Queue::may_expire);
+    world.judge(closed, now(), expiring == world.queues.end() ? nullptr : &*expiring);
   }
 }
 

@@ -74,6 +74,7 @@ struct World {
   Condition disturbed;
   unsigned disturbances = 0;
   bool has_restarted = false;
+  bool has_failed_writes = false;
   bool has_moved_clocks = false;
   bool has_changed_all_members = false;
   Time busy_until{};        // Publishers stop then.

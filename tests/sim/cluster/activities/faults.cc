@@ -129,6 +129,7 @@ void upset_disk(World& world, Dice& dice) {
   const Disturbance disturbance(world);
   const Holding stalled(node.stalled);
   health = pick(dice, {kSlow, kFull, kFailing});
+  world.has_failed_writes |= health != kSlow;
   note("the disk of {} is {}", node.name(),
        health == kSlow   ? "slow"
        : health == kFull ? "full"

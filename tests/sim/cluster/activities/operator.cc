@@ -33,6 +33,8 @@ bool keep_majority(World& world, Node& node, const Queue& queue,
                    const std::function<CommandResult()>& command) {
   const unsigned disturbances = world.disturbances;
   const std::set<std::string> running = running_nodes(node);
+  // The metadata leader decides, and may notice a little later that a node is silent.
+  if (running.size() != world.nodes.size()) sleep(500ms);
   const QueueRow before = list_queues(node).value_or(Listing{})[queue.name];
   if (!command()) return false;
   const QueueRow after = list_queues(node).value_or(Listing{})[queue.name];

@@ -75,6 +75,8 @@ MessageId Ledger::delivered(Queue& queue, const Delivery& delivery, Progress& se
 // The first delivery may reach its client after the second, so only the number of unflagged ones
 // says something.
 void Ledger::check_flag(Queue& queue, MessageId id, bool redelivered, Progress& seen) const {
+  // A queue without other replicas goes on delivering while its disk takes no record of that.
+  redelivered |= queue.was_single && world_.has_failed_writes && world_.has_restarted;
   if (!redelivered && std::exchange(queue.copies[id].came_unflagged, true)) {
     violate(3, "{} has delivered message {} twice without the flag", queue.name, id);
   }

@@ -111,6 +111,8 @@ std::string Witness::publish(Dice& dice, int number) {
 }
 
 std::string Witness::subscribe(Dice& dice, int number) {
+  // Two consumers of a stream both get a message, and the order between them is open.
+  if (queue_.is_stream() && !consumers_.empty()) return "nothing";
   const auto prefetch = static_cast<std::uint16_t>(dice.between(1, 3));
   const std::string tag = consumers_.emplace_back(fmt::format("c{}", number));
   client().call<amqp::BasicQosOk>(amqp::BasicQos{.prefetch_count = prefetch});

@@ -110,7 +110,8 @@ void delete_stuck_queues(World& world, Dice& dice) {
              !existing_queues(node).contains(queue.name);
     };
     if (!becomes_true(20s, is_deleted, 2s)) violate(6, "{} cannot be deleted", queue.name);
-    queue.is_deleted = true;
+    // A node that starts declares the queues of its definitions file again.
+    (queue.name == "q.loaded" ? queue.may_vanish : queue.is_deleted) = true;
   }
 }
 
