@@ -532,13 +532,18 @@ void FrontQueue::cancel_unanswered(Asked& asked) {
   if (consumer != consumers_.end()) front_.call(wired(CancelCall{consumer->second.key}, asked));
 }
 
+// The proxy takes its own node for the leader until it hears of another one.
+bool FrontQueue::has_stepped_down() {
+  return leads_here() && group() && !group()->leads();
+}
+
 void FrontQueue::browse(const BrowseCall& call, BrowseThen then) {
   if (going_) return then({.gone = true});
   then = [self = links_.self().node, show = std::move(then)](BrowseSlice slice) {
     for (BrowsedMessage& message : slice.messages) see_from(self, message.consumer);
     show(std::move(slice));
   };
-  if (leads_here()) return member_->browse(call, std::move(then));
+  if (leads_here() && !has_stepped_down()) return member_->browse(call, std::move(then));
   Asked asked{.caller = {}, .browse = std::move(then)};
   give_up_after(kBrowsePatience, asked);
   asked_.emplace(front_.call(encode_call(call)), std::move(asked));
@@ -659,8 +664,7 @@ void FrontQueue::measure(QueueGauges& gauges) {
   const bool restoring = gauges.restoring;
   gauges = statistics_.gauges;
   gauges.restoring = restoring;
-  const bool has_stepped_down = leads_here() && group() && !group()->leads();
-  gauges.leader = has_stepped_down ? NodeNumber{} : front_.leader();
+  gauges.leader = has_stepped_down() ? NodeNumber{} : front_.leader();
   see_from(links_.self().node, gauges.active_consumer);
 }
 

@@ -155,6 +155,7 @@ class FrontQueue final : public Queue, private FrontClients {
   // The member, once it takes messages of others.
   QueueMember* group() { return member_ && is_ready_ ? &member_->group() : nullptr; }
   bool leads_here() const { return member_ && front_.leader() == links_.self().node; }
+  bool has_stepped_down();
   void measure(QueueGauges& gauges) override;
 
   GroupLinks& links_;

@@ -364,6 +364,19 @@ TEST_F(FrontQueueTest, AReplicaThatWasDroppedMakesNoMajorityWithOneThatMissedIt)
   EXPECT_EQ(ask(1, CountCall{}).messages, 1U);
 }
 
+TEST_F(FrontQueueTest, AFormerLeaderLeavesBrowsingToTheNextOne) {
+  set_reachable(1, false);
+  wait(4000);
+  publish(2, "a");
+  std::optional<std::size_t> shown;
+  node(1).queue->browse({}, [&shown](const BrowseSlice& slice) { shown = slice.messages.size(); });
+  run();
+  EXPECT_EQ(shown, std::nullopt);
+  set_reachable(1, true);
+  wait(1000);
+  EXPECT_EQ(shown, 1U);
+}
+
 TEST_F(FrontQueueTest, AnotherNodeTakesOverAsAsked) {
   publish(1, "a");
   run();
