@@ -20,7 +20,9 @@ def simulate(first: int, seeds: int) -> Path:
     runs, profile = BUILD / "runs", BUILD / "sim.profdata"
     shutil.rmtree(runs, ignore_errors=True)
     command = [str(BUILD / "bin/coney-sim"), "cluster", f"--from={first}", f"--seeds={seeds}"]
-    subprocess.run(command, env=os.environ | {"LLVM_PROFILE_FILE": str(runs / "%m.profraw")}, check=True)
+    # A seed that fails is reported, and does not end the measurement.
+    command += ["--no-shrink", f"--failures={seeds}"]
+    subprocess.run(command, env=os.environ | {"LLVM_PROFILE_FILE": str(runs / "%m.profraw")}, check=False)
     subprocess.run(["llvm-profdata-14", "merge", "-sparse", "-o", profile, *runs.iterdir()], check=True)
     return profile
 
