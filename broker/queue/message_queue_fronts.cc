@@ -76,7 +76,8 @@ void MessageQueue::attach(const FrontId& front, const AttachRequest& request) {
     }
   }
   core_.end_claims();
-  if (request.latest.position >= group_->latest) {
+  // A node that comes late does not take the turn from a single active consumer that is served.
+  if (!serves && request.latest.position >= group_->latest) {
     group_->latest = request.latest.position;
     core_.go_on_with(FrontConsumers::key_of(front.node, request.latest.consumer));
   }

@@ -110,6 +110,7 @@ void QueueCore::go_on_with(const ConsumerKey& consumer) {
   if (active_ != kNobody) unlist(active_);
   active_ = index;
   if (!consumers_[index].paused && consumers_[index].has_room()) list(index);
+  choose_active();  // It may hold nothing, and another may have a higher priority.
 }
 
 // Of the highest priority the one that came first.

@@ -242,6 +242,23 @@ TEST_F(FrontQueueTest, TheSingleActiveConsumerStaysTheSameWhoeverLeads) {
   }
 }
 
+TEST_F(FrontQueueTest, ASingleActiveConsumerThatComesBackWaitsForItsTurn) {
+  for (std::size_t n = 1; n <= kNodes; ++n) {
+    nodes_[n] = std::make_unique<Node>(n, wire_, kNodes, true);
+  }
+  for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->found();
+  run();
+  consume(2);
+  consume(3);
+  publish(1, "a");
+  run();
+  set_reachable(2, false);
+  set_reachable(2, true);
+  publish(1, "b");
+  run();
+  EXPECT_EQ(delivered(3), (std::vector<std::string>{"a again", "b"}));
+}
+
 TEST_F(FrontQueueTest, ConsumersOfANodeThatIsGoneGiveBackWhatTheyHad) {
   publish(1, "a");
   consume(3);
