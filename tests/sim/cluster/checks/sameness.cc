@@ -71,6 +71,7 @@ Client& Witness::client() {
 
 void Witness::take(const Delivery& delivery) {
   lines_.push_back(describe(delivery));
+  trace(Verbosity::kMessages, "{} has delivered {}", node_.name(), lines_.back());
   unsettled_.push_back(delivery.tag);
 }
 
@@ -177,7 +178,9 @@ std::string Witness::operate(Dice& dice, int number, Witness& other) {
     lines_.push_back(fmt::format("{} purged", purged.message_count));
     return "purge";
   }
-  if (choice == 18 && dice.one_in(2)) {
+  // A closing channel's consumers leave one by one. In a cluster the later ones may be sent
+  // messages meanwhile, which are flagged if they come back out of order.
+  if (choice == 18 && dice.one_in(2) && consumers_.size() < 2) {
     client().close();
     throw Closed{200, "by itself"};
   }
@@ -224,6 +227,8 @@ Queue draw_queue(Dice& dice, const Plan& plan) {
     queue.settings.arguments.erase("x-" + key);
     queue.settings.policy.erase(key);
   }
+  // A duplicate counts towards the length of a replicated queue until it is committed.
+  if (queue.settings.has("overflow")) queue.settings.arguments.erase("x-message-deduplication");
   return queue;
 }
 
