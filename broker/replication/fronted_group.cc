@@ -33,7 +33,7 @@ void FrontedGroup::stopped_leading() {
 
 // Before all have attached the queue would give to others what consumers of a front have.
 bool FrontedGroup::knows_consumers(Milliseconds now) {
-  if (now >= wait_until_ || !keeps(RaftRule::kAttach)) waiting_.clear();
+  if (now >= wait_until_) waiting_.clear();
   return waiting_.empty();
 }
 
@@ -94,7 +94,7 @@ void FrontedGroup::disconnected(NodeNumber node) {
 
 void FrontedGroup::receive(const FrontMessage& message) {
   if (leads() && message.term == 0) return announce(message.from.node);
-  if (!leads() || (message.term != term() && keeps(RaftRule::kTerm))) return;
+  if (!leads() || message.term != term()) return;
   use();
   if (has_rested_) return while_waking_.push_back(message);
   std::visit([&](const auto& what) { handle(message.from, what); }, message.what);
@@ -114,8 +114,6 @@ void FrontedGroup::handle(const FrontId& from, const AttachRequest& request) {
 void FrontedGroup::handle(const FrontId& from, const PublishRequest& request) {
   const std::optional<PublishSessions::Outcome> outcome = sessions().find(from, request.sequence);
   if (!outcome) return;
-  if (!keeps(RaftRule::kOutcomes) && request.sequence <= sessions().last(from))
-    return send(from, PublishedNotice{request.sequence, true});
   Attached& attached = attached_[from.node];
   if (*outcome != PublishSessions::Outcome::kUnknown)
     send(from, PublishedNotice{request.sequence, *outcome == PublishSessions::Outcome::kStored});
@@ -128,10 +126,8 @@ void FrontedGroup::take(const FrontId& from, const PublishRequest& request) {
   assert(leads() && !has_rested_);
   const FrontedQueue::Judgement judgement = queue_.judge(request);
   const PublishOrigin origin{from, request.sequence, request.answered};
-  if (judgement.refused) {
-    if (!keeps(RaftRule::kRefusals)) return send(from, PublishedNotice{request.sequence, false});
-    return log(RefuseOperation{origin});
-  }
+  // A refusal is replicated too, or the next leader could store a message that was refused.
+  if (judgement.refused) return log(RefuseOperation{origin});
   const StoredMessage stored(*request.message);
   queue_.taken(
       publish(judgement.level, {0, origin, judgement.facts, stored.prefix(), stored.data()}));

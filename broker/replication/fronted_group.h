@@ -47,8 +47,7 @@ class FrontedGroup : public QueueGroup {
     LeaderMessage message;
   };
 
-  explicit FrontedGroup(FrontedQueue& queue, const RaftRules& rules = {})
-      : QueueGroup(queue), queue_(queue), rules_(rules) {}
+  explicit FrontedGroup(FrontedQueue& queue) : QueueGroup(queue), queue_(queue) {}
 
   // Links to nodes, this one's own included.
   void connected(NodeNumber node);
@@ -100,7 +99,6 @@ class FrontedGroup : public QueueGroup {
   bool knows_consumers(Milliseconds now) override;
   void noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) override;
 
-  bool keeps(RaftRule rule) const { return rules_.keeps(rule); }
   void answer_committed();
   void announce(NodeNumber node) { messages_.push_back({node, {term(), LeadsNotice{}}}); }
 
@@ -112,7 +110,6 @@ class FrontedGroup : public QueueGroup {
   void take(const FrontId& from, const PublishRequest& request);
 
   FrontedQueue& queue_;
-  RaftRules rules_;
   std::set<NodeNumber> links_;
 
   // While it leads.

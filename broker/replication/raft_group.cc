@@ -108,7 +108,7 @@ void RaftGroup::receive(RaftMessage message, Milliseconds now) {
   message.peer = static_cast<std::uint64_t>(message.from);
   if (counts_on_blank_member(message, now)) return;
   if (message.kind == kEngineAppendResult && message.rejected != 0) sent_.erase(message.from);
-  if (keeps(RaftRule::kStale) && is_stale(message)) return;
+  if (is_stale(message)) return;
   if (!keeps(RaftRule::kVersion)) message.version = 1;
   if (message.kind == kEngineVoteRequest) hear_candidate(message, now);
   if (breaks_promise(message, now)) return;

@@ -1,6 +1,6 @@
 #pragma once
-// What RaftGroup and QueueGroup do beside the library, and each of which is needed: coney-sim finds
-// the fault when one is left out. In a broker none ever is.
+// The rules that RaftGroup adds to the library. Each is needed: coney-sim finds the fault when one
+// is left out. In a broker none ever is.
 
 #include <bitset>
 #include <cstddef>
@@ -18,19 +18,11 @@ enum class RaftRule : std::uint8_t {
   kPersisted,    // R7 entries that were cut off meanwhile are not reported as persisted
   kVoteFirst,    // R7 term and vote are synced before a message leaves
   kInstall,      // R8 a snapshot is sent with its members and its state
-  kStale,        // R9 a refusal older than what a member is known to have is passed over
   kNewTerm,      // R10 who votes alone begins a new term when it starts
   kLease,        // R11 a leader is sure of it for as long as no other can have been elected
   kPromise,      // R12 who gets a whole state votes as if it had it, also after a restart
-
-  // Of fronts and leaders (queue_group.h):
-  kOutcomes,  // F1 of each publish the group knows what became of it, not of the last one only
-  kRefusals,  // F2 that a publish was refused is written down
-  kTerm,      // F3 what a front sends names the leader's term
-  kAttach,    // F4 a new leader delivers when it knows what consumers have
-  kFlag,      // F5 what was there when a leader took over is redelivered
 };
-inline constexpr std::size_t kRaftRules = 18;
+inline constexpr std::size_t kRaftRules = 12;
 
 class RaftRules {
  public:

@@ -31,11 +31,6 @@ std::optional<PublishSessions::Outcome> PublishSessions::find(const FrontId& fro
   return place < known->outcomes.size() ? known->outcomes[place] : Outcome::kUnknown;
 }
 
-Sequence PublishSessions::last(const FrontId& front) const {
-  const Session* const known = session(front);
-  return known ? known->answered + known->outcomes.size() : 0;
-}
-
 void PublishSessions::append_to(std::string& bytes) const {
   const auto put = [&bytes](std::uint64_t number) {
     char piece[encoding::kMaxVarint];

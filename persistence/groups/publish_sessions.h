@@ -22,8 +22,6 @@ class PublishSessions {
   void note(const PublishOrigin& origin, Outcome outcome);
   // nullopt: the front had the answer.
   std::optional<Outcome> find(const FrontId& front, Sequence sequence) const;
-  // The highest of the front that is stored or refused; 0: none.
-  Sequence last(const FrontId& front) const;
 
   void append_to(std::string& bytes) const;
   // What append_to() wrote, at the front of `bytes`.

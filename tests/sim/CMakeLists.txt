@@ -1,5 +1,4 @@
-# Several nodes in one process. The Raft groups' simulation is a library, because their rules have
-# unit tests on it.
+# Several nodes in one process.
 find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "/main\\.cc$")

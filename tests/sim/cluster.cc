@@ -4,7 +4,7 @@
 
 namespace coney::sim {
 
-Cluster::Cluster(World& world, int members, const Node::MakeService& make) : world_(world) {
+Cluster::Cluster(World& world, int members, const Node::MakeMachine& make) : world_(world) {
   nodes_.reserve(kNodes);
   const auto send = [this](int from, const RaftMessage& message) { deliver(from, message); };
   for (int number = 1; number <= kNodes; ++number) nodes_.emplace_back(world, number, send, make);

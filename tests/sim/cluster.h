@@ -12,7 +12,7 @@ namespace coney::sim {
 class Cluster {
  public:
   // The group begins on nodes 1 to `members`.
-  Cluster(World& world, int members, const Node::MakeService& make);
+  Cluster(World& world, int members, const Node::MakeMachine& make);
 
   Node& node(int number) { return nodes_[static_cast<std::size_t>(number - 1)]; }
   // The one that leads the highest term, or null.

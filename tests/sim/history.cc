@@ -11,6 +11,11 @@ void History::leads(RaftTerm term, MemberId member) {
                                 static_cast<int>(member), term));
 }
 
+void History::leads_alone(RaftTerm term) const {
+  if (leaders_.upper_bound(term) == leaders_.end()) return;
+  throw Violation(fmt::format("the leader of term {} does not know of its successor", term));
+}
+
 void History::committed(RaftIndex index, const RaftEntry& entry) {
   if (entries_.size() < index) entries_.resize(index);
   RaftEntry& known = entries_[index - 1];

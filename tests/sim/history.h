@@ -1,6 +1,6 @@
 #pragma once
 // What all members together have done, and what must never be: two leaders of one term, two entries
-// committed under one index.
+// committed under one index, a leader that counts on its lease although it has a successor.
 
 #include <map>
 #include <vector>
@@ -13,6 +13,7 @@ class History {
  public:
   // Each throws a Violation.
   void leads(RaftTerm term, MemberId member);
+  void leads_alone(RaftTerm term) const;
   void committed(RaftIndex index, const RaftEntry& entry);
 
   RaftIndex last_committed() const { return entries_.size(); }

@@ -25,7 +25,6 @@ class Network {
 
   void cut(int from, int to) { cut_[from][to] = true; }
   void heal() { cut_ = {}; }
-  bool hears(int from, int to) const { return !cut_[from][to]; }
 
   // Calls `arrive`, which can be copied, once, twice or never.
   template <typename Arrive>

@@ -23,7 +23,7 @@ void Node::start() {
   if (up() || member_ == MemberId{}) return;
   ++life_;
   armed_ = 0;
-  service_ = make_(number_);
+  machine_ = make_();
   GroupStart start = disks_.back()->open(
       {[this](std::uint64_t records) { guarded([&] { group_->logged(records, world_.now()); }); },
        [this] { disk_failed(); }});
@@ -35,7 +35,7 @@ void Node::start() {
   said_again_ = start.snapshot.index;
   guarded([&] {
     group_ =
-        std::make_unique<RaftGroup>(member_, options, *service_, std::move(start), world_.now());
+        std::make_unique<RaftGroup>(member_, options, *machine_, std::move(start), world_.now());
   });
 }
 
@@ -44,7 +44,7 @@ void Node::crash(const char* why) {
   world_.trace.say(number_, "{}", why);
   ++life_;
   group_.reset();
-  service_.reset();
+  machine_.reset();
   disks_.back()->crash();
 }
 
@@ -60,14 +60,9 @@ void Node::receive(RaftMessage message) {
   if (up()) guarded([&] { group_->receive(std::move(message), world_.now()); });
 }
 
-void Node::act(const std::function<void()>& action) {
-  if (up()) guarded(action);
-}
-
 template <typename Action>
 void Node::guarded(Action action) {
   try {
-    if (up()) service_->begin_turn(*group_, world_.now());
     action();
     finish_turn();
   } catch (const Violation&) {
@@ -78,7 +73,7 @@ void Node::guarded(Action action) {
 }
 
 void Node::finish_turn() {
-  service_->turn(*group_, world_.now());
+  if (group_->leads_alone(world_.now())) world_.history.leads_alone(group_->term());
   RaftOutput output = group_->take_output();
   if (!output.records.empty()) disks_.back()->write(std::move(output.records));
   for (RaftMessage& message : output.messages) {

@@ -1,6 +1,5 @@
 #pragma once
-// A process that comes and goes: a member of the group on a disk of its own, and the service that
-// lives with it.
+// A process that comes and goes: a member of the group on a disk of its own, and its state machine.
 
 #include <functional>
 #include <memory>
@@ -13,14 +12,6 @@
 #include "tests/sim/trace.h"
 
 namespace coney::sim {
-
-// What a node does with its member. Lives from a start to the next crash.
-class Service : public GroupMachine {
- public:
-  virtual void begin_turn(RaftGroup&, Milliseconds) {}
-  // After each event of the group, which may be given more to do.
-  virtual void turn(RaftGroup& group, Milliseconds now) = 0;
-};
 
 // What the nodes of a trial share.
 struct World {
@@ -40,9 +31,9 @@ struct World {
 class Node {
  public:
   using Send = std::function<void(int from, RaftMessage message)>;
-  using MakeService = std::function<std::unique_ptr<Service>(int node)>;
+  using MakeMachine = std::function<std::unique_ptr<GroupMachine>()>;
 
-  Node(World& world, int number, Send send, MakeService make)
+  Node(World& world, int number, Send send, MakeMachine make)
       : world_(world), number_(number), send_(std::move(send)), make_(std::move(make)) {}
 
   // An empty disk, and a member that was never there.
@@ -56,12 +47,8 @@ class Node {
   bool up() const { return group_ != nullptr; }
   MemberId member() const { return member_; }  // 0: none here
   RaftGroup* group() { return group_.get(); }
-  Service* service() { return service_.get(); }
+  GroupMachine* machine() { return machine_.get(); }
   void receive(RaftMessage message);
-  // Something that its service does. Nothing happens when the node is down.
-  void act(const std::function<void()>& action);
-  // Which of its lives it is in.
-  unsigned life() const { return life_; }
   // Anything that calls the group has to be followed by this.
   void finish_turn();
   // For the trace: what the member knows.
@@ -80,11 +67,11 @@ class Node {
   World& world_;
   int number_;
   Send send_;
-  MakeService make_;
+  MakeMachine make_;
   MemberId member_{};
   // The last is in use. The others stay, because the schedule may still call them.
   std::vector<std::unique_ptr<Disk>> disks_;
-  std::unique_ptr<Service> service_;
+  std::unique_ptr<GroupMachine> machine_;
   std::unique_ptr<RaftGroup> group_;
   unsigned life_ = 0;
   Time armed_ = 0;  // 0: not

@@ -42,7 +42,7 @@ void NumbersLoad::submit(Cluster& cluster) {
     for (int number = 1; number <= kNodes && !stopped_; ++number) {
       Node& node = cluster.node(number);
       if (!node.up() || !node.group()->leads()) continue;
-      static_cast<Numbers*>(node.service())->submit_next(*node.group());
+      static_cast<Numbers*>(node.machine())->submit_next(*node.group());
       node.finish_turn();
     }
     submit(cluster);
@@ -50,10 +50,10 @@ void NumbersLoad::submit(Cluster& cluster) {
 }
 
 void NumbersLoad::check(Cluster& cluster) {
-  const auto& numbers = static_cast<Numbers*>(cluster.leader()->service())->numbers();
+  const auto& numbers = static_cast<Numbers*>(cluster.leader()->machine())->numbers();
   for (int number = 1; number <= kNodes; ++number) {
     Node& node = cluster.node(number);
-    if (node.up() && static_cast<Numbers*>(node.service())->numbers() != numbers)
+    if (node.up() && static_cast<Numbers*>(node.machine())->numbers() != numbers)
       throw Violation(fmt::format("node {} has other records than the leader", number));
   }
   for (const std::uint64_t number : ledger_.confirmed)

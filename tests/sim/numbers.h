@@ -1,10 +1,10 @@
 #pragma once
-// The simplest service: numbered records, each submitted once to whoever leads.
+// The simplest state machine: numbered records, each submitted once to whoever leads.
 
 #include <cstdint>
 #include <set>
 
-#include "tests/sim/load.h"
+#include "tests/sim/cluster.h"
 
 namespace coney::sim {
 
@@ -14,7 +14,7 @@ struct NumbersLedger {
   std::set<std::uint64_t> confirmed;
 };
 
-class Numbers final : public Service {
+class Numbers final : public GroupMachine {
  public:
   Numbers(World& world, NumbersLedger& ledger) : world_(world), ledger_(ledger) {}
 
@@ -23,7 +23,6 @@ class Numbers final : public Service {
   void apply(RaftIndex index, const RaftEntry& entry) override;
   Payload state() const override;
   void restore(const Payload& state) override;
-  void turn(RaftGroup&, Milliseconds) override {}
 
   const std::set<std::uint64_t>& numbers() const { return numbers_; }
 
@@ -34,18 +33,19 @@ class Numbers final : public Service {
   std::set<std::uint64_t> numbers_;
 };
 
-class NumbersLoad final : public Load {
+class NumbersLoad {
  public:
   explicit NumbersLoad(World& world) : world_(world) {}
 
-  std::unique_ptr<Service> make_service(int) override {
+  std::unique_ptr<GroupMachine> make_machine() {
     return std::make_unique<Numbers>(world_, ledger_);
   }
-  void begin(Cluster& cluster) override;
-  std::uint64_t confirmed() const override { return ledger_.confirmed.size(); }
-  void stop() override { stopped_ = true; }
-  bool is_answered(Cluster&) override { return true; }
-  void check(Cluster& cluster) override;
+  void begin(Cluster& cluster);
+  std::uint64_t confirmed() const { return ledger_.confirmed.size(); }
+  void stop() { stopped_ = true; }
+  // Throws a Violation if the members differ, or if a confirmed record is missing.
+  // REQUIRES: all members have applied the same entries.
+  void check(Cluster& cluster);
 
  private:
   void submit(Cluster& cluster);

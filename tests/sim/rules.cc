@@ -28,18 +28,10 @@ constexpr Rule kRules[] = {
     {"R7-ids", "a member that lost its disk comes back under a new id",
      [](TrialOptions& options) { options.reuse_ids = true; }},
     {"R8", "a snapshot is sent with its members and its state", without<RaftRule::kInstall>},
-    {"R9", "a refusal older than what a member is known to have is passed over",
-     without<RaftRule::kStale>},
     {"R10", "who votes alone begins a new term when it starts", without<RaftRule::kNewTerm>},
     {"R11", "a leader is sure of it for as long as no other can have been elected",
      without<RaftRule::kLease>},
     {"R12", "who gets a whole state votes as if it had it", without<RaftRule::kPromise>},
-    {"F1", "of each publish the group knows what became of it, not of the last one only",
-     without<RaftRule::kOutcomes>},
-    {"F2", "that a publish was refused is written down", without<RaftRule::kRefusals>},
-    {"F3", "what a front sends names the leader's term", without<RaftRule::kTerm>},
-    {"F4", "a new leader delivers when it knows what consumers have", without<RaftRule::kAttach>},
-    {"F5", "what was there when a leader took over is redelivered", without<RaftRule::kFlag>},
 };
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include "tests/sim/faults.h"
 #include "tests/sim/numbers.h"
-#include "tests/sim/queue_load.h"
 
 namespace coney::sim {
 namespace {
@@ -14,15 +13,14 @@ class Trial {
  public:
   explicit Trial(const TrialOptions& options)
       : world_(options.seed, options.trace),
-        load_(make_load(prepared(world_, options))),
-        cluster_(world_, members_at_first(),
-                 [this](int node) { return load_->make_service(node); }),
+        load_(prepared(world_, options)),
+        cluster_(world_, members_at_first(), [this] { return load_.make_machine(); }),
         faults_(world_, cluster_) {
     if (options.reuse_ids) cluster_.reuse_ids();
   }
 
   void run() {
-    load_->begin(cluster_);
+    load_.begin(cluster_);
     reconcile();
     faults_.begin();
     world_.schedule.run_until(kFaults);
@@ -31,27 +29,21 @@ class Trial {
     if (down != 0) cluster_.node(down).crash("stays down");
     start_all_but(down);
     wait("a majority confirms nothing",
-         [&, before = load_->confirmed()] { return load_->confirmed() > before + 3; });
+         [&, before = load_.confirmed()] { return load_.confirmed() > before + 3; });
     start_all_but(0);
     wait("the members are not those that are wanted", [&] { return cluster_.settled(); });
-    load_->stop();
-    wait("not all is answered", [&] { return load_->is_answered(cluster_); });
+    load_.stop();
     wait("members do not apply the same", [&] { return all_applied(); });
-    load_->check(cluster_);
+    load_.check(cluster_);
   }
 
   void describe() {
     for (int number = 1; number <= kNodes; ++number) cluster_.node(number).describe();
   }
 
-  TrialResult result() const { return {{}, load_->confirmed(), world_.history.leaders()}; }
+  TrialResult result() const { return {{}, load_.confirmed(), world_.history.leaders()}; }
 
  private:
-  std::unique_ptr<Load> make_load(World& world) {
-    if (world.dice.one_in(2)) return std::make_unique<NumbersLoad>(world);
-    return std::make_unique<QueueLoad>(world);
-  }
-
   int members_at_first() {
     return world_.dice.percent(60) ? 3 : static_cast<int>(world_.dice.between(1, kNodes));
   }
@@ -103,7 +95,7 @@ class Trial {
   }
 
   World world_;
-  std::unique_ptr<Load> load_;
+  NumbersLoad load_;
   Cluster cluster_;
   Faults faults_;
 };

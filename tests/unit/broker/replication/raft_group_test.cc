@@ -162,6 +162,24 @@ TEST_F(GroupOfThree, LargeEntriesAreSentAgainOnlyWhenTheyWereLost) {
   EXPECT_EQ(nodes_[2].words.text.size(), large.size());
 }
 
+TEST_F(GroupOfThree, ALateRefusalDoesNotHoldUpLaterEntries) {
+  for (const char* text : {"a", "b", "c"}) member(1).submit(word(text), now_);
+  pass(10);
+  RaftMessage refusal{};
+  is_held_ = [&refusal](const RaftMessage& each) {
+    if (each.from == MemberId{3} && each.kind == kEngineAppendResult) refusal = each;
+    return false;
+  };
+  member(1).submit(word("d"), now_);
+  pass(10);
+  refusal.rejected = member(1).last() + 1;
+  refusal.index = 1;
+  member(1).receive(RaftMessage(refusal), now_);
+  member(1).submit(word("e"), now_);
+  pass(10);
+  EXPECT_EQ(member(3).last(), member(1).last());
+}
+
 TEST_F(GroupOfThree, LeaderThatHasRestedAsksBeforeItLeadsAlone) {
   cut_off(1);
   pass(2000);
