@@ -34,6 +34,7 @@ further_phases=(
   "upgrade         a cluster of the last release is upgraded under load, and taken back"
   "asan            unit and integration tests under AddressSanitizer and UBSan"
   "nodes-asan      the multi-node suites under AddressSanitizer and UBSan"
+  "simulator-asan  simulated clusters under AddressSanitizer and UBSan"
   "tsan            unit and integration tests under ThreadSanitizer"
   "nodes-tsan      the multi-node suites under ThreadSanitizer"
   "fuzz            a minute for each fuzzer"
@@ -253,6 +254,11 @@ phase_asan() {
 phase_nodes-asan() {
   use asan-ubsan coney-crash
   sanitized suites nodes
+}
+
+phase_simulator-asan() {
+  use asan-ubsan coney-sim
+  sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --no-shrink
 }
 
 phase_tsan() {

@@ -16,9 +16,6 @@ Fiber::Fiber(std::function<void()> work) {
   context::protected_fixedsize_stack allocator(kStackBytes);
   const context::stack_context stack = allocator.allocate();
   stack_ = {static_cast<char*>(stack.sp) - kStackBytes, kStackBytes};
-#ifdef __SANITIZE_ADDRESS__
-  __asan_unpoison_memory_region(stack_.bottom, stack_.size);
-#endif
   auto run = [this, work = std::move(work)](context::fiber&& caller) mutable {
     caller_ = std::move(caller);
     end_switch(nullptr, caller_stack_);
@@ -35,6 +32,10 @@ void Fiber::resume() {
   begin_switch(&saved, stack_);
   context_ = std::move(context_).resume();
   end_switch(saved, stack_);
+#ifdef __SANITIZE_ADDRESS__
+  // The stack is unmapped now, but its last frames never returned, and are still marked.
+  if (has_ended()) __asan_unpoison_memory_region(stack_.bottom, stack_.size);
+#endif
 }
 
 void Fiber::suspend() {
