@@ -195,7 +195,13 @@ class DefinitionStore::Session {
 
   void note_failed_commit(int code) {
     failure_ = database_.error(code, "writing");
-    if (is_failed_sync(code)) broken_ = failure_;
+    if (is_failed_sync(code)) give_up(*failure_);
+  }
+
+  // After a failed sync nobody knows what the file holds.
+  void give_up(StorageError error) {
+    error.message += "; restart the node when its disk works again";
+    broken_ = std::move(error);
   }
 
   // What was committed is safe in the log whether this succeeds or not; it is tried again after
@@ -203,7 +209,7 @@ class DefinitionStore::Session {
   void checkpoint() {
     int code = sqlite3_wal_checkpoint_v2(database_.handle(), nullptr, SQLITE_CHECKPOINT_PASSIVE,
                                          nullptr, nullptr);
-    if (is_failed_sync(code)) broken_ = database_.error(code, "checkpointing");
+    if (is_failed_sync(code)) give_up(database_.error(code, "checkpointing"));
   }
 
   Database database_;

@@ -78,6 +78,8 @@ class Node {
   unsigned starts() const { return starts_; }
   // Its log has said that it needs an empty data directory.
   bool was_told_to_erase() const { return was_told_to_erase_; }
+  // The log of this run has asked for a restart.
+  bool asks_for_restart() const { return asks_for_restart_; }
 
   void start();
   void kill();
@@ -110,7 +112,7 @@ class Node {
   const StorageOptions storage_;
   os::Machine& machine_;
   os::Process* process_ = nullptr;
-  bool is_up_ = false, is_wanted_ = false, was_told_to_erase_ = false;
+  bool is_up_ = false, is_wanted_ = false, was_told_to_erase_ = false, asks_for_restart_ = false;
   unsigned starts_ = 0;
   Time up_since_{}, down_since_{};
 };

@@ -138,6 +138,12 @@ void upset_disk(World& world, Dice& dice) {
   health = kSound;
   note("the disk of {} is sound", node.name());
   sleep(1500ms);  // A slow sync may be under way.
+  if (!node.asks_for_restart()) return;
+  becomes_true(300s, [&] { return !node.is_claimed; });
+  if (!node.asks_for_restart()) return;
+  const Claim claim(world, node);
+  note("stops {}, as its log has asked", node.name());
+  node.stop();
 }
 
 void lose_disk(World& world, Dice& dice) {
