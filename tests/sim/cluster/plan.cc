@@ -105,7 +105,9 @@ Plan::Plan(std::uint64_t seed) {
   setup_seed = dice.next();
   audit_seed = dice.next();
 
-  unsigned excluded = is_calm ? 0U : Activity::kNeedsCalm;
+  // With the smallest window, another client's backlog holds up a link for more than a second.
+  const bool has_fast_links = system.network.window > (8 << 10);
+  unsigned excluded = is_calm && has_fast_links ? 0U : Activity::kNeedsCalm;
   if (nodes == 1) excluded |= Activity::kNeedsCluster;
   if (nodes < 3) excluded |= Activity::kLosesDisk | Activity::kRemovesReplicas;
   add_steps(*this, dice, traffic_activities(), dice.between(2, 12), excluded);
