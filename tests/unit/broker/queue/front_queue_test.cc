@@ -394,6 +394,36 @@ TEST_F(FrontQueueTest, AFormerLeaderLeavesBrowsingToTheNextOne) {
   EXPECT_EQ(shown, 1U);
 }
 
+TEST_F(FrontQueueTest, TheNextLeaderKnowsWhichMessagesWereRefused) {
+  configure([](QueueSettings& settings) {
+    settings.max_length = 0;
+    settings.overflow = Overflow::kRejectPublish;
+  });
+  publish(2, "stored");
+  publish(2, "refused");
+  turn(node(2));
+  step();  // The leader decides.
+  step();  // The others have its entry, and no answer yet.
+  lose(1);
+  wire_.clear();
+  configure([](QueueSettings& settings) { settings.max_length = 10; });
+  wait(1000);
+  EXPECT_EQ(confirmed(2), 1U);
+  EXPECT_EQ(ask(3, CountCall{}).messages, 1U);
+}
+
+TEST_F(FrontQueueTest, ALeaderIgnoresWhatWasSentToItInAnEarlierTerm) {
+  publish(2, "a");
+  turn(node(2));
+  const std::deque<OnItsWay> late = std::exchange(wire_, {});
+  lose(2);
+  transfer_to(3);
+  transfer_to(1);
+  wire_ = late;
+  wait(1000);
+  EXPECT_EQ(ask(1, CountCall{}).messages, 0U);
+}
+
 TEST_F(FrontQueueTest, AnotherNodeTakesOverAsAsked) {
   publish(1, "a");
   run();
