@@ -97,6 +97,8 @@ class Tenant:
         self.listed("shovels", state="running")
         self.listed("federation-links", status="running")
         self.listed("consumers", consumer_tag="thing")
+        if target.kind == "coney":
+            until("the unroutable message", lambda: target.http("GET", "coney", "unroutable"))
 
     def restore(self):
         self.target.http("POST", "definitions", body=definitions(self.target.user, self.target.kind == "coney"))
