@@ -189,8 +189,12 @@ void Link::fail(const boost::system::error_code& error) {
   close(error.message());
 }
 
+bool Link::is_silent() const {
+  return std::chrono::steady_clock::now() > heard_ + kSilence;
+}
+
 void Link::tick() {
-  if (std::chrono::steady_clock::now() > heard_ + kSilence) {
+  if (is_silent()) {
     if (state_ != State::kAdmission) return close("it is silent");
     peer_ = {};
     return close("it cannot encrypt the link, and no node of the cluster is known to run 0.2.0");
@@ -216,6 +220,8 @@ void Link::read() {
 }
 
 void Link::received(std::size_t count) {
+  // After a pause of this process the bytes are old, and would pass for a recent word of a leader.
+  if (state_ == State::kOpen && is_silent()) return close("it is silent");
   fallback_.reset();
   const char* const bytes = tls_ ? undecrypted_.data() : buffer_.data();
   if (state_ == State::kConnecting) {

@@ -83,6 +83,7 @@ class Link final : public std::enable_shared_from_this<Link> {
 
   void fail(const boost::system::error_code& error);
   void hang_up();
+  bool is_silent() const;
   void begin_tls();
   void shake_hands();
   void dial_without_tls();
