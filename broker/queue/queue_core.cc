@@ -562,6 +562,7 @@ void QueueCore::lead_as_of(std::uint64_t time) {
 void QueueCore::lead(bool leads) {
   if (std::exchange(leads_, leads) == leads) return;
   stop_or_go_on();
+  dispatch();  // Messages that have arrived meanwhile go to consumers before a length limit counts.
   if (!idle_) serve_again();
 }
 

@@ -281,6 +281,15 @@ TEST(QueueCoreLength, HeadIsDroppedWhenThereIsTooMuch) {
   EXPECT_EQ(queue.get_all(), "bc");
 }
 
+TEST(QueueCoreLength, ANewLeaderServesWaitingConsumersBeforeItDropsTheHead) {
+  World queue({.max_length = 1, .dead_letter_exchange = "x"});
+  queue.core.lead(false);
+  queue.consume(1, 1);
+  for (const char* body : {"a", "b", "c"}) queue.publish(body);
+  queue.core.lead(true);
+  EXPECT_EQ(queue.take_log(), (Log{"1:a", "b maxlen"}));
+}
+
 TEST(QueueCoreLength, BytesAreThoseOfBodies) {
   World queue({.max_length_bytes = 5});
   queue.publish("123");
