@@ -71,6 +71,19 @@ void MessageLane::claimed(const std::function<std::uint64_t(QueuePosition)>& tur
   }
 }
 
+std::optional<std::uint64_t> MessageLane::first_turn_behind(QueuePosition position) {
+  QueuePosition at = messages_.next(position + 1);
+  while (at < next_fresh_ && messages_.find(at)->state() != State::kReturned) {
+    at = messages_.next(at + 1);
+  }
+  if (at >= next_fresh_) return std::nullopt;
+  std::uint64_t first = UINT64_MAX;
+  for (const Returned& each : returned_.all()) {
+    if (each.position > position) first = std::min(first, each.turn);
+  }
+  return first;
+}
+
 void MessageLane::clear() {
   for (auto at = messages_.next(0); at != messages_.end(); at = messages_.next(at + 1)) {
     messages_.erase(at);

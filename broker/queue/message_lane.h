@@ -165,8 +165,10 @@ class MessageLane {
   }
   void settled(const Entry& entry) { unacked_bytes_ -= entry.message->body().size(); }
   // An unacked message is ready again, in front of what was never delivered. Of those that are back
-  // the lowest `turn` comes first.
+  // the lowest `turn` comes first, and of equal turns the lowest position.
   void give_back(QueuePosition position, Entry& entry, std::uint64_t turn);
+  // The lowest turn of the returned messages that were published after this one, if there are any.
+  std::optional<std::uint64_t> first_turn_behind(QueuePosition position);
   bool has_returned() const { return !returned_.empty(); }
   // REQUIRES: has_returned()
   std::uint64_t next_turn() const {
@@ -300,7 +302,10 @@ class MessageLane {
   struct Returned {
     std::uint64_t turn = 0;
     QueuePosition position = 0;
-    bool operator>(const Returned& other) const { return turn > other.turn; }
+    auto operator<=>(const Returned&) const = default;
+  };
+  struct ReturnedInTurn : std::priority_queue<Returned, std::vector<Returned>, std::greater<>> {
+    const std::vector<Returned>& all() const { return c; }
   };
   void departed(QueuePosition position);
   void note_departure(QueuePosition position, const Entry& entry) {
@@ -328,7 +333,7 @@ class MessageLane {
   Fifo<PagedRange> paged_;  // ascending
   std::uint64_t paged_count_ = 0, paged_bytes_ = 0, paged_tracked_ = 0;
   std::vector<PositionRun> departures_;
-  std::priority_queue<Returned, std::vector<Returned>, std::greater<>> returned_;
+  ReturnedInTurn returned_;
   ArrivalTimes arrivals_;
 };
 

@@ -511,8 +511,12 @@ void QueueCore::give_back(MessageLane& lane, QueuePosition place, Entry& entry, 
   delayed_.push({steady_now_ + delay, at_level(lane_level(lane), place)});
 }
 
+// A quorum queue delivers messages again in the order of their return. One that no client has seen
+// carries no flag, so it has to stay in front of later messages.
 void QueueCore::make_ready(MessageLane& lane, QueuePosition place, Entry& entry) {
-  lane.give_back(place, entry, quorum_ ? ++returns_ : place);
+  if (!quorum_) return lane.give_back(place, entry, place);
+  const auto turn = entry.redelivered() ? std::nullopt : lane.first_turn_behind(place);
+  lane.give_back(place, entry, turn ? *turn : ++returns_);
 }
 
 std::uint64_t QueueCore::purge() {

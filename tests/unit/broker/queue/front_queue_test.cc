@@ -477,6 +477,19 @@ TEST_F(FrontQueueTest, AnUnseenMessageIsFlaggedOnlyWhenItComesAfterALaterOne) {
   EXPECT_EQ(delivered(2), (std::vector<std::string>{"b", "c", "a again"}));
 }
 
+TEST_F(FrontQueueTest, UnseenMessagesKeepTheirOrderHoweverTheyReturn) {
+  for (const char* body : {"a", "b", "c", "d"}) publish(1, body);
+  consume(3);
+  ask(3, CancelCall{{kClient, 1, 1}});
+  for (const std::size_t delivery : {3, 0, 2, 1}) {
+    const QueuePosition position = node(3).host.delivered.at(delivery).position;
+    node(3).queue->settle(position, 1, Settlement::kReturnUnseen, false);
+    run();
+  }
+  consume(2);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a", "b", "c", "d"}));
+}
+
 TEST_F(FrontQueueTest, ReturnedAndDelayedMessagesAreCountedApartFromThePriorities) {
   configure([](QueueSettings& settings) {
     settings.delayed_retry = DelayedRetry::kFailed;
