@@ -409,13 +409,18 @@ std::optional<MessageQueue::MessageCall> MessageQueue::message_call(const QueueC
 }
 
 std::optional<QueueAnswer> MessageQueue::call(const QueueCall& call, QueueCaller&& caller) {
+  return call_from(NodeNumber{}, call, std::move(caller));
+}
+
+std::optional<QueueAnswer> MessageQueue::call_from(NodeNumber proxy, const QueueCall& call,
+                                                   QueueCaller&& caller) {
   host_.check_thread();
   if (going_ && !std::holds_alternative<CancelCall>(call)) {
     return QueueAnswer{.status = QueueStatus::kGone};
   }
   if (core_.is_timed()) set_time();
   if (auto about_messages = message_call(call)) {
-    WaitingCall waiting{*about_messages, {}, published_to_group()};
+    WaitingCall waiting{*about_messages, {}, published_to_group(), proxy};
     if (must_wait(waiting)) {
       waiting.caller = std::move(caller);
       waiting_calls_.push_back(std::move(waiting));

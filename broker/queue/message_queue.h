@@ -107,7 +107,10 @@ class MessageQueue final : public MemberQueue, private QueueSink {
     MessageCall call;
     QueueCaller caller;
     std::uint64_t behind = 0;  // so many publishes to the group
+    NodeNumber proxy{};        // The node that has forwarded the call, in a replicated queue.
   };
+  std::optional<QueueAnswer> call_from(NodeNumber proxy, const QueueCall& call,
+                                       QueueCaller&& caller);
 
   bool admit(const ConsumerOptions& consumer) override;
   void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition position,

@@ -106,8 +106,10 @@ void MessageQueue::detach(const FrontId& front) {
   give_back(front.node, Settlement::kRequeue);
 }
 
-// All that the node's clients have, and its consumers go.
+// The node's messages return and its consumers go. Its calls go too, because it repeats them when
+// it attaches again.
 void MessageQueue::give_back(NodeNumber node, Settlement how) {
+  std::erase_if(waiting_calls_, [node](const WaitingCall& each) { return each.proxy == node; });
   for (const ConsumerKey& key : core_.consumers()) {
     if (FrontConsumers::node_of(key) == node && core_.cancel(key)) used();
   }
@@ -208,7 +210,7 @@ void MessageQueue::call(const FrontId& front, const CallRequest& request) {
     group_->member.send_when_committed(front, {number, encode_answer(answer)});
     host_.end_turn_later(id_);
   };
-  if (const auto answer = this->call(call, QueueCaller{{}, then})) then(*answer);
+  if (const auto answer = call_from(front.node, call, QueueCaller{{}, then})) then(*answer);
 }
 
 void MessageQueue::answer_front(const FrontId& front, Sequence number, bool keeps,

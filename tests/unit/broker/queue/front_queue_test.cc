@@ -490,6 +490,31 @@ TEST_F(FrontQueueTest, UnseenMessagesKeepTheirOrderHoweverTheyReturn) {
   EXPECT_EQ(delivered(2), (std::vector<std::string>{"a", "b", "c", "d"}));
 }
 
+class GetThatWaits : public FrontQueueTest {
+ protected:
+  // The get waits for the publishes in front of it, which the leader cannot commit yet.
+  GetThatWaits() {
+    holds_back_raft_ = true;
+    for (const char* body : {"a", "b"}) publish(1, body);
+    run();
+    node(3).queue->call(GetCall{}, {.then = [this](QueueAnswer got) { answer_ = std::move(got); }});
+    run();
+  }
+  std::uint64_t unacknowledged() { return node(1).queue->report().gauges.messages_unacknowledged; }
+
+  std::optional<QueueAnswer> answer_;
+};
+
+TEST_F(GetThatWaits, TakesOneMessageWhenItsNodeAttachesAgain) {
+  set_reachable(3, false);
+  set_reachable(3, true);
+  ASSERT_FALSE(answer_);
+  holds_back_raft_ = false;
+  wait(1000);
+  ASSERT_TRUE(answer_ && answer_->delivery);
+  EXPECT_EQ(unacknowledged(), 1U);
+}
+
 TEST_F(FrontQueueTest, ReturnedAndDelayedMessagesAreCountedApartFromThePriorities) {
   configure([](QueueSettings& settings) {
     settings.delayed_retry = DelayedRetry::kFailed;

@@ -110,6 +110,7 @@ class QueueNodes : public testing::Test {
     bool more = !wire_.empty();
     for (OnItsWay& each : std::exchange(wire_, {})) {
       Node& to = node(static_cast<std::size_t>(each.to));
+      if (holds_back_raft_ && std::holds_alternative<RaftMessage>(each.message)) continue;
       if (to.is_up) to.queue->receive(each.from, std::move(each.message));
     }
     for (std::size_t n = 1; n <= kNodes; ++n) more = turn(node(n)) || more;
@@ -218,6 +219,7 @@ class QueueNodes : public testing::Test {
 
   static constexpr ConnectionId kClient{ShardId{0}, 0, 1};
   std::deque<OnItsWay> wire_;
+  bool holds_back_raft_ = false;  // Replicas hear nothing of each other, but proxies are served.
   std::array<std::unique_ptr<Node>, kNodes + 1> nodes_;
 };
 
