@@ -175,6 +175,7 @@ bool FrontQueue::exchange_messages() {
 
 void FrontQueue::hear(NodeNumber from, const LeaderMessage& message) {
   const bool leads = std::holds_alternative<LeadsNotice>(message.what) && message.term > term_;
+  if (leads) abandoned_gets_.clear();
   if (leads && std::exchange(term_, message.term) != 0) cancel_who_asked();
   front_.receive(from, message);
   // The replica reports no further change until report() has asked it, which needs the lead.
@@ -240,7 +241,10 @@ void FrontQueue::receive(NodeNumber from, GroupMessage message) {
 }
 
 void FrontQueue::link_changed(NodeNumber node, bool is_linked) {
-  if (!is_linked && node == front_.leader()) touched();
+  if (!is_linked && node == front_.leader()) {
+    abandoned_gets_.clear();
+    touched();
+  }
   if (!is_linked) front_.disconnected(node);
   if (group()) is_linked ? group()->connected(node) : group()->node_lost(node);
   turn_ends();
@@ -520,6 +524,7 @@ void FrontQueue::give_up(Sequence number) {
     remove(asked.cancels);  // The call stays, so that a leader learns of it.
   } else {
     front_.forget_call(number);
+    if (asked.keeps && front_.leader() != NodeNumber{}) abandoned_gets_.insert(number);
     cancel_unanswered(asked);
   }
   if (asked.browse) return asked.browse({.failed = true});
@@ -552,6 +557,7 @@ void FrontQueue::browse(const BrowseCall& call, BrowseThen then) {
 
 void FrontQueue::call_answered(Sequence number, const Payload& payload) {
   serve_gathered();
+  if (abandoned_gets_.erase(number) != 0) return return_unseen(*payload);
   const auto found = asked_.extract(number);
   if (!found) return;
   Asked& asked = found.mapped();
@@ -564,6 +570,14 @@ void FrontQueue::call_answered(Sequence number, const Payload& payload) {
   if (asked.keeps && answer.delivery) front_.take(answer.delivery->position);
   if (asked.deletes) answer.delete_now = true;
   host_.answer(std::move(asked.caller), id_, std::move(answer));
+}
+
+// The leader has served a basic.get whose client no longer waits.
+void FrontQueue::return_unseen(std::string_view late_answer) {
+  const std::optional<QueueAnswer> answer = decode_answer(late_answer);
+  if (!answer || !answer->delivery) return;
+  front_.take(answer->delivery->position);
+  front_.settle(answer->delivery->position, 1, Settlement::kReturnUnseen);
 }
 
 void FrontQueue::flushed(Sequence number, bool is_whole) {

@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <variant>
 #include <vector>
 
@@ -118,6 +119,7 @@ class FrontQueue final : public Queue, private FrontClients {
   void pass_on(MessageRef message, MessageFacts facts, const Publisher& publisher);
   void confirm(const PublishId& id, bool accepted);
   void tell_publishers();
+  void return_unseen(std::string_view late_answer);
   Payload wired(const SubscribeCall& call, Asked& asked);
   Payload wired(const CancelCall& call, Asked& asked);
   Payload wired(const GetCall& call, Asked& asked);
@@ -171,6 +173,7 @@ class FrontQueue final : public Queue, private FrontClients {
   Fifo<std::optional<Publisher>> publishers_;
   Sequence first_publisher_ = 0;
   std::map<Sequence, Asked> asked_;
+  std::set<Sequence> abandoned_gets_;  // They have timed out, but the leader may still serve them.
   std::map<FrontConsumer, Consumer> consumers_;
   std::map<ConsumerKey, FrontConsumer> numbers_;
   // Consumers whose connections are on other nodes. Cancelled ones may still hold messages.

@@ -118,7 +118,8 @@ void QueueFront::receive(const SettleAnswer& answer) {
 }
 
 void QueueFront::receive(const CallAnswer& answer) {
-  if (calls_.erase(answer.number) != 0) clients_.call_answered(answer.number, answer.answer);
+  calls_.erase(answer.number);
+  clients_.call_answered(answer.number, answer.answer);
 }
 
 void QueueFront::receive(const DeliveryNotice& delivery) {

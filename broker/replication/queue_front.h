@@ -22,7 +22,7 @@ class FrontClients {
   virtual ~FrontClients() = default;
   // Once for each publish.
   virtual void answered(Sequence sequence, bool stored) = 0;
-  // Once for each call.
+  // Also for a call that was forgotten, or that has had an answer.
   virtual void call_answered(Sequence /*number*/, const Payload& /*answer*/) {}
   // Once for each flush. `is_whole`: none of its messages was lost before it was settled.
   virtual void flushed(Sequence /*number*/, bool /*is_whole*/) {}

@@ -515,6 +515,21 @@ TEST_F(GetThatWaits, TakesOneMessageWhenItsNodeAttachesAgain) {
   EXPECT_EQ(unacknowledged(), 1U);
 }
 
+TEST_F(FrontQueueTest, AMessageReturnsWhenItsGetHasTimedOut) {
+  publish(1, "a");
+  run();
+  QueueStatus status = QueueStatus::kOk;
+  node(3).queue->call(GetCall{}, {.then = [&](const QueueAnswer& got) { status = got.status; }});
+  turn(node(3));
+  const std::deque<OnItsWay> late = std::exchange(wire_, {});
+  wait(60'000);
+  EXPECT_EQ(status, QueueStatus::kNoLeader);
+  wire_ = late;
+  wait(1000);
+  consume(2);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a"}));
+}
+
 TEST_F(FrontQueueTest, ReturnedAndDelayedMessagesAreCountedApartFromThePriorities) {
   configure([](QueueSettings& settings) {
     settings.delayed_retry = DelayedRetry::kFailed;
