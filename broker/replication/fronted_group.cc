@@ -97,6 +97,9 @@ void FrontedGroup::receive(const FrontMessage& message) {
   if (!leads() || message.term != term()) return;
   use();
   if (has_rested_) return while_waking_.push_back(message);
+  // Nodes of 0.2.0 may send over a new link what they had written for the former one. Messages in
+  // front of it are then missing, and all of them follow the next attachment.
+  if (!is_attached(message.from) && !std::holds_alternative<AttachRequest>(message.what)) return;
   std::visit([&](const auto& what) { handle(message.from, what); }, message.what);
 }
 

@@ -530,6 +530,22 @@ TEST_F(FrontQueueTest, AMessageReturnsWhenItsGetHasTimedOut) {
   EXPECT_EQ(delivered(2), (std::vector<std::string>{"a"}));
 }
 
+TEST_F(FrontQueueTest, APublishThatOvertakesAnAttachmentHidesNoEarlierOne) {
+  publish(3, "a");
+  turn(node(3));
+  wire_.clear();
+  publish(3, "b");
+  turn(node(3));
+  const std::deque<OnItsWay> late = std::exchange(wire_, {});
+  set_reachable(3, false);
+  wire_ = late;
+  run();
+  set_reachable(3, true);
+  consume(2);
+  EXPECT_EQ(confirmed(3), 2U);
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"a", "b"}));
+}
+
 TEST_F(FrontQueueTest, ReturnedAndDelayedMessagesAreCountedApartFromThePriorities) {
   configure([](QueueSettings& settings) {
     settings.delayed_retry = DelayedRetry::kFailed;
