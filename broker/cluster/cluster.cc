@@ -93,13 +93,13 @@ Standing Cluster::ask_standing() {
 
 // --- links ---------------------------------------------------------------------------------------
 
-void Cluster::send(NodeNumber to, std::vector<Parcel> batches) {
-  mesh_->send(to, Lane::kMessages, std::move(batches));
+void Cluster::send(NodeNumber to, std::uint64_t losses, std::vector<Parcel> batches) {
+  mesh_->send(to, Lane::kMessages, std::move(batches), losses);
 }
 
-void Cluster::overtake(NodeNumber to, Parcel batch) {
+void Cluster::overtake(NodeNumber to, std::uint64_t losses, Parcel batch) {
   batch.insert(batch.begin(), Payload::of({kOvertakes}));
-  mesh_->send(to, Lane::kAgreement, std::vector<Parcel>{std::move(batch)});
+  mesh_->send(to, Lane::kAgreement, std::vector<Parcel>{std::move(batch)}, losses);
 }
 
 void Cluster::send_metadata(NodeNumber to, std::string message) {

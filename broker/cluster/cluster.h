@@ -73,8 +73,8 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   Standing ask_standing();
 
   // PeerLinks
-  void send(NodeNumber to, std::vector<Parcel> batches) override;
-  void overtake(NodeNumber to, Parcel batch) override;
+  void send(NodeNumber to, std::uint64_t losses, std::vector<Parcel> batches) override;
+  void overtake(NodeNumber to, std::uint64_t losses, Parcel batch) override;
   bool is_connected(NodeNumber node) const override {
     return connected_[static_cast<std::size_t>(node)].load(std::memory_order_relaxed);
   }

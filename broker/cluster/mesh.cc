@@ -41,7 +41,8 @@ class Mesh::Impl final : public LinkOwner {
   void set_nodes(std::vector<NodeRecord> nodes);
   std::optional<std::string> start(unsigned shards);
   void stop();
-  void send(NodeNumber to, Lane lane, std::vector<Parcel> messages);
+  void send(NodeNumber to, Lane lane, std::vector<Parcel> messages,
+            std::optional<std::uint64_t> losses);
 
   bool admits_old_handshake(const LinkGreeting& greeting) override;
   bool link_opened(const std::shared_ptr<Link>& link) override;
@@ -58,12 +59,14 @@ class Mesh::Impl final : public LinkOwner {
     bool resolves = false;
     bool connected = false;
     std::vector<std::pair<Lane, Payload>> early;  // before all of its links were there
+    std::uint64_t losses = 0;                     // Of its direct links.
     std::string last_trouble;                     // is told once
   };
   struct Outgoing {
     NodeNumber to{};
     Lane lane{};
     std::vector<Parcel> messages;
+    std::optional<std::uint64_t> losses;
   };
 
   NodeNumber self() const { return node_of(identity_.member); }
@@ -262,6 +265,7 @@ void Mesh::Impl::drop(NodeNumber node, const std::string& reason) {
   }
   if (!was_connected) return trouble(node, reason);
   log::warning(Category::kDefault, "node {} is gone: {}", name(node), reason);
+  ++other.losses;
   events_.disconnected(node);
   tunnels_->unlinked(node);
 }
@@ -339,13 +343,14 @@ void Mesh::Impl::take(NodeNumber node, Lane lane, Payload message) {
   events_.received(node, lane, std::move(message));
 }
 
-void Mesh::Impl::send(NodeNumber to, Lane lane, std::vector<Parcel> messages) {
+void Mesh::Impl::send(NodeNumber to, Lane lane, std::vector<Parcel> messages,
+                      std::optional<std::uint64_t> losses) {
   assert(to != self());
   bool is_first = false;
   {
     std::lock_guard lock(mutex_);
     is_first = outgoing_.empty();
-    outgoing_.push_back({to, lane, std::move(messages)});
+    outgoing_.push_back({to, lane, std::move(messages), losses});
   }
   if (is_first) asio::post(context_, [this] { hand_out(); });
 }
@@ -358,6 +363,7 @@ void Mesh::Impl::hand_out() {
   }
   for (Outgoing& each : outgoing) {
     Peer& other = peer(each.to);
+    if (each.losses && *each.losses != other.losses + tunnels_->losses(each.to)) continue;
     if (!other.connected) {
       for (Parcel& message : each.messages) tunnels_->send(each.to, each.lane, std::move(message));
       continue;
@@ -390,8 +396,9 @@ void Mesh::stop() {
   impl_->stop();
 }
 
-void Mesh::send(NodeNumber to, Lane lane, std::vector<Parcel> messages) {
-  impl_->send(to, lane, std::move(messages));
+void Mesh::send(NodeNumber to, Lane lane, std::vector<Parcel> messages,
+                std::optional<std::uint64_t> losses) {
+  impl_->send(to, lane, std::move(messages), losses);
 }
 
 }  // namespace coney

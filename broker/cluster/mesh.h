@@ -30,8 +30,10 @@ class Mesh {
   // `shards`: so many this node has. Error: a sentence.
   std::optional<std::string> start(unsigned shards);
   void stop();
-  // Any thread. In order; lost when there is no link.
-  void send(NodeNumber to, Lane lane, std::vector<Parcel> messages);
+  // Any thread. In order; lost when there is no link. With `losses`, the messages are also lost
+  // unless disconnected() has been reported exactly so often for that node.
+  void send(NodeNumber to, Lane lane, std::vector<Parcel> messages,
+            std::optional<std::uint64_t> losses = std::nullopt);
   void send(NodeNumber to, Lane lane, std::string message) {
     send(to, lane, std::vector<Parcel>{Parcel{Payload::of(std::move(message))}});
   }

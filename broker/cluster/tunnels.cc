@@ -78,7 +78,9 @@ void Tunnels::opened(NodeNumber node, const LinkGreeting& greeting) {
 void Tunnels::close(NodeNumber node) {
   const Tunnel tunnel = std::exchange(nodes_.at(node).tunnel, {});
   write(tunnel.via, Lane::kAgreement, {Kind::kClose, self(), node, tunnel.session});
-  if (tunnel.is_open) events_.disconnected(node);
+  if (!tunnel.is_open) return;
+  ++losses_[static_cast<std::size_t>(node)];
+  events_.disconnected(node);
 }
 
 // ---- what leaves ----

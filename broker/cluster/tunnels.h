@@ -6,6 +6,7 @@
 // messages arrive in order until it ends. It ends when one of the two links that carry it ends, or
 // when the direct link is back. Used on the mesh's thread; it has no clock and does no I/O.
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -42,6 +43,8 @@ class Tunnels {
   void receive(NodeNumber neighbour, Lane lane, const Payload& message);
   // The message is lost when no tunnel to the node is open.
   void send(NodeNumber to, Lane lane, Parcel message);
+  // How many open tunnels to the node have ended.
+  std::uint64_t losses(NodeNumber node) const { return losses_[static_cast<std::size_t>(node)]; }
   // Call it a few times a second.
   void tick(Time now);
 
@@ -81,6 +84,7 @@ class Tunnels {
   const Send send_;
   MeshEvents& events_;
   std::map<NodeNumber, Node> nodes_;
+  std::array<std::uint64_t, 256> losses_{};  // By node number. They outlast a node's record.
 };
 
 }  // namespace coney

@@ -170,9 +170,9 @@ void Peer::end_turn() {
   for (auto& [shard, batch] : outgoing_) {
     if (!batch.empty()) full_.push_back(batch.take_parcel());
   }
-  if (!full_.empty()) links_.send(node_, std::exchange(full_, {}));
+  if (!full_.empty()) links_.send(node_, session_, std::exchange(full_, {}));
   for (auto& [shard, batch] : overtaking_) {
-    if (!batch.empty()) links_.overtake(node_, batch.take_parcel());
+    if (!batch.empty()) links_.overtake(node_, session_, batch.take_parcel());
   }
 }
 

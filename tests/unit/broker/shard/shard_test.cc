@@ -303,10 +303,10 @@ TEST_F(ShardTest, WatchMayGoWhileItWaitsAndInItsOwnCall) {
 
 TEST_F(ShardTest, NodeOfTheVersionBeforeGetsARunMessageByMessage) {
   struct Links final : PeerLinks {
-    void send(NodeNumber, std::vector<Parcel> batches) override {
+    void send(NodeNumber, std::uint64_t, std::vector<Parcel> batches) override {
       for (const Payload& piece : batches.at(0)) bytes += *piece;
     }
-    void overtake(NodeNumber, Parcel) override {}
+    void overtake(NodeNumber, std::uint64_t, Parcel) override {}
     bool is_connected(NodeNumber) const override { return true; }
     std::string bytes;
   } links;
