@@ -72,6 +72,7 @@ struct World {
   std::map<std::string, std::function<bool()>> temporary_queues;
 
   Condition disturbed;
+  Condition removing_members;
   unsigned disturbances = 0;
   bool has_restarted = false;
   bool has_failed_writes = false;

@@ -32,13 +32,16 @@ std::set<std::string> running_nodes(const Node& node) {
 bool keep_majority(World& world, Node& node, const Queue& queue,
                    const std::function<CommandResult()>& command) {
   const unsigned disturbances = world.disturbances;
+  // An earlier command, which was judged while more nodes ran, may take effect during this one.
+  const bool is_first = world.removing_members.holders() == 0;
+  const Holding removing(world.removing_members);
   const std::set<std::string> running = running_nodes(node);
   // The metadata leader decides, and may notice a little later that a node is silent.
   if (running.size() != world.nodes.size()) sleep(500ms);
   const QueueRow before = list_queues(node).value_or(Listing{})[queue.name];
   if (!command()) return false;
   const QueueRow after = list_queues(node).value_or(Listing{})[queue.name];
-  if (before.state == "running" && after.state == "minority" &&
+  if (is_first && before.state == "running" && after.state == "minority" &&
       after.members.size() < before.members.size() && running_nodes(node) == running &&
       world.disturbances == disturbances) {
     violate(5, "{} has lost its majority by a command without --force", queue.name);
