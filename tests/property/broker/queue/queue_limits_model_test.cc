@@ -118,13 +118,21 @@ class Model {
     } else {
       at->ready = at->is_back = true;
       at->place = quorum() ? ++returns_ : static_cast<std::uint64_t>(number);
+      for (const ModelMessage& later : messages) {
+        const bool waits = later.ready && later.is_back && later.level == at->level;
+        if (waits && !at->redelivered && later.number > number) {
+          at->place = std::min(at->place, later.place);
+        }
+      }
     }
     drop();
   }
 
  private:
   bool comes_before(const ModelMessage& a, const ModelMessage& b) const {
-    if (quorum() && a.is_back && b.is_back) return a.place < b.place;
+    if (quorum() && a.is_back && b.is_back) {
+      return std::pair(a.place, a.number) < std::pair(b.place, b.number);
+    }
     if (quorum() && a.is_back != b.is_back) return a.is_back;
     if (a.level != b.level) return a.level > b.level;
     if (a.is_back != b.is_back) return a.is_back;

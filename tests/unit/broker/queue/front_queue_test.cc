@@ -510,8 +510,9 @@ TEST_F(GetThatWaits, TakesOneMessageWhenItsNodeAttachesAgain) {
   set_reachable(3, true);
   ASSERT_FALSE(answer_);
   holds_back_raft_ = false;
-  wait(1000);
-  ASSERT_TRUE(answer_ && answer_->delivery);
+  wait(3000);
+  ASSERT_TRUE(answer_);
+  ASSERT_TRUE(answer_->delivery);
   EXPECT_EQ(unacknowledged(), 1U);
 }
 

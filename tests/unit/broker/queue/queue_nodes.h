@@ -152,6 +152,12 @@ class QueueNodes : public testing::Test {
     node(gone).is_up = false;
     change_links(gone, false);
   }
+  // The node runs again, and finds out that its former links are gone.
+  void bring_back(std::size_t lost) {
+    node(lost).is_up = true;
+    set_reachable(lost, false);
+    set_reachable(lost, true);
+  }
   // Both ends of the node's links notice, and the node keeps running.
   void set_reachable(std::size_t changed, bool linked) {
     change_links(changed, linked);

@@ -65,8 +65,7 @@ TEST_F(ReplicatedDeadLetters, AReplicaThatCopiesTheQueueGetsThemAll) {
   const std::string large(100'000, 'x');
   lose(3);
   for (int n = 0; n != 120; ++n) let_die(large);
-  node(3).is_up = true;
-  change_links(3, true);
+  bring_back(3);
   wait(5000);
   transfer_to(3);
   EXPECT_EQ(accept_letters(3).size(), 120U);
