@@ -494,7 +494,7 @@ class GetThatWaits : public FrontQueueTest {
  protected:
   // The get waits for the publishes in front of it, which the leader cannot commit yet.
   GetThatWaits() {
-    holds_back_raft_ = true;
+    held_raft_.emplace();
     for (const char* body : {"a", "b"}) publish(1, body);
     run();
     node(3).queue->call(GetCall{}, {.then = [this](QueueAnswer got) { answer_ = std::move(got); }});
@@ -509,8 +509,8 @@ TEST_F(GetThatWaits, TakesOneMessageWhenItsNodeAttachesAgain) {
   set_reachable(3, false);
   set_reachable(3, true);
   ASSERT_FALSE(answer_);
-  holds_back_raft_ = false;
-  wait(3000);
+  wire_ = *std::exchange(held_raft_, std::nullopt);
+  run();
   ASSERT_TRUE(answer_);
   ASSERT_TRUE(answer_->delivery);
   EXPECT_EQ(unacknowledged(), 1U);

@@ -7,6 +7,7 @@
 #include <array>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -110,8 +111,11 @@ class QueueNodes : public testing::Test {
     bool more = !wire_.empty();
     for (OnItsWay& each : std::exchange(wire_, {})) {
       Node& to = node(static_cast<std::size_t>(each.to));
-      if (holds_back_raft_ && std::holds_alternative<RaftMessage>(each.message)) continue;
-      if (to.is_up) to.queue->receive(each.from, std::move(each.message));
+      if (held_raft_ && std::holds_alternative<RaftMessage>(each.message)) {
+        held_raft_->push_back(std::move(each));
+      } else if (to.is_up) {
+        to.queue->receive(each.from, std::move(each.message));
+      }
     }
     for (std::size_t n = 1; n <= kNodes; ++n) more = turn(node(n)) || more;
     return more;
@@ -225,7 +229,8 @@ class QueueNodes : public testing::Test {
 
   static constexpr ConnectionId kClient{ShardId{0}, 0, 1};
   std::deque<OnItsWay> wire_;
-  bool holds_back_raft_ = false;  // Replicas hear nothing of each other, but proxies are served.
+  // If it is set, what replicas say to each other waits here, while proxies are still served.
+  std::optional<std::deque<OnItsWay>> held_raft_;
   std::array<std::unique_ptr<Node>, kNodes + 1> nodes_;
 };
 
