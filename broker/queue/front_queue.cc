@@ -176,6 +176,7 @@ bool FrontQueue::exchange_messages() {
 void FrontQueue::hear(NodeNumber from, const LeaderMessage& message) {
   const bool leads = std::holds_alternative<LeadsNotice>(message.what) && message.term > term_;
   if (leads) abandoned_gets_.clear();
+  if (leads && term_ == 0) links_.note_founded(stored_id_);
   if (leads && std::exchange(term_, message.term) != 0) cancel_who_asked();
   front_.receive(from, message);
   // The replica reports no further change until report() has asked it, which needs the lead.

@@ -24,6 +24,8 @@ class GroupLinks {
   virtual bool is_lost(MemberId /*member*/) const { return false; }
   // In maintenance: its members hand the lead over.
   virtual bool is_drained(NodeNumber /*node*/) const { return false; }
+  // This node has heard a leader of the queue for the first time.
+  virtual void note_founded(StoredQueueId /*queue*/) {}
   // On this shard; at least 1.
   virtual std::size_t group_count() const { return 1; }
   // In order, but see RaftMessage::overtakes; lost when there is no link. REQUIRES: another node.

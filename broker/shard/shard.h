@@ -206,9 +206,6 @@ class Shard final : public QueueHost, private StorageHost {
     std::uint32_t generation = 0;
     std::unique_ptr<Queue> queue;
     std::vector<WaitingMail> waiting;  // for the queue to be able to answer
-    // The queue is about to be replicated, and this node has its only copy. That stays true when a
-    // later change of the replicas leaves this node out.
-    bool founds_group = false;
   };
   // A PublishRequestMail of which some messages are not answered yet.
   struct OpenRequest {

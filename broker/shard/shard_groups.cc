@@ -8,6 +8,8 @@
 #include "broker/shard/peer.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
+#include "broker/topology/founded_queues.h"
+#include "broker/topology/topology.h"
 
 namespace coney {
 namespace {
@@ -60,6 +62,14 @@ void ShardGroups::put(StoredQueueId stored, QueueId queue) {
     }
   }
   early_ = std::move(others);
+}
+
+void ShardGroups::remove(StoredQueueId stored) {
+  if (queues_.erase(stored) != 0) shard_.topology().founded_queues().remove(stored);
+}
+
+void ShardGroups::note_founded(StoredQueueId queue) {
+  shard_.topology().founded_queues().add(queue);
 }
 
 void ShardGroups::send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) {

@@ -18,7 +18,7 @@ class ShardGroups final : public GroupLinks {
   explicit ShardGroups(Shard& shard);
 
   void put(StoredQueueId stored, QueueId queue);
-  void remove(StoredQueueId stored) { queues_.erase(stored); }
+  void remove(StoredQueueId stored);
   // It lives on another shard of this node.
   void put_elsewhere(StoredQueueId stored, ShardId shard) { elsewhere_[stored] = shard; }
   void forget_elsewhere(StoredQueueId stored) { elsewhere_.erase(stored); }
@@ -33,6 +33,7 @@ class ShardGroups final : public GroupLinks {
   MemberId member_of(NodeNumber node) const override;
   bool is_drained(NodeNumber node) const override;
   std::size_t group_count() const override { return std::max<std::size_t>(queues_.size(), 1); }
+  void note_founded(StoredQueueId queue) override;
   bool has_lost() const override;
   bool is_lost(MemberId member) const override;
   void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) override;

@@ -64,10 +64,8 @@ void Shard::put_queue(const QueuePut& put) {
   QueueSlot& slot = queues_[put.id.slot];
   if (slot.queue && slot.generation == put.id.generation) {
     if (slot.queue->is_replicated()) return slot.queue->change_nodes(put.members);
-    slot.founds_group |= put.founders == 1 && put.members.front() == groups_->member();
     return replicate(put.id);
   }
-  slot.founds_group = false;
   if (slot.queue) retire_queue({id_, put.id.slot, slot.generation});
   slot.generation = put.id.generation;
   slot.queue = make_queue(put);
@@ -117,12 +115,10 @@ void Shard::replicate(QueueId id) {
   std::unique_ptr<Queue>& place = queues_[id.slot].queue;
   waited_for_ -= place->restoring() ? 1 : 0;
   std::unique_ptr<MemberQueue> plain(static_cast<MemberQueue*>(place.release()));
-  QueuePlace first_place{groups_.get(), known->members, known->founders};
-  if (queues_[id.slot].founds_group) first_place = {groups_.get(), {groups_->member()}, 1};
   place = std::make_unique<FrontQueue>(
-      *this, *storage_, std::move(plain), known->settings, std::move(first_place),
+      *this, *storage_, std::move(plain), known->settings,
+      QueuePlace{groups_.get(), known->members, known->founders},
       member_maker(*this, *storage_, id, known->record, known->settings->type, known->stored_id));
-  place->change_nodes(known->members);
   waited_for_ += place->restoring() ? 1 : 0;
   groups_->put(known->stored_id, id);
 }

@@ -281,6 +281,10 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
     members.push_back(node->second->member);
   } else if (members.size() == 1) {
     return refused(Refusal::Kind::kInvalid, "last_node");
+  } else if (!command.force && state_.needs_its_founder(*queue)) {
+    return refused(Refusal::Kind::kInvalid,
+                   "the queue has no leader, and its first node may have the only copy; try again "
+                   "when it has a leader, or use force");
   } else {
     std::erase_if(members, is_it);
     if (!command.force && !has_running_majority(catalog_, state_.node_states(), members)) {

@@ -191,7 +191,8 @@ void Topology::Thread::reconcile() {
     state_.review_replicas();
   });
   finish({}, {});
-  reconciled_ = {std::move(nodes), failed ? 0 : state_.catalog().version(),
+  const bool is_unfinished = failed || state_.has_put_off_replicas();
+  reconciled_ = {std::move(nodes), is_unfinished ? 0 : state_.catalog().version(),
                  ChangeLog::Clock::now()};
   apply_news();
 }
@@ -435,6 +436,10 @@ void Topology::set_vhost_defaults(const VhostDefaults& defaults) {
 
 void Topology::set_event_vhost(std::string name) {
   thread_->state().set_event_vhost(std::move(name));
+}
+
+FoundedQueues& Topology::founded_queues() {
+  return thread_->state().founded_queues();
 }
 
 void Topology::spread_leaders() {

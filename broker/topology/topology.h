@@ -138,6 +138,8 @@ class TopologySink {
   virtual void retire(QueueId queue) = 0;
 };
 
+class FoundedQueues;
+
 class Topology {
  public:
   // `store` may be null: nothing is kept (tests).
@@ -150,6 +152,8 @@ class Topology {
   void set_change_log(ChangeLog& log);
   // Any thread: the log has something to do.
   void wake();
+  // Any thread.
+  FoundedQueues& founded_queues();
 
   // Every vhost that is made from here on gets what is in it for its name. Before start().
   void set_vhost_defaults(const VhostDefaults& defaults);

@@ -174,6 +174,11 @@ void TopologyState::provide_event_exchange() {
                                          .internal = true})});
 }
 
+bool TopologyState::needs_its_founder(const CatalogQueue& queue) const {
+  return queue.founders == 1 && catalog_.nodes().contains(node_of(queue.members.front())) &&
+         !founded_queues_.contains(queue.stored_id);
+}
+
 void TopologyState::place_replicas() {
   if (self_ == NodeNumber{}) return;
   const bool is_review = std::exchange(reviews_replicas_, false);
@@ -182,6 +187,7 @@ void TopologyState::place_replicas() {
     return std::holds_alternative<NodePut>(change) || std::holds_alternative<NodeRemoved>(change);
   });
   if (!is_review && !nodes_changed && changed_policies_.empty()) return;
+  if (is_review) has_put_off_replicas_ = false;
   for (const auto& [name, vhost] : catalog_.vhosts()) {
     const auto changed = changed_policies_.find(name);
     if (is_review || nodes_changed) {
@@ -208,6 +214,10 @@ void TopologyState::place_replicas(const Vhost& vhost, const std::vector<Compile
                                         : choose_replicas(catalog_, *queue, node_states_, newcomer);
     if (members == queue->members) continue;
     const std::uint64_t founders = founders_left(*queue, members);
+    if (founders == 0 && needs_its_founder(*queue)) {
+      has_put_off_replicas_ = true;
+      continue;
+    }
     apply(QueueMembersPut{vhost.record->name, name, {}, std::move(members), founders});
   }
 }

@@ -17,6 +17,7 @@
 #include "broker/topology/change.h"
 #include "broker/topology/change_events.h"
 #include "broker/topology/change_store.h"
+#include "broker/topology/founded_queues.h"
 #include "broker/topology/node_states.h"
 #include "broker/topology/queue_slots.h"
 #include "broker/topology/undo_log.h"
@@ -44,6 +45,10 @@ class TopologyState {
   NodeNumber self() const { return self_; }  // 0: there is no cluster
   const NodeStates& node_states() const { return node_states_; }
   void set_node_states(NodeStates states) { node_states_ = std::move(states); }
+  FoundedQueues& founded_queues() { return founded_queues_; }
+  // The queue's only copy may still be a plain queue. Its node founds the Raft group only while the
+  // definitions name it as the founder, so they have to go on doing that.
+  bool needs_its_founder(const CatalogQueue& queue) const;
 
   // Of the cluster's log of changes, when the definitions were loaded.
   std::uint64_t last_entry() const { return last_entry_; }
@@ -66,6 +71,8 @@ class TopologyState {
   void act_for(std::string_view user) { acting_user_ = user; }
   // The next complete() compares the wanted replicas with the actual ones for all queues.
   void review_replicas() { reviews_replicas_ = true; }
+  // The last such review has put off a change, and is to be repeated.
+  bool has_put_off_replicas() const { return has_put_off_replicas_; }
   // Queues and exchanges whose policies have changed do what these ask for from here on. `entry`:
   // see ChangeStore::commit().
   std::optional<StorageError> commit(std::uint64_t entry = 0);
@@ -103,6 +110,8 @@ class TopologyState {
 
   NodeNumber self_{};
   NodeStates node_states_;
+  FoundedQueues founded_queues_;
+  bool has_put_off_replicas_ = false;
   std::uint64_t last_entry_ = 0;
   Catalog catalog_;
   ChangeStore store_;

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/policy/effective_settings.h"
+#include "broker/topology/commands.h"
 
 namespace coney {
 namespace {
@@ -214,6 +215,58 @@ TEST_F(QueueMembersTest, AForgottenNodeIsReplacedAsSoonAsAnotherRuns) {
 TEST_F(QueueMembersTest, AQueueWhoseMajorityWasForgottenGetsNoNewNames) {
   for (const int node : {2, 3}) catalog_.apply(NodeRemoved{NodeNumber(node)});
   EXPECT_EQ(replicas({1, 2, 3}, 3), (std::vector{1, 2, 3}));
+}
+
+class QueueOfOneNode : public testing::Test {
+ protected:
+  QueueOfOneNode() {
+    state_.join_cluster(NodeNumber{1}, 1);
+    state_.apply(VhostPut{share(VhostRecord{.name = "/"})});
+    add_node(1);
+  }
+  void add_node(int n) {
+    const std::string name = "rabbit@" + std::to_string(n);
+    state_.apply(NodePut{share(NodeRecord{static_cast<NodeNumber>(n), name, MemberId(256 + n)})});
+  }
+  void declare(const std::string& type) {
+    execute(state_, DeclareQueue{{.vhost = "/", .name = "q", .type = type, .durable = true}});
+    add_node(2);
+    add_node(3);
+  }
+  const CatalogQueue& queue() { return *state_.catalog().find_vhost("/")->find_queue("q"); }
+  std::vector<int> nodes_after_review() {
+    state_.review_replicas();
+    state_.complete();
+    EXPECT_EQ(state_.commit(), std::nullopt);
+    std::vector<int> numbers;
+    for (const MemberId each : queue().members) numbers.push_back(static_cast<int>(node_of(each)));
+    return numbers;
+  }
+
+  TopologyState state_{nullptr, 1};
+};
+
+TEST_F(QueueOfOneNode, LeavesItsNodeOnlyAfterItHasHadALeader) {
+  declare("classic");
+  const amqp::Table elsewhere{{"ha-mode", amqp::Value::text("nodes")},
+                              {"ha-params", amqp::Value::array({amqp::Value::text("rabbit@2")})}};
+  state_.apply(PolicyPut{
+      share(PolicyRecord{.vhost = "/", .name = "p", .pattern = ".*", .definition = elsewhere})});
+  EXPECT_EQ(nodes_after_review(), std::vector{1});
+  EXPECT_EQ(nodes_after_review(), std::vector{1});
+  EXPECT_TRUE(state_.has_put_off_replicas());
+  state_.founded_queues().add(queue().stored_id);
+  EXPECT_EQ(nodes_after_review(), std::vector{2});
+  EXPECT_FALSE(state_.has_put_off_replicas());
+}
+
+TEST_F(QueueOfOneNode, LosesAReplicaOnlyAfterItHasHadALeader) {
+  declare("quorum");
+  ASSERT_GT(nodes_after_review().size(), 1U);
+  const ChangeReplica removal{"/", "q", NodeNumber{1}};
+  EXPECT_TRUE(execute(state_, removal).refused);
+  state_.founded_queues().add(queue().stored_id);
+  EXPECT_FALSE(execute(state_, removal).refused);
 }
 
 }  // namespace
