@@ -5,10 +5,10 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstring>
 #include <system_error>
+#include <vector>
 
 #include "broker/transport/openssl_error.h"
 #include "broker/transport/socket_address.h"
@@ -33,7 +33,7 @@ class RecordCutter {
     if (buffers_.size() == 1 || front().size() >= kRecordSize) {
       return front().substr(0, kRecordSize);
     }
-    static thread_local std::array<char, kRecordSize> record;
+    static thread_local std::vector<char> record(kRecordSize);
     std::size_t size = front().copy(record.data(), kRecordSize);
     for (std::size_t i = 1; i < buffers_.size() && size < kRecordSize; ++i) {
       size += view(buffers_[i]).copy(record.data() + size, kRecordSize - size);
