@@ -55,6 +55,12 @@ void Consumer::check_offset(const Delivery& delivery, MessageId id) {
   violate(2, "{} had message {} at offset {}, and now has {}", queue_.name, known, offset, id);
 }
 
+std::vector<MessageId> Consumer::unsettled_messages() const {
+  std::vector<MessageId> ids;
+  for (const auto& [tag, id] : unsettled_) ids.push_back(id);
+  return ids;
+}
+
 void Consumer::settle(Verdict verdict) {
   const auto [tag, id] = unsettled_.front();
   unsettled_.pop_front();

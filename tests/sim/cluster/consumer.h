@@ -27,6 +27,7 @@ class Consumer {
   Consumer& operator=(const Consumer&) = delete;
 
   std::size_t unsettled() const { return unsettled_.size(); }
+  std::vector<MessageId> unsettled_messages() const;
   std::int64_t next_offset() const { return next_offset_; }
   // Settles the oldest unsettled delivery. kRequeue is basic.nack, kFail is basic.reject.
   void settle(Verdict verdict);

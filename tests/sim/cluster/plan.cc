@@ -88,10 +88,13 @@ Plan::Plan(std::uint64_t seed) {
   const bool is_calm = dice.one_in(8);
   nodes = pick<std::size_t>(dice, {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5});
   system = draw_system(dice);
+  // With the smallest window, one client's backlog delays the comparisons for more than a second.
+  if (is_calm) system.network.window = std::max<std::size_t>(system.network.window, 256 << 10);
   storage = draw_storage(dice);
   duration = pick<Time>(dice, {5s, 15s, 30s});
   longest_fault = pick<Time>(dice, {3s, 8s, 8s, 15s, 15s, 15s, 30s, 70s});
-  focus_percent = pick(dice, {0U, 50U, 70U});
+  node_focus_percent = pick(dice, {0U, 50U, 70U});
+  queue_focus_percent = pick(dice, {30U, 60U, 85U});
   focused_node = dice.below(nodes);
   common_key = draw_common_key(dice);
   if (!dice.one_in(3)) common_type = pick(dice, {QueueType::kClassic, QueueType::kQuorum});
@@ -105,19 +108,19 @@ Plan::Plan(std::uint64_t seed) {
   setup_seed = dice.next();
   audit_seed = dice.next();
 
-  // With the smallest window, another client's backlog holds up a link for more than a second.
-  const bool has_fast_links = system.network.window > (8 << 10);
-  unsigned excluded = is_calm && has_fast_links ? 0U : Activity::kNeedsCalm;
+  unsigned excluded = 0;
   if (nodes == 1) excluded |= Activity::kNeedsCluster;
   if (nodes < 3) excluded |= Activity::kLosesDisk | Activity::kRemovesReplicas;
-  add_steps(*this, dice, traffic_activities(), dice.between(2, 12), excluded);
+  add_steps(*this, dice, traffic_activities().first(1), 1, excluded);
+  add_steps(*this, dice, traffic_activities().first(2), 1, excluded);
+  add_steps(*this, dice, traffic_activities(), dice.between(0, 10), excluded);
   add_steps(*this, dice, session_activities(), pick(dice, {2U, 6U, 16U}), excluded);
+  if (is_calm && nodes > 1) add_steps(*this, dice, comparison_activities(), 16, excluded);
   if (!is_calm) {
     add_steps(*this, dice, operator_activities(), pick(dice, {0U, 2U, 6U, 16U}), excluded);
     add_steps(*this, dice, fault_activities(), pick(dice, {0U, 1U, 1U, 2U, 3U, 5U, 8U}), excluded);
-  }
-  if (!is_calm)
     add_steps(*this, dice, message_activities(), pick(dice, {0U, 0U, 2U, 6U}), excluded);
+  }
   add_steps(*this, dice, definition_activities(), pick(dice, {0U, 0U, 1U, 4U}), excluded);
   if (!dice.one_in(3)) draw_together(steps, dice);
   configuration = draw_configuration(dice);

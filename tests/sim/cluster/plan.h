@@ -23,8 +23,8 @@ struct Activity {
     // every replicated queue keeps a majority of its disks.
     kLosesDisk = 2,
     kRemovesReplicas = 4,
-    kNeedsCalm = 8,  // Only a plan without faults and operator has it.
-    kLingers = 16,   // It goes on after the faults, until the audit ends it.
+    kChangesReplicas = 8,  // The audit also does this while a minority is down.
+    kLingers = 16,         // It goes on after the faults, until the audit ends it.
     kIsFault = 32,
   };
 
@@ -41,6 +41,8 @@ std::span<const Activity> operator_activities();
 std::span<const Activity> message_activities();
 std::span<const Activity> definition_activities();
 std::span<const Activity> fault_activities();
+// Only for a plan without faults and operator.
+std::span<const Activity> comparison_activities();
 
 struct Step {
   std::size_t number = 0;
@@ -56,9 +58,9 @@ struct Plan {
   os::SystemOptions system;
   StorageOptions storage;
   std::string configuration;  // lines of rabbitmq.conf that all nodes have
-  // Most faults need several things to happen to the same node and queue, so this share of all
-  // choices falls on one of each.
-  unsigned focus_percent = 0;
+  // Most faults need several things to happen to the same node and queue, so these shares of all
+  // choices fall on one of each.
+  unsigned node_focus_percent = 0, queue_focus_percent = 0;
   std::size_t focused_node = 0;
   std::string_view common_key;  // Most queues have this argument or policy key.
   std::optional<QueueType> common_type;

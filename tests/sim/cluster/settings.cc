@@ -84,6 +84,9 @@ void complete(Dice& dice, amqp::Table& table, const std::string& prefix, const s
     table.set(prefix + "overflow", Value::text("reject-publish"));
     if (!dice.one_in(3)) table.set(prefix + "message-ttl", pick(dice, values_of("message-ttl")));
   }
+  if (table.find(prefix + "max-length") && !table.find(prefix + "overflow") && dice.one_in(2)) {
+    table.set(prefix + "overflow", Value::text("reject-publish"));
+  }
   const auto is_about_dead_letters = [&](const amqp::Table::Entry& entry) {
     return entry.first.starts_with(prefix + "dead-letter");
   };
@@ -129,6 +132,7 @@ std::optional<std::int64_t> Settings::number(const std::string& key) const {
 std::size_t Settings::replicas(std::size_t nodes) const {
   if (!is_replicated()) return 1;
   if (says("ha-mode", "all")) return nodes;
+  if (says("ha-mode", "nodes")) return find("ha-params")->as_array()->size();
   const std::string key = type == QueueType::kQuorum   ? "quorum-initial-group-size"
                           : type == QueueType::kStream ? "initial-cluster-size"
                                                        : "ha-params";
@@ -177,11 +181,12 @@ amqp::Table draw_policy(Dice& dice, QueueType type, const std::string& name, Odd
 void draw_mirroring(Dice& dice, std::size_t nodes, amqp::Table& policy) {
   const std::string_view mode = pick(dice, {"all", "all", "exactly", "nodes"});
   policy.set("ha-mode", Value::text(mode));
-  if (mode == "exactly") policy.set("ha-params", Value::int64(3));
+  const std::size_t count = pick(dice, {1U, 3U, 3U, 3U});
+  if (mode == "exactly") policy.set("ha-params", Value::int64(static_cast<std::int64_t>(count)));
   if (mode == "nodes") {
     amqp::Array names;
-    for (std::size_t n = 0; n != std::min<std::size_t>(nodes, 3); ++n) {
-      names.push_back(Value::text(fmt::format("rabbit@node{}", nodes - n)));
+    for (std::size_t n = 0, first = dice.below(nodes); n != std::min(nodes, count); ++n) {
+      names.push_back(Value::text(fmt::format("rabbit@node{}", (first + n) % nodes + 1)));
     }
     policy.set("ha-params", Value::array(std::move(names)));
   }

@@ -37,7 +37,7 @@ Queue* World::any_queue(Dice& dice, const std::function<bool(const Queue&)>& sui
     if (queue.name.starts_with("q") && suits(queue)) suitable.push_back(&queue);
   }
   if (suitable.empty()) return nullptr;
-  return dice.percent(plan.focus_percent) ? suitable.front() : pick(dice, suitable);
+  return dice.percent(plan.queue_focus_percent) ? suitable.front() : pick(dice, suitable);
 }
 
 bool World::attempt(Node& node, const std::function<void(Client&)>& session) const {

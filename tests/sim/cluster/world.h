@@ -47,10 +47,10 @@ struct World {
 
   // These three prefer the plan's focus.
   Node& any_node(Dice& dice) {
-    return dice.percent(plan.focus_percent) ? nodes[plan.focused_node] : pick(dice, nodes);
+    return dice.percent(plan.node_focus_percent) ? nodes[plan.focused_node] : pick(dice, nodes);
   }
   const Route& any_route(Dice& dice) const {
-    return dice.percent(plan.focus_percent) ? routes.front() : pick(dice, routes);
+    return dice.percent(plan.queue_focus_percent) ? routes.front() : pick(dice, routes);
   }
   // Null if there is none.
   Queue* any_queue(Dice& dice, const std::function<bool(const Queue&)>& suits);
@@ -62,7 +62,7 @@ struct World {
 
   const Plan& plan;
   std::deque<Node> nodes;
-  std::vector<std::unique_ptr<Node>> single_nodes;  // to compare with; not part of the cluster
+  std::optional<Node> single_node;  // to compare with; not part of the cluster
   std::deque<Queue> queues;
   std::vector<Route> routes;
   Ledger ledger;

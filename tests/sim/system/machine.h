@@ -88,6 +88,8 @@ class Machine {
   void set_skew(std::int64_t parts) { skew_parts_ = parts; }
 
   Disk disk;  // It may be replaced while no process runs.
+  // While this is not zero, some of the threads often wait for up to so long to be run.
+  Time longest_stall{};
 
  private:
   const std::string name_;

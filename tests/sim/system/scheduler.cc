@@ -73,7 +73,10 @@ void Scheduler::at(Time time, std::function<void()> event) {
 
 // The delay decides the order of threads that are ready at the same time.
 void Scheduler::schedule(Thread& thread, Time time) {
-  const Time longest = thread.is_starved && dice_.one_in(8) ? Time(20ms) : Time(50us);
+  Time longest = thread.is_starved && dice_.one_in(8) ? Time(20ms) : Time(50us);
+  if (const Time stall = thread.process.machine().longest_stall; stall != 0s && thread.may_stall) {
+    if (dice_.one_in(4)) longest = stall;
+  }
   push(std::max(time, now_) + draw(dice_, 1us, longest), &thread, thread.generation);
 }
 
@@ -81,6 +84,7 @@ Thread& Scheduler::start(Process& process, std::function<void()> work) {
   Thread& thread =
       threads_.emplace_back(process, static_cast<int>(threads_.size()) + 1, std::move(work));
   thread.is_starved = dice_.percent(scheduling_.starved_percent);
+  thread.may_stall = dice_.one_in(3);
   schedule(thread, now_);
   return thread;
 }
@@ -117,7 +121,10 @@ void Scheduler::maybe_preempt() {
 void Scheduler::count_system_call() {
   constexpr std::uint64_t kSpinning = 2'000'000;
   now_ += 20ns;
-  if (++system_calls_ != kSpinning) return;
+  if (++system_calls_ == kSpinning) stop_spinning();
+}
+
+void Scheduler::stop_spinning() {
   stop("guarantee 10: thread " + running_->name + " of " + running_->process.machine().name() +
        " spins");
 }

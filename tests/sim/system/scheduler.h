@@ -55,6 +55,7 @@ struct Thread {
   std::uint64_t generation = 0;  // A wake-up of an earlier generation is void.
   std::uint64_t slices = 0;      // how often it was run
   bool is_blocked = false, was_woken = false, is_starved = false;
+  bool may_stall = false;  // when its machine is overloaded
 };
 
 struct Scheduling {
@@ -90,6 +91,7 @@ class Scheduler {
   // Lets a little time pass, and stops the run if the thread spins without ever waiting.
   void count_system_call();
   [[noreturn]] void stop(std::string failure);
+  [[noreturn]] void stop_spinning();
 
   // Mutexes, condition variables and futexes wait under their address.
   bool wait_at(const void* address, Time deadline);

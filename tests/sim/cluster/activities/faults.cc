@@ -73,6 +73,21 @@ void pause_node(World& world, Dice& dice) {
   node->is_claimed = false;
 }
 
+// As with swapping or a limit on the processor, single threads stand still while others go on.
+void overload_node(World& world, Dice& dice) {
+  Node& node = world.any_node(dice);
+  Time& stall = node.machine().longest_stall;
+  if (stall != 0s) return;
+  const Disturbance disturbance(world);
+  const Holding stalled(node.stalled);
+  const Time longest = stall = pick<Time>(dice, {200ms, 1500ms, 4s});
+  note("threads of {} stall for up to {} s", node.name(), seconds(stall));
+  let_it_last(world, dice);
+  stall = 0s;
+  sleep(longest);
+  note("{} is no longer overloaded", node.name());
+}
+
 void cut_link(World& world, Dice& dice) {
   const Disturbance disturbance(world);
   Node& from = world.any_node(dice);
@@ -197,6 +212,7 @@ constexpr Activity kFaults[] = {
     {"restart a node", 6, kOfNode, restart_node},
     {"restart most nodes", 3, kOfNode, restart_most_nodes},
     {"pause", 3, kOfNode, pause_node},
+    {"overload", 3, kOfNode, overload_node},
     {"cut a link", 3, kOfLinks, cut_link},
     {"split the network", 6, kOfLinks, split_network},
     {"half-open links", 1, kOfLinks, silence_connections},

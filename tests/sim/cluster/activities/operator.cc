@@ -172,36 +172,45 @@ void leave_and_join(World& world, Dice& dice) {
   node->wipe();
 }
 
-// A node that is forgotten while it is only cut off has to find that out.
+// A node that is forgotten while it is only cut off has to find that out, once nothing else is in
+// its way. The caller holds one disturbance.
+void await_withdrawal(const World& world, const Node& node) {
+  Time quiet_since = now();
+  unsigned disturbances = world.disturbances;
+  becomes_true(60s, [&] {
+    const bool has_news = std::exchange(disturbances, world.disturbances) != world.disturbances;
+    if (has_news || world.disturbed.holders() != 1) quiet_since = now();
+    if (!node.is_up() || now() < quiet_since + 15s) return !node.is_up();
+    violate(9, "{} still serves clients although it was forgotten", node.name());
+  });
+}
+
 void replace_node(World& world, Dice& dice) {
   Node* const node = unclaimed_node(world, dice);
   if (!node) return;
   const Claim claim(world, *node);
-  const bool is_cut_off = dice.one_in(3);
+  const bool is_cut_off = dice.one_in(2);
   note("{} {}", is_cut_off ? "cuts off" : "cuts the power of", node->name());
   std::optional<Cuts> cuts;
   is_cut_off ? cuts.emplace().isolate(world, *node) : node->cut_power();
   sleep(4s);
   node->has_lost_data = true;
-  const unsigned disturbances = world.disturbances;
   const bool is_forgotten =
       bool(other_node(world, dice, *node).control({"forget_cluster_node", node->name()}));
   cuts.reset();
-  const bool is_alone_at_work = world.disturbed.holders() == 1;
-  if (is_cut_off && is_forgotten && !becomes_true(15s, [&] { return !node->is_up(); }) &&
-      is_alone_at_work && world.disturbances == disturbances) {
-    violate(9, "{} still serves clients although it was forgotten", node->name());
-  }
+  if (is_cut_off && is_forgotten) await_withdrawal(world, *node);
   node->kill();
   node->wipe();
   sleep(os::draw(dice, 0s, 5s));
 }
 
+constexpr unsigned kOfMembers = Activity::kRemovesReplicas | Activity::kChangesReplicas;
+
 constexpr Activity kOperations[] = {
-    {"change a policy", 6, 0, change_policy},
+    {"change a policy", 6, Activity::kChangesReplicas, change_policy},
     {"transfer leadership", 4, Activity::kNeedsCluster, transfer_leadership},
-    {"add members", 2, Activity::kNeedsCluster | Activity::kRemovesReplicas, add_members},
-    {"remove members", 4, Activity::kRemovesReplicas, remove_members},
+    {"add members", 2, Activity::kNeedsCluster | kOfMembers, add_members},
+    {"remove members", 4, kOfMembers, remove_members},
     {"purge", 2, 0, purge_queue},
     {"delete a queue", 2, 0, delete_queue},
     {"drain", 2, 0, drain_node},

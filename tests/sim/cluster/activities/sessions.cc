@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "tests/sim/cluster/checks/sameness.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
 
@@ -252,8 +251,6 @@ constexpr Activity kSessions[] = {
      subscribe_to_mirrored_queue},
     {"catch up on history", 1, 0, catch_up_on_history},
     {"watch events", 1, Activity::kLingers, watch_events},
-    {"compare with one node", 8, Activity::kNeedsCalm | Activity::kNeedsCluster,
-     compare_with_one_node},
 };
 
 }  // namespace

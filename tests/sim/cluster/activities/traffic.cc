@@ -223,6 +223,8 @@ void work_alone(World& world, Dice& dice) {
         for (int n = 0; n != 4; ++n) stored.push_back(publisher.publish(route_to(queue), {}));
         publisher.commit();
       } else if (choice == 1) {
+        get_message(world, client, queue, true);  // It shows whether the last purge has lasted.
+        publisher.commit();
         const Time former = std::exchange(queue.purged_until, os::kNever);
         client.call<amqp::QueuePurgeOk>(amqp::QueuePurge{.queue = queue.name});
         if (former != os::kNever) queue.purged_until = now();
@@ -261,12 +263,13 @@ void read_streams(World& world, Dice& dice) {
   });
 }
 
+// Every plan has the first of these, and most have the second.
 constexpr Activity kTraffic[] = {
-    {"publish", 5, Activity::kLingers, publish_steadily},
+    {"publish", 4, Activity::kLingers, publish_steadily},
+    {"consume", 7, Activity::kLingers, consume},
     {"publish backlog", 2, Activity::kLingers, publish_backlog},
     {"work alone", 2, Activity::kLingers, work_alone},
     {"publish in transactions", 2, Activity::kLingers, publish_in_transactions},
-    {"consume", 6, Activity::kLingers, consume},
     {"poll", 1, Activity::kLingers, poll_with_get},
     {"read streams", 1, Activity::kLingers, read_streams},
 };

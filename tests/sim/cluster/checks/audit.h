@@ -6,8 +6,14 @@
 namespace coney::sim::cluster {
 
 // Guarantees 7 and 8, while consumers are still there: every queue confirms through every node and
-// serves its consumers. In some runs this is tried again with a node down or a link cut.
+// serves its consumers. In some runs it goes on with check_outage().
 void check_service(World& world, Dice& dice);
+// Guarantees 5 to 7 with a link cut, or with a minority or a majority down. The nodes are starting
+// when it returns. REQUIRES: all is calm, and there are at least three nodes.
+void check_outage(World& world, Dice& dice);
+// Guarantee 8: gives the lead of the replicated queues to one node, while a consumer holds some of
+// their messages. In some runs that node first copies the queues anew. REQUIRES: all is calm.
+void change_leaders(World& world, Dice& dice);
 // Guarantees 1, 2 and 4: takes every message out of every queue, and compares with its length.
 void check_messages(World& world, Dice& dice);
 // Guarantees 4, 8 and 9: the nodes agree, and nothing is left behind.

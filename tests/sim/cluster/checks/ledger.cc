@@ -147,8 +147,7 @@ const Queue* Ledger::loser(const Queue& queue, MessageId id) const {
   if (!may_be_dead) return queue.shovelled_to ? loser(*queue.shovelled_to, id) : &queue;
   const bool must_arrive = queue.settings.keeps_dead_letters() ||
                            (queue.settings.has("dead-letter-exchange") && world_.disturbances == 0);
-  if (!must_arrive || queue.was_reconfigured || queue.shovelled_to || queue.is_target)
-    return nullptr;
+  if (!must_arrive || queue.shovelled_to || queue.is_target) return nullptr;
   for (const Queue* target : queue.dead_letter_queues) {
     if (lacks_dead_letter(*target, id)) return target;
   }

@@ -77,18 +77,6 @@ void make_room_in_targets(World& world, Dice& dice) {
   }
 }
 
-// What a follower lacks shows only when it leads. Those that had to copy the queue are likeliest.
-void change_leaders(World& world, Dice& dice) {
-  const auto refilled = std::ranges::find_if(world.nodes, &Node::has_lost_data);
-  Node& node = refilled != world.nodes.end() ? *refilled : pick(dice, world.nodes);
-  const Disturbance disturbance(world);
-  for (const Queue& queue : world.queues) {
-    if (queue.settings.is_replicated() && !queue.is_deleted && queue.name.starts_with("q")) {
-      node.control({"transfer_leadership", queue.name, node.name()});
-    }
-  }
-}
-
 }  // namespace
 
 // Dead letters, retries and delayed messages come after a while, at the latest after 33 seconds.

@@ -1,4 +1,5 @@
-#include "tests/sim/cluster/checks/sameness.h"
+// Guarantee 11: one random program runs on a queue through two nodes of the cluster, and on a node
+// that is alone. The clients must see the same.
 
 #include <fmt/ranges.h>
 
@@ -160,8 +161,8 @@ std::string Witness::operate(Dice& dice, int number, Witness& other) {
   const std::uint64_t choice = dice.below(20);
   if (choice < 7) return publish(dice, number);
   if (choice < 12) return settle(dice);
-  if (choice == 12) return subscribe(dice, number);
-  if (choice == 13) return subscribe_and_publish(dice, number, other);
+  if (choice == 12 && dice.one_in(2)) return subscribe(dice, number);
+  if (choice == 12 || choice == 13) return subscribe_and_publish(dice, number, other);
   if (choice < 16) {
     const std::string name = choice == 14 ? queue_.name : queue_.name + ".dead";
     const std::optional<Delivery> got = client().get(name, false);
@@ -214,13 +215,13 @@ void prepare(Node& node, const Queue& queue) {
 Queue draw_queue(Dice& dice, const Plan& plan) {
   using enum QueueType;
   const QueueType type =
-      pick(dice, {kClassic, kClassic, kClassic, kQuorum, kQuorum, kQuorum, kStream});
+      pick(dice, {kClassic, kClassic, kClassic, kClassic, kQuorum, kQuorum, kQuorum, kStream});
   Queue queue{fresh_name(dice, "same"), {type}};
   const Odds odds{15, plan.common_key};
   const bool by_policy = dice.one_in(3);
   queue.settings.arguments = draw_arguments(dice, type, queue.name, by_policy ? Odds{} : odds);
   if (by_policy) queue.settings.policy = draw_policy(dice, type, queue.name, odds);
-  if (type == kClassic && !dice.one_in(3)) draw_mirroring(dice, plan.nodes, queue.settings.policy);
+  if (type == kClassic && dice.one_in(2)) draw_mirroring(dice, plan.nodes, queue.settings.policy);
   // Retention deletes whole segments, and where these end depends on the timing.
   for (const std::string key : {"max-age", "max-length-bytes"}) {
     if (type != kStream) break;
@@ -257,17 +258,21 @@ Lines run_program(std::array<Node*, 2> nodes, const Queue& queue, Dice dice, Tim
   return program;
 }
 
-}  // namespace
+// All comparisons of a run share it.
+Node& single_node(World& world) {
+  if (!world.single_node) {
+    world.single_node.emplace("alone", world.plan.configuration, world.plan.storage).start();
+  }
+  Node& node = *world.single_node;
+  if (!becomes_true(10s, [&] { return node.is_up(); })) violate(11, "a single node does not start");
+  return node;
+}
 
 void compare_with_one_node(World& world, Dice& dice) {
   const Queue queue = draw_queue(dice, world.plan);
   note("compares {}: arguments {}, policy {}", queue.name, to_json(queue.settings.arguments),
        to_json(queue.settings.policy));
-  Node& single = *world.single_nodes.emplace_back(std::make_unique<Node>(
-      "alone." + queue.name.substr(5), world.plan.configuration, world.plan.storage));
-  single.start();
-  if (!becomes_true(10s, [&] { return single.is_up(); }))
-    violate(11, "a single node does not start");
+  Node& single = single_node(world);
   const std::array nodes{&pick(dice, world.nodes), &pick(dice, world.nodes)};
   prepare(single, queue);
   prepare(world.any_node(dice), queue);
@@ -278,11 +283,18 @@ void compare_with_one_node(World& world, Dice& dice) {
   });
   const Lines actual = run_program(nodes, queue, dice, start);
   World::join(other);
-  single.stop();
   const auto [first, second] = std::ranges::mismatch(expected, actual);
   if (first == expected.end()) return;
   for (auto line = expected.begin(); line != first; ++line) note("{}", *line);
   violate(11, "one node: {}; the cluster: {}", *first, *second);
+}
+
+constexpr Activity kComparisons[] = {{"compare with one node", 1, 0, compare_with_one_node}};
+
+}  // namespace
+
+std::span<const Activity> comparison_activities() {
+  return kComparisons;
 }
 
 }  // namespace coney::sim::cluster

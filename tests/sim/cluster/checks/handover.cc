@@ -1,0 +1,72 @@
+// A message that a follower lacks is missed only when that follower leads.
+
+#include <algorithm>
+
+#include "tests/sim/cluster/checks/audit.h"
+#include "tests/sim/cluster/checks/listing.h"
+#include "tests/sim/cluster/consumer.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+// The node's new replica begins with a snapshot.
+void copy_anew(World& world, Dice& dice, const Queue& queue, Node& node) {
+  const QueueRow row = existing_queues(node)[queue.name];
+  if (row.members.size() < 3 || !row.members.contains(node.name())) return;
+  if (!world.any_node(dice).control({"delete_member", queue.name, node.name()})) return;
+  sleep(pick<Time>(dice, {0s, 20ms, 1s, 1s}));
+  const auto is_back = [&] {
+    const Listing listing = existing_queues(node);
+    return !listing.contains(queue.name) || listing.at(queue.name).online.contains(node.name());
+  };
+  const bool is_added = bool(world.any_node(dice).control({"add_member", queue.name, node.name()}));
+  if ((is_added && becomes_true(30s, is_back, 500ms)) || world.may_be_gone(queue)) return;
+  violate(9, "{} does not get its replica of {} back", node.name(), queue.name);
+}
+
+// Returns the message that has come twice, if any has.
+std::optional<MessageId> hold_during(World& world, Client& client, Queue& queue,
+                                     const std::function<void()>& handover) {
+  Consumer consumer(world, client, queue, {.prefetch = 3});
+  client.serve(now() + 100ms, [&] { return consumer.unsettled() == 3; });
+  const std::map<MessageId, Copy> before = queue.copies;
+  const std::vector<MessageId> held = consumer.unsettled_messages();
+  handover();
+  consumer.ack_all();
+  client.serve(now() + 100ms, [&] { return consumer.unsettled() == 3; });
+  client.on_delivery = [](const Delivery&) {};
+  client.close();
+  for (const MessageId id : held) {
+    const bool has_come_again = queue.copies[id].deliveries != before.at(id).deliveries;
+    if (has_come_again && !world.ledger[id].is_relayed) return id;
+  }
+  return std::nullopt;
+}
+
+void hand_over(World& world, Dice& dice, Queue& queue, Node& node) {
+  const auto transfer = [&] { node.control({"transfer_leadership", queue.name, node.name()}); };
+  const bool may_repeat = queue.is_stream() || queue.is_target || queue.shovelled_to;
+  if (may_repeat || world.may_be_gone(queue) || dice.one_in(2)) return transfer();
+  world.attempt(world.any_node(dice), [&](Client& client) {
+    if (const std::optional<MessageId> id = hold_during(world, client, queue, transfer)) {
+      violate(8, "{} has taken message {} back in a planned change of leader", queue.name, *id);
+    }
+  });
+}
+
+}  // namespace
+
+void change_leaders(World& world, Dice& dice) {
+  const auto refilled = std::ranges::find_if(world.nodes, &Node::has_lost_data);
+  Node& node = refilled != world.nodes.end() ? *refilled : pick(dice, world.nodes);
+  const bool copies = refilled == world.nodes.end() && dice.one_in(2);
+  const Disturbance disturbance(world);
+  for (Queue& queue : world.queues) {
+    if (!queue.settings.is_replicated() || queue.is_deleted || !queue.name.starts_with("q"))
+      continue;
+    if (copies && queue.settings.type != QueueType::kClassic) copy_anew(world, dice, queue, node);
+    hand_over(world, dice, queue, node);
+  }
+}
+
+}  // namespace coney::sim::cluster

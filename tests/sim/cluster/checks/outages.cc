@@ -1,0 +1,153 @@
+// Does the cluster serve its clients while a part of it is away, and answer when most of it is?
+
+#include <algorithm>
+
+#include "tests/sim/cluster/activities/claim.h"
+#include "tests/sim/cluster/checks/audit.h"
+#include "tests/sim/cluster/checks/probes.h"
+#include "tests/sim/cluster/publisher.h"
+#include "tests/sim/cluster/setup.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+void probe_with_link_cut(World& world, Dice& dice) {
+  Node& node = world.any_node(dice);
+  Node& other = other_node(world, dice, node);
+  const Listing listing = existing_queues(node);
+  const Disturbance disturbance(world);
+  note("cuts the link between {} and {}", node.name(), other.name());
+  Cuts cuts;
+  cuts.cut_both_ways(node, other);
+  sleep(10s);
+  probe_all(world, queues_where(world, listing, [](const QueueRow&) { return true; }));
+}
+
+// A queue that is declared while nodes are down has to work as well.
+Queue& declare_another_queue(World& world, Dice& dice, Node& node) {
+  Queue& queue = new_queue(world, dice, QueueType::kQuorum);
+  if (!world.attempt(node, [&](Client& client) { declare(client, queue); })) {
+    violate(7, "{} cannot be declared at {}", queue.name, node.name());
+  }
+  queue.may_vanish = false;
+  return queue;
+}
+
+// No command without --force may take a queue's running majority.
+void change_replicas(World& world, Dice& dice) {
+  for (std::uint64_t n = dice.between(1, 3); n != 0;) {
+    const Activity& activity = pick(dice, operator_activities());
+    if ((activity.traits & Activity::kChangesReplicas) == 0) continue;
+    activity.run(world, dice);
+    --n;
+  }
+}
+
+void probe_with_nodes_down(World& world, Dice& dice) {
+  const Listing listing = existing_queues(world.any_node(dice));
+  std::deque<Claim> claims;
+  std::set<std::string> down;
+  while (2 * (down.size() + 1) < world.nodes.size()) {
+    Node* const node = unclaimed_node(world, dice);
+    if (!node) continue;
+    claims.emplace_back(world, *node);
+    note("cuts the power of {}", node->name());
+    node->cut_power();
+    down.insert(node->name());
+  }
+  if (!world.has_lost_data() && dice.one_in(2)) {
+    sleep(pick<Time>(dice, {0s, 4s, 4s}));
+    change_replicas(world, dice);
+  }
+  sleep(10s);
+  Queues queues = queues_where(world, listing, [&](const QueueRow& row) {
+    const auto is_down = [&](const std::string& name) { return down.contains(name); };
+    const auto lost = static_cast<std::size_t>(std::ranges::count_if(row.members, is_down));
+    return 2 * lost < row.members.size();
+  });
+  for (Node& node : world.nodes) {
+    if (node.process()) queues.push_back(&declare_another_queue(world, dice, node));
+  }
+  probe_all(world, queues);
+}
+
+// A node that says that it has started serves every queue at once.
+void probe_after_restart(World& world, Dice& dice) {
+  Node& node = pick(dice, world.nodes);
+  const Listing listing = existing_queues(node);
+  const Claim claim(world, node);
+  note("restarts {}", node.name());
+  node.stop();
+  node.start();
+  if (!becomes_true(
+          20s, [&] { return node.is_up(); }, 1ms)) {
+    violate(9, "{} does not come up", node.name());
+  }
+  const auto is_elsewhere = [&](const QueueRow& row) { return !row.members.contains(node.name()); };
+  probe_through(world, node, queues_where(world, listing, is_elsewhere));
+}
+
+using Request = void (*)(Client& client, const std::string& queue);
+
+constexpr Request kRequests[] = {
+    [](Client& client, const std::string& queue) { client.get(queue, false); },
+    [](Client& client, const std::string& queue) {
+      client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = queue, .consumer_tag = "c"});
+      client.call<amqp::BasicCancelOk>(amqp::BasicCancel{"c"});
+    },
+    [](Client& client, const std::string& queue) {
+      client.call<amqp::QueuePurgeOk>(amqp::QueuePurge{.queue = queue});
+    },
+    [](Client& client, const std::string& queue) {
+      client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = queue, .passive = true});
+    },
+    [](Client& client, const std::string& queue) {
+      client.call<amqp::QueueBindOk>(amqp::QueueBind{0, queue, "amq.direct", queue});
+    },
+    [](Client& client, const std::string& queue) {
+      client.call<amqp::TxSelectOk>(amqp::TxSelect{});
+      client.publish({.routing_key = queue}, {.delivery_mode = 2}, "");
+      client.call<amqp::TxCommitOk>(amqp::TxCommit{});
+    },
+    [](Client& client, const std::string& queue) {
+      client.call<amqp::QueueDeleteOk>(amqp::QueueDelete{.queue = queue});
+    },
+};
+
+// Each request has a queue of its own. The client checks that it is answered in time.
+void ask_without_majority(World& world, Dice& dice) {
+  Node& node = world.any_node(dice);
+  std::vector<std::string> names;
+  for (std::size_t n = 0; n != std::size(kRequests); ++n) {
+    const Queue queue{fresh_name(dice, "asked"),
+                      {.arguments = draw_arguments(dice, QueueType::kQuorum, "")}};
+    world.attempt(world.any_node(dice), [&](Client& client) { declare(client, queue); });
+    names.push_back(queue.name);
+  }
+  sleep(pick<Time>(dice, {500ms, 3s}));
+  std::deque<Claim> claims;
+  for (Node& other : world.nodes) {
+    if (&other == &node) continue;
+    claims.emplace_back(world, other);
+    other.cut_power();
+  }
+  note("cuts the power of all nodes but {}", node.name());
+  std::vector<os::Thread*> askers;
+  for (std::size_t n = 0; n != names.size(); ++n) {
+    askers.push_back(&World::start_thread("asker", [&, n, delay = os::draw(dice, 0s, 5s)] {
+      sleep(delay);
+      world.attempt(node, [&](Client& client) { kRequests[n](client, names[n]); });
+    }));
+  }
+  for (os::Thread* asker : askers) World::join(*asker);
+}
+
+}  // namespace
+
+void check_outage(World& world, Dice& dice) {
+  pick(dice, {probe_with_link_cut, probe_with_link_cut, probe_with_nodes_down,
+              probe_with_nodes_down, probe_with_nodes_down, probe_after_restart,
+              probe_after_restart, ask_without_majority})(world, dice);
+}
+
+}  // namespace coney::sim::cluster
