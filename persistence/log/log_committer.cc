@@ -304,6 +304,7 @@ void LogCommitter::try_again() {
     failure_ = begun.error();
     counts_.error = begun.error().message;
     retry_at_ = Clock::now() + options_.retry;
+    has_tried_again_ = true;
     return;
   }
   told_synced_ = writer_.synced();
@@ -326,8 +327,12 @@ void LogCommitter::look_after_files() {
   while (auto epoch = retention_.next_epoch()) {
     for (LogSink* sink : sinks_) sink->epoch(*epoch);
   }
-  while (auto up_to = retention_.next_retire()) {
-    for (LogSink* sink : sinks_) sink->retire(*up_to);
+  // Shards write when they retire a file, and a failed write makes the log ask again. So a failing
+  // log asks only once for each attempt to recover.
+  if (!failure_ || std::exchange(has_tried_again_, false)) {
+    while (auto up_to = retention_.next_retire()) {
+      for (LogSink* sink : sinks_) sink->retire(*up_to);
+    }
   }
   while (auto file = retention_.next_file()) {
     suspect_.erase(*file) != 0 ? preparer_.discard(*file) : preparer_.retire(*file);

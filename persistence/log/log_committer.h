@@ -108,6 +108,7 @@ class LogCommitter : public Log {
   std::set<TxId> broken_;            // transactions that were open when the log failed
   std::set<LogFileNumber> suspect_;  // files that the disk had trouble with
   std::optional<Clock::time_point> lazy_sync_at_, mark_at_, retry_at_;
+  bool has_tried_again_ = false;  // and failed, since the shards were last asked to retire files
   LogStatus counts_;
   std::thread thread_;
 };

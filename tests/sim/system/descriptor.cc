@@ -91,20 +91,9 @@ long Epoll::wait(std::span<epoll_event> into, Time deadline) {
   candidates_.empty() ? void(waiters.wait(deadline)) : scheduler().yield();
   for (;;) {
     const std::size_t count = collect(into);
-    if (count != 0) return static_cast<long>(count);
-    if (scheduler().now() >= deadline) break;
+    if (count != 0 || scheduler().now() >= deadline) return static_cast<long>(count);
     waiters.wait(deadline);
   }
-  count_timeout();
-  return 0;
-}
-
-// Timers tick in milliseconds, and no run has the work for so many iterations without input.
-void Epoll::count_timeout() {
-  constexpr std::int64_t kMostPerSecond = 10'000;
-  const std::int64_t second = scheduler().now() / std::chrono::seconds(1);
-  if (std::exchange(second_, second) != second) timeouts_ = 0;
-  if (++timeouts_ == kMostPerSecond) scheduler().stop_spinning();
 }
 
 }  // namespace coney::sim::os

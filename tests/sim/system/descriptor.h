@@ -82,11 +82,9 @@ class Epoll final : public Descriptor {
   void remove(int fd);
   void look_at(int fd);
   std::size_t collect(std::span<epoll_event> into);
-  void count_timeout();
 
   std::map<int, Interest> interests_;
   std::set<int> candidates_;
-  std::int64_t second_ = 0, timeouts_ = 0;  // the waits that have timed out in that second
 };
 
 }  // namespace coney::sim::os

@@ -469,6 +469,24 @@ TEST_F(RunningLog, WhatWasMovedIntoAFailureIsAskedForAgain) {
   EXPECT_THAT(lines(), Contains("publish 0/6001 |d"));
 }
 
+TEST_F(RunningLog, AFailingLogDoesNotAskAgainAfterEachFailedWrite) {
+  options_.retry = 1h;
+  open();
+  fill_files(4);
+  see_epochs(LogEpoch{3});
+  wait_crowded();
+  disk_.fail_syncs();
+  const auto fail_a_write = [this] {
+    const LogSequence sequence = publish(0, 6000);
+    sinks_[0]->wait([sequence](const auto& told) { return told.failed >= sequence; });
+  };
+  fail_a_write();
+  fail_a_write();
+  const int retires = sinks_[0]->heard().retires;
+  for (int n = 0; n != 3; ++n) fail_a_write();
+  EXPECT_EQ(sinks_[0]->heard().retires, retires);
+}
+
 TEST_F(RunningLog, RestoredFilesAreGivenBack) {
   open();
   fill_files(4);
