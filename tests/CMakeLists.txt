@@ -25,8 +25,7 @@ function(coney_tests name)
   endif()
   if(arg_SOURCES)
     add_executable(${name} ${arg_SOURCES})
-    coney_in_batches(${name} ALONE queue_core_model_test.cc queue_limits_model_test.cc queue_pages_model_test.cc
-      damage_test.cc storage_model_test.cc)  # worlds of their own, with the same names
+    coney_in_batches(${name} ALONE queue_core_model_test.cc queue_limits_model_test.cc queue_pages_model_test.cc)  # worlds of their own, with the same names
     target_link_libraries(${name} PRIVATE ${arg_LIBRARIES} coney_source_path GTest::gtest GTest::gmock
       GTest::gtest_main)
     coney_precompile(${name} <tests/precompiled.h> ${arg_PRECOMPILED})
@@ -43,7 +42,7 @@ endfunction()
 
 foreach(library amqp persistence broker bench)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS unit/${library}/*.cc property/${library}/*.cc)
-  list(FILTER sources EXCLUDE REGEX "/broker/replication/")
+  list(FILTER sources EXCLUDE REGEX "/broker/replication/|/property/broker/storage/")
   if(library MATCHES "persistence|broker")  # a disk that fails
     file(GLOB support CONFIGURE_DEPENDS support/*.cc)
     list(APPEND sources ${support})
@@ -100,6 +99,18 @@ set_tests_properties(phase_runner PROPERTIES LABELS sources)
 add_subdirectory(bench)
 add_subdirectory(crash)
 add_subdirectory(sim)
+
+# A single node in the simulated system, held against naive queues.
+file(GLOB sources CONFIGURE_DEPENDS property/broker/storage/*.cc)
+add_executable(coney_storage_model_tests ${sources} support/fault_file_system.cc)
+target_link_libraries(coney_storage_model_tests PRIVATE coney_broker coney_sim_system coney_sim_libc GTest::gtest)
+set_target_properties(coney_storage_model_tests PROPERTIES ENABLE_EXPORTS ON)
+coney_compiled_plainly(coney_storage_model_tests)
+foreach(name StorageModel.Crashes StorageModel.Damage LogFiles)
+  add_test(NAME ${name} COMMAND coney_storage_model_tests --gtest_filter=${name}*)
+  set_tests_properties(${name} PROPERTIES LABELS simulator TIMEOUT 1200)
+endforeach()
+
 file(GLOB sources CONFIGURE_DEPENDS unit/broker/replication/*.cc)
 coney_tests(coney_replication_tests SOURCES ${sources} LIBRARIES coney_broker)
 file(GLOB sources CONFIGURE_DEPENDS crash/*_test.cc crash/cluster/*_test.cc)

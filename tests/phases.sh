@@ -12,7 +12,7 @@ gate_phases=(
   "layers          the include graph, the calls to the system, and the tests of this runner"
   "unit            unit and property tests"
   "integration     brokers and a cluster with clients on their sockets"
-  "simulator       whole clusters and Raft groups in a simulation"
+  "simulator       whole clusters, Raft groups and crashes of one node in a simulation"
   "crash           a few kills and power losses of one node"
   "wire            the rules of the protocol, and RabbitMQ's recorded answers"
   "pika            a real client"
@@ -57,7 +57,7 @@ use() {
 }
 
 use_gate() {
-  use gate coney-crash coney-sim unit_and_integration_tests
+  use gate coney-crash coney-sim coney_storage_model_tests unit_and_integration_tests
 }
 
 # ctest_label PRESET LABELS: counts each case of a GoogleTest program, and any other program as one.
@@ -140,7 +140,8 @@ phase_integration() {
 }
 
 phase_simulator() {
-  use gate coney-sim
+  use gate coney-sim coney_storage_model_tests
+  ctest_label gate simulator
   build/gate/bin/coney-sim --from "$CONEY_SEED" --seeds 400
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --twice
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 50 --list tests/sim/cluster/regressions.txt
@@ -257,7 +258,8 @@ phase_nodes-asan() {
 }
 
 phase_simulator-asan() {
-  use asan-ubsan coney-sim
+  use asan-ubsan coney-sim coney_storage_model_tests
+  sanitized ctest_label asan-ubsan simulator
   sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --no-shrink
 }
 

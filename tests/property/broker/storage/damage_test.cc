@@ -14,7 +14,6 @@
 #include "tests/property/broker/storage/driven_session.h"
 #include "tests/support/fault_file_system.h"
 #include "tests/support/seed.h"
-#include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {
 namespace {
@@ -135,7 +134,7 @@ class Round {
   }
 
   std::mt19937_64 random_;
-  TemporaryDirectory directory_{memory_directory()};
+  const std::filesystem::path directory_ = fresh_directory();
   FaultFileSystem disk_;
   StorageOptions options_;
   std::map<std::size_t, std::vector<int>> expected_;

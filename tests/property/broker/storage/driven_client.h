@@ -1,6 +1,6 @@
 #pragma once
-// A client of DrivenBroker on the test's thread. Nothing waits: what was sent is written and what
-// has come is read by pump(). Several channels, as no order is kept between connections.
+// A client of SimulatedBroker on the test's thread. Nothing waits: what was sent is written and
+// what has come is read by pump(). Several channels, as no order is kept between connections.
 
 #include <sys/socket.h>
 

@@ -1,5 +1,5 @@
 #pragma once
-// A DrivenBroker and its only client, which does one thing after the other.
+// A SimulatedBroker and its only client, which does one thing after the other.
 
 #include <algorithm>
 #include <chrono>
@@ -8,12 +8,11 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <utility>
 #include <vector>
 
-#include "tests/property/broker/storage/driven_broker.h"
 #include "tests/property/broker/storage/driven_client.h"
+#include "tests/property/broker/storage/simulated_broker.h"
 
 namespace coney {
 
@@ -22,7 +21,7 @@ class DrivenSession {
   using Received = DrivenClient::Received;
 
   DrivenSession(const std::filesystem::path& directory, const StorageOptions& options)
-      : broker_(directory, options), client_(new DrivenClient(broker_.connect(0), kChannel)) {}
+      : broker_(directory, options), client_(new DrivenClient(broker_.connect(), kChannel)) {}
   ~DrivenSession() { client_.reset(); }
 
   const NodeStorage& storage() const { return broker_.storage(); }
@@ -48,9 +47,7 @@ class DrivenSession {
         return answer;
       }
       if (std::chrono::steady_clock::now() > until) throw std::runtime_error("no answer");
-      if (pump()) continue;
-      std::this_thread::sleep_for(std::chrono::microseconds(10));
-      if (++idle_ % 100 == 0) broker_.tick();
+      pump();
     }
   }
   void publish(std::string_view exchange, std::string_view queue, const std::string& body) {
@@ -75,10 +72,9 @@ class DrivenSession {
  private:
   static constexpr std::uint16_t kChannel = 1;
 
-  DrivenBroker broker_;
+  SimulatedBroker broker_;
   std::unique_ptr<DrivenClient> client_;
   std::vector<Received> received_;
-  std::uint64_t idle_ = 0;
 };
 
 }  // namespace coney

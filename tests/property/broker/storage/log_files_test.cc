@@ -4,11 +4,9 @@
 
 #include <chrono>
 #include <string>
-#include <thread>
 
 #include "tests/property/broker/storage/driven_session.h"
 #include "tests/support/fault_file_system.h"
-#include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {
 namespace {
@@ -33,15 +31,15 @@ class LogFiles : public testing::Test {
   }
   // Without a tick.
   static bool come_down_to(DrivenSession& session, std::uint64_t files) {
-    const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+    const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(200);
     while (session.storage().space().log.files > files) {
       if (std::chrono::steady_clock::now() > until) return false;
-      if (!session.pump()) std::this_thread::sleep_for(std::chrono::microseconds(100));
+      session.pump();
     }
     return true;
   }
 
-  TemporaryDirectory directory_{memory_directory()};
+  const std::filesystem::path directory_ = fresh_directory();
   FaultFileSystem disk_;
   StorageOptions options_;
 };

@@ -19,12 +19,11 @@
 #include <vector>
 
 #include "amqp/table.h"
-#include "tests/property/broker/storage/driven_broker.h"
 #include "tests/property/broker/storage/driven_client.h"
 #include "tests/property/broker/storage/queue_model.h"
+#include "tests/property/broker/storage/simulated_broker.h"
 #include "tests/support/fault_file_system.h"
 #include "tests/support/seed.h"
-#include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {
 namespace {
@@ -141,7 +140,7 @@ class World {
     options.segment_bytes = std::array{32 << 10, 256 << 10, 1 << 20}[below(3)];
     options.queue_window = std::array{1 << 10, 4 << 10, 16 << 20}[below(3)];
     disk_.slow_down(std::chrono::microseconds(one_in(3) ? 500 : 0));
-    broker_ = std::make_unique<DrivenBroker>(directory_ / "data", options);
+    broker_ = std::make_unique<SimulatedBroker>(directory_ / "data", options);
     faults_before_ = disk_.faults();
     connect();
     call(kGetter, amqp::ExchangeDeclare{.exchange = kFan, .type = "fanout", .durable = true});
@@ -150,8 +149,8 @@ class World {
   }
 
   void connect() {
-    for (std::size_t shard = 0; shard != DrivenBroker::kShards; ++shard) {
-      clients_[shard] = std::make_unique<DrivenClient>(broker_->connect(shard), kEcho);
+    for (std::size_t shard = 0; shard != SimulatedBroker::kShards; ++shard) {
+      clients_[shard] = std::make_unique<DrivenClient>(broker_->connect(), kEcho);
     }
     for (ChannelState& channel : channels_) channel = {};
     publishes_.clear();
@@ -274,7 +273,7 @@ class World {
       if (dice == 8 && !channels_[kTransactor].waiting) commit();
       for (auto turns = below(4); turns != 0; --turns) {
         for (auto& client : clients_) client->pump([this](const Received& r) { take(r); });
-        broker_->poll();
+        std::this_thread::sleep_for(20us);
       }
     }
   }
@@ -538,16 +537,11 @@ class World {
   void await(std::string_view what, Done done) {
     settle_down();
     const auto begin = std::chrono::steady_clock::now();
-    auto next_tick = begin + 5ms;
     while (ok() && !done()) {
       const auto now = std::chrono::steady_clock::now();
-      if (now > next_tick) {
-        broker_->tick();
-        next_tick = now + 5ms;
-        disk_.heal();
-      }
+      if (now > begin + 5ms) disk_.heal();
       if (now > begin + 60s) ADD_FAILURE() << "step " << step_ << ": waits until " << what;
-      std::this_thread::sleep_for(10us);
+      std::this_thread::sleep_for(now > begin + 5ms ? 10ms : 10us);
       settle_down();
     }
   }
@@ -681,11 +675,11 @@ class World {
   }
 
   std::mt19937_64 random_;
-  TemporaryDirectory directory_{memory_directory()};
+  const std::filesystem::path directory_ = fresh_directory();
   FaultFileSystem disk_;
   std::vector<std::unique_ptr<QueueModel>> queues_;
-  std::unique_ptr<DrivenBroker> broker_;
-  std::array<std::unique_ptr<DrivenClient>, DrivenBroker::kShards> clients_;
+  std::unique_ptr<SimulatedBroker> broker_;
+  std::array<std::unique_ptr<DrivenClient>, SimulatedBroker::kShards> clients_;
   std::array<ChannelState, kEcho + 1> channels_;
   std::deque<Publish> publishes_;  // that wait for their confirm; number 0: it has come
   std::uint64_t next_confirm_ = 1;
