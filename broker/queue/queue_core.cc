@@ -218,7 +218,7 @@ bool QueueCore::is_full_for(std::size_t body_bytes) const {
   };
   const std::uint64_t count = ready_count() + under_way_, bytes = ready_bytes() + under_way_bytes_;
   if (!is_full_with(count, bytes)) return false;
-  if (under_way_ == 0) return true;
+  if (under_way_ == 0 && !two_steps_) return true;  // Else ready ones may wait for the horizon.
   const std::uint64_t left = beyond_credit(count);
   return left == count || is_full_with(left, bytes / count * left);
 }

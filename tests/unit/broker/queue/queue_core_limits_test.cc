@@ -342,6 +342,17 @@ TEST(QueueCoreLength, MessagesUnderWayCountOnlyWhenNoConsumerHasRoomForThem) {
   EXPECT_TRUE(queue.core.refuses(1));
 }
 
+TEST(QueueCoreLength, MessagesAtTheHorizonCountOnlyWhenNoConsumerHasRoomForThem) {
+  World queue({.max_length = 1, .overflow = Overflow::kRejectPublish});
+  queue.core.leave_in_two_steps();
+  queue.core.lane(0).set_horizon(0);
+  queue.publish("a");
+  EXPECT_TRUE(queue.core.refuses(1));
+  queue.consume(1, 2);
+  EXPECT_EQ(queue.core.ready_count(), 1U);
+  EXPECT_FALSE(queue.core.refuses(1));
+}
+
 TEST(QueueCoreLength, ConsumersHaveRoomAlsoWhileANewLeaderWaitsForOtherNodes) {
   World queue({.max_length = 1, .overflow = Overflow::kRejectPublish});
   queue.consume(1, 2);
