@@ -71,6 +71,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   bool is_idle() override;
   Judgement judge(const PublishRequest& publish) override;
   void taken(QueuePosition position) override;
+  bool prepare_to_attach(const AttachRequest& request) override;
   void attach(const FrontId& front, const AttachRequest& request) override;
   void detach(const FrontId& front) override;
   void settle(const FrontId& front, const SettleRequest& request) override;

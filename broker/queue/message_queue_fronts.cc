@@ -50,6 +50,15 @@ void MessageQueue::taken(QueuePosition position) {
 
 // ---- consumers ----
 
+bool MessageQueue::prepare_to_attach(const AttachRequest& request) {
+  const auto is_in_memory = [this](const auto& held) {
+    const QueueLevel level = level_of(held.position);
+    QueueStorage* const storage = find_storage(level);
+    return !storage || storage->read_up_to(place_of(held.position));
+  };
+  return std::ranges::all_of(request.held, is_in_memory);
+}
+
 // A node attaches to a new leader, and again after its link was lost. Its consumers keep what they
 // hold unless another client has got it meanwhile, so nothing is delivered before they have
 // claimed.

@@ -37,6 +37,7 @@ void MessageQueue::lead() {
 void MessageQueue::serve(bool may) {
   assert(group_->member.leads());
   set_time();
+  for (LaneStorage& lane : storages_) lane.storage->stop_reading_up();
   may ? core_.lead_as_of(std::exchange(group_->unserved_since, UINT64_MAX)) : core_.lead(false);
   group_->has_applied = true;  // calls may have waited for it
   changed();
@@ -47,6 +48,7 @@ void MessageQueue::serve(bool may) {
 void MessageQueue::follow() {
   core_.lead(false);
   core_.start_over();
+  for (LaneStorage& lane : storages_) lane.storage->stop_reading_up();
   core_.pause(false);  // This replica would not hear that the next leader was told to resume.
   if (dead_letters_) dead_letters_->start_over();
   going_ = false;  // The next leader decides that for itself.

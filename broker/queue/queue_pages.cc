@@ -53,7 +53,7 @@ QueuePages::Page& QueuePages::add(Chunk chunk) {
 
 void QueuePages::page_out(std::uint64_t keep) {
   const auto from = lane_.first_to_page_out(keep);
-  if (!from || *from >= keep_from_) return;
+  if (!from || *from >= keep_from_ || *from < needed_end_) return;
   auto at = at_or_behind(*from);
   if (at == chunks_.end() || at->positions.first > *from) {
     write_rest(*from);
@@ -100,8 +100,17 @@ void QueuePages::write_rest(QueuePosition from) {
 
 // ---- back into memory ----
 
-bool QueuePages::is_near() const {
-  return lane_.first_paged().first - lane_.next_fresh() < kNear;
+bool QueuePages::needs_next_page() const {
+  if (!lane_.is_paged()) return false;
+  const QueuePosition first = lane_.first_paged().first;
+  return first < needed_end_ || (first - lane_.next_fresh() < kNear && ahead_bytes_ < kEnoughAhead);
+}
+
+bool QueuePages::read_up_to(QueuePosition position) {
+  const auto is_there = [&] { return !lane_.is_paged() || position < lane_.first_paged().first; };
+  needed_end_ = std::max(needed_end_, position + 1);
+  if (!is_there()) read_ahead();
+  return is_there();
 }
 
 void QueuePages::read_ahead() {
@@ -111,9 +120,8 @@ void QueuePages::read_ahead() {
     ahead_bytes_ -= ahead_.front().second;
     ahead_.pop_front();
   }
-  if (!lane_.is_paged() || !is_near()) return;
   take_what_is_there();
-  if (!lane_.is_paged() || !is_near() || ahead_bytes_ >= kEnoughAhead) return;
+  if (!needs_next_page()) return;
   auto at = at_or_behind(lane_.first_paged().first);
   for (int n = 0; n != kReadsAtOnce && at != chunks_.end(); ++n, ++at) {
     if (!at->paged_from || at->bytes() || at->chunk.has_failed() || at->corrupt) continue;
@@ -123,7 +131,7 @@ void QueuePages::read_ahead() {
 
 // In order: a chunk that is there waits for those in front of it.
 void QueuePages::take_what_is_there() {
-  while (lane_.is_paged() && is_near() && ahead_bytes_ < kEnoughAhead) {
+  while (needs_next_page()) {
     Page& page = first_paged();
     if (page.corrupt) {
       give_up(page);

@@ -57,6 +57,10 @@ class QueuePages {
   void page_out(std::uint64_t keep);
   // Asks for what will be needed soon.
   void read_ahead();
+  // Whether this message and all in front of it are in memory. If they are not, read_ahead() brings
+  // them back. They are not paged out again until stop_reading_up().
+  bool read_up_to(QueuePosition position);
+  void stop_reading_up() { needed_end_ = 0; }
   // These messages have left the queue (MessageLane::departures).
   void departed(const PositionRun& run);
   // Takes those of these (ascending) that are paged out out of the queue, and says which they were.
@@ -139,7 +143,7 @@ class QueuePages {
   Chunks::iterator at_or_behind(QueuePosition position);  // the first that ends there or later
   Page& add(Chunk chunk);
   Page& first_paged();
-  bool is_near() const;
+  bool needs_next_page() const;
   void note_holes(Page& page, QueuePosition from);
   void write_rest(QueuePosition from);
   void take_what_is_there();
@@ -158,6 +162,7 @@ class QueuePages {
   Chunks chunks_;  // ascending positions
   std::uint64_t last_number_ = 0;
   QueuePosition keep_from_ = UINT64_MAX;
+  QueuePosition needed_end_ = 0;
   std::vector<PositionRun> departing_;
   QueuePosition delivered_ = 0;  // before the restart
   // What was put back and not delivered yet: last position and bytes.

@@ -62,6 +62,8 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   // Of messages that were to be removed from the lane: those that are on disk alone. Says how many.
   std::uint64_t remove(const std::vector<ReadyMessage>& messages);
 
+  bool read_up_to(QueuePosition position) { return pages_.read_up_to(position); }
+  void stop_reading_up() { pages_.stop_reading_up(); }
   bool is_paged_out(QueuePosition position) { return pages_.is_paged_out(position); }
   std::optional<ChunkView> view(const PagedRange& range) { return pages_.view(range); }
 

@@ -24,6 +24,7 @@ void FrontedGroup::began_to_lead(Milliseconds now) {
 
 void FrontedGroup::stopped_leading() {
   waiting_.clear();
+  preparing_.clear();
   attached_.clear();
   settled_.clear();
   deferred_.clear();
@@ -37,7 +38,27 @@ bool FrontedGroup::knows_consumers(Milliseconds now) {
   return waiting_.empty();
 }
 
+// A follower may have paged out messages that the former leader had delivered.
+bool FrontedGroup::must_wait(const FrontMessage& message) {
+  const auto* request = std::get_if<AttachRequest>(&message.what);
+  return request && waiting_.contains(message.from.node) && !queue_.prepare_to_attach(*request);
+}
+
+void FrontedGroup::attach_prepared(Milliseconds now) {
+  const bool is_late = knows_consumers(now);
+  for (auto each = preparing_.begin(); each != preparing_.end();) {
+    if (!is_late && must_wait(each->second.front())) {
+      ++each;
+      continue;
+    }
+    const std::vector<FrontMessage> messages = std::move(each->second);
+    each = preparing_.erase(each);
+    for (const FrontMessage& message : messages) receive(message);
+  }
+}
+
 void FrontedGroup::end_turn(RaftGroup& group, Milliseconds now) {
+  if (!preparing_.empty()) attach_prepared(now);
   if (leads() && (std::exchange(is_used_, false) || !queue_.is_idle())) group.stay_awake(now);
   QueueGroup::end_turn(group, now);
   has_rested_ = leads() && (group.rests() || (has_rested_ && !group.leads_alone(now)));
@@ -84,6 +105,7 @@ void FrontedGroup::disconnected(NodeNumber node) {
   std::erase_if(while_waking_, [node](const FrontMessage& one) { return one.from.node == node; });
   links_.erase(node);
   waiting_.erase(node);
+  preparing_.erase(node);
   const auto attached = attached_.find(node);
   if (attached == attached_.end() || !attached->second.here) return;
   attached->second.here = false;
@@ -97,6 +119,9 @@ void FrontedGroup::receive(const FrontMessage& message) {
   if (!leads() || message.term != term()) return;
   use();
   if (has_rested_) return while_waking_.push_back(message);
+  if (!waiting_.empty() && (preparing_.contains(message.from.node) || must_wait(message))) {
+    return preparing_[message.from.node].push_back(message);
+  }
   // Nodes of 0.2.0 may send over a new link what they had written for the former one. Messages in
   // front of it are then missing, and all of them follow the next attachment.
   if (!is_attached(message.from) && !std::holds_alternative<AttachRequest>(message.what)) return;

@@ -28,6 +28,9 @@ class FrontedQueue : public GroupedQueue {
   virtual Judgement judge(const PublishRequest& publish) = 0;
   // The one that was judged last, and not refused, has this position if it is ever committed.
   virtual void taken(QueuePosition /*position*/) {}
+  // Whether the messages that the front holds are in memory, as attach() needs them. If they are
+  // not, the queue reads them, and keeps them until it serves or follows.
+  virtual bool prepare_to_attach(const AttachRequest& /*request*/) { return true; }
   // The front has these consumers, which have these messages, and no others. What was given to
   // another is to be told to the front with a LostNotice.
   virtual void attach(const FrontId& front, const AttachRequest& request) = 0;
@@ -99,6 +102,8 @@ class FrontedGroup : public QueueGroup {
   bool knows_consumers(Milliseconds now) override;
   void noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) override;
 
+  bool must_wait(const FrontMessage& message);
+  void attach_prepared(Milliseconds now);
   void answer_committed();
   void announce(NodeNumber node) { messages_.push_back({node, {term(), LeadsNotice{}}}); }
 
@@ -115,6 +120,8 @@ class FrontedGroup : public QueueGroup {
   // While it leads.
   std::set<NodeNumber> waiting_;  // for these to attach, but not longer than...
   Milliseconds wait_until_ = 0;
+  // An attachment for which the queue reads from disk, and what its node has sent since.
+  std::map<NodeNumber, std::vector<FrontMessage>> preparing_;
   std::map<NodeNumber, Attached> attached_;
   std::deque<Settled> settled_;
   Fifo<Deferred> deferred_;

@@ -17,6 +17,21 @@ TEST_F(FrontQueueTest, MessagesAreConfirmedAndDeliveredWhereverTheClientsAre) {
   EXPECT_EQ(delivered(3), (std::vector<std::string>{"a", "b"}));
 }
 
+TEST_F(FrontQueueTest, ConsumersKeepMessagesThatTheNewLeaderHadPagedOut) {
+  constexpr std::uint32_t kCount = 4 * kChunkTargetMessages;
+  node(2).journal.set_window(1000);
+  consume(3, kCount);
+  for (std::uint32_t n = 0; n != kCount; ++n) {
+    publish(1, "m");
+    if (n % 64 == 63) run();
+  }
+  ASSERT_EQ(delivered(3).size(), kCount);
+  transfer_to(2);
+  const QueueAnswer counts = ask(3, CountCall{});
+  EXPECT_EQ(counts.messages, 0U);
+  EXPECT_EQ(delivered(3).size(), kCount);
+}
+
 class MessageOfTheConsumersNode : public QueueNodes {
  protected:
   // Until all is done: how many messages the leader has sent to fronts.
