@@ -100,7 +100,7 @@ enum class QueueStatus : std::uint8_t {
   kExclusiveUse,  // an exclusive consumer is there, or one was asked for and others are there
   kInUse,         // delete if_unused; hold: it is held already
   kNotEmpty,      // delete if_empty
-  kNoLeader,      // A replicated queue has not answered in time; see patience_of().
+  kNoLeader,      // A replicated queue or another node has not answered in time.
   kTakenBack,     // The queue has given a message of a FlushCall to another client.
 };
 

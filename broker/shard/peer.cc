@@ -60,15 +60,14 @@ struct Peer::Posting {
                                                {.status = QueueStatus::kGone});
     }
     std::optional<ConsumerTurn> turn;
+    std::optional<ConsumerKey> subscribes;
     if (const auto* subscribe = std::get_if<SubscribeCall>(&mail.call)) {
       peer.subscribe(to, *subscribe);
+      subscribes = subscribe->key;
       if (!subscribe->reading) turn = {mail.queue, subscribe->key};
     }
-    std::uint64_t number = 0;
-    if (!nobody_waits) {
-      number = ++peer.last_number_;
-      peer.calls_.emplace(number, Call{mail.queue, std::move(mail.caller)});
-    }
+    const std::uint64_t number =
+        nobody_waits ? 0 : peer.add_call(mail.queue, std::move(mail.caller), subscribes);
     peer.write(to, PeerCall{number, mail.queue, std::move(mail.call)});
     // It has to take turns with others by the time that its client reads consume-ok.
     if (turn) peer.write(to, ResumeMail{{*turn}});
@@ -84,9 +83,7 @@ struct Peer::Posting {
     if (!peer.connected_) {
       return peer.shard_.answer({mail.caller}, none, {.status = QueueStatus::kGone});
     }
-    const std::uint64_t number = ++peer.last_number_;
-    peer.calls_.emplace(number, Call{none, {mail.caller}});
-    peer.write(to, PeerReplyQuery{number, mail.address});
+    peer.write(to, PeerReplyQuery{peer.add_call(none, {mail.caller}, {}), mail.address});
   }
   void operator()(DeadLetterMail&& mail) {
     if (mail.source.valid() && peer.connected_) {
@@ -304,7 +301,9 @@ struct Peer::Receiving {
   void operator()(PeerAnswer& mail) {
     auto call = peer.calls_.extract(mail.number);
     if (!call) return;
-    auto& [queue, caller] = call.mapped();
+    const QueueId queue = call.mapped().queue;
+    QueueCaller& caller = call.mapped().caller;
+    if (caller.is_nobody()) return peer.discard(queue, mail.answer);
     if (!caller.connection.valid()) {
       return peer.shard_.answer(std::move(caller), queue, std::move(mail.answer));
     }
@@ -423,6 +422,25 @@ void Peer::ask(ShardId from, PeerCall call) {
     };
   }
   shard_.handle_call(mail);
+}
+
+// The time is a little longer than that of a replicated queue, whose own answer says more.
+std::uint64_t Peer::add_call(QueueId queue, QueueCaller caller,
+                             std::optional<ConsumerKey> subscribes) {
+  constexpr std::uint64_t kPatience = 57'000;
+  calls_.emplace(++last_number_,
+                 Call{queue, std::move(caller), shard_.uptime() + kPatience, subscribes});
+  return last_number_;
+}
+
+void Peer::tick() {
+  for (auto next = calls_.upper_bound(last_timed_out_);
+       next != calls_.end() && next->second.deadline <= shard_.uptime(); ++next) {
+    last_timed_out_ = next->first;
+    Call& call = next->second;
+    if (call.subscribes) shard_.tell(call.queue, CancelCall{*call.subscribes});
+    shard_.answer(std::exchange(call.caller, {}), call.queue, {.status = QueueStatus::kNoLeader});
+  }
 }
 
 // Who has asked is gone.

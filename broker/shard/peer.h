@@ -38,6 +38,9 @@ class Peer {
     shards_ = std::max(shards, 1u);
   }
   void lost();
+  // Fails the calls that the node has not answered in time. A node that waits for a majority at its
+  // start has links, and answers nothing.
+  void tick();
   // There, of memory or disk; empty: it is over. Who publishes to its queues is told.
   void set_alarm(std::string reason);
   bool has_alarm() const { return !alarm_.empty(); }
@@ -58,7 +61,9 @@ class Peer {
 
   struct Call {
     QueueId queue;
-    QueueCaller caller;
+    QueueCaller caller;                     // nobody once the call has timed out
+    std::uint64_t deadline = 0;             // of Shard::uptime()
+    std::optional<ConsumerKey> subscribes;  // the consumer that the call adds
   };
   struct Letter {
     QueueId source;
@@ -91,6 +96,7 @@ class Peer {
 
   using Batches = std::map<std::uint8_t, PeerWriter>;  // by its shard
 
+  std::uint64_t add_call(QueueId queue, QueueCaller caller, std::optional<ConsumerKey> subscribes);
   PeerWriter& batch_for(Batches& batches, ShardId to);
   template <typename... What>
   void write(ShardId to, What&&... what);
@@ -126,6 +132,7 @@ class Peer {
   std::map<ConnectionId, Reader> readers_;
   std::uint64_t last_number_ = 0;
   std::map<std::uint64_t, Call> calls_;
+  std::uint64_t last_timed_out_ = 0;  // of the calls
   std::map<std::uint64_t, std::function<void(PublishAnswer)>> requests_;
   std::map<std::uint64_t, BrowseThen> browses_;
   std::multiset<TxId> parts_;  // once for each shard there that has a part

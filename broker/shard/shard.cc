@@ -103,13 +103,6 @@ void Shard::stand_in() {
   if (!loop_->sleeps() || !borrow(its_turn)) wake();
 }
 
-bool Shard::poll() {
-  if (!loop_->poll()) return false;
-  now_ = Clock::now();
-  turn();
-  return true;
-}
-
 void Shard::turn() {
   bytes_this_turn_ = 0;
   loop_->run_tasks(now_);
@@ -137,6 +130,9 @@ void Shard::tick() {
   ticks_ = std::max(ticks_, static_cast<std::uint32_t>((Clock::now() - made_at_) / kTickInterval));
   for_each_connection([this](ShardClient& client) { client.tick(now_); });
   for (auto& greeting : greetings_) greeting->tick(now_);
+  for (const auto& peer : peers_) {
+    if (peer) peer->tick();
+  }
   plan_moves();
   compact_some_queues();
   storage_->tick();

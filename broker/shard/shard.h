@@ -72,9 +72,6 @@ class Shard final : public QueueHost, private StorageHost {
   void deliver_mail(std::vector<Mail>& batch);
   void start();  // the thread
   void join();   // after a ShutDownMail, when the last connection is gone or the grace is over
-  // Instead of start(), for who drives the shard on a thread of its own: a turn without waiting,
-  // and without ticks. False when there was nothing to do.
-  bool poll();
   // Takes an accepted socket; it counts as a connection from now on.
   void hand_over(AcceptedMail accepted);
   // The same of a client in this process.
