@@ -157,10 +157,13 @@ void create_queue(ChannelClient& client, QueueRecord record, bool no_wait,
       std::move(command), [&client, record = std::move(record), no_wait, since](bool existed) {
         if (!since) count_declare(client.shard());
         if (no_wait) return;
-        if (existed) {
-          return answer_redeclared(client, record, since.value_or(client.shard().uptime()));
-        }
-        client.send(amqp::QueueDeclareOk{.queue = record.name});
+        if (!existed) return client.send(amqp::QueueDeclareOk{.queue = record.name});
+        if (!since) return answer_redeclared(client, record, client.shard().uptime());
+        // The queue may stay for seconds, if its node cannot be reached.
+        client.connection().pause(std::chrono::milliseconds(10), [&client, record, since] {
+          client.handles(amqp::QueueDeclare::kMethod.id);
+          answer_redeclared(client, record, *since);
+        });
       });
 }
 

@@ -152,6 +152,8 @@ class Connection final : public ShardClient {
   // Joining: the method is put off, and true.
   bool put_off();
   void ask_direct_reply(const DirectReplyAddress& address, std::function<void(bool)> then);
+  // Reading stops for this long, as for a question.
+  void pause(std::chrono::milliseconds time, std::function<void()> then);
   void exclusive_queue_declared() { has_exclusive_queues_ = true; }
 
   // Closes the channel with channel.close, or the connection when the error says so.

@@ -30,6 +30,11 @@ void Connection::ask_direct_reply(const DirectReplyAddress& address,
        [then = std::move(then)](QueueAnswer& answer) { then(answer.status == QueueStatus::kOk); }});
 }
 
+void Connection::pause(std::chrono::milliseconds time, std::function<void()> then) {
+  awaited_.push_back({{}, [then = std::move(then)](QueueAnswer&) { then(); }});
+  shard_->run_after(time, [&shard = *shard_, id = id_] { shard.answer({id}, {}, {}); });
+}
+
 bool Connection::takes_direct_replies(const DirectReplyAddress& address) {
   Channel* channel = find_channel(address.channel);
   return channel && channel->takes_direct_replies(address.key);
