@@ -339,11 +339,12 @@ StorageResult<void> MemberStore::resign(LogFileNumber since) {
   next.cluster = 0;
   next.since = since;
   Database& database = session_->database();
-  int code = database.run("BEGIN IMMEDIATE; DELETE FROM records");
+  int code = database.run("BEGIN IMMEDIATE; DELETE FROM records; DELETE FROM other_marks");
   if (code == SQLITE_OK) code = session_->put(next, nodes_);
   if (code == SQLITE_OK) code = database.run("COMMIT");
   if (code == SQLITE_OK) {
     identity_ = next;
+    other_marks_.clear();  // They may be of a history that the cluster has given up.
     return {};
   }
   const StorageError error = database.error(code, "writing");

@@ -70,6 +70,17 @@ TEST_F(MemberStoreTest, WhoResignsIsAnotherMemberAndInNoCluster) {
   EXPECT_FALSE(store->load()->has_value());
 }
 
+TEST_F(MemberStoreTest, WhoResignsForgetsTheMarksOfOtherNodes) {
+  auto store = open();
+  const MemberId other = draw_member(kSecond);
+  store->note_mark(other, {5, 6});
+  EXPECT_TRUE(store->advance_mark());
+  EXPECT_TRUE(store->resign(LogFileNumber{9}));
+  EXPECT_EQ(store->mark_of(other).run, 0U);
+  store = open();
+  EXPECT_EQ(store->mark_of(other).run, 0U);
+}
+
 TEST_F(MemberStoreTest, PartInTheGroupIsThereAfterARestart) {
   auto store = open();
   EXPECT_EQ(store->load()->has_value(), false);
