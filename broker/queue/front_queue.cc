@@ -121,8 +121,9 @@ void FrontQueue::join() {
   former_ ? member_->restore(nothing, QueueMember::resigned()) : member_->found();
 }
 
+// If the node is still to have a replica, join() follows with an empty one.
 void FrontQueue::leave() {
-  if (!group() || is_here()) return;
+  assert(group());
   front_.disconnected(links_.self().node);
   assert(until_resigned_ == 0);
   until_resigned_ = group()->resign();
@@ -225,9 +226,12 @@ void FrontQueue::open_or_close() {
 void FrontQueue::receive(NodeNumber from, GroupMessage message) {
   if (const auto* said = std::get_if<LeaderMessage>(&message)) hear(from, *said);
   turn_ends();
-  if (std::holds_alternative<DroppedNotice>(message)) return leave();
   if (!group()) return;
-  if (auto* raft = std::get_if<RaftMessage>(&message)) return group()->receive(std::move(*raft));
+  if (std::holds_alternative<DroppedNotice>(message) && !is_here()) return leave();
+  if (auto* raft = std::get_if<RaftMessage>(&message)) {
+    if (!group()->receive(std::move(*raft))) leave();
+    return;
+  }
   if (const auto* wanted = std::get_if<CopyRequest>(&message)) {
     return group()->receive(from, *wanted);
   }

@@ -396,13 +396,22 @@ bool QueueMember::hand_over(NodeNumber to) {
 
 // ---- other nodes ----
 
-void QueueMember::receive(RaftMessage message) {
+bool QueueMember::receive(RaftMessage message) {
   // It was away when it was taken out.
   const auto is_sender = [&message](const Member& member) { return member.id == message.from; };
   const bool is_member = std::ranges::any_of(raft_->members(), is_sender);
   if (message.kind == kEngineVoteRequest && !is_member) drop_if_unwanted(node_of(message.from));
-  raft_->receive(std::move(message), host_.uptime());
+  try {
+    raft_->receive(std::move(message), host_.uptime());
+  } catch (const RaftContradiction& error) {
+    log::error(log::Category::kQueue,
+               "queue '{}' in vhost '{}': this replica contradicts the leader ({}), as after a "
+               "restore from backups; it gives up its messages and copies the leader's",
+               queue_.queue_record().name, queue_.queue_record().vhost, error.what());
+    return false;
+  }
   host_.end_turn_later(id_);
+  return true;
 }
 
 void QueueMember::node_lost(NodeNumber node) {

@@ -89,7 +89,8 @@ class QueueMember final : public FrontedGroup, public DiskTenant {
 
   // ---- from other nodes ----
   using FrontedGroup::receive;
-  void receive(RaftMessage message);
+  // False: the leader contradicts this replica, which has to resign() and is not to be used again.
+  [[nodiscard]] bool receive(RaftMessage message);
   void receive(NodeNumber from, const CopyRequest& request);
   void receive(const CopyPart& part);
   void node_lost(NodeNumber node);

@@ -171,6 +171,11 @@ void RaftGroup::clip(RaftMessage& message) const {
   if (message.index >= snapshot_.index) return;
   const std::size_t covered =
       std::min<std::size_t>(message.list.size(), snapshot_.index - message.index);
+  // Terms never fall within a log.
+  const RaftTerm covered_term = covered == 0 ? message.index_term : message.list[covered - 1].term;
+  if (covered_term > snapshot_.term && message.term >= term()) {
+    throw RaftContradiction("the leader has newer entries in place of committed ones");
+  }
   message.list.erase(message.list.begin(),
                      message.list.begin() + static_cast<std::ptrdiff_t>(covered));
   message.index = snapshot_.index;
@@ -293,7 +298,7 @@ RaftTerm RaftGroup::term_of(RaftIndex index) const {
 // --- what the engine wants done ------------------------------------------------------------------
 
 void RaftGroup::carry_out(int error, Given given, Milliseconds now) {
-  if (error != 0) throw std::runtime_error("the Raft engine failed");
+  if (error != 0) throw RaftContradiction("the Raft engine failed");
   const unsigned flags = coney_engine_flags(engine_);
   assert(!(flags & kEngineSnapshot));  // it never gets to see a state
   if (flags & (kEngineVote | kEngineRole)) {
@@ -327,7 +332,7 @@ void RaftGroup::log_entries(Given given) {
   const RaftIndex first = coney_engine_first_entry(engine_);
   const unsigned count = coney_engine_entry_count(engine_);
   if (first <= applied_ || first > last() + 1 || count > std::max<std::size_t>(given.size(), 1))
-    throw std::runtime_error("the Raft engine replaces what is committed, or leaves a gap");
+    throw RaftContradiction("the Raft engine replaces what is committed, or leaves a gap");
   entries_.resize(first - first_);
   if (keeps(RaftRule::kPersisted))
     for (Unsynced& unsynced : unsynced_) unsynced.last = std::min(unsynced.last, first - 1);

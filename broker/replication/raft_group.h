@@ -17,6 +17,7 @@
 #include <map>
 #include <optional>
 #include <span>
+#include <stdexcept>
 #include <utility>
 #include <vector>
 
@@ -75,6 +76,12 @@ struct RaftOutput {
   bool install = false;
 };
 
+// The leader's log contradicts what this member has committed, which happens when most members were
+// restored from backups. The group cannot be used any more.
+struct RaftContradiction : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 class RaftGroup {
  public:
   // Restores the machine, and applies what is known to be committed.
@@ -84,6 +91,7 @@ class RaftGroup {
   RaftGroup(const RaftGroup&) = delete;
   RaftGroup& operator=(const RaftGroup&) = delete;
 
+  // Throws RaftContradiction.
   void receive(RaftMessage message, Milliseconds now);
   void tick(Milliseconds now);
   Milliseconds next_tick() const;

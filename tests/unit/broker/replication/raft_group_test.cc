@@ -276,6 +276,24 @@ TEST_F(GroupOfThree, SendsTheStateOnceHoweverMuchComesWhileItIsCopied) {
   EXPECT_EQ(member(3).applied(), member(1).applied());
 }
 
+TEST(MemberOfThree, NoticesNewerEntriesInPlaceOfThoseInItsSnapshot) {
+  Words words;
+  GroupStart start = found_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}});
+  start.term = start.snapshot.term = 2;
+  start.snapshot.index = 9;
+  RaftGroup group(MemberId{2}, RaftOptions(), words, std::move(start), 0);
+  RaftMessage append{};
+  append.kind = kEngineAppend;
+  append.from = MemberId{1};
+  append.term = 3;
+  append.index = 5;
+  append.index_term = 2;
+  append.list = {{2, RaftEntry::Kind::kOperations, word("a")}};
+  group.receive(append, 1);
+  append.list.push_back({3, RaftEntry::Kind::kOperations, word("b")});
+  EXPECT_THROW(group.receive(append, 2), RaftContradiction);
+}
+
 // An acceptance would count as having all that the answer's index says.
 TEST(MemberOfThree, RefusesLateEntriesFromTheBeginning) {
   Words words;
