@@ -32,7 +32,8 @@ Client::Socket::~Socket() {
 }
 
 Client::Client(Node& node, std::string_view user) : node_(node), socket_(connect_to(node, 5672)) {
-  output_ = amqp::kProtocolHeader;
+  if (node.expects_proxy_header()) output_ = "PROXY TCP4 192.0.2.1 192.0.2.2 40000 5672\r\n";
+  output_ += amqp::kProtocolHeader;
   await_answer("the protocol header");
   const amqp::Table capabilities{{"authentication_failure_close", Value::boolean(true)},
                                  {"connection.blocked", Value::boolean(true)},

@@ -78,9 +78,17 @@ class Node {
   unsigned starts() const { return starts_; }
   // Its log has said that it needs an empty data directory.
   bool was_told_to_erase() const { return was_told_to_erase_; }
+  // Its log has said that one of its replicas contradicts the leader.
+  bool was_contradicted() const { return was_contradicted_; }
   // The log of this run has asked for a restart.
   bool asks_for_restart() const { return asks_for_restart_; }
 
+  bool expects_proxy_header() const {
+    return configuration_.find("proxy_protocol = true") != std::string::npos;
+  }
+
+  // It takes effect with the next start.
+  void configure(std::string text) { configuration_ = std::move(text); }
   void start();
   void kill();
   void cut_power();
@@ -107,12 +115,14 @@ class Node {
   void went_down();
   void read_log(std::string_view line);
 
-  const std::string name_, configuration_;
+  const std::string name_;
+  std::string configuration_;
   std::string definitions_;  // of the file /definitions.json
   const StorageOptions storage_;
   os::Machine& machine_;
   os::Process* process_ = nullptr;
   bool is_up_ = false, is_wanted_ = false, was_told_to_erase_ = false, asks_for_restart_ = false;
+  bool was_contradicted_ = false;
   unsigned starts_ = 0;
   Time up_since_{}, down_since_{};
 };

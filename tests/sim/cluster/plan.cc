@@ -29,6 +29,9 @@ StorageOptions draw_storage(Dice& dice) {
 std::string draw_configuration(Dice& dice) {
   std::string text = "loopback_users = none\n";
   if (dice.one_in(4)) text += "queue_leader_locator = balanced\n";
+  if (dice.one_in(2)) text += "connection_move_rate = 1\n";
+  if (dice.one_in(10))
+    text += "proxy_protocol = true\nproxy_protocol.trusted_sources = 10.0.0.0/8\n";
   if (dice.one_in(3)) text += "queue_deduplication = still_queued\n";
   if (dice.one_in(4))
     text +=
@@ -87,6 +90,7 @@ Plan::Plan(std::uint64_t seed) {
   Dice dice(Dice(seed).next());
   const bool is_calm = dice.one_in(8);
   nodes = pick<std::size_t>(dice, {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5});
+  begins_alone = nodes == 1 ? !dice.one_in(4) : !is_calm && dice.one_in(10);
   system = draw_system(dice);
   // With the smallest window, one client's backlog delays the comparisons for more than a second.
   if (is_calm) system.network.window = std::max<std::size_t>(system.network.window, 256 << 10);

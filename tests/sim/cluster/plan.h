@@ -55,6 +55,8 @@ struct Plan {
   explicit Plan(std::uint64_t seed);
 
   std::size_t nodes = 3;
+  // The first node is no cluster while the queues are declared. The others join it later.
+  bool begins_alone = false;
   os::SystemOptions system;
   StorageOptions storage;
   std::string configuration;  // lines of rabbitmq.conf that all nodes have

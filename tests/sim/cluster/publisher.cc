@@ -14,14 +14,14 @@ amqp::Table headers_of(MessageId id, const Message& message) {
 
 }  // namespace
 
-Publisher::Publisher(World& world, Client& client, bool in_transactions)
+Publisher::Publisher(World& world, Client& client, Mode mode)
     : world_(world), client_(client), number_(world.ledger.new_publisher()) {
   client.on_confirm = std::bind_front(&Publisher::take_confirm, this);
   client.on_return = [&ledger = world.ledger](const Delivery& returned) {
     ledger.returned(ledger.id_of(returned));
   };
-  in_transactions ? void(client.call<amqp::TxSelectOk>(amqp::TxSelect{}))
-                  : void(client.call<amqp::ConfirmSelectOk>(amqp::ConfirmSelect{}));
+  if (mode == Mode::kTransactions) client.call<amqp::TxSelectOk>(amqp::TxSelect{});
+  if (mode == Mode::kConfirmed) client.call<amqp::ConfirmSelectOk>(amqp::ConfirmSelect{});
 }
 
 MessageId Publisher::publish(const Route& route, Message message, bool mandatory) {

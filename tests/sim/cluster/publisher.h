@@ -9,8 +9,10 @@ namespace coney::sim::cluster {
 
 class Publisher {
  public:
-  // In a transaction, commit() takes the place of confirms.
-  Publisher(World& world, Client& client, bool in_transactions = false);
+  // In transactions, commit() takes the place of confirms.
+  enum class Mode : std::uint8_t { kConfirmed, kTransactions, kUnconfirmed };
+
+  Publisher(World& world, Client& client, Mode mode = Mode::kConfirmed);
   Publisher(const Publisher&) = delete;
   Publisher& operator=(const Publisher&) = delete;
 

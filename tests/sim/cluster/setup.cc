@@ -23,18 +23,16 @@ std::string configuration(const Plan& plan) {
   return text;
 }
 
+void add_node(World& world, Dice& dice, const std::string& text, bool has_skew) {
+  const std::string host = fmt::format("node{}", world.nodes.size() + 1);
+  Node& node = world.nodes.emplace_back(host, text, world.plan.storage);
+  node.shards = pick(dice, {1U, 2U, 2U, 3U});
+  if (has_skew) node.machine().set_skew(pick(dice, {-100, 100, 1000}));
+  if (has_skew) node.machine().step_wall_clock(os::draw(dice, -50ms, 50ms));
+  node.install(std::string(kFirstDefinitions));
+}
+
 void start_nodes(World& world, Dice& dice) {
-  std::string text = configuration(world.plan);
-  const bool loads_definitions = dice.one_in(6);
-  const bool has_skew = dice.one_in(3);
-  if (loads_definitions) text += "load_definitions = /definitions.json\n";
-  for (std::size_t n = 1; n <= world.plan.nodes; ++n) {
-    Node& node = world.nodes.emplace_back(fmt::format("node{}", n), text, world.plan.storage);
-    node.shards = pick(dice, {1U, 2U, 2U, 3U});
-    if (has_skew) node.machine().set_skew(pick(dice, {-100, 100, 1000}));
-    if (has_skew) node.machine().step_wall_clock(os::draw(dice, -50ms, 50ms));
-    node.install(std::string(kFirstDefinitions));
-  }
   for (const Node& node : world.nodes) {
     const os::Machine& last = world.nodes.back().machine();
     if (&node.machine() == &last) break;
@@ -43,11 +41,43 @@ void start_nodes(World& world, Dice& dice) {
   }
   for (Node& node : world.nodes) {
     sleep(os::draw(dice, 0s, 300ms));
-    node.start();
+    if (!node.process()) node.start();
   }
   if (!becomes_true(30s, [&] { return std::ranges::all_of(world.nodes, &Node::is_up); })) {
     violate(9, "the cluster does not form");
   }
+}
+
+// The queues get their replicas while the steps begin.
+void grow_into_cluster(World& world, Dice& dice) {
+  Node& first = world.nodes.front();
+  world.attempt(first, [&](Client& client) {
+    Publisher publisher(world, client);
+    for (std::uint64_t n = pick(dice, {0U, 10U, 300U}); n != 0; --n) {
+      publisher.publish(world.any_route(dice), {.size = 200});
+    }
+    publisher.await_confirms();
+  });
+  const Disturbance disturbance(world);
+  world.has_restarted = true;
+  for (Queue& queue : world.queues) queue.was_reconfigured = queue.settings.is_replicated();
+  note("{} becomes the first node of a cluster", first.name());
+  first.stop();
+  first.configure(configuration(world.plan));
+  start_nodes(world, dice);
+  while (world.nodes.size() != world.plan.nodes) {
+    add_node(world, dice, configuration(world.plan), false);
+  }
+  start_nodes(world, dice);
+}
+
+void form_cluster(World& world, Dice& dice) {
+  std::string text = configuration(world.plan);
+  const bool loads_definitions = dice.one_in(6);
+  const bool has_skew = dice.one_in(3);
+  if (loads_definitions) text += "load_definitions = /definitions.json\n";
+  while (world.nodes.size() != world.plan.nodes) add_node(world, dice, text, has_skew);
+  start_nodes(world, dice);
   if (!loads_definitions) return;
   sleep(10s);  // The queue has one replica until the other nodes have joined.
   const amqp::Table arguments{{"x-queue-type", Value::text("quorum")}};
@@ -75,7 +105,7 @@ Queue& add_queue(World& world, Dice& dice, std::string name, Odds odds, Role rol
     queue.settings.policy.set("overflow", Value::text("reject-publish"));
   }
   if (type == kClassic && dice.percent(world.plan.mirrored_percent)) {
-    draw_mirroring(dice, world.nodes.size(), queue.settings.policy);
+    draw_mirroring(dice, world.plan.nodes, queue.settings.policy);
   } else if (type == kClassic && !is_target) {
     queue.is_durable = !dice.one_in(5);
   }
@@ -150,8 +180,9 @@ void add_relay(World& world, Dice& dice, Client& client, const Route& route) {
 void add_shovel(World& world, Dice& dice, Queue& source) {
   source.shovelled_to = &add_queue(world, dice, source.name + ".shovelled", {}, Role::kTarget);
   const auto uri = [&] {
-    return dice.one_in(2) ? "amqp://"
-                          : "amqp://guest:guest@" + world.any_node(dice).machine().name();
+    return dice.one_in(2) || world.nodes.front().expects_proxy_header()
+               ? "amqp://"
+               : "amqp://guest:guest@" + world.any_node(dice).machine().name();
   };
   const amqp::Table shovel{{"src-uri", Value::text(uri())},
                            {"src-queue", Value::text(source.name)},
@@ -212,12 +243,17 @@ Queue& new_queue(World& world, Dice& dice, std::optional<QueueType> wanted) {
 void note_settings(const World& world, Queue& queue) {
   queue.may_drop |= queue.settings.drops_messages();
   queue.may_expire |= queue.settings.has("expires");
-  queue.was_single |= queue.settings.replicas(world.nodes.size()) == 1;
+  queue.was_single |= world.nodes.size() == 1 || queue.settings.replicas(world.nodes.size()) == 1;
 }
 
 void set_up(World& world) {
   Dice dice(world.plan.setup_seed);
-  start_nodes(world, dice);
+  if (world.plan.begins_alone) {
+    add_node(world, dice, world.plan.configuration, false);
+    start_nodes(world, dice);
+  } else {
+    form_cluster(world, dice);
+  }
   try {
     add_topology(world, dice);
   } catch (const Closed& closed) {
@@ -225,6 +261,7 @@ void set_up(World& world) {
     const auto expiring = std::ranges::find_if(world.queues, &Queue::may_expire);
     world.judge(closed, now(), expiring == world.queues.end() ? nullptr : &*expiring);
   }
+  if (world.nodes.size() != world.plan.nodes) grow_into_cluster(world, dice);
 }
 
 }  // namespace coney::sim::cluster

@@ -26,7 +26,7 @@ os::Thread& start_step(World& world, const Step& step) {
 void check_recovery(World& world, Dice& dice) {
   check_service(world, dice);
   sleep(5s);
-  lose_most_disks(world, dice);
+  dice.one_in(3) ? restore_most_disks(world, dice) : lose_most_disks(world, dice);
   check_service(world, dice);
   check_messages(world, dice);
   check_convergence(world);

@@ -47,7 +47,8 @@ struct World {
 
   // These three prefer the plan's focus.
   Node& any_node(Dice& dice) {
-    return dice.percent(plan.node_focus_percent) ? nodes[plan.focused_node] : pick(dice, nodes);
+    return dice.percent(plan.node_focus_percent) ? nodes[plan.focused_node % nodes.size()]
+                                                 : pick(dice, nodes);
   }
   const Route& any_route(Dice& dice) const {
     return dice.percent(plan.queue_focus_percent) ? routes.front() : pick(dice, routes);
@@ -75,6 +76,7 @@ struct World {
   Condition removing_members;
   unsigned disturbances = 0;
   bool has_restarted = false;
+  bool has_restored_most_disks = false;
   bool has_failed_writes = false;
   bool has_moved_clocks = false;
   bool has_changed_all_members = false;

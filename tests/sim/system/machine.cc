@@ -43,8 +43,15 @@ void Process::send_signal(int signal) {
 
 bool Process::admit(Thread& thread) {
   if (has_ended_) return false;
-  is_paused_ ? held_.push_back(&thread) : void(++slices_);
-  return !is_paused_;
+  if (is_paused_) {
+    held_.push_back(&thread);
+    return false;
+  }
+  const std::int64_t second = scheduler().now() / 1s;
+  if (std::exchange(second_, second) != second) unexplained_slices_ = 0;
+  ++unexplained_slices_;
+  ++slices_;
+  return true;
 }
 
 void Process::resume() {

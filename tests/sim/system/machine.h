@@ -51,6 +51,9 @@ class Process {
   bool admit(Thread& thread);
   // How often its threads were run.
   std::uint64_t slices() const { return slices_; }
+  // In this second its threads were run far more often than its output to sockets explains.
+  bool is_restless() const { return unexplained_slices_ > 15'000; }
+  void note_output() { unexplained_slices_ -= 50; }
 
  private:
   Machine& machine_;
@@ -59,6 +62,7 @@ class Process {
   bool is_paused_ = false, has_ended_ = false;
   int exit_code_ = 0;
   std::uint64_t slices_ = 0;
+  std::int64_t second_ = 0, unexplained_slices_ = 0;
   std::vector<Thread*> held_;
   WaitQueue end_waiters_;
 };

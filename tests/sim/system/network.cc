@@ -167,6 +167,7 @@ long Socket::write(std::string_view bytes) {
   bytes = bytes.substr(0, room());
   if (bytes.empty()) return -EAGAIN;
   system().record(bytes);
+  this_process().note_output();
   // A write does not always arrive in one piece.
   const std::size_t first = network().dice_.one_in(16) ? network().dice_.below(bytes.size()) : 0;
   if (first != 0) send(Segment::Kind::kData, bytes.substr(0, first));

@@ -121,10 +121,7 @@ void Scheduler::maybe_preempt() {
 void Scheduler::count_system_call() {
   constexpr std::uint64_t kSpinning = 2'000'000;
   now_ += 20ns;
-  if (++system_calls_ == kSpinning) stop_spinning();
-}
-
-void Scheduler::stop_spinning() {
+  if (++system_calls_ != kSpinning && !running_->process.is_restless()) return;
   stop("guarantee 10: thread " + running_->name + " of " + running_->process.machine().name() +
        " spins");
 }

@@ -88,10 +88,9 @@ class Scheduler {
   void sleep(Time duration) { block(now_ + duration); }
   void yield() { block(now_); }
   void maybe_preempt();
-  // Lets a little time pass, and stops the run if the thread spins without ever waiting.
+  // Lets a little time pass, and stops the run if the thread or its process spins.
   void count_system_call();
   [[noreturn]] void stop(std::string failure);
-  [[noreturn]] void stop_spinning();
 
   // Mutexes, condition variables and futexes wait under their address.
   bool wait_at(const void* address, Time deadline);

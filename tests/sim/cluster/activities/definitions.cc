@@ -30,6 +30,8 @@ constexpr Kind kKinds[] = {
     {"/api/queues/@/stream", R"({"durable": true, "arguments": {"x-queue-type": "stream"}})"},
     {"/api/policies/@/one", R"({"pattern": "^s", "apply-to": "all", "priority": 1,
                                 "definition": {"max-length-bytes": 9000}})"},
+    {"/api/policies/@/other", R"({"pattern": "^amq", "apply-to": "exchanges",
+                                  "definition": {"alternate-exchange": "hashed"}})"},
     {"/api/operator-policies/@/one", R"({"pattern": ".", "definition": {"max-length": 9}})"},
     {"/api/permissions/@/@", R"({"configure": ".*", "write": "^a", "read": ""})"},
     {"/api/topic-permissions/@/@", R"({"exchange": "amq.topic", "write": "^a", "read": ".*"})"},
@@ -124,8 +126,10 @@ class Administrator {
 
 void manage_object(Administrator& administrator, const Kind& kind, Dice& dice) {
   json::value body = administrator.parse(kind.body);
-  if (dice.one_in(3)) spoil(body, dice);
+  const bool is_spoilt = dice.one_in(3);
+  if (is_spoilt) spoil(body, dice);
   const bool is_created = administrator.create(kind.path, body);
+  if (is_created && is_spoilt) administrator.forget(kind.path);  // It may not be durable.
   if (is_created && dice.one_in(4)) {
     administrator.request("PUT", kind.path, administrator.parse(kind.body));
   }
@@ -155,7 +159,8 @@ void administer(World& world, Dice& dice) {
   if (dice.one_in(3)) administrator.request("GET", "/api/definitions/@");
   if (dice.one_in(3)) {
     administrator.request("PUT", "/api/users/@", json::object{{"tags", "management"}});
-    administrator.request("PUT", "/api/vhosts/@", json::object{{"default_queue_type", "quorum"}});
+    administrator.request("PUT", "/api/vhosts/@",
+                          json::object{{"default_queue_type", "quorum"}, {"tracing", true}});
   }
   if (dice.one_in(2)) administrator.remove_vhost_and_user();
 }

@@ -149,8 +149,10 @@ void call_by_direct_reply(World& world, Dice& dice) {
   note("calls a server at {}", name);
   const Time began = now();
   world.attempt(world.any_node(dice), [&](Client& server) {
+    std::string address;
     server.on_delivery = [&](const Delivery& request) {
-      server.publish({.routing_key = request.decoded().reply_to.value()}, {}, request.body);
+      address = request.decoded().reply_to.value();
+      server.publish({.routing_key = address}, {}, request.body);
     };
     server.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = name, .exclusive = true});
     server.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name, .no_ack = true});
@@ -166,6 +168,9 @@ void call_by_direct_reply(World& world, Dice& dice) {
       const bool is_answered = caller.serve(now() + 500ms, [&] { return reply == request; });
       if (!is_answered && world.is_calm_since(began)) violate(8, "a direct reply does not come");
     }
+    if (address.empty()) return;
+    // This asks whether the caller is still there, and fails if it is not.
+    server.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = address, .passive = true});
   });
 }
 

@@ -92,7 +92,7 @@ void publish_in_transactions(World& world, Dice& dice) {
   note("publishes in transactions");
   const auto goes_on = [&] { return now() < world.busy_until; };
   run_sessions(world, dice, nullptr, goes_on, [&](Client& client) {
-    Publisher publisher(world, client, true);
+    Publisher publisher(world, client, Publisher::Mode::kTransactions);
     while (goes_on()) {
       for (std::uint64_t n = dice.between(1, 4); n != 0; --n) {
         const Route& route = pick(dice, world.routes);
@@ -177,15 +177,16 @@ void consume(World& world, Dice& dice) {
 }
 
 // Returns null if the queue is empty.
-Copy* get_message(World& world, Client& client, Queue& queue, bool acks) {
+Copy* get_message(World& world, Client& client, Queue& queue, bool acks, bool no_ack = false) {
   Progress seen = queue.progress;
   const Time asked_at = now();
   ++queue.consumer_credit;
-  const std::optional<Delivery> delivery = client.get(queue.name, false);
+  queue.had_auto_ack |= no_ack;
+  const std::optional<Delivery> delivery = client.get(queue.name, no_ack);
   if (!delivery) return nullptr;
   Copy& copy = queue.copies[world.ledger.delivered(queue, *delivery, seen, asked_at)];
-  copy.is_acked |= acks;
-  if (acks) client.send(amqp::BasicAck{delivery->tag});
+  copy.is_acked |= acks || no_ack;
+  if (acks && !no_ack) client.send(amqp::BasicAck{delivery->tag});
   return &copy;
 }
 
@@ -194,11 +195,12 @@ void poll_with_get(World& world, Dice& dice) {
     return !each.is_stream() && !each.settings.has("single-active-consumer");
   });
   if (!queue) return;
-  note("polls {}", queue->name);
+  const bool no_ack = dice.one_in(5);
+  note("polls {}{}", queue->name, no_ack ? " without acks" : "");
   const auto goes_on = [&] { return now() < world.busy_until; };
   run_sessions(world, dice, queue, goes_on, [&](Client& client) {
     for (int n = 0; n != 30 && goes_on(); ++n) {
-      get_message(world, client, *queue, !dice.one_in(5));
+      get_message(world, client, *queue, !dice.one_in(5), no_ack);
       if (dice.one_in(10)) client.call<amqp::BasicRecoverOk>(amqp::BasicRecover{true});
       client.serve(now() + os::draw(dice, 0s, 500ms));
     }
@@ -215,7 +217,7 @@ void work_alone(World& world, Dice& dice) {
   if (!world.is_calm_since(began)) sleep(6s);  // A node that is cut off may not know the queue yet.
   const auto goes_on = [&] { return now() < world.busy_until; };
   run_sessions(world, dice, &queue, goes_on, [&](Client& client) {
-    Publisher publisher(world, client, true);
+    Publisher publisher(world, client, Publisher::Mode::kTransactions);
     std::vector<MessageId> stored;
     for (; goes_on(); client.serve(now() + os::draw(dice, 0s, 700ms))) {
       const std::uint64_t choice = stored.size() < 2 ? 0 : dice.below(4);
@@ -233,6 +235,24 @@ void work_alone(World& world, Dice& dice) {
         publisher.commit();
         copy->remove(now());
       }
+    }
+  });
+}
+
+// Nobody vouches for these messages, but they have to keep their order.
+void publish_without_confirms(World& world, Dice& dice) {
+  const Route& route = world.any_route(dice);
+  const Style style(dice);
+  note("publishes to '{}' '{}' without confirms", route.exchange, route.key);
+  const auto goes_on = [&] { return now() < world.busy_until; };
+  run_sessions(world, dice, nullptr, goes_on, [&](Client& client) {
+    Publisher publisher(world, client, Publisher::Mode::kUnconfirmed);
+    while (goes_on()) {
+      for (std::uint64_t n = dice.between(1, 20); n != 0; --n) {
+        publisher.publish(route, style.draw(dice), false);
+      }
+      client.call<amqp::BasicQosOk>(amqp::BasicQos{});
+      client.serve(now() + os::draw(dice, 0s, 2s));
     }
   });
 }
@@ -270,6 +290,7 @@ constexpr Activity kTraffic[] = {
     {"publish backlog", 2, Activity::kLingers, publish_backlog},
     {"work alone", 2, Activity::kLingers, work_alone},
     {"publish in transactions", 2, Activity::kLingers, publish_in_transactions},
+    {"publish without confirms", 1, Activity::kLingers, publish_without_confirms},
     {"poll", 1, Activity::kLingers, poll_with_get},
     {"read streams", 1, Activity::kLingers, read_streams},
 };

@@ -21,6 +21,9 @@ void check_convergence(World& world);
 // Guarantee 5: destroys all disks but one, and recovers as the manual says. The nodes are starting
 // when it returns. REQUIRES: all is calm, and there are several nodes.
 void lose_most_disks(World& world, Dice& dice);
+// Guarantee 1: puts back backups that were taken one after the other, at all nodes or all but one.
+// The nodes are starting when it returns. REQUIRES: all is calm, and there are several nodes.
+void restore_most_disks(World& world, Dice& dice);
 // Guarantee 10: idle nodes are idle, and SIGTERM ends them.
 void check_rest(World& world);
 

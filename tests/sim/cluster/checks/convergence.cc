@@ -54,6 +54,9 @@ Finding check_object(const Node& node, const std::string& path, bool is_wanted) 
 }
 
 Finding check_node(World& world, Node& node, std::optional<json::value>& common) {
+  if (node.was_contradicted() && !world.has_restored_most_disks) {
+    violate(1, "a leader has contradicted what a replica at {} had committed", node.name());
+  }
   const std::optional<Listing> listing = list_queues(node);
   const HttpAnswer definitions = node.get("/api/definitions");
   if (!listing || !definitions) return Complaint{6, "its queues or definitions cannot be read"};

@@ -15,12 +15,8 @@ void copy_anew(World& world, Dice& dice, const Queue& queue, Node& node) {
   if (row.members.size() < 3 || !row.members.contains(node.name())) return;
   if (!world.any_node(dice).control({"delete_member", queue.name, node.name()})) return;
   sleep(pick<Time>(dice, {0s, 20ms, 1s, 1s}));
-  const auto is_back = [&] {
-    const Listing listing = existing_queues(node);
-    return !listing.contains(queue.name) || listing.at(queue.name).online.contains(node.name());
-  };
-  const bool is_added = bool(world.any_node(dice).control({"add_member", queue.name, node.name()}));
-  if ((is_added && becomes_true(30s, is_back, 500ms)) || world.may_be_gone(queue)) return;
+  if (world.any_node(dice).control({"add_member", queue.name, node.name()})) return;
+  if (world.may_be_gone(queue)) return;
   violate(9, "{} does not get its replica of {} back", node.name(), queue.name);
 }
 
@@ -44,7 +40,14 @@ std::optional<MessageId> hold_during(World& world, Client& client, Queue& queue,
 }
 
 void hand_over(World& world, Dice& dice, Queue& queue, Node& node) {
-  const auto transfer = [&] { node.control({"transfer_leadership", queue.name, node.name()}); };
+  const auto leads = [&] {
+    return bool(node.control({"transfer_leadership", queue.name, node.name()}));
+  };
+  const auto transfer = [&] {
+    if (!existing_queues(node)[queue.name].members.contains(node.name())) return;
+    if (becomes_true(20s, leads, 300ms) || world.may_be_gone(queue)) return;
+    violate(9, "the replica of {} at {} does not become able to lead", queue.name, node.name());
+  };
   const bool may_repeat = queue.is_stream() || queue.is_target || queue.shovelled_to;
   if (may_repeat || world.may_be_gone(queue) || dice.one_in(2)) return transfer();
   world.attempt(world.any_node(dice), [&](Client& client) {

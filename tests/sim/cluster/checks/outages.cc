@@ -119,8 +119,8 @@ void ask_without_majority(World& world, Dice& dice) {
   Node& node = world.any_node(dice);
   std::vector<std::string> names;
   for (std::size_t n = 0; n != std::size(kRequests); ++n) {
-    const Queue queue{fresh_name(dice, "asked"),
-                      {.arguments = draw_arguments(dice, QueueType::kQuorum, "")}};
+    const QueueType type = pick(dice, {QueueType::kClassic, QueueType::kQuorum});
+    const Queue queue{fresh_name(dice, "asked"), {type, draw_arguments(dice, type, "")}};
     world.attempt(world.any_node(dice), [&](Client& client) { declare(client, queue); });
     names.push_back(queue.name);
   }
@@ -132,6 +132,11 @@ void ask_without_majority(World& world, Dice& dice) {
     other.cut_power();
   }
   note("cuts the power of all nodes but {}", node.name());
+  if (world.nodes.size() > 3) {
+    Node& other = other_node(world, dice, node);
+    note("starts {}, which finds no majority", other.name());
+    other.start();
+  }
   std::vector<os::Thread*> askers;
   for (std::size_t n = 0; n != names.size(); ++n) {
     askers.push_back(&World::start_thread("asker", [&, n, delay = os::draw(dice, 0s, 5s)] {

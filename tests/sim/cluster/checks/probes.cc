@@ -59,7 +59,7 @@ void probe_through(World& world, Node& node, const Queues& queues) {
 
 void probe_in_transaction(World& world, Node& node, const Queues& queues) try {
   Client client(node);
-  Publisher publisher(world, client, true);
+  Publisher publisher(world, client, Publisher::Mode::kTransactions);
   for (Queue* queue : queues) {
     if (!may_refuse(*queue) && !queue->may_expire) publisher.publish(route_to(*queue), {});
   }

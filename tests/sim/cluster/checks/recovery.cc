@@ -1,11 +1,11 @@
-// All disks but one are lost, and the operator goes on with the node that has it.
+// Most disks are lost. The operator goes on with the last one, or with backups.
 
 #include <algorithm>
 #include <deque>
 
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/audit.h"
-#include "tests/sim/cluster/checks/listing.h"
+#include "tests/sim/cluster/checks/probes.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -56,7 +56,53 @@ void recover(Node& survivor, Dice& dice) {
   }
 }
 
+// The nodes with the newest data give up their replicas. They are a minority of the cluster, but
+// may be the majority of a queue that not all nodes have.
+void excuse_small_queues(World& world) {
+  Listing listing = existing_queues(world.nodes.front());
+  for (Queue& queue : world.queues) {
+    if (listing[queue.name].members.size() == world.nodes.size() && world.nodes.size() % 2 == 1)
+      continue;
+    queue.was_single = true;
+    queue.was_reconfigured = queue.settings.is_replicated();
+  }
+}
+
+// Messages from before may be lost, or be back.
+void forget_messages(Queue& queue) {
+  queue.purged_until = now();
+  queue.copies.clear();
+  queue.progress.clear();
+  queue.offsets.clear();
+}
+
 }  // namespace
+
+void restore_most_disks(World& world, Dice& dice) {
+  const auto everything = [](const QueueRow&) { return true; };
+  std::map<std::string, os::Disk> backups;
+  const Node* const spared =
+      world.nodes.size() > 2 && dice.one_in(2) ? &world.any_node(dice) : nullptr;
+  for (Node& node : world.nodes) {
+    note("takes a backup of {}", node.name());
+    if (&node != spared) backups.emplace(node.name(), node.machine().disk.copy());
+    sleep(pick<Time>(dice, {0s, 500ms, 5s}));
+    probe_through(world, node, queues_where(world, existing_queues(node), everything));
+  }
+  sleep(5s);
+  world.has_restored_most_disks = world.has_changed_all_members = true;
+  excuse_small_queues(world);
+  std::deque<Claim> claims;
+  for (Node& node : world.nodes) {
+    claims.emplace_back(world, node);
+    node.has_lost_data = true;
+    node.cut_power();
+    if (&node == spared) continue;
+    note("restores the backup of {}", node.name());
+    node.machine().disk = backups.at(node.name()).copy();
+  }
+  for (Queue& queue : world.queues) forget_messages(queue);
+}
 
 void lose_most_disks(World& world, Dice& dice) {
   Node& survivor = world.any_node(dice);

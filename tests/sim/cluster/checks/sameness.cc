@@ -165,9 +165,11 @@ std::string Witness::operate(Dice& dice, int number, Witness& other) {
   if (choice == 12 || choice == 13) return subscribe_and_publish(dice, number, other);
   if (choice < 16) {
     const std::string name = choice == 14 ? queue_.name : queue_.name + ".dead";
-    const std::optional<Delivery> got = client().get(name, false);
+    const bool no_ack = dice.one_in(3);
+    const std::optional<Delivery> got = client().get(name, no_ack);
     got ? take(*got) : void(lines_.emplace_back("empty"));
-    return "get from " + name;
+    if (got && no_ack) unsettled_.pop_back();
+    return fmt::format("get from {}{}", name, no_ack ? " without ack" : "");
   }
   if (choice == 16 && !consumers_.empty()) {
     client().call<amqp::BasicCancelOk>(amqp::BasicCancel{consumers_.back()});
@@ -178,6 +180,11 @@ std::string Witness::operate(Dice& dice, int number, Witness& other) {
     const auto purged = client().call<amqp::QueuePurgeOk>(amqp::QueuePurge{.queue = queue_.name});
     lines_.push_back(fmt::format("{} purged", purged.message_count));
     return "purge";
+  }
+  if (choice == 19 && dice.one_in(4)) {
+    unsettled_.clear();
+    client().call<amqp::BasicRecoverOk>(amqp::BasicRecover{true});
+    return "recover";
   }
   // A closing channel's consumers leave one by one. In a cluster the later ones may be sent
   // messages meanwhile, which are flagged if they come back out of order.
