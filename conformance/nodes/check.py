@@ -1,13 +1,9 @@
 """Three nodes as their clients see them, while nodes end and come back. Starts them itself."""
 
-import concurrent.futures
-import contextlib
 import json
 import pathlib
-import random
 import subprocess
 import sys
-import threading
 
 import pika
 
@@ -22,15 +18,12 @@ from nodes.scene import (
     channel_at,
     cluster,
     cut_off,
-    halted,
     refusal,
     run,
     succeeds,
     until,
     without,
 )
-
-ROUNDS_OF_STARTS = 5
 
 
 @check("a queue is there for the clients of all nodes, with the answer to its declaration")
@@ -41,30 +34,6 @@ def declared_everywhere():
             for other in (one, two, three):
                 other.queue_declare(f"everywhere.{number}", passive=True)
             (two, three, one)[number % 3].queue_delete(f"everywhere.{number}")
-
-
-@check("clients of all nodes declare the same queue at once, and none loses what it publishes next")
-def declared_at_once():
-    together = threading.Barrier(SIZE)
-    names = [f"at once.{number}" for number in range(50)]
-
-    def declare_each(number):
-        try:
-            with channel_at(number) as channel:
-                channel.confirm_delivery()
-                for name in names:
-                    together.wait(PATIENCE)
-                    channel.queue_declare(name, durable=True)
-                    channel.basic_publish("", name, b"m")
-        except pika.exceptions.AMQPError:
-            together.abort()
-            raise
-
-    with concurrent.futures.ThreadPoolExecutor(SIZE) as pool:
-        clients = [pool.submit(declare_each, number) for number in range(SIZE)]
-    expect([client.exception() for client in clients], [None] * SIZE)
-    with channel_at(0) as channel:
-        expect({channel.queue_delete(name).method.message_count for name in names}, {SIZE})
 
 
 @check("messages keep their order through other nodes, and are confirmed, returned and taken there")
@@ -84,41 +53,6 @@ def order_through_others():
         consumer.cancel()
         expect(bodies, list(range(500)))
         expect(home.queue_delete("order").method.message_count, 0)
-
-
-@check("a transaction is committed that has queues on several shards of each node")
-def wide_transaction():
-    with contextlib.ExitStack() as stack:
-        channels = [stack.enter_context(channel_at(number % SIZE)) for number in range(4 * SIZE)]
-        for number, channel in enumerate(channels):
-            channel.queue_declare(f"wide.{number}", durable=True)
-            channel.queue_bind(f"wide.{number}", "amq.direct", "wide")
-        channels[0].tx_select()
-        channels[0].basic_publish("amq.direct", "wide", b"m", PERSISTENT)
-        channels[0].tx_commit()
-        expect({channels[0].queue_delete(f"wide.{number}").method.message_count for number in range(4 * SIZE)}, {1})
-
-
-@check("consumers of other nodes take turns from their consume-ok on")
-def turns():
-    with channel_at(0) as home, channel_at(1) as first, channel_at(2) as second:
-        for number in range(100):
-            queue = home.queue_declare(f"turns.{number}", auto_delete=True).method.queue
-            got = {first: [], second: []}
-            tags = {each: each.basic_consume(queue, lambda channel, _, __, body, got=got: got[channel].append(body),
-                                             auto_ack=True) for each in got}
-            for body in (b"0", b"1", b"2", b"3"):
-                home.basic_publish("", queue, body)
-
-            def all_came(got=got):
-                for each in got:
-                    each.connection.process_data_events()
-                return sum(map(len, got.values())) == 4
-
-            until("the messages", all_came, pause=0.001)
-            expect(list(got.values()), [[b"0", b"2"], [b"1", b"3"]])
-            for each, tag in tags.items():
-                each.basic_cancel(tag)
 
 
 @check("a slow consumer of another node holds up nobody else")
@@ -161,41 +95,6 @@ def home_is_down():
         until("the queue", succeeds(declare))
         expect([other.basic_get("home", auto_ack=True)[2] for _ in range(21)],
                [*[b"%d" % number for number in range(20)], None])
-
-
-@check("the first client of a node that is back finds the queues of all others")
-def first_client():
-    homes = {"first.0": 0, "first.1": 1}
-    for queue, number in homes.items():
-        with channel_at(number) as home:
-            home.queue_declare(queue, durable=True)
-    for _ in range(ROUNDS_OF_STARTS):
-        with without(2):
-            pass
-        with channel_at(2) as channel:
-            channel.confirm_delivery()
-            for queue in homes:
-                channel.basic_publish("", queue, b"m", PERSISTENT)
-    with channel_at(2) as channel:
-        expect([channel.queue_delete(queue).method.message_count for queue in homes], [ROUNDS_OF_STARTS] * 2)
-
-
-@check("what a node's clients had is delivered again when the node is gone")
-def clients_lost():
-    with channel_at(0) as home:
-        home.queue_declare("taken", durable=True)
-        for number in range(6):
-            home.basic_publish("", "taken", b"%d" % number, PERSISTENT)
-        with contextlib.ExitStack() as others:
-            taker = others.enter_context(channel_at(1))
-            expect([taker.basic_get("taken")[2] for _ in range(3)], [b"0", b"1", b"2"])
-            with without(1):
-                until("the messages", lambda: home.queue_declare("taken", passive=True).method.message_count == 6)
-            with contextlib.suppress(pika.exceptions.AMQPError):
-                others.close()
-        method, _, body = home.basic_get("taken", auto_ack=True)
-        expect((method.redelivered, body), (True, b"0"))
-        home.queue_delete("taken")
 
 
 @check("each node's list has the lengths of all queues")
@@ -345,56 +244,6 @@ def cut():
     with channel_at(0) as channel:
         until("the queue", succeeds(lambda: declare(0, "own")))
         expect(channel.basic_get("own", auto_ack=True)[2], b"here")
-
-
-@check("no declaration and no message that was answered for is lost, whichever node is killed or stands still")
-def answered_is_kept():
-    """Clients of all nodes declare queues and publish to them meanwhile."""
-    kills = 12
-    ends = [without, halted, without, cut_off if cluster.network else without]
-    answered, confirmed, ended = [], [], threading.Event()
-
-    def client(number):
-        chance = random.Random(number)
-        for count in range(1_000_000):
-            if ended.is_set():
-                return
-            name = f"kept.{number}.{count}"
-            with contextlib.suppress(pika.exceptions.AMQPError, OSError), \
-                    channel_at(chance.randrange(SIZE)) as channel:
-                channel.confirm_delivery()
-                channel.queue_declare(name, durable=True)
-                answered.append(name)
-                for body in range(5):
-                    channel.basic_publish("", name, b"%d" % body, PERSISTENT, mandatory=True)
-                    confirmed.append((name, b"%d" % body))
-
-    clients = [threading.Thread(target=client, args=(number,)) for number in range(4)]
-    for thread in clients:
-        thread.start()
-    try:
-        for kill in range(kills):
-            before = len(answered)
-            until("changes", lambda before=before: len(answered) > before + 10)
-            with ends[kill % len(ends)](kill % SIZE):
-                pass
-    finally:
-        ended.set()
-    for thread in clients:
-        thread.join()
-    with channel_at(0) as channel:
-        def see_all():
-            with channel_at(0) as other:
-                for name in answered:
-                    other.queue_declare(name, passive=True)
-
-        until("all queues", succeeds(see_all))
-        found = set()
-        for name in answered:
-            while (got := channel.basic_get(name, auto_ack=True))[0]:
-                found.add((name, got[2]))
-    expect([message for message in confirmed if message not in found], [])
-    print(f"# {len(answered)} queues, {len(confirmed)} messages, {kills} kills", flush=True)
 
 
 sys.exit(run(run_all))

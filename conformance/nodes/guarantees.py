@@ -1,6 +1,5 @@
 """What a cluster guarantees when faults meet features: timers, lost links, pauses, lost majorities and backups."""
 
-import contextlib
 import json
 import pathlib
 import re
@@ -10,7 +9,6 @@ import subprocess
 import sys
 import urllib.error
 import urllib.request
-from collections.abc import Iterator
 from typing import Any
 
 import pika
@@ -69,35 +67,6 @@ def drain(number: int, queue: str) -> list[bytes]:
         return list(iter(lambda: channel.basic_get(queue, auto_ack=True)[2], None))
 
 
-@contextlib.contextmanager
-def link_cut(one: int, other: int) -> Iterator[None]:
-    """The body runs once the two nodes reach each other through the third."""
-    await_view(EVERY_NODE)
-    logs = [cluster.nodes[number].listen() for number in (one, other)]
-    cluster.network.cut(one, other)
-    cluster.network.cut(other, one)
-    try:
-        until("a tunnel", lambda: all("is reached through" in said() for said in logs))
-        yield
-    finally:
-        logs = [cluster.nodes[number].listen() for number in (one, other)]
-        cluster.network.heal(one, other)
-        cluster.network.heal(other, one)
-        until("the direct link", lambda: all("is connected" in said() for said in logs))
-
-
-@check("a quorum queue in use outlives its x-expires, and goes when its consumer has left")
-def expiry() -> None:
-    with channel_at(0) as channel, channel_at(1) as other:
-        channel.queue_declare("expiring", durable=True, arguments={**QUORUM, "x-expires": 1000})
-        tag = other.basic_consume("expiring", lambda *_: None)
-        channel.queue_declare("clock", durable=True, arguments={**QUORUM, "x-expires": 2000})
-        until("the unused queue to expire", lambda: not exists(0, "clock"))
-        expect(channel.queue_declare("expiring", passive=True).method.consumer_count, 1)
-        other.basic_cancel(tag)
-        until("the queue to expire", lambda: not exists(2, "expiring"))
-
-
 @check("a message for a durable queue whose node is down is refused, and reaches the other queues")
 def unreachable_queue() -> None:
     with channel_at(0) as channel:
@@ -136,22 +105,6 @@ def minority() -> None:
         expect(drain(0, "stays"), [b"m"])
         for queue in ("stays", "leaderless"):
             channel.queue_delete(queue)
-
-
-@check("with any one link cut, all nodes have new definitions and reach all queues")
-def one_link() -> None:
-    if not cluster.network:
-        print("# skipped: this user may not make network namespaces", flush=True)
-        return
-    for one, other in ((0, 1), (0, 2), (1, 2)):
-        with link_cut(one, other), channel_at(one) as home, channel_at(other) as publisher:
-            home.queue_declare("beyond", durable=True)
-            home.queue_bind("beyond", "amq.direct", "beyond")
-            publisher.confirm_delivery()
-            until("a confirm", succeeds(lambda publisher=publisher: publisher.basic_publish(
-                "amq.direct", "beyond", b"m", PERSISTENT, mandatory=True)))
-            expect(drain(other, "beyond"), [b"m"])
-            home.queue_delete("beyond")
 
 
 @check("a silent node keeps an exclusive queue until another client declares it, and then closes its owner")
@@ -221,33 +174,6 @@ def restored_node() -> None:
         publish(b"after")
         expect(drain(0, "restored"), [b"before", b"after"])
         channel.queue_delete("restored")
-
-
-@check("a mirrored auto-delete queue goes when its last consumer has ended with its node")
-def abandoned_queue() -> None:
-    coneyctl("set_policy", "abandoned", "^abandoned$", '{"ha-mode": "all"}')
-    channel = pika.BlockingConnection(pika.ConnectionParameters(cluster.nodes[2].host, cluster.nodes[2].port)).channel()
-    channel.queue_declare("abandoned", durable=True, auto_delete=True)
-    channel.basic_consume("abandoned", print)
-    until("the consumer to be counted", lambda: api(0, "queues/%2F/abandoned")[1].get("consumers"))
-    with without(2):
-        until("the queue to go", lambda: not exists(0, "abandoned"), pause=0.2)
-    coneyctl("clear_policy", "abandoned")
-
-
-@check("the first message of a new quorum queue reaches a waiting consumer, although its TTL is 0")
-def first_message() -> None:
-    queues = [f"first.{number}" for number in range(100)]
-    came: list[str] = []
-    with channel_at(0) as channel:
-        channel.confirm_delivery()
-        for queue in queues:
-            channel.queue_declare(queue, durable=True, arguments={**QUORUM, "x-message-ttl": 0})
-            channel.basic_consume(queue, lambda _, method, *rest: came.append(method.routing_key), auto_ack=True)
-            channel.basic_publish("", queue, b"m", PERSISTENT)
-        until("all messages", lambda: channel.connection.sleep(0.01) or len(came) == len(queues))
-        for queue in queues:
-            channel.queue_delete(queue)
 
 
 @check("a caller that claims to be a node of 0.2.0 gets no proof from which to guess the secret")

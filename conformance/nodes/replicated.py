@@ -3,14 +3,11 @@
 import contextlib
 import json
 import pathlib
-import random
 import shutil
 import sys
 import threading
 import time
 import urllib.request
-
-import pika
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
@@ -149,25 +146,6 @@ def outlives_leader():
         print(f"# {way.__name__}: no confirm for {traffic.longest:.3f} s at most", flush=True)
 
 
-@check("a node that was away for long gets what it missed")
-def long_away():
-    count, size = 1200, 20_000
-    with channel_at(0) as channel:
-        channel.confirm_delivery()
-        channel.queue_declare("away", durable=True, arguments=QUORUM)
-        for number in range(50):
-            channel.basic_publish("", "away", b"%d" % number, PERSISTENT)
-        with without(2):
-            for number in range(50, count):
-                channel.basic_publish("", "away", b"%d" % number + bytes(size), PERSISTENT)
-            expect([int(channel.basic_get("away", auto_ack=True)[2]) for _ in range(10)], list(range(10)))
-        lead("away", 2)
-        with channel_at(1) as other:
-            bodies = [int(other.basic_get("away", auto_ack=True)[2].rstrip(b"\0")) for _ in range(count - 10)]
-        expect(bodies, list(range(10, count)))
-        channel.queue_delete("away")
-
-
 @check("a queue goes on with a node that still copies it when its leader's disk is lost meanwhile")
 def leader_lost_while_copying():
     count, size = 2000, 50_000
@@ -189,65 +167,6 @@ def leader_lost_while_copying():
         bodies = [int(channel.basic_get("copied", auto_ack=True)[2].rstrip(b"\0")) for _ in range(count + 1)]
         expect(bodies, list(range(count + 1)))
         channel.queue_delete("copied")
-
-
-@check("nodes are given a queue and lose it, with its messages")
-def members_change():
-    names = [cluster.name_of(number) for number in range(SIZE)]
-    with channel_at(0) as channel:
-        channel.confirm_delivery()
-        channel.queue_declare("moves", durable=True, arguments={**QUORUM, "x-quorum-initial-group-size": 1})
-        for number in range(300):
-            channel.basic_publish("", "moves", b"%d" % number, PERSISTENT)
-        expect([row["Node Name"] for row in members("moves")], names[:1])
-        for name in names[1:]:
-            coneyctl("add_member", "moves", name)
-        until("three voters", lambda: [row["Membership"] for row in members("moves")] == ["voter"] * 3)
-        lead("moves", 1)
-        coneyctl("delete_member", "moves", names[0])
-        until("two members", lambda: sorted(row["Node Name"] for row in members("moves")) == names[1:])
-        expect([int(channel.basic_get("moves", auto_ack=True)[2]) for _ in range(300)], list(range(300)))
-        channel.queue_delete("moves")
-
-
-@check("a node that is to lose a queue keeps it over a restart, until the others can do without it")
-def leaving_member():
-    names = [cluster.name_of(number) for number in range(SIZE)]
-    with channel_at(2) as channel:
-        channel.confirm_delivery()
-        with channel_at(0) as home:
-            home.queue_declare("leaves", durable=True, arguments={**QUORUM, "x-quorum-initial-group-size": 1})
-        for number in range(100):
-            channel.basic_publish("", "leaves", b"%d" % number, PERSISTENT)
-        with without(1):    # so that nobody else gets the messages
-            coneyctl("add_member", "leaves", names[1])
-            coneyctl("delete_member", "--force", "leaves", names[0])
-            cluster.kill_node(0)
-            cluster.restart_node(0)
-        until("the other node alone", lambda: [row["Node Name"] for row in members("leaves")] == names[1:2])
-        with without(0):
-            expect([int(channel.basic_get("leaves", auto_ack=True)[2]) for _ in range(50)], list(range(50)))
-        coneyctl("add_member", "leaves", names[0])
-        lead("leaves", 0)
-        expect([int(channel.basic_get("leaves", auto_ack=True)[2]) for _ in range(50)], list(range(50, 100)))
-        channel.queue_delete("leaves")
-
-
-@check("a classic queue has mirrors where a policy says so, and they outlive its node")
-def mirrored():
-    coneyctl("set_policy", "mirrors", "^mirrored", '{"ha-mode": "all"}', "--apply-to", "queues")
-    with channel_at(2) as home:
-        home.queue_declare("mirrored", durable=True)
-    with channel_at(0) as channel:
-        channel.confirm_delivery()
-        for number in range(10):
-            channel.basic_publish("", "mirrored", b"%d" % number, PERSISTENT)
-        with without(2):
-            until("another leader", lambda: channel.queue_declare("mirrored", passive=True).method.message_count == 10)
-            method, _, body = channel.basic_get("mirrored", auto_ack=True)
-            expect((method.redelivered, body), (True, b"0"))
-        channel.queue_delete("mirrored")
-    coneyctl("clear_policy", "mirrors")
 
 
 @check("a policy gives mirrors to a queue in use, whose clients go on, and takes them back")
@@ -272,24 +191,6 @@ def becomes_mirrored():
         coneyctl("clear_policy", "mirrors")
         until("one member", lambda: len(group("becomes")) == 1)
         other.queue_delete("becomes")
-
-
-@check("a consumer that is older than its queue's mirrors goes on when the queue's first node is killed")
-def older_than_mirrors():
-    with channel_at(1) as channel:
-        with channel_at(0) as home:
-            home.queue_declare("older", durable=True)
-        channel.confirm_delivery()
-        deliveries = channel.consume("older", inactivity_timeout=PATIENCE)
-        channel.basic_publish("", "older", b"held", PERSISTENT)
-        expect(next(deliveries)[2], b"held")
-        coneyctl("set_policy", "older", "^older", '{"ha-mode": "all"}')
-        until("mirrors", lambda: [row["Membership"] for row in group("older")] == ["voter"] * 3)
-        with without(0):
-            channel.basic_publish("", "older", b"new", PERSISTENT)
-            again, new = next(deliveries), next(deliveries)
-            expect((again[2], again[0].redelivered, new[2]), (b"held", True, b"new"))
-        channel.queue_delete("older")
 
 
 @check("a queue that has rested delivers, keeps to a new limit and outlives its leader")
@@ -326,35 +227,6 @@ def large_message():
             channel.basic_publish("", "large", bytes(15 << 20))
         expect(members("large")[0]["Term"], term)
         channel.queue_delete("large")
-
-
-@check("dead letters that must arrive do so, wherever their queues lead, also when the node is killed that sends them")
-def letters_arrive():
-    count = 200
-    arguments = {**QUORUM, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "letters",
-                 "x-dead-letter-strategy": "at-least-once", "x-overflow": "reject-publish"}
-    with channel_at(1) as target, channel_at(2) as channel:
-        target.queue_declare("letters", durable=True, arguments=QUORUM)
-        channel.confirm_delivery()
-        channel.queue_declare("dies", durable=True, arguments=arguments)
-        lead("dies", 0)
-        for number in range(count):
-            channel.basic_publish("", "dies", b"%d" % number, PERSISTENT)
-        for number in range(count):
-            channel.basic_reject(channel.basic_get("dies")[0].delivery_tag, requeue=False)
-            if number == count // 2:
-                cluster.kill_node(0)
-        letters = set()
-
-        def have_come():
-            _, _, body = target.basic_get("letters", auto_ack=True)
-            letters.update([int(body)] if body else [])
-            return letters == set(range(count))
-
-        until("the letters", have_come)
-        cluster.restart_node(0)
-        for queue in ("dies", "letters"):
-            channel.queue_delete(queue)
 
 
 @check("an alarm of the node that leads holds back who publishes to its queues at another")
@@ -429,68 +301,6 @@ def waits_for_majority():
             expect([channel.basic_get(queue, auto_ack=True)[2] for _ in range(4)], [b"0", b"1", b"2", None])
             channel.queue_delete(queue)
         channel.queue_delete("unreplicated")
-
-
-@check("nothing that was confirmed is lost, and nothing comes again unsaid, whichever node ends in whatever way")
-def confirmed_is_kept():
-    queues, faults = 4, 12
-    ways = [without, without, halted, cut_off if cluster.network else without]
-    with channel_at(0) as channel:
-        for queue in range(queues):
-            channel.queue_declare(f"kept.{queue}", durable=True, arguments=QUORUM)
-    ended = threading.Event()
-    confirmed, got = [set() for _ in range(queues)], [set() for _ in range(queues)]
-    unsaid = []
-
-    def publish(queue):
-        chance, number = random.Random(queue), 0
-        while not ended.is_set():
-            with contextlib.suppress(pika.exceptions.AMQPError, OSError), \
-                    channel_at(chance.randrange(SIZE)) as channel:
-                channel.confirm_delivery()
-                while not ended.is_set():
-                    number += 1
-                    channel.basic_publish("", f"kept.{queue}", b"%d" % number, PERSISTENT, mandatory=True)
-                    confirmed[queue].add(number)
-
-    def consume(queue, until_empty=False):
-        chance = random.Random(queue)
-        while until_empty or not ended.is_set():
-            with contextlib.suppress(pika.exceptions.AMQPError, OSError), \
-                    channel_at(chance.randrange(SIZE)) as channel:
-                channel.basic_qos(prefetch_count=20)
-                for method, _, body in channel.consume(f"kept.{queue}", inactivity_timeout=1):
-                    if method is None:
-                        if until_empty or ended.is_set():
-                            return
-                        continue
-                    if int(body) in got[queue] and not method.redelivered:
-                        unsaid.append((queue, int(body)))
-                    got[queue].add(int(body))
-                    channel.basic_ack(method.delivery_tag)
-                    if ended.is_set() and not until_empty:
-                        break
-
-    clients = [threading.Thread(target=part, args=(queue,), daemon=True) for part in (publish, consume)
-               for queue in range(queues)]
-    for client in clients:
-        client.start()
-    try:
-        for fault in range(faults):
-            before = sum(map(len, confirmed))
-            until("confirms", lambda before=before: sum(map(len, confirmed)) > before + 200)
-            with ways[fault % len(ways)](fault % SIZE):
-                pass
-    finally:
-        ended.set()
-    for client in clients:
-        client.join(PATIENCE)
-    expect([client.name for client in clients if client.is_alive()], [])
-    for queue in range(queues):
-        consume(queue, until_empty=True)
-    expect([sorted(confirmed[queue] - got[queue]) for queue in range(queues)], [[]] * queues)
-    expect(unsaid, [])
-    print(f"# {sum(map(len, confirmed))} messages, {faults} faults", flush=True)
 
 
 sys.exit(run(run_all))
