@@ -44,7 +44,8 @@ void hand_over(World& world, Dice& dice, Queue& queue, Node& node) {
     return bool(node.control({"transfer_leadership", queue.name, node.name()}));
   };
   const auto transfer = [&] {
-    if (!existing_queues(node)[queue.name].members.contains(node.name())) return;
+    const QueueRow row = existing_queues(node)[queue.name];
+    if (row.members.size() < 2 || !row.members.contains(node.name())) return;
     if (becomes_true(20s, leads, 300ms) || world.may_be_gone(queue)) return;
     violate(9, "the replica of {} at {} does not become able to lead", queue.name, node.name());
   };

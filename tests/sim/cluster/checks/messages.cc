@@ -73,6 +73,7 @@ void make_room_in_targets(World& world, Dice& dice) {
   for (Queue& queue : world.queues) {
     if (!queue.is_target || !queue.settings.has("overflow")) continue;
     queue.settings.policy.erase("max-length");
+    queue.settings.policy.erase("max-length-bytes");
     apply_policy(world.any_node(dice), queue.name, queue.settings.policy);
   }
 }
