@@ -1,0 +1,58 @@
+"""Counts the instructions that a message costs a single node, beside an earlier commit.
+
+  ./dev bench instructions COMMIT [--messages N]
+
+Callgrind counts all threads in user space. Each load runs twice, with N and with three times N messages, and the
+difference leaves out the start and the end.
+"""
+
+import argparse
+import re
+import subprocess
+import tempfile
+from pathlib import Path
+
+from brokers import ROOT, Broker
+
+BIN = ROOT / "build/release/bin"
+STORED = ["--varied", "--persistent", "--confirms", "1000"]
+LOADS = {
+    "transient, identical": [],
+    "transient, varied": ["--varied"],
+    "persistent with confirms, varied": STORED,
+    "quorum queue with confirms, varied": [*STORED, "--queue-type", "quorum"],
+}
+
+
+def count_instructions(binary: Path, load: list[str], messages: int) -> int:
+    with tempfile.TemporaryDirectory() as directory:
+        profile, config = Path(directory, "profile"), Path(directory, "coney.conf")
+        broker = Broker("coney")
+        config.write_text(f"listeners.tcp.default = {broker.port}\nshards = 1\n")
+        callgrind = ["valgrind", "--tool=callgrind", f"--callgrind-out-file={profile}"]
+        broker.launch([*callgrind, binary, "--config", config, "--data-dir", broker.directory / "data"])
+        try:
+            subprocess.run([BIN / "coney-bench", "--uri", broker.uri, "throughput", *load, "--max-backlog", "5000",
+                            "--messages", str(messages)], check=True, stdout=subprocess.DEVNULL)
+        finally:
+            broker.stop()
+        return int(re.findall(r"^summary: (\d+)", profile.read_text(), re.MULTILINE)[0])
+
+
+def per_message(binary: Path, load: list[str], messages: int) -> float:
+    return (count_instructions(binary, load, 3 * messages) - count_instructions(binary, load, messages)) / (2 * messages)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("earlier", type=Path, help="the broker to compare with")
+    parser.add_argument("--messages", type=int, default=100_000)
+    options = parser.parse_args()
+    print("| load | earlier | now | change |\n|---|--:|--:|--:|")
+    for name, load in LOADS.items():
+        earlier, now = (per_message(binary, load, options.messages) for binary in (options.earlier, BIN / "coney"))
+        print(f"| {name} | {earlier:.0f} | {now:.0f} | {100 * (now / earlier - 1):+.1f} % |", flush=True)
+
+
+if __name__ == "__main__":
+    main()
