@@ -477,8 +477,13 @@ TEST_F(RunningLog, AFailingLogDoesNotAskAgainAfterEachFailedWrite) {
   wait_crowded();
   disk_.fail_syncs();
   const auto fail_a_write = [this] {
+    const LogEpoch trusted = after(after(sinks_[0]->heard().epoch));
     const LogSequence sequence = publish(0, 6000);
     sinks_[0]->wait([sequence](const auto& told) { return told.failed >= sequence; });
+    for (LogEpoch now{}; (now = sinks_[0]->heard().epoch) < trusted;) {
+      for (LogShard shard = 0; shard < kShards; ++shard) log_->seen_epoch(shard, now);
+      std::this_thread::yield();
+    }
   };
   fail_a_write();
   fail_a_write();
