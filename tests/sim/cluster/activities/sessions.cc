@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tests/sim/cluster/activities/crowd.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
 
@@ -251,6 +252,7 @@ constexpr Activity kSessions[] = {
     {"own an exclusive queue", 3, Activity::kLingers, own_exclusive_queue},
     {"resubscribe", 2, 0, resubscribe},
     {"delete under users", 2, Activity::kLingers, delete_under_users},
+    {"be a crowd", 1, 0, be_a_crowd},
     {"call by direct reply", 1, 0, call_by_direct_reply},
     {"subscribe to a mirrored queue", 2, Activity::kLingers | Activity::kNeedsCluster,
      subscribe_to_mirrored_queue},

@@ -69,6 +69,11 @@ Finding check_node(World& world, Node& node, std::optional<json::value>& common)
   for (const Queue& queue : world.queues) {
     if (Finding finding = check_queue(world, queue, *listing)) return finding;
   }
+  for (const auto& [name, row] : *listing) {
+    if (name.starts_with("crowd") && (row.consumers != 0 || row.unacknowledged != 0)) {
+      return Complaint{8, name + " has consumers or unacknowledged messages, but no client"};
+    }
+  }
   for (const auto& [name, is_due] : world.temporary_queues) {
     if (listing->contains(name) && is_due()) return Complaint{9, name + " outlives its last user"};
   }
