@@ -36,7 +36,8 @@ MessageQueue::Judgement MessageQueue::judge(const PublishRequest& publish) {
   storage_of(judgement.level);
   // The horizon of a new lane is to be committed before its first message.
   if (!group_->horizon.has(judgement.level)) plan_horizon();
-  group_->judged = {0, {}, std::move(message), !core_.will_expire_on_arrival(judgement.facts)};
+  const bool takes_room = !core_.will_expire_on_arrival(judgement.level, judgement.facts);
+  group_->judged = {0, {}, std::move(message), takes_room};
   return judgement;
 }
 

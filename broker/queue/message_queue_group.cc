@@ -113,7 +113,7 @@ PublishOutcome MessageQueue::publish_to_group(MessageRef message, const PublishI
   const StoredMessage stored(*message);
   const QueuePosition position =
       group_->member.publish(level, {0, {}, facts, stored.prefix(), stored.data()});
-  group_->add({position, id, std::move(message), !core_.will_expire_on_arrival(facts)});
+  group_->add({position, id, std::move(message), !core_.will_expire_on_arrival(level, facts)});
   core_.set_under_way(group_->count, group_->bytes);
   group_decides();
   return id.sequence != 0 ? PublishOutcome::kLater : PublishOutcome::kTaken;

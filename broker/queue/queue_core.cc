@@ -241,10 +241,16 @@ std::uint64_t QueueCore::beyond_credit(std::uint64_t count) const {
 }
 
 // Only the message at the head of a queue expires.
-bool QueueCore::will_expire_on_arrival(const MessageFacts& facts) const {
+bool QueueCore::will_expire_on_arrival(QueueLevel level, const MessageFacts& facts) {
   if (!limited_ || facts.time == 0 || facts.time > now_ || relays_) return false;
   if (settings_->dead_letters_must_arrive()) return false;  // It then waits as a dead letter.
-  return beyond_credit(ready_count() + under_way_ + 1) == 1;
+  std::uint64_t ahead = under_way_;
+  for_each_lane([&](Level other, const MessageLane& lane) {
+    const std::uint64_t returned = lane.ready_count() - lane.fresh_count();
+    ahead += other >= level ? lane.ready_count() : quorum_ ? returned : 0;
+  });
+  // The consumers' credit goes to the earlier messages first, whatever their priority.
+  return beyond_credit(ahead) == 0 && beyond_credit(ready_count() + under_way_ + 1) != 0;
 }
 
 void QueueCore::refuse(MessageRef message) {

@@ -147,8 +147,8 @@ class QueueCore final : private LaneOwner {
     under_way_ = count;
     under_way_bytes_ = bytes;
   }
-  // Such a message does not count, because it never waits in the queue. `facts`: from judge().
-  bool will_expire_on_arrival(const MessageFacts& facts) const;
+  // Such a message does not count, because it never waits in the queue. Both come from judge().
+  bool will_expire_on_arrival(QueueLevel level, const MessageFacts& facts);
   // A message that refuses() is about: it goes to the dead letter exchange.
   void refuse(MessageRef message);
 

@@ -353,6 +353,14 @@ TEST(QueueCoreLength, MessagesAtTheHorizonCountOnlyWhenNoConsumerHasRoomForThem)
   EXPECT_FALSE(queue.core.refuses(1));
 }
 
+TEST(QueueCoreLength, AnExpiredMessageTakesNoRoomIfItsPriorityPutsItAtTheHead) {
+  World queue({.max_length = 2, .max_priority = 5, .overflow = Overflow::kRejectPublish});
+  queue.core.set_time(10);
+  queue.publish_with_priority("a", 3);
+  EXPECT_FALSE(queue.core.will_expire_on_arrival(3, {.time = 10}));
+  EXPECT_TRUE(queue.core.will_expire_on_arrival(4, {.time = 10}));
+}
+
 TEST(QueueCoreLength, ConsumersHaveRoomAlsoWhileANewLeaderWaitsForOtherNodes) {
   World queue({.max_length = 1, .overflow = Overflow::kRejectPublish});
   queue.consume(1, 2);
