@@ -119,7 +119,7 @@ Plan::Plan(std::uint64_t seed) {
   add_steps(*this, dice, traffic_activities().first(2), 1, excluded);
   add_steps(*this, dice, traffic_activities(), dice.between(0, 10), excluded);
   add_steps(*this, dice, session_activities(), pick(dice, {2U, 6U, 16U}), excluded);
-  if (is_calm && nodes > 1) add_steps(*this, dice, comparison_activities(), 16, excluded);
+  if (is_calm && nodes > 1) add_steps(*this, dice, comparison_activities(), 36, excluded);
   if (!is_calm) {
     add_steps(*this, dice, operator_activities(), pick(dice, {0U, 2U, 6U, 16U}), excluded);
     add_steps(*this, dice, fault_activities(), pick(dice, {0U, 1U, 1U, 2U, 3U, 5U, 8U}), excluded);

@@ -59,9 +59,11 @@ struct Queue {
   Progress progress{};
   Time last_delivery_at{};
   std::map<std::int64_t, MessageId> offsets{};  // of a stream
-  std::uint64_t consumer_credit = 0;            // of all consumers that it ever had
-  std::uint64_t flagged_at_first = 0;           // messages whose first delivery was flagged
-  int serving_consumers = 0;                    // They are subscribed now, and settle everything.
+  // Since then only planned changes of leader have happened, and no client has held a message.
+  Time undisturbed_since = os::kNever;
+  std::uint64_t consumer_credit = 0;   // of all consumers that it ever had
+  std::uint64_t flagged_at_first = 0;  // messages whose first delivery was flagged
+  int serving_consumers = 0;           // They are subscribed now, and settle everything.
 
   // The queues that take messages from this one.
   std::vector<Queue*> targets() const {

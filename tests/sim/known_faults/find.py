@@ -34,6 +34,7 @@ class Fault:
     name: str
     fix: str
     edits: list[list[str]]
+    counts: bool = True
 
 
 @dataclass
@@ -147,7 +148,7 @@ def main() -> int:
         return 0
     copy_sources(edited)
     build()
-    chosen = [fault for fault in faults if not arguments.names or fault.name in arguments.names]
+    chosen = [fault for fault in faults if fault.name in arguments.names or (fault.counts and not arguments.names)]
     print("| fault | fix | found after | seed | failure |\n|---|---|--:|--:|---|", flush=True)
     missed = search(chosen, arguments.first, arguments.seconds)
     for fault in missed:

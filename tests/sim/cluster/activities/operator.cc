@@ -17,6 +17,13 @@ Queue* queue_with_members(World& world, Dice& dice) {
       dice, [](const Queue& queue) { return queue.settings.type != QueueType::kClassic; });
 }
 
+// The operator tries another node if the first one is down.
+Node& node_to_work_at(World& world, Dice& dice) {
+  Node* node = &pick(dice, world.nodes);
+  for (int tries = 0; tries != 3 && !node->is_up(); ++tries) node = &pick(dice, world.nodes);
+  return *node;
+}
+
 std::set<std::string> running_nodes(const Node& node) {
   std::set<std::string> names;
   const HttpAnswer rows = node.get("/api/nodes?columns=name,running");
@@ -79,7 +86,7 @@ void change_policy(World& world, Dice& dice) {
   note_settings(world, *queue);
   if (may_mirror) queue->home = nullptr;
   queue->was_reconfigured = queue->has_unknown_policy = true;
-  Node& node = pick(dice, world.nodes);
+  Node& node = node_to_work_at(world, dice);
   const auto apply = [&] { return apply_policy(node, queue->name, policy); };
   if (keep_majority(world, node, *queue, apply)) queue->has_unknown_policy = false;
 }
@@ -96,7 +103,7 @@ void add_members(World& world, Dice& dice) {
   const std::string& to = world.any_node(dice).name();
   const bool grows_all = dice.one_in(4);
   note_change_of_members(world, *queue, grows_all);
-  Node& node = world.any_node(dice);
+  Node& node = node_to_work_at(world, dice);
   grows_all ? node.control({"grow", to, "all"}) : node.control({"add_member", queue->name, to});
 }
 
@@ -104,7 +111,7 @@ void remove_members(World& world, Dice& dice) {
   Queue* const queue = queue_with_members(world, dice);
   if (!queue) return;
   const Disturbance disturbance(world);
-  Node& node = pick(dice, world.nodes);
+  Node& node = node_to_work_at(world, dice);
   const Node& from = pick(dice, world.nodes);
   const bool shrinks_all = dice.one_in(4);
   note_change_of_members(world, *queue, shrinks_all);

@@ -9,12 +9,12 @@ namespace {
 
 // Runs one session after another, each at any node, for as long as `goes_on` holds.
 void run_sessions(World& world, Dice& dice, const Queue* queue,
-                  const std::function<bool()>& goes_on,
-                  const std::function<void(Client&)>& session) {
+                  const std::function<bool()>& goes_on, const std::function<void(Client&)>& session,
+                  Node* nearest = nullptr) {
   while (goes_on()) {
     const Time began = now();
     try {
-      Client client(world.any_node(dice));
+      Client client(nearest && !dice.one_in(3) ? *nearest : world.any_node(dice));
       session(client);
       if (dice.one_in(2)) client.close();
     } catch (const Closed& closed) {
@@ -146,7 +146,7 @@ void consume(World& world, Dice& dice) {
   const unsigned refused_percent = pick(dice, {0U, 0U, 10U, 50U});
   const Time longest_work = pick<Time>(dice, {1ms, 1ms, 200ms, 3s, 15s});
   const Time longest_session = pick<Time>(dice, {200ms, 1s, 10s, 1h, 1h});
-  const bool has_long_jobs = dice.one_in(3);
+  const bool has_long_jobs = dice.one_in(2);
   note("consumes from {}, prefetch {}{}{}{}", queue.name, options.prefetch,
        options.no_ack ? ", without acks" : "", options.exclusive ? ", exclusively" : "",
        options.in_transactions ? ", in transactions" : "");
@@ -208,35 +208,52 @@ void poll_with_get(World& world, Dice& dice) {
 }
 
 // The only client of a queue knows exactly what its commits and purges have removed.
-void work_alone(World& world, Dice& dice) {
+void work_alone(World& world, Dice& dice, Node& node) {
   Queue& queue = new_queue(world, dice, world.plan.common_type);
   const Time began = now();
   note("works alone on {} {}", queue.name, to_json(queue.settings.arguments));
-  if (!world.attempt(world.any_node(dice), [&](Client& client) { declare(client, queue); })) return;
+  if (!world.attempt(node, [&](Client& client) { declare(client, queue); })) return;
   queue.may_vanish = false;
   if (!world.is_calm_since(began)) sleep(6s);  // A node that is cut off may not know the queue yet.
   const auto goes_on = [&] { return now() < world.busy_until; };
-  run_sessions(world, dice, &queue, goes_on, [&](Client& client) {
+  const auto session = [&](Client& client) {
     Publisher publisher(world, client, Publisher::Mode::kTransactions);
+    const auto take_one = [&] {
+      Copy* const copy = get_message(world, client, queue, true);
+      if (!copy) return;
+      publisher.commit();
+      copy->remove(now());
+    };
     std::vector<MessageId> stored;
-    for (; goes_on(); client.serve(now() + os::draw(dice, 0s, 700ms))) {
-      const std::uint64_t choice = stored.size() < 2 ? 0 : dice.below(4);
+    for (; goes_on(); client.serve(now() + os::draw(dice, 0s, 1500ms))) {
+      const std::uint64_t choice = stored.empty() ? 0 : dice.below(4);
       if (choice == 0) {
         for (int n = 0; n != 4; ++n) stored.push_back(publisher.publish(route_to(queue), {}));
         publisher.commit();
+        take_one();  // It shows whether the last purge has lasted.
       } else if (choice == 1) {
-        get_message(world, client, queue, true);  // It shows whether the last purge has lasted.
-        publisher.commit();
+        take_one();
+      } else {
         const Time former = std::exchange(queue.purged_until, os::kNever);
         client.call<amqp::QueuePurgeOk>(amqp::QueuePurge{.queue = queue.name});
         if (former != os::kNever) queue.purged_until = now();
         for (const MessageId id : std::exchange(stored, {})) queue.note_purge(id);
-      } else if (Copy* const copy = get_message(world, client, queue, true)) {
-        publisher.commit();
-        copy->remove(now());
       }
     }
-  });
+  };
+  run_sessions(world, dice, &queue, goes_on, session, &node);
+}
+
+void work_alone_at_each_node(World& world, Dice& dice) {
+  std::vector<os::Thread*> workers;
+  for (Node& node : world.nodes) {
+    const auto work = [&, seed = dice.next()] {
+      Dice own(seed);
+      work_alone(world, own, node);
+    };
+    workers.push_back(&World::start_thread("worker", work));
+  }
+  for (os::Thread* worker : workers) World::join(*worker);
 }
 
 // Nobody vouches for these messages, but they have to keep their order.
@@ -288,7 +305,7 @@ constexpr Activity kTraffic[] = {
     {"publish", 4, Activity::kLingers, publish_steadily},
     {"consume", 7, Activity::kLingers, consume},
     {"publish backlog", 2, Activity::kLingers, publish_backlog},
-    {"work alone", 2, Activity::kLingers, work_alone},
+    {"work alone", 2, Activity::kLingers, work_alone_at_each_node},
     {"publish in transactions", 2, Activity::kLingers, publish_in_transactions},
     {"publish without confirms", 1, Activity::kLingers, publish_without_confirms},
     {"poll", 1, Activity::kLingers, poll_with_get},

@@ -22,14 +22,16 @@ void copy_anew(World& world, Dice& dice, const Queue& queue, Node& node) {
 
 // Returns the message that has come twice, if any has.
 std::optional<MessageId> hold_during(World& world, Client& client, Queue& queue,
+                                     std::uint16_t prefetch,
                                      const std::function<void()>& handover) {
-  Consumer consumer(world, client, queue, {.prefetch = 3});
-  client.serve(now() + 100ms, [&] { return consumer.unsettled() == 3; });
+  queue.undisturbed_since = os::kNever;
+  Consumer consumer(world, client, queue, {.prefetch = prefetch});
+  client.serve(now() + 100ms);
   const std::map<MessageId, Copy> before = queue.copies;
   const std::vector<MessageId> held = consumer.unsettled_messages();
   handover();
   consumer.ack_all();
-  client.serve(now() + 100ms, [&] { return consumer.unsettled() == 3; });
+  client.serve(now() + 100ms);
   client.on_delivery = [](const Delivery&) {};
   client.close();
   for (const MessageId id : held) {
@@ -52,7 +54,8 @@ void hand_over(World& world, Dice& dice, Queue& queue, Node& node) {
   const bool may_repeat = queue.is_stream() || queue.is_target || queue.shovelled_to;
   if (may_repeat || world.may_be_gone(queue) || dice.one_in(2)) return transfer();
   world.attempt(world.any_node(dice), [&](Client& client) {
-    if (const std::optional<MessageId> id = hold_during(world, client, queue, transfer)) {
+    const std::uint16_t prefetch = pick<std::uint16_t>(dice, {3, 60});
+    if (const std::optional<MessageId> id = hold_during(world, client, queue, prefetch, transfer)) {
       violate(8, "{} has taken message {} back in a planned change of leader", queue.name, *id);
     }
   });

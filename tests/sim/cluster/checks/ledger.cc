@@ -68,7 +68,11 @@ MessageId Ledger::delivered(Queue& queue, const Delivery& delivery, Progress& se
             seconds(copy.removed_at));
   }
   check_flag(queue, id, delivery.redelivered, seen);
-  if (copy.deliveries == 1 && delivery.redelivered) check_needless_flags(queue);
+  if (copy.deliveries != 1 || !delivery.redelivered) return id;
+  if (messages_[id].published_at >= queue.undisturbed_since) {
+    violate(3, "{} has flagged message {} in a planned change of leader", queue.name, id);
+  }
+  check_needless_flags(queue);
   return id;
 }
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "tests/sim/cluster/checks/audit.h"
-#include "tests/sim/cluster/checks/listing.h"
+#include "tests/sim/cluster/checks/probes.h"
 #include "tests/sim/cluster/consumer.h"
 #include "tests/sim/cluster/setup.h"
 
@@ -68,6 +68,17 @@ void check_count(const World& world, const Queue& queue, Count& count) {
           count.own, count.with_sources, distinct);
 }
 
+// No consumer can have seen these, so a quorum queue must deliver them without the flag.
+void add_fresh_messages(World& world, Node& node) {
+  sleep(100ms);  // The nodes may not have noticed yet that the last clients have gone.
+  Queues queues = queues_where(world, existing_queues(node), [](const QueueRow&) { return true; });
+  std::erase_if(queues, [](const Queue* queue) {
+    return queue->settings.type != QueueType::kQuorum || queue->shovelled_to || queue->may_expire;
+  });
+  for (Queue* queue : queues) queue->undisturbed_since = now();
+  probe_through(world, node, queues);
+}
+
 // Dead letters for a full queue are only tried again now and then.
 void make_room_in_targets(World& world, Dice& dice) {
   for (Queue& queue : world.queues) {
@@ -82,8 +93,10 @@ void make_room_in_targets(World& world, Dice& dice) {
 
 // Dead letters, retries and delayed messages come after a while, at the latest after 33 seconds.
 void check_messages(World& world, Dice& dice) {
+  const bool changes_leaders = world.disturbances != 0 && world.nodes.size() > 1;
+  if (changes_leaders) add_fresh_messages(world, world.any_node(dice));
   std::map<const Queue*, Count> counts = count_messages(world, dice);
-  if (world.disturbances != 0 && world.nodes.size() > 1) change_leaders(world, dice);
+  if (changes_leaders) change_leaders(world, dice);
   make_room_in_targets(world, dice);
   const auto drain_all = [&] {
     for (Queue& queue : world.queues) {
@@ -93,6 +106,7 @@ void check_messages(World& world, Dice& dice) {
   };
   becomes_true(45s, drain_all, 5s);
   world.ledger.check_nothing_is_lost();
+  for (Queue& queue : world.queues) queue.undisturbed_since = os::kNever;
   for (const Queue& queue : world.queues) check_count(world, queue, counts[&queue]);
 }
 

@@ -35,12 +35,12 @@ Queue& declare_another_queue(World& world, Dice& dice, Node& node) {
 
 // No command without --force may take a queue's running majority.
 void change_replicas(World& world, Dice& dice) {
-  for (std::uint64_t n = dice.between(1, 3); n != 0;) {
-    const Activity& activity = pick(dice, operator_activities());
+  std::vector<const Activity*> urn;
+  for (const Activity& activity : operator_activities()) {
     if ((activity.traits & Activity::kChangesReplicas) == 0) continue;
-    activity.run(world, dice);
-    --n;
+    urn.insert(urn.end(), activity.weight, &activity);
   }
+  for (std::uint64_t n = dice.between(1, 6); n != 0; --n) pick(dice, urn)->run(world, dice);
 }
 
 void probe_with_nodes_down(World& world, Dice& dice) {
@@ -55,7 +55,7 @@ void probe_with_nodes_down(World& world, Dice& dice) {
     node->cut_power();
     down.insert(node->name());
   }
-  if (!world.has_lost_data() && dice.one_in(2)) {
+  if (!world.has_lost_data() && !dice.one_in(4)) {
     sleep(pick<Time>(dice, {0s, 4s, 4s}));
     change_replicas(world, dice);
   }

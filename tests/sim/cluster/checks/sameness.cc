@@ -244,10 +244,10 @@ Queue draw_queue(Dice& dice, const Plan& plan) {
 // Returns what was done and seen in each second. The order in which a client hears of a confirm and
 // of a delivery is open.
 Lines run_program(std::array<Node*, 2> nodes, const Queue& queue, Dice dice, Time start) {
-  constexpr int kOperations = 40;
+  const int operations = pick(dice, {2, 2, 40});  // Much happens in the first moments of a queue.
   Lines program;
   std::array<Witness, 2> witnesses{Witness(*nodes[0], queue), Witness(*nodes[1], queue)};
-  for (int number = 1; number <= kOperations; ++number) {
+  for (int number = 1; number <= operations; ++number) {
     sleep(start + number * 1s - now());
     const std::uint64_t actor = dice.below(2);
     Dice own(dice.next());
