@@ -39,7 +39,6 @@ class GroupRecovery {
   // The next entry up to this index, which is committed: the start is behind it then.
   std::optional<RaftEntry> next_committed(RaftIndex up_to);
   RaftIndex last() const { return start_.snapshot.index + start_.entries.size(); }
-  const GroupStart& so_far() const { return start_; }
   // No other node has a part in it: all that is there is committed.
   bool is_alone() const { return start_.newest_members().size() == 1; }
   // Whether this entry is there, or a state that covers it.

@@ -58,27 +58,9 @@ void GroupMerge::forget_others() {
   std::erase_if(groups_, [](const auto& each) { return !each.second.recovery.is_alone(); });
 }
 
-// The last entry of which a segment has messages: only what is committed gets there, also when the
-// log was not told so any more.
-RaftIndex GroupMerge::last_stored(StoredQueueId id, const GroupStart& start, const Stored& stored) {
-  for (std::size_t n = start.entries.size(); n != 0; --n) {
-    const RaftEntry& entry = start.entries[n - 1];
-    if (entry.kind != RaftEntry::Kind::kOperations || !entry.payload) continue;
-    OperationReader reader(*entry.payload);
-    while (const QueueOperation* operation = reader.next()) {
-      const auto* publish = std::get_if<PublishOperation>(operation);
-      if (!publish) continue;
-      const StoredQueueId lane = stored_lane(id, level_of(publish->position));
-      if (place_of(publish->position) < stored(lane)) return start.snapshot.index + n;
-    }
-  }
-  return 0;
-}
-
-std::unordered_map<StoredQueueId, GroupStart> GroupMerge::finish(const Stored& stored) {
+std::unordered_map<StoredQueueId, GroupStart> GroupMerge::finish() {
   std::unordered_map<StoredQueueId, GroupStart> starts;
   for (auto& [id, group] : groups_) {
-    commit(id, group, last_stored(id, group.recovery.so_far(), stored));
     if (group.recovery.is_alone()) commit(id, group, group.recovery.last());
     GroupStart start = group.recovery.finish();
     std::string state;

@@ -3,7 +3,6 @@
 // handed on once it is known to be committed, in the place where the log would say it of a queue
 // without a group. Pure.
 
-#include <functional>
 #include <unordered_map>
 
 #include "persistence/groups/group_recovery.h"
@@ -27,10 +26,8 @@ class GroupMerge {
   // The node is another member from here on. It has the messages that it had, and a part only in
   // the groups that no other node has a part in.
   void forget_others();
-  // What members begin with. Their queues have all that is committed. `stored`: the position behind
-  // the last message of a lane that a segment has.
-  using Stored = std::function<QueuePosition(StoredQueueId lane)>;
-  std::unordered_map<StoredQueueId, GroupStart> finish(const Stored& stored);
+  // What members begin with. Their queues have all that the log knows to be committed.
+  std::unordered_map<StoredQueueId, GroupStart> finish();
 
  private:
   struct Group {
@@ -40,7 +37,6 @@ class GroupMerge {
   };
 
   void end(StoredQueueId queue);
-  static RaftIndex last_stored(StoredQueueId id, const GroupStart& start, const Stored& stored);
   void commit(StoredQueueId id, Group& group, RaftIndex up_to);
   void apply(StoredQueueId id, Group& group, std::string_view operations);
   void apply(StoredQueueId id, const PublishOperation& publish);

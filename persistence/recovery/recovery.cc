@@ -27,7 +27,7 @@ struct Building {
   PositionSet gone;
   PositionSet passed_over;  // what a chunk with holes may have, and may have let go
   PositionCounts counts;
-  QueuePosition end = 0;  // behind every position that was seen
+  QueuePosition end = 0;  // behind every position of the log, and then of the chunks
 
   void seen(QueuePosition position) { end = std::max(end, position + 1); }
 
@@ -130,10 +130,7 @@ class LogMerge final : public LogVisitor {
   }
   std::unordered_map<StoredQueueId, GroupStart> finish_groups() {
     if (!is_member_) become_member();
-    return groups_.finish([this](StoredQueueId lane) {
-      const Building* of = queues_.find(lane);
-      return of && !of->chunks.empty() ? of->chunks.back().positions.last + 1 : 0;
-    });
+    return groups_.finish();
   }
 
  private:
@@ -228,7 +225,6 @@ class Recovering {
       recovery_.last_queue = std::max(recovery_.last_queue, stored_queue(chunk.queue));
       if (Building* of = queues_.find(chunk.queue)) {
         of->chunks.push_back(chunk);
-        of->seen(chunk.positions.last);
       } else {
         deleted.insert(chunk.queue);
         LiveChunk(chunk.ref).release_rest();
@@ -280,10 +276,23 @@ class Recovering {
   RecoveredQueue finish(StoredQueueId id, Building& building, const DeliveryMap* marks) {
     RecoveredQueue queue;
     PositionSet covered;
+    const auto group = recovery_.groups.find(stored_queue(id));
+    const bool is_replicated = group != recovery_.groups.end();
+    // A replica pages out committed messages before its own log has them, or knows that they are
+    // committed. It gets them again, but would skip the missing ones in front of such a chunk.
+    const bool gets_rest = is_replicated && group->second.newest_members().size() != 1;
     for (const StoredChunk& stored : building.chunks) {
-      take_chunk(stored, building, covered, queue, recovery_.groups.contains(stored_queue(id)));
+      if (gets_rest && stored.positions.first > building.end) {
+        leave_behind(stored, queue);
+        continue;
+      }
+      building.seen(stored.positions.last);
+      take_chunk(stored, building, covered, queue, is_replicated);
     }
-    for (const StoredChunk& stored : building.unreadable) leave_behind(stored, queue);
+    for (const StoredChunk& stored : building.unreadable) {
+      if (!gets_rest) building.seen(stored.positions.last);
+      leave_behind(stored, queue);
+    }
     for (auto& [position, message] : building.messages) {
       if (!covered.contains(position)) queue.messages.push_back(std::move(message));
     }
@@ -293,7 +302,7 @@ class Recovering {
     queue.next_position = std::max(building.end, mark.value_or(0));
     queue.delivered = mark.value_or(queue.next_position);
     // What was delivered may be in entries that are not known to be committed: they are to come.
-    if (recovery_.groups.contains(stored_queue(id))) queue.next_position = building.end;
+    if (is_replicated) queue.next_position = building.end;
     return queue;
   }
 

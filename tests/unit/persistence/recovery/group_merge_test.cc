@@ -42,16 +42,12 @@ GroupRecord state(RaftIndex index, const Members& members,
       {index, 1, 1, members, std::make_shared<const std::string>(bytes.append(*bytes_of(image)))}};
 }
 
-QueuePosition nothing_stored(StoredQueueId) {
-  return 0;
-}
-
 class GroupMergeTest : public testing::Test {
  protected:
   void take(std::initializer_list<GroupRecord> records) {
     for (const GroupRecord& record : records) merge_.take(kGroup, record);
   }
-  GroupStart finish() { return merge_.finish(nothing_stored).at(kGroup); }
+  GroupStart finish() { return merge_.finish().at(kGroup); }
 
   // The lane of the messages, as the log calls it.
   const std::string lane_ = std::to_string(static_cast<std::uint64_t>(stored_lane(kGroup, kLevel)));
@@ -90,7 +86,7 @@ TEST_F(GroupMergeTest, LoneMemberHasAllCommitted) {
 TEST_F(GroupMergeTest, NextMemberHasTheMessagesAndNoPart) {
   take({state(1, kThree, {}), entry(2, 1, {publish(0, "a")}), entry(3, 2, {publish(1, "b")})});
   merge_.forget_others();
-  EXPECT_TRUE(merge_.finish(nothing_stored).empty());
+  EXPECT_TRUE(merge_.finish().empty());
   EXPECT_THAT(queues_.lines, ElementsAre("publish " + lane_ + "/0 |a"));
 }
 
@@ -118,7 +114,7 @@ TEST_F(GroupMergeTest, QueueThatSpeaksForItselfHasLeftItsGroup) {
   take({state(1, kAlone, {}), entry(2, 1, {publish(0, "a")})});
   merge_.leave(stored_lane(kGroup, kLevel));
   EXPECT_EQ(queues_.lines.size(), 1U);
-  EXPECT_TRUE(merge_.finish(nothing_stored).empty());
+  EXPECT_TRUE(merge_.finish().empty());
 }
 
 TEST_F(GroupMergeTest, OutcomesOfPublishesAreKept) {

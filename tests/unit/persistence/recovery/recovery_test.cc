@@ -351,24 +351,21 @@ TEST_F(Recovering, AReplicatedQueueEndsWhereItsGroupSays) {
   EXPECT_EQ(recovery->queues.at(kOther).next_position, 9u);
 }
 
-// Of the last entry, which the log does not know to be committed, the later messages were paged
-// out.
-TEST_F(Recovering, WhatASegmentHasOfAReplicatedQueueIsCommittedWithItsEntry) {
-  store({test_chunk(kQueue, 2, 2)});
+// The leader sends everything from position 4 on again, and the replica must not skip 4 and 5.
+TEST_F(Recovering, AReplicaEndsInFrontOfAGapThatItsLogDoesNotExplain) {
+  store({test_chunk(kQueue, 2, 2), test_chunk(kQueue, 6, 2)});
   OperationWriter operations;
-  for (const QueuePosition position : {0, 1, 2, 3}) {
+  for (const QueuePosition position : {0, 1}) {
     operations.add(PublishOperation{.position = position, .prefix = "", .data = "m"});
   }
   LogBatch batch;
   const Members members{{MemberId{5}, true}, {MemberId{6}, true}, {MemberId{7}, true}};
   batch.group(kQueue, EntryRecord{1, 0, {1, RaftEntry::Kind::kMembers, encode_members(members)}});
-  batch.group(kQueue, EntryRecord{2, 1, {1, RaftEntry::Kind::kOperations, operations.take()}});
+  batch.group(kQueue, EntryRecord{2, 2, {1, RaftEntry::Kind::kOperations, operations.take()}});
   log(batch);
-  const StoredQueueId known[] = {kQueue};
-  const auto recovery = recover(disk_, DataDirectoryPaths("/data"), {known, kNext}, nullptr);
-  ASSERT_TRUE(recovery);
-  EXPECT_EQ(recovery->queues.at(kQueue).count(), 4U);
-  EXPECT_EQ(recovery->groups.at(kQueue).snapshot.index, 2U);
+  const Recovery recovery = recovered();
+  EXPECT_EQ(recovery.queues.at(kQueue).count(), 4U);
+  EXPECT_EQ(recovery.queues.at(kQueue).next_position, 4U);
 }
 
 TEST_F(Recovering, ReadingWithoutRepairChangesNothing) {
