@@ -295,6 +295,13 @@ void QueueMember::look_after_members() {
     if (member != MemberId{}) wanted.push_back(member);
   }
   if (wanted.empty()) return;
+  const auto is_other_voter = [this](MemberId id) {
+    return id != self() && std::ranges::count(raft_->members(), Member{id, true}) != 0;
+  };
+  if (std::ranges::all_of(wanted, is_other_voter)) {  // Only the handover is left to do.
+    queue_.prepare_handover();
+    write_down(*raft_, now);
+  }
   if (raft_->change_members(wanted, now) != RaftGroup::Step::kDone) {
     members_at_ = now + kNextStep;
     use();
