@@ -50,6 +50,7 @@ class Witness {
   std::vector<std::uint64_t> unsettled_;
   std::vector<std::string> consumers_;
   std::map<std::uint64_t, std::optional<bool>> confirms_;  // By the number of the publish.
+  bool has_expiring_ = false;                              // It has published such messages.
   Lines lines_;
 };
 
@@ -95,6 +96,7 @@ std::string Witness::publish(Dice& dice, int number) {
   amqp::PropertyList properties{.delivery_mode = 2};
   if (dice.one_in(3)) properties.priority = dice.below(6);
   if (dice.one_in(3)) properties.expiration = pick(dice, {"0", "1310"});
+  has_expiring_ |= properties.expiration.has_value();
   const std::string headers =
       encoded({{"x-deduplication-header", amqp::Value::text(pick(dice, {"a", "b", "c"}))}});
   if (dice.one_in(2)) properties.headers = headers;
@@ -135,6 +137,14 @@ std::string Witness::subscribe_and_publish(Dice& dice, int number, Witness& othe
   Witness& publisher = dice.one_in(2) ? other : *this;
   publisher.client();
   std::string first = subscribe(dice, number);
+  // A quorum queue commits before its first deliveries, and only then finds expired ones behind
+  // them.
+  const bool may_expire =
+      queue_.settings.has("message-ttl") || has_expiring_ || other.has_expiring_;
+  if (number != 1 && may_expire && queue_.settings.type == QueueType::kQuorum &&
+      queue_.settings.has("overflow")) {
+    sleep(200ms);
+  }
   try {
     return fmt::format("{}, and at once {}", first, publisher.publish(dice, number));
   } catch (const Closed& reason) {
