@@ -22,7 +22,7 @@ StorageOptions draw_storage(Dice& dice) {
   StorageOptions options;
   options.log_file_bytes = pick<std::uint64_t>(dice, {128 << 10, 256 << 10, 1 << 20});
   options.segment_bytes = pick<std::uint64_t>(dice, {256 << 10, 1 << 20});
-  options.queue_window = pick<std::uint64_t>(dice, {16 << 10, 256 << 10, 16 << 20});
+  options.queue_window = pick<std::uint64_t>(dice, {4 << 10, 16 << 10, 256 << 10, 16 << 20});
   return options;
 }
 

@@ -10,7 +10,7 @@ namespace coney::sim::cluster {
 namespace {
 
 // Several instances of an application start at once. Some publish without declaring.
-void declare_everywhere(World& world, Dice& dice) {
+void declare_one_everywhere(World& world, Dice& dice) {
   Queue& queue = new_queue(world, dice);
   note("declares {} {} at all nodes", queue.name, to_json(queue.settings.arguments));
   std::vector<os::Thread*> instances;
@@ -31,6 +31,10 @@ void declare_everywhere(World& world, Dice& dice) {
     }));
   }
   for (os::Thread* instance : instances) World::join(*instance);
+}
+
+void declare_everywhere(World& world, Dice& dice) {
+  for (std::uint64_t n = dice.between(1, 4); n != 0; --n) declare_one_everywhere(world, dice);
 }
 
 // A node that is cut off may route by old bindings for five seconds.

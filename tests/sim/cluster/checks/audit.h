@@ -12,7 +12,8 @@ void check_service(World& world, Dice& dice);
 // when it returns. REQUIRES: all is calm, and there are at least three nodes.
 void check_outage(World& world, Dice& dice);
 // Guarantee 8: gives the lead of the replicated queues to one node, while a consumer holds some of
-// their messages. In some runs that node first copies the queues anew. REQUIRES: all is calm.
+// their messages. In some runs that node first copies the queues anew, or a node is then cut off
+// for a moment. REQUIRES: all is calm.
 void change_leaders(World& world, Dice& dice);
 // Guarantees 1, 2 and 4: takes every message out of every queue, and compares with its length.
 void check_messages(World& world, Dice& dice);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/audit.h"
 #include "tests/sim/cluster/checks/listing.h"
 #include "tests/sim/cluster/consumer.h"
@@ -61,19 +62,44 @@ void hand_over(World& world, Dice& dice, Queue& queue, Node& node) {
   });
 }
 
+// The consumers may lose what they hold, but the queues have to take their acks and go on.
+void hold_while_cut_off(World& world, Node& node, const std::vector<Queue*>& queues) {
+  for (Queue& queue : world.queues) queue.undisturbed_since = os::kNever;
+  const Time end = now() + 4s;
+  std::vector<os::Thread*> holders;
+  for (Queue* queue : queues) {
+    holders.push_back(&World::start_thread("holder", [&, queue] {
+      world.attempt(node, [&](Client& client) {
+        hold_during(world, client, *queue, 3, [&] { client.serve(end + 3s); });
+      });
+    }));
+  }
+  sleep(300ms);
+  note("cuts off {}", node.name());
+  std::optional<Cuts> cuts(std::in_place);
+  cuts->isolate(world, node);
+  sleep(end - now());
+  cuts.reset();
+  for (os::Thread* holder : holders) World::join(*holder);
+  sleep(end + 10s - now());
+}
+
 }  // namespace
 
 void change_leaders(World& world, Dice& dice) {
   const auto refilled = std::ranges::find_if(world.nodes, &Node::has_lost_data);
   Node& node = refilled != world.nodes.end() ? *refilled : pick(dice, world.nodes);
-  const bool copies = refilled == world.nodes.end() && dice.one_in(2);
+  const bool copies = refilled == world.nodes.end() && !dice.one_in(3);
   const Disturbance disturbance(world);
+  std::vector<Queue*> consumable;
   for (Queue& queue : world.queues) {
     if (!queue.settings.is_replicated() || queue.is_deleted || !queue.name.starts_with("q"))
       continue;
     if (copies && queue.settings.type != QueueType::kClassic) copy_anew(world, dice, queue, node);
     hand_over(world, dice, queue, node);
+    if (!queue.is_stream() && !queue.shovelled_to) consumable.push_back(&queue);
   }
+  if (dice.one_in(6)) hold_while_cut_off(world, pick(dice, world.nodes), consumable);
 }
 
 }  // namespace coney::sim::cluster

@@ -23,9 +23,8 @@ void probe_with_link_cut(World& world, Dice& dice) {
   probe_all(world, queues_where(world, listing, [](const QueueRow&) { return true; }));
 }
 
-// A queue that is declared while nodes are down has to work as well.
-Queue& declare_another_queue(World& world, Dice& dice, Node& node) {
-  Queue& queue = new_queue(world, dice, QueueType::kQuorum);
+Queue& declare_another_queue(World& world, Dice& dice, Node& node, QueueType type) {
+  Queue& queue = new_queue(world, dice, type);
   if (!world.attempt(node, [&](Client& client) { declare(client, queue); })) {
     violate(7, "{} cannot be declared at {}", queue.name, node.name());
   }
@@ -33,21 +32,38 @@ Queue& declare_another_queue(World& world, Dice& dice, Node& node) {
   return queue;
 }
 
-// No command without --force may take a queue's running majority.
+void await_start(const Node& node) {
+  const auto is_up = [&] { return node.is_up(); };
+  if (!becomes_true(20s, is_up, 1ms)) violate(9, "{} does not come up", node.name());
+}
+
+// No command without --force may take a queue's running majority, even if a node restarts before
+// the change is complete.
 void change_replicas(World& world, Dice& dice) {
   std::vector<const Activity*> urn;
   for (const Activity& activity : operator_activities()) {
     if ((activity.traits & Activity::kChangesReplicas) == 0) continue;
     urn.insert(urn.end(), activity.weight, &activity);
   }
-  for (std::uint64_t n = dice.between(1, 6); n != 0; --n) pick(dice, urn)->run(world, dice);
+  for (std::uint64_t n = dice.between(1, 6); n != 0; --n) {
+    pick(dice, urn)->run(world, dice);
+    Node* const node = dice.one_in(2) ? unclaimed_node(world, dice) : nullptr;
+    if (!node) continue;
+    {
+      const Claim claim(world, *node);
+      note("kills {}", node->name());
+      node->kill();
+    }
+    await_start(*node);
+  }
 }
 
 void probe_with_nodes_down(World& world, Dice& dice) {
   const Listing listing = existing_queues(world.any_node(dice));
   std::deque<Claim> claims;
   std::set<std::string> down;
-  while (2 * (down.size() + 1) < world.nodes.size()) {
+  const std::size_t count = dice.one_in(4) ? 0 : (world.nodes.size() - 1) / 2;
+  while (down.size() != count) {
     Node* const node = unclaimed_node(world, dice);
     if (!node) continue;
     claims.emplace_back(world, *node);
@@ -65,26 +81,33 @@ void probe_with_nodes_down(World& world, Dice& dice) {
     const auto lost = static_cast<std::size_t>(std::ranges::count_if(row.members, is_down));
     return 2 * lost < row.members.size();
   });
+  // A queue that is declared while nodes are down has to work as well.
   for (Node& node : world.nodes) {
-    if (node.process()) queues.push_back(&declare_another_queue(world, dice, node));
+    if (node.process())
+      queues.push_back(&declare_another_queue(world, dice, node, QueueType::kQuorum));
   }
   probe_all(world, queues);
 }
 
 // A node that says that it has started serves every queue at once.
-void probe_after_restart(World& world, Dice& dice) {
-  Node& node = pick(dice, world.nodes);
-  const Listing listing = existing_queues(node);
-  const Claim claim(world, node);
-  note("restarts {}", node.name());
-  node.stop();
-  node.start();
-  if (!becomes_true(
-          20s, [&] { return node.is_up(); }, 1ms)) {
-    violate(9, "{} does not come up", node.name());
+void probe_after_restarts(World& world, Dice& dice) {
+  for (Node& node : world.nodes) declare_another_queue(world, dice, node, QueueType::kClassic);
+  for (Node& node : world.nodes) {
+    const Listing listing = existing_queues(node);
+    const Claim claim(world, node);
+    do {
+      note("restarts {}", node.name());
+      node.stop();
+      node.start();
+    } while (dice.one_in(3) && !becomes_true(
+                                   os::draw(dice, 0s, 600ms), [&] { return node.is_up(); }, 1ms));
+    await_start(node);
+    const auto is_elsewhere = [&](const QueueRow& row) {
+      return !row.members.contains(node.name());
+    };
+    probe_through(world, node, queues_where(world, listing, is_elsewhere));
+    sleep(1s);
   }
-  const auto is_elsewhere = [&](const QueueRow& row) { return !row.members.contains(node.name()); };
-  probe_through(world, node, queues_where(world, listing, is_elsewhere));
 }
 
 using Request = void (*)(Client& client, const std::string& queue);
@@ -151,8 +174,8 @@ void ask_without_majority(World& world, Dice& dice) {
 
 void check_outage(World& world, Dice& dice) {
   pick(dice, {probe_with_link_cut, probe_with_link_cut, probe_with_nodes_down,
-              probe_with_nodes_down, probe_with_nodes_down, probe_after_restart,
-              probe_after_restart, ask_without_majority})(world, dice);
+              probe_with_nodes_down, probe_with_nodes_down, probe_after_restarts,
+              probe_after_restarts, ask_without_majority})(world, dice);
 }
 
 }  // namespace coney::sim::cluster
