@@ -40,7 +40,8 @@ FrontQueue::FrontQueue(QueueHost& host, QueueJournal& journal, QueueId id,
       make_(std::move(make)),
       member_(is_here() ? make_member(place.founders) : nullptr),
       front_(links_.self(), *this),
-      is_late_(place.founders != nodes_.size()) {
+      // A single founder may have been a plain queue, which is older than its group.
+      is_late_(place.founders != nodes_.size() || place.founders == 1) {
   replicated_ = true;
 }
 

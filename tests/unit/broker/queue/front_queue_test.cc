@@ -32,6 +32,15 @@ TEST_F(FrontQueueTest, ConsumersKeepMessagesThatTheNewLeaderHadPagedOut) {
   EXPECT_EQ(delivered(3).size(), kCount);
 }
 
+TEST(ProxyOfASingleReplica, AsksWhoLeads) {
+  std::deque<OnItsWay> wire;
+  Node node(2, wire);
+  FrontQueue proxy(node.host, node.journal, Node::kQueue, queue_record("q"), node.settings,
+                   Node::kStored, {&node.links, {member(1)}, 1}, {});
+  proxy.found();
+  EXPECT_EQ(std::ranges::count(wire, number(1), &OnItsWay::to), 1);
+}
+
 class MessageOfTheConsumersNode : public QueueNodes {
  protected:
   // Until all is done: how many messages the leader has sent to fronts.
