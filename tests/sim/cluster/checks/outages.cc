@@ -89,12 +89,15 @@ void probe_with_nodes_down(World& world, Dice& dice) {
   probe_all(world, queues);
 }
 
-// A node that says that it has started serves every queue at once.
+// A node that says that it has started serves every queue at once, also that of a distant node.
 void probe_after_restarts(World& world, Dice& dice) {
   for (Node& node : world.nodes) declare_another_queue(world, dice, node, QueueType::kClassic);
   for (Node& node : world.nodes) {
     const Listing listing = existing_queues(node);
     const Claim claim(world, node);
+    const Node& far = other_node(world, dice, node);
+    Time& delay = os::system().network.route(far.machine(), node.machine()).delay;
+    const Time usual = std::exchange(delay, pick<Time>(dice, {delay, 100ms}));
     do {
       note("restarts {}", node.name());
       node.stop();
@@ -106,6 +109,7 @@ void probe_after_restarts(World& world, Dice& dice) {
       return !row.members.contains(node.name());
     };
     probe_through(world, node, queues_where(world, listing, is_elsewhere));
+    delay = usual;
     sleep(1s);
   }
 }
