@@ -105,6 +105,8 @@ void probe_after_restarts(World& world, Dice& dice) {
     } while (dice.one_in(3) && !becomes_true(
                                    os::draw(dice, 0s, 600ms), [&] { return node.is_up(); }, 1ms));
     await_start(node);
+    if (node.has_used_detour())
+      sleep(3s);  // The change to the direct link nacks what is under way.
     const auto is_elsewhere = [&](const QueueRow& row) {
       return !row.members.contains(node.name());
     };
