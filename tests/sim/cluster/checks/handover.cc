@@ -67,6 +67,7 @@ void hold_while_cut_off(World& world, Node& node, const std::vector<Queue*>& que
   for (Queue& queue : world.queues) queue.undisturbed_since = os::kNever;
   const Time end = now() + 4s;
   std::vector<os::Thread*> holders;
+  holders.reserve(queues.size());
   for (Queue* queue : queues) {
     holders.push_back(&World::start_thread("holder", [&, queue] {
       world.attempt(node, [&](Client& client) {
