@@ -26,7 +26,8 @@ void Mover::next_batch() {
   batch_bytes_ = 0;
   const AlarmState alarms = services_.alarms();
   if ((alarms.memory || alarms.disk) && order_.publishes) stop("alarm");
-  if (!at_ || is_spent() || !outcome_.stopped.empty()) {
+  const bool is_late = std::chrono::steady_clock::now() >= ends_at_;
+  if (!at_ || is_spent() || is_late || !outcome_.stopped.empty()) {
     outcome_.next = at_;
     outcome_.scan_limited = at_ && outcome_.stopped.empty() && outcome_.matched < order_.count;
     return done_(outcome_);

@@ -4,6 +4,7 @@
 // destination has taken, safely, is removed from it, all else stays exactly where it is. A crash
 // between the two leaves a batch in both places, it loses none. Used by the management's thread.
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
@@ -100,6 +101,9 @@ class Mover : public std::enable_shared_from_this<Mover> {
   const MessageFilter& filter_;
   const Route route_;
   const Done done_;
+  // Small batches over slow links could keep the caller waiting for minutes.
+  const std::chrono::steady_clock::time_point ends_at_ =
+      std::chrono::steady_clock::now() + std::chrono::seconds(30);
   MoveOutcome outcome_;
   std::optional<MessagePlace> at_;  // where the next batch begins; nullopt: that was all
   std::uint64_t hold_ = 0;
