@@ -40,7 +40,8 @@ def count_instructions(binary: Path, load: list[str], messages: int) -> int:
 
 
 def per_message(binary: Path, load: list[str], messages: int) -> float:
-    return (count_instructions(binary, load, 3 * messages) - count_instructions(binary, load, messages)) / (2 * messages)
+    few, many = (count_instructions(binary, load, count) for count in (messages, 3 * messages))
+    return (many - few) / (2 * messages)
 
 
 def main() -> None:
