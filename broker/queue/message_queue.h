@@ -54,6 +54,7 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   void found() override;
   bool may_be_replicated() override;
   Clients replicate(QueuePlace place) override;
+  bool prepare_for_replicas() override;
   void end_turn() override;
   void logged(bool durable) override;
 

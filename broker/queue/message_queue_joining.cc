@@ -92,4 +92,9 @@ MessageQueue::Clients MessageQueue::replicate(QueuePlace place) {
   return clients;
 }
 
+bool MessageQueue::prepare_for_replicas() {
+  return std::ranges::all_of(
+      storages_, [](LaneStorage& lane) { return lane.storage->store_transient_messages(); });
+}
+
 }  // namespace coney

@@ -53,6 +53,8 @@ class QueueChunk {
   // True when it lies in the file and the disk has to be asked for it.
   bool leave(const File& file);
   bool is_leaving(const File& file) const { return move_ != Move::kNone && place().file == file; }
+  // The chunk is on its way to another place, or has not released the former one yet.
+  bool is_moving() const { return move_ != Move::kNone || old_file(); }
   // Those messages that live, to be written elsewhere; `lives` is asked of each ChunkEntry, and may
   // change its facts. Null when none does: it stays.
   template <typename Lives>
@@ -91,7 +93,8 @@ QueueChunk::Bytes QueueChunk::copy(const Chunk& chunk, Lives&& lives) {
   if (builder.empty()) return nullptr;
   move_ = Move::kWriting;
   const ChunkHeader& header = chunk.header();
-  return std::make_shared<const Chunk>(builder.finish(header.queue, header.stream));
+  const SegmentStream stream = builder.all_left_out() ? header.stream : SegmentStream::kDurable;
+  return std::make_shared<const Chunk>(builder.finish(header.queue, stream));
 }
 
 }  // namespace coney

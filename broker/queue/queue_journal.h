@@ -77,6 +77,9 @@ class QueueJournal {
   // For who only looks: `then` is called on the shard's thread, and never once the shard has ended.
   using ChunkThen = std::function<void(StorageResult<std::shared_ptr<const Chunk>>)>;
   virtual void read_once(const ChunkRef& place, ChunkThen then) = 0;
+  // A queue is about to move chunks out of this file by itself. DiskTenant::left() follows when the
+  // copies are synced. False: another move out of the file is under way, and has to end first.
+  virtual bool begin_move(const std::shared_ptr<SegmentFile>& file) = 0;
   // Queue::retry_disk() is called for all queues with the next tick.
   void retry_soon() { retry_chunks_ = true; }
   // The disk takes less than it is given: who can wait should.

@@ -302,7 +302,8 @@ void QueueMember::look_after_members() {
     queue_.prepare_handover();
     write_down(*raft_, now);
   }
-  if (raft_->change_members(wanted, now) != RaftGroup::Step::kDone) {
+  if (!queue_.prepare_for_replicas() ||
+      raft_->change_members(wanted, now) != RaftGroup::Step::kDone) {
     members_at_ = now + kNextStep;
     use();
     return;

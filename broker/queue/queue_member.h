@@ -28,6 +28,8 @@ class CopiedQueue : public FrontedQueue {
   virtual const QueueRecord& queue_record() const = 0;
   // The lead is about to be handed over: what the queue logs now reaches the successor first.
   virtual void prepare_handover() {}
+  // Whether other nodes may be given the queue. It is asked again until the answer is yes.
+  virtual bool prepare_for_replicas() { return true; }
   // Keeps those of its messages that the image says live; the others of these come in parts. Of an
   // empty image: forgets all.
   virtual void begin_copy(std::string_view image) = 0;

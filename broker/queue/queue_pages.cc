@@ -44,6 +44,7 @@ QueuePages::Page& QueuePages::add(Chunk chunk) {
   Page page{ChunkNumber{++last_number_},
             QueueChunk(std::make_shared<const Chunk>(std::move(chunk))), header.positions,
             header.count, header.count};
+  page.has_transient = header.left_out != 0;
   Page& added = *chunks_.insert(at_or_behind(header.positions.first), std::move(page));
   disk_.write(added.number, added.chunk.bytes());
   return added;
@@ -347,7 +348,10 @@ void QueuePages::written(ChunkNumber number, StorageResult<ChunkRef> place) {
     return;
   }
   // Those that left since the copy was made are still counted in it.
-  if (at->chunk.written(place)) at->count = at->copied;
+  if (at->chunk.written(place)) {
+    at->count = at->copied;
+    at->has_transient = at->copy_has_transient;
+  }
   shrink(at, 0);
 }
 
@@ -356,6 +360,7 @@ void QueuePages::read(ChunkNumber number, StorageResult<std::shared_ptr<const Ch
   if (at == chunks_.end()) return;
   const QueueChunk::Read read = at->chunk.read();
   if (read.moves && chunk) write_copy(*at, **chunk);
+  if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt) at->has_transient = false;
   // What was read to be moved is not kept: it may not be needed for long.
   if (!read.wanted || !at->paged_from) return;
   if (chunk) {
@@ -401,11 +406,35 @@ bool QueuePages::lives(const Page& page, const ChunkEntry& entry) {
 void QueuePages::write_copy(Page& page, const Chunk& chunk) {
   const QueueChunk::Bytes copy = page.chunk.copy(chunk, [&](ChunkEntry& entry) {
     entry.facts = facts_of(page, entry);
-    return lives(page, entry);
+    const bool is_alive = lives(page, entry);
+    if (keeps_transient_) entry.left_out = false;
+    return is_alive;
   });
-  if (!copy) return;
+  if (!copy) return void(page.has_transient = false);
   page.copied = copy->header().count;
+  page.copy_has_transient = copy->header().left_out != 0;
   disk_.write(page.number, copy);
+}
+
+bool QueuePages::has_unkept_messages() {
+  const auto is_due = [](const Page& page) { return page.has_transient || page.chunk.is_moving(); };
+  keeps_transient_ = keeps_transient_ && std::any_of(chunks_.begin(), chunks_.end(), is_due);
+  return keeps_transient_;
+}
+
+std::shared_ptr<SegmentFile> QueuePages::file_to_rewrite() const {
+  std::shared_ptr<SegmentFile> file;
+  for (const Page& page : chunks_) {
+    if (page.chunk.is_moving()) return nullptr;
+    if (!file && page.has_transient) file = page.chunk.place().file;
+  }
+  return file;
+}
+
+void QueuePages::rewrite(const std::shared_ptr<SegmentFile>& file) {
+  for (Page& page : chunks_) {
+    if (page.has_transient && page.chunk.leave(file)) disk_.read(page.number, page.chunk.place());
+  }
 }
 
 // ---- copies of what is in memory ----

@@ -110,6 +110,16 @@ class QueuePages {
   bool is_leaving(const std::shared_ptr<SegmentFile>& file) const;
   void left(const std::shared_ptr<SegmentFile>& file);
 
+  // A queue that gets replicas must keep its transient messages too, or a restart would leave it
+  // with other messages than they have. From here on chunks are moved without the marks.
+  void keep_transient_messages() { keeps_transient_ = true; }
+  // After that: some chunk still has to be rewritten, or its copy is not synced yet.
+  bool has_unkept_messages();
+  // The file whose chunks are to be rewritten next; null while others are on their way.
+  std::shared_ptr<SegmentFile> file_to_rewrite() const;
+  // As leave(), but only of the chunks that have marked messages.
+  void rewrite(const std::shared_ptr<SegmentFile>& file);
+
   // What a restart has found. REQUIRES: nothing was paged yet; ascending. Messages in front of
   // `delivered` have been delivered before.
   void restore(RecoveredChunk chunk, QueuePosition delivered);
@@ -131,6 +141,8 @@ class QueuePages {
     std::optional<QueuePosition> paged_from;
     std::uint64_t paged_count = 0;
     bool restored = false;  // a restart has found it
+    // A restart would leave out some messages of the chunk, and of the copy that is being written.
+    bool has_transient = false, copy_has_transient = false;
     std::optional<StorageError> corrupt;
 
     const QueueChunk::Bytes& bytes() const { return arrived ? arrived : chunk.bytes(); }
@@ -170,6 +182,7 @@ class QueuePages {
   // Files that still hold chunks of which nothing lives.
   std::vector<std::weak_ptr<SegmentFile>> left_behind_;
   std::uint64_t ahead_bytes_ = 0;
+  bool keeps_transient_ = false;  // until no chunk has marked messages
 };
 
 }  // namespace coney

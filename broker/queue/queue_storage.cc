@@ -82,6 +82,18 @@ void QueueStorage::label(LogEpoch epoch, QueuePosition position) {
 
 // ---- in a replicated queue ----
 
+void QueueStorage::join(QueueMember& member) {
+  member_ = &member;
+  pages_.keep_transient_messages();
+}
+
+bool QueueStorage::store_transient_messages() {
+  if (!pages_.has_unkept_messages()) return true;
+  const auto file = pages_.file_to_rewrite();
+  if (file && journal_.begin_move(file)) pages_.rewrite(file);
+  return false;
+}
+
 void QueueStorage::placed(QueuePosition position) {
   label(member_->epoch(), position);
   ++journal_.traffic().written;

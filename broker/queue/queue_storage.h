@@ -28,7 +28,10 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
 
   bool has_open_transactions() const { return !open_transactions_.empty(); }
   // The queue is replicated from here on. REQUIRES: there are no open transactions.
-  void join(QueueMember& member) { member_ = &member; }
+  void join(QueueMember& member);
+  // After join(), to be repeated until it returns true: a restart then brings back the transient
+  // messages that were paged out before.
+  bool store_transient_messages();
 
   // ---- what happens to the queue ----
   // A tracked message was appended to the lane. `body` 0: it is logged here. False: it has left

@@ -254,7 +254,7 @@ void ShardStorage::tick() {
   ++ticks_;
   if (ticks_ % kTicksPerPageAge == 0) stream_pages_.age();
   start_retirement();
-  std::erase_if(leaving_, [this](Leaving& leaving) { return go_on(leaving); });
+  for (Leaving& leaving : leaving_) go_on(leaving);
   if (ticks_ % kTicksPerSpace == 0) tell_space();
   host_.storage_news();
 }
@@ -262,32 +262,42 @@ void ShardStorage::tick() {
 // ---- segments that are to go ----
 
 void ShardStorage::handle(CompactMail& mail) {
-  leaving_.push_back({std::move(mail.compaction)});
+  leaving_.push_back({mail.compaction->file, mail.compaction});
 }
 
-// True when it is done with.
-bool ShardStorage::go_on(Leaving& leaving) {
-  if (leaving.cookie != 0 || host_.restoring()) return false;
-  const auto& file = leaving.compaction->file;
-  if (!std::exchange(leaving.begun, true)) {
+bool ShardStorage::begin_move(const std::shared_ptr<SegmentFile>& file) {
+  if (is_being_left(file)) return false;
+  leaving_.push_back({.file = file, .compaction = nullptr, .begun = true});
+  return true;
+}
+
+// Two moves out of one file must not overlap: the first would release the old places of the second
+// before its copies are synced.
+bool ShardStorage::is_being_left(const std::shared_ptr<SegmentFile>& file) const {
+  return std::ranges::any_of(
+      leaving_, [&file](const Leaving& leaving) { return leaving.begun && leaving.file == file; });
+}
+
+void ShardStorage::go_on(Leaving& leaving) {
+  if (leaving.cookie != 0 || host_.restoring()) return;
+  const auto& file = leaving.file;
+  if (!leaving.begun) {
+    if (is_being_left(file)) return;
+    leaving.begun = true;
     for_each_tenant([&](DiskTenant& tenant) { tenant.leave(file); });
   }
   bool moving = false;
   for_each_tenant([&](DiskTenant& tenant) { moving = moving || tenant.is_leaving(file); });
-  if (moving) return false;
-  if (file->stream() == SegmentStream::kDurable) {
-    leaving.cookie = ++last_cookie_;
-    node_->segments().sync(*this, leaving.cookie, file);
-    return false;
-  }
-  finish(leaving);
-  return true;
+  if (moving) return;
+  // Chunks of a spill file may have gone to a durable one.
+  leaving.cookie = ++last_cookie_;
+  node_->segments().sync(*this, leaving.cookie, file);
 }
 
 void ShardStorage::finish(const Leaving& leaving) {
-  for_each_tenant([&](DiskTenant& tenant) { tenant.left(leaving.compaction->file); });
-  if (--leaving.compaction->shards_left == 0) {
-    node_->segments().compaction_ended(leaving.compaction->file);
+  for_each_tenant([&](DiskTenant& tenant) { tenant.left(leaving.file); });
+  if (leaving.compaction && --leaving.compaction->shards_left == 0) {
+    node_->segments().compaction_ended(leaving.file);
   }
 }
 

@@ -53,6 +53,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   void read(const LaneId& lane, ChunkNumber number, const ChunkRef& place) override;
   void read_once(const ChunkRef& place, ChunkThen then) override;
   // Publishers should wait (Shard::wait_for_storage).
+  bool begin_move(const std::shared_ptr<SegmentFile>& file) override;
   bool congested() const override;
 
   // What streams have read lately.
@@ -100,7 +101,8 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
     bool empty() const { return confirms.empty() && others.empty() && queues.empty(); }
   };
   struct Leaving {
-    std::shared_ptr<Compaction> compaction;
+    std::shared_ptr<SegmentFile> file;
+    std::shared_ptr<Compaction> compaction;  // Null: a queue moves some of its own chunks.
     SegmentCookie cookie = 0;  // of the sync that it waits for; 0: it waits for its chunks
     bool begun = false;
   };
@@ -155,7 +157,8 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   void end_retirement(bool synced);
   template <typename Visit>
   void for_each_tenant(Visit visit);
-  bool go_on(Leaving& leaving);
+  bool is_being_left(const std::shared_ptr<SegmentFile>& file) const;
+  void go_on(Leaving& leaving);
   void finish(const Leaving& leaving);
   void tell_space();
 

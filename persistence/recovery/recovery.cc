@@ -26,6 +26,7 @@ struct Building {
   std::map<QueuePosition, RecoveredMessage> messages;
   PositionSet gone;
   PositionSet passed_over;  // what a chunk with holes may have, and may have let go
+  PositionSet rewritten;    // what is to be taken from a copy that leaves nothing out
   PositionCounts counts;
   QueuePosition end = 0;  // behind every position of the log, and then of the chunks
 
@@ -234,6 +235,22 @@ class Recovering {
     for (auto& [id, building] : queues_.all()) {
       std::stable_sort(building.chunks.begin(), building.chunks.end(), starts_first);
       drop_unreadable_copies(building);
+      find_rewritten(building);
+    }
+  }
+
+  // A queue that gets replicas rewrites the chunks that would leave its transient messages out. The
+  // old chunks stay in their files for as long as other chunks there are needed.
+  void find_rewritten(Building& building) {
+    PositionSet with_marks;
+    for (const StoredChunk& chunk : building.chunks) {
+      if (chunk.left_out != 0) with_marks.add(chunk.positions);
+    }
+    for (const StoredChunk& chunk : building.chunks) {
+      if (chunk.left_out != 0 || !with_marks.intersects(chunk.positions)) continue;
+      std::vector<QueuePosition> positions;
+      read_positions(chunk.ref, positions);
+      for (QueuePosition position : positions) building.rewritten.add({position, position});
     }
   }
 
@@ -332,9 +349,12 @@ class Recovering {
     std::vector<QueuePosition> positions;
     // A chunk that cannot be read is left as it is: what is wrong is said when it is needed.
     const bool is_sparse = is_replicated && has_holes(stored);
-    if ((copy || touched || is_sparse) && read_positions(stored.ref, positions)) {
+    const bool is_replaced =
+        stored.left_out != 0 && building.rewritten.intersects(stored.positions);
+    if ((copy || touched || is_sparse || is_replaced) && read_positions(stored.ref, positions)) {
       chunk.count = 0;
       for (QueuePosition position : positions) {
+        if (is_replaced && building.rewritten.contains(position)) continue;
         if (building.gone.contains(position) || (copy && covered.contains(position))) continue;
         ++chunk.count;
         add(chunk.lives, position);

@@ -86,6 +86,28 @@ TEST_F(QueuePagesTest, WhatIsMovedToAnotherFileDoesNotStayInMemory) {
   for (const auto& [file, chunk] : chunks_) EXPECT_EQ(chunk.use_count(), 1);
 }
 
+TEST_F(QueuePagesTest, SpilledMessagesAreRewrittenToDurableChunksOneFileAtATime) {
+  for (int n = 0; n != 3; ++n) core_.publish(message(300'000), false);
+  for (int n = 0; n != 2; ++n) pages_.page_out(0);
+  finish_writes();
+  const auto spilled = files_;
+  ASSERT_EQ(spilled.size(), 2u);
+  pages_.keep_transient_messages();
+  for (const auto& file : spilled) {
+    ASSERT_EQ(pages_.file_to_rewrite(), file);
+    pages_.rewrite(file);
+    finish_reads();
+    finish_writes();
+    EXPECT_EQ(files_.back()->stream(), SegmentStream::kDurable);
+    EXPECT_EQ(chunks_.at(files_.back().get())->header().left_out, 0);
+    EXPECT_TRUE(pages_.has_unkept_messages());  // The copy is not synced yet.
+    EXPECT_EQ(pages_.file_to_rewrite(), nullptr);
+    pages_.left(file);
+    EXPECT_EQ(file->live_bytes(), 0u);
+  }
+  EXPECT_FALSE(pages_.has_unkept_messages());
+}
+
 // The log takes no ranges that overlap.
 TEST_F(QueuePagesTest, WhatIsDroppedInAnOpenTransactionLivesOnce) {
   page_out(2);

@@ -97,6 +97,7 @@ class FakeJournal final : public QueueJournal {
   void write(const LaneId&, ChunkNumber, std::shared_ptr<const Chunk>) override {}
   void read(const LaneId&, ChunkNumber, const ChunkRef&) override {}
   void read_once(const ChunkRef&, ChunkThen) override {}
+  bool begin_move(const std::shared_ptr<SegmentFile>&) override { return false; }
   bool congested() const override { return false; }
 
  private:

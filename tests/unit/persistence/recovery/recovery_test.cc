@@ -254,6 +254,25 @@ TEST_F(Recovering, AChunkOfWhichARestartLeavesAllOutIsLeftBehind) {
   EXPECT_EQ(queue.next_position, 5u);
 }
 
+TEST_F(Recovering, ACopyThatLeavesNothingOutTakesThePlaceOfTheOlderChunk) {
+  const auto chunk = [](QueuePosition first, bool leaves_out) {
+    ChunkBuilder builder;
+    for (QueuePosition i = first; i < 10; ++i) {
+      builder.add(i, i % 2 == 0, {}, "", "x", leaves_out && i % 2 != 0);
+    }
+    return std::make_shared<const Chunk>(builder.finish(kQueue, SegmentStream::kDurable));
+  };
+  store({chunk(0, true), chunk(2, false)});
+  LogBatch batch;
+  batch.settle(kQueue, 0, 2);
+  log(batch);
+  Recovery recovery = recovered();
+  const RecoveredQueue& queue = recovery.queues.at(kQueue);
+  EXPECT_THAT(queue.chunks, SizeIs(1));
+  EXPECT_THAT(queue.messages, IsEmpty());
+  EXPECT_EQ(queue.count(), 8u);
+}
+
 // A crash while it was being moved.
 TEST_F(Recovering, OfTwoCopiesOfAChunkTheOneThatCanBeReadIsTaken) {
   const auto chunk = test_chunk(kQueue, 10);
