@@ -40,7 +40,7 @@ const Values& values_of(std::string_view key) {
       {"dead-letter-strategy",
        words({"at-least-once", "at-least-once", "at-least-once", "at-most-once"})},
       {"delayed-retry-max", numbers({390, 1310})},
-      {"delayed-retry-min", numbers({130, 1310})},
+      {"delayed-retry-min", numbers({130, 1130})},
       {"delayed-retry-type", words({"all", "failed", "returned"})},
       {"delivery-limit", numbers({-1, 0, 2})},
       {"expires", numbers({2390, 9410})},

@@ -11,6 +11,8 @@ struct SharedQueue {
   std::string name;
   bool is_auto_delete = false;
   amqp::Table arguments{};
+
+  bool is_mirrored() const { return name.starts_with("crowd.mirrored"); }
 };
 
 std::vector<SharedQueue> shared_queues() {
@@ -115,7 +117,11 @@ void be_member(World& world, Node& node, const std::vector<SharedQueue>& kinds, 
         member.rest(os::draw(dice, 0s, pause));
       }
     } catch (const Closed& closed) {
-      if (closed.code != 404 && closed.code != 406) world.judge(closed, began, nullptr);
+      // A mirrored queue may have lost its only replica while it got others.
+      const bool may_be_stuck = closed.code == 541 && world.has_lost_data() &&
+                                std::ranges::any_of(kinds, &SharedQueue::is_mirrored);
+      if (closed.code != 404 && closed.code != 406 && !may_be_stuck)
+        world.judge(closed, began, nullptr);
       if (closed.code == 0) sleep(200ms);
     }
     if (now() >= world.busy_until) return;

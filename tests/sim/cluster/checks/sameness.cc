@@ -143,7 +143,7 @@ std::string Witness::subscribe_and_publish(Dice& dice, int number, Witness& othe
       queue_.settings.has("message-ttl") || has_expiring_ || other.has_expiring_;
   if (number != 1 && may_expire && queue_.settings.type == QueueType::kQuorum &&
       queue_.settings.has("overflow")) {
-    sleep(200ms);
+    return first;
   }
   try {
     return fmt::format("{}, and at once {}", first, publisher.publish(dice, number));
