@@ -419,7 +419,8 @@ std::optional<QueueAnswer> MessageQueue::call_from(NodeNumber proxy, const Queue
     return QueueAnswer{.status = QueueStatus::kGone};
   }
   if (core_.is_timed()) set_time();
-  if (auto about_messages = message_call(call)) {
+  const std::optional<MessageCall> about_messages = message_call(call);
+  if (about_messages) {
     WaitingCall waiting{*about_messages, {}, published_to_group(), proxy};
     if (must_wait(waiting)) {
       waiting.caller = std::move(caller);
@@ -431,8 +432,10 @@ std::optional<QueueAnswer> MessageQueue::call_from(NodeNumber proxy, const Queue
   QueueAnswer answered = std::visit([this](const auto& each) { return answer(each); }, call);
   changed();
   if (std::holds_alternative<LetGoCall>(call)) serve_calls();
-  if (answers_later(std::get_if<GetCall>(&call), caller, answered)) return std::nullopt;
-  return answered;
+  const bool is_deferred = about_messages ? answers_later(*about_messages, caller, answered)
+                                          : std::holds_alternative<RemoveCall>(call) &&
+                                                answers_removal_later(caller, answered);
+  return is_deferred ? std::nullopt : std::optional(std::move(answered));
 }
 
 // A basic.get also waits for messages that are held, or paged out.
@@ -449,7 +452,7 @@ void MessageQueue::serve_calls() {
     waiting_calls_.erase(waiting_calls_.begin());
     QueueAnswer answered =
         std::visit([this](const auto& each) { return answer(each); }, waiting.call);
-    if (!answers_later(std::get_if<GetCall>(&waiting.call), waiting.caller, answered)) {
+    if (!answers_later(waiting.call, waiting.caller, answered)) {
       host_.answer(std::move(waiting.caller), id_, std::move(answered));
     }
     changed();

@@ -180,8 +180,9 @@ class MessageQueue final : public MemberQueue, private QueueSink {
   std::uint64_t taken_by_group() const;
   void group_decides();
   void tell_of_group();
-  bool answers_later(const GetCall* get, QueueCaller& caller, QueueAnswer& answer);
-  void note_left(const SettleOperation& settle);
+  bool answers_later(const MessageCall& call, QueueCaller& caller, QueueAnswer& answer);
+  bool answers_removal_later(QueueCaller& caller, QueueAnswer& answer);
+  void answer_removals();
   void place(const PublishOperation& publish);
   bool keep(const PublishOperation& publish);
   void forget_messages();

@@ -212,13 +212,8 @@ void MessageQueue::call(const FrontId& front, const CallRequest& request) {
   }
   const auto* get = std::get_if<GetCall>(&call);
   const bool keeps = get && !get->no_ack;
-  const bool removes =
-      std::holds_alternative<PurgeCall>(call) || std::holds_alternative<RemoveCall>(call);
-  const auto then = [this, front, keeps, removes,
-                     number = request.number](const QueueAnswer& answer) {
-    if (!removes) return answer_front(front, number, keeps, answer);
-    group_->member.send_when_committed(front, {number, encode_answer(answer)});
-    host_.end_turn_later(id_);
+  const auto then = [this, front, keeps, number = request.number](const QueueAnswer& answer) {
+    answer_front(front, number, keeps, answer);
   };
   if (const auto answer = call_from(front.node, call, QueueCaller{{}, then})) then(*answer);
 }

@@ -54,8 +54,7 @@ void MessageQueue::follow() {
   going_ = false;  // The next leader decides that for itself.
   waiting_calls_.clear();
   if (relay_) *relay_ = {.last_sent = relay_->last_sent};
-  group_->taken.clear();
-  group_->given.clear();
+  group_->removals.clear();
   group_->seen.clear();
   group_->horizon.stop_leading();
   group_->has_getter = false;
@@ -84,7 +83,12 @@ QueueAnswer MessageQueue::answer(const TransferCall& call) {
 void MessageQueue::leave_group() {
   for (const Group::UnderWay& each : group_->under_way) group_->confirm(each.id);
   for (const ConfirmMail& confirm : group_->confirms) host_.confirm(confirm);
-  for (Group::Taken& each : group_->taken) {
+  group_->member.stop_waiting_for_commits();
+  answer_removals();
+}
+
+void MessageQueue::answer_removals() {
+  for (Group::Removal& each : std::exchange(group_->removals, {})) {
     host_.answer(std::move(each.caller), id_, std::move(each.answer));
   }
 }
@@ -132,11 +136,32 @@ void MessageQueue::end_turn() {
   if (group_->has_applied) tell_of_group();
 }
 
-// Whoever gets a message and does not ack it has it for good: it is given away once it has left for
-// certain, or the next leader could give it to another.
-bool MessageQueue::answers_later(const GetCall* get, QueueCaller& caller, QueueAnswer& answer) {
-  if (!group_ || !get || !get->no_ack || !answer.delivery) return false;
-  group_->taken.push_back({std::move(caller), std::move(answer)});
+// A removal is answered once it is committed, or on disk. Otherwise a restart or the next leader
+// could bring back a message that was purged, or that a client has taken without acks.
+bool MessageQueue::answers_later(const MessageCall& call, QueueCaller& caller,
+                                 QueueAnswer& answer) {
+  const auto* get = std::get_if<GetCall>(&call);
+  const bool removes =
+      get ? group_ && get->no_ack && answer.delivery : std::holds_alternative<PurgeCall>(call);
+  return removes && answers_removal_later(caller, answer);
+}
+
+bool MessageQueue::answers_removal_later(QueueCaller& caller, QueueAnswer& answer) {
+  if (group_) {
+    if (!group_->member.leads()) return false;
+    group_->member.when_committed([this, removal = Group::Removal{caller, answer}] {
+      group_->removals.push_back(removal);
+      group_->has_applied = true;
+    });
+    host_.end_turn_later(id_);
+    return true;
+  }
+  const Durability durability = host_.config().durability_of(record_->vhost);
+  if (!logs() || durability == Durability::kNone) return false;
+  // The answer is the same if the write fails: a purge is what makes room on a full disk.
+  journal_.call_when(durability, [&host = host_, id = id_, caller, answer](bool /*durable*/) {
+    host.answer(caller, id, answer);
+  });
   return true;
 }
 
@@ -154,9 +179,7 @@ void MessageQueue::tell_of_group() {
   core_.set_under_way(group_->count, group_->bytes);
   changed();
   for (const ConfirmMail& confirm : std::exchange(group_->confirms, {})) host_.confirm(confirm);
-  for (Group::Taken& each : std::exchange(group_->given, {})) {
-    host_.answer(std::move(each.caller), id_, std::move(each.answer));
-  }
+  answer_removals();
   serve_calls();
 }
 
@@ -169,27 +192,11 @@ void MessageQueue::apply(const QueueOperation& operation) {
   }
   if (const auto* settle = std::get_if<SettleOperation>(&operation)) {
     storage_of(level_of(settle->first)).left({place_of(settle->first), settle->count});
-    note_left(*settle);
   }
   const auto* given_back = std::get_if<ReturnOperation>(&operation);
   if (given_back && !core_.leads()) {
     storage_of(level_of(given_back->first))
         .returned_elsewhere({place_of(given_back->first), given_back->count}, given_back->counts);
-  }
-}
-
-void MessageQueue::note_left(const SettleOperation& settle) {
-  const auto is_settled = [&settle](const Group::Taken& each) {
-    return each.answer.delivery->position - settle.first < settle.count;
-  };
-  auto& taken = group_->taken;
-  for (auto each = taken.begin(); each != taken.end();) {
-    if (!is_settled(*each)) {
-      ++each;
-      continue;
-    }
-    group_->given.push_back(std::move(*each));
-    each = taken.erase(each);
   }
 }
 

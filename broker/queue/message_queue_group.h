@@ -22,8 +22,8 @@ struct MessageQueue::Group {
     MessageRef message;
     bool takes_room = true;  // See QueueCore::will_expire_on_arrival().
   };
-  // A message that was taken without acks.
-  struct Taken {
+  // The answer to a call that has removed messages.
+  struct Removal {
     QueueCaller caller;
     QueueAnswer answer;
   };
@@ -39,8 +39,7 @@ struct MessageQueue::Group {
   bool has_led = false;                // since its messages came from another
   bool has_applied = false;            // and nobody was told
   std::vector<ConfirmMail> confirms;
-  Fifo<Taken> taken;
-  std::vector<Taken> given;  // have left for certain
+  std::vector<Removal> removals;  // They are committed, and are yet to be answered.
   // By level, while it leads: what stands in front of it other members may have delivered.
   std::map<QueueLevel, QueuePosition> seen;
   DeliveryHorizon horizon;

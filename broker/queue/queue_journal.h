@@ -47,6 +47,8 @@ class QueueJournal {
   // Queue::logged() is called once all records of this turn are that durable, or lost. To be asked
   // for once a turn. REQUIRES: not kNone.
   virtual void tell_when(Durability durability, QueueId queue) = 0;
+  // The same for a function, which is called on the shard's thread. REQUIRES: not kNone.
+  virtual void call_when(Durability durability, std::function<void(bool durable)> then) = 0;
   // The transaction that is being logged, 0: none; and that the queue has messages in it:
   // Queue::transaction_ended() is called.
   TxId open_transaction() const { return open_part_; }

@@ -85,7 +85,7 @@ void FrontedGroup::answer_committed() {
   for (; !deferred_.empty(); deferred_.pop_front()) {
     Deferred& next = deferred_.front();
     if (next.index == 0 || next.index > applied()) return;
-    send(next.front, std::move(next.answer));
+    next.then();
   }
 }
 
@@ -176,9 +176,13 @@ void FrontedGroup::send(const FrontId& front, decltype(LeaderMessage::what) what
   if (is_attached(front)) messages_.push_back({front.node, {term(), std::move(what)}});
 }
 
-void FrontedGroup::send_when_committed(const FrontId& front, CallAnswer answer) {
+void FrontedGroup::when_committed(std::function<void()> then) {
   assert(leads());
-  deferred_.push_back({0, front, std::move(answer)});
+  deferred_.push_back({0, std::move(then)});
+}
+
+void FrontedGroup::stop_waiting_for_commits() {
+  for (; !deferred_.empty(); deferred_.pop_front()) deferred_.front().then();
 }
 
 void FrontedGroup::deliver(NodeNumber node, DeliveryNotice delivery) {

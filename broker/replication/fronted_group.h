@@ -3,6 +3,7 @@
 // queue decide, and tells them what became of it. Pure, as the group is.
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <set>
 #include <utility>
@@ -66,8 +67,11 @@ class FrontedGroup : public QueueGroup {
 
   // For the queue.
   void send(const FrontId& front, decltype(LeaderMessage::what) what);
-  // The same, once all that the queue has decided until now is committed.
-  void send_when_committed(const FrontId& front, CallAnswer answer);
+  // Calls `then` at the end of a turn, once all that the queue decides in this turn is committed.
+  // It is never called if the lead is lost before.
+  void when_committed(std::function<void()> then);
+  // The queue is deleted, so nothing that it has decided can be taken back: calls them all.
+  void stop_waiting_for_commits();
   // To the front of this node.
   void deliver(NodeNumber node, DeliveryNotice delivery);
   bool is_attached(const FrontId& front) const;
@@ -93,8 +97,7 @@ class FrontedGroup : public QueueGroup {
   };
   struct Deferred {
     RaftIndex index = 0;  // 0: the decisions are in no entry yet.
-    FrontId front;
-    CallAnswer answer;
+    std::function<void()> then;
   };
 
   void began_to_lead(Milliseconds now) override;

@@ -55,6 +55,11 @@ void ShardStorage::tell_when(Durability durability, QueueId queue) {
   (durability == Durability::kFsync ? for_sync_ : for_write_).queues.push_back(queue);
 }
 
+void ShardStorage::call_when(Durability durability, Done then) {
+  assert(durability != Durability::kNone);
+  (durability == Durability::kFsync ? for_sync_ : for_write_).others.push_back(std::move(then));
+}
+
 // ---- transactions ----
 
 void ShardStorage::begin_part(TxId id) {

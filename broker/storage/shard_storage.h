@@ -44,6 +44,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   bool attached() const override { return node_ != nullptr; }
   void confirm_when(Durability durability, const ConfirmMail& confirm) override;
   void tell_when(Durability durability, QueueId queue) override;
+  void call_when(Durability durability, Done then) override;
   void joins_transaction(TxId id, QueueId queue) override { joined_[id].push_back(queue); }
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue) override {
     return node_->delivery_map().slot(queue);

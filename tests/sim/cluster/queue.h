@@ -20,7 +20,7 @@ struct Copy {
   bool came_unflagged = false;
   bool is_acked = false;  // An ack was sent, or none was needed.
   bool is_rejected = false;
-  bool is_purged_unsynced = false;
+  bool is_purged_without_replicas = false;
   Time removed_at = os::kNever;  // From then on the queue has promised not to deliver it.
 
   void remove(Time time) { removed_at = std::min(removed_at, time); }
@@ -72,10 +72,10 @@ struct Queue {
     std::erase(all, nullptr);
     return all;
   }
-  // A classic queue without mirrors answers a purge before its disk has it.
+  // A queue without replicas answers a purge also when its disk has refused the record.
   void note_purge(MessageId id) {
     copies[id].remove(now());
-    copies[id].is_purged_unsynced = was_single && settings.type == QueueType::kClassic;
+    copies[id].is_purged_without_replicas = was_single;
   }
   bool is_stream() const { return settings.type == QueueType::kStream; }
 };

@@ -63,7 +63,9 @@ MessageId Ledger::delivered(Queue& queue, const Delivery& delivery, Progress& se
   queue.last_delivery_at = now();
   const bool may_repeat = queue.is_target || messages_[id].is_relayed;
   if (queue.is_stream() || may_repeat || world_.may_have_lost(queue)) return id;
-  if (copy.removed_at < asked_at && !(copy.is_purged_unsynced && world_.has_restarted)) {
+  const bool may_be_back =
+      copy.is_purged_without_replicas && world_.has_failed_writes && world_.has_restarted;
+  if (copy.removed_at < asked_at && !may_be_back) {
     violate(4, "{} delivers message {}, whose removal it had confirmed at {:.6f} s", queue.name, id,
             seconds(copy.removed_at));
   }

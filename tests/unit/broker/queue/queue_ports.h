@@ -63,6 +63,7 @@ class FakeJournal final : public QueueJournal {
   explicit FakeJournal(bool attached = false) : attached_(attached) {}
 
   std::set<StoredQueueId> delivery_slots;  // that were asked for
+  std::vector<std::function<void(bool)>> waiting_for_disk;
 
   // What was said in this turn of groups.
   std::vector<GroupRecord> take_group_records() {
@@ -88,6 +89,9 @@ class FakeJournal final : public QueueJournal {
   bool attached() const override { return attached_; }
   void confirm_when(Durability, const ConfirmMail&) override {}
   void tell_when(Durability, QueueId) override { asked_ = true; }
+  void call_when(Durability, std::function<void(bool)> then) override {
+    waiting_for_disk.push_back(std::move(then));
+  }
   void joins_transaction(TxId, QueueId) override {}
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue) override {
     delivery_slots.insert(queue);

@@ -85,6 +85,32 @@ TEST_F(ReplicatedQueueTest, DeliveriesCanBeMarkedBeforeTheFirstMessageIsLogged) 
   EXPECT_FALSE(journal_.delivery_slots.empty());
 }
 
+TEST_F(ReplicatedQueueTest, APurgeIsAnsweredOnceTheDiskHasIt) {
+  publish("a");
+  settle_down();
+  std::optional<std::uint64_t> purged;
+  EXPECT_FALSE(queue_.call(PurgeCall{}, {.then = [&](const auto& got) { purged = got.messages; }}));
+  queue_.end_turn();
+  EXPECT_EQ(purged, std::nullopt);
+  turn();
+  settle_down();
+  EXPECT_EQ(purged, 1U);
+}
+
+TEST(DurableQueue, APurgeIsAnsweredOnceTheDiskHasIt) {
+  FakeHost host;
+  FakeJournal journal{true};
+  MessageQueue queue(host, journal, QueueId{ShardId{0}, 0, 1}, queue_record("q"), quorum_settings(),
+                     StoredQueueId{7});
+  queue.publish(queue_message("a"), {}, {}, {});
+  std::optional<std::uint64_t> purged;
+  EXPECT_FALSE(queue.call(PurgeCall{}, {.then = [&](const auto& got) { purged = got.messages; }}));
+  EXPECT_EQ(purged, std::nullopt);
+  ASSERT_EQ(journal.waiting_for_disk.size(), 1U);
+  journal.waiting_for_disk.front()(true);
+  EXPECT_EQ(purged, 1U);
+}
+
 TEST_F(ReplicatedQueueTest, CountWaitsForWhatWasPublishedBefore) {
   publish("a");
   EXPECT_EQ(count(), std::nullopt);
