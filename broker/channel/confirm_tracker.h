@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/ids.h"
-#include "broker/queue/sparse_window.h"
+#include "broker/queue/core/sparse_window.h"
 
 namespace coney {
 

@@ -17,7 +17,7 @@
 #include "broker/channel/channel_client.h"
 #include "broker/channel/direct_reply_consumer.h"
 #include "broker/channel/numbered_list.h"
-#include "broker/queue/consumer_gate.h"
+#include "broker/queue/interfaces/consumer_gate.h"
 
 namespace coney {
 

@@ -10,7 +10,7 @@
 
 #include "broker/channel/acknowledgement_deadline.h"
 #include "broker/ids.h"
-#include "broker/queue/sparse_window.h"
+#include "broker/queue/core/sparse_window.h"
 #include "broker/stats/unacked_list.h"
 
 namespace coney {

@@ -7,7 +7,7 @@
 #include "broker/ids.h"
 #include "broker/message/direct_reply.h"
 #include "broker/message/message.h"
-#include "broker/queue/queue_call.h"
+#include "broker/queue/interfaces/queue_call.h"
 
 namespace coney {
 

@@ -20,7 +20,7 @@ constexpr char kCounts = '\x7F';
 constexpr char kForListener = '\xFF';
 
 std::string refusal(std::string reason) {
-  return encode(EnrolmentAnswer{EnrolmentAnswer::Kind::kRefused, std::move(reason)});
+  return encode(JoinAnswer{JoinAnswer::Kind::kRefused, std::move(reason)});
 }
 
 std::string refusal(const TopologyAnswer& answer) {
@@ -202,28 +202,28 @@ void Cluster::set_nodes(std::vector<NodeRecord> nodes) {
 }
 
 void Cluster::asked(std::string question, std::function<void(std::string)> answer) {
-  const auto request = decode_enrolment_request(question);
+  const auto request = decode_join_request(question);
   if (!request) return;
   switch (request->kind) {
-    case EnrolmentRequest::Kind::kVerify:
+    case JoinRequest::Kind::kVerify:
       return answer(encode(verify(*request)));
-    case EnrolmentRequest::Kind::kJoin:
+    case JoinRequest::Kind::kJoin:
       return let_in(*request, std::move(answer));
-    case EnrolmentRequest::Kind::kLeave:
+    case JoinRequest::Kind::kLeave:
       return let_go(*request, std::move(answer));
   }
   answer(refusal("it asks for what this version does not know"));
 }
 
-EnrolmentAnswer Cluster::verify(const EnrolmentRequest& request) {
+JoinAnswer Cluster::verify(const JoinRequest& request) {
   std::lock_guard lock(mutex_);
   const bool is_known =
       std::ranges::find(nodes_, request.member, &NodeRecord::member) != nodes_.end();
-  return {.kind = is_known ? EnrolmentAnswer::Kind::kDone : EnrolmentAnswer::Kind::kRefused,
+  return {.kind = is_known ? JoinAnswer::Kind::kDone : JoinAnswer::Kind::kRefused,
           .cluster = store_->identity().cluster};
 }
 
-void Cluster::let_in(const EnrolmentRequest& request, std::function<void(std::string)> answer) {
+void Cluster::let_in(const JoinRequest& request, std::function<void(std::string)> answer) {
   {
     std::lock_guard lock(mutex_);
     const auto known = std::ranges::find(nodes_, request.name, &NodeRecord::name);
@@ -234,7 +234,7 @@ void Cluster::let_in(const EnrolmentRequest& request, std::function<void(std::st
   topology_->submit(AddNode{request.name, request.member},
                     [this, answer = std::move(answer)](const TopologyAnswer& added) {
                       if (added.refused || added.error) return answer(refusal(added));
-                      EnrolmentAnswer all{EnrolmentAnswer::Kind::kDone};
+                      JoinAnswer all{JoinAnswer::Kind::kDone};
                       all.cluster = store_->identity().cluster;
                       for (const auto& [number, node] : topology_->catalog().nodes())
                         all.nodes.push_back(*node);
@@ -243,11 +243,11 @@ void Cluster::let_in(const EnrolmentRequest& request, std::function<void(std::st
 }
 
 // One that they do not know has left.
-void Cluster::let_go(const EnrolmentRequest& request, std::function<void(std::string)> answer) {
+void Cluster::let_go(const JoinRequest& request, std::function<void(std::string)> answer) {
   topology_->submit(RemoveNode{request.name, request.member},
                     [answer = std::move(answer)](const TopologyAnswer& removed) {
                       if (removed.error) return answer(refusal(removed));
-                      answer(encode(EnrolmentAnswer{EnrolmentAnswer::Kind::kDone}));
+                      answer(encode(JoinAnswer{JoinAnswer::Kind::kDone}));
                     });
 }
 

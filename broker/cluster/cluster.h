@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/cluster/enrolment.h"
+#include "broker/cluster/join_messages.h"
 #include "broker/cluster/joining.h"
 #include "broker/cluster/mesh.h"
 #include "broker/cluster/metadata_log.h"
@@ -98,9 +98,9 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   void tell_all(const std::string& message);  // REQUIRES: mutex_ is held
   template <typename Told>
   void tell_shards(const Told& mail);
-  EnrolmentAnswer verify(const EnrolmentRequest& request);
-  void let_in(const EnrolmentRequest& request, std::function<void(std::string)> answer);
-  void let_go(const EnrolmentRequest& request, std::function<void(std::string)> answer);
+  JoinAnswer verify(const JoinRequest& request);
+  void let_in(const JoinRequest& request, std::function<void(std::string)> answer);
+  void let_go(const JoinRequest& request, std::function<void(std::string)> answer);
 
   const Config config_;
   const LinkPlace place_;

@@ -22,7 +22,7 @@ constexpr auto kLongestDial = 1s;  // A host that is down does not even refuse.
 
 class Inquiry::Impl final : public LinkOwner {
  public:
-  Impl(const LinkPlace& place, const EnrolmentRequest& request)
+  Impl(const LinkPlace& place, const JoinRequest& request)
       : place_(place), request_(encode(request)) {
     tick();
   }
@@ -40,8 +40,8 @@ class Inquiry::Impl final : public LinkOwner {
   }
   void run(std::chrono::milliseconds time) { context_.run_for(time); }
 
-  std::map<std::string, EnrolmentAnswer> answers() const {
-    std::map<std::string, EnrolmentAnswer> answers;
+  std::map<std::string, JoinAnswer> answers() const {
+    std::map<std::string, JoinAnswer> answers;
     for (const auto& [name, node] : asked_) {
       if (node.answer) answers[name] = *node.answer;
     }
@@ -63,7 +63,7 @@ class Inquiry::Impl final : public LinkOwner {
   }
   bool link_opened(const std::shared_ptr<Link>& link) override {
     if (node_of(*link)) link->send(request_);
-    return link->peer().lane == kEnrolmentLane;
+    return link->peer().lane == kJoinLane;
   }
   void link_closed(Link& link, const std::string& reason) override {
     std::erase_if(askers_, [&link](const auto& each) { return each.get() == &link; });
@@ -75,15 +75,15 @@ class Inquiry::Impl final : public LinkOwner {
   }
   void link_received(Link& link, Payload message) override {
     Asked* node = node_of(link);
-    if (!node) return link.send(encode(EnrolmentAnswer{EnrolmentAnswer::Kind::kUndecided}));
-    node->answer = decode_enrolment_answer(*message);
+    if (!node) return link.send(encode(JoinAnswer{JoinAnswer::Kind::kUndecided}));
+    node->answer = decode_join_answer(*message);
     node->ask_again = true;
   }
 
  private:
   struct Asked {
     std::shared_ptr<Link> link;
-    std::optional<EnrolmentAnswer> answer;
+    std::optional<JoinAnswer> answer;
     bool dialling = false;
     Clock::time_point dialled_at;
     bool ask_again = false;
@@ -98,7 +98,7 @@ class Inquiry::Impl final : public LinkOwner {
 
   std::shared_ptr<Link> make_link(tcp::socket socket, bool dials) {
     auto link = std::make_shared<Link>(std::move(socket), *this, place_,
-                                       LinkGreeting{.lane = kEnrolmentLane}, dials);
+                                       LinkGreeting{.lane = kJoinLane}, dials);
     link->start();
     return link;
   }
@@ -153,7 +153,7 @@ class Inquiry::Impl final : public LinkOwner {
   boost::asio::steady_timer timer_{context_};
 };
 
-Inquiry::Inquiry(const LinkPlace& place, const EnrolmentRequest& request)
+Inquiry::Inquiry(const LinkPlace& place, const JoinRequest& request)
     : impl_(std::make_unique<Impl>(place, request)) {}
 Inquiry::~Inquiry() = default;
 
@@ -167,7 +167,7 @@ std::optional<std::string> Inquiry::listen() {
 void Inquiry::run(std::chrono::milliseconds time) {
   impl_->run(time);
 }
-std::map<std::string, EnrolmentAnswer> Inquiry::answers() const {
+std::map<std::string, JoinAnswer> Inquiry::answers() const {
   return impl_->answers();
 }
 bool Inquiry::expects_answer() const {

@@ -9,14 +9,14 @@
 #include <string>
 #include <vector>
 
-#include "broker/cluster/enrolment.h"
+#include "broker/cluster/join_messages.h"
 #include "broker/cluster/link.h"
 
 namespace coney {
 
 class Inquiry {
  public:
-  Inquiry(const LinkPlace& place, const EnrolmentRequest& request);
+  Inquiry(const LinkPlace& place, const JoinRequest& request);
   ~Inquiry();
 
   // By their names, rabbit@host; again is nothing new.
@@ -27,7 +27,7 @@ class Inquiry {
   void run(std::chrono::milliseconds time);
 
   // The last answer of each node that can be reached, by its name.
-  std::map<std::string, EnrolmentAnswer> answers() const;
+  std::map<std::string, JoinAnswer> answers() const;
   // A node has taken the connection and has not answered yet, or was dialled just now.
   bool expects_answer() const;
   // Why one cannot be reached, when none can.

@@ -16,8 +16,8 @@ namespace {
 
 using namespace std::chrono_literals;
 using log::Category;
-using Answer = EnrolmentAnswer::Kind;
-using Request = EnrolmentRequest::Kind;
+using Answer = JoinAnswer::Kind;
+using Request = JoinRequest::Kind;
 
 constexpr auto kPause = 50ms;
 constexpr auto kLongestWait = 10s;  // of an operator's command
@@ -64,7 +64,7 @@ std::optional<std::string> failure_of(const StorageResult<void>& done) {
   return done ? std::nullopt : std::optional(done.error().message);
 }
 
-std::optional<std::string> enter(const EnrolmentAnswer& answer, const std::string& name,
+std::optional<std::string> enter(const JoinAnswer& answer, const std::string& name,
                                  MemberStore& store) {
   const auto own = std::ranges::find(answer.nodes, name, &NodeRecord::name);
   if (own == answer.nodes.end()) return "the cluster does not know the node that it has let in";
@@ -81,8 +81,8 @@ std::optional<std::string> found(MemberStore& store) {
 }
 
 // Of several the first that has let the node do it, or has refused.
-const EnrolmentAnswer* decision(const std::map<std::string, EnrolmentAnswer>& answers) {
-  const EnrolmentAnswer* refused = nullptr;
+const JoinAnswer* decision(const std::map<std::string, JoinAnswer>& answers) {
+  const JoinAnswer* refused = nullptr;
   for (const auto& [name, answer] : answers) {
     if (answer.kind == Answer::kDone) return &answer;
     if (answer.kind == Answer::kRefused) refused = &answer;
@@ -91,12 +91,12 @@ const EnrolmentAnswer* decision(const std::map<std::string, EnrolmentAnswer>& an
 }
 
 // For an operator, who waits.
-std::optional<std::string> ask(Inquiry& inquiry, EnrolmentAnswer& answer) {
+std::optional<std::string> ask(Inquiry& inquiry, JoinAnswer& answer) {
   const auto end = std::chrono::steady_clock::now() + kLongestWait;
   while (std::chrono::steady_clock::now() < end) {
     inquiry.run(kPause);
     const auto answers = inquiry.answers();
-    const EnrolmentAnswer* decided = decision(answers);
+    const JoinAnswer* decided = decision(answers);
     if (!decided) continue;
     answer = *decided;
     if (answer.kind == Answer::kRefused) return answer.reason;
@@ -153,7 +153,7 @@ std::optional<std::string> find_cluster(const Config& config, bool is_new, Membe
                 inquiry.trouble());
     }
     const auto answers = inquiry.answers();
-    const EnrolmentAnswer* decided = decision(answers);
+    const JoinAnswer* decided = decision(answers);
     if (decided && decided->kind == Answer::kDone) return enter(*decided, name, store);
     if (decided && std::exchange(refused, decided->reason) != decided->reason) {
       log::warning(Category::kDefault, "the cluster does not take this node: {}", refused);
@@ -183,7 +183,7 @@ std::optional<std::string> join_cluster(const Config& config, DataDirectory& dat
   if (!place) return place.error().reason;
   Inquiry inquiry(*place, {Request::kJoin, name, draw_member()});
   inquiry.ask({node});
-  EnrolmentAnswer answer;
+  JoinAnswer answer;
   if (auto failure = ask(inquiry, answer)) return node + ": " + *failure;
   if (auto cleared = data.clear(); !cleared) return cleared.error().message;
   auto store = MemberStore::open(data.cluster_path());
@@ -201,7 +201,7 @@ std::optional<std::string> leave_cluster(const Config& config, const DataDirecto
   if (!place) return place.error().reason;
   Inquiry inquiry(*place, {Request::kLeave, config.node_name, (*store)->identity().member});
   inquiry.ask(others);
-  EnrolmentAnswer answer;
+  JoinAnswer answer;
   auto failure = ask(inquiry, answer);
   if (!failure) return std::nullopt;
   return "the cluster's other nodes have not let it go: " + *failure +

@@ -20,8 +20,8 @@
 
 namespace coney {
 
-// Of a greeting: a node that is in no cluster, or leaves it, asks something (enrolment.h).
-constexpr std::uint64_t kEnrolmentLane = 2;
+// Of a greeting: a node that is in no cluster, or leaves it, asks something (join_messages.h).
+constexpr std::uint64_t kJoinLane = 2;
 
 class Link;
 

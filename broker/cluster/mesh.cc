@@ -201,7 +201,7 @@ void Mesh::Impl::trouble(NodeNumber node, const std::string& what) {
 }
 
 bool Mesh::Impl::admits_old_handshake(const LinkGreeting& greeting) {
-  if (greeting.lane == kEnrolmentLane) return old_nodes_.any();
+  if (greeting.lane == kJoinLane) return old_nodes_.any();
   const NodeRecord& node = peer(node_of(greeting.member)).record;
   return !node.name.empty() && node.member == greeting.member && old_nodes_.is_old(node);
 }
@@ -209,7 +209,7 @@ bool Mesh::Impl::admits_old_handshake(const LinkGreeting& greeting) {
 bool Mesh::Impl::link_opened(const std::shared_ptr<Link>& link) {
   std::erase(strangers_, link);
   const LinkGreeting& greeting = link->peer();
-  if (greeting.lane == kEnrolmentLane) return void(strangers_.push_back(link)), true;
+  if (greeting.lane == kJoinLane) return void(strangers_.push_back(link)), true;
   const NodeNumber node = node_of(greeting.member);
   Peer& other = peer(node);
   const bool is_known = !other.record.name.empty() && other.record.member == greeting.member;
@@ -233,7 +233,7 @@ bool Mesh::Impl::link_opened(const std::shared_ptr<Link>& link) {
 
 void Mesh::Impl::link_closed(Link& link, const std::string& reason) {
   std::erase_if(strangers_, [&link](const auto& each) { return each.get() == &link; });
-  if (link.peer().lane == kEnrolmentLane) return;
+  if (link.peer().lane == kJoinLane) return;
   const NodeNumber node = node_of(link.peer().member);
   if (name(node).empty()) {
     // A node that is still joining hangs up, or answers without a number. It is dialled again with
@@ -323,7 +323,7 @@ void Mesh::Impl::set_nodes(std::vector<NodeRecord> nodes) {
 
 void Mesh::Impl::link_received(Link& link, Payload message) {
   const LinkGreeting& from = link.peer();
-  if (from.lane == kEnrolmentLane) {
+  if (from.lane == kJoinLane) {
     return events_.asked(std::string(*message),
                          [this, to = link.weak_from_this()](std::string text) {
                            asio::post(context_, [to, text = std::move(text)]() mutable {

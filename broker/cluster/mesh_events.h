@@ -22,7 +22,7 @@ class MeshEvents {
   // The node has closed its link or refuses a new one, so its process has probably ended.
   virtual void ended(NodeNumber node) = 0;
   virtual void received(NodeNumber node, Lane lane, Payload message) = 0;
-  // By a node without links (enrolment.h). `answer`: any thread, once.
+  // By a node without links (join_messages.h). `answer`: any thread, once.
   virtual void asked(std::string question, std::function<void(std::string)> answer) = 0;
 };
 

@@ -352,7 +352,7 @@ void MetadataLog::start_group(GroupStart start, bool is_new) {
   options.seed = static_cast<unsigned>(static_cast<std::uint64_t>(member) >> 8);
   GroupMachine& machine = *this;
   group_ = std::make_unique<RaftGroup>(member, options, machine, std::move(start), milliseconds());
-  if (is_new) group_->say_again(milliseconds());
+  if (is_new) group_->checkpoint(milliseconds());
   carry_out();
 }
 
@@ -489,7 +489,7 @@ void MetadataLog::send_states() {
 void MetadataLog::compact() {
   if (!group_ || kept_records_ < kMostRecords || !committed_.empty()) return;
   compacting_ = true;
-  group_->say_again(milliseconds());
+  group_->checkpoint(milliseconds());
   kept_records_ = 0;
   carry_out();
 }
@@ -782,7 +782,7 @@ void MetadataLog::tell_places(NodeNumber to) {
 }
 
 // A node that another one reaches runs, and its link to this one is about to come.
-bool MetadataLog::knows_all_places() const {
+bool MetadataLog::knows_all_locations() const {
   const auto has_told = [this](NodeNumber node) {
     const auto peer = peers_.find(node);
     return peer != peers_.end() && peer->second.reaches && !peer->second.moved;

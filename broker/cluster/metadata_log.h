@@ -76,7 +76,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void published() override;
   bool is_everywhere() override;
   void wait() override;
-  bool knows_all_places() const override;
+  bool knows_all_locations() const override;
   NodeStates node_states() const override;
   bool leads() const override {
     return up_to_date_ && group_ && group_->leads_alone(milliseconds());

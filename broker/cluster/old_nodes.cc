@@ -32,7 +32,7 @@ void OldNodes::probe(const NodeRecord& node) {
     if (error) return;
     LinkOwner& owner = *this;
     const auto link = std::make_shared<Link>(std::move(*socket), owner, place_,
-                                             LinkGreeting{.lane = kEnrolmentLane}, true);
+                                             LinkGreeting{.lane = kJoinLane}, true);
     probes_.insert(link);
     link->start();
   };

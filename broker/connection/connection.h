@@ -26,7 +26,7 @@
 #include "broker/connection/output_buffer.h"
 #include "broker/ids.h"
 #include "broker/message/direct_reply.h"
-#include "broker/queue/consumer_gate.h"
+#include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/shard/shard.h"
 #include "broker/stats/stats_event.h"
 #include "broker/topology/protocol_error.h"

@@ -1,6 +1,6 @@
 #include "broker/channel/channel.h"
 #include "broker/connection/connection.h"
-#include "broker/queue/queue.h"
+#include "broker/queue/interfaces/queue.h"
 #include "broker/storage/shard_storage.h"
 #include "broker/topology/topology.h"
 

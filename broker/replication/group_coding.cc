@@ -153,7 +153,7 @@ void visit_parts(auto& fields, Is<MessageFacts> auto& one) {
   fields(one.counts);
   fields(one.redelivered);
 }
-void visit_parts(auto& fields, Is<FrontId> auto& one) {
+void visit_parts(auto& fields, Is<ProxyId> auto& one) {
   fields(one.node);
   fields(one.run);
 }
@@ -225,7 +225,7 @@ void visit_parts(auto& fields, Is<LostNotice> auto& one) {
 void visit_parts(auto& fields, Is<StatisticsNotice> auto& one) {
   fields(one.statistics);
 }
-void visit_parts(auto& fields, Is<FrontMessage> auto& one) {
+void visit_parts(auto& fields, Is<ProxyMessage> auto& one) {
   fields(one.from);
   fields(one.term);
   fields(one.what);

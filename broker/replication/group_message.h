@@ -3,7 +3,7 @@
 
 #include <variant>
 
-#include "broker/replication/front_messages.h"
+#include "broker/replication/proxy_messages.h"
 #include "broker/replication/raft_types.h"
 
 namespace coney {
@@ -28,6 +28,6 @@ struct CopyPart {
 struct DroppedNotice {};
 
 using GroupMessage =
-    std::variant<RaftMessage, FrontMessage, LeaderMessage, CopyRequest, CopyPart, DroppedNotice>;
+    std::variant<RaftMessage, ProxyMessage, LeaderMessage, CopyRequest, CopyPart, DroppedNotice>;
 
 }  // namespace coney

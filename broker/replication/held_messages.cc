@@ -4,7 +4,7 @@
 
 namespace coney {
 
-void HeldMessages::add(QueuePosition position, FrontConsumer consumer) {
+void HeldMessages::add(QueuePosition position, ProxyConsumer consumer) {
   const auto next = runs_.upper_bound(position);
   if (next != runs_.begin()) {
     Run& before = std::prev(next)->second;

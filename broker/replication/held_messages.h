@@ -6,14 +6,14 @@
 #include <map>
 #include <vector>
 
-#include "broker/replication/front_messages.h"
+#include "broker/replication/proxy_messages.h"
 
 namespace coney {
 
 class HeldMessages {
  public:
   // One that is held already stays with its consumer.
-  void add(QueuePosition position, FrontConsumer consumer);
+  void add(QueuePosition position, ProxyConsumer consumer);
   // Those among them that were held, in order and in as few ranges as can be.
   std::vector<PositionRange> remove(QueuePosition first, std::uint64_t count);
   bool contains(QueuePosition position) const;
@@ -22,7 +22,7 @@ class HeldMessages {
  private:
   struct Run {
     QueuePosition end = 0;
-    FrontConsumer consumer = 0;
+    ProxyConsumer consumer = 0;
   };
   void begin_run_at(QueuePosition position);
 

@@ -1,6 +1,6 @@
 #pragma once
 // Transactions that wait until a replicated queue has committed their settlements. Pure; each
-// QueueFront has one.
+// LeaderSession has one.
 
 #include <cstdint>
 #include <map>

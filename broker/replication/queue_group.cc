@@ -94,7 +94,7 @@ void QueueGroup::note(const PublishOrigin& origin, std::optional<QueuePosition> 
 Payload QueueGroup::state() const {
   std::string bytes;
   sessions_.append_to(bytes);
-  bytes += queue_.image();
+  bytes += queue_.snapshot();
   return std::make_shared<const std::string>(std::move(bytes));
 }
 

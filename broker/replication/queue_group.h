@@ -23,7 +23,7 @@ class GroupedQueue {
   virtual void apply(const QueueOperation& operation) = 0;
   // Before the operations of each committed entry.
   virtual void enter_term(RaftTerm /*term*/) {}
-  virtual std::string image() const = 0;
+  virtual std::string snapshot() const = 0;
   virtual void restore(std::string_view image) = 0;  // empty: the queue is what it was
 
   // The position that the next message of this level gets. Leaders only, as all that follows.

@@ -216,7 +216,7 @@ bool RaftGroup::breaks_promise(const RaftMessage& message, Milliseconds now) con
 }
 
 bool RaftGroup::leads_alone(Milliseconds now) const {
-  if (!leads_surely() || rests()) return false;
+  if (!leads_surely() || is_quiescent()) return false;
   if (!keeps(RaftRule::kLease)) return true;
   // Whoever was told to take the lead may still do so, unless it lacks an entry by now.
   if (coney_engine_transferring(engine_) || (handed_over_ != 0 && applied_ <= handed_over_))
@@ -273,7 +273,7 @@ void RaftGroup::logged(std::uint64_t records, Milliseconds now) {
     carry_out(coney_engine_persisted(engine_, clock_.at(now), reached), {}, now);
 }
 
-void RaftGroup::say_again(Milliseconds now) {
+void RaftGroup::checkpoint(Milliseconds now) {
   write(VoteRecord{term(), MemberId{coney_engine_vote(engine_)}});
   if (promise_) return write_promise();
   const RaftIndex needed = std::min(needed_from(), applied_);
@@ -369,7 +369,7 @@ void RaftGroup::apply(Milliseconds now) {
   if (members_.size() == 1 && applied_ >= first_ + kKeptAlone) return forget_applied(0, now);
   if (logged_bytes_ > too_much_forgotten_at_ + options_.kept) forget_too_much(now);
   if (options_.kept_when_shared != 0 &&
-      (logged_bytes_ > shared_forgotten_at_ + options_.kept_when_shared || rests()))
+      (logged_bytes_ > shared_forgotten_at_ + options_.kept_when_shared || is_quiescent()))
     forget_shared(now);
 }
 
@@ -469,7 +469,7 @@ void RaftGroup::send(RaftMessage message, Milliseconds now) {
 void RaftGroup::fill(RaftMessage& message) {
   if (message.kind == kEngineAppend) {
     message.shared = shared();
-    message.rests = rests();
+    message.rests = is_quiescent();
     if (message.entries == 0) return;
     if (message.index + 1 < first_ || message.index + message.entries > last())
       throw std::runtime_error(

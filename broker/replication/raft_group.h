@@ -57,7 +57,7 @@ struct RaftOptions {
   std::size_t kept_when_shared = 0;
   // A leader that has had nothing to do for so long lets its group rest; 0: never. That it is gone
   // the others then learn from lost(), or `slowdown` times later than they would.
-  unsigned rest_after = 0;
+  unsigned quiesce_after = 0;
   unsigned slowdown = 10;
   // The same on all members, and another for each group: says who follows a leader that is lost.
   unsigned succession = 0;
@@ -97,7 +97,7 @@ class RaftGroup {
   Milliseconds next_tick() const;
   // Leader only: there is something to do. A leader that rests does not lead alone.
   void stay_awake(Milliseconds now);
-  bool rests() const { return clock_.slowdown() != 1; }
+  bool is_quiescent() const { return clock_.slowdown() != 1; }
   // In place of RaftOptions::kept.
   void keep_at_most(std::size_t bytes) { options_.kept = bytes; }
 
@@ -116,7 +116,7 @@ class RaftGroup {
   void logged(std::uint64_t records, Milliseconds now);
   void installed();
   // The log wants to give files back: says again all that is needed of what it has been told.
-  void say_again(Milliseconds now);
+  void checkpoint(Milliseconds now);
 
   enum class Step : std::uint8_t { kNotNow, kTaken, kDone };
   // Leader only: takes the next step, if it is safe now, towards a group in which exactly `wanted`

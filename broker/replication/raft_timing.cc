@@ -17,7 +17,7 @@ constexpr Milliseconds kNextInLine = 250;
 Milliseconds RaftGroup::next_tick() const {
   if (stands_at_ != UINT64_MAX) return stands_at_;
   const Milliseconds next = clock_.when(coney_engine_next_timeout(engine_));
-  return leads() && !rests() ? std::min(next, looks_at_) : next;
+  return leads() && !is_quiescent() ? std::min(next, looks_at_) : next;
 }
 
 void RaftGroup::tick(Milliseconds now) {
@@ -38,7 +38,7 @@ void RaftGroup::tick(Milliseconds now) {
   }
   if (leads() && !coney_engine_transferring(engine_) && handed_over_ == last())
     submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
-  if (leads() && !rests()) look_at_members(now);
+  if (leads() && !is_quiescent()) look_at_members(now);
   calm_down();
 }
 
@@ -109,7 +109,7 @@ void RaftGroup::beat(MemberId to, Milliseconds now) {
   heartbeat.index_term = term_of(has);
   heartbeat.commit = std::min(has, commit_);
   heartbeat.from = self_;
-  heartbeat.overtakes = !rests();  // the word to rest has to be the last one
+  heartbeat.overtakes = !is_quiescent();  // the word to rest has to be the last one
   send(std::move(heartbeat), now);
 }
 
@@ -126,9 +126,9 @@ void RaftGroup::tell_commit(Milliseconds now) {
 }
 
 void RaftGroup::look_at_members(Milliseconds now) {
-  assert(leads() && !rests());
+  assert(leads() && !is_quiescent());
   looks_at_ = now + options_.heartbeat;
-  const bool is_unused = options_.rest_after != 0 && now >= used_at_ + options_.rest_after;
+  const bool is_unused = options_.quiesce_after != 0 && now >= used_at_ + options_.quiesce_after;
   if (is_unused && shared() == last() && leads_alone(now)) {
     clock_.set_slowdown(options_.slowdown, now);
     return beat_all(now);
@@ -141,7 +141,7 @@ void RaftGroup::look_at_members(Milliseconds now) {
 
 void RaftGroup::stay_awake(Milliseconds now) {
   used_at_ = now;
-  if (!rests() || !leads()) return;
+  if (!is_quiescent() || !leads()) return;
   clock_.set_slowdown(1, now);
   looks_at_ = now + options_.heartbeat;
   beat_all(now);

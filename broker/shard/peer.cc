@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/log/log.h"
-#include "broker/queue/queue.h"
+#include "broker/queue/interfaces/queue.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_groups.h"
 #include "broker/storage/shard_storage.h"

@@ -15,7 +15,7 @@
 #include <tuple>
 #include <vector>
 
-#include "broker/queue/consumer_gate.h"
+#include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/shard/mail.h"
 #include "broker/shard/open_publishes.h"
 #include "broker/shard/peer_links.h"

@@ -2,7 +2,7 @@
 
 #include <boost/mp11/algorithm.hpp>
 
-#include "broker/queue/peer_parts.h"
+#include "broker/queue/wire/peer_parts.h"
 #include "broker/replication/group_coding.h"
 
 namespace coney {

@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "broker/ids.h"
-#include "broker/queue/peer_fields.h"
+#include "broker/queue/wire/peer_fields.h"
 #include "broker/replication/group_message.h"
 #include "broker/shard/mail.h"
 

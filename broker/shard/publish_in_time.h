@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "broker/queue/queue_host.h"
+#include "broker/queue/interfaces/queue_host.h"
 
 namespace coney {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/ids.h"
-#include "broker/queue/backlog.h"
+#include "broker/queue/interfaces/backlog.h"
 
 namespace coney {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cassert>
 
-#include "broker/queue/queue.h"
+#include "broker/queue/interfaces/queue.h"
 #include "broker/shard/event_loop.h"
 #include "broker/shard/for_each_connection.h"
 #include "broker/shard/free_memory.h"

@@ -27,7 +27,7 @@
 #include <vector>
 
 #include "broker/ids.h"
-#include "broker/queue/queue_host.h"
+#include "broker/queue/interfaces/queue_host.h"
 #include "broker/shard/inbox.h"
 #include "broker/shard/mail.h"
 #include "broker/shard/publisher_flow.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/ids.h"
-#include "broker/queue/queue_client.h"
+#include "broker/queue/interfaces/queue_client.h"
 #include "broker/shard/affinity.h"
 #include "broker/shard/mail.h"
 #include "broker/shard/socket_handler.h"

@@ -1,7 +1,7 @@
 // The sockets of a shard: from hand-over to shut-down.
 
 #include "broker/log/log.h"
-#include "broker/queue/queue.h"
+#include "broker/queue/interfaces/queue.h"
 #include "broker/shard/for_each_connection.h"
 #include "broker/shard/proxy_greeting.h"
 #include "broker/shard/server_context.h"

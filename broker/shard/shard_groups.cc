@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "broker/log/log.h"
-#include "broker/queue/queue.h"
+#include "broker/queue/interfaces/queue.h"
 #include "broker/replication/group_coding.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
-#include "broker/topology/founded_queues.h"
+#include "broker/topology/bootstrapped_queues.h"
 #include "broker/topology/topology.h"
 
 namespace coney {
@@ -20,7 +20,7 @@ constexpr std::size_t kMostEarly = 4096;
 
 ShardGroups::ShardGroups(Shard& shard) : shard_(shard), nodes_{shard.server().cluster.self} {}
 
-FrontId ShardGroups::self() const {
+ProxyId ShardGroups::self() const {
   const ClusterContext& cluster = shard_.server().cluster;
   return {cluster.self, cluster.run};
 }
@@ -65,11 +65,11 @@ void ShardGroups::put(StoredQueueId stored, QueueId queue) {
 }
 
 void ShardGroups::remove(StoredQueueId stored) {
-  if (queues_.erase(stored) != 0) shard_.topology().founded_queues().remove(stored);
+  if (queues_.erase(stored) != 0) shard_.topology().bootstrapped_queues().remove(stored);
 }
 
-void ShardGroups::note_founded(StoredQueueId queue) {
-  shard_.topology().founded_queues().add(queue);
+void ShardGroups::note_bootstrapped(StoredQueueId queue) {
+  shard_.topology().bootstrapped_queues().add(queue);
 }
 
 void ShardGroups::send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) {

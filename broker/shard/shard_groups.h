@@ -6,7 +6,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/queue/group_links.h"
+#include "broker/queue/replicated/group_links.h"
 #include "broker/shard/peer_mail.h"
 
 namespace coney {
@@ -27,13 +27,13 @@ class ShardGroups final : public GroupLinks {
   void nodes_changed();
 
   // ---- GroupLinks ----
-  FrontId self() const override;
+  ProxyId self() const override;
   MemberId member() const override;
   const std::set<NodeNumber>& nodes() const override { return nodes_; }
   MemberId member_of(NodeNumber node) const override;
   bool is_drained(NodeNumber node) const override;
   std::size_t group_count() const override { return std::max<std::size_t>(queues_.size(), 1); }
-  void note_founded(StoredQueueId queue) override;
+  void note_bootstrapped(StoredQueueId queue) override;
   bool has_lost() const override;
   bool is_lost(MemberId member) const override;
   void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) override;

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "broker/queue/front_queue.h"
+#include "broker/queue/replicated/queue_proxy.h"
 #include "broker/shard/for_each_connection.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_groups.h"
@@ -16,7 +16,7 @@ namespace {
 constexpr std::chrono::milliseconds kUntilReplicated{50};
 
 // Of a replicated queue's parts on this node; none: they are a MessageQueue.
-FrontQueue::MakeMember member_maker(QueueHost& host, ShardStorage& storage, QueueId id,
+QueueProxy::MakeMember member_maker(QueueHost& host, ShardStorage& storage, QueueId id,
                                     std::shared_ptr<const QueueRecord> record, QueueType type,
                                     StoredQueueId stored) {
   if (type != QueueType::kStream) return {};
@@ -114,8 +114,8 @@ void Shard::replicate(QueueId id) {
   }
   std::unique_ptr<Queue>& place = queues_[id.slot].queue;
   waited_for_ -= place->restoring() ? 1 : 0;
-  std::unique_ptr<MemberQueue> plain(static_cast<MemberQueue*>(place.release()));
-  place = std::make_unique<FrontQueue>(
+  std::unique_ptr<ReplicaQueue> plain(static_cast<ReplicaQueue*>(place.release()));
+  place = std::make_unique<QueueProxy>(
       *this, *storage_, std::move(plain), known->settings,
       QueuePlace{groups_.get(), known->members, known->founders},
       member_maker(*this, *storage_, id, known->record, known->settings->type, known->stored_id));
@@ -157,7 +157,7 @@ std::unique_ptr<Queue> Shard::make_queue(const QueuePut& put) {
   const StoredQueueId stored_id = outlives_broker ? put.stored_id : StoredQueueId{};
   const QueueType type = put.settings->type;
   if (!put.members.empty()) {
-    return std::make_unique<FrontQueue>(
+    return std::make_unique<QueueProxy>(
         *this, *storage_, put.id, put.record, put.settings, put.stored_id,
         QueuePlace{groups_.get(), put.members, put.founders},
         member_maker(*this, *storage_, put.id, put.record, type, put.stored_id));

@@ -2,8 +2,8 @@
 
 #include <cassert>
 
-#include "broker/queue/consumer_gate.h"
-#include "broker/queue/queue.h"
+#include "broker/queue/interfaces/consumer_gate.h"
+#include "broker/queue/interfaces/queue.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_stats.h"

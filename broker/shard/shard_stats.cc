@@ -1,6 +1,6 @@
 #include "broker/shard/shard_stats.h"
 
-#include "broker/queue/queue.h"
+#include "broker/queue/interfaces/queue.h"
 #include "broker/shard/shard.h"
 #include "broker/storage/shard_storage.h"
 

@@ -6,7 +6,7 @@
 
 #include "broker/log/log.h"
 #include "broker/message/stored_message.h"
-#include "broker/queue/queue.h"
+#include "broker/queue/interfaces/queue.h"
 
 namespace coney {
 namespace {

@@ -18,7 +18,7 @@
 #include "broker/config/config.h"
 #include "broker/ids.h"
 #include "broker/message/message.h"
-#include "broker/queue/queue_journal.h"
+#include "broker/queue/interfaces/queue_journal.h"
 #include "broker/storage/compaction.h"
 #include "broker/storage/node_storage.h"
 #include "broker/storage/storage_host.h"

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "broker/ids.h"
-#include "broker/queue/queue_client.h"
+#include "broker/queue/interfaces/queue_client.h"
 #include "broker/storage/storage_mail.h"
 #include "persistence/log/log_batch.h"
 

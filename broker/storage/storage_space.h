@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "broker/queue/queue_space.h"
+#include "broker/queue/paging/queue_space.h"
 #include "persistence/log/log.h"
 #include "persistence/segments/segment_store.h"
 

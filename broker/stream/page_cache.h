@@ -7,7 +7,7 @@
 #include <unordered_map>
 
 #include "broker/ids.h"
-#include "broker/queue/queue_pages.h"
+#include "broker/queue/paging/queue_pages.h"
 #include "broker/stream/stream_page.h"
 
 namespace coney {

@@ -17,8 +17,8 @@
 
 #include "broker/arguments/stream_reading.h"
 #include "broker/ids.h"
-#include "broker/queue/queue_core.h"
-#include "broker/queue/queue_pages.h"
+#include "broker/queue/core/queue_core.h"
+#include "broker/queue/paging/queue_pages.h"
 #include "broker/stream/filter_summary.h"
 #include "broker/stream/stream_page.h"
 

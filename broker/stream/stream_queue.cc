@@ -14,7 +14,7 @@ constexpr std::uint64_t kShortestWait = 1000, kLongestWait = 60'000;
 StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& pages, QueueId id,
                          std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
                          StoredQueueId stored_id, QueuePlace place)
-    : MemberQueue(host, journal, id, std::move(record), stored_id), core_(*this) {
+    : ReplicaQueue(host, journal, id, std::move(record), stored_id), core_(*this) {
   if (place.links) join_group(std::move(place));
   if (logs()) {
     storage_ = std::make_unique<StreamStorage>(journal, pages, core_, id, stored_id,
@@ -130,7 +130,7 @@ bool StreamQueue::admit(const ConsumerOptions& consumer) {
 
 void StreamQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
                           QueuePosition offset, const MessageRef& message) {
-  if (member_) return deliver_to_front(key, consumer, offset, message);
+  if (member_) return deliver_to_proxy(key, consumer, offset, message);
   DeliverMail mail;
   mail.consumer = key;
   mail.position = offset;

@@ -8,14 +8,14 @@
 
 #include <memory>
 
-#include "broker/queue/front_consumers.h"
-#include "broker/queue/member_queue.h"
+#include "broker/queue/replicated/leader_consumers.h"
+#include "broker/queue/replicated/replica_queue.h"
 #include "broker/stream/stream_core.h"
 #include "broker/stream/stream_storage.h"
 
 namespace coney {
 
-class StreamQueue final : public MemberQueue, private StreamSink {
+class StreamQueue final : public ReplicaQueue, private StreamSink {
  public:
   // `stored_id` 0: there is no disk, everything stays in memory.
   // `pages`: of all streams of the shard.
@@ -51,10 +51,10 @@ class StreamQueue final : public MemberQueue, private StreamSink {
   void end_turn() override;
 
   // ---- in a group: stream_queue_group.cc ----
-  QueueMember& group() override { return *member_; }
+  Replica& group() override { return *member_; }
   Clients replicate(QueuePlace place) override;
   void apply(const QueueOperation& operation) override;
-  std::string image() const override;
+  std::string snapshot() const override;
   // The stream has it already: see MessageQueue::restore().
   void restore(std::string_view /*image*/) override {}
   QueuePosition end(QueueLevel) override { return core_.end(); }
@@ -62,11 +62,11 @@ class StreamQueue final : public MemberQueue, private StreamSink {
   void serve(bool) override {}  // what is committed may be read at any time
   void follow() override;
   Judgement judge(const PublishRequest& publish) override;
-  void attach(const FrontId& front, const AttachRequest& request) override;
-  void detach(const FrontId& front) override;
-  void settle(const FrontId&, const SettleRequest&) override {}
-  void call(const FrontId& front, const CallRequest& request) override;
-  void credit(const FrontId& front, const CreditRequest& request) override;
+  void attach(const ProxyId& front, const AttachRequest& request) override;
+  void detach(const ProxyId& front) override;
+  void settle(const ProxyId&, const SettleRequest&) override {}
+  void call(const ProxyId& front, const CallRequest& request) override;
+  void credit(const ProxyId& front, const CreditRequest& request) override;
   const QueueRecord& queue_record() const override { return *record_; }
   void begin_copy(std::string_view image) override;
   QueuePosition lacks_from(std::optional<QueuePosition> next) override {
@@ -106,14 +106,14 @@ class StreamQueue final : public MemberQueue, private StreamSink {
 
   void join_group(QueuePlace place);
   void browse_tail(const BrowseCall& call, QueuePosition from, BrowseSlice& slice) const;
-  void deliver_to_front(const ConsumerKey& key, const ConsumerOptions& consumer,
+  void deliver_to_proxy(const ConsumerKey& key, const ConsumerOptions& consumer,
                         QueuePosition offset, const MessageRef& message);
 
   StreamCore core_;
-  std::unique_ptr<QueueMember> member_;  // null: it is not replicated
-  FrontConsumers consumers_;             // while it leads
-  std::uint64_t last_time_ = 0;          // of what was published while it leads
-  bool is_paused_ = false;               // until it is replicated
+  std::unique_ptr<Replica> member_;  // null: it is not replicated
+  LeaderConsumers consumers_;        // while it leads
+  std::uint64_t last_time_ = 0;      // of what was published while it leads
+  bool is_paused_ = false;           // until it is replicated
   std::unique_ptr<StreamStorage> storage_;
   StreamLimits limits_;
   std::uint64_t wakes_at_ = UINT64_MAX;  // an uptime

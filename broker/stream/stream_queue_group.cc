@@ -2,7 +2,7 @@
 
 #include "broker/log/log.h"
 #include "broker/message/stored_message.h"
-#include "broker/queue/call_coding.h"
+#include "broker/queue/wire/call_coding.h"
 #include "broker/stream/stream_queue.h"
 
 // A replicated stream: what its group has for certain, and what fronts ask of the one that leads.
@@ -15,8 +15,7 @@ void StreamQueue::found() {
 
 void StreamQueue::join_group(QueuePlace place) {
   replicated_ = true;
-  member_ =
-      std::make_unique<QueueMember>(*this, host_, journal_, id_, stored_id_, std::move(place));
+  member_ = std::make_unique<Replica>(*this, host_, journal_, id_, stored_id_, std::move(place));
 }
 
 // What is under way to the disk ends first. Publishers would always have some there: they wait.
@@ -70,7 +69,7 @@ void StreamQueue::apply(const QueueOperation& operation) {
   storage_->placed();
 }
 
-std::string StreamQueue::image() const {
+std::string StreamQueue::snapshot() const {
   StateOperation state{core_.end(), {}};
   if (core_.begin() != core_.end()) state.live.push_back({core_.begin(), core_.end() - 1});
   OperationWriter operations;
@@ -92,7 +91,7 @@ void StreamQueue::follow() {
   consumers_.clear();
 }
 
-void StreamQueue::attach(const FrontId& front, const AttachRequest& request) {
+void StreamQueue::attach(const ProxyId& front, const AttachRequest& request) {
   detach(front);
   for (const Payload& consumer : request.consumers) {
     auto decoded = decode_call(*consumer);
@@ -105,15 +104,15 @@ void StreamQueue::attach(const FrontId& front, const AttachRequest& request) {
   }
 }
 
-void StreamQueue::detach(const FrontId& front) {
+void StreamQueue::detach(const ProxyId& front) {
   for (const ConsumerKey& key : core_.consumers()) {
-    if (FrontConsumers::node_of(key) == front.node) core_.cancel(key);
+    if (LeaderConsumers::node_of(key) == front.node) core_.cancel(key);
   }
   consumers_.remove_all(front.node);
   touched();
 }
 
-void StreamQueue::call(const FrontId& front, const CallRequest& request) {
+void StreamQueue::call(const ProxyId& front, const CallRequest& request) {
   auto decoded = decode_call(*request.call);
   if (!decoded) return;
   const auto then = [this, front, number = request.number](Payload answer) {
@@ -128,29 +127,29 @@ void StreamQueue::call(const FrontId& front, const CallRequest& request) {
   auto* subscribe = std::get_if<SubscribeCall>(&call);
   if (subscribe) consumers_.add(front.node, *subscribe);
   if (auto* cancel = std::get_if<CancelCall>(&call)) {
-    cancel->key = FrontConsumers::key_of(front.node, cancel->key.number);
+    cancel->key = LeaderConsumers::key_of(front.node, cancel->key.number);
     consumers_.remove(cancel->key);
   }
   then(encode_answer(*this->call(call, {})));
   if (subscribe) core_.resume(subscribe->key);
 }
 
-void StreamQueue::credit(const FrontId& front, const CreditRequest& request) {
-  const ConsumerKey key = FrontConsumers::key_of(front.node, request.consumer);
+void StreamQueue::credit(const ProxyId& front, const CreditRequest& request) {
+  const ConsumerKey key = LeaderConsumers::key_of(front.node, request.consumer);
   credit(key, request.settled);
   if (consumers_.credit(key, request.bytes)) core_.resume(key);
 }
 
-void StreamQueue::deliver_to_front(const ConsumerKey& key, const ConsumerOptions& consumer,
+void StreamQueue::deliver_to_proxy(const ConsumerKey& key, const ConsumerOptions& consumer,
                                    QueuePosition offset, const MessageRef& message) {
   consumer.gate->window->mailed(static_cast<std::int64_t>(message->size()));
   counters_.deliveries.delivered(consumer.no_ack, false);
-  member_->deliver(FrontConsumers::node_of(key), DeliveryNotice{.position = offset,
-                                                                .redelivered = false,
-                                                                .message = message,
-                                                                .consumer = key.number,
-                                                                .kept = false,
-                                                                .counts = {}});
+  member_->deliver(LeaderConsumers::node_of(key), DeliveryNotice{.position = offset,
+                                                                 .redelivered = false,
+                                                                 .message = message,
+                                                                 .consumer = key.number,
+                                                                 .kept = false,
+                                                                 .counts = {}});
   host_.end_turn_later(id_);
 }
 

@@ -6,12 +6,11 @@
 
 #include "broker/log/log.h"
 #include "broker/message/stored_message.h"
-#include "broker/queue/space_tally.h"
+#include "broker/queue/paging/space_tally.h"
 
 namespace coney {
 StreamStorage::StreamStorage(QueueJournal& journal, PageCache& pages, StreamCore& core, QueueId id,
-                             StoredQueueId stored_id, Durability durability,
-                             const QueueMember* member)
+                             StoredQueueId stored_id, Durability durability, const Replica* member)
     : journal_(journal),
       pages_(pages),
       core_(core),

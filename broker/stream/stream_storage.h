@@ -14,10 +14,10 @@
 
 #include "broker/config/config.h"
 #include "broker/ids.h"
-#include "broker/queue/disk_tenant.h"
-#include "broker/queue/queue_chunk.h"
-#include "broker/queue/queue_journal.h"
-#include "broker/queue/queue_member.h"
+#include "broker/queue/interfaces/disk_tenant.h"
+#include "broker/queue/interfaces/queue_journal.h"
+#include "broker/queue/paging/queue_chunk.h"
+#include "broker/queue/replicated/replica.h"
 #include "broker/stream/page_cache.h"
 #include "broker/stream/stream_core.h"
 #include "persistence/recovery/recovery.h"
@@ -28,7 +28,7 @@ class StreamStorage final : public DiskTenant {
  public:
   // `member`: of the stream's group; null: it is not replicated.
   StreamStorage(QueueJournal& journal, PageCache& pages, StreamCore& core, QueueId id,
-                StoredQueueId stored_id, Durability durability, const QueueMember* member);
+                StoredQueueId stored_id, Durability durability, const Replica* member);
 
   Durability durability() const { return durability_; }
   std::size_t chunk_bytes() const { return chunk_bytes_; }
@@ -39,7 +39,7 @@ class StreamStorage final : public DiskTenant {
     return turns_.empty() && open_transactions_.empty() && !log_has_failed_;
   }
   // The stream is replicated from here on. REQUIRES: is_settled().
-  void join(const QueueMember& member) { member_ = &member; }
+  void join(const Replica& member) { member_ = &member; }
 
   // ---- what happens to the stream ----
   // The last message of the tail was published. `body` 0: it is logged here.
@@ -125,7 +125,7 @@ class StreamStorage final : public DiskTenant {
   const QueueId id_;
   const StoredQueueId stored_id_;
   const Durability durability_;
-  const QueueMember* member_;
+  const Replica* member_;
   std::size_t chunk_bytes_ = kStreamChunkBytes;
   std::deque<Stored> chunks_;  // those of the core
   std::uint64_t first_number_ = 1;

@@ -49,7 +49,7 @@ class ChangeLog {
   virtual void wait() {}
 
   // Where the queues of all other nodes that run are to be reached has been given by next().
-  virtual bool knows_all_places() const { return true; }
+  virtual bool knows_all_locations() const { return true; }
 
   virtual NodeStates node_states() const { return {}; }
   // This node is the one that reconciles the wanted state of the cluster with the actual one.

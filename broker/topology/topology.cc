@@ -145,7 +145,7 @@ bool Topology::Thread::catch_up() {
 
 bool Topology::Thread::finds_all_queues() {
   look_after_log();
-  return log_->knows_all_places();
+  return log_->knows_all_locations();
 }
 
 void Topology::Thread::publish() {
@@ -438,8 +438,8 @@ void Topology::set_event_vhost(std::string name) {
   thread_->state().set_event_vhost(std::move(name));
 }
 
-FoundedQueues& Topology::founded_queues() {
-  return thread_->state().founded_queues();
+BootstrappedQueues& Topology::bootstrapped_queues() {
+  return thread_->state().bootstrapped_queues();
 }
 
 void Topology::spread_leaders() {

@@ -138,7 +138,7 @@ class TopologySink {
   virtual void retire(QueueId queue) = 0;
 };
 
-class FoundedQueues;
+class BootstrappedQueues;
 
 class Topology {
  public:
@@ -153,7 +153,7 @@ class Topology {
   // Any thread: the log has something to do.
   void wake();
   // Any thread.
-  FoundedQueues& founded_queues();
+  BootstrappedQueues& bootstrapped_queues();
 
   // Every vhost that is made from here on gets what is in it for its name. Before start().
   void set_vhost_defaults(const VhostDefaults& defaults);

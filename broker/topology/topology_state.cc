@@ -176,7 +176,7 @@ void TopologyState::provide_event_exchange() {
 
 bool TopologyState::needs_its_founder(const CatalogQueue& queue) const {
   return queue.founders == 1 && catalog_.nodes().contains(node_of(queue.members.front())) &&
-         !founded_queues_.contains(queue.stored_id);
+         !bootstrapped_queues_.contains(queue.stored_id);
 }
 
 void TopologyState::place_replicas() {

@@ -13,11 +13,11 @@
 #include <vector>
 
 #include "broker/policy/settings_pool.h"
+#include "broker/topology/bootstrapped_queues.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/change.h"
 #include "broker/topology/change_events.h"
 #include "broker/topology/change_store.h"
-#include "broker/topology/founded_queues.h"
 #include "broker/topology/node_states.h"
 #include "broker/topology/queue_slots.h"
 #include "broker/topology/undo_log.h"
@@ -45,7 +45,7 @@ class TopologyState {
   NodeNumber self() const { return self_; }  // 0: there is no cluster
   const NodeStates& node_states() const { return node_states_; }
   void set_node_states(NodeStates states) { node_states_ = std::move(states); }
-  FoundedQueues& founded_queues() { return founded_queues_; }
+  BootstrappedQueues& bootstrapped_queues() { return bootstrapped_queues_; }
   // The queue's only copy may still be a plain queue. Its node founds the Raft group only while the
   // definitions name it as the founder, so they have to go on doing that.
   bool needs_its_founder(const CatalogQueue& queue) const;
@@ -110,7 +110,7 @@ class TopologyState {
 
   NodeNumber self_{};
   NodeStates node_states_;
-  FoundedQueues founded_queues_;
+  BootstrappedQueues bootstrapped_queues_;
   bool has_put_off_replicas_ = false;
   std::uint64_t last_entry_ = 0;
   Catalog catalog_;

@@ -4,7 +4,7 @@
 
 namespace coney {
 
-GroupStart found_group(const Members& members) {
+GroupStart bootstrap_group(const Members& members) {
   GroupStart start;
   start.term = 1;
   start.commit = 1;

@@ -29,7 +29,7 @@ struct GroupStart {
 };
 
 // A founding member: all begin with the same first entry. REQUIRES: the same members on each.
-GroupStart found_group(const Members& members);
+GroupStart bootstrap_group(const Members& members);
 
 class GroupRecovery {
  public:

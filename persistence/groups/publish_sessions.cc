@@ -17,12 +17,12 @@ void PublishSessions::note(const PublishOrigin& origin, Outcome outcome) {
   session.outcomes[place] = outcome;
 }
 
-const PublishSessions::Session* PublishSessions::session(const FrontId& front) const {
+const PublishSessions::Session* PublishSessions::session(const ProxyId& front) const {
   const auto found = sessions_.find(front.node);
   return found == sessions_.end() || found->second.run != front.run ? nullptr : &found->second;
 }
 
-std::optional<PublishSessions::Outcome> PublishSessions::find(const FrontId& front,
+std::optional<PublishSessions::Outcome> PublishSessions::find(const ProxyId& front,
                                                               Sequence sequence) const {
   const Session* const known = session(front);
   if (!known) return Outcome::kUnknown;

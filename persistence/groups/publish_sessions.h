@@ -21,7 +21,7 @@ class PublishSessions {
   // a time, so nothing of a run comes after something of the next.
   void note(const PublishOrigin& origin, Outcome outcome);
   // nullopt: the front had the answer.
-  std::optional<Outcome> find(const FrontId& front, Sequence sequence) const;
+  std::optional<Outcome> find(const ProxyId& front, Sequence sequence) const;
 
   void append_to(std::string& bytes) const;
   // What append_to() wrote, at the front of `bytes`.
@@ -33,7 +33,7 @@ class PublishSessions {
     Sequence answered = 0;
     std::deque<Outcome> outcomes;  // of those behind `answered`
   };
-  const Session* session(const FrontId& front) const;
+  const Session* session(const ProxyId& front) const;
 
   std::map<NodeNumber, Session> sessions_;
 };

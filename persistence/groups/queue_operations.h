@@ -25,15 +25,15 @@ namespace coney {
 using Sequence = std::uint64_t;
 
 // What a node's clients see of a queue, from the node's start to its end.
-struct FrontId {
+struct ProxyId {
   NodeNumber node{};
   std::uint64_t run = 0;  // grows with each start of the node
-  friend auto operator<=>(const FrontId&, const FrontId&) = default;
+  friend auto operator<=>(const ProxyId&, const ProxyId&) = default;
 };
 
 // Who published a message, so that it is stored once and answered for certain.
 struct PublishOrigin {
-  FrontId front;
+  ProxyId front;
   Sequence sequence = 0;
   Sequence answered = 0;  // the front has the answers up to this one
 };

@@ -4,11 +4,11 @@
 #include <string_view>
 
 #include "broker/cluster/connection_counts.h"
-#include "broker/cluster/enrolment.h"
+#include "broker/cluster/join_messages.h"
 #include "broker/cluster/link_proof.h"
 #include "broker/cluster/newer_nodes.h"
 #include "broker/cluster/tunnels.h"
-#include "broker/queue/call_coding.h"
+#include "broker/queue/wire/call_coding.h"
 #include "broker/replication/group_coding.h"
 #include "broker/shard/peer_mail.h"
 #include "persistence/groups/queue_operations.h"
@@ -54,8 +54,8 @@ inline void greeting(std::string_view input) {
 
 inline void enrolment(std::string_view input) {
   const auto write = [](const auto& message) { return encode(message); };
-  round_trip(input, decode_enrolment_request, write);
-  round_trip(input, decode_enrolment_answer, write);
+  round_trip(input, decode_join_request, write);
+  round_trip(input, decode_join_answer, write);
   round_trip(input, decode_node_list, encode_node_list);
 }
 

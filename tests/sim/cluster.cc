@@ -14,7 +14,7 @@ Cluster::Cluster(World& world, int members, const Node::MakeMachine& make) : wor
     founders.push_back({wanted_.back(), true});
   }
   for (int number = 1; number <= members; ++number)
-    node(number).join(wanted_[static_cast<std::size_t>(number - 1)], found_group(founders));
+    node(number).join(wanted_[static_cast<std::size_t>(number - 1)], bootstrap_group(founders));
 }
 
 Node* Cluster::leader() {

@@ -88,7 +88,7 @@ void Node::finish_turn() {
   }
   if (group_->applied() >= said_again_ + kSayAgainAfter) {
     said_again_ = group_->applied();
-    group_->say_again(world_.now());
+    group_->checkpoint(world_.now());
     disks_.back()->replace(group_->take_output().records);
   }
   arm();

@@ -56,7 +56,7 @@ class Trial {
     world.options.trailing = 24;
     world.options.kept = 300;
     world.options.kept_when_shared = world.dice.one_in(2) ? 20 : 0;
-    world.options.rest_after = world.dice.one_in(2) ? 5 : 0;
+    world.options.quiesce_after = world.dice.one_in(2) ? 5 : 0;
     world.options.slowdown = 3;
     world.options.rules = options.raft;
     return world;

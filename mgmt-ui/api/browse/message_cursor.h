@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/queue/browsing.h"
+#include "broker/queue/interfaces/browsing.h"
 
 namespace coney::management {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/pattern/pattern.h"
-#include "broker/queue/browsing.h"
+#include "broker/queue/interfaces/browsing.h"
 #include "mgmt-ui/api/body/faults.h"
 #include "mgmt-ui/api/http/request.h"
 

@@ -2,7 +2,7 @@
 
 #include <tuple>
 
-#include "broker/queue/peer_parts.h"
+#include "broker/queue/wire/peer_parts.h"
 
 namespace coney::management {
 namespace {

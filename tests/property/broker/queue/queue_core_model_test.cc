@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/queue/consumer_gate.h"
-#include "broker/queue/queue_core.h"
+#include "broker/queue/core/queue_core.h"
+#include "broker/queue/interfaces/consumer_gate.h"
 #include "tests/support/seed.h"
 
 namespace coney {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "amqp/properties.h"
-#include "broker/queue/queue_core.h"
+#include "broker/queue/core/queue_core.h"
 #include "tests/support/seed.h"
 
 namespace coney {

@@ -12,8 +12,8 @@
 #include <string>
 
 #include "amqp/properties.h"
-#include "broker/queue/queue_core.h"
-#include "broker/queue/queue_pages.h"
+#include "broker/queue/core/queue_core.h"
+#include "broker/queue/paging/queue_pages.h"
 #include "tests/support/seed.h"
 
 namespace coney {

@@ -4,7 +4,7 @@
 
 #include <random>
 
-#include "broker/queue/queue_core.h"
+#include "broker/queue/core/queue_core.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
 namespace coney {

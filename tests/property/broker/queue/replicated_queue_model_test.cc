@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/queue/consumer_gate.h"
-#include "broker/queue/message_queue.h"
+#include "broker/queue/interfaces/consumer_gate.h"
+#include "broker/queue/local/message_queue.h"
 #include "tests/support/seed.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 

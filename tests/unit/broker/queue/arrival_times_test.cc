@@ -1,4 +1,4 @@
-#include "broker/queue/arrival_times.h"
+#include "broker/queue/core/arrival_times.h"
 
 #include <gtest/gtest.h>
 

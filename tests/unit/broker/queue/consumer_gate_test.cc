@@ -1,4 +1,4 @@
-#include "broker/queue/consumer_gate.h"
+#include "broker/queue/interfaces/consumer_gate.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/queue/delay_ladder.h"
+#include "broker/queue/core/delay_ladder.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/queue/duplicate_cache.h"
+#include "broker/queue/core/duplicate_cache.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/queue/entry_epochs.h"
+#include "broker/queue/replicated/entry_epochs.h"
 
 #include <gtest/gtest.h>
 

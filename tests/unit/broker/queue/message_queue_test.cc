@@ -1,4 +1,4 @@
-#include "broker/queue/message_queue.h"
+#include "broker/queue/local/message_queue.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/queue/pending_letters.h"
+#include "broker/queue/local/pending_letters.h"
 
 #include <gtest/gtest.h>
 

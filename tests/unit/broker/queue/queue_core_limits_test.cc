@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "amqp/properties.h"
-#include "broker/queue/consumer_gate.h"
-#include "broker/queue/queue_core.h"
+#include "broker/queue/core/queue_core.h"
+#include "broker/queue/interfaces/consumer_gate.h"
 
 namespace coney {
 namespace {

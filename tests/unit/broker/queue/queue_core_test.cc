@@ -1,4 +1,4 @@
-#include "broker/queue/queue_core.h"
+#include "broker/queue/core/queue_core.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/queue/consumer_gate.h"
+#include "broker/queue/interfaces/consumer_gate.h"
 
 namespace coney {
 namespace {

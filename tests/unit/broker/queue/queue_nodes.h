@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "broker/queue/consumer_gate.h"
-#include "broker/queue/front_queue.h"
+#include "broker/queue/interfaces/consumer_gate.h"
+#include "broker/queue/replicated/queue_proxy.h"
 #include "broker/stream/stream_queue.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
@@ -38,7 +38,7 @@ class Links final : public GroupLinks {
  public:
   Links(std::size_t node, std::deque<OnItsWay>& wire) : node_(node), wire_(wire) {}
 
-  FrontId self() const override { return {number(node_), 1}; }
+  ProxyId self() const override { return {number(node_), 1}; }
   MemberId member() const override { return test::member(node_); }
   const std::set<NodeNumber>& nodes() const override { return linked; }
   MemberId member_of(NodeNumber node) const override {
@@ -70,9 +70,9 @@ class Node {
       return std::make_unique<StreamQueue>(host, journal, pages, kQueue, queue_record("q"),
                                            std::move(its), kStored, std::move(where));
     };
-    queue = std::make_unique<FrontQueue>(
+    queue = std::make_unique<QueueProxy>(
         host, journal, kQueue, queue_record("q"), settings, kStored, place,
-        type == QueueType::kStream ? make_stream : FrontQueue::MakeMember());
+        type == QueueType::kStream ? make_stream : QueueProxy::MakeMember());
   }
 
   static constexpr QueueId kQueue{ShardId{0}, 0, 1};
@@ -84,7 +84,7 @@ class Node {
   Links links;
   QueuePlace place;
   std::shared_ptr<QueueSettings> settings = std::make_shared<QueueSettings>();
-  std::unique_ptr<FrontQueue> queue;
+  std::unique_ptr<QueueProxy> queue;
   bool is_up = true;
   PublishSequence published = 0;
 };

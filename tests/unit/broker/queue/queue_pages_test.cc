@@ -1,4 +1,4 @@
-#include "broker/queue/queue_pages.h"
+#include "broker/queue/paging/queue_pages.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "amqp/properties.h"
-#include "broker/queue/queue_core.h"
+#include "broker/queue/core/queue_core.h"
 
 namespace coney {
 namespace {

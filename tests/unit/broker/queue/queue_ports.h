@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "amqp/properties.h"
-#include "broker/queue/queue_host.h"
-#include "broker/queue/queue_journal.h"
+#include "broker/queue/interfaces/queue_host.h"
+#include "broker/queue/interfaces/queue_journal.h"
 #include "persistence/log/log_record.h"
 
 namespace coney::test {

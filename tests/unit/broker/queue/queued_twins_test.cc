@@ -1,4 +1,4 @@
-#include "broker/queue/queued_twins.h"
+#include "broker/queue/core/queued_twins.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/queue/delivery_horizon.h"
+#include "broker/queue/replicated/delivery_horizon.h"
 #include "tests/unit/broker/queue/queue_nodes.h"
 
 namespace coney::test {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/queue/consumer_gate.h"
-#include "broker/queue/message_queue.h"
+#include "broker/queue/interfaces/consumer_gate.h"
+#include "broker/queue/local/message_queue.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
 namespace coney::test {

@@ -1,4 +1,4 @@
-#include "broker/queue/sparse_window.h"
+#include "broker/queue/core/sparse_window.h"
 
 #include <gtest/gtest.h>
 

@@ -70,14 +70,14 @@ TEST(GroupCoding, ARaftMessageOfAnUnknownKindIsRefused) {
   }
 }
 
-TEST(GroupCoding, FrontsAndLeadersAreUnderstood) {
+TEST(GroupCoding, ProxiesAndLeadersAreUnderstood) {
   const Payload text = std::make_shared<const std::string>("text");
   const std::vector<GroupMessage> all = {
-      FrontMessage{{NodeNumber{3}, 7}, 9, AttachRequest{5, {text, text}, {{70'000, 2}, {1, 0}}}},
-      FrontMessage{{NodeNumber{3}, 7},
+      ProxyMessage{{NodeNumber{3}, 7}, 9, AttachRequest{5, {text, text}, {{70'000, 2}, {1, 0}}}},
+      ProxyMessage{{NodeNumber{3}, 7},
                    9,
                    PublishRequest{6, 5, test::queue_message("small"), {1, {2, 3}, true}}},
-      FrontMessage{{NodeNumber{3}, 7}, 9, SettleRequest{1, 2, 3, Settlement::kGiveBack, true}},
+      ProxyMessage{{NodeNumber{3}, 7}, 9, SettleRequest{1, 2, 3, Settlement::kGiveBack, true}},
       LeaderMessage{
           9,
           DeliveryNotice{
@@ -93,16 +93,16 @@ TEST(GroupCoding, FrontsAndLeadersAreUnderstood) {
     EXPECT_EQ(bytes_of(*read), bytes) << message.index();
   }
   const auto read = message_of(bytes_of(all[0]));
-  const auto& attach = std::get<AttachRequest>(std::get<FrontMessage>(*read).what);
+  const auto& attach = std::get<AttachRequest>(std::get<ProxyMessage>(*read).what);
   EXPECT_EQ(attach.held, (std::vector<HeldMessage>{{70'000, 2}, {1, 0}}));
 }
 
-TEST(GroupCoding, FrontOfAnOlderNodeDoesNotTakeItsOwnMessages) {
+TEST(GroupCoding, ProxyOfAnOlderNodeDoesNotTakeItsOwnMessages) {
   const auto takes_own = [](const std::string& bytes) {
     const GroupMessage read = message_of(bytes).value();
-    return std::get<AttachRequest>(std::get<FrontMessage>(read).what).takes_own;
+    return std::get<AttachRequest>(std::get<ProxyMessage>(read).what).takes_own;
   };
-  const std::string bytes = bytes_of(FrontMessage{{}, 9, AttachRequest{.takes_own = true}});
+  const std::string bytes = bytes_of(ProxyMessage{{}, 9, AttachRequest{.takes_own = true}});
   EXPECT_TRUE(takes_own(bytes));
   EXPECT_FALSE(takes_own(bytes.substr(0, bytes.size() - 1)));
 }

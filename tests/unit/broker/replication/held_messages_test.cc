@@ -11,10 +11,10 @@ namespace {
 TEST(HeldMessages, AreWhatOneEntryForEachWouldSay) {
   std::mt19937 chance(1);
   HeldMessages held;
-  std::map<QueuePosition, FrontConsumer> model;
+  std::map<QueuePosition, ProxyConsumer> model;
   for (int round = 0; round != 3000; ++round) {
     const QueuePosition first = chance() % 50, end = first + chance() % 9;
-    if (const auto consumer = static_cast<FrontConsumer>(chance() % 4); consumer < 2) {
+    if (const auto consumer = static_cast<ProxyConsumer>(chance() % 4); consumer < 2) {
       for (QueuePosition at = first; at != end; ++at) {
         held.add(at, consumer);
         model.emplace(at, consumer);

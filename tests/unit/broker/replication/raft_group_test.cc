@@ -23,7 +23,7 @@ Payload word(const char* text) {
 
 class GroupOfOne : public ::testing::Test {
  protected:
-  GroupOfOne() { start(found_group({{MemberId{1}, true}})); }
+  GroupOfOne() { start(bootstrap_group({{MemberId{1}, true}})); }
 
   void start(GroupStart from) {
     records_.clear();
@@ -36,7 +36,7 @@ class GroupOfOne : public ::testing::Test {
     group_->logged(records_.size(), 0);
   }
   void restart() {
-    GroupRecovery recovery(found_group({{MemberId{1}, true}}));
+    GroupRecovery recovery(bootstrap_group({{MemberId{1}, true}}));
     for (const GroupRecord& record : records_) recovery.take(record);
     start(recovery.finish());
   }
@@ -80,7 +80,7 @@ TEST_F(GroupOfOne, SaysAgainAllThatIsNeeded) {
   group_->submit(word("b"), 0);
   sync();
   records_.clear();
-  group_->say_again(0);
+  group_->checkpoint(0);
   records_ = group_->take_output().records;
   restart();
   EXPECT_EQ(words_.text, "ab");
@@ -102,10 +102,10 @@ class GroupOfThree : public ::testing::Test {
 
   GroupOfThree() {
     for (unsigned n = 0; n != 3; ++n) {
-      const RaftOptions options{.kept_when_shared = 1, .rest_after = 2000, .seed = n + 1};
+      const RaftOptions options{.kept_when_shared = 1, .quiesce_after = 2000, .seed = n + 1};
       nodes_[n].group = std::make_unique<RaftGroup>(
           MemberId{n + 1}, options, nodes_[n].words,
-          found_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}}), now_);
+          bootstrap_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}}), now_);
     }
     member(1).stand(now_);
     pass(10'000);
@@ -278,7 +278,8 @@ TEST_F(GroupOfThree, SendsTheStateOnceHoweverMuchComesWhileItIsCopied) {
 
 TEST(MemberOfThree, NoticesNewerEntriesInPlaceOfThoseInItsSnapshot) {
   Words words;
-  GroupStart start = found_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}});
+  GroupStart start =
+      bootstrap_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}});
   start.term = start.snapshot.term = 2;
   start.snapshot.index = 9;
   RaftGroup group(MemberId{2}, RaftOptions(), words, std::move(start), 0);
@@ -297,7 +298,8 @@ TEST(MemberOfThree, NoticesNewerEntriesInPlaceOfThoseInItsSnapshot) {
 // An acceptance would count as having all that the answer's index says.
 TEST(MemberOfThree, RefusesLateEntriesFromTheBeginning) {
   Words words;
-  GroupStart start = found_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}});
+  GroupStart start =
+      bootstrap_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}});
   start.term = 5;
   RaftGroup group(MemberId{2}, RaftOptions(), words, std::move(start), 0);
   RaftMessage late{};

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/queue/consumer_gate.h"
+#include "broker/queue/interfaces/consumer_gate.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
 namespace coney {

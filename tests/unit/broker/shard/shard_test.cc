@@ -6,7 +6,7 @@
 #include <atomic>
 #include <future>
 
-#include "broker/queue/queue.h"
+#include "broker/queue/interfaces/queue.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/server_context.h"
 #include "broker/transport/file_descriptor.h"
@@ -166,7 +166,7 @@ TEST_F(ShardTest, ClockThatIsSetForwardMakesMessagesExpireAndNoQueue) {
     EXPECT_EQ(queue->call(CountCall{})->messages, 1u);
     ahead = 2 * kHour;
     queue->on_time();
-    outcome.set_value({queue->call(CountCall{})->messages, queue->is_going()});
+    outcome.set_value({queue->call(CountCall{})->messages, queue->is_being_deleted()});
     return true;
   });
   start();

@@ -75,7 +75,7 @@ TEST_F(ReplicatedStreamTest, WhoReadsWhatComesNextGetsItAllAlsoWhenTheLeaderIsLo
   EXPECT_EQ(confirmed(2), 1U);
 }
 
-TEST_F(ReplicatedStreamTest, AReaderGetsNothingTwiceWhenItsFrontHasToAskAgain) {
+TEST_F(ReplicatedStreamTest, AReaderGetsNothingTwiceWhenItsProxyHasToAskAgain) {
   publish_all(1, {"a", "b"});
   read(3, {Kind::kFirst});
   set_reachable(3, false);
@@ -124,7 +124,7 @@ TEST_F(ReplicatedStreamTest, AStreamInUseGoesOnWithItsReadersWhenOthersGetIt) {
   home.journal.submit();
   plain->logged(true);
   ASSERT_TRUE(plain->may_be_replicated());
-  home.queue = std::make_unique<FrontQueue>(home.host, home.journal, std::move(plain),
+  home.queue = std::make_unique<QueueProxy>(home.host, home.journal, std::move(plain),
                                             home.settings, home.place);
   for (const std::size_t other : {2, 3}) node(other).queue->found();
   wait(3000);

@@ -255,7 +255,7 @@ TEST_F(QueueOfOneNode, LeavesItsNodeOnlyAfterItHasHadALeader) {
   EXPECT_EQ(nodes_after_review(), std::vector{1});
   EXPECT_EQ(nodes_after_review(), std::vector{1});
   EXPECT_TRUE(state_.has_put_off_replicas());
-  state_.founded_queues().add(queue().stored_id);
+  state_.bootstrapped_queues().add(queue().stored_id);
   EXPECT_EQ(nodes_after_review(), std::vector{2});
   EXPECT_FALSE(state_.has_put_off_replicas());
 }
@@ -265,7 +265,7 @@ TEST_F(QueueOfOneNode, LosesAReplicaOnlyAfterItHasHadALeader) {
   ASSERT_GT(nodes_after_review().size(), 1U);
   const ChangeReplica removal{"/", "q", NodeNumber{1}};
   EXPECT_TRUE(execute(state_, removal).refused);
-  state_.founded_queues().add(queue().stored_id);
+  state_.bootstrapped_queues().add(queue().stored_id);
   EXPECT_FALSE(execute(state_, removal).refused);
 }
 

@@ -12,7 +12,7 @@ bool is_lost(MemberId member) {
 }
 
 TEST(LostMembers, WhoIsLeftVotesAloneAndKeepsEveryEntry) {
-  GroupStart start = found_group({{kOne, true}, {kTwo, true}, {kThree, true}});
+  GroupStart start = bootstrap_group({{kOne, true}, {kTwo, true}, {kThree, true}});
   start.entries.push_back(
       {2, RaftEntry::Kind::kOperations, std::make_shared<const std::string>("x")});
   EXPECT_TRUE(forget_members(start, kOne, is_lost));
@@ -29,7 +29,7 @@ TEST(LostMembers, WhoHadNoVoteGetsOne) {
 }
 
 TEST(LostMembers, LogOfATimeBeforeTheMemberCameIsItsOwnNow) {
-  GroupStart start = found_group({{kTwo, true}});
+  GroupStart start = bootstrap_group({{kTwo, true}});
   start.entries.push_back(
       {1, RaftEntry::Kind::kMembers, encode_members({{kTwo, true}, {kOne, true}})});
   EXPECT_TRUE(forget_members(start, kOne, is_lost));
@@ -39,7 +39,7 @@ TEST(LostMembers, LogOfATimeBeforeTheMemberCameIsItsOwnNow) {
 }
 
 TEST(LostMembers, RecordsLeadToTheSameStart) {
-  GroupStart start = found_group({{kOne, true}});
+  GroupStart start = bootstrap_group({{kOne, true}});
   start.snapshot = {7, 2, 3, {{kOne, true}}, std::make_shared<const std::string>("state")};
   start.term = 4;
   start.vote = kTwo;

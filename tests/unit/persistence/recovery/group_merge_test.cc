@@ -118,7 +118,7 @@ TEST_F(GroupMergeTest, QueueThatSpeaksForItselfHasLeftItsGroup) {
 }
 
 TEST_F(GroupMergeTest, OutcomesOfPublishesAreKept) {
-  const FrontId front{NodeNumber{3}, 1};
+  const ProxyId front{NodeNumber{3}, 1};
   take({state(1, kAlone, {}),
         entry(2, 1, {publish(0, "a", {front, 1, 0}), RefuseOperation{{front, 2, 0}}})});
   const GroupStart start = finish();

@@ -1,0 +1,63 @@
+#include "broker/cluster/join_messages.h"
+
+#include "persistence/fields.h"
+
+namespace coney {
+namespace {
+
+void visit_request(auto& fields, auto& request) {
+  fields(request.kind);
+  fields(request.name);
+  fields(request.member);
+}
+
+void visit_answer(auto& fields, auto& answer) {
+  fields(answer.kind);
+  fields(answer.reason);
+  fields(answer.cluster);
+}
+
+void visit_node(auto& fields, auto& node) {
+  fields(node.number);
+  fields(node.name);
+  fields(node.member);
+}
+
+}  // namespace
+
+std::string encode(const JoinRequest& request) {
+  std::string bytes;
+  FieldWriter fields(bytes);
+  visit_request(fields, request);
+  return bytes;
+}
+
+std::string encode(const JoinAnswer& answer) {
+  std::string bytes;
+  FieldWriter fields(bytes);
+  visit_answer(fields, answer);
+  fields(std::uint64_t{answer.nodes.size()});
+  for (const NodeRecord& node : answer.nodes) visit_node(fields, node);
+  return bytes;
+}
+
+std::optional<JoinRequest> decode_join_request(std::string_view bytes) {
+  JoinRequest request;
+  FieldReader fields(bytes);
+  visit_request(fields, request);
+  return fields.ok() ? std::optional(request) : std::nullopt;
+}
+
+std::optional<JoinAnswer> decode_join_answer(std::string_view bytes) {
+  JoinAnswer answer;
+  FieldReader fields(bytes);
+  visit_answer(fields, answer);
+  std::uint64_t count = 0;
+  fields(count);
+  if (count > fields.left()) return std::nullopt;
+  answer.nodes.resize(count);
+  for (NodeRecord& node : answer.nodes) visit_node(fields, node);
+  return fields.ok() ? std::optional(answer) : std::nullopt;
+}
+
+}  // namespace coney

@@ -1,0 +1,26 @@
+#include "broker/queue/core/duplicate_cache.h"
+
+#include "broker/message/message_draft.h"
+
+namespace coney {
+
+bool DuplicateCache::is_duplicate(const Message& message, QueuePosition /*position*/,
+                                  std::uint64_t now) {
+  const auto digest = digest_of(message, rules_.header);
+  if (!digest) return false;
+  const auto seen = values_.try_emplace(*digest).first;
+  if (now < seen->second.until) return true;
+  const std::string_view headers = property_list_of(message).headers.value_or("");
+  const auto own = header_in(headers, "x-cache-ttl").as_integer();
+  const auto ttl = own > 0 ? own : rules_.cache_ttl;
+  seen->second.until = ttl ? now + static_cast<std::uint64_t>(*ttl) : UINT64_MAX;
+  ++seen->second.listed;
+  order_.push_back(seen);
+  for (; std::ssize(order_) > rules_.cache_size || order_.front()->second.until <= now;
+       order_.pop_front()) {
+    if (--order_.front()->second.listed == 0) values_.erase(order_.front());
+  }
+  return false;
+}
+
+}  // namespace coney

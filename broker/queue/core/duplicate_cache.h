@@ -1,0 +1,31 @@
+#pragma once
+// The values of a header that a queue has seen last, to tell a message that comes again. In memory;
+// each takes about 100 bytes, however long it is. Pure.
+
+#include <deque>
+#include <map>
+
+#include "broker/arguments/deduplication.h"
+#include "broker/queue/core/duplicate_filter.h"
+
+namespace coney {
+
+class DuplicateCache final : public DuplicateFilter {
+ public:
+  explicit DuplicateCache(Deduplication rules) : rules_(std::move(rules)) {}
+
+  bool is_duplicate(const Message& message, QueuePosition position, std::uint64_t now) override;
+
+ private:
+  struct Seen {
+    std::uint64_t until = 0;
+    std::uint32_t listed = 0;  // times in order_: again when it had expired
+  };
+  using Values = std::map<Digest, Seen>;
+
+  const Deduplication rules_;
+  Values values_;
+  std::deque<Values::iterator> order_;  // the oldest first
+};
+
+}  // namespace coney

@@ -1,0 +1,117 @@
+#include "broker/queue/core/message_lane.h"
+
+#include <unordered_map>
+
+namespace coney {
+
+void MessageLane::left(const PositionRun& run) {
+  for (QueuePosition at = run.first; at != run.end(); ++at) {
+    const Entry* entry = messages_.find(at);
+    if (!entry) continue;
+    if (entry->state() == State::kLeaving) {
+      --leaving_;
+    } else {
+      take_out(*entry);
+    }
+    messages_.erase(at);
+  }
+}
+
+// REQUIRES: it was never delivered here, which nothing is while another member decides.
+void MessageLane::take_out(const Entry& entry) {
+  assert(entry.state() == State::kFresh);
+  --fresh_;
+  ready_bytes_ -= entry.message->body().size();
+  resident_bytes_ -= entry.message->size();
+  tracked_ -= entry.tracked() ? 1 : 0;
+}
+
+void MessageLane::start_over() {
+  horizon_ = UINT64_MAX;
+  returned_ = {};
+  next_fresh_ = messages_.begin();
+  fresh_ = paged_count_;
+  ready_bytes_ = paged_bytes_;
+  resident_bytes_ = unacked_bytes_ = leaving_ = tracked_ = 0;
+  for (auto at = messages_.next(next_fresh_); at != messages_.end(); at = messages_.next(at + 1)) {
+    Entry& entry = *messages_.find(at);
+    entry.set_state(State::kFresh);
+    ++fresh_;
+    ready_bytes_ += entry.message->body().size();
+    resident_bytes_ += entry.message->size();
+    tracked_ += entry.tracked() ? 1 : 0;
+  }
+}
+
+bool MessageLane::claim(QueuePosition position, std::uint32_t holder) {
+  Entry* const claimed = messages_.find(position);
+  if (!claimed || (is_paged() && position > first_paged().first)) return false;
+  for (; next_fresh_ <= position; ++next_fresh_) {
+    next_fresh_ = messages_.next(next_fresh_);
+    Entry& entry = *messages_.find(next_fresh_);
+    entry.set_state(State::kReturned);
+    --fresh_;
+    resident_bytes_ -= entry.message->size();
+  }
+  if (claimed->state() != State::kReturned) return false;  // another has it
+  ready_bytes_ -= claimed->message->body().size();
+  set_unacked(*claimed, holder);
+  return true;
+}
+
+void MessageLane::claimed(const std::function<std::uint64_t(QueuePosition)>& turn_of) {
+  std::unordered_map<QueuePosition, std::uint64_t> turns;
+  for (; !returned_.empty(); returned_.pop()) {
+    turns.emplace(returned_.top().position, returned_.top().turn);
+  }
+  for (auto at = messages_.next(0); at < next_fresh_; at = messages_.next(at + 1)) {
+    if (messages_.find(at)->state() != State::kReturned) continue;
+    const auto known = turns.find(at);
+    returned_.push({known != turns.end() ? known->second : turn_of(at), at});
+  }
+}
+
+std::optional<std::uint64_t> MessageLane::first_turn_behind(QueuePosition position) {
+  QueuePosition at = messages_.next(position + 1);
+  while (at < next_fresh_ && messages_.find(at)->state() != State::kReturned) {
+    at = messages_.next(at + 1);
+  }
+  if (at >= next_fresh_) return std::nullopt;
+  std::uint64_t first = UINT64_MAX;
+  for (const Returned& each : returned_.all()) {
+    if (each.position > position) first = std::min(first, each.turn);
+  }
+  return first;
+}
+
+void MessageLane::clear() {
+  for (auto at = messages_.next(0); at != messages_.end(); at = messages_.next(at + 1)) {
+    messages_.erase(at);
+  }
+  messages_.keep_no_place();
+  paged_.clear();
+  departures_.clear();
+  returned_ = {};
+  arrivals_ = {};
+  fresh_ = ready_bytes_ = resident_bytes_ = unacked_bytes_ = tracked_ = leaving_ = 0;
+  paged_count_ = paged_bytes_ = paged_tracked_ = 0;
+  next_fresh_ = messages_.end();
+}
+
+// An idle window goes on at the start of a chunk. Not where positions are what members agree on,
+// and not while messages are to come back.
+void MessageLane::compact() {
+  departures_.shrink_to_fit();  // a replicated queue takes them at the end of the turn
+  if (!messages_.empty() || messages_.keeps_place()) return;
+  if (two_steps_) {
+    messages_.start_at(messages_.end(), messages_.end());
+    messages_.keep_no_place();
+  } else {
+    messages_.compact();
+  }
+  next_fresh_ = messages_.end();
+  returned_ = {};
+  timed_ = false;
+}
+
+}  // namespace coney

@@ -1,0 +1,76 @@
+// What happens to many consecutive messages of a lane alike.
+
+#include "broker/queue/core/message_lane.h"
+
+namespace coney {
+
+[[gnu::flatten]] QueuePosition MessageLane::append(std::span<MessageRef> messages, bool tracked) {
+  tracked_ += tracked ? messages.size() : 0;
+  fresh_ += messages.size();
+  return messages_.append(messages.size(), [&](std::size_t n) {
+    ready_bytes_ += messages[n]->body().size();
+    resident_bytes_ += messages[n]->size();
+    return Entry(std::move(messages[n]), {}, tracked);
+  });
+}
+
+[[gnu::flatten]] MessageRun MessageLane::take_run(std::uint64_t most, std::uint64_t bytes,
+                                                  std::optional<std::uint32_t> holder) {
+  assert(has_run() && most != 0 && bytes != 0);
+  const QueuePosition limit =
+      std::min(next_fresh_ + most, is_paged() ? first_paged().first : end());
+  MessageRun run;
+  run.reserve(limit - next_fresh_);
+  std::uint64_t body_bytes = 0;
+  const auto takes = [&](const Entry& entry) {
+    if (run.bytes() >= bytes || !entry.is_new()) return false;
+    body_bytes += entry.message->body().size();
+    return true;
+  };
+  if (holder) {
+    messages_.visit_while(next_fresh_, limit, [&](Entry& entry) {
+      if (!takes(entry)) return false;
+      set_unacked(entry, *holder);
+      run.add(entry.message);
+      return true;
+    });
+  } else {
+    messages_.erase_while(next_fresh_, limit, [&](Entry& entry) {
+      if (!takes(entry)) return false;
+      note_departure(next_fresh_ + run.size(), entry);
+      run.add(std::move(entry.message));
+      return true;
+    });
+  }
+  next_fresh_ += run.size();
+  fresh_ -= run.size();
+  resident_bytes_ -= run.bytes();
+  ready_bytes_ -= body_bytes;
+  return run;
+}
+
+[[gnu::flatten]] std::uint64_t MessageLane::acknowledge(const PositionRun& run,
+                                                        std::uint32_t holder) {
+  const auto is_held = [holder](const Entry& entry) {
+    return entry.state() == State::kUnacked && entry.holder == holder;
+  };
+  QueuePosition at = run.first;
+  if (two_steps_) {
+    for (; at != run.end(); ++at) {
+      Entry* entry = find(at);
+      if (!entry || !is_held(*entry)) break;
+      settled(*entry);
+      erase(at, *entry);
+    }
+  } else {
+    messages_.erase_while(run.first, run.end(), [&](const Entry& entry) {
+      if (!is_held(entry)) return false;
+      settled(entry);
+      note_departure(at++, entry);
+      return true;
+    });
+  }
+  return at - run.first;
+}
+
+}  // namespace coney

@@ -1,0 +1,181 @@
+#pragma once
+// A queue of any kind: what shard, channels and disk have to do with it. The kinds: MessageQueue
+// (classic and quorum) and StreamQueue. Used on its shard only, which it knows as its host and its
+// journal.
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "broker/queue/interfaces/backlog.h"
+#include "broker/queue/interfaces/browsing.h"
+#include "broker/queue/interfaces/disk_tenant.h"
+#include "broker/queue/interfaces/queue_host.h"
+#include "broker/queue/interfaces/queue_journal.h"
+#include "broker/queue/replicated/group_links.h"
+#include "broker/stats/stats_event.h"
+#include "persistence/definitions/records.h"
+#include "persistence/groups/group_recovery.h"
+
+namespace coney {
+
+// What became of a message that was published to a queue.
+enum class PublishOutcome : std::uint8_t {
+  kTaken,
+  kRefused,  // basic.nack
+  kLater,    // the publisher is sent a ConfirmMail
+};
+
+// So many of a run, which have all had the same outcome.
+struct Published {
+  std::uint32_t count = 0;
+  PublishOutcome outcome{};
+};
+
+class Queue {
+ public:
+  virtual ~Queue() = default;
+  Queue(const Queue&) = delete;
+  Queue& operator=(const Queue&) = delete;
+
+  QueueId id() const { return id_; }
+  StoredQueueId stored_id() const { return stored_id_; }
+  const QueueRecord& record() const { return *record_; }
+  const std::shared_ptr<const QueueRecord>& shared_record() const { return record_; }
+  virtual void change_settings(QueueSettingsPtr settings) = 0;
+  bool is_replicated() const { return replicated_; }
+  // Now; else a little later.
+  virtual bool may_be_replicated() { return true; }
+  // Of a replicated queue: the nodes that are to have it.
+  virtual void change_nodes(std::vector<MemberId> /*nodes*/) {}
+
+  // `id` without a sequence:
+  // nobody waits, and the outcome is there at once. `body`: the log has the message already.
+  // `facts`: of a message that comes from another queue.
+  virtual PublishOutcome publish(MessageRef message, const PublishId& id, BodyId body = {},
+                                 const MessageFacts& facts = {}) = 0;
+  // The same with the first of `messages`, and as many more as it can take at once. `id` and `body`
+  // are the first one's.
+  virtual Published publish_some(std::span<MessageRef> messages, const PublishId& id, BodyId body) {
+    return {1, publish(std::move(messages.front()), id, body)};
+  }
+  // It has consumers and they have fallen behind: publishers should let them have their turn.
+  virtual bool behind() const = 0;
+  // Then. None: this node does not know it exactly.
+  virtual std::optional<Backlog> backlog() const { return std::nullopt; }
+  // `more`: the same settles others of its messages, in calls that follow at once.
+  virtual void settle(QueuePosition first, std::uint64_t count, Settlement settlement,
+                      bool more) = 0;
+  // Instead of settle(), for deliveries of a stream: so many, in whatever way.
+  virtual void credit(const ConsumerKey& /*consumer*/, std::uint64_t /*count*/) {}
+  virtual void resume(const ConsumerKey& consumer) = 0;
+  // nullopt: the queue has taken the caller, and answers through QueueHost::answer().
+  virtual std::optional<QueueAnswer> call(const QueueCall& call, QueueCaller&& caller = {}) = 0;
+  // A slice of its messages; `then` is called at once or when the disk has answered. REQUIRES: not
+  // restoring().
+  virtual void browse(const BrowseCall& call, BrowseThen then) = 0;
+  // Clients of another node are gone with it: what they have comes back.
+  virtual void node_lost(NodeNumber /*node*/) {}
+  // Of a replicated queue: what other nodes say of it, and that there is a link to one, or is none.
+  virtual void receive(NodeNumber /*from*/, GroupMessage /*message*/) {}
+  virtual void link_changed(NodeNumber /*node*/, bool /*is_linked*/) {}
+  // A node has joined or left the cluster, or its maintenance begins or ends.
+  virtual void nodes_changed() {}
+  // True: it answers by QueueHost::answer_letter() when the letter has arrived for certain.
+  virtual bool take_letter(const DeadLetterMail& /*letter*/) { return false; }
+  // A dead letter has reached `by`, one of the queues that it was sent to, or was refused there.
+  virtual void dead_letter_arrived(QueuePosition /*position*/, QueueId /*by*/, bool /*accepted*/) {}
+  // Dead letters that did not arrive may do so now.
+  virtual void retry_dead_letters() {}
+  // It has refused a dead letter of `source`, which is to be told when there is room.
+  virtual void turned_away(QueueId /*source*/) {}
+  // A time that was asked for by QueueHost::wake_queue_at or its like has come.
+  virtual void on_time() = 0;
+  // It has expired or lost its last consumer, and answers no calls any more. It still stores what
+  // is published, because the deletion may take long or never happen.
+  bool is_being_deleted() const { return is_being_deleted_; }
+  // The queue has left the catalog: its consumers are told.
+  virtual void retire() = 0;
+  // Gives back memory that an idle queue does not need.
+  virtual void compact() = 0;
+
+  // ---- statistics ----
+  // A channel publishes to it: publish() follows.
+  void count_publish(std::uint64_t count = 1) { counters_.publish += count; }
+  const QueueCounters& counters() const { return counters_; }
+  virtual QueueUpdate report();
+
+  // ---- the disk ----
+  // Its messages go to the log.
+  bool logs() const { return stored_id_ != StoredQueueId{}; }
+  // And may be there before: see publish().
+  bool takes_bodies() const { return logs() && !replicated_; }
+  // Calls visit for what it has on disk.
+  virtual void visit_tenants(const std::function<void(DiskTenant&)>& visit) = 0;
+  virtual void transaction_ended(TxId id) = 0;
+  // What was asked for by QueueHost::end_turn_later.
+  virtual void end_turn() {}
+  // What was asked for by QueueJournal::tell_when.
+  virtual void logged(bool /*durable*/) {}
+  // Until restore() everything that is meant for the queue has to wait.
+  void await_restore() { restoring_ = true; }
+  bool restoring() const { return restoring_; }
+  // `group`: of a queue that was replicated.
+  virtual void restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) = 0;
+  // Instead of that, of a queue that was just declared.
+  virtual void found() {}
+  virtual void chunk_written(QueueLevel level, ChunkNumber number,
+                             StorageResult<ChunkRef> place) = 0;
+  virtual void chunk_read(QueueLevel level, ChunkNumber number,
+                          StorageResult<std::shared_ptr<const Chunk>> chunk) = 0;
+  virtual void retry_disk() = 0;
+
+ protected:
+  // `stored_id` 0: nothing of the queue outlives the broker.
+  Queue(QueueHost& host, QueueJournal& journal, QueueId id,
+        std::shared_ptr<const QueueRecord> record, StoredQueueId stored_id);
+
+  // Is there room for one more delivery on the consumer's connection and channel? REQUIRES: send()
+  // follows when there is.
+  bool admits(const ConsumerOptions& consumer);
+  // Then, see QueueSink. A channel's prefetch is taken message by message.
+  std::uint64_t room_of(const ConsumerOptions& consumer) const;
+  virtual void measure(QueueGauges& gauges) = 0;
+  // Something is different from what was told of it.
+  void touched() {
+    if (!listed_) [[unlikely]]
+      list_change();
+  }
+  // Takes consumer, position and messages of the mail; the rest is filled in.
+  void send(DeliverMail&& mail, const ConsumerOptions& consumer) {
+    mail.queue = id_;
+    mail.limited = limited_ && !consumer.no_ack;
+    counters_.deliveries.delivered(consumer.no_ack, mail.redelivered, mail.messages.size());
+    host_.deliver(std::move(mail), consumer);
+  }
+  void end_restore();
+  // What waits for this queue waits for the one that takes its place.
+  void hand_over_restore() { restoring_ = false; }
+  // Completes the slice with what the view has, from memory or from the disk.
+  void add_chunk(BrowseSlice slice, BrowsedChunk chunk, const BrowseThen& then);
+  void cancel(const std::vector<ConsumerKey>& consumers);
+
+  QueueCounters counters_;
+  QueueHost& host_;
+  QueueJournal& journal_;
+  const QueueId id_;
+  const std::shared_ptr<const QueueRecord> record_;
+  const StoredQueueId stored_id_;  // 0: not durable, or there is no disk
+  bool is_being_deleted_ = false;  // to be deleted
+  bool replicated_ = false;
+
+ private:
+  void list_change();
+
+  bool listed_ = false;  // the host knows of a change
+  bool restoring_ = false;
+  bool limited_ = false;  // the admitted delivery took one of a channel's global prefetch
+};
+
+}  // namespace coney

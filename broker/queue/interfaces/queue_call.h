@@ -1,0 +1,155 @@
+#pragma once
+// What may be asked of a queue, and the answer, which may come later.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <variant>
+
+#include "broker/arguments/stream_reading.h"
+#include "broker/queue/core/queue_core.h"
+#include "broker/replication/settlement.h"
+
+namespace coney {
+
+struct CountCall {};
+struct GetCall {
+  bool no_ack = false;
+  bool even_paused = false;  // the management's
+};
+struct SubscribeCall {
+  // Of a stream the answer says in `messages` where the consumer begins, or that only a look at
+  // messages on disk can tell.
+  static constexpr std::uint64_t kNotPlaced = UINT64_MAX;
+
+  ConsumerKey key;
+  ConsumerOptions options;
+  std::unique_ptr<const StreamReading> reading;  // of a stream
+  // From a front, which has a key of its own for the consumer: that of its channel.
+  ConsumerKey client{};
+};
+struct CancelCall {
+  ConsumerKey key;
+};
+struct PurgeCall {};
+// Checks the conditions; when they hold, the caller has the topology delete the queue. That may
+// fail, so the queue goes on working until it is retired.
+struct DeleteCall {
+  // Milliseconds for which a queue that was found unused refuses new consumers.
+  static constexpr std::uint64_t kClosedFor = 2000;
+
+  bool if_unused = false;
+  bool if_empty = false;
+  bool has_condition() const { return if_unused || if_empty; }
+};
+
+// Clients get nothing more, or get it again. Not of a stream.
+struct PauseCall {
+  bool paused = false;
+};
+// Takes those of these messages out that are ready, in memory or on disk; ascending positions of
+// one lane, as a browse has shown them. Nothing becomes of them. Not of a stream.
+struct RemoveCall {
+  QueueLevel level = 0;
+  std::vector<ReadyMessage> messages;
+};
+// Until it is let go no ready message leaves but by RemoveCall and PurgeCall: who looks at them,
+// copies them elsewhere and removes them then has the only copy. Gets and deliveries wait. A queue
+// is held by one at a time, and lets go by itself after kLongest. Not of a stream.
+struct HoldCall {
+  static constexpr std::uint64_t kLongest = 30'000;  // milliseconds
+};
+struct LetGoCall {
+  std::uint64_t hold = 0;  // QueueAnswer::messages of the HoldCall
+};
+
+// How its consumers are, and the members of a replicated queue. It does not count as a use.
+struct StatusCall {};
+// Another node's member is to lead. kInUse: it cannot now, or is none.
+struct TransferCall {
+  NodeNumber to{};
+};
+// Announces that a transaction is about to remove these delivered messages. It is answered once
+// their settlements are committed, or with kTakenBack. It is never sent to another node.
+struct FlushCall {
+  std::vector<QueuePosition> positions;
+};
+
+using QueueCall =
+    std::variant<CountCall, GetCall, SubscribeCall, CancelCall, PurgeCall, DeleteCall, PauseCall,
+                 RemoveCall, HoldCall, LetGoCall, StatusCall, TransferCall, FlushCall>;
+
+// Settlements do not wait for a queue's leader, and a FlushCall has to stay in front of them.
+inline bool waits_for_leader(const QueueCall& call) {
+  return !std::holds_alternative<FlushCall>(call);
+}
+
+// Milliseconds after which a call to a replicated queue is answered with kNoLeader.
+inline std::uint64_t patience_of(const QueueCall& call) {
+  if (std::holds_alternative<StatusCall>(call)) return 2000;
+  const bool needs_no_leader =
+      std::holds_alternative<DeleteCall>(call) || std::holds_alternative<CancelCall>(call);
+  return needs_no_leader ? 5000 : 55'000;
+}
+constexpr std::uint64_t kBrowsePatience = 20'000;
+
+enum class QueueStatus : std::uint8_t {
+  kOk,
+  kGone,          // no such queue (any more)
+  kExclusiveUse,  // an exclusive consumer is there, or one was asked for and others are there
+  kInUse,         // delete if_unused; hold: it is held already
+  kNotEmpty,      // delete if_empty
+  kNoLeader,      // A replicated queue or another node has not answered in time.
+  kTakenBack,     // The queue has given a message of a FlushCall to another client.
+};
+
+// A member of a replicated queue, as its leader knows it.
+struct ReplicaStatus {
+  NodeNumber node{};
+  bool leads = false;
+  bool votes = false;
+  std::uint64_t last = 0;  // entry that it is known to have
+};
+struct GroupStatus {
+  std::uint64_t term = 0;
+  std::uint64_t last = 0, applied = 0;  // entries
+  std::vector<ReplicaStatus> replicas{};
+};
+
+struct QueueAnswer {
+  QueueStatus status = QueueStatus::kOk;
+  // Ready; of purge, remove and delete: how many went; of hold: its number; of subscribe: see
+  // there.
+  std::uint64_t messages = 0;
+  std::uint32_t consumers = 0;
+  std::optional<QueueDelivery> delivery;  // get
+  // Whoever gets the answer has the topology delete the queue: a DeleteCall has passed, or it was
+  // auto-delete and has lost its last consumer.
+  bool delete_now = false;
+  GroupStatus group{};      // of StatusCall
+  bool wants_more = false;  // the same: QueueCore::wants_more()
+};
+
+// The queue has not carried out the call, or nobody knows: it has no leader, its node is down, or
+// the link to its node was lost.
+inline bool is_unanswered(QueueId queue, const QueueAnswer& answer) {
+  const bool is_here = queue.valid() && node_of(queue.shard) == NodeNumber{};
+  return answer.status == QueueStatus::kNoLeader ||
+         (answer.status == QueueStatus::kGone && !is_here);
+}
+
+// Who waits for an answer: a connection, or whoever gave a function, which is called on the queue's
+// shard and must not wait there. Neither: nobody does.
+struct QueueCaller {
+  ConnectionId connection{};
+  std::function<void(QueueAnswer)> then{};
+  bool is_nobody() const { return !connection.valid() && !then; }
+};
+
+struct PublishAnswer {
+  bool gone = false;        // the queue is
+  std::uint64_t taken = 0;  // the first so many; 0 also when the disk or a link has failed
+};
+
+}  // namespace coney

@@ -1,0 +1,641 @@
+#include "broker/queue/local/message_queue.h"
+
+#include <algorithm>
+
+#include "amqp/properties.h"
+#include "broker/steady_time.h"
+
+namespace coney {
+
+void MessageQueue::change_settings(QueueSettingsPtr settings) {
+  if (is_being_deleted_) return;
+  set_time();
+  core_.change_settings(std::move(settings));
+  used();
+  changed();
+}
+
+// Unless an earlier one still waits. What is gone already went to a consumer that waited for it.
+void MessageQueue::watch(QueuePosition position) {
+  if (watched_ != kNone) {
+    const MessageLane& lane = core_.lane(level_of(watched_));
+    if (place_of(watched_) >= lane.next_fresh()) return;
+    watched_ = kNone;  // it has left in another way
+  }
+  const MessageLane::Entry* entry = core_.lane(level_of(position)).find(place_of(position));
+  if (entry && entry->state() == MessageLane::State::kFresh) {
+    watched_ = position;
+    watched_since_ = host_.now();
+  } else if (core_.consumer_count() != 0) {
+    host_.counters().time_in_queue.add({});
+  }
+}
+
+void MessageQueue::watched_left() {
+  host_.counters().time_in_queue.add(host_.now() - watched_since_);
+  watched_ = kNone;
+}
+
+PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, BodyId body,
+                                     const MessageFacts& facts) {
+  host_.check_thread();
+  if (relay_) [[unlikely]]
+    return publish_to_relay(*message, id);
+  if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
+    set_time();
+  if (core_.refuses(message->body().size())) [[unlikely]] {
+    core_.refuse(std::move(message));
+    changed();
+    return PublishOutcome::kRefused;
+  }
+  if (group_) [[unlikely]]
+    return publish_to_group(std::move(message), id, facts);
+  if (duplicates_ && is_duplicate(*message, core_.level_for(*message))) [[unlikely]]
+    return confirm_behind_log(id);
+  if (!logs() || !keeps(*message)) {
+    note_arrival(core_.publish(std::move(message), false, facts));
+    changed();
+    return PublishOutcome::kTaken;
+  }
+  QueueStorage& storage = storage_of(core_.level_for(*message));
+  const QueuePosition position = core_.publish(message, true, facts);
+  note_arrival(position);
+  // What has left at once, to a no-ack consumer or because it may not stay, needs no log.
+  const bool stays = storage.published(place_of(position), message, body);
+  changed();
+  if (!stays || id.sequence == 0 || storage.durability() == Durability::kNone)
+    return PublishOutcome::kTaken;
+  journal_.confirm_when(storage.durability(), {id});
+  return PublishOutcome::kLater;
+}
+
+// Also of a duplicate: the first of them may not be on disk yet.
+PublishOutcome MessageQueue::confirm_behind_log(const PublishId& id) {
+  touched();  // The publish is counted, even if nothing else has changed.
+  const Durability durability = host_.config().durability_of(record_->vhost);
+  if (!logs() || id.sequence == 0 || durability == Durability::kNone) return PublishOutcome::kTaken;
+  journal_.confirm_when(durability, {id});
+  return PublishOutcome::kLater;
+}
+
+// A quorum queue keeps everything, whatever delivery mode it was published with.
+bool MessageQueue::keeps(const Message& message) const {
+  return message.persistent() || core_.settings().type == QueueType::kQuorum;
+}
+
+void MessageQueue::settle(QueuePosition first, std::uint64_t count, Settlement settlement,
+                          bool more) {
+  host_.check_thread();
+  if (core_.is_timed()) set_time();
+  if (core_.delays_retries()) core_.set_steady_time(host_.uptime());
+  switch (settlement) {
+    case Settlement::kAcknowledge:
+      counters_.deliveries.ack += count;
+      core_.acknowledge(first, count);
+      break;
+    case Settlement::kReject:
+      core_.reject(first, count, Return::kFailed);
+      break;
+    case Settlement::kDiscard:
+      core_.reject(first, count, Return::kUnseen);
+      break;
+    case Settlement::kRequeue:
+      requeue(first, count, Return::kFailed, more);
+      break;
+    case Settlement::kGiveBack:
+      requeue(first, count, Return::kGivenBack, more);
+      break;
+    case Settlement::kReturnUnseen:
+      core_.requeue(first, count,
+                    core_.is_overtaken(first, count) ? Return::kOvertaken : Return::kUnseen, more);
+      break;
+  }
+  changed();
+}
+
+void MessageQueue::requeue(QueuePosition first, std::uint64_t count, Return how, bool more) {
+  // As in RabbitMQ, what the last consumer of an auto-delete queue held never becomes a dead
+  // letter.
+  if (is_being_deleted_) return;
+  core_.requeue(first, count, how, more);
+  if (QueueStorage* storage = find_storage(level_of(first))) {
+    storage->returned(place_of(first), count);
+  }
+}
+
+void MessageQueue::node_lost(NodeNumber node) {
+  std::vector<QueuePosition> lost;
+  core_.for_each_lane([&](QueueLevel level, MessageLane& lane) {
+    for (auto at = lane.next_resident(0); at < lane.end(); at = lane.next_resident(at + 1)) {
+      const MessageLane::Entry& entry = *lane.find(at);
+      if (entry.state() != MessageLane::State::kUnacked) continue;
+      const ConsumerKey* holder = core_.holder(entry);
+      if (holder && node_of(holder->connection.shard) == node) lost.push_back(at_level(level, at));
+    }
+  });
+  for (std::size_t n = 0; n != lost.size(); ++n) {
+    settle(lost[n], 1, Settlement::kRequeue, n + 1 != lost.size());
+  }
+}
+
+void MessageQueue::resume(const ConsumerKey& consumer) {
+  host_.check_thread();
+  if (core_.is_timed()) set_time();
+  core_.resume(consumer);
+  changed();
+}
+
+// ---- time ----
+
+void MessageQueue::set_time() {
+  core_.set_time(host_.wall_time());
+}
+
+void MessageQueue::on_time() {
+  if (Replica* group = member()) group->on_time();
+  const std::uint64_t uptime = host_.uptime();
+  if (host_.wall_time() >= wakes_at_) wakes_at_ = UINT64_MAX;
+  if (uptime >= wakes_at_uptime_) wakes_at_uptime_ = UINT64_MAX;
+  if (is_being_deleted_ || restoring()) return;
+  set_time();
+  core_.set_steady_time(uptime);
+  if (core_.is_held() && uptime >= held_until_) let_go();
+  core_.expire();
+  if (!core_.leads()) return changed();
+  if (relay_) relay();
+  if (is_unused() && uptime >= last_used_ + expiry()) {
+    is_being_deleted_ = true;
+    host_.delete_queue(id_);
+    return;
+  }
+  changed();
+}
+
+// x-expires begins anew with everything that counts as a use.
+void MessageQueue::used() {
+  if (core_.settings().expires) last_used_ = host_.uptime();
+}
+
+bool MessageQueue::is_unused() const {
+  return core_.settings().expires && core_.consumer_count() == 0;
+}
+
+std::uint64_t MessageQueue::expiry() const {
+  return static_cast<std::uint64_t>(*core_.settings().expires);
+}
+
+void MessageQueue::arm_timer() {
+  if (!core_.is_timed() && !core_.settings().expires && !dead_letters_ && !core_.is_held())
+      [[likely]]
+    return;
+  if (is_being_deleted_) return;
+  if (const auto next = relay_ ? next_relay() : core_.next_expiry(); next && *next < wakes_at_) {
+    wakes_at_ = *next;
+    host_.wake_queue_at(id_, *next);
+  }
+  arm_uptime_timer();
+}
+
+// Only the leader expires the queue and sends dead letters. Another replica must not ask to be
+// woken for these, because it would let the time pass and ask again at once.
+std::uint64_t MessageQueue::next_uptime_event() const {
+  std::uint64_t next = core_.next_retry().value_or(UINT64_MAX);
+  if (core_.is_held()) next = std::min(next, held_until_);
+  if (!core_.leads()) return next;
+  if (is_unused()) next = std::min(next, last_used_ + expiry());
+  if (dead_letters_) next = std::min(next, dead_letters_->next_retry().value_or(UINT64_MAX));
+  return next;
+}
+
+void MessageQueue::arm_uptime_timer() {
+  const std::uint64_t next = next_uptime_event();
+  if (next >= wakes_at_uptime_) return;
+  wakes_at_uptime_ = next;
+  host_.wake_queue_at_uptime(id_, next);
+}
+
+// ---- dead letters ----
+
+DeadLetterPublisher& MessageQueue::dead_letters() {
+  if (!dead_letters_) dead_letters_ = std::make_unique<DeadLetterPublisher>();
+  return *dead_letters_;
+}
+
+void MessageQueue::dead_letter(DeadLetter letter) {
+  const std::size_t type = core_.settings().type == QueueType::kQuorum ? 1 : 0;
+  const auto reason = static_cast<std::size_t>(letter.reason);
+  ++host_.counters().dead_lettered[type][reason];
+  ++counters_.dead_letters[reason];
+  dead_letters().take(std::move(letter));
+}
+
+void MessageQueue::dead_letter_arrived(QueuePosition position, QueueId by, bool accepted) {
+  if (!dead_letters_) return;
+  dead_letters_->arrived(core_, position, by, accepted, host_.uptime());
+  changed();
+}
+
+void MessageQueue::retry_dead_letters() {
+  if (!dead_letters_ || is_being_deleted_ || restoring()) return;
+  dead_letters_->try_again();
+  changed();
+}
+
+// Paging pending letters in may be what the next of them wait for.
+void MessageQueue::send_dead_letters() {
+  const std::uint64_t now = host_.uptime();
+  do {
+    dead_letters_->send({host_, journal_, id_, *record_, core_, letter_storage(), member(), now});
+    store_changes();
+    store_letters();
+  } while (dead_letters_->has_more(now));
+  if (dead_letters_->has_turned_away() && !core_.refuses(0)) dead_letters_->tell_of_room(host_);
+}
+
+// Null: pending letters are in memory alone.
+QueueStorage* MessageQueue::letter_storage() {
+  const bool needed = dead_letters_->pending() || core_.settings().dead_letters_must_arrive();
+  return needed && logs() ? &storage_of(PendingLetters::kLevel) : nullptr;
+}
+
+void MessageQueue::store_letters() {
+  PendingLetters* pending = dead_letters_->pending();
+  if (!pending) return;
+  core_.set_pending_letters(pending->count(), pending->bytes());
+  const std::size_t lanes = core_.lane_count() + 1;
+  QueueStorage* storage = find_storage(PendingLetters::kLevel);
+  if (!storage && !journal_.exceeds_window(pending->lane(), lanes)) return;
+  (storage ? *storage : storage_of(PendingLetters::kLevel)).changed(lanes);
+}
+
+bool MessageQueue::keeps_letters(QueueLevel level) const {
+  return level == PendingLetters::kLevel && core_.settings().type == QueueType::kQuorum;
+}
+
+MessageLane& MessageQueue::lane_of(QueueLevel level) {
+  if (!keeps_letters(level)) return core_.lane(level);
+  MessageLane& letters = dead_letters().make_pending().lane();
+  if (group_) letters.leave_in_two_steps();
+  return letters;
+}
+
+void MessageQueue::compact() {
+  // Whoever was to have the queue deleted may have failed, or have died before that.
+  if (is_being_deleted_) host_.delete_queue(id_);
+  core_.compact();
+  if (core_.settings().is_of_exchange()) go_if_forgotten();
+  if (PendingLetters* letters = pending_letters()) letters->lane().compact();
+}
+
+// ---- the disk ----
+
+// After every call that may have changed the core.
+void MessageQueue::changed() {
+  touched();
+  store_changes();
+  if (dead_letters_ || group_) [[unlikely]]
+    tell_of_changes();
+  arm_timer();
+}
+
+void MessageQueue::tell_of_changes() {
+  if (dead_letters_) core_.leads() ? send_dead_letters() : store_letters();
+  if (group_) group_decides();
+}
+
+// Paging a lane in may make messages leave lanes that come behind it or in front of it.
+void MessageQueue::store_changes() {
+  if (storages_.empty() && !core_.has_priorities()) [[likely]] {
+    if (!journal_.exceeds_window(core_.lowest_lane(), 1)) return;
+  }
+  const std::size_t lanes = core_.lane_count();
+  core_.for_each_lane([this, lanes](QueueLevel level, MessageLane& lane) {
+    QueueStorage* storage = find_storage(level);
+    if (!storage && !journal_.exceeds_window(lane, lanes)) return;
+    (storage ? *storage : storage_of(level)).changed(lanes);
+  });
+  if (lanes == 1) return;
+  for (LaneStorage& lane : storages_) lane.storage->take_departures();
+}
+
+QueueStorage* MessageQueue::find_storage(QueueLevel level) {
+  for (LaneStorage& lane : storages_) {
+    if (lane.level == level) return lane.storage.get();
+  }
+  return nullptr;
+}
+
+QueueStorage& MessageQueue::storage_of(QueueLevel level) {
+  if (QueueStorage* found = find_storage(level)) return *found;
+  const StoredQueueId stored = logs() ? stored_lane(stored_id_, level) : StoredQueueId{};
+  storages_.push_back({level, std::make_unique<QueueStorage>(
+                                  journal_, lane_of(level), LaneId{id_, level}, stored,
+                                  host_.config().durability_of(record_->vhost), member())});
+  return *storages_.back().storage;
+}
+
+void MessageQueue::visit_tenants(const std::function<void(DiskTenant&)>& visit) {
+  for (LaneStorage& lane : storages_) visit(*lane.storage);
+  if (Replica* group = member()) visit(*group);
+}
+
+void MessageQueue::transaction_ended(TxId id) {
+  for (LaneStorage& lane : storages_) lane.storage->transaction_ended(id);
+}
+
+void MessageQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
+  set_time();
+  if (is_to_be_replicated()) join_group();
+  for (RecoveredLane& lane : lanes) {
+    if (!lane.queue.is_empty()) {
+      storage_of(lane.level).restore(lane.queue);
+    } else {
+      lane_of(lane.level).restore(lane.queue.next_position, lane.queue.next_position);
+      lane_of(lane.level).restored();
+      if (group_) storage_of(lane.level);  // Otherwise snapshot() would leave out the lane's end.
+    }
+  }
+  core_.expire();
+  used();
+  changed();
+  if (Replica* replicated = member()) return replicated->restart(std::move(group));
+  end_restore();
+}
+
+void MessageQueue::chunk_written(QueueLevel level, ChunkNumber number,
+                                 StorageResult<ChunkRef> place) {
+  find_storage(level)->written(number, std::move(place));
+}
+
+void MessageQueue::chunk_read(QueueLevel level, ChunkNumber number,
+                              StorageResult<std::shared_ptr<const Chunk>> chunk) {
+  if (core_.is_timed()) set_time();
+  find_storage(level)->read(number, std::move(chunk));
+  changed();
+  serve_calls();
+}
+
+void MessageQueue::retry_disk() {
+  for (LaneStorage& lane : storages_) lane.storage->retry();
+  if (Replica* group = member()) group->retry();
+  changed();
+}
+
+bool MessageQueue::admit(const ConsumerOptions& consumer) {
+  return admits(consumer);
+}
+
+void MessageQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
+                           QueuePosition position, const MessageFacts& facts, MessageRef message) {
+  if (position == watched_) [[unlikely]]
+    watched_left();
+  if (place_.links) return deliver_to_proxy(key, consumer, position, facts, message);
+  DeliverMail mail;
+  mail.consumer = key;
+  mail.position = position;
+  mail.redelivered = facts.redelivered;
+  if (core_.shows_counts()) mail.counts = facts.counts;
+  mail.messages.add(std::move(message));
+  send(std::move(mail), consumer);
+}
+
+std::optional<MessageQueue::MessageCall> MessageQueue::message_call(const QueueCall& call) {
+  return std::visit(
+      [](const auto& each) -> std::optional<MessageCall> {
+        if constexpr (std::is_constructible_v<MessageCall, decltype(each)>) return each;
+        return std::nullopt;
+      },
+      call);
+}
+
+std::optional<QueueAnswer> MessageQueue::call(const QueueCall& call, QueueCaller&& caller) {
+  return call_from(NodeNumber{}, call, std::move(caller));
+}
+
+std::optional<QueueAnswer> MessageQueue::call_from(NodeNumber proxy, const QueueCall& call,
+                                                   QueueCaller&& caller) {
+  host_.check_thread();
+  if (is_being_deleted_ && !std::holds_alternative<CancelCall>(call)) {
+    return QueueAnswer{.status = QueueStatus::kGone};
+  }
+  if (core_.is_timed()) set_time();
+  const std::optional<MessageCall> about_messages = message_call(call);
+  if (about_messages) {
+    WaitingCall waiting{*about_messages, {}, published_to_group(), proxy};
+    if (must_wait(waiting)) {
+      waiting.caller = std::move(caller);
+      waiting_calls_.push_back(std::move(waiting));
+      changed();
+      return std::nullopt;
+    }
+  }
+  QueueAnswer answered = std::visit([this](const auto& each) { return answer(each); }, call);
+  changed();
+  if (std::holds_alternative<LetGoCall>(call)) serve_calls();
+  const bool is_deferred = about_messages ? answers_later(*about_messages, caller, answered)
+                                          : std::holds_alternative<RemoveCall>(call) &&
+                                                answers_removal_later(caller, answered);
+  return is_deferred ? std::nullopt : std::optional(std::move(answered));
+}
+
+// A basic.get also waits for messages that are held, or paged out.
+bool MessageQueue::must_wait(const WaitingCall& call) {
+  if (group_ && !core_.leads()) return true;
+  if (call.behind > taken_by_group()) return true;
+  if (!std::holds_alternative<GetCall>(call.call)) return false;
+  return core_.is_held() || get_awaits_horizon() || core_.is_stalled();
+}
+
+void MessageQueue::serve_calls() {
+  while (!waiting_calls_.empty() && !is_being_deleted_ && !must_wait(waiting_calls_.front())) {
+    WaitingCall waiting = std::move(waiting_calls_.front());
+    waiting_calls_.erase(waiting_calls_.begin());
+    QueueAnswer answered =
+        std::visit([this](const auto& each) { return answer(each); }, waiting.call);
+    if (!answers_later(waiting.call, waiting.caller, answered)) {
+      host_.answer(std::move(waiting.caller), id_, std::move(answered));
+    }
+    changed();
+  }
+}
+
+namespace {
+
+// Seconds since 1970; 0: it has none.
+std::uint64_t timestamp_of(const Message& message) {
+  const auto header = amqp::decode_content_header(message.header());
+  if (!header) return 0;
+  const auto list = amqp::PropertyList::decode(header->properties);
+  return list && list->timestamp ? *list->timestamp : 0;
+}
+
+}  // namespace
+
+void MessageQueue::measure(QueueGauges& gauges) {
+  gauges.messages_ready = core_.ready_count();
+  gauges.messages_unacknowledged = core_.unacked_count();
+  gauges.message_bytes_ready = core_.ready_bytes();
+  gauges.consumers = core_.consumer_count();
+  gauges.serves = gauges.messages_ready == 0;
+  gauges.paused = core_.is_paused();
+  if (const ConsumerKey* active = core_.active_consumer())
+    gauges.active_consumer = client_of(*active);
+  if (const Message* head = core_.head()) gauges.head_message_timestamp = timestamp_of(*head);
+  measure_lanes(gauges);
+  if (core_.settings().type == QueueType::kQuorum) measure_quorum(gauges);
+}
+
+void MessageQueue::measure_quorum(QueueGauges& gauges) {
+  core_.for_each_lane([&gauges](QueueLevel level, const MessageLane& lane) {
+    gauges.messages_ready_returned += lane.ready_count() - lane.fresh_count();
+    if (lane.fresh_count() != 0) gauges.messages_by_priority.push_back({level, lane.fresh_count()});
+  });
+  gauges.messages_delayed = core_.delayed_count();
+  if (const PendingLetters* letters = pending_letters()) {
+    gauges.messages_dlx = letters->count();
+    gauges.message_bytes_dlx = letters->bytes();
+  }
+  gauges.messages_persistent += gauges.messages_held();
+  gauges.message_bytes_persistent += gauges.message_bytes_dlx;
+}
+
+void MessageQueue::measure_lanes(QueueGauges& gauges) {
+  std::uint64_t paged = 0, paged_bytes = 0, resident = 0;
+  core_.for_each_lane([&](QueueLevel, MessageLane& lane) {
+    gauges.message_bytes_unacknowledged += lane.unacked_bytes();
+    gauges.messages_persistent += lane.tracked_count();
+    paged += lane.paged_count();
+    paged_bytes += lane.paged_bytes();
+    resident += lane.resident_bytes();
+    measure_age(lane, gauges);
+  });
+  const std::uint64_t messages = gauges.messages_ready + gauges.messages_unacknowledged;
+  const std::uint64_t bytes = gauges.message_bytes_ready + gauges.message_bytes_unacknowledged;
+  gauges.messages_persistent = std::min(gauges.messages_persistent, messages);
+  gauges.messages_ram = messages - paged;
+  gauges.message_bytes_ram = bytes - paged_bytes;
+  // Persistent messages are not told apart by their size.
+  gauges.message_bytes_persistent =
+      messages == 0 ? 0
+                    : static_cast<std::uint64_t>(static_cast<double>(bytes) *
+                                                 static_cast<double>(gauges.messages_persistent) /
+                                                 static_cast<double>(messages));
+  gauges.memory = sizeof *this + gauges.message_bytes_unacknowledged + resident +
+                  gauges.messages_ram * sizeof(MessageLane::Entry);
+}
+
+void MessageQueue::measure_age(MessageLane& lane, QueueGauges& gauges) const {
+  if (lane.ready_count() == 0) return;
+  const auto arrived = lane.arrivals().of(lane.has_next() ? lane.peek() : lane.next_fresh());
+  if (!arrived) return;
+  const std::uint64_t at = steady_time() - age_of(arrived, host_.uptime()).least;
+  if (gauges.oldest_ready_at == 0 || at < gauges.oldest_ready_at) gauges.oldest_ready_at = at;
+}
+
+QueueAnswer MessageQueue::counts() const {
+  return {.messages = core_.ready_count(), .consumers = core_.consumer_count()};
+}
+
+QueueAnswer MessageQueue::answer(const CountCall&) {
+  used();
+  return counts();
+}
+
+QueueAnswer MessageQueue::answer(const GetCall& call) {
+  used();
+  QueueAnswer answer;
+  answer.delivery = core_.get(call.no_ack, call.even_paused);
+  if (!answer.delivery) {
+    ++counters_.deliveries.get_empty;
+    return answer;
+  }
+  if (answer.delivery->position == watched_) watched_left();
+  if (was_seen(answer.delivery->position)) answer.delivery->facts.redelivered = true;
+  counters_.deliveries.got(call.no_ack, answer.delivery->facts.redelivered);
+  if (!core_.shows_counts()) answer.delivery->facts.counts = {};
+  return answer;
+}
+
+QueueAnswer MessageQueue::answer(const SubscribeCall& call) {
+  if (host_.uptime() < refuses_consumers_until_) return {.status = QueueStatus::kGone};
+  ConsumerOptions options = call.options;
+  // Quorum queues know no exclusive consumers, a single active one rules them out.
+  if (core_.settings().type == QueueType::kQuorum) options.exclusive = false;
+  if (core_.has_exclusive_consumer() || core_.settings().is_of_exchange() ||
+      (options.exclusive &&
+       (core_.consumer_count() != 0 || core_.settings().single_active_consumer))) {
+    return {.status = QueueStatus::kExclusiveUse};
+  }
+  core_.subscribe(call.key, options);
+  return counts();
+}
+
+QueueAnswer MessageQueue::answer(const CancelCall& call) {
+  QueueAnswer answer = counts();
+  if (!core_.cancel(call.key)) return answer;
+  used();
+  answer.consumers = core_.consumer_count();
+  if (record_->auto_delete && answer.consumers == 0 && !is_being_deleted_) {
+    is_being_deleted_ = true;
+    answer.delete_now = true;
+  }
+  return answer;
+}
+
+QueueAnswer MessageQueue::answer(const PurgeCall&) {
+  return {.messages = core_.purge()};
+}
+
+QueueAnswer MessageQueue::answer(const DeleteCall& call) {
+  QueueAnswer answer = counts();
+  if (call.if_empty && answer.messages != 0) {
+    answer.status = QueueStatus::kNotEmpty;
+  } else if (call.if_unused && answer.consumers != 0) {
+    answer.status = QueueStatus::kInUse;
+  } else {
+    answer.delete_now = true;
+    if (call.if_unused) refuses_consumers_until_ = host_.uptime() + DeleteCall::kClosedFor;
+  }
+  return answer;
+}
+
+QueueAnswer MessageQueue::answer(const PauseCall& call) {
+  core_.pause(call.paused);
+  return counts();
+}
+
+QueueAnswer MessageQueue::answer(const RemoveCall& call) {
+  std::uint64_t removed = core_.remove(call.level, call.messages);
+  if (QueueStorage* storage = find_storage(call.level)) removed += storage->remove(call.messages);
+  return {.messages = removed};
+}
+
+QueueAnswer MessageQueue::answer(const HoldCall&) {
+  if (core_.is_held()) return {.status = QueueStatus::kInUse};
+  core_.hold(true);
+  held_until_ = host_.uptime() + HoldCall::kLongest;
+  return {.messages = ++last_hold_};
+}
+
+// Not of who has let it expire.
+QueueAnswer MessageQueue::answer(const LetGoCall& call) {
+  if (core_.is_held() && call.hold == last_hold_) core_.hold(false);
+  return counts();
+}
+
+void MessageQueue::let_go() {
+  core_.hold(false);
+  changed();
+  serve_calls();
+}
+
+void MessageQueue::retire() {
+  if (!place_.links) cancel(core_.consumers());
+  for (WaitingCall& waiting : std::exchange(waiting_calls_, {})) {
+    host_.answer(std::move(waiting.caller), id_, {.status = QueueStatus::kGone});
+  }
+  if (group_) leave_group();
+  for (LaneStorage& lane : storages_) lane.storage->deleted();
+}
+
+}  // namespace coney

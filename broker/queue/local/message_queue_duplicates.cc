@@ -1,0 +1,52 @@
+#include "broker/log/log.h"
+#include "broker/message/waiting_message.h"
+#include "broker/queue/core/duplicate_cache.h"
+#include "broker/queue/core/queued_twins.h"
+#include "broker/queue/local/message_queue_relay.h"
+
+// Queues with the argument x-message-deduplication.
+
+namespace coney {
+
+std::unique_ptr<DuplicateFilter> MessageQueue::make_duplicate_filter() {
+  const auto& rules = core_.settings().deduplication;
+  if (!rules) return nullptr;
+  if (core_.settings().purpose != QueuePurpose::kClients) {
+    return std::make_unique<DuplicateCache>(*rules);
+  }
+  if (queue_deduplication_of(host_.config()) == QueueDeduplication::kStillQueued) {
+    return std::make_unique<QueuedTwins>(
+        rules->header, [this](QueuePosition position) { return is_queued(position); });
+  }
+  if (!record_->arguments.find("x-cache-size") && !rules->cache_ttl) {
+    log::warning(log::Category::kQueue,
+                 "queue '{}' in vhost '{}' has x-message-deduplication without x-cache-size or "
+                 "x-cache-ttl: it drops a message that is like one of the last {}, even if that "
+                 "one was consumed. For the behaviour of RabbitMQ's plugin, set "
+                 "queue_deduplication = still_queued",
+                 record_->name, record_->vhost, rules->cache_size);
+  }
+  return std::make_unique<DuplicateCache>(*rules);
+}
+
+// A message that waits in an exchange's queue for another try has been here before.
+bool MessageQueue::is_duplicate(const Message& message, QueueLevel level) {
+  return duplicates_ && !(relay_ && wait_of(message).queue) &&
+         duplicates_->is_duplicate(message, at_level(level, core_.lane(level).end()),
+                                   host_.uptime());
+}
+
+// A dead letter does not count, because it may be on its way back into this queue.
+bool MessageQueue::is_queued(QueuePosition position) {
+  using State = MessageLane::State;
+  if (const MessageLane::Entry* entry = core_.lane_of(position).find(place_of(position))) {
+    if (entry->state() == State::kLeaving) return false;
+    return entry->state() != State::kUnacked || core_.whose(*entry) != QueueCore::Whose::kDead;
+  }
+  for (const LaneStorage& lane : storages_) {
+    if (lane.level == level_of(position)) return lane.storage->is_paged_out(place_of(position));
+  }
+  return false;
+}
+
+}  // namespace coney

@@ -1,0 +1,46 @@
+// Messages that come to a queue, or leave it, many at once.
+
+#include "broker/queue/local/message_queue.h"
+#include "broker/queue/local/queue_storage.h"
+
+namespace coney {
+
+// How many of the first may be treated alike.
+std::uint32_t MessageQueue::run_among(std::span<const MessageRef> messages) {
+  if (messages.size() == 1 || relay_ || group_ || duplicates_ || !core_.takes_runs()) return 0;
+  const bool persistent = messages.front()->persistent();
+  // One by one they may leave before they are logged.
+  if (persistent && logs() && core_.gives_away()) return 0;
+  const auto other = std::ranges::find_if(messages, [persistent](const MessageRef& message) {
+    return message->persistent() != persistent || has_expiration(*message);
+  });
+  return static_cast<std::uint32_t>(other - messages.begin());
+}
+
+Published MessageQueue::publish_some(std::span<MessageRef> messages, const PublishId& id,
+                                     BodyId body) {
+  host_.check_thread();
+  const std::uint32_t count = run_among(messages);
+  if (count == 0) return {1, publish(std::move(messages.front()), id, body, {})};
+  QueueStorage* storage = logs() && keeps(*messages.front()) ? &storage_of(0) : nullptr;
+  if (storage) storage->will_append(messages.first(count), body);
+  const QueuePosition first = core_.publish_run(messages.first(count), storage != nullptr);
+  for (auto at = first; at < first + count; at += kWatchedOf - at % kWatchedOf) note_arrival(at);
+  changed();
+  if (!storage || id.sequence == 0 || storage->durability() == Durability::kNone)
+    return {count, PublishOutcome::kTaken};
+  journal_.confirm_when(storage->durability(), {id, count});
+  return {count, PublishOutcome::kLater};
+}
+
+std::uint64_t MessageQueue::room_for_run(const ConsumerOptions& consumer) {
+  return place_.links ? 0 : room_of(consumer);
+}
+
+void MessageQueue::deliver_run(const ConsumerKey& key, const ConsumerOptions& consumer,
+                               QueuePosition first, MessageRun&& messages) {
+  if (watched_ - first < messages.size()) watched_left();
+  send({.consumer = key, .position = first, .messages = std::move(messages)}, consumer);
+}
+
+}  // namespace coney

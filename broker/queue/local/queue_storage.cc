@@ -1,0 +1,371 @@
+#include "broker/queue/local/queue_storage.h"
+
+#include <algorithm>
+
+#include "broker/log/log.h"
+#include "broker/message/stored_message.h"
+#include "broker/queue/replicated/replica.h"
+
+namespace coney {
+namespace {
+
+// A queue without a stored id spills under a number that no stored queue has.
+StoredQueueId spill_id(QueueId id) {
+  return StoredQueueId{std::uint64_t{1} << 63 | std::uint64_t{id.generation} << 32 | id.slot};
+}
+
+}  // namespace
+
+QueueStorage::QueueStorage(QueueJournal& journal, MessageLane& lane, LaneId id,
+                           StoredQueueId stored_id, Durability durability, Replica* member)
+    : journal_(journal),
+      lane_(lane),
+      id_(id),
+      stored_id_(stored_id),
+      durability_(durability),
+      member_(member),
+      pages_(lane, *this, logs() ? stored_id : spill_id(id.queue)) {
+  if (!logs()) return;
+  auto slot = journal_.delivery_slot(stored_id);
+  if (slot) {
+    mark_ = *slot;
+  } else {
+    log::error(log::Category::kStorage, "{}", slot.error().message);
+  }
+}
+
+bool QueueStorage::published(QueuePosition position, const MessageRef& message, BodyId body) {
+  assert(!member_);
+  auto& departures = lane_.departures();
+  if (!departures.empty() && departures.back() == PositionRun{position, 1}) {
+    departures.pop_back();
+    return false;
+  }
+  note_logged({position, 1});
+  const MessageLane::Entry* entry = lane_.find(position);
+  const MessageFacts facts = entry ? entry->facts() : MessageFacts{};
+  if (body != BodyId{}) {
+    journal_.log().enqueue(stored_id_, position, body, facts);
+    return true;
+  }
+  const StoredMessage stored(*message);
+  journal_.log().publish(stored_id_, position, QueueJournal::payload(stored, message), facts);
+  return true;
+}
+
+void QueueStorage::will_append(std::span<const MessageRef> messages, BodyId body) {
+  assert(!member_);
+  const QueuePosition first = lane_.end();
+  note_logged({first, messages.size()});
+  for (std::size_t n = 0; n != messages.size(); ++n) {
+    if (body != BodyId{}) {
+      journal_.log().enqueue(stored_id_, first + n, body_after(body, n));
+    } else {
+      const StoredMessage stored(*messages[n]);
+      journal_.log().publish(stored_id_, first + n, QueueJournal::payload(stored, messages[n]));
+    }
+  }
+}
+
+void QueueStorage::note_logged(const PositionRun& run) {
+  label(journal_.epoch(), run.first);
+  if (OpenTransaction* open = open_transaction(); open && open->first_published > run.first) {
+    open->first_published = run.first;
+    keep_published();
+  }
+  journal_.traffic().written += run.count;
+}
+
+void QueueStorage::label(LogEpoch epoch, QueuePosition position) {
+  if (labels_.empty() || labels_.back().epoch != epoch) labels_.push_back({epoch, position});
+}
+
+// ---- in a replicated queue ----
+
+void QueueStorage::join(Replica& member) {
+  member_ = &member;
+  pages_.keep_transient_messages();
+}
+
+bool QueueStorage::store_transient_messages() {
+  if (!pages_.has_unkept_messages()) return true;
+  const auto file = pages_.file_to_rewrite();
+  if (file && journal_.begin_move(file)) pages_.rewrite(file);
+  return false;
+}
+
+void QueueStorage::placed(QueuePosition position) {
+  label(member_->epoch(), position);
+  ++journal_.traffic().written;
+}
+
+void QueueStorage::left(const PositionRun& run) {
+  if (std::erase(removed_, run) != 0) return;
+  std::vector<ReadyMessage> paged;  // that another member has let go
+  for (QueuePosition at = run.first; at != run.end();) {
+    const PagedRange* range = lane_.paged_at_or_behind(at);
+    const QueuePosition next = range ? std::clamp(range->first, at, run.end()) : run.end();
+    if (next != at) {
+      pages_.left_group({at, next - at});
+      at = next;
+    } else {
+      for (const auto end = std::min(range->last + 1, run.end()); at != end; ++at) {
+        paged.push_back({at, 0, true});
+      }
+    }
+  }
+  if (!paged.empty()) pages_.remove(paged);
+}
+
+void QueueStorage::keep_only(const std::vector<PositionRange>& live) {
+  auto kept = live.begin();
+  for (const PositionRange& here : pages_.positions()) {
+    for (QueuePosition at = here.first; at <= here.last;) {
+      while (kept != live.end() && kept->last < at) ++kept;
+      const QueuePosition next = kept == live.end() ? here.last + 1 : kept->first;
+      const QueuePosition gone = std::clamp(next, at, here.last + 1);
+      if (gone != at) left({at, gone - at});
+      if (gone > here.last) break;
+      at = kept->last + 1;
+    }
+  }
+}
+
+void QueueStorage::returned_elsewhere(const PositionRun& run, DeliveryCounts counts) {
+  for (QueuePosition at = run.first; at != run.end(); ++at) {
+    MessageLane::Entry* entry = lane_.find(at);
+    if (!entry) continue;
+    entry->set_counts(entry->counts().highest(counts));
+    entry->set_redelivered();
+  }
+  pages_.returned(run, counts);
+}
+
+void QueueStorage::clear() {
+  pages_.release_all();
+  labels_.clear();
+  removed_.clear();
+}
+
+void QueueStorage::describe(OperationWriter& to) {
+  StateOperation state{at_level(id_.level, lane_.end()), pages_.live_positions()};
+  for (PositionRange& range : state.live) {
+    range = {at_level(id_.level, range.first), at_level(id_.level, range.last)};
+  }
+  to.add(state);
+  for (const CountedRange& each : pages_.counts()) {
+    const auto [first, last] = each.positions;
+    to.add(ReturnOperation{at_level(id_.level, first), last - first + 1, each.counts, 0});
+  }
+}
+
+void QueueStorage::say_settled(const PositionRun& run) {
+  if (!member_) return journal_.log().settle(stored_id_, run.first, run.count);
+  member_->log(SettleOperation{at_level(id_.level, run.first), run.count});
+}
+
+void QueueStorage::say_returned(const PositionRun& run, DeliveryCounts counts) {
+  if (!member_) return journal_.log().returned(stored_id_, run.first, run.count, counts);
+  member_->log(ReturnOperation{at_level(id_.level, run.first), run.count, counts, 0});
+}
+
+// ---- transactions ----
+
+// The one whose part is being logged; null: none is. A group takes its part as a whole.
+QueueStorage::OpenTransaction* QueueStorage::open_transaction() {
+  const TxId id = journal_.open_transaction();
+  if (id == TxId{} || !logs() || member_) return nullptr;
+  if (open_transactions_.empty() || open_transactions_.back().id != id) {
+    open_transactions_.push_back({id});
+    journal_.joins_transaction(id, id_.queue);
+  }
+  return &open_transactions_.back();
+}
+
+void QueueStorage::transaction_ended(TxId id) {
+  const auto at = std::find_if(open_transactions_.begin(), open_transactions_.end(),
+                               [id](const OpenTransaction& open) { return open.id == id; });
+  if (at == open_transactions_.end()) return;
+  for (const PositionRun& run : at->departed) pages_.departed(run);
+  open_transactions_.erase(at);
+  std::erase(move_waits_for_, id);
+  keep_published();
+}
+
+void QueueStorage::keep_published() {
+  QueuePosition first = UINT64_MAX;
+  for (const OpenTransaction& open : open_transactions_) {
+    first = std::min(first, open.first_published);
+  }
+  pages_.keep_from(first);
+}
+
+void QueueStorage::returned(QueuePosition first, std::uint64_t count) {
+  if (!logs()) return;
+  PositionRun run;
+  DeliveryCounts counts;
+  auto log_run = [&] {
+    if (run.count != 0) say_returned(run, counts);
+    run = {};
+  };
+  for (QueuePosition at = first; at != first + count; ++at) {
+    const MessageLane::Entry* entry = lane_.find(at);
+    if (!entry || !entry->tracked() || entry->counts().acquired == 0) continue;
+    if (run.end() != at || counts != entry->counts()) {
+      log_run();
+      run.first = at;
+      counts = entry->counts();
+    }
+    ++run.count;
+  }
+  log_run();
+}
+
+// Paging in makes the queue deliver, which makes messages leave.
+void QueueStorage::changed(std::size_t lanes) {
+  take_departures();
+  while (lane_.is_paged()) {
+    pages_.read_ahead();
+    if (lane_.departures().empty()) break;
+    take_departures();
+  }
+  mark_delivered();
+  if (journal_.exceeds_window(lane_, lanes) && !journal_.congested()) {
+    pages_.page_out(journal_.queue_window() / lanes / 4);
+  }
+}
+
+void QueueStorage::take_departures() {
+  for (const PositionRun& run : lane_.departures()) {
+    if (logs()) say_settled(run);
+    if (member_) {
+      if (!lane_.find(run.first)) pages_.departing(run);  // dropped while it was paged out
+    } else if (OpenTransaction* open = open_transaction()) {
+      open->departed.push_back(run);
+      pages_.departing(run);
+    } else if (!pages_.empty()) {
+      pages_.departed(run);
+    }
+  }
+  lane_.departures().clear();
+}
+
+std::uint64_t QueueStorage::remove(const std::vector<ReadyMessage>& messages) {
+  std::uint64_t removed = 0;
+  for (const PositionRun& run : pages_.remove(messages)) {
+    if (logs()) say_settled(run);
+    if (member_) removed_.push_back(run);
+    removed += run.count;
+  }
+  return removed;
+}
+
+// Before the bytes leave. It never falls: after a restart what is delivered again stands in front
+// of it.
+void QueueStorage::mark_delivered() {
+  if (!logs() || lane_.next_fresh() <= marked_) return;
+  marked_ = lane_.next_fresh();
+  journal_.mark(mark_, marked_);
+}
+
+void QueueStorage::deleted() {
+  pages_.release_all();
+  if (logs()) journal_.release_delivery_slot(stored_id_);
+}
+
+// ---- restart ----
+
+void QueueStorage::restore(RecoveredQueue& recovered) {
+  QueuePosition begin = recovered.next_position;
+  if (!recovered.chunks.empty()) begin = recovered.chunks.front().positions.first;
+  if (!recovered.messages.empty()) begin = std::min(begin, recovered.messages.front().position);
+  lane_.restore(begin, recovered.next_position);
+  for (const auto& file : recovered.left_behind) pages_.restore_left_behind(file);
+  for (RecoveredChunk& chunk : recovered.chunks) {
+    pages_.restore(std::move(chunk), recovered.delivered);
+  }
+  std::uint64_t unreadable = 0;
+  for (const RecoveredMessage& each : recovered.messages) {
+    if (MessageRef message = StoredMessage::decode(*each.payload, true)) {
+      MessageFacts facts = each.facts;
+      facts.redelivered = facts.redelivered || each.position < recovered.delivered;
+      lane_.put_back(each.position, std::move(message), facts, true, false);
+    } else {
+      ++unreadable;
+    }
+  }
+  if (unreadable != 0) lost(unreadable, {StorageErrorCode::kCorrupt, "not a message"});
+  for (const PositionRange& range : recovered.unsaid) {
+    say_settled({range.first, range.last - range.first + 1});
+  }
+  if (!recovered.messages.empty()) labels_.push_back({LogEpoch{}, begin});
+  marked_ = recovered.delivered;
+  if (logs()) journal_.mark(mark_, marked_);  // power loss may have taken it
+  lane_.restored();
+}
+
+// ---- the disk ----
+
+void QueueStorage::write(ChunkNumber number, std::shared_ptr<const Chunk> chunk) {
+  journal_.write(id_, number, std::move(chunk));
+}
+void QueueStorage::read(ChunkNumber number, const ChunkRef& place) {
+  journal_.read(id_, number, place);
+}
+void QueueStorage::lost(std::uint64_t messages, const StorageError& error) {
+  log::error(log::Category::kStorage, "{} messages of a queue are lost: {}", messages,
+             error.message);
+}
+
+void QueueStorage::written(ChunkNumber number, StorageResult<ChunkRef> place) {
+  pages_.written(number, std::move(place));
+}
+void QueueStorage::read(ChunkNumber number, StorageResult<std::shared_ptr<const Chunk>> chunk) {
+  const std::uint64_t resident = lane_.resident_count();
+  pages_.read(number, std::move(chunk));
+  if (lane_.resident_count() > resident)
+    journal_.traffic().read += lane_.resident_count() - resident;
+}
+void QueueStorage::retry() {
+  pages_.retry();
+}
+
+// ---- moving out of the log ----
+
+// Messages in front of it were logged in `up_to` or earlier.
+QueuePosition QueueStorage::end_of(LogEpoch up_to) const {
+  for (const Label& label : labels_) {
+    if (label.epoch > up_to) return label.from;
+  }
+  return lane_.end();
+}
+
+void QueueStorage::move_out(LogEpoch up_to) {
+  // A message that may come back, if its transaction does not count, is in the log alone.
+  move_waits_for_.clear();
+  for (const OpenTransaction& open : open_transactions_) {
+    if (!open.departed.empty()) move_waits_for_.push_back(open.id);
+  }
+  if (labels_.empty() || labels_.front().epoch > up_to) return;
+  pages_.store(end_of(up_to));
+}
+
+bool QueueStorage::has_moved_out(LogEpoch up_to) {
+  if (!move_waits_for_.empty()) return false;
+  return labels_.empty() || labels_.front().epoch > up_to || pages_.stores(end_of(up_to));
+}
+
+// What the log has said of messages in chunks goes with its old files.
+void QueueStorage::moved_out(LogEpoch up_to, bool whole) {
+  while (!labels_.empty() && labels_.front().epoch <= up_to) labels_.pop_front();
+  if (member_) return;  // its group says it
+  if (whole || pages_.has_gaps()) {
+    journal_.log().queue_state(stored_id_, lane_.end(), pages_.live_positions());
+  }
+  for (const CountedRange& each : pages_.counts()) {
+    const auto [first, last] = each.positions;
+    journal_.log().returned(stored_id_, first, last - first + 1, each.counts);
+  }
+}
+
+}  // namespace coney

@@ -1,0 +1,657 @@
+#include "broker/queue/paging/queue_pages.h"
+
+#include <algorithm>
+#include <cassert>
+
+#include "broker/message/stored_message.h"
+#include "broker/queue/paging/space_tally.h"
+
+namespace coney {
+namespace {
+
+constexpr std::uint64_t kNear = 2 * kChunkTargetMessages;      // positions until it is needed
+constexpr std::uint64_t kEnoughAhead = 4 * kChunkTargetBytes;  // put back and not delivered
+constexpr int kReadsAtOnce = 4;
+
+}  // namespace
+
+void QueuePages::release_all() {
+  for (Page& page : chunks_) page.chunk.release();
+  chunks_.clear();
+}
+
+// ---- finding ----
+
+QueuePages::Chunks::iterator QueuePages::find(ChunkNumber number) {
+  return std::find_if(chunks_.begin(), chunks_.end(),
+                      [number](const Page& page) { return page.number == number; });
+}
+
+QueuePages::Chunks::iterator QueuePages::at_or_behind(QueuePosition position) {
+  return std::lower_bound(
+      chunks_.begin(), chunks_.end(), position,
+      [](const Page& page, QueuePosition at) { return page.positions.last < at; });
+}
+
+// REQUIRES: lane_.is_paged().
+QueuePages::Page& QueuePages::first_paged() {
+  assert(lane_.is_paged());
+  return *at_or_behind(lane_.first_paged().first);
+}
+
+QueuePages::Page& QueuePages::add(Chunk chunk) {
+  const ChunkHeader header = chunk.header();
+  Page page{ChunkNumber{++last_number_},
+            QueueChunk(std::make_shared<const Chunk>(std::move(chunk))), header.positions,
+            header.count, header.count};
+  page.has_transient = header.left_out != 0;
+  Page& added = *chunks_.insert(at_or_behind(header.positions.first), std::move(page));
+  disk_.write(added.number, added.chunk.bytes());
+  return added;
+}
+
+// ---- out of memory ----
+
+void QueuePages::page_out(std::uint64_t keep) {
+  const auto from = lane_.first_to_page_out(keep);
+  if (!from || *from >= keep_from_ || *from < needed_end_) return;
+  auto at = at_or_behind(*from);
+  if (at == chunks_.end() || at->positions.first > *from) {
+    write_rest(*from);
+    at = at_or_behind(*from);
+  }
+  note_holes(*at, *from);
+  lane_.page_out(*from, at->positions.last);
+  at->paged_from = *from;
+  at->paged_count = lane_.last_paged().count;
+}
+
+// A follower's messages leave in the order in which the leader's consumers settle them. Those that
+// have left must not come back with the chunk, nor be counted when they are named again.
+void QueuePages::note_holes(Page& page, QueuePosition from) {
+  std::vector<PositionRange> lives;
+  if (page.positions.first < from) lives.push_back({page.positions.first, from - 1});
+  lane_.visit(from, [&](const ResidentMessage& each) {
+    if (each.position > page.positions.last) return false;
+    if (lives.empty() || lives.back().last + 1 != each.position)
+      lives.push_back({each.position, 0});
+    lives.back().last = each.position;
+    return true;
+  });
+  if (lives != std::vector{page.positions}) page.lives = std::move(lives);
+}
+
+// A chunk of what stands from there on, up to the next one that there is.
+void QueuePages::write_rest(QueuePosition from) {
+  const auto next = at_or_behind(from);
+  const QueuePosition limit =
+      std::min(keep_from_, next == chunks_.end() ? UINT64_MAX : next->positions.first);
+  ChunkBuilder builder;
+  lane_.visit(from, [&](const ResidentMessage& each) {
+    const StoredMessage stored(*each.message);
+    const std::size_t size = stored.prefix().size() + stored.data().size();
+    if (each.position >= limit || !builder.has_room_for(size)) return false;
+    builder.add(each.position, each.message->persistent(), each.facts, stored.prefix(),
+                stored.data(), !each.tracked);
+    return true;
+  });
+  const auto stream = builder.all_left_out() ? SegmentStream::kSpill : SegmentStream::kDurable;
+  add(builder.finish(id_, stream));
+}
+
+// ---- back into memory ----
+
+bool QueuePages::needs_next_page() const {
+  if (!lane_.is_paged()) return false;
+  const QueuePosition first = lane_.first_paged().first;
+  return first < needed_end_ || (first - lane_.next_fresh() < kNear && ahead_bytes_ < kEnoughAhead);
+}
+
+bool QueuePages::read_up_to(QueuePosition position) {
+  const auto is_there = [&] { return !lane_.is_paged() || position < lane_.first_paged().first; };
+  needed_end_ = std::max(needed_end_, position + 1);
+  if (!is_there()) read_ahead();
+  return is_there();
+}
+
+void QueuePages::read_ahead() {
+  const bool stalled = lane_.is_stalled();
+  // What was put back is gone when nothing is left to deliver: delivered, or paged out again.
+  while (!ahead_.empty() && (stalled || ahead_.front().first < lane_.next_fresh())) {
+    ahead_bytes_ -= ahead_.front().second;
+    ahead_.pop_front();
+  }
+  take_what_is_there();
+  if (!needs_next_page()) return;
+  auto at = at_or_behind(lane_.first_paged().first);
+  for (int n = 0; n != kReadsAtOnce && at != chunks_.end(); ++n, ++at) {
+    if (!at->paged_from || at->bytes() || at->chunk.has_failed() || at->corrupt) continue;
+    if (at->chunk.ask()) disk_.read(at->number, at->chunk.place());
+  }
+}
+
+// In order: a chunk that is there waits for those in front of it.
+void QueuePages::take_what_is_there() {
+  while (needs_next_page()) {
+    Page& page = first_paged();
+    if (page.corrupt) {
+      give_up(page);
+      continue;
+    }
+    if (!page.bytes()) return;
+    const QueueChunk::Bytes chunk = page.arrived ? std::move(page.arrived) : page.chunk.bytes();
+    put_back(page, *chunk);
+  }
+}
+
+bool QueuePages::is_wanted(const Page& page, const ChunkEntry& entry) const {
+  if (entry.position < *page.paged_from || (page.restored && entry.left_out)) return false;
+  return is_in(page.lives, entry.position);
+}
+
+// As the log or the time before the restart has changed them.
+MessageFacts QueuePages::facts_of(const Page& page, const ChunkEntry& entry) const {
+  return newest_facts(entry, page.counts, delivered_);
+}
+
+void QueuePages::put_back(Page& page, const Chunk& chunk) {
+  const std::uint64_t resident = page.live - page.paged_count;
+  std::uint64_t count = 0, unreadable = 0;
+  const bool durable = chunk.header().stream == SegmentStream::kDurable;
+  ChunkEntry entry;
+  for (ChunkReader reader = chunk.read(); reader.next(entry);) {
+    if (!is_wanted(page, entry)) continue;
+    MessageRef message = StoredMessage::decode(entry.payload, entry.persistent);
+    if (!message) {
+      ++unreadable;
+      lane_.departures().push_back({entry.position, 1});
+      continue;
+    }
+    ++count;
+    lane_.put_back(entry.position, std::move(message), facts_of(page, entry),
+                   durable && !entry.left_out, true);
+  }
+  if (unreadable != 0) {
+    disk_.lost(unreadable, {StorageErrorCode::kCorrupt, "messages of an unknown form"});
+  }
+  page.live = resident + count + unreadable;
+  page.paged_from.reset();
+  page.paged_count = 0;
+  ahead_.emplace_back(page.positions.last, chunk.bytes().size());
+  ahead_bytes_ += chunk.bytes().size();
+  if (page.live == 0) shrink(find(page.number), 0);
+  lane_.paged_in();
+}
+
+// What was read is damaged: the rest of the queue goes on without it.
+void QueuePages::give_up(Page& page) {
+  disk_.lost(page.paged_count, *page.corrupt);
+  page.corrupt.reset();
+  lane_.give_up_first_paged();  // heard of by departed()
+}
+
+// ---- leaving ----
+
+void QueuePages::departed(const PositionRun& run) {
+  std::erase(departing_, run);
+  for (auto at = at_or_behind(run.first); at != chunks_.end() && at->positions.first < run.end();) {
+    QueuePosition first = std::max(run.first, at->positions.first);
+    QueuePosition end = std::min(run.end(), at->positions.last + 1);
+    std::uint64_t left = 0;
+    if (at->paged_from && run.first <= *at->paged_from && run.end() > at->positions.last) {
+      // as a whole: it was dropped
+      left = at->paged_count;
+      end = *at->paged_from;
+      at->paged_from.reset();
+      at->paged_count = 0;
+    }
+    if (first < end) left += end - first;
+    at = shrink(at, left);
+  }
+}
+
+void QueuePages::left_group(const PositionRun& run) {
+  const auto overlaps = [&run](const PositionRun& other) {
+    return other.first < run.end() && run.first < other.end();
+  };
+  for (auto dropped = std::ranges::find_if(departing_, overlaps); dropped != departing_.end();
+       dropped = std::ranges::find_if(departing_, overlaps)) {
+    const PositionRun whole = *dropped;
+    lane_.left(whole);
+    departed(whole);
+  }
+  if (chunks_.empty()) return lane_.left(run);
+  for (QueuePosition at = run.first; at != run.end();) {
+    PositionRun present{at, 0};
+    for (; at != run.end() && lane_.find(at); ++at) ++present.count;
+    if (present.count == 0) {
+      ++at;
+      continue;
+    }
+    lane_.left(present);
+    departed(present);
+  }
+}
+
+namespace {
+
+// `gone` ascends.
+std::vector<PositionRange> without(const std::vector<PositionRange>& ranges,
+                                   const std::vector<QueuePosition>& gone) {
+  std::vector<PositionRange> left;
+  auto next = gone.begin();
+  for (PositionRange range : ranges) {
+    next = std::lower_bound(next, gone.end(), range.first);
+    for (; next != gone.end() && *next <= range.last; ++next) {
+      if (range.first < *next) left.push_back({range.first, *next - 1});
+      range.first = *next + 1;
+    }
+    if (range.first <= range.last) left.push_back(range);
+  }
+  return left;
+}
+
+bool is_in_runs(const std::vector<PositionRun>& runs, QueuePosition position) {
+  return std::ranges::any_of(runs, [position](const PositionRun& run) {
+    return run.first <= position && position < run.end();
+  });
+}
+
+void add_to(std::vector<PositionRun>& runs, QueuePosition position) {
+  if (!runs.empty() && runs.back().end() == position) {
+    ++runs.back().count;
+  } else {
+    runs.push_back({position, 1});
+  }
+}
+
+}  // namespace
+
+bool QueuePages::is_paged_out(const Page& page, QueuePosition position) const {
+  return page.paged_from && position >= *page.paged_from && is_in(page.lives, position);
+}
+
+bool QueuePages::is_paged_out(QueuePosition position) {
+  const auto at = at_or_behind(position);
+  return at != chunks_.end() && position >= at->positions.first && is_paged_out(*at, position);
+}
+
+std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& messages) {
+  std::vector<PositionRun> removed;
+  bool next_may_differ = false;
+  for (auto each = messages.begin(); each != messages.end();) {
+    const auto at = at_or_behind(each->position);
+    if (at == chunks_.end()) break;
+    std::vector<QueuePosition> gone;
+    std::uint64_t paged = 0;
+    for (; each != messages.end() && each->position <= at->positions.last; ++each) {
+      if (is_in_runs(departing_, each->position)) continue;  // The lane has dropped it already.
+      if (is_paged_out(*at, each->position)) {
+        next_may_differ = lane_.remove_paged(*each) || next_may_differ;
+        add_to(removed, each->position);
+        ++paged;
+      } else if (each->position < at->positions.first || lane_.find(each->position)) {
+        continue;
+      }
+      gone.push_back(each->position);
+    }
+    if (gone.empty()) continue;
+    if (at->lives.empty()) at->lives = {at->positions};
+    at->lives = without(at->lives, gone);
+    at->paged_count -= paged;
+    if (at->paged_count == 0) at->paged_from.reset();
+    shrink(at, paged);
+  }
+  if (next_may_differ) lane_.paged_removed();
+  return removed;
+}
+
+void QueuePages::returned(const PositionRun& run, DeliveryCounts counts) {
+  for (auto at = at_or_behind(run.first); at != chunks_.end() && at->positions.first < run.end();
+       ++at) {
+    if (!at->paged_from) continue;
+    PositionCounts all;
+    for (const CountedRange& each : at->counts) all.raise(each.positions, each.counts);
+    all.raise({run.first, run.end() - 1}, counts);
+    at->counts = all.in(at->positions);
+  }
+}
+
+// Fewer messages live in a chunk; without any it goes. Returns the next one.
+QueuePages::Chunks::iterator QueuePages::shrink(Chunks::iterator at, std::uint64_t messages) {
+  at->live -= std::min(messages, at->live);
+  if (at->live == 0) {
+    leave_behind(at->chunk.place().file);
+    leave_behind(at->chunk.old_file());
+    at->chunk.release();
+    return chunks_.erase(at);
+  }
+  at->chunk.shrink(at->live, at->count);
+  return std::next(at);
+}
+
+// While the file is there a restart would find the chunk in it.
+void QueuePages::leave_behind(const QueueChunk::File& file) {
+  if (!file || file->stream() != SegmentStream::kDurable) return;
+  if (!left_behind_.empty() && left_behind_.back().lock() == file) return;
+  left_behind_.push_back(file);
+}
+
+// ---- answers ----
+
+void QueuePages::written(ChunkNumber number, StorageResult<ChunkRef> place) {
+  const auto at = find(number);
+  if (at == chunks_.end()) {  // nobody needs it any more
+    if (!place) return;
+    leave_behind(place->file);
+    LiveChunk(*place).release_rest();
+    return;
+  }
+  // Those that left since the copy was made are still counted in it.
+  if (at->chunk.written(place)) {
+    at->count = at->copied;
+    at->has_transient = at->copy_has_transient;
+  }
+  shrink(at, 0);
+}
+
+void QueuePages::read(ChunkNumber number, StorageResult<std::shared_ptr<const Chunk>> chunk) {
+  const auto at = find(number);
+  if (at == chunks_.end()) return;
+  const QueueChunk::Read read = at->chunk.read();
+  if (read.moves && chunk) write_copy(*at, **chunk);
+  if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt) at->has_transient = false;
+  // What was read to be moved is not kept: it may not be needed for long.
+  if (!read.wanted || !at->paged_from) return;
+  if (chunk) {
+    at->arrived = std::move(*chunk);
+  } else if (chunk.error().code == StorageErrorCode::kCorrupt) {
+    at->corrupt = chunk.error();
+  } else {
+    at->chunk.fail();
+  }
+}
+
+// What could not be read is asked for again when it is near.
+void QueuePages::retry() {
+  for (Page& page : chunks_) {
+    if (page.chunk.retry() && !page.chunk.place()) disk_.write(page.number, page.chunk.bytes());
+  }
+}
+
+// ---- to another file ----
+
+void QueuePages::leave(const std::shared_ptr<SegmentFile>& file) {
+  for (Page& page : chunks_) {
+    if (page.chunk.leave(file)) disk_.read(page.number, page.chunk.place());
+  }
+}
+
+bool QueuePages::is_leaving(const std::shared_ptr<SegmentFile>& file) const {
+  return std::any_of(chunks_.begin(), chunks_.end(),
+                     [&file](const Page& page) { return page.chunk.is_leaving(file); });
+}
+
+void QueuePages::left(const std::shared_ptr<SegmentFile>& file) {
+  for (Page& page : chunks_) {
+    if (page.chunk.left(file)) leave_behind(file);
+  }
+}
+
+bool QueuePages::lives(const Page& page, const ChunkEntry& entry) {
+  if (page.paged_from && entry.position >= *page.paged_from) return is_wanted(page, entry);
+  return lane_.has_stored(entry.position) || is_in_runs(departing_, entry.position);
+}
+
+void QueuePages::write_copy(Page& page, const Chunk& chunk) {
+  const QueueChunk::Bytes copy = page.chunk.copy(chunk, [&](ChunkEntry& entry) {
+    entry.facts = facts_of(page, entry);
+    const bool is_alive = lives(page, entry);
+    if (keeps_transient_) entry.left_out = false;
+    return is_alive;
+  });
+  if (!copy) return void(page.has_transient = false);
+  page.copied = copy->header().count;
+  page.copy_has_transient = copy->header().left_out != 0;
+  disk_.write(page.number, copy);
+}
+
+bool QueuePages::has_unkept_messages() {
+  const auto is_due = [](const Page& page) { return page.has_transient || page.chunk.is_moving(); };
+  keeps_transient_ = keeps_transient_ && std::any_of(chunks_.begin(), chunks_.end(), is_due);
+  return keeps_transient_;
+}
+
+std::shared_ptr<SegmentFile> QueuePages::file_to_rewrite() const {
+  std::shared_ptr<SegmentFile> file;
+  for (const Page& page : chunks_) {
+    if (page.chunk.is_moving()) return nullptr;
+    if (!file && page.has_transient) file = page.chunk.place().file;
+  }
+  return file;
+}
+
+void QueuePages::rewrite(const std::shared_ptr<SegmentFile>& file) {
+  for (Page& page : chunks_) {
+    if (page.has_transient && page.chunk.leave(file)) disk_.read(page.number, page.chunk.place());
+  }
+}
+
+// ---- copies of what is in memory ----
+
+// Fills chunks with what no chunk has, never across one that there is.
+class QueuePages::Storing {
+ public:
+  explicit Storing(QueuePages& pages) : pages_(pages), departing_(pages.departing_) {
+    std::sort(departing_.begin(), departing_.end(),
+              [](const PositionRun& a, const PositionRun& b) { return a.first > b.first; });
+  }
+
+  void take(const ResidentMessage& each) {
+    const auto next = pages_.at_or_behind(each.position) - pages_.chunks_.begin();
+    const bool cut = passes_departing(each.position);
+    if (cut || next != next_ || !has_room_for(each)) finish();
+    next_ = pages_.at_or_behind(each.position) - pages_.chunks_.begin();
+    for (const ResidentMessage& one : between_) add(one, true);
+    forget_between();
+    add(each, false);
+  }
+
+  // Is not to be stored, but goes along when it stands between others: a chunk is paged out as a
+  // whole.
+  void pass(const ResidentMessage& each) {
+    if (builder_.empty()) return;
+    if (!has_room_for(each)) return finish();
+    bytes_between_ += bytes_of(each);
+    between_.push_back(each);
+  }
+
+  void finish() {
+    forget_between();
+    if (builder_.empty()) return;
+    pages_.add(builder_.finish(pages_.id_, SegmentStream::kDurable));
+    for (QueuePosition position : positions_) pages_.lane_.mark_stored(position);
+    positions_.clear();
+  }
+
+ private:
+  static std::size_t bytes_of(const ResidentMessage& each) {
+    const StoredMessage stored(*each.message);
+    return stored.prefix().size() + stored.data().size();
+  }
+  bool has_room_for(const ResidentMessage& each) const {
+    return builder_.empty() || (builder_.has_room_for(bytes_between_ + bytes_of(each)) &&
+                                builder_.count() + between_.size() < kChunkTargetMessages);
+  }
+  void add(const ResidentMessage& each, bool left_out) {
+    const StoredMessage stored(*each.message);
+    builder_.add(each.position, each.message->persistent(), each.facts, stored.prefix(),
+                 stored.data(), left_out);
+    positions_.push_back(each.position);
+  }
+  void forget_between() {
+    between_.clear();
+    bytes_between_ = 0;
+  }
+  // A hole in a chunk says that its message has left. This one may come back.
+  bool passes_departing(QueuePosition position) {
+    const std::size_t before = departing_.size();
+    while (!departing_.empty() && departing_.back().first < position) departing_.pop_back();
+    return departing_.size() != before;
+  }
+
+  QueuePages& pages_;
+  std::vector<PositionRun> departing_;  // still ahead, the first one last
+  ChunkBuilder builder_;
+  std::ptrdiff_t next_ = 0;  // index of the chunk behind what is in the builder
+  std::vector<QueuePosition> positions_;
+  std::vector<ResidentMessage> between_;
+  std::size_t bytes_between_ = 0;
+};
+
+void QueuePages::store(QueuePosition end) {
+  Storing storing(*this);
+  lane_.visit(0, [&](const ResidentMessage& each) {
+    if (each.position >= std::min(end, keep_from_)) return false;
+    if (each.stored) return true;
+    each.tracked ? storing.take(each) : storing.pass(each);
+    return true;
+  });
+  storing.finish();
+}
+
+bool QueuePages::stores(QueuePosition end) {
+  for (const Page& page : chunks_) {
+    if (!page.chunk.place() && page.positions.first < end) return false;
+  }
+  bool all = true;
+  lane_.visit(0, [&](const ResidentMessage& each) {
+    if (each.position >= end) return false;
+    all = !each.tracked || each.stored;
+    return all;
+  });
+  return all;
+}
+
+std::vector<PositionRange> QueuePages::live_positions() {
+  std::vector<PositionRange> ranges = positions();
+  if (departing_.empty()) return ranges;
+  for (const PositionRun& run : departing_) ranges.push_back({run.first, run.end() - 1});
+  std::sort(ranges.begin(), ranges.end(),
+            [](const PositionRange& a, const PositionRange& b) { return a.first < b.first; });
+  // What was dropped while it was paged out is among both.
+  std::vector<PositionRange> all;
+  for (const PositionRange& range : ranges) {
+    if (!all.empty() && range.first <= all.back().last + 1) {
+      all.back().last = std::max(all.back().last, range.last);
+    } else {
+      all.push_back(range);
+    }
+  }
+  return all;
+}
+
+// Those that are in the queue.
+std::vector<PositionRange> QueuePages::positions() {
+  std::vector<PositionRange> ranges;
+  auto add = [&ranges](PositionRange range) {
+    if (!ranges.empty() && ranges.back().last + 1 == range.first) {
+      ranges.back().last = range.last;
+    } else {
+      ranges.push_back(range);
+    }
+  };
+  auto add_paged = [&add](const Page& page) {
+    if (page.lives.empty()) return add({*page.paged_from, page.positions.last});
+    for (const PositionRange& range : page.lives) {
+      if (range.last >= *page.paged_from)
+        add({std::max(range.first, *page.paged_from), range.last});
+    }
+  };
+  auto paged = chunks_.begin();
+  auto add_paged_before = [&](QueuePosition position) {
+    for (; paged != chunks_.end(); ++paged) {
+      if (!paged->paged_from) continue;
+      if (*paged->paged_from >= position) return;
+      add_paged(*paged);
+    }
+  };
+  lane_.visit(0, [&](const ResidentMessage& each) {
+    if (!each.tracked && !each.stored) return true;
+    add_paged_before(each.position);
+    add({each.position, each.position});
+    return true;
+  });
+  add_paged_before(UINT64_MAX);
+  return ranges;
+}
+
+std::optional<ChunkView> QueuePages::view(const PagedRange& range) {
+  assert(at_or_behind(range.first) != chunks_.end());
+  const Page& page = *at_or_behind(range.first);
+  if (page.corrupt) return std::nullopt;
+  return ChunkView{.bytes = page.bytes(),
+                   .place = page.chunk.place(),
+                   .positions = {range.first, range.last},
+                   .restored = page.restored,
+                   .lives = page.lives,
+                   .counts = page.counts,
+                   .delivered = delivered_};
+}
+
+QueueSpace QueuePages::space(QueueId queue) const {
+  SpaceTally tally;
+  for (const Page& page : chunks_) page.chunk.add_to(tally);
+  return tally.total(queue, chunks_.size());
+}
+
+bool QueuePages::has_gaps() {
+  std::erase_if(left_behind_, [](const auto& file) { return file.expired(); });
+  return !left_behind_.empty() || std::any_of(chunks_.begin(), chunks_.end(), [](const Page& page) {
+    // What left before it moved is still in the old place.
+    return page.live != page.count || !page.lives.empty() || page.chunk.old_file();
+  });
+}
+
+std::vector<CountedRange> QueuePages::counts() {
+  std::vector<CountedRange> all;
+  for (const Page& page : chunks_) {
+    if (page.paged_from) all.insert(all.end(), page.counts.begin(), page.counts.end());
+  }
+  bool follows = false;
+  lane_.visit(0, [&](const ResidentMessage& each) {
+    const DeliveryCounts counts = each.facts.counts;
+    if (!each.tracked || !each.stored || counts == DeliveryCounts{}) return true;
+    follows =
+        follows && all.back().positions.last + 1 == each.position && all.back().counts == counts;
+    if (follows) {
+      ++all.back().positions.last;
+    } else {
+      all.push_back({{each.position, each.position}, counts});
+    }
+    follows = true;
+    return true;
+  });
+  return all;
+}
+
+void QueuePages::restore(RecoveredChunk chunk, QueuePosition delivered) {
+  delivered_ = delivered;
+  const std::uint64_t bytes = std::uint64_t{chunk.place.length} * chunk.count / chunk.written;
+  Page page{ChunkNumber{++last_number_}, QueueChunk(std::move(chunk.place)), chunk.positions,
+            chunk.written, chunk.count};
+  page.paged_count = chunk.count;
+  page.lives = std::move(chunk.lives);
+  page.counts = std::move(chunk.counts);
+  page.paged_from = page.positions.first;
+  page.restored = true;
+  lane_.restore_paged({page.positions.first, page.positions.last, chunk.count, bytes, chunk.count});
+  chunks_.push_back(std::move(page));
+  shrink(std::prev(chunks_.end()), 0);
+}
+
+void QueuePages::restore_left_behind(const std::shared_ptr<SegmentFile>& file) {
+  left_behind_.push_back(file);
+}
+
+}  // namespace coney

@@ -1,0 +1,188 @@
+#pragma once
+// The part of a queue that segments on disk hold: which chunk has which positions, what of it still
+// lives, and when messages leave memory or come back. Runs on the queue's shard only; writing and
+// reading happen elsewhere and are answered by written() and read().
+//
+// Chunks never overlap. One with tracked messages may have others between them: marked, so that a
+// restart leaves them out. A chunk is *resident* while its messages are in the lane,
+// else the lane has its range as paged out. The bytes of a chunk that is not written yet stay in
+// memory, so whatever the disk does, nothing depends on it for order or content.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "broker/fifo.h"
+#include "broker/queue/core/message_lane.h"
+#include "broker/queue/paging/chunk_view.h"
+#include "broker/queue/paging/queue_chunk.h"
+#include "broker/queue/paging/queue_space.h"
+#include "persistence/recovery/recovery.h"
+#include "persistence/segments/chunk.h"
+#include "persistence/segments/segment_file.h"
+
+namespace coney {
+
+// Names a chunk of one queue as long as the queue lives.
+enum class ChunkNumber : std::uint64_t {};
+
+// How a queue reaches the disk.
+class QueueDisk {
+ public:
+  virtual ~QueueDisk() = default;
+  // Answered by QueuePages::written().
+  virtual void write(ChunkNumber number, std::shared_ptr<const Chunk> chunk) = 0;
+  // Answered by QueuePages::read().
+  virtual void read(ChunkNumber number, const ChunkRef& place) = 0;
+  // Messages could not be read back and are given up.
+  virtual void lost(std::uint64_t messages, const StorageError& error) = 0;
+};
+
+class QueuePages {
+ public:
+  // Chunks of tracked messages are there after a restart. `id` is any number where none is tracked.
+  QueuePages(MessageLane& lane, QueueDisk& disk, StoredQueueId id)
+      : lane_(lane), disk_(disk), id_(id) {}
+  QueuePages(const QueuePages&) = delete;
+  QueuePages& operator=(const QueuePages&) = delete;
+
+  bool empty() const { return chunks_.empty(); }
+  // What stands there or behind stays in memory: it does not count yet (an open transaction).
+  void keep_from(QueuePosition position) { keep_from_ = position; }
+  // The queue is deleted: nothing of it is needed on disk. Just destroyed, everything stays there.
+  void release_all();
+
+  // Takes one chunk's worth out of memory, but nothing of the first `keep` bytes.
+  void page_out(std::uint64_t keep);
+  // Asks for what will be needed soon.
+  void read_ahead();
+  // Whether this message and all in front of it are in memory. If they are not, read_ahead() brings
+  // them back. They are not paged out again until stop_reading_up().
+  bool read_up_to(QueuePosition position);
+  void stop_reading_up() { needed_end_ = 0; }
+  // These messages have left the queue (MessageLane::departures).
+  void departed(const PositionRun& run);
+  // Takes those of these (ascending) that are paged out out of the queue, and says which they were.
+  // Those that were in memory have been taken out of the lane before: they are not brought back
+  // either when their chunk is paged out again.
+  std::vector<PositionRun> remove(const std::vector<ReadyMessage>& messages);
+  // A message at this position is in the queue, and only on disk.
+  bool is_paged_out(QueuePosition position);
+
+  // These were given back, as somebody else says: those that are paged out keep it.
+  void returned(const PositionRun& run, DeliveryCounts counts);
+
+  // They have left the queue in a transaction that is open: on disk they have not yet, until
+  // departed() is called for the same run.
+  void departing(const PositionRun& run) { departing_.push_back(run); }
+  // The queue's group has committed that these messages have left, which is told to the lane, too.
+  // Some may have left before. REQUIRES: the lane has none of them paged out.
+  void left_group(const PositionRun& run);
+
+  // Answers of the disk. kCorrupt of a read gives the messages up, any other error is for retry().
+  void written(ChunkNumber number, StorageResult<ChunkRef> place);
+  void read(ChunkNumber number, StorageResult<std::shared_ptr<const Chunk>> chunk);
+  void retry();
+
+  // Writes a copy of every tracked message in front of `end` that no chunk has yet.
+  void store(QueuePosition end);
+  // Chunks that are written have all tracked messages in front of `end`.
+  bool stores(QueuePosition end);
+  // The positions of all tracked or stored messages of the queue, in order.
+  std::vector<PositionRange> live_positions();
+  std::vector<PositionRange> positions();  // but for those that are about to leave
+  // Some messages of chunks that are still on disk have left: the log has to say which.
+  bool has_gaps();
+  // Of messages in chunks that were given back how often, as far as the log alone may know it.
+  std::vector<CountedRange> counts();
+
+  // What it takes in segments; the queue is for the caller to name.
+  QueueSpace space(QueueId queue) const;
+
+  // How messages that are paged out can be read without putting them back. nullopt: they are
+  // damaged. REQUIRES: a range of the lane.
+  std::optional<ChunkView> view(const PagedRange& range);
+
+  // Starts to move what lives in a file elsewhere. Call left() when nothing is_leaving() any more
+  // and what was written since is synced: then the file is released.
+  void leave(const std::shared_ptr<SegmentFile>& file);
+  bool is_leaving(const std::shared_ptr<SegmentFile>& file) const;
+  void left(const std::shared_ptr<SegmentFile>& file);
+
+  // A queue that gets replicas must keep its transient messages too, or a restart would leave it
+  // with other messages than they have. From here on chunks are moved without the marks.
+  void keep_transient_messages() { keeps_transient_ = true; }
+  // After that: some chunk still has to be rewritten, or its copy is not synced yet.
+  bool has_unkept_messages();
+  // The file whose chunks are to be rewritten next; null while others are on their way.
+  std::shared_ptr<SegmentFile> file_to_rewrite() const;
+  // As leave(), but only of the chunks that have marked messages.
+  void rewrite(const std::shared_ptr<SegmentFile>& file);
+
+  // What a restart has found. REQUIRES: nothing was paged yet; ascending. Messages in front of
+  // `delivered` have been delivered before.
+  void restore(RecoveredChunk chunk, QueuePosition delivered);
+  // A restart has found chunks of the queue there of which nothing lives.
+  void restore_left_behind(const std::shared_ptr<SegmentFile>& file);
+
+ private:
+  struct Page {
+    ChunkNumber number{};
+    QueueChunk chunk;
+    PositionRange positions;
+    std::uint64_t count = 0;           // of messages when it was written or restored
+    std::uint64_t live = 0;            // of them
+    std::uint64_t copied = 0;          // messages in the copy that is being written
+    QueueChunk::Bytes arrived;         // it was read, and it is not yet its turn
+    std::vector<PositionRange> lives;  // restored, or some were removed: which; empty: all
+    std::vector<CountedRange> counts;  // restored: higher than those that the chunk has
+    // From here to its end it is paged out; its messages in front of that are in memory.
+    std::optional<QueuePosition> paged_from;
+    std::uint64_t paged_count = 0;
+    bool restored = false;  // a restart has found it
+    // A restart would leave out some messages of the chunk, and of the copy that is being written.
+    bool has_transient = false, copy_has_transient = false;
+    std::optional<StorageError> corrupt;
+
+    const QueueChunk::Bytes& bytes() const { return arrived ? arrived : chunk.bytes(); }
+  };
+  using Chunks = Fifo<Page>;
+  class Storing;
+
+  bool lives(const Page& page, const ChunkEntry& entry);
+  Chunks::iterator find(ChunkNumber number);
+  Chunks::iterator at_or_behind(QueuePosition position);  // the first that ends there or later
+  Page& add(Chunk chunk);
+  Page& first_paged();
+  bool needs_next_page() const;
+  void note_holes(Page& page, QueuePosition from);
+  void write_rest(QueuePosition from);
+  void take_what_is_there();
+  void put_back(Page& page, const Chunk& chunk);
+  bool is_wanted(const Page& page, const ChunkEntry& entry) const;
+  MessageFacts facts_of(const Page& page, const ChunkEntry& entry) const;
+  void give_up(Page& page);
+  void write_copy(Page& page, const Chunk& chunk);
+  Chunks::iterator shrink(Chunks::iterator at, std::uint64_t messages);
+  void leave_behind(const QueueChunk::File& file);
+  bool is_paged_out(const Page& page, QueuePosition position) const;
+
+  MessageLane& lane_;
+  QueueDisk& disk_;
+  const StoredQueueId id_;
+  Chunks chunks_;  // ascending positions
+  std::uint64_t last_number_ = 0;
+  QueuePosition keep_from_ = UINT64_MAX;
+  QueuePosition needed_end_ = 0;
+  std::vector<PositionRun> departing_;
+  QueuePosition delivered_ = 0;  // before the restart
+  // What was put back and not delivered yet: last position and bytes.
+  Fifo<std::pair<QueuePosition, std::uint64_t>> ahead_;
+  // Files that still hold chunks of which nothing lives.
+  std::vector<std::weak_ptr<SegmentFile>> left_behind_;
+  std::uint64_t ahead_bytes_ = 0;
+  bool keeps_transient_ = false;  // until no chunk has marked messages
+};
+
+}  // namespace coney

@@ -1,0 +1,468 @@
+#include "broker/queue/replicated/replica.h"
+
+#include <algorithm>
+#include <cassert>
+#include <span>
+#include <utility>
+
+#include "broker/log/log.h"
+#include "persistence/groups/lost_members.h"
+
+namespace coney {
+namespace {
+
+constexpr MemberId kAlone{1};
+constexpr Milliseconds kLookAfterMembers = 1000;
+constexpr Milliseconds kNextStep = 50;
+constexpr Milliseconds kAskAgain = 3000;
+constexpr Milliseconds kAwaitOthers = 4000;
+constexpr std::size_t kUnloggedParts = 4;
+constexpr RaftIndex kMuch = 256;  // entries; those on their way to a node are fewer
+// Thousands of groups have something to do several times a second: they do so together.
+constexpr Milliseconds kTogether = 100, kTogetherAtRest = 1000;
+// Bytes of entries that the groups of a shard keep for members that are away.
+constexpr std::size_t kKeptByAll = std::size_t{64} << 20;
+
+// Entries whose beginning has left the log: with them a member would pass for one that has the
+// messages. It asks for a whole state instead.
+GroupStart without_entries(const GroupStart& found) {
+  const RaftIndex committed = std::min(found.snapshot.index, found.commit);
+  const GroupPromise promise{std::max<RaftTerm>(found.snapshot.term, 1),
+                             std::max<RaftIndex>(committed, 1)};
+  return {.term = std::max(found.term, promise.term), .vote = found.vote, .promise = promise};
+}
+
+}  // namespace
+
+Replica::Replica(CopiedQueue& queue, QueueHost& host, QueueJournal& journal, QueueId id,
+                 StoredQueueId stored_id, QueuePlace place)
+    : ProxiedGroup(queue),
+      queue_(queue),
+      host_(host),
+      journal_(journal),
+      id_(id),
+      stored_id_(stored_id),
+      place_(std::move(place)) {}
+
+MemberId Replica::self() const {
+  return place_.links ? place_.links->member() : kAlone;
+}
+
+// No other node has a part in it. The member may be one that this node was before it lost its disk,
+// or what it had promised.
+bool Replica::is_only_here(const std::vector<MemberId>& nodes) const {
+  return nodes.size() == 1 && node_of(nodes.front()) == node_of(self());
+}
+
+// Whoever is no founder is let in by the leader.
+GroupStart Replica::founded() const {
+  if (!place_.links) return bootstrap_group({{kAlone, true}});
+  Members members;
+  for (const MemberId node : std::span(place_.nodes).first(place_.founders)) {
+    members.push_back({node, true});
+  }
+  const auto is_self = [this](const Member& member) { return member.id == self(); };
+  if (std::ranges::none_of(members, is_self)) return resigned();
+  return members.size() == 1 ? bootstrap_alone() : bootstrap_group(members);
+}
+
+// There may be messages that no entry has: others have to get the state. To the engine one of the
+// first entry is none.
+GroupStart Replica::bootstrap_alone() const {
+  GroupStart start{.term = 1, .vote = {}, .snapshot = {}, .entries = {}, .commit = 2};
+  start.snapshot = {
+      .index = 2, .term = 1, .members_index = 2, .members = {{self(), true}}, .state = {}};
+  return start;
+}
+
+// Other nodes ignore a leader whose term is lower than one that they remember. The number of this
+// node's incarnation follows the clock, and is beyond all terms that a lost disk has known.
+GroupStart Replica::bootstrap_again() const {
+  GroupStart start = bootstrap_alone();
+  start.term = place_.links->self().run;
+  return start;
+}
+
+RaftOptions Replica::options() const {
+  RaftOptions options;
+  if (!place_.links) return options;
+  options.heartbeat = 400;
+  options.in_flight = 64;  // an entry has all that came in a turn
+  options.install = 2000;  // then the state is sent again: the member may have been down
+  options.kept_when_shared = 4096;
+  options.quiesce_after = 2000;
+  options.slowdown = 15;
+  // Mixed: the queues of a shard have ids with the same remainder.
+  options.succession =
+      static_cast<unsigned>(static_cast<std::uint64_t>(stored_id_) * 0x9E3779B9u >> 16);
+  options.seed = static_cast<unsigned>(static_cast<std::uint64_t>(self()) * 0x9E3779B9u ^
+                                       static_cast<std::uint64_t>(stored_id_));
+  return options;
+}
+
+// Where no other node is left that could have the queue, it begins with what is here, if only with
+// nothing.
+void Replica::go_on_without_lost(GroupStart& start) const {
+  const GroupLinks& links = *place_.links;
+  if (!links.has_lost()) return;
+  forget_members(start, self(), [&links](MemberId member) { return links.is_lost(member); });
+  const bool is_last = std::ranges::none_of(place_.nodes, [this, &links](MemberId member) {
+    const NodeNumber node = node_of(member);
+    return node != node_of(self()) && links.member_of(node) != MemberId{};
+  });
+  if (is_last && place_.nodes.size() > 1 && start.newest_members().empty()) {
+    start = bootstrap_again();
+  }
+}
+
+void Replica::restart(std::optional<GroupStart> found) {
+  if (!found && place_.links && is_only_here(place_.nodes)) return begin(bootstrap_again(), true);
+  const bool is_new = !found;
+  begin(found ? std::move(*found) : founded(), is_new);
+}
+
+void Replica::begin(GroupStart start, bool is_new) {
+  if (place_.links) go_on_without_lost(start);
+  // Damage to the log may have taken what said so.
+  if (!place_.links && start.newest_members().empty()) start.snapshot.members = {{kAlone, true}};
+  const Members members = start.newest_members();
+  if (place_.links && members.size() == 1 && is_only_here({members.front().id})) {
+    if (members.front().id != self()) start.term = std::max(start.term, bootstrap_again().term);
+    start.snapshot.members = {{self(), true}};
+  }
+  // Of a queue that another member than this one had here something may be missing.
+  if (place_.links && members.empty()) {
+    queue_.begin_copy({});
+    queue_.end_copy();
+    if (start.snapshot.index != 0) {
+      start = without_entries(start);
+      is_new = true;
+    }
+  }
+  const Milliseconds now = host_.uptime();
+  begun_at_ = now;
+  raft_ = std::make_unique<RaftGroup>(self(), options(), *this, std::move(start), now);
+  // The log is to know the group from its first record on.
+  if (is_new) checkpoint();
+  if (place_.links) {
+    for (const NodeNumber node : place_.links->nodes()) connected(node);
+    const bool is_first = place_.founders != 0 && place_.nodes.front() == self();
+    if (is_new && is_first && !raft_->leads()) raft_->stand(now);
+  }
+  host_.end_turn_later(id_);
+}
+
+// ---- turns ----
+
+void Replica::end_turn() {
+  ProxiedGroup::end_turn(*raft_, host_.uptime());
+  hand_out();
+  arm();
+  if (log::enabled(log::Category::kRaft, log::Level::kDebug)) log_change_of_lead();
+}
+
+void Replica::log_change_of_lead() {
+  const auto state = std::tuple(raft_->term(), raft_->leader(), raft_->members().size());
+  if (std::exchange(logged_state_, state) == state) return;
+  std::string replicas;
+  for (const Member& member : raft_->members()) {
+    replicas += fmt::format(" {}{}", static_cast<int>(node_of(member.id)), member.votes ? "" : "?");
+  }
+  log::debug(log::Category::kRaft,
+             "queue '{}' in vhost '{}': term {}, node {} leads, {} of {} entries are applied, the "
+             "replicas are on the nodes{}",
+             queue_.queue_record().name, queue_.queue_record().vhost, raft_->term(),
+             static_cast<int>(node_of(raft_->leader())), raft_->applied(), raft_->last(), replicas);
+}
+
+void Replica::hand_out() {
+  RaftOutput output = raft_->take_output();
+  for (const GroupRecord& record : output.records) {
+    const auto* entry = std::get_if<EntryRecord>(&record);
+    if (entry) entry_epochs_.note(entry->index, journal_.epoch(), applied());
+    write(record);
+  }
+  records_ += output.records.size();
+  if (!output.records.empty()) turns_.back().records = records_;
+  for (RaftMessage& message : output.messages) {
+    const NodeNumber to = node_of(message.to);
+    place_.links->send(to, stored_id_, std::move(message));
+  }
+  if (!output.install) return;
+  const Payload state = raft_->state_to_install();
+  encoding::Cursor bytes(state ? std::string_view(*state) : std::string_view("\0", 1));
+  PublishSessions::read(bytes);
+  queue_.begin_copy(bytes.bytes(bytes.left()));
+  copy_ = CopyRequest{host_.uptime(), queue_.lacks_from({}), raft_->state_index(), true};
+  ask_for_copy();
+}
+
+void Replica::write(const GroupRecord& record) {
+  journal_.log().group(stored_id_, record);
+  if (!turns_.empty() && turns_.back().number == journal_.turn()) return;
+  turns_.push_back({journal_.turn(), records_});
+  journal_.tell_when(Durability::kFsync, id_);
+}
+
+void Replica::logged(bool durable) {
+  assert(!turns_.empty());
+  const Turn turn = turns_.front();
+  turns_.pop_front();
+  if (turn.number < checkpoint_turn_) return;
+  failed_ = failed_ || !durable;
+  if (failed_) {
+    checkpoint_epoch_ = {};  // that may be among what is lost, and the old files all that there is
+    return journal_.retry_soon();
+  }
+  raft_->logged(turn.records, host_.uptime());
+  if (copy_ && ask_again_at_ <= host_.uptime() + 1) ask_for_copy();
+  host_.end_turn_later(id_);
+}
+
+void Replica::retry() {
+  if (!std::exchange(failed_, false)) return;
+  checkpoint_turn_ = journal_.turn();
+  checkpoint();
+}
+
+void Replica::checkpoint() {
+  raft_->checkpoint(host_.uptime());
+  hand_out();
+  checkpoint_epoch_ = journal_.epoch();
+}
+
+// What the group has said of messages in chunks goes with the log's old files.
+void Replica::moved_out(LogEpoch up_to, bool whole) {
+  if (whole || checkpoint_epoch_ <= up_to) checkpoint();
+}
+
+// ---- time ----
+
+void Replica::arm() {
+  if (!place_.links) return;
+  Milliseconds next = raft_->next_tick();
+  if (leads() && !raft_->is_quiescent())
+    next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
+  if (copy_) next = std::min(next, ask_again_at_);
+  const Milliseconds step = raft_->is_quiescent() ? kTogetherAtRest : kTogether;
+  if (!raft_->hurries()) next = (next + step - 1) / step * step;
+  if (next >= wakes_at_) return;
+  wakes_at_ = next;
+  host_.wake_queue_at_uptime(id_, next);
+}
+
+// The queue's only replica was on a disk that this node has lost. Replicas that were about to be
+// dropped may still have the queue, and get some time to speak up.
+void Replica::begin_anew_if_lost(Milliseconds now) {
+  const bool was_only_here = is_only_here(place_.nodes) && place_.nodes.front() != self();
+  if (!was_only_here || !raft_->members().empty() || raft_->leader_heard_at(now) != 0) return;
+  if (now < begun_at_ + kAwaitOthers || copy_ || !turns_.empty()) return;
+  log::warning(log::Category::kQueue,
+               "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and begins "
+               "again without messages",
+               queue_.queue_record().name, queue_.queue_record().vhost);
+  records_ = 0;
+  begin(bootstrap_again(), true);
+}
+
+void Replica::on_time() {
+  const Milliseconds now = host_.uptime();
+  if (!place_.links || now < wakes_at_) return;
+  wakes_at_ = UINT64_MAX;
+  begin_anew_if_lost(now);
+  raft_->keep_at_most(std::min(RaftOptions().kept, kKeptByAll / place_.links->group_count()));
+  const bool was_quiescent = raft_->is_quiescent();
+  if (now >= raft_->next_tick()) raft_->tick(now);
+  if (!was_quiescent && raft_->is_quiescent()) {
+    log::debug(log::Category::kQueue, "queue '{}' in vhost '{}' is quiescent",
+               queue_.queue_record().name, queue_.queue_record().vhost);
+  }
+  if (leads() && now >= members_at_) look_after_members();
+  if (copy_ && now >= ask_again_at_) ask_for_copy();
+  host_.end_turn_later(id_);
+}
+
+// A node that has lost its disk has another member now, one that was taken out has none.
+void Replica::look_after_members() {
+  assert(leads() && place_.links);
+  const Milliseconds now = host_.uptime();
+  members_at_ = now + kLookAfterMembers;
+  if (leaves_lead()) return;
+  look_who_is_behind();
+  std::vector<MemberId> wanted;
+  for (const MemberId node : place_.nodes) {
+    const MemberId member = place_.links->member_of(node_of(node));
+    if (member != MemberId{}) wanted.push_back(member);
+  }
+  if (wanted.empty()) return;
+  const auto is_other_voter = [this](MemberId id) {
+    return id != self() && std::ranges::count(raft_->members(), Member{id, true}) != 0;
+  };
+  if (std::ranges::all_of(wanted, is_other_voter)) {  // Only the handover is left to do.
+    queue_.prepare_handover();
+    write_down(*raft_, now);
+  }
+  if (!queue_.prepare_for_replicas() ||
+      raft_->change_members(wanted, now) != RaftGroup::Step::kDone) {
+    members_at_ = now + kNextStep;
+    use();
+    return;
+  }
+  for (const NodeNumber node : std::exchange(dropped_, {})) {
+    place_.links->send(node, stored_id_, DroppedNotice{});
+  }
+}
+
+void Replica::look_who_is_behind() {
+  assert(leads());
+  NodeNumber found{};
+  for (const MemberId wanted : place_.nodes) {
+    const NodeNumber node = node_of(wanted);
+    if (node == node_of(self()) || !place_.links->nodes().contains(node)) continue;
+    const MemberId present = place_.links->member_of(node);  // not who had lost the disk
+    const auto is_there = [present](const Member& member) {
+      return member.id == present && member.votes;
+    };
+    const auto member = std::ranges::find_if(raft_->members(), is_there);
+    const bool has_most =
+        member != raft_->members().end() && raft_->match(member->id) + kMuch >= raft_->last();
+    if (!has_most) found = node;
+  }
+  if (std::exchange(behind_, found) != found) host_.queue_changed(id_);
+}
+
+// In maintenance: to the one that lacks least. False: it goes on, and tries again when it has to.
+bool Replica::leaves_lead() {
+  if (!place_.links->is_drained(node_of(self()))) return false;
+  NodeNumber best{};
+  RaftIndex has = 0;
+  for (const Member& member : raft_->members()) {
+    const NodeNumber node = node_of(member.id);
+    const bool can_lead = member.votes && place_.links->nodes().contains(node) &&
+                          !place_.links->is_drained(node) && raft_->match(member.id) >= has;
+    if (!can_lead) continue;
+    best = node;
+    has = raft_->match(member.id);
+  }
+  return best != NodeNumber{} && hand_over(best);
+}
+
+void Replica::set_nodes(std::vector<MemberId> nodes) {
+  if (nodes == place_.nodes) return;
+  for (const MemberId before : place_.nodes) dropped_.insert(node_of(before));
+  place_.nodes = std::move(nodes);
+  std::erase_if(dropped_, [this](NodeNumber node) { return is_wanted(node); });
+  members_at_ = 0;
+  use();
+  host_.end_turn_later(id_);
+}
+
+bool Replica::is_wanted(NodeNumber node) const {
+  return std::ranges::any_of(place_.nodes, [node](MemberId id) { return node_of(id) == node; });
+}
+
+void Replica::drop_if_unwanted(NodeNumber node) {
+  if (!leads() || is_wanted(node)) return;
+  dropped_.insert(node);
+  use();
+}
+
+GroupStart Replica::resigned() {
+  return {.term = kBlankPromise.term, .promise = kBlankPromise};
+}
+
+// Else a restart would find a member that passes for one with all messages.
+std::size_t Replica::resign() {
+  write(
+      EntryRecord{kBlankPromise.index, 0, {kBlankPromise.term, RaftEntry::Kind::kCopied, nullptr}});
+  return turns_.size();
+}
+
+GroupStatus Replica::status() const {
+  GroupStatus status{raft_->term(), raft_->last(), raft_->applied(), {}};
+  for (const Member& member : raft_->members()) {
+    const NodeNumber node = node_of(member.id);
+    // Not for a node that has lost its disk: it is to be another member.
+    const bool votes =
+        member.votes && (!place_.links || place_.links->member_of(node) == member.id);
+    status.replicas.push_back({node, member.id == self(), votes, raft_->match(member.id)});
+  }
+  return status;
+}
+
+bool Replica::hand_over(NodeNumber to) {
+  if (!leads() || to == node_of(self())) return leads();
+  for (const Member& member : raft_->members()) {
+    if (node_of(member.id) != to || !member.votes) continue;
+    host_.end_turn_later(id_);
+    queue_.prepare_handover();
+    write_down(*raft_, host_.uptime());
+    return raft_->transfer(member.id, host_.uptime());
+  }
+  return false;
+}
+
+// ---- other nodes ----
+
+bool Replica::receive(RaftMessage message) {
+  // It was away when it was taken out.
+  const auto is_sender = [&message](const Member& member) { return member.id == message.from; };
+  const bool is_member = std::ranges::any_of(raft_->members(), is_sender);
+  if (message.kind == kEngineVoteRequest && !is_member) drop_if_unwanted(node_of(message.from));
+  try {
+    raft_->receive(std::move(message), host_.uptime());
+  } catch (const RaftContradiction& error) {
+    log::error(log::Category::kQueue,
+               "queue '{}' in vhost '{}': this replica contradicts the leader ({}), as after a "
+               "restore from backups; it gives up its messages and copies the leader's",
+               queue_.queue_record().name, queue_.queue_record().vhost, error.what());
+    return false;
+  }
+  host_.end_turn_later(id_);
+  return true;
+}
+
+void Replica::node_lost(NodeNumber node) {
+  disconnected(node);
+  for (const Member& member : raft_->members()) {
+    if (node_of(member.id) == node) raft_->lost(member.id, host_.uptime());
+  }
+  host_.end_turn_later(id_);
+}
+
+void Replica::receive(NodeNumber from, const CopyRequest& request) {
+  if (!raft_->leads() || raft_->applied() < request.state) return;
+  queue_.read_copy(
+      request, [this, from](const CopyPart& part) { place_.links->send(from, stored_id_, part); });
+}
+
+// No faster than the disk takes it, or the whole queue would wait for that in memory.
+void Replica::ask_for_copy() {
+  assert(copy_ && !raft_->leads());
+  if (journal_.congested() || turns_.size() > kUnloggedParts) {
+    ask_again_at_ = host_.uptime() + 1;
+    return;
+  }
+  ask_again_at_ = host_.uptime() + kAskAgain;
+  const NodeNumber leader = node_of(raft_->leader());
+  if (leader != NodeNumber{}) place_.links->send(leader, stored_id_, *copy_);
+}
+
+void Replica::receive(const CopyPart& part) {
+  if (!copy_ || part.copy != copy_->copy) return;
+  if (part.messages) {
+    write(copied(part.messages));
+    queue_.copy(part.messages);
+  }
+  if (part.is_last) {
+    copy_.reset();
+    queue_.end_copy();
+    raft_->installed();
+  } else {
+    copy_ = CopyRequest{part.copy + 1, queue_.lacks_from(part.next), copy_->state, true};
+    ask_for_copy();
+  }
+  host_.end_turn_later(id_);
+}
+
+}  // namespace coney

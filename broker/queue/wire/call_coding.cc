@@ -1,0 +1,73 @@
+#include "broker/queue/wire/call_coding.h"
+
+#include "broker/queue/wire/peer_parts.h"
+
+namespace coney {
+
+void visit_parts(auto& fields, Part<QueueStatistics> auto& one) {
+  fields(one.counters);
+  fields(one.gauges);
+}
+
+namespace {
+
+// Nothing in it belongs to this node, whose number would be 0.
+constexpr NodeNumber kNoNode{255};
+
+template <typename... Parts>
+Payload encode(const Parts&... parts) {
+  PeerWriter fields(kNoNode);
+  (fields(parts), ...);
+  return std::make_shared<const std::string>(fields.take());
+}
+
+template <typename Part>
+std::optional<Part> decode(std::string_view bytes) {
+  PeerReader fields(bytes, kNoNode);
+  Part part{};
+  fields(part);
+  return fields.ok() ? std::optional(std::move(part)) : std::nullopt;
+}
+
+}  // namespace
+
+Payload encode_call(const ProxyCall& call) {
+  return std::visit(
+      [&call](const auto& one) { return encode(static_cast<std::uint8_t>(call.index()), one); },
+      call);
+}
+
+std::optional<ProxyCall> decode_call(std::string_view bytes) {
+  PeerReader fields(bytes, kNoNode);
+  ProxyCall call;
+  if (!read_variant(fields, call)) return std::nullopt;
+  return call;
+}
+
+Payload encode_answer(const QueueAnswer& answer) {
+  return encode(answer);
+}
+std::optional<QueueAnswer> decode_answer(std::string_view bytes) {
+  return decode<QueueAnswer>(bytes);
+}
+
+Payload encode_slice(BrowseSlice slice) {
+  if (slice.chunk) {
+    std::uint64_t unreadable = 0;
+    slice.messages = messages_of(*slice.chunk, unreadable);
+    slice.chunk.reset();
+  }
+  return encode(slice);
+}
+std::optional<BrowseSlice> decode_slice(std::string_view bytes) {
+  return decode<BrowseSlice>(bytes);
+}
+
+Payload encode_statistics(const QueueStatistics& statistics) {
+  return encode(statistics);
+}
+std::optional<QueueStatistics> decode_statistics(std::string_view bytes) {
+  return decode<QueueStatistics>(bytes);
+}
+
+}  // namespace coney

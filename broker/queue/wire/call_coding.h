@@ -1,0 +1,35 @@
+#pragma once
+// What the front of a replicated queue asks of the queue, wherever that leads, and what it answers,
+// as bytes. Pure.
+
+#include <optional>
+#include <variant>
+
+#include "broker/queue/interfaces/browsing.h"
+#include "broker/queue/interfaces/queue_call.h"
+#include "broker/stats/counters.h"
+#include "broker/stats/stats_event.h"
+#include "persistence/groups/group_records.h"
+
+namespace coney {
+
+using ProxyCall = std::variant<QueueCall, BrowseCall>;
+
+Payload encode_call(const ProxyCall& call);
+std::optional<ProxyCall> decode_call(std::string_view bytes);
+
+Payload encode_answer(const QueueAnswer& answer);
+std::optional<QueueAnswer> decode_answer(std::string_view bytes);
+
+Payload encode_slice(BrowseSlice slice);
+std::optional<BrowseSlice> decode_slice(std::string_view bytes);
+
+struct QueueStatistics {
+  QueueCounters counters;
+  QueueGauges gauges;
+  friend bool operator==(const QueueStatistics&, const QueueStatistics&) = default;
+};
+Payload encode_statistics(const QueueStatistics& statistics);
+std::optional<QueueStatistics> decode_statistics(std::string_view bytes);
+
+}  // namespace coney

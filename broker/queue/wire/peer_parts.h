@@ -1,0 +1,271 @@
+#pragma once
+// What nodes tell each other of queues, as bytes: one list for PeerWriter and PeerReader alike. New
+// fields come last.
+
+#include <algorithm>
+#include <type_traits>
+#include <utility>
+
+#include "broker/message/direct_reply.h"
+#include "broker/queue/interfaces/browsing.h"
+#include "broker/queue/interfaces/queue_host.h"
+#include "broker/queue/wire/peer_fields.h"
+#include "broker/stats/stats_event.h"
+#include "broker/steady_time.h"
+
+namespace coney {
+
+template <typename T, typename Wanted>
+concept Part = std::is_same_v<std::remove_const_t<T>, Wanted>;
+
+void visit_parts(auto& fields, Part<DeliveryCounts> auto& one) {
+  fields(one.returned);
+  fields(one.acquired);
+}
+void visit_parts(auto& fields, Part<MessageFacts> auto& one) {
+  fields(one.time);
+  fields(one.counts);
+  fields(one.redelivered);
+}
+void visit_parts(auto& fields, Part<PublishId> auto& one) {
+  fields(one.connection);
+  fields(one.channel);
+  fields(one.sequence);
+}
+void visit_parts(auto& fields, Part<ConsumerKey> auto& one) {
+  fields(one.connection);
+  fields(one.channel);
+  fields(one.number);
+}
+void visit_parts(auto& fields, Part<ReadyMessage> auto& one) {
+  fields(one.position);
+  fields(one.body_bytes);
+  fields(one.persistent);
+}
+void visit_parts(auto& fields, Part<DirectReplyAddress> auto& one) {
+  fields(one.connection);
+  fields(one.channel);
+  fields(one.key);
+}
+void visit_parts(auto& fields, Part<StreamReading> auto& one) {
+  fields(one.start.kind);
+  fields(one.start.value);
+  fields(one.filter.values);
+  fields(one.filter.match_unfiltered);
+}
+void visit_parts(auto& fields, Part<QueueDelivery> auto& one) {
+  fields(one.message);
+  fields(one.position);
+  fields(one.facts);
+  fields(one.ready_left);
+}
+
+// ---- calls ----
+
+void visit_parts(auto&, Part<CountCall> auto&) {}
+void visit_parts(auto& fields, Part<GetCall> auto& one) {
+  fields(one.no_ack);
+  fields(one.even_paused);
+}
+// Whether the consumer has room is known where it is; the queue's side counts what is on its way.
+void visit_parts(auto& fields, Part<SubscribeCall> auto& one) {
+  fields(one.key);
+  fields(one.options.no_ack);
+  fields(one.options.exclusive);
+  fields(one.options.priority);
+  fields(one.options.prefetch);
+  fields(one.client);
+  bool reads = one.reading != nullptr;
+  fields(reads);
+  if (!reads) return;
+  StreamReading reading = one.reading ? *one.reading : StreamReading{};
+  fields(reading);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(one)>>) {
+    one.reading = std::make_unique<const StreamReading>(std::move(reading));
+  }
+}
+void visit_parts(auto& fields, Part<CancelCall> auto& one) {
+  fields(one.key);
+}
+void visit_parts(auto&, Part<PurgeCall> auto&) {}
+void visit_parts(auto& fields, Part<DeleteCall> auto& one) {
+  fields(one.if_unused);
+  fields(one.if_empty);
+}
+void visit_parts(auto& fields, Part<PauseCall> auto& one) {
+  fields(one.paused);
+}
+void visit_parts(auto& fields, Part<RemoveCall> auto& one) {
+  fields(one.level);
+  fields(one.messages);
+}
+void visit_parts(auto&, Part<HoldCall> auto&) {}
+void visit_parts(auto& fields, Part<LetGoCall> auto& one) {
+  fields(one.hold);
+}
+
+void visit_parts(auto&, Part<StatusCall> auto&) {}
+void visit_parts(auto&, Part<FlushCall> auto&) {}
+void visit_parts(auto& fields, Part<TransferCall> auto& one) {
+  fields(one.to);
+}
+
+// In its place: messages are many, and a variant of all kinds of mail is large.
+template <typename Variant, std::size_t n>
+void read_alternative(PeerReader& from, Variant& into) {
+  from(into.template emplace<n>());
+}
+
+template <typename Variant, std::size_t... n>
+bool read_variant(PeerReader& from, Variant& into, std::index_sequence<n...>) {
+  using Read = void (*)(PeerReader&, Variant&);
+  static constexpr Read kRead[] = {read_alternative<Variant, n>...};
+  std::uint8_t index = 0;
+  from(index);
+  if (index >= sizeof...(n)) return false;
+  kRead[index](from, into);
+  return from.ok();
+}
+
+template <typename Variant>
+bool read_variant(PeerReader& from, Variant& into) {
+  return read_variant(from, into, std::make_index_sequence<std::variant_size_v<Variant>>());
+}
+
+inline void visit_parts(PeerWriter& fields, const QueueCall& call) {
+  fields(static_cast<std::uint8_t>(call.index()));
+  std::visit([&fields](const auto& one) { fields(one); }, call);
+}
+inline void visit_parts(PeerReader& fields, QueueCall& call) {
+  if (!read_variant(fields, call)) fields.fail();
+}
+
+void visit_parts(auto& fields, Part<ReplicaStatus> auto& one) {
+  fields(one.node);
+  fields(one.leads);
+  fields(one.votes);
+  fields(one.last);
+}
+void visit_parts(auto& fields, Part<GroupStatus> auto& one) {
+  fields(one.term);
+  fields(one.last);
+  fields(one.applied);
+  fields(one.replicas);
+}
+
+void visit_parts(auto& fields, Part<QueueAnswer> auto& one) {
+  fields(one.status);
+  fields(one.messages);
+  fields(one.consumers);
+  fields(one.delete_now);
+  fields(one.group);
+  fields(one.wants_more);
+  bool delivers = one.delivery.has_value();
+  fields(delivers);
+  if (!delivers) return;
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(one)>>) one.delivery.emplace();
+  fields(*one.delivery);
+}
+
+// ---- looking at messages ----
+
+void visit_optional(auto& fields, auto& value) {
+  bool is_there = value.has_value();
+  fields(is_there);
+  if (!is_there) return;
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(value)>>) value.emplace();
+  fields(*value);
+}
+
+void visit_parts(auto& fields, Part<MessagePlace> auto& one) {
+  fields(one.level);
+  fields(one.position);
+}
+void visit_parts(auto& fields, Part<BrowseCall> auto& one) {
+  fields(one.backward);
+  visit_optional(fields, one.from);
+  fields(one.most);
+  fields(one.ready);
+  fields(one.unacked);
+}
+void visit_parts(auto& fields, Part<BrowsedMessage> auto& one) {
+  fields(one.place);
+  fields(one.message);
+  fields(one.facts);
+  fields(one.state);
+  fields(one.on_disk);
+  visit_optional(fields, one.consumer);
+  fields(one.age.least);
+  visit_optional(fields, one.age.most);
+}
+void visit_parts(auto& fields, Part<BrowseSlice> auto& one) {
+  fields(one.gone);
+  fields(one.messages);
+  fields(one.failed);
+  fields(one.in_chunk);
+  fields(one.passed);
+  visit_optional(fields, one.next);
+}
+
+// ---- statistics ----
+
+void visit_parts(auto& fields, Part<DeliveryCounters> auto& deliveries) {
+  fields(deliveries.deliver);
+  fields(deliveries.deliver_no_ack);
+  fields(deliveries.get);
+  fields(deliveries.get_no_ack);
+  fields(deliveries.get_empty);
+  fields(deliveries.redeliver);
+  fields(deliveries.ack);
+}
+
+void visit_parts(auto& fields, Part<QueueCounters> auto& counters) {
+  fields(counters.publish);
+  fields(counters.deliveries);
+  for (auto& letters : counters.dead_letters) fields(letters);
+}
+
+void visit_parts(auto& fields, Part<PriorityCount> auto& one) {
+  fields(one.priority);
+  fields(one.messages);
+}
+
+void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
+  fields(gauges.messages_ready);
+  fields(gauges.messages_unacknowledged);
+  fields(gauges.messages_persistent);
+  fields(gauges.messages_ram);
+  fields(gauges.message_bytes_ready);
+  fields(gauges.message_bytes_unacknowledged);
+  fields(gauges.message_bytes_persistent);
+  fields(gauges.message_bytes_ram);
+  fields(gauges.memory);
+  fields(gauges.head_message_timestamp);
+  fields(gauges.segments);
+  fields(gauges.first_timestamp);
+  fields(gauges.first_offset);
+  fields(gauges.next_offset);
+  fields(gauges.consumers);
+  fields(gauges.serves);
+  fields(gauges.restoring);
+  fields(gauges.paused);
+  fields(gauges.leader);
+  fields(gauges.behind);
+  visit_optional(fields, gauges.active_consumer);
+  // Clocks differ: the oldest message has an age on the way.
+  const std::uint64_t now = steady_time(), oldest = gauges.oldest_ready_at;
+  std::uint64_t age = oldest == 0 ? 0 : now - std::min(now, oldest) + 1;
+  fields(age);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(gauges)>>) {
+    if (age != 0) gauges.oldest_ready_at = now - std::min(now, age - 1);
+  }
+  // The gauges come last in each message that has them, and those of 0.2.0 end here.
+  if (fields.at_end()) return;
+  fields(gauges.messages_dlx);
+  fields(gauges.message_bytes_dlx);
+  fields(gauges.messages_delayed);
+  fields(gauges.messages_ready_returned);
+  fields(gauges.messages_by_priority);
+}
+
+}  // namespace coney
