@@ -30,13 +30,13 @@ namespace coney {
 
 class Channel {
  public:
-  Channel(Connection& connection, ChannelNumber number) : client_(connection, number) {}
+  Channel(ChannelHost& connection, ChannelNumber number) : client_(connection, number) {}
   // Gives back to the queues what it has; nobody waits for it.
   ~Channel() { release(nullptr); }
 
   ChannelNumber number() const { return client_.channel(); }
 
-  // ---- frames of this channel; errors go to Connection::fail ----
+  // ---- frames of this channel; errors go to ChannelHost::fail ----
   void on_method(std::string_view payload);
   void on_header(std::string_view payload);
   void on_body(std::string_view payload);

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/connection/connection.h"
+#include "broker/channel/channel_host.h"
 #include "broker/ids.h"
 #include "broker/shard/shard.h"
 #include "broker/stats/stats_event.h"
@@ -18,7 +18,7 @@ namespace coney {
 
 class ChannelClient {
  public:
-  ChannelClient(Connection& connection, ChannelNumber number)
+  ChannelClient(ChannelHost& connection, ChannelNumber number)
       : connection_(connection), number_(number) {}
   ChannelClient(const ChannelClient&) = delete;
   ChannelClient& operator=(const ChannelClient&) = delete;
@@ -31,7 +31,7 @@ class ChannelClient {
   // The queue that it has declared last, which methods without a queue's name mean; empty: none.
   const std::string& last_queue() const { return last_queue_; }
   void set_last_queue(std::string_view name) { last_queue_ = name; }
-  Connection& connection() { return connection_; }
+  ChannelHost& connection() { return connection_; }
   Shard& shard() { return connection_.shard(); }
   Catalog& catalog() { return shard().catalog(); }
 
@@ -69,7 +69,7 @@ class ChannelClient {
   void delete_queue(QueueId queue, const std::string& name, std::function<void()> then);
 
  private:
-  Connection& connection_;
+  ChannelHost& connection_;
   const ChannelNumber number_;
   amqp::MethodId method_;
   bool closing_ = false;

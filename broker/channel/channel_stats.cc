@@ -2,7 +2,7 @@
 
 #include <cassert>
 
-#include "broker/connection/client_events.h"
+#include "broker/channel/client_events.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/stats/fingerprint.h"
 

@@ -5,9 +5,9 @@
 #include "broker/arguments/consumer_arguments.h"
 #include "broker/arguments/resource_text.h"
 #include "broker/channel/client_checks.h"
+#include "broker/channel/client_events.h"
 #include "broker/channel/content_frames.h"
 #include "broker/channel/declared_name.h"
-#include "broker/connection/client_events.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
 

@@ -37,7 +37,7 @@ struct DeliverMethod {
 };
 
 // In frames of at most `piece` bytes; what is large goes out by reference.
-void send_body(Connection& connection, ChannelNumber channel, const MessageRef& message,
+void send_body(ChannelHost& connection, ChannelNumber channel, const MessageRef& message,
                std::size_t piece) {
   OutputBuffer& output = connection.output();
   const std::string_view body = message->body();
@@ -59,7 +59,7 @@ void send_body(Connection& connection, ChannelNumber channel, const MessageRef& 
 template <typename StoreMethod>
 void send_frames(ChannelClient& client, std::size_t method_size, const MessageRef& message,
                  std::string_view header, StoreMethod&& store_method) {
-  Connection& connection = client.connection();
+  ChannelHost& connection = client.connection();
   const ChannelNumber channel = client.channel();
   OutputBuffer& output = connection.output();
   const std::string_view body = message->body();

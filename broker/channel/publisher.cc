@@ -204,7 +204,7 @@ void Publisher::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
 
 // The connection reads more slowly when queues or the disk cannot keep up.
 void Publisher::send(MessageRun&& messages, const std::vector<QueueId>& queues) {
-  Connection& connection = client_.connection();
+  ChannelHost& connection = client_.connection();
   Shard& shard = connection.shard();
   const std::uint32_t count = messages.size();
   for (const QueueId queue : queues) connection.affinity().note(queue.shard, count);

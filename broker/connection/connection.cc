@@ -1,7 +1,7 @@
 #include "broker/connection/connection.h"
 
 #include "broker/channel/channel.h"
-#include "broker/connection/client_events.h"
+#include "broker/channel/client_events.h"
 #include "broker/connection/connection_limits.h"
 #include "broker/connection/handshake.h"
 #include "broker/log/log.h"
@@ -23,17 +23,9 @@ constexpr auto kLastWrites = std::chrono::seconds(5);  // to a client that has e
 
 }  // namespace
 
-std::string ConnectionIdentity::title() const {
-  constexpr std::size_t kLongest = 200;
-  const amqp::Value* given =
-      client_properties ? client_properties->find("connection_name") : nullptr;
-  const std::string* own = given ? given->as_string() : nullptr;
-  return own && !own->empty() ? name + " - " + own->substr(0, kLongest) : name;
-}
-
 Connection::Connection(Shard& shard, ConnectionId id, std::unique_ptr<Transport> transport,
                        SocketAddress client, SocketAddress server, const std::string& listener)
-    : shard_(&shard), id_(id), listener_(listener), transport_(std::move(transport)) {
+    : ChannelHost(shard, id), listener_(listener), transport_(std::move(transport)) {
   identity_.client = client;
   identity_.server = server;
   identity_.is_direct = transport_->is_in_memory();

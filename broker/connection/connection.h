@@ -23,7 +23,7 @@
 
 #include "amqp/field.h"
 #include "amqp/frame.h"
-#include "broker/connection/output_buffer.h"
+#include "broker/channel/channel_host.h"
 #include "broker/ids.h"
 #include "broker/message/direct_reply.h"
 #include "broker/queue/interfaces/consumer_gate.h"
@@ -39,30 +39,7 @@ class Channel;
 class Handshake;
 struct HandshakeOutcome;
 
-// What the client said of itself and what was agreed; complete once the connection is open.
-struct ConnectionIdentity {
-  std::string user;
-  std::string vhost;
-  SocketAddress client;
-  SocketAddress server;
-  std::string name;  // "127.0.0.1:56789 -> 127.0.0.1:5672"
-  // For the log: with the name that the client gives itself, "... -> 127.0.0.1:5672 - billing".
-  std::string title() const;
-  std::shared_ptr<const amqp::Table> client_properties;
-  std::string_view auth_mechanism;       // one of SaslMechanism's texts
-  std::optional<std::string> client_id;  // of client_properties, when it is text
-  bool consumer_cancel_notify = false;
-  bool authentication_failure_close = false;
-  bool connection_blocked = false;
-  std::uint16_t channel_max = 0;
-  std::uint32_t frame_max = 0;  // 0: no limit
-  std::uint16_t heartbeat = 0;  // seconds
-  bool is_direct = false;       // a shovel or link of this node, without a socket
-  // Such a one whose URI names no user: no permission is asked for.
-  bool is_broker() const { return is_direct && user == kInternalUser; }
-};
-
-class Connection final : public ShardClient {
+class Connection final : public ChannelHost {
  public:
   Connection(Shard& shard, ConnectionId id, std::unique_ptr<Transport> transport,
              SocketAddress client, SocketAddress server,
@@ -70,7 +47,6 @@ class Connection final : public ShardClient {
   ~Connection() override;                   // returns what its channels hold to the queues
 
   // ---- ShardClient ----
-  ConnectionId id() const override { return id_; }
   void start() override;
   void on_readable() override;
   void on_writable() override;
@@ -99,67 +75,34 @@ class Connection final : public ShardClient {
   bool may_move() const override { return takes_messages(); }
   void move_to(Shard& shard) override;
 
-  // ---- for its channels ----
-  Shard& shard() { return *shard_; }
-  const ConnectionIdentity& identity() const { return identity_; }
-  // See Publisher.
-  PublishSequence last_sequence() const { return last_sequence_; }
-  const std::shared_ptr<DeliveryWindow>& delivery_window() const { return window_; }
-  OutputBuffer& output() { return output_; }
-  // After writing to output() directly.
-  void output_changed() {
+  // ---- ChannelHost ----
+  void output_changed() override {
     if (output_.size() >= told_buffered_ + kWindowStep) tell_window();
     if (!flush_scheduled_) schedule_flush();
   }
-
-  template <typename Method>
-  void send(ChannelNumber channel, const Method& method) {
-    thread_local std::string payload;
-    payload.clear();
-    amqp::encode_method(payload, method);
-    send_frame(amqp::FrameType::kMethod, channel, payload);
-  }
-  void send_frame(amqp::FrameType type, ChannelNumber channel, std::string_view payload);
-
-  // Nothing stands in the way of the next publish.
-  bool takes_messages() const {
+  void send_frame(amqp::FrameType type, ChannelNumber channel, std::string_view payload) override;
+  void flush_channel_later(Channel& channel) override;
+  bool takes_messages() const override {
     return state_ == State::kRunning && alarm_.empty() && commands_.empty() && waits_for_nothing();
   }
-  // Publishes counts against the connection's credit towards other shards.
-  void mailed_publish(std::uint64_t bytes) { publish_credit_used_ += bytes; }
-  // The disk cannot keep up: nothing is read until it has.
-  void wait_for_storage();
-  // Reading stops until the transaction is on disk; then `then` runs and reading goes on.
+  void wait_for_storage() override;
+  void keep_pace(Pace pace) override;
   void await_commit(TxId id, bool logged, std::vector<ShardId> others,
-                    std::function<void(bool)> then);
-  // A queue that it publishes to asks for it.
-  void keep_pace(Pace pace);
-
-  // Reading stops until the answer is there; then `then` runs and reading goes on.
-  using QueueThen = std::function<void(QueueAnswer&)>;
-  using TopologyThen = std::function<void(TopologyAnswer&)>;
-  // Asks the queue: directly when it lives here (then `then` runs before this returns).
-  void ask(QueueId queue, QueueCall call, QueueThen then);
-  // The same for an answer that is on its way already.
-  void await_answer(QueueId queue, QueueThen then) { awaited_.push_back({queue, std::move(then)}); }
-  // With a chain further commands may be sent before the answer, see the head of this file.
+                    std::function<void(bool)> then) override;
+  void ask(QueueId queue, QueueCall call, QueueThen then) override;
+  void await_answer(QueueId queue, QueueThen then) override {
+    awaited_.push_back({queue, std::move(then)});
+  }
+  void ask_direct_reply(const DirectReplyAddress& address, std::function<void(bool)> then) override;
+  void pause(std::chrono::milliseconds time, std::function<void()> then) override;
   void ask_topology(TopologyCommand command, std::shared_ptr<CommandChain> chain,
-                    TopologyThen then);
-  // Is a method being handled while commands are in flight? It must end in ask_topology(), fail()
-  // or put_off().
-  bool joining_commands() const { return joining_; }
-  bool has_commands() const { return !commands_.empty(); }  // that are not answered
-  // Joining: the method is put off, and true.
-  bool put_off();
-  void ask_direct_reply(const DirectReplyAddress& address, std::function<void(bool)> then);
-  // Reading stops for this long, as for a question.
-  void pause(std::chrono::milliseconds time, std::function<void()> then);
-  void exclusive_queue_declared() { has_exclusive_queues_ = true; }
-
-  // Closes the channel with channel.close, or the connection when the error says so.
-  void fail(ChannelNumber channel, ProtocolError error, amqp::MethodId method);
-  void channel_closed(ChannelNumber number);   // by its client; the number is free again
-  void flush_channel_later(Channel& channel);  // Channel::end_of_turn is called in flush()
+                    TopologyThen then) override;
+  bool joining_commands() const override { return joining_; }
+  bool has_commands() const override { return !commands_.empty(); }
+  bool put_off() override;
+  void exclusive_queue_declared() override { has_exclusive_queues_ = true; }
+  void fail(ChannelNumber channel, ProtocolError error, amqp::MethodId method) override;
+  void channel_closed(ChannelNumber number) override;
 
   Channel* find_channel(ChannelNumber number) {
     if (number == last_number_) [[likely]]
@@ -261,30 +204,23 @@ class Connection final : public ShardClient {
   static constexpr std::uint64_t kCreditInFlow = std::uint64_t{256} << 10;
   static constexpr std::uint8_t kTicksInFlow = 4;  // after the last time
 
-  Shard* shard_;
-  const ConnectionId id_;
   const std::string& listener_;
   std::unique_ptr<Transport> transport_;
   std::unique_ptr<SocketWatch> watch_;
   std::unique_ptr<Handshake> handshake_;
   State state_ = State::kHandshake;
-  ConnectionIdentity identity_;
 
   std::unordered_map<ChannelNumber, std::unique_ptr<Channel>> channels_;
   std::size_t next_resumed_ = 0;     // index of the channel that resumes first the next time
   Channel* last_channel_ = nullptr;  // the one that was looked up last
   ChannelNumber last_number_ = 0;    // 0: there is none
   std::vector<ChannelNumber> channels_to_flush_;
-  PublishSequence last_sequence_ = 0;  // of channels that are closed
-  std::int64_t opened_channels_ = 0;   // counted against the user's limit
+  std::int64_t opened_channels_ = 0;  // counted against the user's limit
 
   std::string unparsed_;
-  OutputBuffer output_;
-  std::shared_ptr<DeliveryWindow> window_ = std::make_shared<DeliveryWindow>();
   // Other shards read the window with each delivery: it is written in steps.
   static constexpr std::size_t kWindowStep = 16 * 1024;
   std::size_t told_buffered_ = 0, untold_received_ = 0;
-  std::uint64_t publish_credit_used_ = 0;  // bytes mailed to other shards' queues
 
   // Answers of one queue come in the order of the calls.
   struct Awaited {

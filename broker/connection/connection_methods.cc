@@ -1,5 +1,5 @@
 #include "broker/channel/channel.h"
-#include "broker/connection/client_events.h"
+#include "broker/channel/client_events.h"
 #include "broker/connection/connection.h"
 #include "broker/connection/connection_limits.h"
 #include "broker/connection/handshake.h"

@@ -1,8 +1,8 @@
-#include "broker/connection/client_events.h"
+#include "broker/channel/client_events.h"
 
 #include <fmt/format.h>
 
-#include "broker/connection/connection.h"
+#include "broker/channel/channel_host.h"
 #include "broker/shard/server_context.h"
 
 namespace coney {
@@ -31,14 +31,14 @@ const char* type_word(const ConnectionIdentity& identity) {
   return identity.is_direct ? "direct" : "network";
 }
 
-void announce_of_client(const char* key, Connection& connection, amqp::Table headers) {
+void announce_of_client(const char* key, ChannelHost& connection, amqp::Table headers) {
   const ConnectionIdentity& identity = connection.identity();
   connection.shard().announce(
       {key, with_fields({{"vhost", identity.vhost}, {"user_who_performed_action", identity.user}},
                         std::move(headers))});
 }
 
-void announce_connection(const char* key, Connection& connection, amqp::Table headers) {
+void announce_connection(const char* key, ChannelHost& connection, amqp::Table headers) {
   const ConnectionIdentity& identity = connection.identity();
   if (const amqp::Value* name = identity.client_properties->find("connection_name"))
     headers.set("user_provided_name", *name);
@@ -54,13 +54,13 @@ void announce_connection(const char* key, Connection& connection, amqp::Table he
 
 }  // namespace
 
-std::string pid_of(Connection& connection, ChannelNumber number) {
+std::string pid_of(ChannelHost& connection, ChannelNumber number) {
   const ConnectionId id = connection.id();
   return fmt::format("<{}.{}.{}.{}>", connection.shard().server().node_name, id.generation,
                      std::size_t{id.slot} * kMaxShards + index_of(id.shard), number);
 }
 
-void announce_login(Connection& connection, bool is_tls,
+void announce_login(ChannelHost& connection, bool is_tls,
                     const std::optional<std::string>& refusal) {
   if (!connection.shard().has_event_listeners()) return;
   const ConnectionIdentity& identity = connection.identity();
@@ -74,7 +74,7 @@ void announce_login(Connection& connection, bool is_tls,
        std::move(headers)});
 }
 
-void announce_connection_created(Connection& connection, const ConnectionFacts& facts) {
+void announce_connection_created(ChannelHost& connection, const ConnectionFacts& facts) {
   if (!connection.shard().has_event_listeners()) return;
   const PeerIdentity tls = facts.tls.value_or(PeerIdentity{});
   announce_connection("connection.created", connection,
@@ -95,12 +95,12 @@ void announce_connection_created(Connection& connection, const ConnectionFacts& 
                                   socket_fields(connection.identity(), facts.tls.has_value())));
 }
 
-void announce_connection_closed(Connection& connection) {
+void announce_connection_closed(ChannelHost& connection) {
   if (connection.shard().has_event_listeners())
     announce_connection("connection.closed", connection, {});
 }
 
-void announce_channel(const char* key, Connection& connection, ChannelNumber number) {
+void announce_channel(const char* key, ChannelHost& connection, ChannelNumber number) {
   if (!connection.shard().has_event_listeners()) return;
   const ConnectionIdentity& identity = connection.identity();
   announce_of_client(key, connection,
@@ -111,7 +111,7 @@ void announce_channel(const char* key, Connection& connection, ChannelNumber num
                                   {"user", identity.user}}));
 }
 
-void announce_consumer_created(Connection& connection, ChannelNumber number,
+void announce_consumer_created(ChannelHost& connection, ChannelNumber number,
                                const ConsumerFacts& facts) {
   if (!connection.shard().has_event_listeners()) return;
   announce_of_client("consumer.created", connection,
@@ -124,8 +124,8 @@ void announce_consumer_created(Connection& connection, ChannelNumber number,
                                   {"arguments", argument_terms(facts.arguments)}}));
 }
 
-void announce_consumer_deleted(Connection& connection, ChannelNumber number, const std::string& tag,
-                               const std::string& queue) {
+void announce_consumer_deleted(ChannelHost& connection, ChannelNumber number,
+                               const std::string& tag, const std::string& queue) {
   if (!connection.shard().has_event_listeners()) return;
   announce_of_client(
       "consumer.deleted", connection,

@@ -1,4 +1,4 @@
-#include "broker/connection/output_buffer.h"
+#include "broker/channel/output_buffer.h"
 
 #include <algorithm>
 #include <cassert>

@@ -1,0 +1,13 @@
+#include "broker/channel/channel_host.h"
+
+namespace coney {
+
+std::string ConnectionIdentity::title() const {
+  constexpr std::size_t kLongest = 200;
+  const amqp::Value* given =
+      client_properties ? client_properties->find("connection_name") : nullptr;
+  const std::string* own = given ? given->as_string() : nullptr;
+  return own && !own->empty() ? name + " - " + own->substr(0, kLongest) : name;
+}
+
+}  // namespace coney
