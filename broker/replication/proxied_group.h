@@ -15,7 +15,7 @@
 namespace coney {
 
 // A queue that is used through fronts. Leaders only.
-class LeaderQueue : public GroupedQueue {
+class LeaderQueue {
  public:
   struct Judgement {
     bool refused = false;
@@ -23,6 +23,10 @@ class LeaderQueue : public GroupedQueue {
     MessageFacts facts;
   };
 
+  virtual ~LeaderQueue() = default;
+
+  // The lead is about to be handed over: what the queue logs now reaches the successor first.
+  virtual void prepare_handover() {}
   // It has nothing to do until a front asks for something: its group may rest.
   virtual bool is_idle() { return false; }
   // Of a publish that would be the next one.
@@ -51,7 +55,7 @@ class ProxiedGroup : public QueueGroup {
     LeaderMessage message;
   };
 
-  explicit ProxiedGroup(LeaderQueue& queue) : QueueGroup(queue), queue_(queue) {}
+  ProxiedGroup(GroupedQueue& grouped, LeaderQueue& queue) : QueueGroup(grouped), queue_(queue) {}
 
   // Links to nodes, this one's own included.
   void connected(NodeNumber node);
@@ -76,6 +80,9 @@ class ProxiedGroup : public QueueGroup {
   void deliver(NodeNumber node, DeliveryNotice delivery);
   bool is_attached(const ProxyId& front) const;
   void tell_all(const StatisticsNotice& statistics);
+
+ protected:
+  void prepare_handover() { queue_.prepare_handover(); }
 
  private:
   struct Attached {

@@ -17,6 +17,9 @@ constexpr std::size_t kFullBatch = std::size_t{96} << 10;
 
 }  // namespace
 
+Peer::Peer(Shard& shard, PeerLinks& links, NodeNumber self, NodeNumber node)
+    : shard_(shard), links_(links), self_(self), node_(node), calls_(shard) {}
+
 // ---- what leaves ----
 
 PeerWriter& Peer::batch_for(Batches& batches, ShardId to) {
@@ -74,8 +77,7 @@ struct Peer::Posting {
   }
   void operator()(PublishRequestMail&& mail) {
     if (!peer.connected_) return mail.then({});
-    const std::uint64_t number = ++peer.last_number_;
-    peer.requests_.emplace(number, std::move(mail.then));
+    const std::uint64_t number = peer.add_call(mail.queue, std::move(mail.then));
     peer.write(to, PeerRequest{number, mail.queue, std::move(mail.messages)});
   }
   void operator()(DirectReplyQueryMail&& mail) {
@@ -83,7 +85,7 @@ struct Peer::Posting {
     if (!peer.connected_) {
       return peer.shard_.answer({mail.caller}, none, {.status = QueueStatus::kGone});
     }
-    peer.write(to, PeerReplyQuery{peer.add_call(none, {mail.caller}, {}), mail.address});
+    peer.write(to, PeerReplyQuery{peer.add_call(none, QueueCaller{mail.caller}), mail.address});
   }
   void operator()(DeadLetterMail&& mail) {
     if (mail.source.valid() && peer.connected_) {
@@ -104,8 +106,7 @@ struct Peer::Posting {
   void operator()(TransactionEndedMail&&) {}
   void operator()(BrowseMail&& mail) {
     if (!peer.connected_) return mail.then({.failed = true});
-    const std::uint64_t number = ++peer.last_number_;
-    peer.browses_.emplace(number, std::move(mail.then));
+    const std::uint64_t number = peer.add_call(mail.queue, std::move(mail.then));
     peer.write(to, PeerBrowse{number, mail.queue, mail.call});
   }
 
@@ -299,11 +300,12 @@ struct Peer::Receiving {
 
   // For clients here.
   void operator()(PeerAnswer& mail) {
-    auto call = peer.calls_.extract(mail.number);
-    if (!call) return;
-    const QueueId queue = call.mapped().queue;
-    QueueCaller& caller = call.mapped().caller;
-    if (caller.is_nobody()) return peer.discard(queue, mail.answer);
+    auto call = peer.calls_.take(mail.number);
+    auto* const waiting = call ? std::get_if<QueueCaller>(&call->requester) : nullptr;
+    if (!waiting) return;
+    const QueueId queue = call->queue;
+    if (call->has_timed_out) return peer.discard(queue, mail.answer);
+    QueueCaller& caller = *waiting;
     if (!caller.connection.valid()) {
       return peer.shard_.answer(std::move(caller), queue, std::move(mail.answer));
     }
@@ -311,11 +313,9 @@ struct Peer::Receiving {
     handle(QueueAnswerMail{caller.connection, queue, std::move(mail.answer)});
   }
   void operator()(PeerRequestAnswer& mail) {
-    if (auto request = peer.requests_.extract(mail.number)) request.mapped()(mail.answer);
+    answer<QueueHost::ThenPublished>(mail.number, mail.answer);
   }
-  void operator()(PeerSlice& mail) {
-    if (auto browse = peer.browses_.extract(mail.number)) browse.mapped()(std::move(mail.slice));
-  }
+  void operator()(PeerSlice& mail) { answer<BrowseThen>(mail.number, std::move(mail.slice)); }
   void operator()(PeerPartEnded& mail) {
     if (!peer.parts_.extract(mail.id)) return;
     handle(TransactionPartMail{.id = mail.id, .lost = !mail.durable});
@@ -354,6 +354,12 @@ struct Peer::Receiving {
   }
 
  private:
+  template <typename Then, typename Answer>
+  void answer(std::uint64_t number, Answer given) {
+    const auto call = peer.calls_.take(number);
+    const auto* const then = call ? std::get_if<Then>(&call->requester) : nullptr;
+    if (then) (*then)(std::move(given));
+  }
   void handle(Mail mail) { peer.shard_.handle(mail); }
 };
 
@@ -425,22 +431,21 @@ void Peer::ask(ShardId from, PeerCall call) {
 }
 
 // The time is a little longer than that of a replicated queue, whose own answer says more.
-std::uint64_t Peer::add_call(QueueId queue, QueueCaller caller,
+// Publishes wait for as long as the link stands.
+std::uint64_t Peer::add_call(QueueId queue, Requester requester,
                              std::optional<ConsumerKey> subscribes) {
   constexpr std::uint64_t kPatience = 57'000;
-  calls_.emplace(++last_number_,
-                 Call{queue, std::move(caller), shard_.uptime() + kPatience, subscribes});
+  const bool publishes = std::holds_alternative<QueueHost::ThenPublished>(requester);
+  const std::uint64_t deadline = publishes ? Calls::kNoDeadline : shard_.uptime() + kPatience;
+  calls_.add(++last_number_, {queue, std::move(requester), deadline, subscribes});
   return last_number_;
 }
 
 void Peer::tick() {
-  for (auto next = calls_.upper_bound(last_timed_out_);
-       next != calls_.end() && next->second.deadline <= shard_.uptime(); ++next) {
-    last_timed_out_ = next->first;
-    Call& call = next->second;
-    if (call.subscribes) shard_.tell(call.queue, CancelCall{*call.subscribes});
-    shard_.answer(std::exchange(call.caller, {}), call.queue, {.status = QueueStatus::kNoLeader});
-  }
+  calls_.time_out([this](std::uint64_t /*number*/, const Calls::Call& call) {
+    if (call.detail) shard_.tell(call.queue, CancelCall{*call.detail});
+    return true;
+  });
 }
 
 // Who has asked is gone.
@@ -479,11 +484,7 @@ void Peer::end_publishes() {
 }
 
 void Peer::end_questions() {
-  for (auto& [number, call] : std::exchange(calls_, {})) {
-    shard_.answer(std::move(call.caller), call.queue, {.status = QueueStatus::kGone});
-  }
-  for (const auto& [number, then] : std::exchange(requests_, {})) then({});
-  for (const auto& [number, then] : std::exchange(browses_, {})) then({.failed = true});
+  calls_.fail_all({.failed = true});
   for (const TxId id : std::exchange(parts_, {})) {
     shard_.post(shard_.id(), TransactionPartMail{.id = id, .lost = true});
   }

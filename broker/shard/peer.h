@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "broker/queue/interfaces/consumer_gate.h"
+#include "broker/queue/interfaces/pending_calls.h"
 #include "broker/shard/mail.h"
 #include "broker/shard/open_publishes.h"
 #include "broker/shard/peer_links.h"
@@ -27,8 +28,7 @@ class Shard;
 
 class Peer {
  public:
-  Peer(Shard& shard, PeerLinks& links, NodeNumber self, NodeNumber node)
-      : shard_(shard), links_(links), self_(self), node_(node) {}
+  Peer(Shard& shard, PeerLinks& links, NodeNumber self, NodeNumber node);
 
   bool is_connected() const { return connected_; }
   // `shards`: so many the other node has.
@@ -59,12 +59,8 @@ class Peer {
   struct Posting;    // one function per kind of mail that leaves
   struct Receiving;  // and that comes
 
-  struct Call {
-    QueueId queue;
-    QueueCaller caller;                     // nobody once the call has timed out
-    std::uint64_t deadline = 0;             // of Shard::uptime()
-    std::optional<ConsumerKey> subscribes;  // the consumer that the call adds
-  };
+  // The detail of a call is the consumer that it adds.
+  using Calls = PendingCalls<std::optional<ConsumerKey>>;
   struct Letter {
     QueueId source;
     QueuePosition position = 0;
@@ -96,7 +92,8 @@ class Peer {
 
   using Batches = std::map<std::uint8_t, PeerWriter>;  // by its shard
 
-  std::uint64_t add_call(QueueId queue, QueueCaller caller, std::optional<ConsumerKey> subscribes);
+  std::uint64_t add_call(QueueId queue, Requester requester,
+                         std::optional<ConsumerKey> subscribes = {});
   PeerWriter& batch_for(Batches& batches, ShardId to);
   template <typename... What>
   void write(ShardId to, What&&... what);
@@ -131,10 +128,7 @@ class Peer {
   std::set<ConnectionId> blocked_;  // by it
   std::map<ConnectionId, Reader> readers_;
   std::uint64_t last_number_ = 0;
-  std::map<std::uint64_t, Call> calls_;
-  std::uint64_t last_timed_out_ = 0;  // of the calls
-  std::map<std::uint64_t, std::function<void(PublishAnswer)>> requests_;
-  std::map<std::uint64_t, BrowseThen> browses_;
+  Calls calls_;
   std::multiset<TxId> parts_;  // once for each shard there that has a part
   std::set<Letter> letters_;
 

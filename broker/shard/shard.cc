@@ -7,7 +7,6 @@
 
 #include "broker/queue/interfaces/queue.h"
 #include "broker/shard/event_loop.h"
-#include "broker/shard/for_each_connection.h"
 #include "broker/shard/free_memory.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/proxy_greeting.h"
@@ -24,8 +23,6 @@ constexpr std::size_t kBytesPerTurn = 128 * 1024;
 constexpr std::chrono::microseconds kQuiet{200};  // of waiting before a turn
 constexpr std::size_t kLittleMail = 4;
 constexpr int kRoundsPerTurn = 8;                     // of flushing what flushing has brought about
-constexpr std::size_t kTicksPerCompaction = 40;       // each queue is visited every 10 s ...
-constexpr std::size_t kMaxCompactionsPerTick = 5000;  // ... unless there are very many
 constexpr std::size_t kKeptMailCapacity = 16 * 1024;  // of an empty vector, in mails
 
 }  // namespace
@@ -35,6 +32,7 @@ Shard::Shard(ShardId id, const ServerContext& server)
       server_(server),
       loop_(std::make_unique<EventLoop>()),
       read_buffer_(kReadBufferSize),
+      queues_(id, server.cluster.first_generation),
       storage_(std::make_unique<ShardStorage>(id, static_cast<StorageHost&>(*this))) {
   if (server.cluster.self != NodeNumber{}) groups_ = std::make_unique<ShardGroups>(*this);
   if (server.stats) stats_ = std::make_unique<ShardStats>(*this, *server.stats);
@@ -67,8 +65,8 @@ void Shard::run() {
   turn();  // what there was at the start is there before the first tick, whenever that comes
   schedule_tick();
   for (;;) {
-    if (shutting_down_) say_farewell();
-    if (stopping()) break;
+    if (shutdown_.has_begun()) say_farewell();
+    if (shutdown_.is_complete(now_)) break;
     const Clock::time_point idle_since = Clock::now();
     loop_->wait(owner);
     now_ = Clock::now();
@@ -91,7 +89,7 @@ bool Shard::borrow(const std::function<void()>& work) {
   now_ = Clock::now();
   work();
   thread_ = own;
-  if (shutting_down_) wake();
+  if (shutdown_.has_begun()) wake();
   return true;
 }
 
@@ -116,10 +114,6 @@ void Shard::wake() {
   loop_->wake();
 }
 
-bool Shard::stopping() const {
-  return shutting_down_ && (round_ == kFarewellRounds || now_ >= grace_ends_ + kFarewellGrace);
-}
-
 void Shard::schedule_tick() {
   run_after(kTickInterval, [this] { tick(); });
 }
@@ -128,24 +122,16 @@ void Shard::tick() {
   progress_.fetch_add(1, std::memory_order_relaxed);
   schedule_tick();
   ticks_ = std::max(ticks_, static_cast<std::uint32_t>((Clock::now() - made_at_) / kTickInterval));
-  for_each_connection([this](ShardClient& client) { client.tick(now_); });
+  connections_.for_each([this](ShardClient& client) { client.tick(now_); });
   for (auto& greeting : greetings_) greeting->tick(now_);
   for (const auto& peer : peers_) {
     if (peer) peer->tick();
   }
   plan_moves();
-  compact_some_queues();
+  queues_.compact_some();
   storage_->tick();
   if (stats_) stats_->tick();
   if (!alarm_.empty()) release_free_memory();  // or the alarm would not see what was consumed
-}
-
-void Shard::compact_some_queues() {
-  std::size_t count = std::min(queues_.size() / kTicksPerCompaction + 1, kMaxCompactionsPerTick);
-  for (; count != 0 && !queues_.empty(); --count) {
-    next_to_compact_ = (next_to_compact_ + 1) % queues_.size();
-    if (Queue* queue = queues_[next_to_compact_].queue.get()) queue->compact();
-  }
 }
 
 void Shard::run_later(std::function<void()> task) {
@@ -160,7 +146,7 @@ std::unique_ptr<SocketWatch> Shard::watch(int fd, SocketHandler& handler) {
   return loop_->watch(fd, handler);
 }
 
-// ---- queues that wait for a time ----
+// ---- clocks ----
 
 std::uint64_t Shard::wall_time() const {
   const auto since = server_.wall_clock().time_since_epoch();
@@ -171,46 +157,6 @@ std::uint64_t Shard::wall_time() const {
 std::uint64_t Shard::uptime() const {
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - made_at_).count());
-}
-
-void Shard::wake_queue_at(QueueId queue, std::uint64_t time) {
-  wakes_.push({time, queue});
-  if (wakes_.top().time == time) start_wake_timer();
-}
-
-void Shard::wake_queue_at_uptime(QueueId queue, std::uint64_t time) {
-  uptime_wakes_.push({time, queue});
-  if (time < next_wake_) start_wake_timer();
-}
-
-// Long times are split, because the clock may be set meanwhile.
-void Shard::start_wake_timer() {
-  const std::uint64_t now = uptime();
-  std::uint64_t next = now + kLongestWait;
-  if (!uptime_wakes_.empty()) next = std::min(next, uptime_wakes_.top().time);
-  if (!wakes_.empty()) {
-    const std::uint64_t wall_now = wall_time();
-    next = std::min(next, now + std::max(wakes_.top().time, wall_now) - wall_now);
-  }
-  if (next >= next_wake_) return;
-  next_wake_ = next;
-  loop_->set_alarm(made_at_ + std::chrono::milliseconds(next), [this] { wake_queues(); });
-}
-
-void Shard::wake_queues() {
-  wake_queues(wakes_, wall_time());
-  wake_queues(uptime_wakes_, uptime());
-  next_wake_ = UINT64_MAX;
-  if (!wakes_.empty() || !uptime_wakes_.empty()) start_wake_timer();
-}
-
-// A queue that asks for a past time again is woken in the next iteration, after sockets and mail.
-void Shard::wake_queues(QueueWakes& wakes, std::uint64_t now) {
-  std::vector<QueueId> due;
-  for (; !wakes.empty() && wakes.top().time <= now; wakes.pop()) due.push_back(wakes.top().queue);
-  for (const QueueId id : due) {
-    if (Queue* queue = find(id)) queue->on_time();
-  }
 }
 
 // ---- mail ----
@@ -340,10 +286,9 @@ void Shard::remove_connections() {
     ShardClient* client = find(id);
     if (!client) continue;
     std::erase(to_flush_, client);
-    (id.shard == id_ ? connections_[id.slot].client : guests_.at(id)).reset();
+    connections_.destroy(id);
     std::erase(to_flush_, client);  // it may have been sent something once more
     free_connection_slot(id);
-    connection_gone();
   }
 }
 

@@ -9,16 +9,13 @@
 // Waking a thread takes longer than delivering a message. So a shard with time to spare that has a
 // little mail for a sleeping one does that one's turn, as its owner for that long.
 
-#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <queue>
 #include <span>
 #include <string>
 #include <thread>
@@ -28,12 +25,17 @@
 
 #include "broker/ids.h"
 #include "broker/queue/interfaces/queue_host.h"
+#include "broker/shard/connection_table.h"
 #include "broker/shard/inbox.h"
 #include "broker/shard/mail.h"
 #include "broker/shard/publisher_flow.h"
+#include "broker/shard/queue_table.h"
+#include "broker/shard/queue_timers.h"
 #include "broker/shard/shard_client.h"
 #include "broker/shard/shard_load.h"
+#include "broker/shard/shutdown.h"
 #include "broker/shard/socket_handler.h"
+#include "broker/shard/waiting_mail.h"
 #include "broker/storage/storage_host.h"
 
 namespace coney {
@@ -41,7 +43,6 @@ namespace coney {
 class EventLoop;
 class FileDescriptor;
 class ProxyGreeting;
-class Queue;
 class SocketAddress;
 class Peer;
 class Topology;
@@ -85,9 +86,7 @@ class Shard final : public QueueHost, private StorageHost {
       deliver_task([then, answer = std::move(answer)] { then(answer); });
     };
   }
-  std::uint32_t connection_count() const {
-    return connection_count_.load(std::memory_order_relaxed);
-  }
+  std::uint32_t connection_count() const { return connections_.count(); }
   // Grows several times a second while the loop runs.
   std::uint32_t progress() const { return progress_.load(std::memory_order_relaxed); }
 
@@ -97,8 +96,14 @@ class Shard final : public QueueHost, private StorageHost {
   // Null while nobody wants to know.
   ShardStats* stats() { return stats_.get(); }
 
-  ShardClient* find(ConnectionId id);
-  Queue* find(QueueId id) override;
+  ShardClient* find(ConnectionId id) {
+    check_thread();
+    return connections_.find(id);
+  }
+  Queue* find(QueueId id) {
+    check_thread();
+    return queues_.find(id);
+  }
 
   // Mail to any shard, this one included; sent at the end of the turn. Mail to this shard is
   // handled in the next turn, never at once.
@@ -109,6 +114,8 @@ class Shard final : public QueueHost, private StorageHost {
   bool has_mail() const { return inbox_.has_mail(); }
   // Handles what lies in the inbox. Connections call it between reading bytes and parsing them.
   void drain_inbox();
+  // At once, as if it had come out of the inbox.
+  void handle(Mail& mail);
 
   std::span<char> read_buffer() { return read_buffer_; }
   // Bytes were read from a socket: much of that ends the turn.
@@ -147,23 +154,24 @@ class Shard final : public QueueHost, private StorageHost {
   // ---- QueueHost: shard.cc, shard_routes.cc ----
   std::uint64_t wall_time() const override;
   std::uint64_t uptime() const override;
-  void wake_queue_at(QueueId queue, std::uint64_t time) override;
-  void wake_queue_at_uptime(QueueId queue, std::uint64_t time) override;
+  void wake_queue_at(QueueId queue, std::uint64_t time) override { timers_.wake_at(queue, time); }
+  void wake_queue_at_uptime(QueueId queue, std::uint64_t time) override {
+    timers_.wake_at_uptime(queue, time);
+  }
   void deliver(DeliverMail&& mail, const ConsumerOptions& consumer) override;
   void answer(QueueCaller caller, QueueId queue, QueueAnswer answer) override;
   void cancel_consumer(const ConsumerKey& consumer) override;
   void send_dead_letter(DeadLetterMail mail) override;
   void publish_to(QueueId queue, std::vector<MessageRef>&& messages,
                   const ThenPublished& then) override;
-  bool is_ending() const override { return shutting_down_; }
+  bool is_ending() const override { return shutdown_.has_begun(); }
   void tell_of_room(QueueId source) override;
   void answer_letter(QueueId source, QueuePosition position, QueueId by, bool accepted) override;
   void publishes_to(NodeNumber node, ConnectionId publisher) override;
   void confirm(const ConfirmMail& confirm) override;
   void end_turn_later(QueueId queue) override { ending_turns_.push_back(queue); }
   void queue_changed(QueueId queue) override;
-  void restored(QueueId queue) override;
-  void interrupted(QueueId) override { ++waited_for_; }
+  void queue_serves(QueueId queue) override { waiting_mail_.release(queue); }
   void tell_of_changes(QueueId queue) override { awaiting_changes_.push_back(queue); }
   void delete_queue(QueueId id) override;
 
@@ -186,23 +194,9 @@ class Shard final : public QueueHost, private StorageHost {
   friend class Peer;         // which hands on the mail of another node
   friend class ShardGroups;  // and writes to it
   struct MailHandler;        // one function per kind of mail: shard_mail.cc
-  struct ConnectionSlot {
-    std::uint32_t generation = 0;
-    ShardId host{};  // another one has the client as its guest
-    std::unique_ptr<ShardClient> client;
-  };
   struct Move {
     ConnectionId connection;
     ShardId to{};
-  };
-  struct WaitingMail {
-    Mail mail;
-    std::uint64_t deadline = UINT64_MAX;  // uptime()
-  };
-  struct QueueSlot {
-    std::uint32_t generation = 0;
-    std::unique_ptr<Queue> queue;
-    std::vector<WaitingMail> waiting;  // for the queue to be able to answer
   };
   // A PublishRequestMail of which some messages are not answered yet.
   struct OpenRequest {
@@ -210,27 +204,14 @@ class Shard final : public QueueHost, private StorageHost {
     std::uint32_t open = 0;
     std::function<void(PublishAnswer)> then;
   };
-  struct QueueWake {
-    std::uint64_t time = 0;
-    QueueId queue;
-    bool operator>(const QueueWake& other) const { return time > other.time; }
-  };
-  using QueueWakes = std::priority_queue<QueueWake, std::vector<QueueWake>, std::greater<>>;
-  static constexpr std::uint64_t kLongestWait = 60'000;  // milliseconds
-  static constexpr std::chrono::milliseconds kFarewellGrace{300};
 
   void run();
   void wake();
   // On the thread of another shard, which does `work` as the owner of this one. False: it is awake.
   bool borrow(const std::function<void()>& work);
   void stand_in();
-  bool stopping() const;
   void tick();
   void schedule_tick();
-  void compact_some_queues();
-  void start_wake_timer();
-  void wake_queues();
-  void wake_queues(QueueWakes& wakes, std::uint64_t now);
 
   void turn();
   // The end of a turn.
@@ -248,7 +229,8 @@ class Shard final : public QueueHost, private StorageHost {
 
   // StorageHost: shard_routes.cc
   void mail(StorageMail mail) override;
-  void visit_queues(const std::function<void(Queue&)>& visit) override;
+  StoredQueue* find_stored(QueueId id) override;
+  void visit_queues(const std::function<void(StoredQueue&)>& visit) override;
   void confirm_requests(const ConfirmMail& confirm);
   bool goes_by_mail(QueueId id);
   template <typename Answer>
@@ -262,18 +244,10 @@ class Shard final : public QueueHost, private StorageHost {
   void storage_news() override;
 
   // Mail: shard_mail.cc
-  void handle(Mail& mail);
   void handle_call(QueueCallMail& mail);
   void handle_request(PublishRequestMail& mail);
   void handle_letter(DeadLetterMail& mail);
-  bool is_to_come(QueueId id) const;
-  bool was_deleted(QueueId id) const;
-  // Whether mail for the queue, which is find(id), has to wait_for() it.
-  bool must_wait(const Queue* queue, QueueId id) const;
-  void wait_for(QueueId queue, Mail mail);
-  void wait_for_new(QueueId queue, Mail mail);
-  void handle_early_mail();
-  void give_up_calls(QueueId queue);
+  bool was_deleted(QueueId id) const { return !groups_ || queues_.has_had(id); }
 
   // The topology: shard_queues.cc
   void apply(const Changes& changes);
@@ -281,7 +255,6 @@ class Shard final : public QueueHost, private StorageHost {
   void put_members(const QueueMembersPut& change);
   void replicate(QueueId id);
   void forget_groups(const Change& change);
-  std::unique_ptr<Queue> make_queue(const QueuePut& put);
   void retire_queue(QueueId id);
   void post_confirm(const ConfirmMail& confirm);
   void end_confirms();
@@ -293,13 +266,7 @@ class Shard final : public QueueHost, private StorageHost {
   bool try_move(const Move& move);
   bool comes_to_rest_with(Shard& other);
   void hand_to(Shard& to, ConnectionId id);
-  // Where mail for a connection goes from here.
-  ShardId way_to(ConnectionId id) const {
-    if (id.shard != id_) return guests_.contains(id) ? id_ : id.shard;
-    const bool is_known =
-        id.slot < connections_.size() && connections_[id.slot].generation == id.generation;
-    return is_known ? connections_[id.slot].host : id_;
-  }
+  ShardId way_to(ConnectionId id) const { return connections_.way_to(id); }
 
   // Connections: shard_connections.cc
   void accept(const AcceptedMail& mail);
@@ -308,11 +275,8 @@ class Shard final : public QueueHost, private StorageHost {
                        SocketAddress server);
   void open_connection(std::unique_ptr<Transport> transport, const SocketAddress& client,
                        const SocketAddress& server, const std::string& listener);
-  ConnectionId take_connection_slot();
   void free_connection_slot(ConnectionId id);
-  void connection_gone() { connection_count_.fetch_sub(1, std::memory_order_relaxed); }
-  template <typename Visit>
-  void for_each_connection(Visit visit);
+  void drop_greetings();
   void shut_down();
   void say_farewell();
   void drop_connections();
@@ -342,21 +306,14 @@ class Shard final : public QueueHost, private StorageHost {
   PublisherFlow flow_;
   bool looks_at_flow_ = false;  // a timer runs for that
 
-  std::vector<QueueSlot> queues_;
-  std::map<QueueId, std::vector<Mail>> early_;  // for queues that are still to come
-  QueueId given_up_;                            // while what waited for it in vain is handled
-  std::size_t next_to_compact_ = 0;
-  QueueWakes wakes_, uptime_wakes_;       // by wall_time() and by uptime()
-  std::uint64_t next_wake_ = UINT64_MAX;  // the timer runs for it; an uptime
+  QueueTable queues_;
+  WaitingMail waiting_mail_{*this, queues_};
+  QueueTimers timers_{*this, made_at_, *loop_, queues_};
   std::vector<QueueId> awaiting_changes_, ending_turns_;
-  std::uint32_t waited_for_ = 0;  // queues that are restoring()
-  std::vector<ConnectionSlot> connections_;
-  std::vector<std::uint32_t> free_connections_;
-  std::map<ConnectionId, std::unique_ptr<ShardClient>> guests_;
+  ConnectionTable connections_{id_};
   std::vector<Move> moves_;  // planned in the last tick
   ShardLoad load_;
   std::uint64_t closings_ = 0;  // calls of close_connections()
-  std::atomic<std::uint32_t> connection_count_{0};
   std::atomic<std::uint32_t> progress_{0};
 
   std::vector<ShardClient*> to_flush_, flushing_;
@@ -371,13 +328,7 @@ class Shard final : public QueueHost, private StorageHost {
   std::vector<ConnectionId> waiting_for_storage_;
 
   std::string alarm_;  // reason while an alarm is on
-  // Shards end together, in rounds: what one does for another takes its way to the end, such as a
-  // dead letter there and the word that it has arrived back.
-  static constexpr std::uint32_t kFarewellRounds = 4;
-  bool shutting_down_ = false;
-  std::uint32_t round_ = 0;                                 // 0: there are connections still
-  std::array<std::uint32_t, kFarewellRounds> farewells_{};  // heard, by round
-  Clock::time_point grace_ends_{};
+  Shutdown shutdown_;
 };
 
 }  // namespace coney

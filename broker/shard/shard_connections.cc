@@ -2,41 +2,30 @@
 
 #include "broker/log/log.h"
 #include "broker/queue/interfaces/queue.h"
-#include "broker/shard/for_each_connection.h"
 #include "broker/shard/proxy_greeting.h"
 #include "broker/shard/server_context.h"
+#include "broker/shard/shard.h"
 #include "broker/transport/tcp_transport.h"
 #include "broker/transport/tls_transport.h"
 
 namespace coney {
-
-ShardClient* Shard::find(ConnectionId id) {
-  check_thread();
-  if (id.shard != id_) {
-    const auto guest = guests_.find(id);
-    return guest == guests_.end() ? nullptr : guest->second.get();
-  }
-  if (id.slot >= connections_.size()) return nullptr;
-  const ConnectionSlot& slot = connections_[id.slot];
-  return slot.generation == id.generation ? slot.client.get() : nullptr;
-}
 
 void Shard::keep_listening(std::unique_ptr<SocketHandler> acceptor) {
   acceptors_.push_back(std::move(acceptor));
 }
 
 void Shard::hand_over(AcceptedMail accepted) {
-  connection_count_.fetch_add(1, std::memory_order_relaxed);
+  connections_.count_in();
   std::vector<Mail> batch;
   batch.emplace_back(std::move(accepted));
   deliver_mail(batch);
 }
 
 void Shard::hand_over(std::unique_ptr<Transport> transport) {
-  connection_count_.fetch_add(1, std::memory_order_relaxed);
+  connections_.count_in();
   deliver_task([this, held = std::make_shared<std::unique_ptr<Transport>>(std::move(transport))] {
     static const std::string kListener = "direct";
-    if (shutting_down_) return connection_gone();
+    if (shutdown_.has_begun()) return connections_.count_out();
     const SocketAddress here = *SocketAddress::parse("127.0.0.1", 0);
     open_connection(std::move(*held), here, here, kListener);
   });
@@ -44,7 +33,7 @@ void Shard::hand_over(std::unique_ptr<Transport> transport) {
 
 void Shard::accept(const AcceptedMail& mail) {
   FileDescriptor socket(mail.socket);
-  if (shutting_down_) return connection_gone();
+  if (shutdown_.has_begun()) return connections_.count_out();
   if (config().proxy_protocol) return await_greeting(std::move(socket), mail.listener);
   const SocketAddress client = SocketAddress::remote_end(socket.get());
   const SocketAddress server = SocketAddress::local_end(socket.get());
@@ -66,8 +55,8 @@ void Shard::finish_greetings() {
                                                        std::make_move_iterator(greetings_.end()));
   greetings_.erase(ended, greetings_.end());
   for (auto& greeting : finished) {
-    if (greeting->state() == ProxyGreeting::State::kFailed || shutting_down_) {
-      connection_gone();
+    if (greeting->state() == ProxyGreeting::State::kFailed || shutdown_.has_begun()) {
+      connections_.count_out();
       continue;
     }
     open_connection(greeting->take_socket(), greeting->listener(), greeting->client(),
@@ -89,78 +78,55 @@ void Shard::open_connection(FileDescriptor socket, std::uint32_t listener, Socke
 
 void Shard::open_connection(std::unique_ptr<Transport> transport, const SocketAddress& client,
                             const SocketAddress& server, const std::string& listener) {
-  const ConnectionId id = take_connection_slot();
-  auto& slot = connections_[id.slot];
-  slot.client = server_.make_client(*this, id, std::move(transport), client, server, listener);
-  ShardClient& made = *slot.client;
+  const ConnectionId id = connections_.take_slot(server_.cluster.first_generation);
+  ShardClient& made = connections_.put(
+      id, server_.make_client(*this, id, std::move(transport), client, server, listener));
   made.start();
   if (!alarm_.empty()) made.on_alarm(alarm_);
 }
 
-ConnectionId Shard::take_connection_slot() {
-  std::uint32_t slot = static_cast<std::uint32_t>(connections_.size());
-  if (free_connections_.empty()) {
-    connections_.emplace_back();
-  } else {
-    slot = free_connections_.back();
-    free_connections_.pop_back();
-  }
-  std::uint32_t& generation = connections_[slot].generation;
-  if (generation == 0) generation = server_.cluster.first_generation;
-  if (++generation == 0) generation = 1;
-  connections_[slot].host = id_;
-  return {id_, slot, generation};
+void Shard::free_connection_slot(ConnectionId id) {
+  if (id.shard == id_) return connections_.free_slot(id);
+  Shard* const home = server_.shards[index_of(id.shard)];
+  post(id.shard, TaskMail{[home, id] { home->free_connection_slot(id); }});
 }
 
-void Shard::free_connection_slot(ConnectionId id) {
-  if (id.shard != id_) {
-    guests_.erase(id);
-    Shard* const home = server_.shards[index_of(id.shard)];
-    return post(id.shard, TaskMail{[home, id] { home->free_connection_slot(id); }});
-  }
-  connections_[id.slot].host = id_;
-  free_connections_.push_back(id.slot);
+void Shard::drop_greetings() {
+  connections_.count_out(greetings_.size());
+  greetings_.clear();
 }
 
 void Shard::shut_down() {
-  if (std::exchange(shutting_down_, true)) return;
+  if (shutdown_.has_begun()) return;
   const auto grace = server_.shut_down_grace;
-  grace_ends_ = now_ + grace;
+  shutdown_.begin(now_ + grace);
   // So that the loop looks at the clock then.
   run_after(grace, [] {});
-  run_after(grace + kFarewellGrace, [] {});
+  run_after(grace + Shutdown::kGraceOfRounds, [] {});
   acceptors_.clear();
-  connection_count_.fetch_sub(static_cast<std::uint32_t>(greetings_.size()));
-  greetings_.clear();
-  for_each_connection([](ShardClient& client) { client.shut_down(); });
+  drop_greetings();
+  connections_.for_each([](ShardClient& client) { client.shut_down(); });
 }
 
 void Shard::close_connections(const std::string& reason) {
   ++closings_;
-  connection_count_.fetch_sub(static_cast<std::uint32_t>(greetings_.size()));
-  greetings_.clear();
-  for_each_connection([&reason](ShardClient& client) { client.force_close(reason); });
+  drop_greetings();
+  connections_.for_each([&reason](ShardClient& client) { client.force_close(reason); });
 }
 
 void Shard::say_farewell() {
-  if (round_ == 0) {
-    if (connection_count() != 0 && now_ < grace_ends_) return;
-    drop_connections();
-  } else if (farewells_[round_ - 1] != server_.shards.size()) {
-    return;
-  }
-  if (++round_ == kFarewellRounds) return;
+  if (!shutdown_.advance(now_, connection_count() != 0, server_.shards.size())) return;
+  if (shutdown_.round() == 1) drop_connections();
+  if (shutdown_.is_in_last_round()) return;
   for (std::size_t shard = 0; shard != server_.shards.size(); ++shard) {
-    post(local_shard(shard), FarewellMail{round_ - 1});
+    post(local_shard(shard), FarewellMail{shutdown_.round() - 1});
   }
   hand_out();
 }
 
 void Shard::drop_connections() {
   to_remove_.clear();
-  for (ConnectionSlot& slot : connections_) slot.client.reset();
-  for (auto& [id, guest] : guests_) guest.reset();
-  guests_.clear();
+  connections_.destroy_all();
   to_flush_.clear();
 }
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "broker/log/log.h"
-#include "broker/queue/interfaces/queue.h"
+#include "broker/queue/replicated/queue_proxy.h"
 #include "broker/replication/group_coding.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/server_context.h"
@@ -12,11 +12,6 @@
 #include "broker/topology/topology.h"
 
 namespace coney {
-namespace {
-
-constexpr std::size_t kMostEarly = 4096;
-
-}  // namespace
 
 ShardGroups::ShardGroups(Shard& shard) : shard_(shard), nodes_{shard.server().cluster.self} {}
 
@@ -50,22 +45,24 @@ bool ShardGroups::is_drained(NodeNumber node) const {
   return found != nodes.end() && found->second->drained;
 }
 
-void ShardGroups::put(StoredQueueId stored, QueueId queue) {
-  queues_[stored] = queue;
+void ShardGroups::put(QueueProxy& proxy) {
+  const StoredQueueId stored = proxy.stored_id();
+  queues_[stored] = &proxy;
   last_ = std::max(last_, stored);
-  std::vector<Early> others;
-  for (Early& each : std::exchange(early_, {})) {
-    if (each.queue == stored) {
-      hand_on(queue, each.from, *each.message, each.message);
-    } else {
-      others.push_back(std::move(each));
-    }
+  for (const GroupForwardMail& each : early_.take(stored)) {
+    hand_on(proxy, each.from, *each.message, each.message);
   }
-  early_ = std::move(others);
 }
 
-void ShardGroups::remove(StoredQueueId stored) {
-  if (queues_.erase(stored) != 0) shard_.topology().bootstrapped_queues().remove(stored);
+void ShardGroups::remove(const Queue& queue) {
+  if (find(queue.stored_id()) != &queue) return;
+  queues_.erase(queue.stored_id());
+  shard_.topology().bootstrapped_queues().remove(queue.stored_id());
+}
+
+QueueProxy* ShardGroups::find(StoredQueueId stored) const {
+  const auto found = queues_.find(stored);
+  return found == queues_.end() ? nullptr : found->second;
 }
 
 void ShardGroups::note_bootstrapped(StoredQueueId queue) {
@@ -77,36 +74,29 @@ void ShardGroups::send(NodeNumber to, StoredQueueId queue, const GroupMessage& m
 }
 
 void ShardGroups::receive(NodeNumber from, const GroupMail& mail, const Payload& batch) {
-  const auto queue = queues_.find(mail.queue);
-  if (queue != queues_.end()) return hand_on(queue->second, from, mail.message, batch);
+  if (QueueProxy* proxy = find(mail.queue)) return hand_on(*proxy, from, mail.message, batch);
   if (const auto shard = elsewhere_.find(mail.queue); shard != elsewhere_.end()) {
     return shard_.post(shard->second, GroupForwardMail{from, mail.queue, batch.part(mail.message)});
   }
   if (mail.queue <= last_) return;  // it is gone
-  if (early_.size() >= kMostEarly) early_.erase(early_.begin(), early_.begin() + kMostEarly / 2);
-  early_.push_back({from, mail.queue, batch.part(mail.message)});
+  early_.hold(mail.queue, {from, mail.queue, batch.part(mail.message)});
 }
 
-void ShardGroups::hand_on(QueueId id, NodeNumber from, std::string_view bytes,
+void ShardGroups::hand_on(QueueProxy& proxy, NodeNumber from, std::string_view bytes,
                           const Payload& batch) {
   auto message = decode_group_message(bytes, batch);
-  Queue* queue = shard_.find(id);
-  if (queue && message) return queue->receive(from, std::move(*message));
-  if (queue) log::error(log::Category::kDefault, "another node speaks of a queue in a newer way");
+  if (message) return proxy.receive(from, std::move(*message));
+  log::error(log::Category::kDefault, "another node speaks of a queue in a newer way");
 }
 
 void ShardGroups::nodes_changed() {
-  for (const auto& [stored, id] : queues_) {
-    if (Queue* queue = shard_.find(id)) queue->nodes_changed();
-  }
+  for (const auto& [stored, proxy] : queues_) proxy->nodes_changed();
 }
 
 void ShardGroups::link_changed(NodeNumber node, bool is_linked) {
   is_linked ? void(nodes_.insert(node)) : void(nodes_.erase(node));
-  if (!is_linked) std::erase_if(early_, [node](const Early& each) { return each.from == node; });
-  for (const auto& [stored, id] : queues_) {
-    if (Queue* queue = shard_.find(id)) queue->link_changed(node, is_linked);
-  }
+  if (!is_linked) early_.drop_if([node](const auto& each) { return each.from == node; });
+  for (const auto& [stored, proxy] : queues_) proxy->link_changed(node, is_linked);
 }
 
 }  // namespace coney

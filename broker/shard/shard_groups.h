@@ -6,19 +6,24 @@
 #include <unordered_map>
 #include <vector>
 
+#include "broker/early_mail.h"
 #include "broker/queue/replicated/group_links.h"
 #include "broker/shard/peer_mail.h"
 
 namespace coney {
 
+class Queue;
+class QueueProxy;
 class Shard;
 
 class ShardGroups final : public GroupLinks {
  public:
   explicit ShardGroups(Shard& shard);
 
-  void put(StoredQueueId stored, QueueId queue);
-  void remove(StoredQueueId stored);
+  // remove() has to come before the proxy is destroyed. It passes over other queues.
+  void put(QueueProxy& proxy);
+  void remove(const Queue& queue);
+  QueueProxy* find(StoredQueueId stored) const;
   // It lives on another shard of this node.
   void put_elsewhere(StoredQueueId stored, ShardId shard) { elsewhere_[stored] = shard; }
   void forget_elsewhere(StoredQueueId stored) { elsewhere_.erase(stored); }
@@ -39,16 +44,18 @@ class ShardGroups final : public GroupLinks {
   void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) override;
 
  private:
-  using Early = GroupForwardMail;
-  void hand_on(QueueId queue, NodeNumber from, std::string_view bytes, const Payload& batch);
+  static constexpr std::size_t kMostEarly = 4096;
+
+  static void hand_on(QueueProxy& proxy, NodeNumber from, std::string_view bytes,
+                      const Payload& batch);
 
   Shard& shard_;
   std::set<NodeNumber> nodes_;
-  std::unordered_map<StoredQueueId, QueueId> queues_;
+  std::unordered_map<StoredQueueId, QueueProxy*> queues_;
   std::unordered_map<StoredQueueId, ShardId> elsewhere_;
   StoredQueueId last_{};  // that it has known; newer ones have higher ids
-  // For queues that this node does not know yet: it may be behind the others. The last so many.
-  std::vector<Early> early_;
+  // For queues that this node does not know yet: it may be behind the others.
+  EarlyMail<StoredQueueId, GroupForwardMail> early_{kMostEarly};
 };
 
 }  // namespace coney

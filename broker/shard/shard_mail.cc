@@ -2,8 +2,8 @@
 
 #include <cassert>
 
-#include "broker/shard/for_each_connection.h"
 #include "broker/shard/peer.h"
+#include "broker/shard/shard.h"
 #include "broker/shard/shard_groups.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/storage/shard_storage.h"
@@ -12,16 +12,6 @@
 
 namespace coney {
 namespace {
-
-constexpr std::chrono::seconds kLongestToCome{15};
-
-// Milliseconds for which the mail's sender waits for a replicated queue; nullopt: without a limit.
-std::optional<std::uint64_t> patience_of(const Mail& mail) {
-  if (std::holds_alternative<BrowseMail>(mail)) return kBrowsePatience;
-  const auto* call = std::get_if<QueueCallMail>(&mail);
-  if (!call || call->caller.is_nobody()) return std::nullopt;
-  return coney::patience_of(call->call);
-}
 
 // The connection that mail is for.
 ConnectionId addressee(const UnackedMail& mail) {
@@ -91,7 +81,8 @@ struct Shard::MailHandler {
 
   void operator()(BrowseMail& mail) {
     Queue* queue = shard.find(mail.queue);
-    if (shard.must_wait(queue, mail.queue)) return shard.wait_for(mail.queue, std::move(mail));
+    if (shard.waiting_mail_.must_wait(queue, mail.queue))
+      return shard.waiting_mail_.hold(mail.queue, std::move(mail));
     if (!queue) return mail.then({.gone = true});
     queue->browse(mail.call, std::move(mail.then));
   }
@@ -173,7 +164,7 @@ struct Shard::MailHandler {
   }
   void operator()(TaskMail& mail) { mail.task(); }
   void operator()(ShutDownMail&) { shard.shut_down(); }
-  void operator()(FarewellMail& mail) { ++shard.farewells_[mail.round]; }
+  void operator()(FarewellMail& mail) { shard.shutdown_.heard(mail.round); }
   void operator()(ForwardMail& mail) { shard.post(mail.to, std::move(mail.mail->mail)); }
   void operator()(PeerBatchMail& mail) { shard.peer(mail.node).receive(mail.batch); }
   void operator()(GroupForwardMail& mail) {
@@ -184,12 +175,12 @@ struct Shard::MailHandler {
     mail.connected ? peer.connected(mail.shards, mail.reads_runs) : peer.lost();
     shard.groups().link_changed(mail.node, mail.connected);
     if (mail.connected) return;
-    shard.for_each_connection([&mail](ShardClient& client) { client.on_node_lost(mail.node); });
+    shard.connections_.for_each([&mail](ShardClient& client) { client.on_node_lost(mail.node); });
   }
   void operator()(AlarmMail& mail) {
     if (mail.node != NodeNumber{}) return shard.peer(mail.node).set_alarm(std::move(mail.reason));
     shard.alarm_ = std::move(mail.reason);
-    shard.for_each_connection([this](ShardClient& client) { client.on_alarm(shard.alarm_); });
+    shard.connections_.for_each([this](ShardClient& client) { client.on_alarm(shard.alarm_); });
   }
 
  private:
@@ -213,8 +204,8 @@ void Shard::handle(Mail& mail) {
 
 void Shard::handle_call(QueueCallMail& mail) {
   Queue* queue = find(mail.queue);
-  if (waits_for_leader(mail.call) && must_wait(queue, mail.queue))
-    return wait_for(mail.queue, std::move(mail));
+  if (waits_for_leader(mail.call) && waiting_mail_.must_wait(queue, mail.queue))
+    return waiting_mail_.hold(mail.queue, std::move(mail));
   if (!queue) return answer(std::move(mail.caller), mail.queue, {.status = QueueStatus::kGone});
   const bool nobody_waits = mail.caller.is_nobody();
   std::optional<QueueAnswer> answered = queue->call(mail.call, std::move(mail.caller));
@@ -225,7 +216,8 @@ void Shard::handle_call(QueueCallMail& mail) {
 
 void Shard::handle_request(PublishRequestMail& mail) {
   Queue* queue = find(mail.queue);
-  if (must_wait(queue, mail.queue)) return wait_for(mail.queue, std::move(mail));
+  if (waiting_mail_.must_wait(queue, mail.queue))
+    return waiting_mail_.hold(mail.queue, std::move(mail));
   OpenRequest request{.answer = {.gone = !queue && was_deleted(mail.queue)},
                       .then = std::move(mail.then)};
   const PublishId id{.sequence = ++last_request_};
@@ -246,7 +238,8 @@ void Shard::handle_request(PublishRequestMail& mail) {
 // letter that must arrive is answered only when it is stored.
 void Shard::handle_letter(DeadLetterMail& mail) {
   Queue* queue = find(mail.queue);
-  if (must_wait(queue, mail.queue)) return wait_for(mail.queue, std::move(mail));
+  if (waiting_mail_.must_wait(queue, mail.queue))
+    return waiting_mail_.hold(mail.queue, std::move(mail));
   if (queue && queue->take_letter(mail)) return;
   const bool awaits_disk = mail.must_arrive && mail.source.valid() && groups_;
   const PublishId id{.sequence = awaits_disk ? ++last_request_ : 0};
@@ -277,89 +270,6 @@ void Shard::confirm_requests(const ConfirmMail& confirm) {
     request.then(request.answer);
     requests_.erase(at);
   }
-}
-
-Queue* Shard::find(QueueId id) {
-  check_thread();
-  if (id.shard != id_ || id.slot >= queues_.size()) return nullptr;
-  const QueueSlot& slot = queues_[id.slot];
-  return slot.generation == id.generation ? slot.queue.get() : nullptr;
-}
-
-// Another shard or node may learn of a new queue before its own shard does. Generations of a slot
-// grow, also from one run of a node to the next.
-bool Shard::is_to_come(QueueId id) const {
-  if (id.shard != id_ || !id.valid() || id == given_up_) return false;
-  const std::uint32_t known = id.slot < queues_.size() ? queues_[id.slot].generation : 0;
-  const std::uint32_t last = known != 0 ? known : server_.cluster.first_generation;
-  return static_cast<std::int32_t>(id.generation - last) > 0;
-}
-
-// Of an id that names no queue. Otherwise the id is from an earlier run of this node, and the queue
-// may well be here under another one.
-bool Shard::was_deleted(QueueId id) const {
-  const std::uint32_t first = server_.cluster.first_generation;
-  const std::uint32_t known = id.slot < queues_.size() ? queues_[id.slot].generation : 0;
-  return !groups_ || (known != 0 && id.generation - first - 1 < known - first);
-}
-
-// REQUIRES: must_wait().
-void Shard::wait_for(QueueId queue, Mail mail) {
-  assert(must_wait(find(queue), queue));
-  if (!find(queue)) return wait_for_new(queue, std::move(mail));
-  QueueSlot& slot = queues_[queue.slot];
-  const auto patience = slot.queue->is_replicated() ? patience_of(mail) : std::nullopt;
-  slot.waiting.push_back({std::move(mail), patience ? uptime() + *patience : UINT64_MAX});
-  if (patience)
-    run_after(std::chrono::milliseconds(*patience), [this, queue] { give_up_calls(queue); });
-}
-
-// It never comes when its node gave the declaration up, and the others took it all the same.
-void Shard::wait_for_new(QueueId queue, Mail mail) {
-  const auto [early, is_first] = early_.try_emplace(queue);
-  early->second.push_back(std::move(mail));
-  if (!is_first) return;
-  run_after(kLongestToCome, [this, queue] {
-    given_up_ = queue;
-    handle_early_mail();
-    given_up_ = {};
-  });
-}
-
-void Shard::handle_early_mail() {
-  for (auto next = early_.begin(); next != early_.end();) {
-    const auto at = next++;
-    if (is_to_come(at->first)) continue;
-    const auto waited = early_.extract(at);
-    for (Mail& mail : waited.mapped()) handle(mail);
-  }
-}
-
-// Messages wait on.
-void Shard::give_up_calls(QueueId queue) {
-  if (!find(queue)) return;
-  std::vector<WaitingMail>& waiting = queues_[queue.slot].waiting;
-  std::vector<Mail> overdue;
-  for (WaitingMail& each : std::exchange(waiting, {})) {
-    each.deadline <= uptime() ? overdue.push_back(std::move(each.mail))
-                              : waiting.push_back(std::move(each));
-  }
-  for (Mail& mail : overdue) {
-    if (const auto* browse = std::get_if<BrowseMail>(&mail)) {
-      browse->then({.failed = true});
-      continue;
-    }
-    auto& call = std::get<QueueCallMail>(mail);
-    // The consumer has to go whether a leader hears of it or not.
-    if (std::holds_alternative<CancelCall>(call.call)) find(queue)->call(call.call);
-    answer(std::move(call.caller), queue, {.status = QueueStatus::kNoLeader});
-  }
-}
-
-void Shard::restored(QueueId queue) {
-  assert(waited_for_ != 0);
-  --waited_for_;
-  for (WaitingMail& each : std::exchange(queues_[queue.slot].waiting, {})) handle(each.mail);
 }
 
 // A publisher's mails lie next to each other: one credit covers them.

@@ -8,8 +8,8 @@
 #include <ctime>
 
 #include "broker/config/config.h"
-#include "broker/shard/for_each_connection.h"
 #include "broker/shard/server_context.h"
+#include "broker/shard/shard.h"
 #include "broker/shard/shard_stats.h"
 
 namespace coney {
@@ -33,13 +33,13 @@ void Shard::plan_moves() {
   constexpr auto kTicksPerSecond =
       static_cast<std::uint32_t>(std::chrono::seconds(1) / kTickInterval);
   double messages = 0;
-  for_each_connection([&](ShardClient& client) {
+  connections_.for_each([&](ShardClient& client) {
     client.affinity().end_tick(1 + rate / kTicksPerSecond);
     messages += client.affinity().messages();
   });
   moves_.clear();
-  if (messages == 0 && guests_.empty()) return;
-  for_each_connection([&](ShardClient& client) {
+  if (messages == 0 && !connections_.has_guests()) return;
+  connections_.for_each([&](ShardClient& client) {
     const Affinity& affinity = client.affinity();
     const std::optional<ShardId> to = affinity.shard();
     if (const ShardId home = client.id().shard; home != id_) {
@@ -74,23 +74,15 @@ bool Shard::comes_to_rest_with(Shard& other) {
       each->end_turn();
     }
   }
-  return to_flush_.empty() && !shutting_down_ && !other.shutting_down_ && alarm_ == other.alarm_ &&
-         closings_ == other.closings_ && catalog_.version() == other.catalog_.version();
+  return to_flush_.empty() && !shutdown_.has_begun() && !other.shutdown_.has_begun() &&
+         alarm_ == other.alarm_ && closings_ == other.closings_ &&
+         catalog_.version() == other.catalog_.version();
 }
 
 void Shard::hand_to(Shard& to, ConnectionId id) {
-  const bool leaves_home = id.shard == id_;
-  ConnectionSlot& slot = (leaves_home ? *this : to).connections_[id.slot];
   ShardClient& client = *find(id);
   if (stats_) stats_->tell_all_of(client);
-  if (leaves_home) {
-    to.guests_.emplace(id, std::move(slot.client));
-  } else {
-    slot.client = std::move(guests_.extract(id).mapped());
-  }
-  slot.host = to.id_;
-  connection_gone();
-  to.connection_count_.fetch_add(1, std::memory_order_relaxed);
+  connections_.move_to(to.connections_, id);
   to.ticks_ = std::max(to.ticks_, ticks_);  // the ages of its deliveries are counted in them
   ++counters_.connections_moved;
   client.affinity() = {};

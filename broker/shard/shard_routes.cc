@@ -112,10 +112,13 @@ void Shard::mail(StorageMail mail) {
   deliver_mail(batch);
 }
 
-void Shard::visit_queues(const std::function<void(Queue&)>& visit) {
-  for (QueueSlot& slot : queues_) {
-    if (slot.queue) visit(*slot.queue);
-  }
+StoredQueue* Shard::find_stored(QueueId id) {
+  Queue* const queue = find(id);
+  return queue ? &queue->disk() : nullptr;
+}
+
+void Shard::visit_queues(const std::function<void(StoredQueue&)>& visit) {
+  queues_.for_each([&visit](Queue& queue) { visit(queue.disk()); });
 }
 
 void Shard::publishes_to(NodeNumber node, ConnectionId publisher) {
@@ -155,9 +158,8 @@ void Shard::storage_news() {
 // Mail also reaches a queue of this shard that makes its users wait.
 bool Shard::goes_by_mail(QueueId id) {
   if (id.shard != id_) return true;
-  if (waited_for_ == 0) return false;
   const Queue* queue = find(id);
-  return queue && queue->restoring();
+  return queue && !queue->serves();
 }
 
 // REQUIRES: it is behind.
@@ -214,14 +216,10 @@ Pace Shard::publish_here(Queue& queue, MessageRun& messages, const PublishId& id
   return queue.behind() ? pace_of(queue, id.connection, count) : Pace::kFree;
 }
 
-bool Shard::must_wait(const Queue* queue, QueueId id) const {
-  return queue ? queue->restoring() : is_to_come(id);
-}
-
 void Shard::handle_publish(PublishMail& mail) {
   const QueueId id = mail.queue;
   Queue* queue = find(id);
-  if (must_wait(queue, id)) return wait_for(id, std::move(mail));
+  if (waiting_mail_.must_wait(queue, id)) return waiting_mail_.hold(id, std::move(mail));
   Pace pace = Pace::kFree;
   if (queue) {
     pace = publish_here(*queue, mail.messages, mail.id, mail.body,

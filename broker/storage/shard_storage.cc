@@ -6,7 +6,7 @@
 
 #include "broker/log/log.h"
 #include "broker/message/stored_message.h"
-#include "broker/queue/interfaces/queue.h"
+#include "broker/queue/interfaces/stored_queue.h"
 
 namespace coney {
 namespace {
@@ -112,7 +112,7 @@ void ShardStorage::transaction_ended(TxId id) {
   const auto at = joined_.find(id);
   if (at == joined_.end()) return;
   for (QueueId queue : at->second) {
-    if (Queue* joined = host_.find(queue)) joined->transaction_ended(id);
+    if (StoredQueue* joined = host_.find_stored(queue)) joined->transaction_ended(id);
   }
   joined_.erase(at);
 }
@@ -171,7 +171,7 @@ void ShardStorage::settle(std::deque<Waiting>& waiting, LogSequence up_to, bool 
     }
     for (Done& other : done.others) other(durable);
     for (QueueId id : done.queues) {
-      if (Queue* queue = host_.find(id)) queue->logged(durable);
+      if (StoredQueue* queue = host_.find_stored(id)) queue->logged(durable);
     }
   }
 }
@@ -209,7 +209,7 @@ void ShardStorage::handle(LogNewsMail& mail) {
 
 template <typename Visit>
 void ShardStorage::for_each_tenant(Visit visit) {
-  host_.visit_queues([&](Queue& queue) { queue.visit_tenants(visit); });
+  host_.visit_queues([&](StoredQueue& queue) { queue.visit_tenants(visit); });
 }
 
 template <typename Visit>
@@ -254,7 +254,7 @@ void ShardStorage::tick() {
   queue_window_ = node_->queue_window();
   if (std::exchange(retry_chunks_, false)) {
     node_->refused(-std::exchange(refused_bytes_, 0));  // on their way again
-    host_.visit_queues([](Queue& queue) { queue.retry_disk(); });
+    host_.visit_queues([](StoredQueue& queue) { queue.retry_disk(); });
   }
   ++ticks_;
   if (ticks_ % kTicksPerPageAge == 0) stream_pages_.age();
@@ -379,7 +379,7 @@ void ShardStorage::handle(ChunkWrittenMail& mail) {
     refused_bytes_ += request.bytes;
     node_->refused(request.bytes);
   }
-  if (Queue* queue = host_.find(request.lane.queue)) {
+  if (StoredQueue* queue = host_.find_stored(request.lane.queue)) {
     queue->chunk_written(request.lane.level, request.number, std::move(*mail.place));
   } else if (*mail.place) {
     LiveChunk(**mail.place).release_rest();
@@ -393,7 +393,7 @@ void ShardStorage::handle(ChunkReadMail& mail) {
   const bool damaged = !*mail.chunk && mail.chunk->error().code == StorageErrorCode::kCorrupt;
   if (damaged) node_->tell_damage(static_cast<std::uint64_t>(request.bytes));
   retry_chunks_ = retry_chunks_ || !*mail.chunk;
-  if (Queue* queue = host_.find(request.lane.queue)) {
+  if (StoredQueue* queue = host_.find_stored(request.lane.queue)) {
     queue->chunk_read(request.lane.level, request.number, std::move(*mail.chunk));
   }
 }

@@ -10,7 +10,7 @@
 
 namespace coney {
 
-class Queue;
+class StoredQueue;
 
 class StorageHost {
  public:
@@ -20,8 +20,8 @@ class StorageHost {
   // to their queue.
   virtual void mail(StorageMail mail) = 0;
 
-  virtual Queue* find(QueueId id) = 0;  // null: it is gone
-  virtual void visit_queues(const std::function<void(Queue&)>& visit) = 0;
+  virtual StoredQueue* find_stored(QueueId id) = 0;  // null: it is gone
+  virtual void visit_queues(const std::function<void(StoredQueue&)>& visit) = 0;
   // Some queue waits for what a restart brings.
   virtual bool restoring() const = 0;
   // To the publisher, wherever it is.

@@ -14,12 +14,12 @@ constexpr std::uint64_t kShortestWait = 1000, kLongestWait = 60'000;
 StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& pages, QueueId id,
                          std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
                          StoredQueueId stored_id, QueuePlace place)
-    : ReplicaQueue(host, journal, id, std::move(record), stored_id), core_(*this) {
+    : Queue(host, journal, id, std::move(record), stored_id), core_(*this) {
   if (place.links) join_group(std::move(place));
   if (logs()) {
     storage_ = std::make_unique<StreamStorage>(journal, pages, core_, id, stored_id,
                                                host.config().durability_of(this->record().vhost),
-                                               member_.get());
+                                               replica_.get());
   }
   set_limits(*settings);
   arm_timer();
@@ -41,7 +41,7 @@ void StreamQueue::set_limits(const QueueSettings& settings) {
 
 void StreamQueue::change_settings(QueueSettingsPtr settings) {
   set_limits(*settings);
-  if (restoring()) return;
+  if (!serves()) return;
   trim();
   arm_timer();
 }
@@ -66,7 +66,7 @@ PublishOutcome StreamQueue::publish(MessageRef message, const PublishId& id, Bod
 }
 
 void StreamQueue::logged(bool durable) {
-  if (member_) return member_->logged(durable);
+  if (replica_) return replica_->logged(durable);
   storage_->logged(durable);
   commit();
 }
@@ -105,10 +105,10 @@ void StreamQueue::arm_timer() {
 }
 
 void StreamQueue::on_time() {
-  if (member_) member_->on_time();
+  if (replica_) replica_->on_time();
   if (host_.uptime() < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
-  if (!restoring()) trim();
+  if (serves()) trim();
   arm_timer();
 }
 
@@ -130,7 +130,7 @@ bool StreamQueue::admit(const ConsumerOptions& consumer) {
 
 void StreamQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
                           QueuePosition offset, const MessageRef& message) {
-  if (member_) return deliver_to_proxy(key, consumer, offset, message);
+  if (replica_) return deliver_to_proxy(key, consumer, offset, message);
   DeliverMail mail;
   mail.consumer = key;
   mail.position = offset;
@@ -189,7 +189,7 @@ void StreamQueue::measure(QueueGauges& gauges) {
 }
 
 void StreamQueue::retire() {
-  if (!member_) cancel(core_.consumers());
+  if (!replica_) cancel(core_.consumers());
   if (storage_) storage_->deleted();
 }
 
@@ -197,17 +197,17 @@ void StreamQueue::retire() {
 
 void StreamQueue::visit_tenants(const std::function<void(DiskTenant&)>& visit) {
   if (storage_) visit(*storage_);
-  if (member_) visit(*member_);
+  if (replica_) visit(*replica_);
 }
 
 void StreamQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
   for (RecoveredLane& lane : lanes) {
     if (lane.level == 0) storage_->restore(lane.queue);
   }
-  if (member_) {
-    member_->restart(std::move(group));
+  if (replica_) {
+    replica_->restart(std::move(group));
   } else {
-    end_restore();
+    begin_to_serve();
   }
   trim();
 }
@@ -225,7 +225,7 @@ void StreamQueue::chunk_read(QueueLevel, ChunkNumber number,
 void StreamQueue::retry_disk() {
   if (!storage_) return;
   storage_->retry();
-  if (member_) member_->retry();
+  if (replica_) replica_->retry();
   commit();
 }
 

@@ -8,6 +8,7 @@
 
 #include <memory>
 
+#include "broker/queue/interfaces/lifetime.h"
 #include "broker/queue/replicated/leader_consumers.h"
 #include "broker/queue/replicated/replica_queue.h"
 #include "broker/stream/stream_core.h"
@@ -15,7 +16,12 @@
 
 namespace coney {
 
-class StreamQueue final : public ReplicaQueue, private StreamSink {
+class StreamQueue final : public Queue,
+                          public StoredQueue,
+                          private GroupedQueue,
+                          private LeaderQueue,
+                          private CopiedQueue,
+                          private StreamSink {
  public:
   // `stored_id` 0: there is no disk, everything stays in memory.
   // `pages`: of all streams of the shard.
@@ -46,16 +52,21 @@ class StreamQueue final : public ReplicaQueue, private StreamSink {
   void chunk_read(QueueLevel level, ChunkNumber number,
                   StorageResult<std::shared_ptr<const Chunk>> chunk) override;
   void retry_disk() override;
-  void found() override;
-  bool may_be_replicated() override;
+  void bootstrap() override;
+  StoredQueue& disk() override { return *this; }
   void end_turn() override;
 
   // ---- in a group: stream_queue_group.cc ----
-  Replica& group() override { return *member_; }
-  Clients replicate(QueuePlace place) override;
+  Replica* replica() { return replica_.get(); }  // Null: it is not replicated.
+  // False: writes are under way, and publishers wait until it is asked again.
+  bool may_be_replicated();
+  // Makes a stream that is in use the only replica of a new group. REQUIRES: may_be_replicated()
+  static ReplicaQueue take_over(std::unique_ptr<StreamQueue> stream, QueuePlace place);
+
+ private:
   void apply(const QueueOperation& operation) override;
   std::string snapshot() const override;
-  // The stream has it already: see MessageQueue::restore().
+  // The stream has it already: see MessageReplica::restore().
   void restore(std::string_view /*image*/) override {}
   QueuePosition end(QueueLevel) override { return core_.end(); }
   void lead() override {}
@@ -67,7 +78,6 @@ class StreamQueue final : public ReplicaQueue, private StreamSink {
   void settle(const ProxyId&, const SettleRequest&) override {}
   void call(const ProxyId& front, const CallRequest& request) override;
   void credit(const ProxyId& front, const CreditRequest& request) override;
-  const QueueRecord& queue_record() const override { return *record_; }
   void begin_copy(std::string_view image) override;
   QueuePosition lacks_from(std::optional<QueuePosition> next) override {
     return std::max(next.value_or(0), core_.end());
@@ -76,7 +86,6 @@ class StreamQueue final : public ReplicaQueue, private StreamSink {
   void end_copy() override;
   void read_copy(const CopyRequest& request, CopyThen then) override;
 
- private:
   bool admit(const ConsumerOptions& consumer) override;
   void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition offset,
                const MessageRef& message) override;
@@ -110,13 +119,13 @@ class StreamQueue final : public ReplicaQueue, private StreamSink {
                         QueuePosition offset, const MessageRef& message);
 
   StreamCore core_;
-  std::unique_ptr<Replica> member_;  // null: it is not replicated
-  LeaderConsumers consumers_;        // while it leads
-  std::uint64_t last_time_ = 0;      // of what was published while it leads
-  bool is_paused_ = false;           // until it is replicated
+  std::unique_ptr<Replica> replica_;  // null: it is not replicated
+  LeaderConsumers consumers_;         // while it leads
+  std::uint64_t last_time_ = 0;       // of what was published while it leads
   std::unique_ptr<StreamStorage> storage_;
   StreamLimits limits_;
   std::uint64_t wakes_at_ = UINT64_MAX;  // an uptime
+  Lifetime lifetime_;
 };
 
 }  // namespace coney

@@ -9,49 +9,51 @@
 
 namespace coney {
 
-void StreamQueue::found() {
-  if (member_) member_->start();
+void StreamQueue::bootstrap() {
+  if (replica_) replica_->start();
 }
 
 void StreamQueue::join_group(QueuePlace place) {
   replicated_ = true;
-  member_ = std::make_unique<Replica>(*this, host_, journal_, id_, stored_id_, std::move(place));
+  GroupedQueue& grouped = *this;
+  LeaderQueue& leader = *this;
+  CopiedQueue& copied = *this;
+  replica_ = std::make_unique<Replica>(*this, grouped, leader, copied, std::move(place));
 }
 
 // What is under way to the disk ends first. Publishers would always have some there: they wait.
 bool StreamQueue::may_be_replicated() {
-  if (restoring() && !is_paused_) return false;
+  if (state() == QueueState::kRecovering) return false;
   if (storage_->is_settled()) return true;
-  if (!std::exchange(is_paused_, true)) {
-    await_restore();
-    host_.interrupted(id_);
-  }
+  set_state(QueueState::kConverting);
   return false;
 }
 
-StreamQueue::Clients StreamQueue::replicate(QueuePlace place) {
-  Clients clients{core_.subscriptions(), {}};
-  follow();
-  hand_over_restore();
-  join_group(std::move(place));
-  storage_->join(*member_);
-  member_->start();
-  return clients;
+// The mail that has waited for the stream waits on for its proxy.
+ReplicaQueue StreamQueue::take_over(std::unique_ptr<StreamQueue> stream, QueuePlace place) {
+  QueueClients clients{stream->core_.subscriptions(), {}};
+  stream->follow();
+  stream->set_state(QueueState::kServing);
+  stream->join_group(std::move(place));
+  Replica& replica = *stream->replica_;
+  stream->storage_->join(replica);
+  replica.start();
+  return {std::move(stream), &replica, std::move(clients)};
 }
 
 void StreamQueue::end_turn() {
-  member_->end_turn();
+  replica_->end_turn();
   if (core_.committed() != core_.end()) commit();
 }
 
 QueueAnswer StreamQueue::answer(const StatusCall&) {
   QueueAnswer answer = counts();
-  if (member_) answer.group = member_->status();
+  if (replica_) answer.group = replica_->status();
   return answer;
 }
 
 QueueAnswer StreamQueue::answer(const TransferCall& call) {
-  const bool begins = member_ && member_->hand_over(call.to);
+  const bool begins = replica_ && replica_->hand_over(call.to);
   return {.status = begins ? QueueStatus::kOk : QueueStatus::kInUse};
 }
 
@@ -116,12 +118,13 @@ void StreamQueue::call(const ProxyId& front, const CallRequest& request) {
   auto decoded = decode_call(*request.call);
   if (!decoded) return;
   const auto then = [this, front, number = request.number](Payload answer) {
-    member_->send(front, CallAnswer{number, std::move(answer)});
+    replica_->send(front, CallAnswer{number, std::move(answer)});
     host_.end_turn_later(id_);
   };
   if (const auto* wanted = std::get_if<BrowseCall>(&*decoded)) {
-    return browse(*wanted,
-                  while_here([then](BrowseSlice slice) { then(encode_slice(std::move(slice))); }));
+    return browse(*wanted, lifetime_.guard([then](BrowseSlice slice) {
+      then(encode_slice(std::move(slice)));
+    }));
   }
   QueueCall& call = std::get<QueueCall>(*decoded);
   auto* subscribe = std::get_if<SubscribeCall>(&call);
@@ -144,12 +147,12 @@ void StreamQueue::deliver_to_proxy(const ConsumerKey& key, const ConsumerOptions
                                    QueuePosition offset, const MessageRef& message) {
   consumer.gate->window->mailed(static_cast<std::int64_t>(message->size()));
   counters_.deliveries.delivered(consumer.no_ack, false);
-  member_->deliver(LeaderConsumers::node_of(key), DeliveryNotice{.position = offset,
-                                                                 .redelivered = false,
-                                                                 .message = message,
-                                                                 .consumer = key.number,
-                                                                 .kept = false,
-                                                                 .counts = {}});
+  replica_->deliver(LeaderConsumers::node_of(key), DeliveryNotice{.position = offset,
+                                                                  .redelivered = false,
+                                                                  .message = message,
+                                                                  .consumer = key.number,
+                                                                  .kept = false,
+                                                                  .counts = {}});
   host_.end_turn_later(id_);
 }
 
@@ -199,7 +202,7 @@ void StreamQueue::read_copy(const CopyRequest& request, CopyThen then) {
     if (!messages.empty()) part.messages = messages.take();
     then(part);
   };
-  browse({.from = MessagePlace{0, from}}, while_here(read));
+  browse({.from = MessagePlace{0, from}}, lifetime_.guard(read));
 }
 
 }  // namespace coney

@@ -17,7 +17,7 @@ StreamStorage::StreamStorage(QueueJournal& journal, PageCache& pages, StreamCore
       id_(id),
       stored_id_(stored_id),
       durability_(durability),
-      member_(member) {}
+      replica_(member) {}
 
 StreamStorage::Stored* StreamStorage::find(ChunkNumber number) {
   const std::uint64_t index = static_cast<std::uint64_t>(number) - first_number_;
@@ -40,7 +40,7 @@ void StreamStorage::published(BodyId body) {
 }
 
 void StreamStorage::placed() {
-  label(member_->epoch());
+  label(replica_->epoch());
   ++journal_.traffic().written;
   durable_ = core_.end();
 }
@@ -138,7 +138,7 @@ void StreamStorage::add(ChunkNumber number, QueueChunk::Bytes chunk) {
 // dropped once more.
 void StreamStorage::dropped(const StreamCore::Dropped& dropped) {
   const auto [first, last] = dropped.positions;
-  if (!member_) journal_.log().settle(stored_id_, first, last - first + 1);
+  if (!replica_) journal_.log().settle(stored_id_, first, last - first + 1);
   chunks_.front().chunk.release();
   chunks_.pop_front();
   ++first_number_;
@@ -292,7 +292,7 @@ bool StreamStorage::has_moved_out(LogEpoch up_to) {
 // Chunks of what retention has taken may still be on disk.
 void StreamStorage::moved_out(LogEpoch up_to, bool) {
   while (!labels_.empty() && labels_.front().epoch <= up_to) labels_.pop_front();
-  if (member_) return;  // its group says it
+  if (replica_) return;  // its group says it
   std::vector<PositionRange> live;
   if (core_.begin() != core_.end()) live.push_back({core_.begin(), core_.end() - 1});
   if (core_.end() != 0) journal_.log().queue_state(stored_id_, core_.end(), live);
@@ -321,7 +321,7 @@ void StreamStorage::left(const std::shared_ptr<SegmentFile>& file) {
 // What the log alone has may stand in front of a chunk: the next one could not be written.
 void StreamStorage::restore(RecoveredQueue& recovered) {
   for (const auto& [first, last] : recovered.unsaid) {
-    if (!member_) journal_.log().settle(stored_id_, first, last - first + 1);
+    if (!replica_) journal_.log().settle(stored_id_, first, last - first + 1);
   }
   const RecoveredMessage* next = recovered.messages.data();
   const RecoveredMessage* const end = next + recovered.messages.size();

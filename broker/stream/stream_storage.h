@@ -39,7 +39,7 @@ class StreamStorage final : public DiskTenant {
     return turns_.empty() && open_transactions_.empty() && !log_has_failed_;
   }
   // The stream is replicated from here on. REQUIRES: is_settled().
-  void join(const Replica& member) { member_ = &member; }
+  void join(const Replica& member) { replica_ = &member; }
 
   // ---- what happens to the stream ----
   // The last message of the tail was published. `body` 0: it is logged here.
@@ -125,7 +125,7 @@ class StreamStorage final : public DiskTenant {
   const QueueId id_;
   const StoredQueueId stored_id_;
   const Durability durability_;
-  const Replica* member_;
+  const Replica* replica_;
   std::size_t chunk_bytes_ = kStreamChunkBytes;
   std::deque<Stored> chunks_;  // those of the core
   std::uint64_t first_number_ = 1;

@@ -17,12 +17,13 @@ LAYERS = {
     "mgmt-ui": (["amqp", "persistence", "broker", "mgmt-ui"], None),
 }
 # Floors of a tree, the highest first. Files of a folder may include those of folders on lower floors, and of their
-# own; "." is for files that are in no folder of the tree. Folders in a tuple count as one. Every folder has a floor.
+# own; "." is for files that are in no folder of the tree. Every folder has a floor.
 FLOORS = {
     "broker": [
         ["server"],
         ["bridge", "cluster"],
-        [("connection", "channel")],
+        ["connection"],
+        ["channel"],
         ["shard"],
         ["storage"],
         ["stream"],
@@ -33,6 +34,13 @@ FLOORS = {
         ["arguments", "auth", "stats"],
         ["config"],
         [".", "log", "pattern", "transport"],
+    ],
+    "broker/queue": [
+        ["replicated"],
+        ["local", "wire"],
+        ["interfaces"],
+        ["paging"],
+        ["core"],
     ],
     "mgmt-ui/api": [
         ["."],
@@ -81,8 +89,7 @@ def folder(tree, name):
 
 def upward(tree, floors, graph):
     """Includes between the folders of a tree that do not lead to a lower floor."""
-    places = {name: (-number, group) for number, floor in enumerate(floors) for group in floor
-              for name in (group if isinstance(group, tuple) else (group,))}
+    places = {name: -number for number, floor in enumerate(floors) for name in floor}
     for name in sorted(graph):
         if (place := folder(tree, name)) is None:
             continue
@@ -91,7 +98,7 @@ def upward(tree, floors, graph):
             continue
         for target, number in graph[name].items():
             to = folder(tree, target)
-            if to in places and places[to][1] != places[place][1] and places[to][0] >= places[place][0]:
+            if to in places and to != place and places[to] >= places[place]:
                 yield f"{name}:{number}: {tree}/{place} may not include {target}, which is not on a lower floor"
 
 

@@ -35,16 +35,16 @@ void Queue::list_change() {
 QueueUpdate Queue::report() {
   listed_ = false;
   QueueUpdate update{id_, record_, counters_, {}};
-  update.gauges.restoring = restoring_;
+  update.gauges.restoring = !serves();
   measure(update.gauges);
   return update;
 }
 
-// ---- waiting for a restart ----
+// ---- its state ----
 
-void Queue::end_restore() {
-  restoring_ = false;
-  host_.restored(id_);
+void Queue::begin_to_serve() {
+  state_ = QueueState::kServing;
+  host_.queue_serves(id_);
 }
 
 // ---- looking at it ----

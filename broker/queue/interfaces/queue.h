@@ -1,7 +1,7 @@
 #pragma once
-// A queue of any kind: what shard, channels and disk have to do with it. The kinds: MessageQueue
-// (classic and quorum) and StreamQueue. Used on its shard only, which it knows as its host and its
-// journal.
+// A queue of any kind, as its shard and its clients use it. The kinds are MessageQueue (classic and
+// quorum), StreamQueue, and QueueProxy for a replicated queue of either. Used on its shard only,
+// which it knows as its host and its journal.
 
 #include <functional>
 #include <memory>
@@ -10,10 +10,9 @@
 
 #include "broker/queue/interfaces/backlog.h"
 #include "broker/queue/interfaces/browsing.h"
-#include "broker/queue/interfaces/disk_tenant.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/interfaces/queue_journal.h"
-#include "broker/queue/replicated/group_links.h"
+#include "broker/queue/interfaces/stored_queue.h"
 #include "broker/stats/stats_event.h"
 #include "persistence/definitions/records.h"
 #include "persistence/groups/group_recovery.h"
@@ -33,6 +32,15 @@ struct Published {
   PublishOutcome outcome{};
 };
 
+// Publishes, calls and browses wait at the shard while a queue does not serve.
+enum class QueueState : std::uint8_t {
+  kServing,
+  kRecovering,     // The queue waits for the messages that a restart finds on disk.
+  kLeaderless,     // This node knows no leader of the replicated queue.
+  kBackPressured,  // The leader has left too many of this node's publishes unanswered.
+  kConverting,     // A stream lets its writes finish before it gets replicas.
+};
+
 class Queue {
  public:
   virtual ~Queue() = default;
@@ -44,11 +52,10 @@ class Queue {
   const QueueRecord& record() const { return *record_; }
   const std::shared_ptr<const QueueRecord>& shared_record() const { return record_; }
   virtual void change_settings(QueueSettingsPtr settings) = 0;
+  // The queue has a Raft group, if only of this node.
   bool is_replicated() const { return replicated_; }
-  // Now; else a little later.
-  virtual bool may_be_replicated() { return true; }
-  // Of a replicated queue: the nodes that are to have it.
-  virtual void change_nodes(std::vector<MemberId> /*nodes*/) {}
+  QueueState state() const { return state_; }
+  bool serves() const { return state_ == QueueState::kServing; }
 
   // `id` without a sequence:
   // nobody waits, and the outcome is there at once. `body`: the log has the message already.
@@ -72,16 +79,11 @@ class Queue {
   virtual void resume(const ConsumerKey& consumer) = 0;
   // nullopt: the queue has taken the caller, and answers through QueueHost::answer().
   virtual std::optional<QueueAnswer> call(const QueueCall& call, QueueCaller&& caller = {}) = 0;
-  // A slice of its messages; `then` is called at once or when the disk has answered. REQUIRES: not
-  // restoring().
+  // A slice of its messages; `then` is called at once or when the disk has answered.
+  // REQUIRES: serves()
   virtual void browse(const BrowseCall& call, BrowseThen then) = 0;
   // Clients of another node are gone with it: what they have comes back.
   virtual void node_lost(NodeNumber /*node*/) {}
-  // Of a replicated queue: what other nodes say of it, and that there is a link to one, or is none.
-  virtual void receive(NodeNumber /*from*/, GroupMessage /*message*/) {}
-  virtual void link_changed(NodeNumber /*node*/, bool /*is_linked*/) {}
-  // A node has joined or left the cluster, or its maintenance begins or ends.
-  virtual void nodes_changed() {}
   // True: it answers by QueueHost::answer_letter() when the letter has arrived for certain.
   virtual bool take_letter(const DeadLetterMail& /*letter*/) { return false; }
   // A dead letter has reached `by`, one of the queues that it was sent to, or was refused there.
@@ -92,6 +94,8 @@ class Queue {
   virtual void turned_away(QueueId /*source*/) {}
   // A time that was asked for by QueueHost::wake_queue_at or its like has come.
   virtual void on_time() = 0;
+  // The answer to QueueHost::end_turn_later().
+  virtual void end_turn() {}
   // It has expired or lost its last consumer, and answers no calls any more. It still stores what
   // is published, because the deletion may take long or never happen.
   bool is_being_deleted() const { return is_being_deleted_; }
@@ -111,37 +115,32 @@ class Queue {
   bool logs() const { return stored_id_ != StoredQueueId{}; }
   // And may be there before: see publish().
   bool takes_bodies() const { return logs() && !replicated_; }
-  // Calls visit for what it has on disk.
-  virtual void visit_tenants(const std::function<void(DiskTenant&)>& visit) = 0;
-  virtual void transaction_ended(TxId id) = 0;
-  // What was asked for by QueueHost::end_turn_later.
-  virtual void end_turn() {}
-  // What was asked for by QueueJournal::tell_when.
-  virtual void logged(bool /*durable*/) {}
-  // Until restore() everything that is meant for the queue has to wait.
-  void await_restore() { restoring_ = true; }
-  bool restoring() const { return restoring_; }
+  virtual StoredQueue& disk() = 0;
+
+  // ---- the beginning: either bootstrap(), or await_restore() and later restore() ----
+  // The queue has just been declared.
+  virtual void bootstrap() {}
+  void await_restore() { state_ = QueueState::kRecovering; }
   // `group`: of a queue that was replicated.
   virtual void restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) = 0;
-  // Instead of that, of a queue that was just declared.
-  virtual void found() {}
-  virtual void chunk_written(QueueLevel level, ChunkNumber number,
-                             StorageResult<ChunkRef> place) = 0;
-  virtual void chunk_read(QueueLevel level, ChunkNumber number,
-                          StorageResult<std::shared_ptr<const Chunk>> chunk) = 0;
-  virtual void retry_disk() = 0;
 
- protected:
-  // `stored_id` 0: nothing of the queue outlives the broker.
-  Queue(QueueHost& host, QueueJournal& journal, QueueId id,
-        std::shared_ptr<const QueueRecord> record, StoredQueueId stored_id);
-
+  // ---- for the classes that a queue is made of ----
+  QueueHost& host() const { return host_; }
+  QueueJournal& journal() const { return journal_; }
+  QueueCounters& counters() { return counters_; }
+  // begin_to_serve() also has the host handle what has waited.
+  void set_state(QueueState state) { state_ = state; }
+  void begin_to_serve();
+  // Asks the host for end_turn(), once until end_turn_begins() is called from there.
+  void request_end_turn() {
+    if (!std::exchange(awaits_end_turn_, true)) host_.end_turn_later(id_);
+  }
+  void end_turn_begins() { awaits_end_turn_ = false; }
   // Is there room for one more delivery on the consumer's connection and channel? REQUIRES: send()
   // follows when there is.
   bool admits(const ConsumerOptions& consumer);
   // Then, see QueueSink. A channel's prefetch is taken message by message.
   std::uint64_t room_of(const ConsumerOptions& consumer) const;
-  virtual void measure(QueueGauges& gauges) = 0;
   // Something is different from what was told of it.
   void touched() {
     if (!listed_) [[unlikely]]
@@ -154,11 +153,15 @@ class Queue {
     counters_.deliveries.delivered(consumer.no_ack, mail.redelivered, mail.messages.size());
     host_.deliver(std::move(mail), consumer);
   }
-  void end_restore();
-  // What waits for this queue waits for the one that takes its place.
-  void hand_over_restore() { restoring_ = false; }
   // Completes the slice with what the view has, from memory or from the disk.
   void add_chunk(BrowseSlice slice, BrowsedChunk chunk, const BrowseThen& then);
+
+ protected:
+  // `stored_id` 0: nothing of the queue outlives the broker.
+  Queue(QueueHost& host, QueueJournal& journal, QueueId id,
+        std::shared_ptr<const QueueRecord> record, StoredQueueId stored_id);
+
+  virtual void measure(QueueGauges& gauges) = 0;
   void cancel(const std::vector<ConsumerKey>& consumers);
 
   QueueCounters counters_;
@@ -174,7 +177,8 @@ class Queue {
   void list_change();
 
   bool listed_ = false;  // the host knows of a change
-  bool restoring_ = false;
+  bool awaits_end_turn_ = false;
+  QueueState state_ = QueueState::kServing;
   bool limited_ = false;  // the admitted delivery took one of a channel's global prefetch
 };
 

@@ -93,10 +93,8 @@ class QueueHost {
   // It has something to tell the statistics: Queue::report() is called, once, if anybody wants to
   // know.
   virtual void queue_changed(QueueId queue) = 0;
-  // The queue may be used: what has had to wait while it was restoring() is handled now.
-  virtual void restored(QueueId queue) = 0;
-  // It is restoring() again.
-  virtual void interrupted(QueueId /*queue*/) {}
+  // The queue's state is kServing again: what has had to wait is handled now.
+  virtual void queue_serves(QueueId queue) = 0;
   // Queue::retry_dead_letters() is called, once, when the topology has changed.
   virtual void tell_of_changes(QueueId queue) = 0;
   // Has the topology delete it.

@@ -44,13 +44,13 @@ class QueueJournal {
   // The publisher is told that it is taken once all records of this turn are that durable, or that
   // it is not when they are lost. REQUIRES: not kNone.
   virtual void confirm_when(Durability durability, const ConfirmMail& confirm) = 0;
-  // Queue::logged() is called once all records of this turn are that durable, or lost. To be asked
-  // for once a turn. REQUIRES: not kNone.
+  // StoredQueue::logged() is called once all records of this turn are that durable, or lost. To be
+  // asked for once a turn. REQUIRES: not kNone.
   virtual void tell_when(Durability durability, QueueId queue) = 0;
   // The same for a function, which is called on the shard's thread. REQUIRES: not kNone.
   virtual void call_when(Durability durability, std::function<void(bool durable)> then) = 0;
   // The transaction that is being logged, 0: none; and that the queue has messages in it:
-  // Queue::transaction_ended() is called.
+  // StoredQueue::transaction_ended() is called.
   TxId open_transaction() const { return open_part_; }
   virtual void joins_transaction(TxId id, QueueId queue) = 0;
   // Something was done in it that is logged at the end of the turn: who commits has to wait.
@@ -72,7 +72,7 @@ class QueueJournal {
     return lane.resident_bytes() > window &&
            (lane.resident_count() > kFewMessages || lane.resident_bytes() > kLargeWindows * window);
   }
-  // Answered by Queue::chunk_written() and Queue::chunk_read().
+  // Answered by StoredQueue::chunk_written() and chunk_read().
   virtual void write(const LaneId& lane, ChunkNumber number,
                      std::shared_ptr<const Chunk> chunk) = 0;
   virtual void read(const LaneId& lane, ChunkNumber number, const ChunkRef& place) = 0;
@@ -82,7 +82,7 @@ class QueueJournal {
   // A queue is about to move chunks out of this file by itself. DiskTenant::left() follows when the
   // copies are synced. False: another move out of the file is under way, and has to end first.
   virtual bool begin_move(const std::shared_ptr<SegmentFile>& file) = 0;
-  // Queue::retry_disk() is called for all queues with the next tick.
+  // StoredQueue::retry_disk() is called for all queues with the next tick.
   void retry_soon() { retry_chunks_ = true; }
   // The disk takes less than it is given: who can wait should.
   virtual bool congested() const = 0;

@@ -3,9 +3,21 @@
 #include <algorithm>
 
 #include "amqp/properties.h"
+#include "broker/queue/local/queue_browser.h"
 #include "broker/steady_time.h"
+#include "broker/topology/exchange_queues.h"
 
 namespace coney {
+
+MessageQueue::MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
+                           std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
+                           StoredQueueId stored_id)
+    : Queue(host, journal, id, std::move(record), stored_id), core_(*this, std::move(settings)) {
+  if (core_.settings().relays()) relay_ = std::make_unique<MessageRelay>(*this);
+  duplicates_ = make_duplicate_filter();
+  last_used_ = host_.uptime();
+  arm_timer();
+}
 
 void MessageQueue::change_settings(QueueSettingsPtr settings) {
   if (is_being_deleted_) return;
@@ -40,7 +52,7 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
                                      const MessageFacts& facts) {
   host_.check_thread();
   if (relay_) [[unlikely]]
-    return publish_to_relay(*message, id);
+    return relay_->publish(*message, id);
   if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
     set_time();
   if (core_.refuses(message->body().size())) [[unlikely]] {
@@ -48,8 +60,8 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
     changed();
     return PublishOutcome::kRefused;
   }
-  if (group_) [[unlikely]]
-    return publish_to_group(std::move(message), id, facts);
+  if (replication_) [[unlikely]]
+    return replication_->publish(std::move(message), id, facts);
   if (duplicates_ && is_duplicate(*message, core_.level_for(*message))) [[unlikely]]
     return confirm_behind_log(id);
   if (!logs() || !keeps(*message)) {
@@ -57,7 +69,7 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
     changed();
     return PublishOutcome::kTaken;
   }
-  QueueStorage& storage = storage_of(core_.level_for(*message));
+  QueueStorage& storage = lanes_.storage_of(core_.level_for(*message));
   const QueuePosition position = core_.publish(message, true, facts);
   note_arrival(position);
   // What has left at once, to a no-ack consumer or because it may not stay, needs no log.
@@ -118,7 +130,7 @@ void MessageQueue::requeue(QueuePosition first, std::uint64_t count, Return how,
   // letter.
   if (is_being_deleted_) return;
   core_.requeue(first, count, how, more);
-  if (QueueStorage* storage = find_storage(level_of(first))) {
+  if (QueueStorage* storage = lanes_.find_storage(level_of(first))) {
     storage->returned(place_of(first), count);
   }
 }
@@ -152,17 +164,17 @@ void MessageQueue::set_time() {
 }
 
 void MessageQueue::on_time() {
-  if (Replica* group = member()) group->on_time();
+  if (replication_) replication_->on_time();
   const std::uint64_t uptime = host_.uptime();
   if (host_.wall_time() >= wakes_at_) wakes_at_ = UINT64_MAX;
   if (uptime >= wakes_at_uptime_) wakes_at_uptime_ = UINT64_MAX;
-  if (is_being_deleted_ || restoring()) return;
+  if (is_being_deleted_ || !serves()) return;
   set_time();
   core_.set_steady_time(uptime);
   if (core_.is_held() && uptime >= held_until_) let_go();
   core_.expire();
   if (!core_.leads()) return changed();
-  if (relay_) relay();
+  if (relay_) relay_->pass_on_due();
   if (is_unused() && uptime >= last_used_ + expiry()) {
     is_being_deleted_ = true;
     host_.delete_queue(id_);
@@ -171,7 +183,6 @@ void MessageQueue::on_time() {
   changed();
 }
 
-// x-expires begins anew with everything that counts as a use.
 void MessageQueue::used() {
   if (core_.settings().expires) last_used_ = host_.uptime();
 }
@@ -185,11 +196,12 @@ std::uint64_t MessageQueue::expiry() const {
 }
 
 void MessageQueue::arm_timer() {
-  if (!core_.is_timed() && !core_.settings().expires && !dead_letters_ && !core_.is_held())
-      [[likely]]
+  if (!core_.is_timed() && !core_.settings().expires && !lanes_.find_dead_letters() &&
+      !core_.is_held()) [[likely]]
     return;
   if (is_being_deleted_) return;
-  if (const auto next = relay_ ? next_relay() : core_.next_expiry(); next && *next < wakes_at_) {
+  if (const auto next = relay_ ? relay_->next_due() : core_.next_expiry();
+      next && *next < wakes_at_) {
     wakes_at_ = *next;
     host_.wake_queue_at(id_, *next);
   }
@@ -203,7 +215,8 @@ std::uint64_t MessageQueue::next_uptime_event() const {
   if (core_.is_held()) next = std::min(next, held_until_);
   if (!core_.leads()) return next;
   if (is_unused()) next = std::min(next, last_used_ + expiry());
-  if (dead_letters_) next = std::min(next, dead_letters_->next_retry().value_or(UINT64_MAX));
+  const DeadLetterPublisher* letters = lanes_.find_dead_letters();
+  if (letters) next = std::min(next, letters->next_retry().value_or(UINT64_MAX));
   return next;
 }
 
@@ -216,168 +229,157 @@ void MessageQueue::arm_uptime_timer() {
 
 // ---- dead letters ----
 
-DeadLetterPublisher& MessageQueue::dead_letters() {
-  if (!dead_letters_) dead_letters_ = std::make_unique<DeadLetterPublisher>();
-  return *dead_letters_;
-}
-
 void MessageQueue::dead_letter(DeadLetter letter) {
   const std::size_t type = core_.settings().type == QueueType::kQuorum ? 1 : 0;
   const auto reason = static_cast<std::size_t>(letter.reason);
   ++host_.counters().dead_lettered[type][reason];
   ++counters_.dead_letters[reason];
-  dead_letters().take(std::move(letter));
+  lanes_.dead_letters().take(std::move(letter));
 }
 
 void MessageQueue::dead_letter_arrived(QueuePosition position, QueueId by, bool accepted) {
-  if (!dead_letters_) return;
-  dead_letters_->arrived(core_, position, by, accepted, host_.uptime());
+  if (!lanes_.find_dead_letters()) return;
+  lanes_.dead_letters().arrived(core_, position, by, accepted, host_.uptime());
   changed();
 }
 
 void MessageQueue::retry_dead_letters() {
-  if (!dead_letters_ || is_being_deleted_ || restoring()) return;
-  dead_letters_->try_again();
+  if (!lanes_.find_dead_letters() || is_being_deleted_ || !serves()) return;
+  lanes_.dead_letters().try_again();
   changed();
-}
-
-// Paging pending letters in may be what the next of them wait for.
-void MessageQueue::send_dead_letters() {
-  const std::uint64_t now = host_.uptime();
-  do {
-    dead_letters_->send({host_, journal_, id_, *record_, core_, letter_storage(), member(), now});
-    store_changes();
-    store_letters();
-  } while (dead_letters_->has_more(now));
-  if (dead_letters_->has_turned_away() && !core_.refuses(0)) dead_letters_->tell_of_room(host_);
-}
-
-// Null: pending letters are in memory alone.
-QueueStorage* MessageQueue::letter_storage() {
-  const bool needed = dead_letters_->pending() || core_.settings().dead_letters_must_arrive();
-  return needed && logs() ? &storage_of(PendingLetters::kLevel) : nullptr;
-}
-
-void MessageQueue::store_letters() {
-  PendingLetters* pending = dead_letters_->pending();
-  if (!pending) return;
-  core_.set_pending_letters(pending->count(), pending->bytes());
-  const std::size_t lanes = core_.lane_count() + 1;
-  QueueStorage* storage = find_storage(PendingLetters::kLevel);
-  if (!storage && !journal_.exceeds_window(pending->lane(), lanes)) return;
-  (storage ? *storage : storage_of(PendingLetters::kLevel)).changed(lanes);
-}
-
-bool MessageQueue::keeps_letters(QueueLevel level) const {
-  return level == PendingLetters::kLevel && core_.settings().type == QueueType::kQuorum;
-}
-
-MessageLane& MessageQueue::lane_of(QueueLevel level) {
-  if (!keeps_letters(level)) return core_.lane(level);
-  MessageLane& letters = dead_letters().make_pending().lane();
-  if (group_) letters.leave_in_two_steps();
-  return letters;
 }
 
 void MessageQueue::compact() {
   // Whoever was to have the queue deleted may have failed, or have died before that.
   if (is_being_deleted_) host_.delete_queue(id_);
   core_.compact();
-  if (core_.settings().is_of_exchange()) go_if_forgotten();
-  if (PendingLetters* letters = pending_letters()) letters->lane().compact();
+  if (core_.settings().is_of_exchange()) delete_if_forgotten();
+  if (PendingLetters* letters = lanes_.pending_letters()) letters->lane().compact();
+}
+
+// ---- the queue of an exchange ----
+
+const Exchange* MessageQueue::own_exchange() {
+  const Vhost* vhost = host_.catalog().find_vhost(record_->vhost);
+  return vhost ? vhost->find_exchange(exchange_of_queue(core_.settings().purpose, record_->name))
+               : nullptr;
+}
+
+// The queue outlives its exchange for a while, because a deleted exchange is often declared again.
+void MessageQueue::delete_if_forgotten() {
+  constexpr std::uint64_t kUntilForgotten = 60'000;  // Milliseconds.
+  const Exchange* exchange = own_exchange();
+  const bool has_messages = relay_ && core_.ready_count() + core_.unacked_count() != 0;
+  const bool decides =
+      replication_ ? replication_->group().leads() && replication_progress().uncommitted == 0
+                   : serves();
+  if (!decides || has_messages || (exchange && exchange->has_queue_for(core_.settings().purpose)))
+    last_used_ = host_.uptime();
+  if (host_.uptime() > last_used_ + kUntilForgotten && !std::exchange(is_being_deleted_, true))
+    host_.delete_queue(id_);
+}
+
+// ---- replication ----
+
+bool MessageQueue::may_be_replicated() {
+  if (relay_ && core_.unacked_count() != 0) return false;
+  const auto is_open = [](const QueueLanes::LaneStorage& lane) {
+    return lane.storage->has_open_transactions();
+  };
+  return serves() && !core_.is_held() && !core_.keeps_dead() && waiting_calls_.empty() &&
+         std::ranges::none_of(lanes_.storages(), is_open);
+}
+
+void MessageQueue::join(std::unique_ptr<QueueReplication> replication, bool has_proxies) {
+  assert(!replication_);
+  replicated_ = true;
+  has_proxies_ = has_proxies;
+  replication_ = std::move(replication);
+  lanes_.join(*replication_);
+}
+
+QueueReplication::Progress MessageQueue::replication_progress() const {
+  return replication_ ? replication_->progress() : QueueReplication::Progress{};
+}
+
+ConsumerKey MessageQueue::client_of(const ConsumerKey& consumer) const {
+  return replication_ ? replication_->client_of(consumer) : consumer;
+}
+
+bool MessageQueue::is_idle() {
+  const bool waits_for_time =
+      wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX || is_unused();
+  const PendingLetters* letters = lanes_.pending_letters();
+  return !waits_for_time && waiting_calls_.empty() && !core_.is_stalled() &&
+         !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
+         (!letters || letters->count() == 0);
+}
+
+void MessageQueue::stop_leading() {
+  core_.lead(false);
+  core_.start_over();
+  for (auto& lane : lanes_.storages()) lane.storage->stop_reading_up();
+  core_.pause(false);  // This replica would not hear that the next leader was told to resume.
+  if (lanes_.find_dead_letters()) lanes_.dead_letters().start_over();
+  is_being_deleted_ = false;  // The next leader decides that for itself.
+  waiting_calls_.clear();
+  if (relay_) relay_->start_over();
 }
 
 // ---- the disk ----
 
-// After every call that may have changed the core.
 void MessageQueue::changed() {
   touched();
-  store_changes();
-  if (dead_letters_ || group_) [[unlikely]]
+  lanes_.store_changes();
+  if (lanes_.find_dead_letters() || replication_) [[unlikely]]
     tell_of_changes();
   arm_timer();
 }
 
 void MessageQueue::tell_of_changes() {
-  if (dead_letters_) core_.leads() ? send_dead_letters() : store_letters();
-  if (group_) group_decides();
-}
-
-// Paging a lane in may make messages leave lanes that come behind it or in front of it.
-void MessageQueue::store_changes() {
-  if (storages_.empty() && !core_.has_priorities()) [[likely]] {
-    if (!journal_.exceeds_window(core_.lowest_lane(), 1)) return;
-  }
-  const std::size_t lanes = core_.lane_count();
-  core_.for_each_lane([this, lanes](QueueLevel level, MessageLane& lane) {
-    QueueStorage* storage = find_storage(level);
-    if (!storage && !journal_.exceeds_window(lane, lanes)) return;
-    (storage ? *storage : storage_of(level)).changed(lanes);
-  });
-  if (lanes == 1) return;
-  for (LaneStorage& lane : storages_) lane.storage->take_departures();
-}
-
-QueueStorage* MessageQueue::find_storage(QueueLevel level) {
-  for (LaneStorage& lane : storages_) {
-    if (lane.level == level) return lane.storage.get();
-  }
-  return nullptr;
-}
-
-QueueStorage& MessageQueue::storage_of(QueueLevel level) {
-  if (QueueStorage* found = find_storage(level)) return *found;
-  const StoredQueueId stored = logs() ? stored_lane(stored_id_, level) : StoredQueueId{};
-  storages_.push_back({level, std::make_unique<QueueStorage>(
-                                  journal_, lane_of(level), LaneId{id_, level}, stored,
-                                  host_.config().durability_of(record_->vhost), member())});
-  return *storages_.back().storage;
+  if (lanes_.find_dead_letters())
+    core_.leads() ? lanes_.send_dead_letters() : lanes_.store_letters();
+  if (replication_) replication_->changed();
 }
 
 void MessageQueue::visit_tenants(const std::function<void(DiskTenant&)>& visit) {
-  for (LaneStorage& lane : storages_) visit(*lane.storage);
-  if (Replica* group = member()) visit(*group);
+  for (auto& lane : lanes_.storages()) visit(*lane.storage);
+  if (replication_) visit(replication_->tenant());
 }
 
 void MessageQueue::transaction_ended(TxId id) {
-  for (LaneStorage& lane : storages_) lane.storage->transaction_ended(id);
+  for (auto& lane : lanes_.storages()) lane.storage->transaction_ended(id);
+}
+
+void MessageQueue::bootstrap() {
+  if (replication_) replication_->bootstrap();
 }
 
 void MessageQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
   set_time();
-  if (is_to_be_replicated()) join_group();
-  for (RecoveredLane& lane : lanes) {
-    if (!lane.queue.is_empty()) {
-      storage_of(lane.level).restore(lane.queue);
-    } else {
-      lane_of(lane.level).restore(lane.queue.next_position, lane.queue.next_position);
-      lane_of(lane.level).restored();
-      if (group_) storage_of(lane.level);  // Otherwise snapshot() would leave out the lane's end.
-    }
-  }
+  lanes_.restore(lanes);
   core_.expire();
   used();
   changed();
-  if (Replica* replicated = member()) return replicated->restart(std::move(group));
-  end_restore();
+  replication_ ? replication_->restart(std::move(group)) : begin_to_serve();
 }
 
 void MessageQueue::chunk_written(QueueLevel level, ChunkNumber number,
                                  StorageResult<ChunkRef> place) {
-  find_storage(level)->written(number, std::move(place));
+  lanes_.find_storage(level)->written(number, std::move(place));
 }
 
 void MessageQueue::chunk_read(QueueLevel level, ChunkNumber number,
                               StorageResult<std::shared_ptr<const Chunk>> chunk) {
   if (core_.is_timed()) set_time();
-  find_storage(level)->read(number, std::move(chunk));
+  lanes_.find_storage(level)->read(number, std::move(chunk));
   changed();
   serve_calls();
 }
 
 void MessageQueue::retry_disk() {
-  for (LaneStorage& lane : storages_) lane.storage->retry();
-  if (Replica* group = member()) group->retry();
+  for (auto& lane : lanes_.storages()) lane.storage->retry();
+  if (replication_) replication_->retry_disk();
   changed();
 }
 
@@ -389,7 +391,7 @@ void MessageQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consum
                            QueuePosition position, const MessageFacts& facts, MessageRef message) {
   if (position == watched_) [[unlikely]]
     watched_left();
-  if (place_.links) return deliver_to_proxy(key, consumer, position, facts, message);
+  if (has_proxies_) return replication_->deliver(key, consumer, position, facts, message);
   DeliverMail mail;
   mail.consumer = key;
   mail.position = position;
@@ -421,7 +423,8 @@ std::optional<QueueAnswer> MessageQueue::call_from(NodeNumber proxy, const Queue
   if (core_.is_timed()) set_time();
   const std::optional<MessageCall> about_messages = message_call(call);
   if (about_messages) {
-    WaitingCall waiting{*about_messages, {}, published_to_group(), proxy};
+    const QueueReplication::Progress progress = replication_progress();
+    WaitingCall waiting{*about_messages, {}, progress.committed + progress.uncommitted, proxy};
     if (must_wait(waiting)) {
       waiting.caller = std::move(caller);
       waiting_calls_.push_back(std::move(waiting));
@@ -432,18 +435,52 @@ std::optional<QueueAnswer> MessageQueue::call_from(NodeNumber proxy, const Queue
   QueueAnswer answered = std::visit([this](const auto& each) { return answer(each); }, call);
   changed();
   if (std::holds_alternative<LetGoCall>(call)) serve_calls();
-  const bool is_deferred = about_messages ? answers_later(*about_messages, caller, answered)
-                                          : std::holds_alternative<RemoveCall>(call) &&
-                                                answers_removal_later(caller, answered);
-  return is_deferred ? std::nullopt : std::optional(std::move(answered));
+  const bool removes = about_messages ? is_removal(*about_messages, answered)
+                                      : std::holds_alternative<RemoveCall>(call);
+  if (removes && defers_removal(caller, answered)) return std::nullopt;
+  return answered;
+}
+
+void MessageQueue::drop_calls_from(NodeNumber proxy) {
+  std::erase_if(waiting_calls_, [proxy](const WaitingCall& each) { return each.proxy == proxy; });
+}
+
+// A message that a client takes without acks counts only where another leader could deliver it.
+bool MessageQueue::is_removal(const MessageCall& call, const QueueAnswer& answer) const {
+  const auto* get = std::get_if<GetCall>(&call);
+  return get ? replication_ && get->no_ack && answer.delivery
+             : std::holds_alternative<PurgeCall>(call);
+}
+
+// A removal is answered once it is committed, or on disk. Otherwise a restart or the next leader
+// could bring its messages back.
+bool MessageQueue::defers_removal(QueueCaller& caller, QueueAnswer& answer) {
+  if (replication_) {
+    if (!replication_->group().leads()) return false;
+    replication_->answer_when_committed(std::move(caller), std::move(answer));
+    return true;
+  }
+  const Durability durability = host_.config().durability_of(record_->vhost);
+  if (!logs() || durability == Durability::kNone) return false;
+  // The answer is the same if the write fails: a purge is what makes room on a full disk.
+  journal_.call_when(durability, [&host = host_, id = id_, caller, answer](bool /*durable*/) {
+    host.answer(caller, id, answer);
+  });
+  return true;
+}
+
+void MessageQueue::browse(const BrowseCall& call, BrowseThen then) {
+  if (is_being_deleted_) return then({.gone = true});
+  QueueBrowser(*this, call, QueueBrowser::Purpose::kOperator).browse(then);
 }
 
 // A basic.get also waits for messages that are held, or paged out.
 bool MessageQueue::must_wait(const WaitingCall& call) {
-  if (group_ && !core_.leads()) return true;
-  if (call.behind > taken_by_group()) return true;
+  if (replication_ && !core_.leads()) return true;
+  if (call.behind > replication_progress().committed) return true;
   if (!std::holds_alternative<GetCall>(call.call)) return false;
-  return core_.is_held() || get_awaits_horizon() || core_.is_stalled();
+  return core_.is_held() || (replication_ && replication_->get_awaits_horizon()) ||
+         core_.is_stalled();
 }
 
 void MessageQueue::serve_calls() {
@@ -452,7 +489,7 @@ void MessageQueue::serve_calls() {
     waiting_calls_.erase(waiting_calls_.begin());
     QueueAnswer answered =
         std::visit([this](const auto& each) { return answer(each); }, waiting.call);
-    if (!answers_later(waiting.call, waiting.caller, answered)) {
+    if (!is_removal(waiting.call, answered) || !defers_removal(waiting.caller, answered)) {
       host_.answer(std::move(waiting.caller), id_, std::move(answered));
     }
     changed();
@@ -491,7 +528,7 @@ void MessageQueue::measure_quorum(QueueGauges& gauges) {
     if (lane.fresh_count() != 0) gauges.messages_by_priority.push_back({level, lane.fresh_count()});
   });
   gauges.messages_delayed = core_.delayed_count();
-  if (const PendingLetters* letters = pending_letters()) {
+  if (const PendingLetters* letters = lanes_.pending_letters()) {
     gauges.messages_dlx = letters->count();
     gauges.message_bytes_dlx = letters->bytes();
   }
@@ -550,7 +587,9 @@ QueueAnswer MessageQueue::answer(const GetCall& call) {
     return answer;
   }
   if (answer.delivery->position == watched_) watched_left();
-  if (was_seen(answer.delivery->position)) answer.delivery->facts.redelivered = true;
+  if (replication_ && replication_->was_seen(answer.delivery->position)) {
+    answer.delivery->facts.redelivered = true;
+  }
   counters_.deliveries.got(call.no_ack, answer.delivery->facts.redelivered);
   if (!core_.shows_counts()) answer.delivery->facts.counts = {};
   return answer;
@@ -606,7 +645,8 @@ QueueAnswer MessageQueue::answer(const PauseCall& call) {
 
 QueueAnswer MessageQueue::answer(const RemoveCall& call) {
   std::uint64_t removed = core_.remove(call.level, call.messages);
-  if (QueueStorage* storage = find_storage(call.level)) removed += storage->remove(call.messages);
+  if (QueueStorage* storage = lanes_.find_storage(call.level))
+    removed += storage->remove(call.messages);
   return {.messages = removed};
 }
 
@@ -623,6 +663,18 @@ QueueAnswer MessageQueue::answer(const LetGoCall& call) {
   return counts();
 }
 
+QueueAnswer MessageQueue::answer(const StatusCall&) {
+  QueueAnswer answer = counts();
+  answer.wants_more = core_.wants_more();
+  if (replication_) answer.group = replication_->status();
+  return answer;
+}
+
+QueueAnswer MessageQueue::answer(const TransferCall& call) {
+  const bool begins = replication_ && replication_->hand_over(call.to);
+  return {.status = begins ? QueueStatus::kOk : QueueStatus::kInUse};
+}
+
 void MessageQueue::let_go() {
   core_.hold(false);
   changed();
@@ -630,12 +682,12 @@ void MessageQueue::let_go() {
 }
 
 void MessageQueue::retire() {
-  if (!place_.links) cancel(core_.consumers());
+  if (!has_proxies_) cancel(core_.consumers());
   for (WaitingCall& waiting : std::exchange(waiting_calls_, {})) {
     host_.answer(std::move(waiting.caller), id_, {.status = QueueStatus::kGone});
   }
-  if (group_) leave_group();
-  for (LaneStorage& lane : storages_) lane.storage->deleted();
+  if (replication_) replication_->retire();
+  for (auto& lane : lanes_.storages()) lane.storage->deleted();
 }
 
 }  // namespace coney

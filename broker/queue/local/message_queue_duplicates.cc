@@ -2,7 +2,7 @@
 #include "broker/message/waiting_message.h"
 #include "broker/queue/core/duplicate_cache.h"
 #include "broker/queue/core/queued_twins.h"
-#include "broker/queue/local/message_queue_relay.h"
+#include "broker/queue/local/message_queue.h"
 
 // Queues with the argument x-message-deduplication.
 
@@ -16,7 +16,7 @@ std::unique_ptr<DuplicateFilter> MessageQueue::make_duplicate_filter() {
   }
   if (queue_deduplication_of(host_.config()) == QueueDeduplication::kStillQueued) {
     return std::make_unique<QueuedTwins>(
-        rules->header, [this](QueuePosition position) { return is_queued(position); });
+        rules->header, [this](QueuePosition position) { return lanes_.is_queued(position); });
   }
   if (!record_->arguments.find("x-cache-size") && !rules->cache_ttl) {
     log::warning(log::Category::kQueue,
@@ -34,19 +34,6 @@ bool MessageQueue::is_duplicate(const Message& message, QueueLevel level) {
   return duplicates_ && !(relay_ && wait_of(message).queue) &&
          duplicates_->is_duplicate(message, at_level(level, core_.lane(level).end()),
                                    host_.uptime());
-}
-
-// A dead letter does not count, because it may be on its way back into this queue.
-bool MessageQueue::is_queued(QueuePosition position) {
-  using State = MessageLane::State;
-  if (const MessageLane::Entry* entry = core_.lane_of(position).find(place_of(position))) {
-    if (entry->state() == State::kLeaving) return false;
-    return entry->state() != State::kUnacked || core_.whose(*entry) != QueueCore::Whose::kDead;
-  }
-  for (const LaneStorage& lane : storages_) {
-    if (lane.level == level_of(position)) return lane.storage->is_paged_out(place_of(position));
-  }
-  return false;
 }
 
 }  // namespace coney

@@ -7,7 +7,8 @@ namespace coney {
 
 // How many of the first may be treated alike.
 std::uint32_t MessageQueue::run_among(std::span<const MessageRef> messages) {
-  if (messages.size() == 1 || relay_ || group_ || duplicates_ || !core_.takes_runs()) return 0;
+  if (messages.size() == 1 || relay_ || replication_ || duplicates_ || !core_.takes_runs())
+    return 0;
   const bool persistent = messages.front()->persistent();
   // One by one they may leave before they are logged.
   if (persistent && logs() && core_.gives_away()) return 0;
@@ -22,7 +23,7 @@ Published MessageQueue::publish_some(std::span<MessageRef> messages, const Publi
   host_.check_thread();
   const std::uint32_t count = run_among(messages);
   if (count == 0) return {1, publish(std::move(messages.front()), id, body, {})};
-  QueueStorage* storage = logs() && keeps(*messages.front()) ? &storage_of(0) : nullptr;
+  QueueStorage* storage = logs() && keeps(*messages.front()) ? &lanes_.storage_of(0) : nullptr;
   if (storage) storage->will_append(messages.first(count), body);
   const QueuePosition first = core_.publish_run(messages.first(count), storage != nullptr);
   for (auto at = first; at < first + count; at += kWatchedOf - at % kWatchedOf) note_arrival(at);
@@ -34,7 +35,7 @@ Published MessageQueue::publish_some(std::span<MessageRef> messages, const Publi
 }
 
 std::uint64_t MessageQueue::room_for_run(const ConsumerOptions& consumer) {
-  return place_.links ? 0 : room_of(consumer);
+  return has_proxies_ ? 0 : room_of(consumer);
 }
 
 void MessageQueue::deliver_run(const ConsumerKey& key, const ConsumerOptions& consumer,

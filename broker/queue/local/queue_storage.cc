@@ -4,7 +4,7 @@
 
 #include "broker/log/log.h"
 #include "broker/message/stored_message.h"
-#include "broker/queue/replicated/replica.h"
+#include "broker/queue/local/queue_replication.h"
 
 namespace coney {
 namespace {
@@ -17,13 +17,14 @@ StoredQueueId spill_id(QueueId id) {
 }  // namespace
 
 QueueStorage::QueueStorage(QueueJournal& journal, MessageLane& lane, LaneId id,
-                           StoredQueueId stored_id, Durability durability, Replica* member)
+                           StoredQueueId stored_id, Durability durability,
+                           QueueReplication* replication)
     : journal_(journal),
       lane_(lane),
       id_(id),
       stored_id_(stored_id),
       durability_(durability),
-      member_(member),
+      replication_(replication),
       pages_(lane, *this, logs() ? stored_id : spill_id(id.queue)) {
   if (!logs()) return;
   auto slot = journal_.delivery_slot(stored_id);
@@ -35,7 +36,7 @@ QueueStorage::QueueStorage(QueueJournal& journal, MessageLane& lane, LaneId id,
 }
 
 bool QueueStorage::published(QueuePosition position, const MessageRef& message, BodyId body) {
-  assert(!member_);
+  assert(!replication_);
   auto& departures = lane_.departures();
   if (!departures.empty() && departures.back() == PositionRun{position, 1}) {
     departures.pop_back();
@@ -54,7 +55,7 @@ bool QueueStorage::published(QueuePosition position, const MessageRef& message, 
 }
 
 void QueueStorage::will_append(std::span<const MessageRef> messages, BodyId body) {
-  assert(!member_);
+  assert(!replication_);
   const QueuePosition first = lane_.end();
   note_logged({first, messages.size()});
   for (std::size_t n = 0; n != messages.size(); ++n) {
@@ -82,8 +83,8 @@ void QueueStorage::label(LogEpoch epoch, QueuePosition position) {
 
 // ---- in a replicated queue ----
 
-void QueueStorage::join(Replica& member) {
-  member_ = &member;
+void QueueStorage::join(QueueReplication& replication) {
+  replication_ = &replication;
   pages_.keep_transient_messages();
 }
 
@@ -95,7 +96,7 @@ bool QueueStorage::store_transient_messages() {
 }
 
 void QueueStorage::placed(QueuePosition position) {
-  label(member_->epoch(), position);
+  label(replication_->epoch(), position);
   ++journal_.traffic().written;
 }
 
@@ -160,13 +161,13 @@ void QueueStorage::describe(OperationWriter& to) {
 }
 
 void QueueStorage::say_settled(const PositionRun& run) {
-  if (!member_) return journal_.log().settle(stored_id_, run.first, run.count);
-  member_->log(SettleOperation{at_level(id_.level, run.first), run.count});
+  if (!replication_) return journal_.log().settle(stored_id_, run.first, run.count);
+  replication_->group().log(SettleOperation{at_level(id_.level, run.first), run.count});
 }
 
 void QueueStorage::say_returned(const PositionRun& run, DeliveryCounts counts) {
-  if (!member_) return journal_.log().returned(stored_id_, run.first, run.count, counts);
-  member_->log(ReturnOperation{at_level(id_.level, run.first), run.count, counts, 0});
+  if (!replication_) return journal_.log().returned(stored_id_, run.first, run.count, counts);
+  replication_->group().log(ReturnOperation{at_level(id_.level, run.first), run.count, counts, 0});
 }
 
 // ---- transactions ----
@@ -174,7 +175,7 @@ void QueueStorage::say_returned(const PositionRun& run, DeliveryCounts counts) {
 // The one whose part is being logged; null: none is. A group takes its part as a whole.
 QueueStorage::OpenTransaction* QueueStorage::open_transaction() {
   const TxId id = journal_.open_transaction();
-  if (id == TxId{} || !logs() || member_) return nullptr;
+  if (id == TxId{} || !logs() || replication_) return nullptr;
   if (open_transactions_.empty() || open_transactions_.back().id != id) {
     open_transactions_.push_back({id});
     journal_.joins_transaction(id, id_.queue);
@@ -238,7 +239,7 @@ void QueueStorage::changed(std::size_t lanes) {
 void QueueStorage::take_departures() {
   for (const PositionRun& run : lane_.departures()) {
     if (logs()) say_settled(run);
-    if (member_) {
+    if (replication_) {
       if (!lane_.find(run.first)) pages_.departing(run);  // dropped while it was paged out
     } else if (OpenTransaction* open = open_transaction()) {
       open->departed.push_back(run);
@@ -254,7 +255,7 @@ std::uint64_t QueueStorage::remove(const std::vector<ReadyMessage>& messages) {
   std::uint64_t removed = 0;
   for (const PositionRun& run : pages_.remove(messages)) {
     if (logs()) say_settled(run);
-    if (member_) removed_.push_back(run);
+    if (replication_) removed_.push_back(run);
     removed += run.count;
   }
   return removed;
@@ -358,7 +359,7 @@ bool QueueStorage::has_moved_out(LogEpoch up_to) {
 // What the log has said of messages in chunks goes with its old files.
 void QueueStorage::moved_out(LogEpoch up_to, bool whole) {
   while (!labels_.empty() && labels_.front().epoch <= up_to) labels_.pop_front();
-  if (member_) return;  // its group says it
+  if (replication_) return;  // its group says it
   if (whole || pages_.has_gaps()) {
     journal_.log().queue_state(stored_id_, lane_.end(), pages_.live_positions());
   }

@@ -14,21 +14,21 @@
 namespace coney {
 
 class OperationWriter;
-class Replica;
+class QueueReplication;
 
 class QueueStorage final : public DiskTenant, private QueueDisk {
  public:
-  // `stored_id` 0: the queue is not durable, it only spills. `member`: what happens to a replicated
-  // queue is said to its group, in place of the log; null: it is none.
+  // `stored_id` 0: the queue is not durable, it only spills. `replication`: what happens to a
+  // replicated queue is said to its group, in place of the log; null: it is none.
   QueueStorage(QueueJournal& journal, MessageLane& lane, LaneId id, StoredQueueId stored_id,
-               Durability durability, Replica* member);
+               Durability durability, QueueReplication* replication);
 
   bool logs() const override { return stored_id_ != StoredQueueId{}; }
   Durability durability() const { return durability_; }
 
   bool has_open_transactions() const { return !open_transactions_.empty(); }
   // The queue is replicated from here on. REQUIRES: there are no open transactions.
-  void join(Replica& member);
+  void join(QueueReplication& replication);
   // After join(), to be repeated until it returns true: a restart then brings back the transient
   // messages that were paged out before.
   bool store_transient_messages();
@@ -118,7 +118,7 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   const LaneId id_;
   const StoredQueueId stored_id_;
   const Durability durability_;
-  Replica* member_;
+  QueueReplication* replication_;
   QueuePages pages_;
   Fifo<Label> labels_;
   std::vector<OpenTransaction> open_transactions_;

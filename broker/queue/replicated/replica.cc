@@ -34,14 +34,15 @@ GroupStart without_entries(const GroupStart& found) {
 
 }  // namespace
 
-Replica::Replica(CopiedQueue& queue, QueueHost& host, QueueJournal& journal, QueueId id,
-                 StoredQueueId stored_id, QueuePlace place)
-    : ProxiedGroup(queue),
+Replica::Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, CopiedQueue& copied,
+                 QueuePlace place)
+    : ProxiedGroup(grouped, leader),
       queue_(queue),
-      host_(host),
-      journal_(journal),
-      id_(id),
-      stored_id_(stored_id),
+      copied_(copied),
+      host_(queue.host()),
+      journal_(queue.journal()),
+      id_(queue.id()),
+      stored_id_(queue.stored_id()),
       place_(std::move(place)) {}
 
 MemberId Replica::self() const {
@@ -55,7 +56,7 @@ bool Replica::is_only_here(const std::vector<MemberId>& nodes) const {
 }
 
 // Whoever is no founder is let in by the leader.
-GroupStart Replica::founded() const {
+GroupStart Replica::bootstrap() const {
   if (!place_.links) return bootstrap_group({{kAlone, true}});
   Members members;
   for (const MemberId node : std::span(place_.nodes).first(place_.founders)) {
@@ -118,7 +119,7 @@ void Replica::go_on_without_lost(GroupStart& start) const {
 void Replica::restart(std::optional<GroupStart> found) {
   if (!found && place_.links && is_only_here(place_.nodes)) return begin(bootstrap_again(), true);
   const bool is_new = !found;
-  begin(found ? std::move(*found) : founded(), is_new);
+  begin(found ? std::move(*found) : bootstrap(), is_new);
 }
 
 void Replica::begin(GroupStart start, bool is_new) {
@@ -132,8 +133,8 @@ void Replica::begin(GroupStart start, bool is_new) {
   }
   // Of a queue that another member than this one had here something may be missing.
   if (place_.links && members.empty()) {
-    queue_.begin_copy({});
-    queue_.end_copy();
+    copied_.begin_copy({});
+    copied_.end_copy();
     if (start.snapshot.index != 0) {
       start = without_entries(start);
       is_new = true;
@@ -161,6 +162,12 @@ void Replica::end_turn() {
   if (log::enabled(log::Category::kRaft, log::Level::kDebug)) log_change_of_lead();
 }
 
+void Replica::note_decisions() {
+  if (!has_decided()) return;
+  if (journal_.open_transaction() != TxId{}) journal_.part_follows();
+  queue_.request_end_turn();
+}
+
 void Replica::log_change_of_lead() {
   const auto state = std::tuple(raft_->term(), raft_->leader(), raft_->members().size());
   if (std::exchange(logged_state_, state) == state) return;
@@ -171,7 +178,7 @@ void Replica::log_change_of_lead() {
   log::debug(log::Category::kRaft,
              "queue '{}' in vhost '{}': term {}, node {} leads, {} of {} entries are applied, the "
              "replicas are on the nodes{}",
-             queue_.queue_record().name, queue_.queue_record().vhost, raft_->term(),
+             queue_.record().name, queue_.record().vhost, raft_->term(),
              static_cast<int>(node_of(raft_->leader())), raft_->applied(), raft_->last(), replicas);
 }
 
@@ -192,8 +199,8 @@ void Replica::hand_out() {
   const Payload state = raft_->state_to_install();
   encoding::Cursor bytes(state ? std::string_view(*state) : std::string_view("\0", 1));
   PublishSessions::read(bytes);
-  queue_.begin_copy(bytes.bytes(bytes.left()));
-  copy_ = CopyRequest{host_.uptime(), queue_.lacks_from({}), raft_->state_index(), true};
+  copied_.begin_copy(bytes.bytes(bytes.left()));
+  copy_ = CopyRequest{host_.uptime(), copied_.lacks_from({}), raft_->state_index(), true};
   ask_for_copy();
 }
 
@@ -260,7 +267,7 @@ void Replica::begin_anew_if_lost(Milliseconds now) {
   log::warning(log::Category::kQueue,
                "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and begins "
                "again without messages",
-               queue_.queue_record().name, queue_.queue_record().vhost);
+               queue_.record().name, queue_.record().vhost);
   records_ = 0;
   begin(bootstrap_again(), true);
 }
@@ -274,8 +281,8 @@ void Replica::on_time() {
   const bool was_quiescent = raft_->is_quiescent();
   if (now >= raft_->next_tick()) raft_->tick(now);
   if (!was_quiescent && raft_->is_quiescent()) {
-    log::debug(log::Category::kQueue, "queue '{}' in vhost '{}' is quiescent",
-               queue_.queue_record().name, queue_.queue_record().vhost);
+    log::debug(log::Category::kQueue, "queue '{}' in vhost '{}' is quiescent", queue_.record().name,
+               queue_.record().vhost);
   }
   if (leads() && now >= members_at_) look_after_members();
   if (copy_ && now >= ask_again_at_) ask_for_copy();
@@ -299,10 +306,10 @@ void Replica::look_after_members() {
     return id != self() && std::ranges::count(raft_->members(), Member{id, true}) != 0;
   };
   if (std::ranges::all_of(wanted, is_other_voter)) {  // Only the handover is left to do.
-    queue_.prepare_handover();
+    prepare_handover();
     write_down(*raft_, now);
   }
-  if (!queue_.prepare_for_replicas() ||
+  if (!copied_.prepare_for_replicas() ||
       raft_->change_members(wanted, now) != RaftGroup::Step::kDone) {
     members_at_ = now + kNextStep;
     use();
@@ -395,7 +402,7 @@ bool Replica::hand_over(NodeNumber to) {
   for (const Member& member : raft_->members()) {
     if (node_of(member.id) != to || !member.votes) continue;
     host_.end_turn_later(id_);
-    queue_.prepare_handover();
+    prepare_handover();
     write_down(*raft_, host_.uptime());
     return raft_->transfer(member.id, host_.uptime());
   }
@@ -415,7 +422,7 @@ bool Replica::receive(RaftMessage message) {
     log::error(log::Category::kQueue,
                "queue '{}' in vhost '{}': this replica contradicts the leader ({}), as after a "
                "restore from backups; it gives up its messages and copies the leader's",
-               queue_.queue_record().name, queue_.queue_record().vhost, error.what());
+               queue_.record().name, queue_.record().vhost, error.what());
     return false;
   }
   host_.end_turn_later(id_);
@@ -432,7 +439,7 @@ void Replica::node_lost(NodeNumber node) {
 
 void Replica::receive(NodeNumber from, const CopyRequest& request) {
   if (!raft_->leads() || raft_->applied() < request.state) return;
-  queue_.read_copy(
+  copied_.read_copy(
       request, [this, from](const CopyPart& part) { place_.links->send(from, stored_id_, part); });
 }
 
@@ -452,14 +459,14 @@ void Replica::receive(const CopyPart& part) {
   if (!copy_ || part.copy != copy_->copy) return;
   if (part.messages) {
     write(copied(part.messages));
-    queue_.copy(part.messages);
+    copied_.copy(part.messages);
   }
   if (part.is_last) {
     copy_.reset();
-    queue_.end_copy();
+    copied_.end_copy();
     raft_->installed();
   } else {
-    copy_ = CopyRequest{part.copy + 1, queue_.lacks_from(part.next), copy_->state, true};
+    copy_ = CopyRequest{part.copy + 1, copied_.lacks_from(part.next), copy_->state, true};
     ask_for_copy();
   }
   host_.end_turn_later(id_);

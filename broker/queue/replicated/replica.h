@@ -12,8 +12,7 @@
 #include <vector>
 
 #include "broker/queue/interfaces/disk_tenant.h"
-#include "broker/queue/interfaces/queue_host.h"
-#include "broker/queue/interfaces/queue_journal.h"
+#include "broker/queue/interfaces/queue.h"
 #include "broker/queue/replicated/entry_epochs.h"
 #include "broker/queue/replicated/group_links.h"
 #include "broker/replication/proxied_group.h"
@@ -22,12 +21,10 @@
 namespace coney {
 
 // A queue whose messages can be copied to another member.
-class CopiedQueue : public LeaderQueue {
+class CopiedQueue {
  public:
-  // For log lines.
-  virtual const QueueRecord& queue_record() const = 0;
-  // The lead is about to be handed over: what the queue logs now reaches the successor first.
-  virtual void prepare_handover() {}
+  virtual ~CopiedQueue() = default;
+
   // Whether other nodes may be given the queue. It is asked again until the answer is yes.
   virtual bool prepare_for_replicas() { return true; }
   // Keeps those of its messages that the image says live; the others of these come in parts. Of an
@@ -52,18 +49,20 @@ struct QueuePlace {
 
 class Replica final : public ProxiedGroup, public DiskTenant {
  public:
-  // All of which outlive it. `stored_id`: the queue's, and the group's.
-  Replica(CopiedQueue& queue, QueueHost& host, QueueJournal& journal, QueueId id,
-          StoredQueueId stored_id, QueuePlace place);
+  // The three roles are parts of `queue`, which outlives the replica.
+  Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, CopiedQueue& copied,
+          QueuePlace place);
 
   // The queue has its group from here on.
-  void start() { begin(founded(), true); }
+  void start() { begin(bootstrap(), true); }
   // Instead, with what a restart has found; nullopt: the queue had no group.
   void restart(std::optional<GroupStart> found);
   // Messages that were here before, and that the log does not have. After start().
   void keep(const Payload& messages) { write(copied(messages)); }
   // The end of a turn: what was decided goes to the log, and to the other members.
   void end_turn();
+  // The queue may have logged decisions, which then have to go into an entry in this turn.
+  void note_decisions();
   void logged(bool durable);
   void on_time();
   // The log has failed, and may work again.
@@ -116,7 +115,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
 
   MemberId self() const;
   bool is_wanted(NodeNumber node) const;
-  GroupStart founded() const;
+  GroupStart bootstrap() const;
   GroupStart bootstrap_alone() const;
   GroupStart bootstrap_again() const;
   void begin(GroupStart start, bool is_new);
@@ -137,7 +136,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void look_who_is_behind();
   void ask_for_copy();
 
-  CopiedQueue& queue_;
+  Queue& queue_;
+  CopiedQueue& copied_;
   QueueHost& host_;
   QueueJournal& journal_;
   const QueueId id_;

@@ -31,10 +31,13 @@ std::optional<Part> decode(std::string_view bytes) {
 
 }  // namespace
 
-Payload encode_call(const ProxyCall& call) {
-  return std::visit(
-      [&call](const auto& one) { return encode(static_cast<std::uint8_t>(call.index()), one); },
-      call);
+// The first byte is the index in ProxyCall.
+Payload encode_call(const QueueCall& call) {
+  return encode(std::uint8_t{0}, call);
+}
+
+Payload encode_call(const BrowseCall& call) {
+  return encode(std::uint8_t{1}, call);
 }
 
 std::optional<ProxyCall> decode_call(std::string_view bytes) {

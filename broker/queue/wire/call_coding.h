@@ -15,7 +15,9 @@ namespace coney {
 
 using ProxyCall = std::variant<QueueCall, BrowseCall>;
 
-Payload encode_call(const ProxyCall& call);
+// Both are read as a ProxyCall.
+Payload encode_call(const QueueCall& call);
+Payload encode_call(const BrowseCall& call);
 std::optional<ProxyCall> decode_call(std::string_view bytes);
 
 Payload encode_answer(const QueueAnswer& answer);

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/queue/interfaces/consumer_gate.h"
-#include "broker/queue/local/message_queue.h"
+#include "broker/queue/replicated/message_replica.h"
 #include "tests/support/seed.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
@@ -18,12 +18,6 @@ namespace coney::test {
 namespace {
 
 constexpr ConnectionId kClient{ShardId{0}, 0, 1};
-
-Config replicating() {
-  Config config;
-  config.replicates_queues = true;
-  return config;
-}
 
 QueueSettingsPtr limited() {
   auto settings = std::make_shared<QueueSettings>();
@@ -37,8 +31,9 @@ QueueSettingsPtr limited() {
 class Member {
  public:
   Member() {
-    queue_.found();
-    while (queue_.restoring()) turn();
+    MessageReplica::attach(queue_, {});
+    queue_.bootstrap();
+    while (!queue_.serves()) turn();
   }
 
   // Ends a turn; what was decided in it.
@@ -97,8 +92,7 @@ class Member {
   }
 
  private:
-  const Config config_ = replicating();
-  FakeHost host_{config_};
+  FakeHost host_;
   FakeJournal journal_{true};
   MessageQueue queue_{host_,     journal_,        QueueId{ShardId{0}, 0, 1}, queue_record("q"),
                       limited(), StoredQueueId{7}};

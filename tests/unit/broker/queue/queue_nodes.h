@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "broker/queue/interfaces/consumer_gate.h"
+#include "broker/queue/replicated/message_replica.h"
 #include "broker/queue/replicated/queue_proxy.h"
 #include "broker/stream/stream_queue.h"
 #include "tests/unit/broker/queue/queue_ports.h"
@@ -66,13 +67,25 @@ class Node {
     settings->dead_letter_routing_key = "dead";
     host.catalog().apply(VhostPut{share(VhostRecord{.name = "/"})});
     host.catalog().apply(QueuePut{.record = queue_record("dead"), .id = {ShardId{0}, 1, 1}});
-    const auto make_stream = [this](QueueSettingsPtr its, QueuePlace where) {
-      return std::make_unique<StreamQueue>(host, journal, pages, kQueue, queue_record("q"),
-                                           std::move(its), kStored, std::move(where));
-    };
-    queue = std::make_unique<QueueProxy>(
-        host, journal, kQueue, queue_record("q"), settings, kStored, place,
-        type == QueueType::kStream ? make_stream : QueueProxy::MakeMember());
+    put_proxy();
+  }
+
+  void put_proxy(ReplicaQueue in_use = {}) {
+    queue = std::make_unique<QueueProxy>(host, journal, kQueue, queue_record("q"), settings,
+                                         kStored, place, std::bind_front(&Node::make_replica, this),
+                                         std::move(in_use));
+  }
+  ReplicaQueue make_replica(QueueSettingsPtr its, QueuePlace where) {
+    if (its->type == QueueType::kStream) {
+      auto stream = std::make_unique<StreamQueue>(host, journal, pages, kQueue, queue_record("q"),
+                                                  std::move(its), kStored, std::move(where));
+      Replica* const replica = stream->replica();
+      return {std::move(stream), replica};
+    }
+    auto made = std::make_unique<MessageQueue>(host, journal, kQueue, queue_record("q"),
+                                               std::move(its), kStored);
+    Replica& replica = MessageReplica::attach(*made, std::move(where)).replica();
+    return {std::move(made), &replica};
   }
 
   static constexpr QueueId kQueue{ShardId{0}, 0, 1};
@@ -95,7 +108,7 @@ class QueueNodes : public testing::Test {
     for (std::size_t n = 1; n <= kNodes; ++n) {
       nodes_[n] = std::make_unique<Node>(n, wire_, kNodes, false, type);
     }
-    for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->found();
+    for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->bootstrap();
     run();
   }
 
@@ -126,7 +139,7 @@ class QueueNodes : public testing::Test {
     const bool ends = std::exchange(node.host.turn_ends, false);
     if (ends) node.queue->end_turn();
     const bool logs = node.journal.submit();
-    if (logs) node.queue->logged(true);
+    if (logs) node.queue->disk().logged(true);
     return ends || logs;
   }
   void wait(std::uint64_t milliseconds) {

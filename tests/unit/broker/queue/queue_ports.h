@@ -35,7 +35,7 @@ class FakeHost final : public QueueHost {
   void send_dead_letter(DeadLetterMail letter) override { letters.push_back(std::move(letter)); }
   void tell_of_room(QueueId) override {}
   void queue_changed(QueueId) override {}
-  void restored(QueueId) override {}
+  void queue_serves(QueueId) override {}
   void tell_of_changes(QueueId) override {}
   void delete_queue(QueueId) override { ++deletions; }
 

@@ -37,7 +37,7 @@ TEST(ProxyOfASingleReplica, AsksWhoLeads) {
   Node node(2, wire);
   QueueProxy proxy(node.host, node.journal, Node::kQueue, queue_record("q"), node.settings,
                    Node::kStored, {&node.links, {member(1)}, 1}, {});
-  proxy.found();
+  proxy.bootstrap();
   EXPECT_EQ(std::ranges::count(wire, number(1), &OnItsWay::to), 1);
 }
 
@@ -187,17 +187,18 @@ TEST_F(QueueProxyTest, OldLogFilesStayWhileTheGroupCouldNotBeWrittenAgain) {
   // that?
   const auto lets_go_for_nothing = [&full] {
     bool has_moved = true;
-    full.queue->visit_tenants(
+    full.queue->disk().visit_tenants(
         [&](DiskTenant& each) { has_moved &= each.has_moved_out(LogEpoch{1}); });
     if (has_moved)
-      full.queue->visit_tenants([](DiskTenant& each) { each.moved_out(LogEpoch{1}, false); });
+      full.queue->disk().visit_tenants(
+          [](DiskTenant& each) { each.moved_out(LogEpoch{1}, false); });
     return has_moved && !full.journal.submit();
   };
   full.journal.begin_epoch(LogEpoch{5});
   ASSERT_FALSE(lets_go_for_nothing());
-  full.queue->logged(false);
+  full.queue->disk().logged(false);
   EXPECT_FALSE(lets_go_for_nothing());
-  full.queue->retry_disk();
+  full.queue->disk().retry_disk();
   run();
   EXPECT_TRUE(lets_go_for_nothing());
 }
@@ -251,7 +252,7 @@ TEST_F(QueueProxyTest, TheSingleActiveConsumerStaysTheSameWhoeverLeads) {
     for (std::size_t n = 1; n <= kNodes; ++n) {
       nodes_[n] = std::make_unique<Node>(n, wire_, kNodes, true);
     }
-    for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->found();
+    for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->bootstrap();
     run();
     consume(active);
     consume(5 - active);
@@ -270,7 +271,7 @@ TEST_F(QueueProxyTest, ASingleActiveConsumerThatComesBackWaitsForItsTurn) {
   for (std::size_t n = 1; n <= kNodes; ++n) {
     nodes_[n] = std::make_unique<Node>(n, wire_, kNodes, true);
   }
-  for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->found();
+  for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->bootstrap();
   run();
   consume(2);
   consume(3);
@@ -344,9 +345,8 @@ TEST_F(QueueProxyTest, AQueueInUseGoesOnWithItsClientsWhenOthersGetIt) {
   EXPECT_EQ(delivered(1), (std::vector<std::string>{"a", "b"}));
 
   ASSERT_TRUE(plain->may_be_replicated());
-  home.queue = std::make_unique<QueueProxy>(home.host, home.journal, std::move(plain),
-                                            home.settings, home.place);
-  for (const std::size_t other : {2, 3}) node(other).queue->found();
+  home.put_proxy(MessageReplica::take_over(std::move(plain), home.place));
+  for (const std::size_t other : {2, 3}) node(other).queue->bootstrap();
   wait(3000);
   home.queue->settle(home.host.delivered[0].position, 1, Settlement::kAcknowledge, false);
   run();
@@ -376,7 +376,7 @@ TEST_F(QueueProxyTest, ANodeThatLeftIsAMemberAgainOnceItsDiskHasAnswered) {
   };
   change({member(1), member(2)});
   EXPECT_FALSE(is_member());
-  node(3).queue->logged(true);  // late
+  node(3).queue->disk().logged(true);  // late
   change({member(1), member(2), member(3)});
   publish(2, "a");
   run();

@@ -3,17 +3,11 @@
 #include <gtest/gtest.h>
 
 #include "broker/queue/interfaces/consumer_gate.h"
-#include "broker/queue/local/message_queue.h"
+#include "broker/queue/replicated/message_replica.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
 namespace coney::test {
 namespace {
-
-Config replicating() {
-  Config config;
-  config.replicates_queues = true;
-  return config;
-}
 
 QueueSettingsPtr quorum_settings() {
   auto settings = std::make_shared<QueueSettings>();
@@ -24,8 +18,9 @@ QueueSettingsPtr quorum_settings() {
 class ReplicatedQueueTest : public testing::Test {
  protected:
   ReplicatedQueueTest() {
-    queue_.found();
-    while (queue_.restoring()) turn();
+    MessageReplica::attach(queue_, {});
+    queue_.bootstrap();
+    while (!queue_.serves()) turn();
   }
 
   // What the queue has said in this turn is on disk, or lost.
@@ -55,8 +50,7 @@ class ReplicatedQueueTest : public testing::Test {
   }
 
   static constexpr ConnectionId kPublisher{ShardId{0}, 0, 1};
-  const Config config_ = replicating();
-  FakeHost host_{config_};
+  FakeHost host_;
   FakeJournal journal_{true};
   MessageQueue queue_{
       host_,           journal_, QueueId{ShardId{0}, 0, 1}, queue_record("q"), quorum_settings(),

@@ -124,9 +124,8 @@ TEST_F(ReplicatedStreamTest, AStreamInUseGoesOnWithItsReadersWhenOthersGetIt) {
   home.journal.submit();
   plain->logged(true);
   ASSERT_TRUE(plain->may_be_replicated());
-  home.queue = std::make_unique<QueueProxy>(home.host, home.journal, std::move(plain),
-                                            home.settings, home.place);
-  for (const std::size_t other : {2, 3}) node(other).queue->found();
+  home.put_proxy(StreamQueue::take_over(std::move(plain), home.place));
+  for (const std::size_t other : {2, 3}) node(other).queue->bootstrap();
   wait(3000);
   EXPECT_EQ(got(1), (Log{"0:a", "1:b"}));
   settle(1, 1);

@@ -1,10 +1,11 @@
+#include "broker/queue/replicated/message_copier.h"
+
 #include <algorithm>
 
 #include "broker/log/log.h"
 #include "broker/message/stored_message.h"
-#include "broker/queue/replicated/message_queue_group.h"
-
-// A member that has been away for too long gets the messages of the leader's queue.
+#include "broker/queue/local/queue_browser.h"
+#include "broker/queue/replicated/message_replica.h"
 
 namespace coney {
 namespace {
@@ -19,89 +20,69 @@ void add(OperationWriter& to, QueueLevel level, QueuePosition place, const Messa
 
 }  // namespace
 
-void MessageQueue::forget_messages() {
-  core_.clear();
-  if (PendingLetters* letters = pending_letters()) {
-    letters->start_over();
-    letters->lane().clear();
-  }
-  for (LaneStorage& lane : storages_) {
-    lane.storage->clear();
-    lane_of(lane.level).restore(0, 0);
-    lane_of(lane.level).restored();
-  }
+bool MessageCopier::prepare_for_replicas() {
+  return std::ranges::all_of(queue_.lanes().storages(), [](QueueLanes::LaneStorage& lane) {
+    return lane.storage->store_transient_messages();
+  });
 }
 
 // A position never names two messages, so what is here of those that live stays. But what a former
 // leader had decided may not have come about.
-void MessageQueue::begin_copy(std::string_view image) {
+void MessageCopier::begin_copy(std::string_view snapshot) {
   log::info(log::Category::kQueue, "queue '{}' in vhost '{}': this node gets the messages it lacks",
-            record_->name, record_->vhost);
-  if (std::exchange(group_->has_led, false) || image.empty()) forget_messages();
-  OperationReader reader(image);
+            queue_.record().name, queue_.record().vhost);
+  if (std::exchange(has_led_, false) || snapshot.empty()) queue_.lanes().clear();
+  OperationReader reader(snapshot);
   while (const QueueOperation* operation = reader.next()) {
     const auto* state = std::get_if<StateOperation>(operation);
     if (!state) {
-      apply(*operation);
+      replica_.apply(*operation);
       continue;
     }
     std::vector<PositionRange> live;
     for (const PositionRange& each : state->live) {
       live.push_back({place_of(each.first), place_of(each.last)});
     }
-    storage_of(level_of(state->next)).keep_only(live);
+    queue_.lanes().storage_of(level_of(state->next)).keep_only(live);
   }
-  changed();
+  queue_.changed();
 }
 
 // The lanes are sent one after the other, the highest first.
-QueuePosition MessageQueue::lacks_from(std::optional<QueuePosition> next) {
+QueuePosition MessageCopier::lacks_from(std::optional<QueuePosition> next) {
   if (!next) {
-    QueueLevel highest = pending_letters() ? PendingLetters::kLevel : 0;
-    core_.for_each_lane(
+    QueueLevel highest = queue_.lanes().pending_letters() ? PendingLetters::kLevel : 0;
+    queue_.core().for_each_lane(
         [&highest](QueueLevel level, const MessageLane&) { highest = std::max(highest, level); });
     next = at_level(highest, 0);
   }
   const QueueLevel level = level_of(*next);
-  return at_level(level, std::max(place_of(*next), lane_of(level).end()));
+  return at_level(level, std::max(place_of(*next), queue_.lanes().lane_of(level).end()));
 }
 
 // What was published since then comes as an entry of the group.
-void MessageQueue::copy(const Payload& messages) {
+void MessageCopier::copy(const Payload& messages) {
   OperationReader reader(*messages);
   while (const QueueOperation* operation = reader.next()) {
     const auto* publish = std::get_if<PublishOperation>(operation);
     if (!publish) continue;
-    MessageLane& lane = lane_of(level_of(publish->position));
+    MessageLane& lane = queue_.lanes().lane_of(level_of(publish->position));
     if (place_of(publish->position) < lane.end()) continue;
     lane.skip_to(place_of(publish->position));
-    keep(*publish);
+    replica_.keep(*publish);
   }
-  changed();
+  queue_.changed();
 }
 
-void MessageQueue::end_copy() {
-  changed();
-  log::info(log::Category::kQueue, "queue '{}' in vhost '{}': {} messages are here", record_->name,
-            record_->vhost, core_.ready_count());
+void MessageCopier::end_copy() {
+  queue_.changed();
+  log::info(log::Category::kQueue, "queue '{}' in vhost '{}': {} messages are here",
+            queue_.record().name, queue_.record().vhost, queue_.core().ready_count());
 }
 
-// The messages are here. The last positions may have none.
-void MessageQueue::restore(std::string_view image) {
-  group_->horizon = {};
-  OperationReader reader(image);
-  while (const QueueOperation* operation = reader.next()) {
-    if (const auto* horizon = std::get_if<HorizonOperation>(operation)) apply_horizon(*horizon);
-    const auto* state = std::get_if<StateOperation>(operation);
-    if (!state) continue;
-    MessageLane& lane = lane_of(level_of(state->next));
-    lane.skip_to(std::max(lane.end(), place_of(state->next)));
-    storage_of(level_of(state->next));  // Otherwise snapshot() would leave out the lane's end.
-  }
-}
-
-void MessageQueue::read_copy(const CopyRequest& request, CopyThen then) {
-  const std::uint64_t usual = core_.ready_bytes() / std::max<std::uint64_t>(core_.ready_count(), 1);
+void MessageCopier::read_copy(const CopyRequest& request, CopyThen then) {
+  const std::uint64_t usual =
+      queue_.core().ready_bytes() / std::max<std::uint64_t>(queue_.core().ready_count(), 1);
   BrowseCall call;
   call.most = static_cast<std::uint32_t>(
       std::clamp<std::uint64_t>(kPartBytes / std::max<std::uint64_t>(usual, 1), 1, call.kMost));
@@ -116,7 +97,7 @@ void MessageQueue::read_copy(const CopyRequest& request, CopyThen then) {
     }
     CopyPart part{.copy = request.copy, .messages = {}, .is_last = !slice.next};
     if (slice.next) part.next = at_level(slice.next->level, slice.next->position);
-    PendingLetters* letters = pending_letters();
+    PendingLetters* letters = queue_.lanes().pending_letters();
     if (part.is_last && letters && !request.letters_first) {
       letters->lane().visit(0, [&messages](const ResidentMessage& each) {
         add(messages, PendingLetters::kLevel, each.position, each.facts, *each.message);
@@ -126,7 +107,7 @@ void MessageQueue::read_copy(const CopyRequest& request, CopyThen then) {
     if (!messages.empty()) part.messages = messages.take();
     then(part);
   };
-  browse_lanes(call, Look::kForCopy, while_here(read));
+  QueueBrowser(queue_, call, QueueBrowser::Purpose::kCopy).browse(lifetime_.guard(read));
 }
 
 }  // namespace coney

@@ -1,0 +1,136 @@
+#include "broker/queue/local/queue_lanes.h"
+
+#include <cassert>
+
+namespace coney {
+
+void QueueLanes::join(QueueReplication& replication) {
+  assert(!replication_);
+  replication_ = &replication;
+  core_.leave_in_two_steps();
+  core_.lead(false);
+  core_.start_over();
+  if (PendingLetters* letters = pending_letters()) {
+    letters->lane().leave_in_two_steps();
+    letters->start_over();
+  }
+  for (LaneStorage& lane : storages_) lane.storage->join(replication);
+}
+
+MessageLane& QueueLanes::lane_of(QueueLevel level) {
+  if (!keeps_letters(level)) return core_.lane(level);
+  MessageLane& letters = dead_letters().make_pending().lane();
+  if (replication_) letters.leave_in_two_steps();
+  return letters;
+}
+
+// A dead letter does not count, because it may be on its way back into this queue.
+bool QueueLanes::is_queued(QueuePosition position) {
+  using State = MessageLane::State;
+  if (const MessageLane::Entry* entry = core_.lane_of(position).find(place_of(position))) {
+    if (entry->state() == State::kLeaving) return false;
+    return entry->state() != State::kUnacked || core_.whose(*entry) != QueueCore::Whose::kDead;
+  }
+  QueueStorage* const storage = find_storage(level_of(position));
+  return storage && storage->is_paged_out(place_of(position));
+}
+
+// ---- storage ----
+
+QueueStorage* QueueLanes::find_storage(QueueLevel level) {
+  for (LaneStorage& lane : storages_) {
+    if (lane.level == level) return lane.storage.get();
+  }
+  return nullptr;
+}
+
+QueueStorage& QueueLanes::storage_of(QueueLevel level) {
+  if (QueueStorage* found = find_storage(level)) return *found;
+  const StoredQueueId stored =
+      queue_.logs() ? stored_lane(queue_.stored_id(), level) : StoredQueueId{};
+  const Durability durability = queue_.host().config().durability_of(queue_.record().vhost);
+  storages_.push_back({level, std::make_unique<QueueStorage>(queue_.journal(), lane_of(level),
+                                                             LaneId{queue_.id(), level}, stored,
+                                                             durability, replication_)});
+  return *storages_.back().storage;
+}
+
+// Paging a lane in may make messages leave lanes that come behind it or in front of it.
+void QueueLanes::store_lanes() {
+  const std::size_t lanes = core_.lane_count();
+  core_.for_each_lane([this, lanes](QueueLevel level, MessageLane& lane) {
+    QueueStorage* storage = find_storage(level);
+    if (!storage && !queue_.journal().exceeds_window(lane, lanes)) return;
+    (storage ? *storage : storage_of(level)).changed(lanes);
+  });
+  if (lanes == 1) return;
+  for (LaneStorage& lane : storages_) lane.storage->take_departures();
+}
+
+void QueueLanes::restore(std::vector<RecoveredLane>& lanes) {
+  for (RecoveredLane& lane : lanes) {
+    if (!lane.queue.is_empty()) {
+      storage_of(lane.level).restore(lane.queue);
+      continue;
+    }
+    lane_of(lane.level).restore(lane.queue.next_position, lane.queue.next_position);
+    lane_of(lane.level).restored();
+    if (replication_) storage_of(lane.level);  // Otherwise a snapshot would omit the lane's end.
+  }
+}
+
+void QueueLanes::clear() {
+  core_.clear();
+  if (PendingLetters* letters = pending_letters()) {
+    letters->start_over();
+    letters->lane().clear();
+  }
+  for (LaneStorage& lane : storages_) {
+    lane.storage->clear();
+    lane_of(lane.level).restore(0, 0);
+    lane_of(lane.level).restored();
+  }
+}
+
+// ---- dead letters ----
+
+DeadLetterPublisher& QueueLanes::dead_letters() {
+  if (!dead_letters_) dead_letters_ = std::make_unique<DeadLetterPublisher>();
+  return *dead_letters_;
+}
+
+bool QueueLanes::keeps_letters(QueueLevel level) const {
+  return level == PendingLetters::kLevel && core_.settings().type == QueueType::kQuorum;
+}
+
+// Paging pending dead letters in may be what the next of them wait for.
+void QueueLanes::send_dead_letters() {
+  QueueHost& host = queue_.host();
+  QueueGroup* const group = replication_ ? &replication_->group() : nullptr;
+  const std::uint64_t now = host.uptime();
+  do {
+    dead_letters_->send({host, queue_.journal(), queue_.id(), queue_.record(), core_,
+                         letter_storage(), group, now});
+    store_changes();
+    store_letters();
+  } while (dead_letters_->has_more(now));
+  if (dead_letters_->has_turned_away() && !core_.refuses(0)) dead_letters_->tell_of_room(host);
+}
+
+// Returns null if pending dead letters are kept in memory only.
+QueueStorage* QueueLanes::letter_storage() {
+  const bool needed = dead_letters_->pending() || core_.settings().dead_letters_must_arrive();
+  return needed && queue_.logs() ? &storage_of(PendingLetters::kLevel) : nullptr;
+}
+
+void QueueLanes::store_letters() {
+  PendingLetters* pending = dead_letters_->pending();
+  if (!pending) return;
+  core_.set_pending_letters(pending->count(), pending->bytes());
+  const std::size_t lanes = core_.lane_count() + 1;
+  QueueStorage* storage = find_storage(PendingLetters::kLevel);
+  if (!storage && !queue_.journal().exceeds_window(pending->lane(), lanes)) return;
+  (storage ? *storage : storage_of(PendingLetters::kLevel)).changed(lanes);
+}
+
+}  // namespace coney

@@ -1,0 +1,67 @@
+#pragma once
+// All lanes of a message queue with their storage: one for each priority, which the core has, and
+// one for the dead letters that have to arrive. Used on the queue's shard.
+
+#include <memory>
+#include <vector>
+
+#include "broker/queue/core/queue_core.h"
+#include "broker/queue/interfaces/queue.h"
+#include "broker/queue/local/dead_letter_publisher.h"
+#include "broker/queue/local/queue_replication.h"
+#include "broker/queue/local/queue_storage.h"
+
+namespace coney {
+
+class QueueLanes {
+ public:
+  struct LaneStorage {
+    QueueLevel level;
+    std::unique_ptr<QueueStorage> storage;
+  };
+
+  QueueLanes(Queue& queue, QueueCore& core) : queue_(queue), core_(core) {}
+
+  // From here on decisions are logged in the group, and messages stay until that is committed.
+  void join(QueueReplication& replication);
+
+  MessageLane& lane_of(QueueLevel level);
+  // The message waits in the queue, or is held by a client.
+  bool is_queued(QueuePosition position);
+
+  // ---- storage, which a lane gets when it first needs the disk ----
+  QueueStorage* find_storage(QueueLevel level);
+  QueueStorage& storage_of(QueueLevel level);
+  std::vector<LaneStorage>& storages() { return storages_; }
+  // Logs the messages that have left, and pages in and out. Follows every change of the core.
+  void store_changes() {
+    const bool is_plain = storages_.empty() && !core_.has_priorities();
+    if (!is_plain || queue_.journal().exceeds_window(core_.lowest_lane(), 1)) store_lanes();
+  }
+  void restore(std::vector<RecoveredLane>& lanes);
+  // Forgets all messages, because they are to be copied from another replica.
+  void clear();
+
+  // ---- dead letters ----
+  // Null until a message has died, or this queue has refused a dead letter.
+  DeadLetterPublisher* find_dead_letters() const { return dead_letters_.get(); }
+  DeadLetterPublisher& dead_letters();
+  PendingLetters* pending_letters() { return dead_letters_ ? dead_letters_->pending() : nullptr; }
+  bool keeps_letters(QueueLevel level) const;
+  // Both follow every change. The leader sends dead letters, and a follower only stores them.
+  // REQUIRES: find_dead_letters()
+  void send_dead_letters();
+  void store_letters();
+
+ private:
+  void store_lanes();
+  QueueStorage* letter_storage();
+
+  Queue& queue_;
+  QueueCore& core_;
+  QueueReplication* replication_ = nullptr;
+  std::vector<LaneStorage> storages_;
+  std::unique_ptr<DeadLetterPublisher> dead_letters_;
+};
+
+}  // namespace coney

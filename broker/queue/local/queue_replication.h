@@ -1,0 +1,60 @@
+#pragma once
+// What a MessageQueue asks of its Raft group when it is replicated. The implementation is
+// replicated/message_replica.h. Used on the queue's shard.
+
+#include <cstdint>
+#include <optional>
+
+#include "broker/queue/interfaces/queue.h"
+#include "broker/replication/queue_group.h"
+
+namespace coney {
+
+class QueueReplication {
+ public:
+  // The publishes that this replica has accepted as the leader.
+  struct Progress {
+    std::uint64_t committed = 0;
+    std::uint64_t uncommitted = 0;
+    std::uint64_t uncommitted_bytes = 0;
+  };
+
+  virtual ~QueueReplication() = default;
+
+  // The queue logs its decisions here in place of the node's log.
+  virtual QueueGroup& group() = 0;
+  // The entry that is being applied was logged in this epoch, or in a later one.
+  virtual LogEpoch epoch() const = 0;
+  // The queue has changed, and may have logged decisions that have to go into an entry.
+  virtual void changed() = 0;
+
+  // ---- clients ----
+  virtual PublishOutcome publish(MessageRef message, const PublishId& id, MessageFacts facts) = 0;
+  virtual Progress progress() const = 0;
+  // REQUIRES: the queue's clients reach it through proxies.
+  virtual void deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
+                       QueuePosition position, const MessageFacts& facts,
+                       const MessageRef& message) = 0;
+  // The key by which a proxy's consumer is known to its channel.
+  virtual ConsumerKey client_of(const ConsumerKey& consumer) const = 0;
+  // An earlier leader may have delivered this message.
+  virtual bool was_seen(QueuePosition position) const = 0;
+  // A basic.get has to wait until the delivery horizon has moved.
+  virtual bool get_awaits_horizon() = 0;
+  // Answers once all that the queue has decided so far is committed. REQUIRES: group().leads()
+  virtual void answer_when_committed(QueueCaller caller, QueueAnswer answer) = 0;
+  virtual GroupStatus status() const = 0;
+  virtual bool hand_over(NodeNumber to) = 0;
+
+  // ---- the events of Queue and StoredQueue ----
+  virtual void bootstrap() = 0;
+  virtual void restart(std::optional<GroupStart> found) = 0;
+  virtual void on_time() = 0;
+  virtual void end_turn() = 0;
+  virtual void logged(bool durable) = 0;
+  virtual void retry_disk() = 0;
+  virtual DiskTenant& tenant() = 0;
+  virtual void retire() = 0;
+};
+
+}  // namespace coney

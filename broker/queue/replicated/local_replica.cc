@@ -1,0 +1,119 @@
+#include "broker/queue/replicated/local_replica.h"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+namespace coney {
+namespace {
+
+// For so many milliseconds the disk's answers to a former replica could be taken for answers to the
+// next one.
+constexpr std::uint64_t kUntilAnswered = 10'000;
+
+}  // namespace
+
+LocalReplica::LocalReplica(Queue& proxy, QueueSettingsPtr settings, QueuePlace place,
+                           MakeReplicaQueue make, ReplicaQueue in_use)
+    : proxy_(proxy),
+      links_(*place.links),
+      settings_(std::move(settings)),
+      nodes_(std::move(place.nodes)),
+      make_(std::move(make)),
+      current_(std::move(in_use)),
+      is_ready_(current_.queue != nullptr) {
+  if (!is_ready_ && is_wanted()) this->make(place.founders);
+}
+
+bool LocalReplica::is_wanted() const {
+  const NodeNumber self = links_.self().node;
+  return std::ranges::any_of(nodes_, [self](MemberId id) { return node_of(id) == self; });
+}
+
+void LocalReplica::make(std::uint64_t founders) {
+  assert(!queue());
+  current_ = make_(settings_, {&links_, nodes_, founders});
+}
+
+void LocalReplica::bootstrap() {
+  is_ready_ = true;
+  if (queue()) queue()->bootstrap();
+}
+
+// A replica that was about to leave goes on until its leader tells it; see change_nodes().
+void LocalReplica::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
+  is_ready_ = true;
+  const auto is_empty = [](const RecoveredLane& lane) { return lane.queue.is_empty(); };
+  if (!queue() && (group || !std::ranges::all_of(lanes, is_empty))) make(0);
+  if (!queue()) return;
+  queue()->restore(lanes, std::move(group));
+  replica()->set_nodes(nodes_);  // They may have changed since the replica was made.
+}
+
+void LocalReplica::change_settings(QueueSettingsPtr settings) {
+  settings_ = settings;
+  if (queue()) queue()->change_settings(std::move(settings));
+}
+
+void LocalReplica::change_nodes(std::vector<MemberId> nodes) {
+  nodes_ = std::move(nodes);
+  replica() ? replica()->set_nodes(nodes_) : join_if_wanted();
+}
+
+void LocalReplica::join_if_wanted() {
+  if (queue() || proxy_.is_being_deleted() || until_resigned_ != 0 || !is_wanted()) return;
+  QueueHost& host = proxy_.host();
+  if (former_ && host.uptime() < left_at_ + kUntilAnswered) {
+    return host.wake_queue_at_uptime(proxy_.id(), left_at_ + kUntilAnswered);
+  }
+  make(0);
+  if (!is_ready_) return;
+  std::vector<RecoveredLane> nothing;
+  former_ ? queue()->restore(nothing, Replica::resigned()) : queue()->bootstrap();
+}
+
+void LocalReplica::leave() {
+  assert(replica() && until_resigned_ == 0);
+  until_resigned_ = replica()->resign();
+  former_ = std::exchange(current_, {}).queue;
+  left_at_ = proxy_.host().uptime();
+}
+
+void LocalReplica::on_time() {
+  join_if_wanted();
+  if (replica()) queue()->on_time();
+}
+
+void LocalReplica::retire() {
+  if (queue()) queue()->retire();
+  if (std::exchange(until_resigned_, 0) != 0) former_->retire();
+}
+
+// ---- the disk ----
+
+void LocalReplica::visit_tenants(const std::function<void(DiskTenant&)>& visit) {
+  if (queue()) queue()->disk().visit_tenants(visit);
+}
+
+void LocalReplica::logged(bool durable) {
+  if (queue()) return queue()->disk().logged(durable);
+  if (until_resigned_ == 0 || --until_resigned_ != 0) return;
+  former_->retire();
+  join_if_wanted();
+}
+
+void LocalReplica::chunk_written(QueueLevel level, ChunkNumber number,
+                                 StorageResult<ChunkRef> place) {
+  if (queue()) queue()->disk().chunk_written(level, number, std::move(place));
+}
+
+void LocalReplica::chunk_read(QueueLevel level, ChunkNumber number,
+                              StorageResult<std::shared_ptr<const Chunk>> chunk) {
+  if (queue()) queue()->disk().chunk_read(level, number, std::move(chunk));
+}
+
+void LocalReplica::retry_disk() {
+  if (queue()) queue()->disk().retry_disk();
+}
+
+}  // namespace coney

@@ -1,0 +1,37 @@
+#pragma once
+// Copies a message queue from its leader to a replica that lacks more than the leader's log has.
+// Used on the queue's shard.
+
+#include <optional>
+#include <string_view>
+
+#include "broker/queue/interfaces/lifetime.h"
+#include "broker/queue/local/message_queue.h"
+#include "broker/queue/replicated/replica.h"
+
+namespace coney {
+
+class MessageReplica;
+
+class MessageCopier final : public CopiedQueue {
+ public:
+  MessageCopier(MessageQueue& queue, MessageReplica& replica) : queue_(queue), replica_(replica) {}
+
+  // The replica leads, and may decide things that are never committed.
+  void note_lead() { has_led_ = true; }
+
+  bool prepare_for_replicas() override;
+  void begin_copy(std::string_view snapshot) override;
+  QueuePosition lacks_from(std::optional<QueuePosition> next) override;
+  void copy(const Payload& messages) override;
+  void end_copy() override;
+  void read_copy(const CopyRequest& request, CopyThen then) override;
+
+ private:
+  MessageQueue& queue_;
+  MessageReplica& replica_;
+  bool has_led_ = false;  // Since the last copy.
+  Lifetime lifetime_;
+};
+
+}  // namespace coney

@@ -1,0 +1,230 @@
+#include "broker/queue/replicated/message_leader.h"
+
+#include <algorithm>
+#include <cassert>
+
+#include "broker/queue/wire/call_coding.h"
+
+namespace coney {
+
+void MessageLeader::begin_to_serve() {
+  queue_.core().lead_as_of(std::exchange(unserved_since_, UINT64_MAX));
+}
+
+void MessageLeader::stop_leading() {
+  unserved_since_ = UINT64_MAX;
+  consumers_.clear();
+  got_.clear();
+  latest_ = 0;
+}
+
+// ---- publishers ----
+
+MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
+  assert(replica_.leads());
+  queue_.count_publish();
+  MessageRef message = publish.message;
+  if (!queue_.core().leads())
+    unserved_since_ = std::min(unserved_since_, queue_.host().wall_time());
+  if (queue_.relays() || queue_.core().has_ttl(*message)) queue_.set_time();
+  if (queue_.core().refuses(message->body().size())) {
+    queue_.core().refuse(std::move(message));
+    queue_.changed();
+    return {.refused = true};
+  }
+  Judgement judgement{.facts = publish.facts};
+  judgement.level = queue_.core().judge(*message, judgement.facts);
+  queue_.lanes().storage_of(judgement.level);
+  horizon_.plan_for(judgement.level);
+  const bool takes_room = !queue_.core().will_expire_on_arrival(judgement.level, judgement.facts);
+  judged_ = {0, {}, std::move(message), takes_room};
+  return judgement;
+}
+
+void MessageLeader::taken(QueuePosition position) {
+  if (!judged_.message) return;
+  judged_.position = position;
+  uncommitted_.add(std::move(judged_));
+  queue_.core().set_under_way(uncommitted_.count(), uncommitted_.bytes());
+  replica_.note_decisions();
+}
+
+// ---- consumers ----
+
+bool MessageLeader::prepare_to_attach(const AttachRequest& request) {
+  const auto is_in_memory = [this](const auto& held) {
+    const QueueLevel level = level_of(held.position);
+    QueueStorage* const storage = queue_.lanes().find_storage(level);
+    return !storage || storage->read_up_to(place_of(held.position));
+  };
+  return std::ranges::all_of(request.held, is_in_memory);
+}
+
+// A node attaches to a new leader, and again after its link was lost. Its consumers keep what they
+// hold unless another client has got it meanwhile, so nothing is delivered before they have
+// claimed.
+void MessageLeader::attach(const ProxyId& proxy, const AttachRequest& request) {
+  const bool serves = queue_.core().leads();
+  queue_.core().lead(false);
+  give_back(proxy.node, Settlement::kReturnUnseen);
+  for (const Payload& consumer : request.consumers) {
+    auto decoded = decode_call(*consumer);
+    auto* call = decoded ? std::get_if<QueueCall>(&*decoded) : nullptr;
+    if (!call) continue;
+    QueueAnswer answer;
+    auto& wanted = std::get<SubscribeCall>(*call);
+    subscribe(proxy, wanted, answer);
+    queue_.core().resume(wanted.key);
+  }
+  for (const auto& [position, consumer] : request.held) {
+    const ConsumerKey key = LeaderConsumers::key_of(proxy.node, consumer);
+    const bool is_there = consumers_.contains(key);
+    if (!queue_.core().claim(position, is_there ? &key : nullptr)) {
+      if (!has_left(position)) replica_.send(proxy, LostNotice{position});
+    } else if (!is_there) {
+      got_.emplace(position, proxy.node);
+    }
+  }
+  queue_.core().end_claims();
+  // A node that comes late does not take the turn from a single active consumer that is served.
+  if (!serves && request.latest.position >= latest_) {
+    latest_ = request.latest.position;
+    queue_.core().go_on_with(LeaderConsumers::key_of(proxy.node, request.latest.consumer));
+  }
+  queue_.core().lead(serves);
+  queue_.changed();
+}
+
+// A proxy repeats the settlements whose answers it has missed. Their messages are not lost.
+bool MessageLeader::has_left(QueuePosition position) {
+  MessageLane& lane = queue_.core().lane(level_of(position));
+  const MessageLane::Entry* entry = lane.find(place_of(position));
+  if (!entry) {
+    const PagedRange* paged = lane.paged_at_or_behind(place_of(position));
+    return !paged || paged->first > place_of(position);
+  }
+  return entry->state() == MessageLane::State::kLeaving ||
+         (entry->state() == MessageLane::State::kUnacked &&
+          queue_.core().whose(*entry) == QueueCore::Whose::kDead);
+}
+
+void MessageLeader::detach(const ProxyId& proxy) {
+  give_back(proxy.node, Settlement::kRequeue);
+}
+
+// The node's messages return and its consumers go. Its calls go too, because it repeats them when
+// it attaches again.
+void MessageLeader::give_back(NodeNumber node, Settlement how) {
+  queue_.drop_calls_from(node);
+  for (const ConsumerKey& key : queue_.core().consumers()) {
+    if (LeaderConsumers::node_of(key) == node && queue_.core().cancel(key)) queue_.used();
+  }
+  std::vector<QueuePosition> lost;
+  queue_.core().for_each_lane([&](QueueLevel level, MessageLane& lane) {
+    for (auto at = lane.next_resident(0); at < lane.next_fresh(); at = lane.next_resident(at + 1)) {
+      if (holds(node, at_level(level, at))) lost.push_back(at_level(level, at));
+    }
+  });
+  for (std::size_t n = 0; n != lost.size(); ++n)
+    queue_.settle(lost[n], 1, how, n + 1 != lost.size());
+  std::erase_if(got_, [node](const auto& each) { return each.second == node; });
+  consumers_.remove_all(node);
+  queue_.changed();
+}
+
+bool MessageLeader::holds(NodeNumber node, QueuePosition position) {
+  const MessageLane::Entry* entry = queue_.core().lane_of(position).find(place_of(position));
+  if (!entry || entry->state() != MessageLane::State::kUnacked) return false;
+  if (const ConsumerKey* holder = queue_.core().holder(*entry)) {
+    return LeaderConsumers::node_of(*holder) == node;
+  }
+  const auto got = got_.find(position);
+  return got != got_.end() && got->second == node;
+}
+
+void MessageLeader::settle(const ProxyId& proxy, const SettleRequest& request) {
+  std::vector<PositionRun> runs;
+  for (QueuePosition at = request.first; at != request.first + request.count; ++at) {
+    if (!holds(proxy.node, at)) continue;
+    if (runs.empty() || runs.back().end() != at) runs.push_back({at, 0});
+    ++runs.back().count;
+    got_.erase(at);
+  }
+  for (const PositionRun& run : runs) {
+    queue_.settle(run.first, run.count, request.how, request.more || &run != &runs.back());
+  }
+}
+
+void MessageLeader::deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
+                            QueuePosition position, const MessageFacts& facts,
+                            const MessageRef& message) {
+  assert(replica_.leads());
+  DeliveryNotice notice{.position = position,
+                        .redelivered = facts.redelivered || horizon_.was_seen(position),
+                        .message = message,
+                        .consumer = key.number,
+                        .kept = !consumer.no_ack};
+  latest_ = std::max(latest_, position);
+  if (queue_.core().shows_counts()) notice.counts = facts.counts;
+  consumer.gate->window->mailed(static_cast<std::int64_t>(message->size()));
+  queue_.counters().deliveries.delivered(consumer.no_ack, notice.redelivered);
+  queue_.request_end_turn();
+  replica_.deliver(LeaderConsumers::node_of(key), std::move(notice));
+}
+
+void MessageLeader::credit(const ProxyId& proxy, const CreditRequest& request) {
+  const ConsumerKey key = LeaderConsumers::key_of(proxy.node, request.consumer);
+  if (consumers_.credit(key, request.bytes)) queue_.resume(key);
+}
+
+// ---- calls ----
+
+void MessageLeader::subscribe(const ProxyId& proxy, SubscribeCall& call, QueueAnswer& answer) {
+  consumers_.add(proxy.node, call);
+  answer = queue_.answer(call);
+  if (answer.status != QueueStatus::kOk) consumers_.remove(call.key);
+  horizon_.plan();
+}
+
+void MessageLeader::call(const ProxyId& proxy, const CallRequest& request) {
+  auto decoded = decode_call(*request.call);
+  if (!decoded) return;
+  if (const auto* browse = std::get_if<BrowseCall>(&*decoded)) {
+    const auto then = [this, proxy, number = request.number](BrowseSlice slice) {
+      replica_.send(proxy, CallAnswer{number, encode_slice(std::move(slice))});
+      queue_.host().end_turn_later(queue_.id());
+    };
+    return queue_.browse(*browse, lifetime_.guard(then));
+  }
+  QueueCall& call = std::get<QueueCall>(*decoded);
+  if (auto* wanted = std::get_if<SubscribeCall>(&call)) {
+    QueueAnswer answer{.status = QueueStatus::kGone};
+    if (!queue_.is_being_deleted()) subscribe(proxy, *wanted, answer);
+    answer_proxy(proxy, request.number, false, answer);
+    return queue_.resume(wanted->key);
+  }
+  if (auto* cancel = std::get_if<CancelCall>(&call)) {
+    cancel->key = LeaderConsumers::key_of(proxy.node, cancel->key.number);
+    consumers_.remove(cancel->key);
+  }
+  const auto* get = std::get_if<GetCall>(&call);
+  const bool keeps = get && !get->no_ack;
+  const auto then = [this, proxy, keeps, number = request.number](const QueueAnswer& answer) {
+    answer_proxy(proxy, number, keeps, answer);
+  };
+  if (const auto answer = queue_.call_from(proxy.node, call, QueueCaller{{}, then})) then(*answer);
+}
+
+void MessageLeader::answer_proxy(const ProxyId& proxy, Sequence number, bool keeps,
+                                 const QueueAnswer& answer) {
+  const bool is_there = replica_.is_attached(proxy);
+  if (keeps && answer.delivery && is_there) {
+    got_.emplace(answer.delivery->position, proxy.node);
+  } else if (keeps && answer.delivery) {
+    queue_.settle(answer.delivery->position, 1, Settlement::kReturnUnseen, false);
+  }
+  replica_.send(proxy, CallAnswer{number, encode_answer(answer)});
+  queue_.host().end_turn_later(queue_.id());
+}
+
+}  // namespace coney

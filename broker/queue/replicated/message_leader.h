@@ -1,0 +1,67 @@
+#pragma once
+// What the leader of a replicated message queue does for the proxies of all nodes: it judges their
+// publishes, serves their consumers and answers their calls. Used on the queue's shard.
+
+#include <cstdint>
+#include <map>
+
+#include "broker/queue/interfaces/lifetime.h"
+#include "broker/queue/local/message_queue.h"
+#include "broker/queue/replicated/horizon_keeper.h"
+#include "broker/queue/replicated/leader_consumers.h"
+#include "broker/queue/replicated/replica.h"
+#include "broker/queue/replicated/uncommitted_messages.h"
+
+namespace coney {
+
+class MessageLeader final : public LeaderQueue {
+ public:
+  MessageLeader(MessageQueue& queue, Replica& replica, HorizonKeeper& horizon,
+                UncommittedMessages& uncommitted, LeaderConsumers& consumers)
+      : queue_(queue),
+        replica_(replica),
+        horizon_(horizon),
+        uncommitted_(uncommitted),
+        consumers_(consumers) {}
+
+  // ---- LeaderQueue ----
+  void prepare_handover() override { horizon_.prepare_handover(); }
+  bool is_idle() override { return queue_.is_idle(); }
+  Judgement judge(const PublishRequest& publish) override;
+  void taken(QueuePosition position) override;
+  bool prepare_to_attach(const AttachRequest& request) override;
+  void attach(const ProxyId& proxy, const AttachRequest& request) override;
+  void detach(const ProxyId& proxy) override;
+  void settle(const ProxyId& proxy, const SettleRequest& request) override;
+  void call(const ProxyId& proxy, const CallRequest& request) override;
+  void credit(const ProxyId& proxy, const CreditRequest& request) override;
+
+  // The queue begins to deliver, now that it knows which messages the proxies hold.
+  void begin_to_serve();
+  void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition position,
+               const MessageFacts& facts, const MessageRef& message);
+  // A client of this node holds the message without a consumer.
+  void note_held(QueuePosition position, NodeNumber node) { got_.emplace(position, node); }
+  void stop_leading();
+
+ private:
+  bool has_left(QueuePosition position);
+  bool holds(NodeNumber node, QueuePosition position);
+  void give_back(NodeNumber node, Settlement how);
+  void subscribe(const ProxyId& proxy, SubscribeCall& call, QueueAnswer& answer);
+  void answer_proxy(const ProxyId& proxy, Sequence number, bool keeps, const QueueAnswer& answer);
+
+  MessageQueue& queue_;
+  Replica& replica_;
+  HorizonKeeper& horizon_;
+  UncommittedMessages& uncommitted_;
+  LeaderConsumers& consumers_;
+  UncommittedMessages::Entry judged_;  // The last publish, which has no position yet.
+  // When the first message came while the leader was still waiting for the other nodes' consumers.
+  std::uint64_t unserved_since_ = UINT64_MAX;
+  std::map<QueuePosition, NodeNumber> got_;  // Messages that are held without a consumer.
+  QueuePosition latest_ = 0;                 // The highest position that was delivered.
+  Lifetime lifetime_;
+};
+
+}  // namespace coney

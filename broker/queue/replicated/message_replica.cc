@@ -1,0 +1,255 @@
+#include "broker/queue/replicated/message_replica.h"
+
+#include <algorithm>
+#include <cassert>
+
+#include "broker/message/stored_message.h"
+
+namespace coney {
+namespace {
+
+QueueClients clients_of(QueueCore& core) {
+  QueueClients clients{core.subscriptions(), {}};
+  core.for_each_lane([&](QueueLevel level, MessageLane& lane) {
+    for (auto at = lane.next_resident(0); at < lane.next_fresh(); at = lane.next_resident(at + 1)) {
+      const MessageLane::Entry& entry = *lane.find(at);
+      if (entry.state() != MessageLane::State::kUnacked ||
+          core.whose(entry) != QueueCore::Whose::kClients) {
+        continue;
+      }
+      const ConsumerKey* holder = core.holder(entry);
+      clients.held.push_back({at_level(level, at), holder ? std::optional(*holder) : std::nullopt});
+    }
+  });
+  std::ranges::sort(clients.held, {}, &QueueClients::Held::position);
+  return clients;
+}
+
+}  // namespace
+
+// ---- the beginning ----
+
+MessageReplica::MessageReplica(MessageQueue& queue, QueuePlace place)
+    : queue_(queue),
+      is_in_cluster_(place.links != nullptr),
+      replica_(queue, *this, leader_, copier_, std::move(place)) {}
+
+MessageReplica& MessageReplica::attach(MessageQueue& queue, QueuePlace place) {
+  auto made = std::make_unique<MessageReplica>(queue, std::move(place));
+  MessageReplica& replica = *made;
+  queue.join(std::move(made), replica.is_in_cluster_);
+  return replica;
+}
+
+ReplicaQueue MessageReplica::take_over(std::unique_ptr<MessageQueue> queue, QueuePlace place) {
+  assert(queue->may_be_replicated() && place.links);
+  QueueCore& core = queue->core();
+  QueueClients clients = clients_of(core);
+  const NodeNumber self = place.links->self().node;
+  MessageReplica& replica = attach(*queue, std::move(place));
+  // What clients hold must not be paged out before this node's proxy has attached and claimed it.
+  for (const QueueClients::Held& held : clients.held) {
+    core.claim(held.position, nullptr);
+    replica.leader_.note_held(held.position, self);
+  }
+  core.end_claims();
+  replica.start_with_messages();
+  return {std::move(queue), &replica.replica_, std::move(clients)};
+}
+
+// The transient messages in memory go into the log, because a replica keeps all its messages.
+void MessageReplica::start_with_messages() {
+  OperationWriter transient;
+  std::vector<std::pair<QueueLevel, QueuePosition>> kept;
+  queue_.core().for_each_lane([&](QueueLevel level, MessageLane& lane) {
+    queue_.lanes().storage_of(level);
+    lane.track_all([&](QueuePosition at, const MessageLane::Entry& entry) {
+      kept.emplace_back(level, at);
+      const StoredMessage stored(*entry.message);
+      transient.add(
+          PublishOperation{at_level(level, at), {}, entry.facts(), stored.prefix(), stored.data()});
+    });
+  });
+  replica_.start();
+  if (!transient.empty()) replica_.keep(transient.take());
+  for (const auto& [level, at] : kept) queue_.lanes().storage_of(level).placed(at);
+}
+
+// In a cluster it is the proxy that makes clients wait for a leader.
+void MessageReplica::bootstrap() {
+  if (!is_in_cluster_) queue_.set_state(QueueState::kLeaderless);
+  replica_.start();
+}
+
+// A queue that is deleted counts as having taken what was published to it.
+void MessageReplica::retire() {
+  uncommitted_.confirm_all();
+  for (const ConfirmMail& confirm : uncommitted_.take_confirms()) queue_.host().confirm(confirm);
+  replica_.stop_waiting_for_commits();
+  send_answers();
+}
+
+// ---- leadership ----
+
+void MessageReplica::lead() {
+  assert(uncommitted_.size() == 0 && queue_.core().consumer_count() == 0);
+  copier_.note_lead();
+  queue_.used();  // This replica does not know when the queue was last used at the former leader.
+  horizon_.begin_leading();
+}
+
+void MessageReplica::serve(bool may) {
+  assert(replica_.leads());
+  queue_.set_time();
+  for (auto& lane : queue_.lanes().storages()) lane.storage->stop_reading_up();
+  may ? leader_.begin_to_serve() : queue_.core().lead(false);
+  has_news_ = true;  // Calls may have waited for this.
+  queue_.changed();
+  if (may && !queue_.serves()) queue_.begin_to_serve();
+}
+
+// The proxies send their uncommitted publishes and their consumers to the next leader.
+void MessageReplica::follow() {
+  queue_.stop_leading();
+  due_answers_.clear();
+  horizon_.stop_leading();
+  leader_.stop_leading();
+  uncommitted_.clear();
+  queue_.core().set_under_way(0, 0);
+}
+
+// ---- decisions ----
+
+PublishOutcome MessageReplica::publish(MessageRef message, const PublishId& id,
+                                       MessageFacts facts) {
+  QueueCore& core = queue_.core();
+  const QueueLevel level = core.judge(*message, facts);
+  // Without the lane's slot in the delivery map, a restart would count the message as delivered.
+  queue_.lanes().storage_of(level);
+  const StoredMessage stored(*message);
+  const QueuePosition position =
+      replica_.publish(level, {0, {}, facts, stored.prefix(), stored.data()});
+  uncommitted_.add({position, id, std::move(message), !core.will_expire_on_arrival(level, facts)});
+  core.set_under_way(uncommitted_.count(), uncommitted_.bytes());
+  replica_.note_decisions();
+  return id.sequence != 0 ? PublishOutcome::kLater : PublishOutcome::kTaken;
+}
+
+void MessageReplica::answer_when_committed(QueueCaller caller, QueueAnswer answer) {
+  replica_.when_committed([this, due = DueAnswer{std::move(caller), std::move(answer)}] {
+    due_answers_.push_back(due);
+    has_news_ = true;
+  });
+  queue_.host().end_turn_later(queue_.id());
+}
+
+void MessageReplica::end_turn() {
+  horizon_.plan();
+  queue_.end_turn_begins();
+  replica_.end_turn();
+  if (has_news_) tell_of_commits();
+}
+
+// ---- commits ----
+
+void MessageReplica::logged(bool durable) {
+  if (queue_.core().is_timed()) queue_.set_time();
+  replica_.logged(durable);
+  tell_of_commits();
+}
+
+void MessageReplica::tell_of_commits() {
+  has_news_ = false;
+  queue_.core().set_under_way(uncommitted_.count(), uncommitted_.bytes());
+  queue_.changed();
+  for (const ConfirmMail& confirm : uncommitted_.take_confirms()) queue_.host().confirm(confirm);
+  send_answers();
+  queue_.serve_calls();
+}
+
+void MessageReplica::send_answers() {
+  for (DueAnswer& each : std::exchange(due_answers_, {})) {
+    queue_.host().answer(std::move(each.caller), queue_.id(), std::move(each.answer));
+  }
+}
+
+// The leader has carried out its decisions about deliveries at once, before they were committed.
+void MessageReplica::apply(const QueueOperation& operation) {
+  has_news_ = true;
+  if (const auto* publish = std::get_if<PublishOperation>(&operation)) return place(*publish);
+  if (const auto* horizon = std::get_if<HorizonOperation>(&operation)) {
+    return horizon_.apply(*horizon);
+  }
+  QueueLanes& lanes = queue_.lanes();
+  if (const auto* settle = std::get_if<SettleOperation>(&operation)) {
+    lanes.storage_of(level_of(settle->first)).left({place_of(settle->first), settle->count});
+  }
+  const auto* given_back = std::get_if<ReturnOperation>(&operation);
+  if (given_back && !queue_.core().leads()) {
+    lanes.storage_of(level_of(given_back->first))
+        .returned_elsewhere({place_of(given_back->first), given_back->count}, given_back->counts);
+  }
+}
+
+void MessageReplica::place(const PublishOperation& publish) {
+  const QueueLevel level = level_of(publish.position);
+  MessageLane& lane = queue_.lanes().lane_of(level);
+  if (place_of(publish.position) < lane.end()) return;  // The message is there, or has been.
+  // A snapshot of 0.2.0 may leave out an empty lane, so that its end is not known here.
+  if (place_of(publish.position) != lane.end()) lane.skip_to(place_of(publish.position));
+  if (keep(publish) && !queue_.lanes().keeps_letters(level)) ++placed_;
+}
+
+bool MessageReplica::keep(const PublishOperation& publish) {
+  QueueLanes& lanes = queue_.lanes();
+  const QueueLevel level = level_of(publish.position);
+  assert(place_of(publish.position) == lanes.lane_of(level).end());
+  // The leader still has the message, and a follower decodes it.
+  MessageRef message = uncommitted_.commit(publish.position);
+  if (!message) {
+    const std::size_t size = publish.prefix.size() + publish.data.size();
+    message = StoredMessage::decode({publish.prefix.data(), size}, true);
+  }
+  if (!message) return false;
+  if (lanes.keeps_letters(level)) {
+    lanes.dead_letters().make_pending().add_committed(std::move(message), publish.facts);
+  } else if (queue_.is_duplicate(*message, level) && replica_.leads()) {
+    // All replicas remember the messages that they have seen, for the time when they lead.
+    queue_.core().place_and_remove(level, std::move(message), publish.facts);
+  } else {
+    queue_.core().place(level, std::move(message), publish.facts);
+    queue_.note_arrival(publish.position);
+  }
+  lanes.storage_of(level).placed(place_of(publish.position));
+  return true;
+}
+
+// ---- snapshots ----
+
+std::string MessageReplica::snapshot() const {
+  OperationWriter operations;
+  for (const auto& lane : queue_.lanes().storages()) lane.storage->describe(operations);
+  horizon_.describe(operations);
+  return std::string(*operations.take());
+}
+
+// The messages have been copied before. The last positions of a lane may have none.
+void MessageReplica::restore(std::string_view snapshot) {
+  horizon_.reset();
+  OperationReader reader(snapshot);
+  while (const QueueOperation* operation = reader.next()) {
+    if (const auto* horizon = std::get_if<HorizonOperation>(operation)) horizon_.apply(*horizon);
+    const auto* state = std::get_if<StateOperation>(operation);
+    if (!state) continue;
+    MessageLane& lane = queue_.lanes().lane_of(level_of(state->next));
+    lane.skip_to(std::max(lane.end(), place_of(state->next)));
+    // Otherwise snapshot() would leave out the lane's end.
+    queue_.lanes().storage_of(level_of(state->next));
+  }
+}
+
+QueuePosition MessageReplica::end(QueueLevel level) {
+  return at_level(level, queue_.lanes().lane_of(level).end());
+}
+
+}  // namespace coney

@@ -1,0 +1,98 @@
+#pragma once
+// The state machine of a replicated classic or quorum queue. A message is in the queue, and is
+// delivered, once its Raft group has committed it. Used on the queue's shard.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/queue/local/message_queue.h"
+#include "broker/queue/replicated/horizon_keeper.h"
+#include "broker/queue/replicated/message_copier.h"
+#include "broker/queue/replicated/message_leader.h"
+#include "broker/queue/replicated/replica_queue.h"
+#include "broker/queue/replicated/uncommitted_messages.h"
+
+namespace coney {
+
+class MessageReplica final : public QueueReplication, public GroupedQueue {
+ public:
+  // Gives a new queue a replica, which the queue then owns. Without links in `place` the node is in
+  // no cluster, and clients use the queue directly.
+  static MessageReplica& attach(MessageQueue& queue, QueuePlace place);
+  // The same for a queue that is in use, which begins as its group's only replica.
+  // REQUIRES: queue->may_be_replicated()
+  static ReplicaQueue take_over(std::unique_ptr<MessageQueue> queue, QueuePlace place);
+
+  MessageReplica(MessageQueue& queue, QueuePlace place);
+
+  Replica& replica() { return replica_; }
+  // Appends a committed message to its lane. False: the message cannot be decoded.
+  // REQUIRES: its position is the lane's next one.
+  bool keep(const PublishOperation& publish);
+
+  // ---- GroupedQueue ----
+  void apply(const QueueOperation& operation) override;
+  void enter_term(RaftTerm term) override { horizon_.enter_term(term); }
+  std::string snapshot() const override;
+  void restore(std::string_view snapshot) override;
+  QueuePosition end(QueueLevel level) override;
+  void lead() override;
+  void serve(bool may) override;
+  void follow() override;
+
+  // ---- QueueReplication ----
+  QueueGroup& group() override { return replica_; }
+  LogEpoch epoch() const override { return replica_.epoch(); }
+  void changed() override { replica_.note_decisions(); }
+  PublishOutcome publish(MessageRef message, const PublishId& id, MessageFacts facts) override;
+  Progress progress() const override {
+    return {placed_, uncommitted_.size(), uncommitted_.bytes()};
+  }
+  void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition position,
+               const MessageFacts& facts, const MessageRef& message) override {
+    leader_.deliver(key, consumer, position, facts, message);
+  }
+  ConsumerKey client_of(const ConsumerKey& key) const override { return consumers_.client_of(key); }
+  bool was_seen(QueuePosition position) const override { return horizon_.was_seen(position); }
+  bool get_awaits_horizon() override { return horizon_.get_must_wait(); }
+  void answer_when_committed(QueueCaller caller, QueueAnswer answer) override;
+  GroupStatus status() const override { return replica_.status(); }
+  bool hand_over(NodeNumber to) override { return replica_.hand_over(to); }
+  void bootstrap() override;
+  void restart(std::optional<GroupStart> found) override { replica_.restart(std::move(found)); }
+  void on_time() override { replica_.on_time(); }
+  void end_turn() override;
+  void logged(bool durable) override;
+  void retry_disk() override { replica_.retry(); }
+  DiskTenant& tenant() override { return replica_; }
+  void retire() override;
+
+ private:
+  struct DueAnswer {
+    QueueCaller caller;
+    QueueAnswer answer;
+  };
+
+  void start_with_messages();
+  void place(const PublishOperation& publish);
+  void tell_of_commits();
+  void send_answers();
+
+  MessageQueue& queue_;
+  const bool is_in_cluster_;
+  UncommittedMessages uncommitted_;
+  LeaderConsumers consumers_;
+  HorizonKeeper horizon_{queue_.core(), replica_, consumers_};
+  MessageLeader leader_{queue_, replica_, horizon_, uncommitted_, consumers_};
+  MessageCopier copier_{queue_, *this};
+  Replica replica_;
+  std::uint64_t placed_ = 0;  // The number of messages that were committed and appended.
+  bool has_news_ = false;     // Something was committed, and those who wait have not been told.
+  std::vector<DueAnswer> due_answers_;
+};
+
+}  // namespace coney

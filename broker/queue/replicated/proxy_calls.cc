@@ -1,0 +1,119 @@
+#include "broker/queue/replicated/proxy_calls.h"
+
+#include <utility>
+
+#include "broker/queue/wire/call_coding.h"
+
+namespace coney {
+namespace {
+
+Payload encode_cancel(ProxyConsumer number) {
+  return encode_call(QueueCall(CancelCall{{.number = number}}));
+}
+
+}  // namespace
+
+// ---- to the leader ----
+
+std::optional<QueueAnswer> ProxyCalls::call(const QueueCall& call, QueueCaller caller) {
+  Effects effects;
+  const auto* flush = std::get_if<FlushCall>(&call);
+  const std::optional<Sequence> number =
+      flush ? session_.flush(flush->positions) : session_.call(encode(call, caller, effects));
+  if (!number) return QueueAnswer{.status = QueueStatus::kTakenBack};
+  const auto patience = caller.is_nobody() ? std::nullopt : std::optional(patience_of(call));
+  add(*number, std::move(caller), patience, effects);
+  return std::nullopt;
+}
+
+void ProxyCalls::browse(const BrowseCall& call, BrowseThen then) {
+  add(session_.call(encode_call(call)), std::move(then), kBrowsePatience, {});
+}
+
+// The leader knows a consumer by the proxy's number for it.
+Payload ProxyCalls::encode(const QueueCall& call, const QueueCaller& caller, Effects& effects) {
+  if (const auto* subscribe = std::get_if<SubscribeCall>(&call)) {
+    effects.subscribes = consumers_.add(*subscribe);
+    return consumers_.subscription(effects.subscribes);
+  }
+  if (const auto* cancel = std::get_if<CancelCall>(&call)) {
+    effects.cancels = consumers_.begin_cancel(cancel->key);
+    return encode_cancel(effects.cancels);
+  }
+  const auto* get = std::get_if<GetCall>(&call);
+  effects.keeps = get && !get->no_ack;
+  effects.deletes = std::holds_alternative<DeleteCall>(call) && caller.is_nobody();
+  return encode_call(call);
+}
+
+void ProxyCalls::add(Sequence number, Requester requester, std::optional<std::uint64_t> patience,
+                     const Effects& effects) {
+  const std::uint64_t deadline = patience ? proxy_.host().uptime() + *patience : UINT64_MAX;
+  pending_.add(number, {proxy_.id(), std::move(requester), deadline, effects});
+  wake_for_deadline();
+  proxy_.request_end_turn();
+}
+
+// ---- from the leader ----
+
+void ProxyCalls::answered(Sequence number, const Payload& payload) {
+  consumers_.send_gathered();
+  std::optional<Call> call = pending_.take(number);
+  if (!call) return;
+  if (const auto* browse = std::get_if<BrowseThen>(&call->requester)) {
+    return (*browse)(decode_slice(*payload).value_or(BrowseSlice{.gone = true}));
+  }
+  QueueAnswer answer = decode_answer(*payload).value_or(QueueAnswer{.status = QueueStatus::kGone});
+  const Effects& effects = call->detail;
+  const bool has_message = effects.keeps && answer.delivery;
+  if (has_message) session_.take(answer.delivery->position);
+  if (call->has_timed_out) {
+    if (has_message) session_.settle(answer.delivery->position, 1, Settlement::kReturnUnseen);
+    return;
+  }
+  if (effects.subscribes != 0) consumers_.subscribed(effects.subscribes, answer);
+  if (effects.cancels != 0) consumers_.remove(effects.cancels);
+  if (effects.deletes) answer.delete_now = true;
+  proxy_.host().answer(std::get<QueueCaller>(std::move(call->requester)), proxy_.id(),
+                       std::move(answer));
+}
+
+void ProxyCalls::flushed(Sequence number, bool is_whole) {
+  std::optional<Call> call = pending_.take(number);
+  if (!call) return;
+  proxy_.host().answer(std::get<QueueCaller>(std::move(call->requester)), proxy_.id(),
+                       {.status = is_whole ? QueueStatus::kOk : QueueStatus::kTakenBack});
+}
+
+// ---- deadlines ----
+
+// One timer serves all calls.
+void ProxyCalls::wake_for_deadline() {
+  if (pending_.next_deadline() >= wakes_at_) return;
+  wakes_at_ = pending_.next_deadline();
+  proxy_.host().wake_queue_at_uptime(proxy_.id(), wakes_at_);
+}
+
+void ProxyCalls::on_time() {
+  if (proxy_.host().uptime() < wakes_at_) return;
+  wakes_at_ = UINT64_MAX;
+  pending_.time_out([this](Sequence number, Call& call) { return give_up(number, call.detail); });
+  wake_for_deadline();
+}
+
+// Returns whether the leader may still serve the call with a message, which then has to go back.
+bool ProxyCalls::give_up(Sequence number, const Effects& effects) {
+  proxy_.request_end_turn();
+  if (effects.cancels != 0) {
+    consumers_.remove(effects.cancels);  // The session keeps the call, so that a leader hears it.
+    return false;
+  }
+  session_.forget_call(number);
+  // The next leader may know the consumer all the same.
+  if (const auto key = consumers_.key_of(effects.subscribes)) {
+    session_.call(encode_cancel(consumers_.begin_cancel(*key)));
+  }
+  return effects.keeps && session_.leader() != NodeNumber{};
+}
+
+}  // namespace coney

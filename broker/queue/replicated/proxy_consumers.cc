@@ -1,0 +1,233 @@
+#include "broker/queue/replicated/proxy_consumers.h"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+#include "broker/queue/wire/call_coding.h"
+
+namespace coney {
+namespace {
+
+bool follows(const DeliveryNotice& next, const DeliverMail& run) {
+  return next.position == run.position + run.messages.size() &&
+         next.redelivered == run.redelivered && next.counts == run.counts;
+}
+
+}  // namespace
+
+void ProxyConsumers::take_over(const QueueClients& clients) {
+  assert(consumers_.empty() && numbers_.empty());
+  for (const QueueCore::Subscription& each : clients.consumers) {
+    consumers_.emplace(++last_consumer_, Consumer{.key = each.key,
+                                                  .options = each.options,
+                                                  .is_known = true,
+                                                  .has_begun = each.has_room,
+                                                  .reading = each.reading,
+                                                  .unsettled = each.unsettled});
+    numbers_[each.key] = last_consumer_;
+    note_node(last_consumer_, each.key);
+  }
+  std::map<ConsumerKey, ProxyConsumer> holders = numbers_;
+  for (const auto& [position, key] : clients.held) {
+    if (key && !holders.contains(*key)) note_node(holders[*key] = ++last_consumer_, *key);
+    session_.take(position, key ? holders.at(*key) : ProxyConsumer{0});
+  }
+}
+
+void ProxyConsumers::note_node(ProxyConsumer number, const ConsumerKey& key) {
+  const NodeNumber node = node_of(key.connection.shard);
+  if (node != NodeNumber{}) of_other_nodes_.emplace(node, number);
+}
+
+// ---- subscribing and cancelling ----
+
+ProxyConsumer ProxyConsumers::add(const SubscribeCall& call) {
+  const ProxyConsumer number = ++last_consumer_;
+  Consumer consumer{.key = call.key, .options = call.options};
+  if (call.reading) consumer.reading = *call.reading;
+  consumers_.emplace(number, std::move(consumer));
+  numbers_[call.key] = number;
+  note_node(number, call.key);
+  return number;
+}
+
+Payload ProxyConsumers::subscription(ProxyConsumer number) const {
+  const Consumer& consumer = consumers_.at(number);
+  SubscribeCall call{{.number = number}, consumer.options, nullptr, consumer.key};
+  if (consumer.reading) {
+    call.options.prefetch = 0;
+    call.reading = std::make_unique<const StreamReading>(*consumer.reading);
+  }
+  return encode_call(QueueCall(std::move(call)));
+}
+
+std::vector<Payload> ProxyConsumers::subscriptions() const {
+  std::vector<Payload> known;
+  for (const auto& [number, consumer] : consumers_) {
+    if (consumer.is_known) known.push_back(subscription(number));
+  }
+  return known;
+}
+
+void ProxyConsumers::subscribed(ProxyConsumer number, const QueueAnswer& answer) {
+  const auto consumer = consumers_.find(number);
+  if (consumer == consumers_.end()) return;
+  consumer->second.is_known = answer.status == QueueStatus::kOk;
+  auto& reading = consumer->second.reading;
+  if (reading && answer.messages != SubscribeCall::kNotPlaced) {
+    reading->start = {StreamStart::Kind::kOffset, answer.messages};
+  }
+  if (consumer->second.is_known) return;
+  numbers_.erase(consumer->second.key);
+  consumers_.erase(consumer);
+}
+
+ProxyConsumer ProxyConsumers::begin_cancel(const ConsumerKey& key) {
+  const auto number = numbers_.extract(key);
+  if (!number) return 0;
+  Consumer& consumer = consumers_.at(number.mapped());
+  consumer.is_known = false;
+  if (!consumer.is_owed_all()) remove(number.mapped());
+  return number.mapped();
+}
+
+std::optional<ConsumerKey> ProxyConsumers::key_of(ProxyConsumer number) const {
+  const auto consumer = consumers_.find(number);
+  return consumer == consumers_.end() ? std::nullopt : std::optional(consumer->second.key);
+}
+
+// What has waited for room goes back to the queue if it can, else to the consumer without room.
+void ProxyConsumers::remove(ProxyConsumer number) {
+  send_gathered();
+  const auto removed = consumers_.extract(number);
+  if (!removed) return;
+  Consumer& consumer = removed.mapped();
+  while (consumer.is_owed_all() && !consumer.waiting.empty()) {
+    proxy_.send(next_mail(consumer, 0), consumer.options);
+  }
+  for (const DeliveryNotice& delivery : consumer.waiting) {
+    session_.settle(delivery.position, 1, Settlement::kReturnUnseen);
+  }
+}
+
+// A consumer that has no answer yet begins with the new leader.
+void ProxyConsumers::cancel_on_failover() {
+  for (auto next = numbers_.begin(); next != numbers_.end();) {
+    const auto [key, number] = *next++;
+    const Consumer& consumer = consumers_.at(number);
+    if (!consumer.is_known || !consumer.options.cancel_on_failover) continue;
+    numbers_.erase(key);
+    remove(number);
+    proxy_.host().cancel_consumer(key);
+  }
+}
+
+void ProxyConsumers::cancel_all() {
+  for (const auto& [key, number] : std::exchange(numbers_, {})) proxy_.host().cancel_consumer(key);
+}
+
+void ProxyConsumers::node_lost(NodeNumber node) {
+  send_gathered();
+  const auto [first, end] = of_other_nodes_.equal_range(node);
+  for (auto each = first; each != end; ++each)
+    session_.settle_all(each->second, Settlement::kRequeue);
+  of_other_nodes_.erase(node);
+  proxy_.request_end_turn();
+}
+
+// ---- deliveries ----
+
+void ProxyConsumers::deliver(const DeliveryNotice& delivery) {
+  const auto consumer = consumers_.find(delivery.consumer);
+  if (consumer == consumers_.end()) {
+    session_.settle(delivery.position, 1, Settlement::kReturnUnseen);
+    return;
+  }
+  if (consumer->second.takes(delivery.position)) {
+    if (gathers_ != delivery.consumer) send_gathered();
+    gathers_ = delivery.consumer;
+    consumer->second.waiting.push_back(delivery);
+  } else {
+    credit_of(consumer->first, consumer->second).bytes += delivery.message->size();
+  }
+}
+
+// A leader may have been asked for the same twice, and a stream has it for both.
+bool ProxyConsumers::Consumer::takes(QueuePosition position) {
+  if (!reading) return true;
+  StreamStart& start = reading->start;
+  if (start.kind == StreamStart::Kind::kOffset && position < start.value) return false;
+  start = {StreamStart::Kind::kOffset, position + 1};
+  return true;
+}
+
+void ProxyConsumers::send_gathered() {
+  const auto consumer = consumers_.find(std::exchange(gathers_, 0));
+  if (consumer != consumers_.end()) serve(consumer->first, consumer->second);
+}
+
+void ProxyConsumers::resume(const ConsumerKey& key) {
+  const auto number = numbers_.find(key);
+  if (number == numbers_.end()) return;
+  Consumer& consumer = consumers_.at(number->second);
+  consumer.has_begun = true;
+  serve(number->second, consumer);
+}
+
+void ProxyConsumers::credit(const ConsumerKey& key, std::uint64_t count) {
+  const auto number = numbers_.find(key);
+  if (number == numbers_.end()) return;
+  Consumer& consumer = consumers_.at(number->second);
+  consumer.unsettled -= std::min(count, consumer.unsettled);
+  credit_of(number->second, consumer).settled += count;
+  serve(number->second, consumer);
+}
+
+void ProxyConsumers::serve(ProxyConsumer number, Consumer& consumer) {
+  while (consumer.has_begun && !consumer.waiting.empty() && consumer.has_room() &&
+         proxy_.admits(consumer.options)) {
+    DeliverMail mail = next_mail(consumer, consumer.reading ? 0 : proxy_.room_of(consumer.options));
+    credit_of(number, consumer).bytes += mail.messages.bytes();
+    ++consumer.unsettled;
+    proxy_.send(std::move(mail), consumer.options);
+  }
+}
+
+// One message, and those that make a run with it until that has `room` bytes.
+DeliverMail ProxyConsumers::next_mail(Consumer& consumer, std::uint64_t room) {
+  assert(!consumer.waiting.empty());
+  auto& waiting = consumer.waiting;
+  DeliveryNotice& next = waiting.front();
+  DeliverMail mail{.consumer = consumer.key,
+                   .queue = {},
+                   .position = next.position,
+                   .redelivered = next.redelivered,
+                   .counts = next.counts,
+                   .messages = std::move(next.message)};
+  waiting.pop_front();
+  for (; !waiting.empty() && mail.messages.bytes() < room && follows(waiting.front(), mail);
+       waiting.pop_front()) {
+    mail.messages.add(std::move(waiting.front().message));
+  }
+  return mail;
+}
+
+CreditRequest& ProxyConsumers::credit_of(ProxyConsumer number, Consumer& consumer) {
+  if (consumer.credit.consumer == 0) {
+    consumer.credit.consumer = number;
+    to_credit_.push_back(number);
+    proxy_.request_end_turn();
+  }
+  return consumer.credit;
+}
+
+void ProxyConsumers::give_credit() {
+  for (const ProxyConsumer number : std::exchange(to_credit_, {})) {
+    const auto consumer = consumers_.find(number);
+    if (consumer == consumers_.end()) continue;
+    session_.give_credit(std::exchange(consumer->second.credit, {}));
+  }
+}
+
+}  // namespace coney

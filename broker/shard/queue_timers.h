@@ -1,0 +1,48 @@
+#pragma once
+// Calls Queue::on_time() at the times that a shard's queues have asked for, with one timer of the
+// event loop for all of them. Used on the shard's thread.
+
+#include <cstdint>
+#include <functional>
+#include <queue>
+#include <vector>
+
+#include "broker/queue/interfaces/queue_host.h"
+#include "broker/shard/queue_table.h"
+
+namespace coney {
+
+class EventLoop;
+
+class QueueTimers {
+ public:
+  // `made_at` is the time at which the host's uptime() was 0.
+  QueueTimers(const QueueHost& host, QueueHost::Clock::time_point made_at, EventLoop& loop,
+              const QueueTable& queues)
+      : host_(host), made_at_(made_at), loop_(loop), queues_(queues) {}
+
+  // The times are milliseconds of QueueHost::wall_time() and of uptime().
+  void wake_at(QueueId queue, std::uint64_t time);
+  void wake_at_uptime(QueueId queue, std::uint64_t time);
+
+ private:
+  struct Wake {
+    std::uint64_t time = 0;
+    QueueId queue;
+    bool operator>(const Wake& other) const { return time > other.time; }
+  };
+  using Wakes = std::priority_queue<Wake, std::vector<Wake>, std::greater<>>;
+
+  void start_timer();
+  void wake_queues();
+  void wake_queues(Wakes& wakes, std::uint64_t now);
+
+  const QueueHost& host_;
+  const QueueHost::Clock::time_point made_at_;
+  EventLoop& loop_;
+  const QueueTable& queues_;
+  Wakes wakes_, uptime_wakes_;
+  std::uint64_t next_wake_ = UINT64_MAX;  // The uptime for which the timer runs.
+};
+
+}  // namespace coney

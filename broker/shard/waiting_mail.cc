@@ -1,0 +1,74 @@
+#include "broker/shard/waiting_mail.h"
+
+#include <cassert>
+
+#include "broker/shard/shard.h"
+
+namespace coney {
+namespace {
+
+constexpr std::chrono::seconds kLongestToCome{15};
+
+// Milliseconds for which the mail's sender waits for a replicated queue; nullopt: without a limit.
+std::optional<std::uint64_t> patience_of(const Mail& mail) {
+  if (std::holds_alternative<BrowseMail>(mail)) return kBrowsePatience;
+  const auto* call = std::get_if<QueueCallMail>(&mail);
+  if (!call || call->caller.is_nobody()) return std::nullopt;
+  return coney::patience_of(call->call);
+}
+
+}  // namespace
+
+void WaitingMail::hold(QueueId queue, Mail mail) {
+  const Queue* known = queues_.find(queue);
+  assert(must_wait(known, queue));
+  if (!known) return hold_for_new_queue(queue, std::move(mail));
+  const auto patience = known->is_replicated() ? patience_of(mail) : std::nullopt;
+  for_known_.hold(queue, {std::move(mail), patience ? shard_.uptime() + *patience : UINT64_MAX});
+  if (!patience) return;
+  shard_.run_after(std::chrono::milliseconds(*patience), [this, queue] { time_out(queue); });
+}
+
+// The queue never comes if its node has given the declaration up, and the others have committed it
+// all the same.
+void WaitingMail::hold_for_new_queue(QueueId queue, Mail mail) {
+  if (!for_new_.hold(queue, std::move(mail))) return;
+  shard_.run_after(kLongestToCome, [this, queue] {
+    given_up_ = queue;
+    release_for_new_queues();
+    given_up_ = {};
+  });
+}
+
+void WaitingMail::release(QueueId queue) {
+  for (Held& each : for_known_.take(queue)) shard_.handle(each.mail);
+}
+
+void WaitingMail::release_for_new_queues() {
+  for (const QueueId queue : for_new_.addressees()) {
+    if (must_wait(nullptr, queue)) continue;
+    for (Mail& mail : for_new_.take(queue)) shard_.handle(mail);
+  }
+}
+
+void WaitingMail::bounce(QueueId queue) {
+  for (Held& each : for_known_.take(queue)) shard_.post(shard_.id(), std::move(each.mail));
+}
+
+void WaitingMail::time_out(QueueId queue) {
+  const auto is_overdue = [now = shard_.uptime()](const Held& each) {
+    return each.deadline <= now;
+  };
+  for (Held& each : for_known_.take_if(queue, is_overdue)) {
+    if (const auto* browse = std::get_if<BrowseMail>(&each.mail)) {
+      browse->then({.failed = true});
+      continue;
+    }
+    auto& call = std::get<QueueCallMail>(each.mail);
+    // The consumer has to go whether a leader hears of it or not.
+    if (std::holds_alternative<CancelCall>(call.call)) queues_.find(queue)->call(call.call);
+    shard_.answer(std::move(call.caller), queue, {.status = QueueStatus::kNoLeader});
+  }
+}
+
+}  // namespace coney

@@ -1,0 +1,51 @@
+#pragma once
+// Mail for those of a shard's queues that cannot take it yet, because they are not known here or do
+// not serve. Publishes wait for as long as it takes; calls and browses have a deadline. Used on the
+// shard's thread.
+
+#include <cstdint>
+#include <vector>
+
+#include "broker/early_mail.h"
+#include "broker/shard/mail.h"
+#include "broker/shard/queue_table.h"
+
+namespace coney {
+
+class Shard;
+
+class WaitingMail {
+ public:
+  WaitingMail(Shard& shard, const QueueTable& queues) : shard_(shard), queues_(queues) {}
+
+  // `queue` is the one with this id, or null.
+  bool must_wait(const Queue* queue, QueueId id) const {
+    return queue ? !queue->serves() : id != given_up_ && queues_.is_to_come(id);
+  }
+  // REQUIRES: must_wait()
+  void hold(QueueId queue, Mail mail);
+
+  // The queue serves again: its mail is handled now.
+  void release(QueueId queue);
+  // The topology has changed: mail for the queues that have come is handled now.
+  void release_for_new_queues();
+  // The queue is deleted: its mail is handled in the next turn, and finds it gone.
+  void bounce(QueueId queue);
+
+ private:
+  struct Held {
+    Mail mail;
+    std::uint64_t deadline = UINT64_MAX;  // Milliseconds of Shard::uptime().
+  };
+
+  void hold_for_new_queue(QueueId queue, Mail mail);
+  void time_out(QueueId queue);
+
+  Shard& shard_;
+  const QueueTable& queues_;
+  EarlyMail<QueueId, Held> for_known_;
+  EarlyMail<QueueId, Mail> for_new_;
+  QueueId given_up_;  // While the mail that has waited for this queue in vain is handled.
+};
+
+}  // namespace coney
