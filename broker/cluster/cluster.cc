@@ -5,19 +5,13 @@
 
 #include "broker/cluster/connection_counts.h"
 #include "broker/cluster/joining.h"
+#include "broker/cluster/link_messages.h"
 #include "broker/log/log.h"
 #include "broker/shard/shard.h"
 #include "broker/topology/topology.h"
 
 namespace coney {
 namespace {
-
-// In front of an alarm, where the metadata's messages have their kind.
-constexpr char kAlarm = 0;
-constexpr char kOvertakes = '\x7E';
-constexpr char kCounts = '\x7F';
-// In place of the shard that a batch is for: a node of a cluster has no shard of this number.
-constexpr char kForListener = '\xFF';
 
 std::string refusal(std::string reason) {
   return encode(JoinAnswer{JoinAnswer::Kind::kRefused, std::move(reason)});
@@ -98,7 +92,7 @@ void Cluster::send(NodeNumber to, std::uint64_t losses, std::vector<Parcel> batc
 }
 
 void Cluster::overtake(NodeNumber to, std::uint64_t losses, Parcel batch) {
-  batch.insert(batch.begin(), Payload::of({kOvertakes}));
+  batch.insert(batch.begin(), Payload::of(link_message(LinkMessage::kOvertakingBatch)));
   mesh_->send(to, Lane::kAgreement, std::vector<Parcel>{std::move(batch)}, losses);
 }
 
@@ -121,8 +115,8 @@ void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
   metadata_->connected(node, peer);
   if (listener_) listener_->link_changed(node, true);
   std::lock_guard lock(mutex_);
-  if (!alarm_.empty()) send_metadata(node, kAlarm + alarm_);
-  if (!counts_.empty()) send_metadata(node, kCounts + counts_);
+  if (!alarm_.empty()) send_metadata(node, link_message(LinkMessage::kAlarm, alarm_));
+  if (!counts_.empty()) send_metadata(node, link_message(LinkMessage::kConnectionCounts, counts_));
 }
 
 void Cluster::disconnected(NodeNumber node) {
@@ -144,7 +138,7 @@ void Cluster::tell_shards(const PeerLinkMail& link) {
 void Cluster::tell_alarm(const std::string& reason) {
   std::lock_guard lock(mutex_);
   alarm_ = reason;
-  tell_all(kAlarm + alarm_);
+  tell_all(link_message(LinkMessage::kAlarm, alarm_));
 }
 
 void Cluster::tell_counts() {
@@ -152,7 +146,7 @@ void Cluster::tell_counts() {
   if (!counts) return;
   std::lock_guard lock(mutex_);
   counts_ = encode_counts(*counts);
-  tell_all(kCounts + counts_);
+  tell_all(link_message(LinkMessage::kConnectionCounts, counts_));
 }
 
 void Cluster::tell_all(const std::string& message) {
@@ -164,12 +158,12 @@ void Cluster::tell_all(const std::string& message) {
 void Cluster::received(NodeNumber node, Lane lane, Payload message) {
   if (lane == Lane::kMessages) return hand_to_shard(node, std::move(message));
   const std::string_view rest = message->substr(1);
-  switch (message->front()) {
-    case kAlarm:
+  switch (kind_of(*message)) {
+    case LinkMessage::kAlarm:
       return tell_shards(AlarmMail{std::string(rest), node});
-    case kOvertakes:
+    case LinkMessage::kOvertakingBatch:
       return hand_to_shard(node, message.part(rest));
-    case kCounts:
+    case LinkMessage::kConnectionCounts:
       if (auto counts = decode_counts(rest)) limits_->set_elsewhere(node, std::move(*counts));
       return;
     default:

@@ -50,6 +50,7 @@ class Inquiry::Impl final : public LinkOwner {
   bool expects_answer() const {
     return std::ranges::any_of(asked_, [now = Clock::now()](const auto& each) {
       const Asked& node = each.second;
+      if (!node.was_looked_up) return true;
       return node.link ? !node.answer : node.dialling && now < node.dialled_at + kLongestDial;
     });
   }
@@ -84,6 +85,7 @@ class Inquiry::Impl final : public LinkOwner {
   struct Asked {
     std::shared_ptr<Link> link;
     std::optional<JoinAnswer> answer;
+    bool was_looked_up = false;  // The name server has answered at least once.
     bool dialling = false;
     Clock::time_point dialled_at;
     bool ask_again = false;
@@ -112,10 +114,17 @@ class Inquiry::Impl final : public LinkOwner {
   }
 
   void dial(const std::string& name, Asked& node) {
-    boost::system::error_code error;
-    const auto places = resolver_.resolve(host_of(name), std::to_string(place_.port), error);
-    if (error) return void(trouble_ = host_of(name) + ": " + error.message());
     node.dialling = true;
+    resolver_.async_resolve(host_of(name), std::to_string(place_.port),
+                            [this, &node, name](const auto& error, const auto& addresses) {
+                              node.was_looked_up = true;
+                              if (!error) return connect(name, node, addresses);
+                              node.dialling = false;
+                              trouble_ = host_of(name) + ": " + error.message();
+                            });
+  }
+
+  void connect(const std::string& name, Asked& node, const tcp::resolver::results_type& places) {
     node.dialled_at = Clock::now();
     auto socket = std::make_shared<tcp::socket>(context_);
     boost::asio::async_connect(*socket, places,

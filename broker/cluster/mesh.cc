@@ -15,6 +15,7 @@
 #include "broker/cluster/listen.h"
 #include "broker/cluster/old_nodes.h"
 #include "broker/cluster/tunnels.h"
+#include "broker/early_mail.h"
 #include "broker/log/log.h"
 
 namespace coney {
@@ -58,9 +59,8 @@ class Mesh::Impl final : public LinkOwner {
     std::deque<std::shared_ptr<tcp::socket>> calls;  // that it has not answered
     bool resolves = false;
     bool connected = false;
-    std::vector<std::pair<Lane, Payload>> early;  // before all of its links were there
-    std::uint64_t losses = 0;                     // Of its direct links.
-    std::string last_trouble;                     // is told once
+    std::uint64_t losses = 0;  // Of its direct links.
+    std::string last_trouble;  // is told once
   };
   struct Outgoing {
     NodeNumber to{};
@@ -103,6 +103,8 @@ class Mesh::Impl final : public LinkOwner {
   OldNodes old_nodes_{context_, place_};
   std::vector<Peer> peers_;                       // by number
   std::vector<std::shared_ptr<Link>> strangers_;  // that have not proved who they are
+  // What a node has sent before both of its links were there.
+  EarlyMail<NodeNumber, std::pair<Lane, Payload>> early_;
   std::mt19937_64 random_{std::random_device()()};
   std::optional<Tunnels> tunnels_;  // From start() on.
   std::string last_stranger_;       // why the last one was sent away
@@ -227,7 +229,7 @@ bool Mesh::Impl::link_opened(const std::shared_ptr<Link>& link) {
   old_nodes_.linked(greeting);
   tunnels_->linked(node, greeting);
   events_.connected(node, greeting);
-  for (auto& [lane, message] : std::exchange(other.early, {})) take(node, lane, std::move(message));
+  for (auto& [lane, message] : early_.take(node)) take(node, lane, std::move(message));
   return true;
 }
 
@@ -258,7 +260,7 @@ void Mesh::Impl::drop(NodeNumber node, const std::string& reason) {
   if (std::exchange(other.session, 0) == 0) return;
   other.next_dial = {};
   hang_up(other, 0);
-  other.early.clear();
+  early_.take(node);
   const bool was_connected = std::exchange(other.connected, false);
   for (auto& link : std::exchange(other.links, {})) {
     if (link) link->close(reason);
@@ -333,7 +335,7 @@ void Mesh::Impl::link_received(Link& link, Payload message) {
   }
   const NodeNumber node = node_of(from.member);
   const auto lane = static_cast<Lane>(from.lane);
-  if (!peer(node).connected) return void(peer(node).early.emplace_back(lane, std::move(message)));
+  if (!peer(node).connected) return void(early_.hold(node, {lane, std::move(message)}));
   take(node, lane, std::move(message));
 }
 

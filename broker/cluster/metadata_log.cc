@@ -5,11 +5,12 @@
 #include <random>
 #include <stdexcept>
 
+#include "broker/cluster/link_messages.h"
 #include "broker/log/log.h"
 #include "broker/replication/group_coding.h"
-#include "broker/slot_fields.h"
 #include "broker/topology/snapshot.h"
 #include "broker/topology/stored_changes.h"
+#include "persistence/fields.h"
 
 namespace coney {
 namespace {
@@ -17,46 +18,21 @@ namespace {
 using namespace std::chrono_literals;
 using log::Category;
 
-// What nodes say to each other here. Never given to another.
-enum class Kind : std::uint8_t {
-  kRaft = 1,
-  kProposal,
-  kPass,     // it does not need its turn
-  kApplied,  // up to this entry its shards have all
-  kPlaces,   // of its queues, and the nodes that it has links to
-  kAskPlaces,
-  kRestoreGuard,
-  kClusterVersion,
-  kNodeList,
-};
-
 constexpr auto kPatience = 10s;        // of who changes something
 constexpr auto kProposeAgain = 100ms;  // unless something comes
 constexpr auto kLongestTurn = 10s;
 constexpr auto kWaitForOthers = 500ms;  // to apply what is answered
-constexpr auto kAwayAfter = 3s;
 constexpr auto kStaleAfter = 5s;
-constexpr auto kAskAgain = 250ms;
 constexpr auto kRestart = 1s;  // of the group, after its disk has failed
 constexpr RaftIndex kFarBehind = 1'000;
 constexpr std::uint64_t kMostRecords = 10'000;
 
 const Payload kStateToCome = std::make_shared<const std::string>();
 
-std::string begin(Kind kind) {
-  return std::string(1, static_cast<char>(kind));
-}
-
 void visit_origin(auto& fields, auto& origin) {
   fields(origin.node);
   fields(origin.run);
   fields(origin.number);
-}
-
-// Ids of this node's queues and connections are those of no node.
-template <typename Tag>
-void make_local(SlotId<Tag>& id) {
-  if (id.valid()) id.shard = shard_of(NodeNumber{}, static_cast<std::uint16_t>(id.shard) & 0xFF);
 }
 
 }  // namespace
@@ -68,11 +44,11 @@ MetadataLog::MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLin
       catalog_(catalog),
       links_(links),
       wake_(std::move(wake)),
-      gone_after_(gone_after),
       guard_(store,
              [&links](NodeNumber to, const std::string& message) {
-               links.send_metadata(to, begin(Kind::kRestoreGuard) + message);
+               links.send_metadata(to, link_message(LinkMessage::kRestoreGuard) + message);
              }),
+      nodes_(self(), gone_after),
       applied_(last_entry) {
   assert(store.identity().cluster != 0);
   restart_at_ = started_;
@@ -106,17 +82,7 @@ void MetadataLog::push(Event event) {
     std::lock_guard lock(mutex_);
     events_.push_back(std::move(event));
   }
-  event_came_.notify_one();
   wake_();
-}
-
-void MetadataLog::wait_until(Time until) {
-  until = std::min(until, next_tick());
-  {
-    std::unique_lock lock(mutex_);
-    event_came_.wait_until(lock, until, [this] { return !events_.empty(); });
-  }
-  process();
 }
 
 void MetadataLog::process() {
@@ -162,28 +128,22 @@ void MetadataLog::hear(Heard heard) {
 
 void MetadataLog::handle(Event& event) {
   assert(event.node != self());
-  Peer& peer = peers_[event.node];
   if (event.kind == Event::Kind::kMessage) {
-    if (peer.connected) handle_message(peer, event);
+    if (nodes_.is_connected(event.node)) handle_message(event);
     return;
   }
-  peer.has_ended = event.kind == Event::Kind::kEnded && !peer.connected;
-  if (event.kind == Event::Kind::kEnded) return;
-  peer.connected = event.kind == Event::Kind::kConnected;
-  peer.applied = 0;
-  peer.places.clear();
-  peer.reaches.reset();
-  peer.moved = peer.lost = true;
-  if (!peer.connected) {
-    peer.lost_at = Clock::now();
+  if (event.kind == Event::Kind::kEnded) return nodes_.ended(event.node);
+  if (event.kind == Event::Kind::kDisconnected) {
+    applied_by_.erase(event.node);
+    nodes_.disconnected(event.node, Clock::now());
+    locations_.disconnected(event.node);
     return guard_.disconnected(event.node);
   }
+  applied_by_[event.node] = 0;
+  nodes_.connected(event.node);
   guard_.connected(event.node, event.greeting.member);
-  peer.member = event.greeting.member;
-  peer.run = event.greeting.run;
-  peer.lost_at.reset();
   peers_lack_nodes_ = true;
-  links_.send_metadata(event.node, begin(Kind::kAskPlaces));
+  locations_.connected(event.node, event.greeting.run);
   version_.connected(event.node, event.greeting.version);
   tell_version(event.node);
 }
@@ -198,39 +158,37 @@ void MetadataLog::update_version() {
 }
 
 void MetadataLog::tell_version(NodeNumber to) {
-  std::string message = begin(Kind::kClusterVersion);
+  std::string message = link_message(LinkMessage::kClusterVersion);
   FieldWriter fields(message);
   fields(version_.get());
   links_.send_metadata(to, message);
 }
 
-void MetadataLog::handle_message(Peer& peer, const Event& event) {
-  assert(peer.connected);
+void MetadataLog::handle_message(const Event& event) {
   const NodeNumber node = event.node;
   const std::string_view message = event.message;
   if (message.empty()) return;
-  const auto kind = static_cast<Kind>(message[0]);
   FieldReader fields(message.substr(1));
   std::uint64_t number = 0;
-  switch (kind) {
-    case Kind::kRaft:
+  switch (kind_of(message)) {
+    case LinkMessage::kRaft:
       if (auto received = decode_raft_message(message.substr(1))) {
         receive_raft(node, std::move(*received), event.came_at);
       }
       break;
-    case Kind::kRestoreGuard:
+    case LinkMessage::kRestoreGuard:
       guard_.receive(node, message.substr(1), Clock::now());
       break;
-    case Kind::kClusterVersion:
+    case LinkMessage::kClusterVersion:
       fields(number);
       version_.told(number);
       break;
-    case Kind::kNodeList:
+    case LinkMessage::kNodeList:
       if (auto list = decode_node_list(message.substr(1))) {
         newer_nodes_.told(std::move(*list), Clock::now());
       }
       break;
-    case Kind::kProposal: {
+    case LinkMessage::kProposal: {
       Origin origin;
       std::string entry;
       visit_origin(fields, origin);
@@ -240,32 +198,18 @@ void MetadataLog::handle_message(Peer& peer, const Event& event) {
         accept(origin, number, std::make_shared<const std::string>(std::move(entry)));
       break;
     }
-    case Kind::kPass:
+    case LinkMessage::kPass:
       std::erase_if(turns_, [node](const Turn& turn) { return turn.node == node; });
       break;
-    case Kind::kApplied:
+    case LinkMessage::kApplied:
       fields(number);
-      peer.applied = std::max(peer.applied, number);
+      applied_by_[node] = std::max(applied_by_[node], number);
       break;
-    case Kind::kPlaces:
-      fields(number);
-      for (; number != 0 && fields.ok() && fields.left() != 0; --number) {
-        StoredQueueId queue{};
-        QueueId id;
-        fields(queue);
-        read_slot(fields, node, id);
-        peer.places[queue] = id;
-      }
-      peer.moved = true;
-      peer.reaches.emplace();
-      while (fields.ok() && fields.left() != 0) {
-        NodeNumber other{};
-        fields(other);
-        peer.reaches->insert(other);
-      }
+    case LinkMessage::kLocations:
+      locations_.receive(node, message.substr(1));
       break;
-    case Kind::kAskPlaces:
-      asked_places_.insert(node);
+    case LinkMessage::kAskLocations:
+      locations_.asked_by(node);
       break;
     default:
       break;  // of a newer version
@@ -304,12 +248,12 @@ void MetadataLog::restart_group() {
   }
   const bool is_new = !start->has_value();
   const bool founds = is_new && store_.nodes().empty();
-  start_group(founds ? found() : start->value_or(GroupStart{}), is_new);
+  start_group(founds ? bootstrap() : start->value_or(GroupStart{}), is_new);
 }
 
 // Behind what the node has had before there was a cluster, so that others are sent that too. The
 // engine sends no state of index 1.
-GroupStart MetadataLog::found() const {
+GroupStart MetadataLog::bootstrap() const {
   const RaftIndex first = applied_ + 2;
   GroupStart start;
   start.term = 1;
@@ -391,7 +335,8 @@ void MetadataLog::send(RaftMessage message) {
   assert(message.to != store_.identity().member);
   if (!guard_.trusts(node_of(message.to))) return;
   if (message.kind == kEngineInstall) return states_.push_back(std::move(message));
-  links_.send_metadata(node_of(message.to), begin(Kind::kRaft) + encode_raft_message(message));
+  links_.send_metadata(node_of(message.to),
+                       link_message(LinkMessage::kRaft) + encode_raft_message(message));
 }
 
 void MetadataLog::look_after_members() {
@@ -415,16 +360,7 @@ void MetadataLog::tell_nodes() {
 void MetadataLog::change_nodes() {
   told_nodes_ = catalog_.nodes();
   links_lack_nodes_ = peers_lack_nodes_ = true;
-  for (auto& [number, peer] : peers_) {
-    if (told_nodes_.contains(number)) continue;
-    peer.lost_at.reset();  // The number may be given to another node.
-    peer.has_ended = false;
-  }
-  for (const auto& [number, node] : told_nodes_) {
-    if (number == self()) continue;
-    Peer& peer = peers_[number];
-    if (!peer.connected && !peer.lost_at) peer.lost_at = Clock::now();
-  }
+  nodes_.set_nodes(told_nodes_, Clock::now());
 }
 
 // Maintenance changes nothing about links.
@@ -438,7 +374,7 @@ std::vector<NodeRecord> MetadataLog::linked_nodes() const {
 void MetadataLog::tell_node_list() {
   if (!committed_.empty() || guard_.is_outdated()) return;
   if (!std::exchange(peers_lack_nodes_, false)) return;
-  tell_all(begin(Kind::kNodeList) + encode_node_list({applied_, linked_nodes()}));
+  tell_all(link_message(LinkMessage::kNodeList) + encode_node_list({applied_, linked_nodes()}));
 }
 
 void MetadataLog::take_newer_nodes() {
@@ -481,7 +417,8 @@ void MetadataLog::send_states() {
   const auto payload = std::make_shared<const std::string>(std::move(state));
   for (RaftMessage& message : std::exchange(states_, {})) {
     message.state = payload;
-    links_.send_metadata(node_of(message.to), begin(Kind::kRaft) + encode_raft_message(message));
+    links_.send_metadata(node_of(message.to),
+                         link_message(LinkMessage::kRaft) + encode_raft_message(message));
   }
 }
 
@@ -508,49 +445,65 @@ bool MetadataLog::reaches_majority() const {
   for (const Member& member : group_->members()) {
     if (!member.votes) continue;
     ++voters;
-    const auto peer = peers_.find(node_of(member.id));
-    const bool is_there = peer != peers_.end() && peer->second.connected;
+    const bool is_there = nodes_.is_connected(node_of(member.id));
     reached += member.id == store_.identity().member || is_there ? 1 : 0;
   }
   return reached > voters / 2;
 }
 
-// The first of a run makes an entry in any case: then this node has all that there was.
-ChangeLog::Outcome MetadataLog::commit(const Changes& changes) {
+// The first commit of an incarnation makes an entry in any case: then this node has all earlier
+// ones.
+ChangeLog::Outcome MetadataLog::commit(const Changes& changes, const Terms& terms) {
+  assert(!proposal_);
   entry_ = 0;
   process();
-  if (changes.empty() && up_to_date_ && !requires_entry_) {
+  if (changes.empty() && up_to_date_ && !terms.requires_entry) {
     if (std::exchange(was_late_, false)) pass();
     return Outcome::kCommitted;
   }
   if (!committed_.empty()) return Outcome::kStale;
-  const Origin origin{self(), store_.identity().run, ++proposals_};
+  Proposal proposal{.origin = {self(), store_.identity().run, ++proposals_},
+                    .give_up_at = Clock::now() + (terms.may_wait ? kPatience : 0s)};
   std::string entry;
   FieldWriter fields(entry);
-  visit_origin(fields, origin);
+  visit_origin(fields, proposal.origin);
   fields(encode_changes(changes));
-  proposal_ = {origin, std::make_shared<const std::string>(std::move(entry))};
+  proposal.entry = std::make_shared<const std::string>(std::move(entry));
+  for (const Change& change : changes) {
+    const auto* gone = std::get_if<NodeRemoved>(&change);
+    if (gone) proposal.removed_nodes.push_back(gone->number);
+  }
+  proposal_ = std::move(proposal);
+  return advance_proposal();
+}
 
-  const Time give_up = Clock::now() + kPatience;
-  Time again = Clock::now();
-  RaftIndex based_on = 0;
+ChangeLog::Outcome MetadataLog::poll() {
+  process();
+  return advance_proposal();
+}
+
+ChangeLog::Outcome MetadataLog::advance_proposal() {
+  assert(proposal_);
   while (committed_.empty()) {
     const Time now = Clock::now();
     if (!reaches_majority()) {
-      for (const Change& change : changes) {
-        if (const auto* gone = std::get_if<NodeRemoved>(&change)) go_on_without(gone->number);
-      }
+      for (const NodeNumber node : proposal_->removed_nodes) go_on_without(node);
     }
-    if (!reaches_majority() || now >= give_up) return Outcome::kNoMajority;
-    if (now >= again || based_on != applied_) {
-      based_on = applied_;
-      again = now + kProposeAgain;
-      propose();
-      carry_out();
-      continue;  // where this node is alone it has been committed
+    if (!reaches_majority() || now >= proposal_->give_up_at) {
+      proposal_.reset();
+      return Outcome::kNoMajority;
     }
-    wait_until(again);
+    if (now < proposal_->again_at && proposal_->based_on == applied_) return Outcome::kPending;
+    proposal_->based_on = applied_;
+    proposal_->again_at = now + kProposeAgain;
+    propose();
+    carry_out();  // If this node is alone, that commits the entry.
   }
+  return take_own_entry(std::exchange(proposal_, std::nullopt)->origin);
+}
+
+// The next committed entry decides: it is either the proposal, or makes the proposal stale.
+ChangeLog::Outcome MetadataLog::take_own_entry(const Origin& origin) {
   assert(committed_.front().index <= applied_);
   Origin first;
   FieldReader came(*committed_.front().payload);
@@ -573,10 +526,11 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes) {
 void MetadataLog::propose() {
   assert(proposal_ && committed_.empty());
   if (!group_) return;
-  const auto& [origin, entry] = *proposal_;
+  const Origin& origin = proposal_->origin;
+  const Payload& entry = proposal_->entry;
   if (group_->leads()) return accept(origin, applied_, entry);
   if (group_->leader() == MemberId{}) return;
-  std::string message = begin(Kind::kProposal);
+  std::string message = link_message(LinkMessage::kProposal);
   FieldWriter fields(message);
   visit_origin(fields, origin);
   fields(applied_);
@@ -600,7 +554,7 @@ void MetadataLog::accept(const Origin& origin, RaftIndex based_on, Payload entry
 bool MetadataLog::has_turn(NodeNumber node) {
   const Time now = Clock::now();
   std::erase_if(turns_, [&](const Turn& turn) {
-    return now >= turn.until || (turn.node != self() && !peers_[turn.node].connected);
+    return now >= turn.until || (turn.node != self() && !nodes_.is_connected(turn.node));
   });
   return turns_.empty() || turns_.front().node == node;
 }
@@ -613,17 +567,13 @@ void MetadataLog::ask_for_turn(NodeNumber node) {
 void MetadataLog::pass() {
   assert(!was_late_);
   std::erase_if(turns_, [this](const Turn& turn) { return turn.node == self(); });
-  tell_all(begin(Kind::kPass));
+  tell_all(link_message(LinkMessage::kPass));
 }
 
 // --- changes of all ------------------------------------------------------------------------------
 
 std::optional<ChangeLog::News> MetadataLog::next() {
-  if (!moved_.empty()) {
-    News moved{std::move(moved_.front()), 0, true};
-    moved_.pop_front();
-    return moved;
-  }
+  if (auto located = locations_.take_changes()) return News{std::move(*located), 0, true};
   if (committed_.empty()) return std::nullopt;
   last_ = std::move(committed_.front());
   committed_.pop_front();
@@ -643,14 +593,13 @@ std::optional<ChangeLog::News> MetadataLog::next() {
                   "a change of the cluster cannot be read: run the newer program");
     std::abort();
   }
+  const auto incarnation = last_.is_state ? std::nullopt : std::optional(origin.run);
   for (Change& change : *changes) {
-    if (auto* put = std::get_if<QueuePut>(&change)) place(*put, origin, last_.is_state);
+    if (auto* put = std::get_if<QueuePut>(&change)) locations_.locate(*put, incarnation);
   }
   if (last_.is_state) {
     *changes = difference(everything_in(catalog_), *changes);
-    for (auto& [node, peer] : peers_) {
-      if (peer.connected) links_.send_metadata(node, begin(Kind::kAskPlaces));
-    }
+    locations_.ask_all();
   }
   in_shards_ = last_.index;
   return News{std::move(*changes), last_.index};
@@ -665,153 +614,47 @@ void MetadataLog::refused() {
 void MetadataLog::published() {
   tell_nodes();
   if (std::exchange(told_applied_, in_shards_) == in_shards_) return;
-  std::string message = begin(Kind::kApplied);
+  std::string message = link_message(LinkMessage::kApplied);
   FieldWriter fields(message);
   fields(in_shards_);
   tell_all(message);
 }
 
-bool MetadataLog::is_everywhere() {
+bool MetadataLog::is_everywhere() const {
   if (entry_ == 0 || Clock::now() >= committed_at_ + kWaitForOthers) return true;
-  return std::ranges::all_of(peers_, [this](const auto& each) {
-    const Peer& peer = each.second;
-    return !peer.connected || peer.applied >= entry_ || peer.applied + kFarBehind < entry_;
+  return std::ranges::all_of(applied_by_, [this](const auto& each) {
+    return each.second >= entry_ || each.second + kFarBehind < entry_;
   });
 }
 
-void MetadataLog::wait() {
-  wait_until(committed_at_ + kWaitForOthers);
-}
-
-std::optional<ChangeLog::Time> MetadataLog::work() {
+void MetadataLog::work() {
+  assert(!proposal_);
   tell_nodes();
   process();
   tell_node_list();
   send_states();
   compact();
-  move_queues();
-  for (const NodeNumber node : std::exchange(asked_places_, {})) tell_places(node);
-  ask_for_places();
-  return ask_again_at_ ? std::min(next_tick(), *ask_again_at_) : next_tick();
+  locations_.work();
+}
+
+std::optional<ChangeLog::Time> MetadataLog::next_call() const {
+  const Time tick = next_tick();
+  if (proposal_) return std::min({tick, proposal_->again_at, proposal_->give_up_at});
+  const Time next = std::min(tick, locations_.next_work().value_or(tick));
+  return is_everywhere() ? next : std::min(next, committed_at_ + kWaitForOthers);
 }
 
 void MetadataLog::tell_all(const std::string& message) {
-  for (const auto& [node, peer] : peers_) {
-    if (peer.connected) links_.send_metadata(node, message);
-  }
+  for (const NodeNumber node : nodes_.connected_nodes()) links_.send_metadata(node, message);
 }
-
-// --- where queues are ----------------------------------------------------------------------------
-
-// An id holds for one run of the queue's home. What this node has given out before it was refused
-// is given out anew, and told.
-void MetadataLog::place(QueuePut& put, const Origin& origin, bool is_state) {
-  if (!put.members.empty()) return;  // each node has it
-  if (put.home == self()) {
-    make_local(put.owner);
-    put.id = {};
-    for (const auto& [node, peer] : peers_) asked_places_.insert(node);
-    return;
-  }
-  Peer& home = peers_[put.home];
-  if (is_state || !home.connected || home.run != origin.run) put.id = {};
-  // move_queues() needs it, too.
-  const auto found = home.places.find(put.stored_id);
-  if (found != home.places.end()) put.id = found->second;
-  if (found != home.places.end() && !home.moved) home.places.erase(found);
-  if (!put.id.valid() && !ask_again_at_) ask_again_at_ = Clock::now() + kAskAgain;
-}
-
-void MetadataLog::move_queues() {
-  const auto has_moved = [](const auto& each) { return each.second.moved; };
-  if (std::ranges::none_of(peers_, has_moved)) return;
-  Changes changes;
-  for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
-    for (const auto& [name, queue] : vhost->queues) {
-      const auto home = peers_.find(queue->home);
-      if (home == peers_.end() || !home->second.moved || !queue->members.empty()) continue;
-      QueueId id = home->second.lost ? QueueId{} : queue->id;
-      if (auto place = home->second.places.extract(queue->stored_id)) id = place.mapped();
-      if (id == queue->id) continue;
-      changes.push_back(QueuePut{queue->record, id, queue->owner, queue->stored_id, false,
-                                 queue->settings, queue->home, true});
-    }
-  }
-  for (auto& [node, peer] : peers_) peer.moved = peer.lost = false;
-  ask_again_at_ = Clock::now() + kAskAgain;  // when these are in the catalog
-  if (!changes.empty()) moved_.push_back(std::move(changes));
-}
-
-// A home that has come back may have answered before it knew of a queue that the others knew of.
-void MetadataLog::ask_for_places() {
-  if (!ask_again_at_ || Clock::now() < *ask_again_at_) return;
-  ask_again_at_.reset();
-  std::set<NodeNumber> homes;
-  for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
-    for (const auto& [name, queue] : vhost->queues) {
-      if (!queue->id.valid()) homes.insert(queue->home);
-    }
-  }
-  for (const NodeNumber home : homes) {
-    if (!peers_[home].connected) continue;
-    links_.send_metadata(home, begin(Kind::kAskPlaces));
-    ask_again_at_ = Clock::now() + kAskAgain;
-  }
-}
-
-void MetadataLog::tell_places(NodeNumber to) {
-  assert(to != self());
-  std::string places;
-  FieldWriter fields(places);
-  std::uint64_t count = 0;
-  for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
-    for (const auto& [name, queue] : vhost->queues) {
-      if (queue->home != self() || !queue->members.empty()) continue;
-      fields(queue->stored_id);
-      write_slot(fields, queue->id);
-      ++count;
-    }
-  }
-  for (const auto& [node, peer] : peers_) {
-    if (peer.connected && node != to) fields(node);
-  }
-  std::string message = begin(Kind::kPlaces);
-  FieldWriter head(message);
-  head(count);
-  links_.send_metadata(to, message + places);
-}
-
-// A node that another one reaches runs, and its link to this one is about to come.
-bool MetadataLog::knows_all_locations() const {
-  const auto has_told = [this](NodeNumber node) {
-    const auto peer = peers_.find(node);
-    return peer != peers_.end() && peer->second.reaches && !peer->second.moved;
-  };
-  return moved_.empty() && std::ranges::all_of(peers_, [&](const auto& each) {
-           const auto& [node, peer] = each;
-           return !peer.connected ||
-                  (has_told(node) && std::ranges::all_of(*peer.reaches, has_told));
-         });
-}
-
-// --- whether nodes run ---------------------------------------------------------------------------
 
 NodeStates MetadataLog::node_states() const {
   NodeStates states;
   states.set_cluster_version(version_.get());
   for (const auto& [number, node] : catalog_.nodes()) {
-    if (number == self()) continue;
-    const auto peer = peers_.find(number);
-    states.set(number, peer == peers_.end() ? NodeState::kSilent : state_of(peer->second));
+    if (number != self()) states.set(number, nodes_.state_of(number, Clock::now()));
   }
   return states;
-}
-
-NodeState MetadataLog::state_of(const Peer& peer) const {
-  if (peer.connected) return NodeState::kRunning;
-  const auto silence = Clock::now() - peer.lost_at.value_or(Clock::now());
-  if (silence < kAwayAfter) return NodeState::kSilent;
-  return peer.has_ended || silence >= gone_after_ ? NodeState::kGone : NodeState::kAway;
 }
 
 }  // namespace coney

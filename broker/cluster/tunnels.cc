@@ -2,14 +2,14 @@
 
 #include <cassert>
 
+#include "broker/cluster/link_messages.h"
 #include "broker/log/log.h"
 #include "persistence/encoding.h"
 
 namespace coney {
 namespace {
 
-// No other message starts with this byte: it is neither a kind of metadata nor a shard's number.
-constexpr char kMark = '\xFF';
+constexpr char kMark = static_cast<char>(LinkMessage::kTunnel);
 // The mark, the kind, both nodes and the session.
 constexpr std::size_t kHeadBytes = 4 + sizeof(std::uint64_t);
 // A direct link gets this long to come back, and a tunnel this long to open.

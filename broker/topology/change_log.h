@@ -1,7 +1,7 @@
 #pragma once
 // Where changes of the topology become final, before this node's database has them: at once on a
 // node of its own, in a cluster when a majority has them. All nodes apply the same entries in the
-// same order. Used by the topology thread.
+// same order. Used by the topology thread. No method waits for another node.
 
 #include <chrono>
 #include <cstdint>
@@ -17,9 +17,17 @@ class ChangeLog {
   using Clock = std::chrono::steady_clock;
   using Time = Clock::time_point;
   enum class Outcome {
+    kPending,  // Other nodes have to answer first; poll() says how it goes on.
     kCommitted,
     kStale,       // others were quicker: nothing was done, next() has what they did
     kNoMajority,  // nothing was done, or nobody knows
+  };
+  struct Terms {
+    // An entry is made even without changes. That proves that this node had all earlier entries
+    // when it found nothing to do.
+    bool requires_entry = false;
+    // If not, an entry is given up at once with kNoMajority.
+    bool may_wait = true;
   };
   struct News {
     Changes changes;
@@ -31,10 +39,9 @@ class ChangeLog {
   virtual ~ChangeLog() = default;
 
   // One entry on top of those that this node has applied.
-  virtual Outcome commit(const Changes& changes) = 0;
-  // While this is set, commit() makes an entry even without changes. That proves that this
-  // node had all earlier entries when it found nothing to do.
-  virtual void require_entry(bool /*is_required*/) {}
+  virtual Outcome commit(const Changes& changes, const Terms& terms) = 0;
+  // After kPending, until the outcome is another one. Meanwhile only next_call() may be called.
+  virtual Outcome poll() { return Outcome::kNoMajority; }
   // Of what was committed last; 0: it has no index.
   virtual std::uint64_t entry() const { return 0; }
   // What is to be applied next.
@@ -44,9 +51,8 @@ class ChangeLog {
 
   // All that was committed is in the inboxes of this node's shards.
   virtual void published() {}
-  // The same is true of other nodes, but of those that take too long. Else wait() for them.
-  virtual bool is_everywhere() { return true; }
-  virtual void wait() {}
+  // The same is true of the other nodes, or they have taken too long.
+  virtual bool is_everywhere() const { return true; }
 
   // Where the queues of all other nodes that run are to be reached has been given by next().
   virtual bool knows_all_locations() const { return true; }
@@ -55,14 +61,16 @@ class ChangeLog {
   // This node is the one that reconciles the wanted state of the cluster with the actual one.
   virtual bool leads() const { return false; }
 
-  // Between commands: when it wants to be called again; Topology::wake() calls it sooner.
-  virtual std::optional<Time> work() { return std::nullopt; }
+  // Does what needs a catalog without uncommitted changes.
+  virtual void work() {}
+  // When poll(), work() or is_everywhere() is due next. Topology::wake() makes them due sooner.
+  virtual std::optional<Time> next_call() const { return std::nullopt; }
 };
 
 // Of a node on its own.
 class LocalChangeLog : public ChangeLog {
  public:
-  Outcome commit(const Changes&) override { return Outcome::kCommitted; }
+  Outcome commit(const Changes&, const Terms&) override { return Outcome::kCommitted; }
   std::optional<News> next() override { return std::nullopt; }
 };
 

@@ -1,10 +1,11 @@
 #include "broker/topology/topology.h"
 
 #include <algorithm>
+#include <cassert>
 #include <condition_variable>
+#include <deque>
 #include <functional>
 #include <mutex>
-#include <span>
 #include <thread>
 
 #include "broker/arguments/resource_text.h"
@@ -41,6 +42,8 @@ class Topology::Thread {
     std::shared_ptr<CommandChain> chain{};  // may be null
     Then then{};                            // in place of reply_to
     std::string user;
+    bool is_alone = false;  // Its batch has failed, and it gets a transaction of its own.
+    bool may_wait = true;   // False: its batch has waited for a majority in vain.
   };
   void submit(Submitted submitted);
   void wake();
@@ -51,27 +54,47 @@ class Topology::Thread {
   void publish();
 
  private:
+  // Commands that have been executed on the catalog, until the log has taken or refused them.
+  struct Transaction {
+    // Is called again, on the newer catalog, whenever another node was quicker.
+    std::function<void()> execute;
+    std::function<void(std::optional<ProtocolError>)> then;
+    ChangeLog::Terms terms{};
+  };
+  // The commands that are being executed, or whose answers wait for the other nodes.
+  struct Batch {
+    std::vector<Submitted> commands;
+    std::vector<TopologyAnswer> answers;
+    std::vector<QueueId> retired;
+  };
+
   void run();
-  std::optional<ChangeLog::Time> look_after_log();
+  bool step();
+  bool wait();
+  void wait_until(std::unique_lock<std::mutex>& lock, std::optional<ChangeLog::Time> until,
+                  const std::function<bool()>& has_work);
+  void await_transaction();
+  std::optional<ProtocolError> commit_and_wait(std::function<void()> execute);
   void reconcile();
-  void end_turn(std::vector<Submitted>& batch);
-  bool wait(std::optional<ChangeLog::Time> until, std::vector<Submitted>& batch);
-  void execute_batch(std::span<const Submitted> left);
+  void begin_batch();
+  void end_batch(std::optional<ProtocolError> failed);
+  void send_answers();
   static bool needs_current_definitions(const Submitted& one);
   static bool is_import(const Submitted& one);
-  void execute_import(const Submitted& one);
   static ProtocolError not_stored(const StorageError& failed);
-  std::optional<ProtocolError> commit(const std::function<void()>& execute);
+  void begin(Transaction transaction);
+  ChangeLog::Outcome attempt();
+  void advance(ChangeLog::Outcome outcome);
   bool apply_news();
   std::optional<StorageError> apply(ChangeLog::News& news);
   void tell_owner(const QueueRemoved& removed);
-  void execute_all(std::span<const Submitted> batch);
   void postpone(const Submitted& one);
   ProtocolError about(const TopologyCommand& command, ProtocolError failed) const;
   TopologyAnswer execute_one(const Submitted& one);
   void fail_chain(CommandChain* chain);
   void forgive_chains();
-  void finish(std::span<const Submitted> batch, std::vector<TopologyAnswer> answers);
+  std::vector<QueueId> hand_out();
+  void finish();
 
   TopologyState state_;  // of the thread while it runs
   TopologySink& sink_;
@@ -80,6 +103,10 @@ class Topology::Thread {
   LocalChangeLog alone_;
   ChangeLog* log_ = &alone_;
   std::vector<CommandChain*> failed_chains_;  // by commands that are not committed yet
+  std::deque<Submitted> waiting_;
+  std::optional<Transaction> open_;
+  std::optional<Batch> batch_;
+  bool has_timed_out_ = false;  // The last transaction has found no majority.
   std::vector<Submitted> postponed_;
   ChangeLog::Time try_again_at_{};
   // What the last pass of reconcile() has seen.
@@ -122,29 +149,31 @@ void Topology::Thread::submit(Submitted submitted) {
 std::optional<std::string> Topology::Thread::prepare(
     const std::function<std::optional<std::string>()>& fill) {
   std::optional<std::string> fault;
-  const auto failed = commit([&] {
+  const auto failed = commit_and_wait([&] {
     fault = fill();
     if (fault) state_.rollback();
   });
-  finish({}, {});
+  finish();
   return failed && !fault ? failed->text : fault;
 }
 
 bool Topology::Thread::catch_up() {
   log_->work();
   apply_news();
-  const auto failed = commit([this] {
+  const auto failed = commit_and_wait([this] {
     execute(state_, EndRun{state_.self()});
     execute(state_, node_);
     state_.review_replicas();
   });
-  finish({}, {});
+  finish();
   has_caught_up_ = !failed;
   return has_caught_up_;
 }
 
 bool Topology::Thread::finds_all_queues() {
-  look_after_log();
+  log_->work();
+  if (apply_news()) reconcile();
+  await_transaction();
   return log_->knows_all_locations();
 }
 
@@ -162,16 +191,71 @@ void Topology::Thread::wake() {
   wakeup_.notify_one();
 }
 
-void Topology::Thread::run() {
-  std::vector<Submitted> batch;
-  while (wait(look_after_log(), batch)) end_turn(batch);
+// Before start(), the thread that starts the node has nothing else to do.
+std::optional<ProtocolError> Topology::Thread::commit_and_wait(std::function<void()> execute) {
+  std::optional<ProtocolError> failure;
+  begin({std::move(execute), [&failure](auto failed) { failure = std::move(failed); }});
+  await_transaction();
+  return failure;
 }
 
-std::optional<ChangeLog::Time> Topology::Thread::look_after_log() {
-  auto next = log_->work();
-  if (apply_news()) reconcile();
-  if (!postponed_.empty()) next = std::min(next.value_or(try_again_at_), try_again_at_);
-  return next;
+void Topology::Thread::await_transaction() {
+  while (open_) {
+    std::unique_lock lock(mutex_);
+    wait_until(lock, log_->next_call(), [this] { return woken_; });
+    lock.unlock();
+    advance(log_->poll());
+  }
+}
+
+void Topology::Thread::run() {
+  do {
+    while (step()) {
+    }
+  } while (wait());
+}
+
+// One transaction is open at a time, and its answers leave before the next one begins. Returns
+// whether there may be more to do at once.
+bool Topology::Thread::step() {
+  if (open_) advance(log_->poll());
+  if (open_) return false;
+  if (batch_ && log_->is_everywhere()) send_answers();
+  log_->work();
+  const bool is_current = apply_news();
+  // A client that gets an answer may go on with another node.
+  if (batch_ && is_current && !log_->is_everywhere()) return false;
+  if (batch_) send_answers();
+  if (is_current) reconcile();
+  if (open_) return false;
+  if (ChangeLog::Clock::now() >= try_again_at_) {
+    std::ranges::move(std::exchange(postponed_, {}), std::back_inserter(waiting_));
+  }
+  if (waiting_.empty()) return false;
+  begin_batch();
+  return !open_;
+}
+
+// This is the only place where the thread sleeps. False: stop() was called and all is done.
+bool Topology::Thread::wait() {
+  const bool is_busy = open_ || batch_;
+  std::optional<ChangeLog::Time> until = log_->next_call();
+  if (!is_busy && !postponed_.empty())
+    until = std::min(until.value_or(try_again_at_), try_again_at_);
+  // The time for the other nodes may have run out since step() has looked.
+  if (batch_ && !open_ && log_->is_everywhere()) until = ChangeLog::Clock::now();
+  std::unique_lock lock(mutex_);
+  wait_until(lock, until,
+             [&] { return woken_ || (!is_busy && (stopping_ || !submitted_.empty())); });
+  std::ranges::move(std::exchange(submitted_, {}), std::back_inserter(waiting_));
+  return !stopping_ || is_busy || !waiting_.empty();
+}
+
+void Topology::Thread::wait_until(std::unique_lock<std::mutex>& lock,
+                                  std::optional<ChangeLog::Time> until,
+                                  const std::function<bool()>& has_work) {
+  until ? void(wakeup_.wait_until(lock, *until, has_work)) : wakeup_.wait(lock, has_work);
+  woken_ = false;
 }
 
 // The metadata leader compares what is wanted with what is there, whenever a node comes or goes and
@@ -184,48 +268,19 @@ void Topology::Thread::reconcile() {
        ChangeLog::Clock::now() < reconciled_->time + kReconcileAgain)) {
     return;
   }
-  const auto failed = commit([this] {
+  const auto review = [this] {
     for (const auto& [number, node] : state_.catalog().nodes()) {
       if (state_.node_states().of(number) == NodeState::kGone) execute(state_, EndRun{number});
     }
     state_.review_replicas();
-  });
-  finish({}, {});
-  const bool is_unfinished = failed || state_.has_put_off_replicas();
-  reconciled_ = {std::move(nodes), is_unfinished ? 0 : state_.catalog().version(),
-                 ChangeLog::Clock::now()};
-  apply_news();
-}
-
-void Topology::Thread::end_turn(std::vector<Submitted>& batch) {
-  if (ChangeLog::Clock::now() >= try_again_at_) {
-    std::ranges::move(std::exchange(postponed_, {}), std::back_inserter(batch));
-  }
-  execute_batch(batch);
-}
-
-// False: stop() was called and all that was submitted is done.
-bool Topology::Thread::wait(std::optional<ChangeLog::Time> until, std::vector<Submitted>& batch) {
-  std::unique_lock lock(mutex_);
-  const auto has_work = [this] { return stopping_ || woken_ || !submitted_.empty(); };
-  if (until) {
-    wakeup_.wait_until(lock, *until, has_work);
-  } else {
-    wakeup_.wait(lock, has_work);
-  }
-  woken_ = false;
-  batch = std::exchange(submitted_, {});
-  return !stopping_ || !batch.empty();
-}
-
-void Topology::Thread::execute_batch(std::span<const Submitted> left) {
-  while (!left.empty()) {
-    auto import = std::ranges::find_if(left, is_import);
-    auto before = static_cast<std::size_t>(import - left.begin());
-    if (before != 0) execute_all(left.first(before));
-    if (import != left.end()) execute_import(*import);
-    left = left.subspan(std::min(before + 1, left.size()));
-  }
+  };
+  begin({review, [this, nodes = std::move(nodes)](const std::optional<ProtocolError>& failed) {
+           finish();
+           const bool is_unfinished = failed || state_.has_put_off_replicas();
+           reconciled_ = {nodes, is_unfinished ? 0 : state_.catalog().version(),
+                          ChangeLog::Clock::now()};
+           apply_news();
+         }});
 }
 
 bool Topology::Thread::is_import(const Submitted& one) {
@@ -246,44 +301,40 @@ bool Topology::Thread::needs_current_definitions(const Submitted& one) {
   return promises && (one.then || one.reply_to.valid());
 }
 
-// In a transaction of its own, which a fault in the middle takes back.
-void Topology::Thread::execute_import(const Submitted& one) {
-  TopologyAnswer answer;
-  log_->require_entry(needs_current_definitions(one));
-  auto failed = commit([&] {
-    answer = execute_one(one);
-    if (answer.refused) state_.rollback();
-  });
-  log_->require_entry(false);
-  if (failed) answer = {.error = std::move(failed)};
-  std::vector<TopologyAnswer> answers;
-  answers.push_back(std::move(answer));
-  finish({&one, 1}, std::move(answers));
+// What the transaction applies becomes final, or nothing of it does.
+void Topology::Thread::begin(Transaction transaction) {
+  assert(!open_);
+  open_ = std::move(transaction);
+  advance(attempt());
 }
 
-// What `execute` applies becomes final, or nothing of it does. It is called again when others were
-// quicker.
-std::optional<ProtocolError> Topology::Thread::commit(const std::function<void()>& execute) {
-  for (;;) {
-    state_.set_node_states(log_->node_states());
-    execute();
-    state_.complete();
-    const auto outcome = log_->commit(state_.changes());
-    if (outcome == ChangeLog::Outcome::kCommitted) {
-      auto failed = state_.commit(log_->entry());
-      if (!failed) return std::nullopt;
-      log_->refused();
-      return not_stored(*failed);
-    }
+ChangeLog::Outcome Topology::Thread::attempt() {
+  state_.set_node_states(log_->node_states());
+  open_->execute();
+  state_.complete();
+  return log_->commit(state_.changes(), open_->terms);
+}
+
+void Topology::Thread::advance(ChangeLog::Outcome outcome) {
+  using enum ChangeLog::Outcome;
+  for (; outcome == kStale; outcome = attempt()) {
     state_.rollback();
-    if (outcome == ChangeLog::Outcome::kNoMajority) {
-      return connection_error(ReplyCode::kInternalError, "the metadata store operation timed out");
-    }
-    if (!apply_news()) {
-      return connection_error(ReplyCode::kInternalError,
-                              "the change could not be stored: those before it could not");
-    }
+    if (!apply_news()) break;
   }
+  if (outcome == kPending) return;
+  has_timed_out_ = outcome == kNoMajority;
+  std::optional<ProtocolError> failure;
+  if (outcome == kStale) {
+    failure = connection_error(ReplyCode::kInternalError,
+                               "the change could not be stored: those before it could not");
+  } else if (outcome == kNoMajority) {
+    state_.rollback();
+    failure = connection_error(ReplyCode::kInternalError, "the metadata store operation timed out");
+  } else if (const auto failed = state_.commit(log_->entry())) {
+    log_->refused();
+    failure = not_stored(*failed);
+  }
+  std::exchange(open_, std::nullopt)->then(std::move(failure));
 }
 
 // False: the database refuses them, and they will come again.
@@ -295,7 +346,7 @@ bool Topology::Thread::apply_news() {
                  failed->message);
       return false;
     }
-    finish({}, {});
+    finish();
   }
   return true;
 }
@@ -325,29 +376,45 @@ ProtocolError Topology::Thread::not_stored(const StorageError& failed) {
                           "the change could not be stored: " + std::string(to_string(failed.code)));
 }
 
-// One transaction for the batch. When the disk refuses it, each command gets its own, so that those
-// which do not need the disk, or which it can still take, go through.
-void Topology::Thread::execute_all(std::span<const Submitted> batch) {
-  std::vector<TopologyAnswer> answers;
+// All waiting commands share a transaction. An import has its own, which a fault in it takes back.
+void Topology::Thread::begin_batch() {
+  const auto stands_alone = [](const Submitted& one) { return one.is_alone || is_import(one); };
+  std::vector<Submitted>& commands = batch_.emplace().commands;
+  do {
+    commands.push_back(std::move(waiting_.front()));
+    waiting_.pop_front();
+  } while (!stands_alone(commands.front()) && !waiting_.empty() && !stands_alone(waiting_.front()));
   failed_chains_.clear();
-  log_->require_entry(std::ranges::any_of(batch, needs_current_definitions));
-  auto failed = commit([&] {
-    answers.clear();
+  const auto execute_all = [this] {
+    batch_->answers.clear();
     forgive_chains();
-    for (const Submitted& one : batch) answers.push_back(execute_one(one));
-  });
-  log_->require_entry(false);
-  if (failed) {
-    if (batch.size() > 1) {
-      forgive_chains();
-      for (std::size_t i = 0; i < batch.size(); ++i) execute_all(batch.subspan(i, 1));
-      return;
+    for (const Submitted& one : batch_->commands) batch_->answers.push_back(execute_one(one));
+    if (is_import(batch_->commands.front()) && batch_->answers.front().refused) state_.rollback();
+  };
+  const ChangeLog::Terms terms{std::ranges::any_of(commands, needs_current_definitions),
+                               commands.front().may_wait};
+  begin({execute_all, std::bind_front(&Thread::end_batch, this), terms});
+}
+
+// If the batch has failed, each command gets its own transaction. So those go through that need no
+// disk and no majority, or that the disk can still take.
+void Topology::Thread::end_batch(std::optional<ProtocolError> failed) {
+  std::vector<Submitted>& commands = batch_->commands;
+  if (failed && commands.size() > 1) {
+    forgive_chains();
+    for (; !commands.empty(); commands.pop_back()) {
+      commands.back().is_alone = true;
+      commands.back().may_wait = !has_timed_out_;
+      waiting_.push_front(std::move(commands.back()));
     }
-    postpone(batch.front());
-    answers.front() = {.error = about(batch.front().command, std::move(*failed))};
-    fail_chain(batch.front().chain.get());
+    return batch_.reset();
   }
-  finish(batch, std::move(answers));
+  if (failed) {
+    postpone(commands.front());
+    batch_->answers.front() = {.error = about(commands.front().command, std::move(*failed))};
+    fail_chain(commands.front().chain.get());
+  }
+  batch_->retired = hand_out();
 }
 
 // What nobody waits for, such as the end of a closed connection's queues, is done once there is a
@@ -360,7 +427,8 @@ void Topology::Thread::postpone(const Submitted& one) {
     const auto* known = std::get_if<DeleteQueue>(&other.command);
     return known && known->id == deletion->id;
   };
-  if (!deletion || std::ranges::none_of(postponed_, is_same)) postponed_.push_back(one);
+  if (!deletion || std::ranges::none_of(postponed_, is_same))
+    postponed_.push_back({one.reply_to, one.command, one.chain, {}, one.user});
   try_again_at_ = ChangeLog::Clock::now() + kTryAgain;
 }
 
@@ -392,24 +460,30 @@ void Topology::Thread::forgive_chains() {
   for (CommandChain* chain : std::exchange(failed_chains_, {})) chain->failed = false;
 }
 
-void Topology::Thread::finish(std::span<const Submitted> batch,
-                              std::vector<TopologyAnswer> answers) {
-  const std::vector<QueueId> retired = state_.take_retired();
+// Gives the committed changes to the shards, and returns the queues that they have removed.
+std::vector<QueueId> Topology::Thread::hand_out() {
+  std::vector<QueueId> retired = state_.take_retired();
   publish();
   log_->published();
-  // Whoever gets an answer may go on with another node.
-  while (!batch.empty() && !log_->is_everywhere()) {
-    log_->wait();
-    if (!apply_news()) break;
-  }
-  for (std::size_t i = 0; i < batch.size(); ++i) {
-    if (batch[i].then) {
-      batch[i].then(std::move(answers[i]));
-    } else if (batch[i].reply_to.valid()) {
-      sink_.answer(batch[i].reply_to, std::move(answers[i]));
+  return retired;
+}
+
+// For changes that nobody waits for.
+void Topology::Thread::finish() {
+  for (QueueId queue : hand_out()) sink_.retire(queue);
+}
+
+void Topology::Thread::send_answers() {
+  Batch batch = *std::exchange(batch_, std::nullopt);
+  for (std::size_t i = 0; i < batch.commands.size(); ++i) {
+    const Submitted& one = batch.commands[i];
+    if (one.then) {
+      one.then(std::move(batch.answers[i]));
+    } else if (one.reply_to.valid()) {
+      sink_.answer(one.reply_to, std::move(batch.answers[i]));
     }
   }
-  for (QueueId queue : retired) sink_.retire(queue);
+  for (QueueId queue : batch.retired) sink_.retire(queue);
 }
 
 Topology::Topology(std::unique_ptr<DefinitionStore> store, unsigned shards, TopologySink& sink)

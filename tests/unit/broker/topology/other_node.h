@@ -21,10 +21,19 @@ class OtherNode : public ChangeLog {
     (void)state_.take_changes();
   }
 
-  Outcome commit(const Changes& changes) override {
+  Outcome commit(const Changes& changes, const Terms&) override {
     if (changes.empty()) return Outcome::kCommitted;
+    proposal_ = encode_changes(changes);
+    return poll();
+  }
+  std::optional<Time> next_call() const override {
+    return is_pending_ ? std::optional(Clock::now()) : std::nullopt;
+  }
+  Outcome poll() override {
+    is_pending_ = random_() % 2 == 0;
+    if (is_pending_) return Outcome::kPending;
     if (random_() % 2 == 0) return Outcome::kStale;
-    auto entry = decode_changes(encode_changes(changes));
+    auto entry = decode_changes(proposal_);
     EXPECT_TRUE(entry);
     for (Change& change : *entry) {
       if (auto* put = std::get_if<QueuePut>(&change)) put->id = {};  // it is of the first node
@@ -45,6 +54,8 @@ class OtherNode : public ChangeLog {
 
  private:
   std::mt19937_64 random_;
+  std::string proposal_;
+  bool is_pending_ = false;
   TopologyState state_{nullptr, 3};
 };
 

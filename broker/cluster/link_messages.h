@@ -1,0 +1,45 @@
+#pragma once
+// The kinds of message on a link between nodes, which is the message's first byte. A number is
+// never given to another kind, and a node ignores the kinds that it does not know.
+//
+// On Lane::kMessages only kTunnel occurs. Any other first byte there is the number of the shard
+// that has sent a batch of mail, and the second byte says whom the batch is for.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace coney {
+
+enum class LinkMessage : std::uint8_t {
+  kAlarm = 0,  // The reason of the sender's memory or disk alarm; empty: it is over.
+
+  // These are for the metadata log.
+  kRaft = 1,
+  kProposal = 2,
+  kPass = 3,       // The sender does not need its turn to propose.
+  kApplied = 4,    // The sender's shards have all entries up to this one.
+  kLocations = 5,  // Those of the sender's queues, and the nodes that it has links to.
+  kAskLocations = 6,
+  kRestoreGuard = 7,
+  kClusterVersion = 8,
+  kNodeList = 9,
+
+  kOvertakingBatch = 0x7E,  // Mail for a shard that must not wait behind other mail.
+  kConnectionCounts = 0x7F,
+  kTunnel = 0xFF,  // See tunnels.h. No shard of a cluster's node has this number.
+};
+
+// In place of the shard that a batch is for: the batch is for the NodeListener.
+constexpr char kForListener = '\xFF';
+
+inline std::string link_message(LinkMessage kind, std::string_view content = {}) {
+  return std::string(1, static_cast<char>(kind)).append(content);
+}
+
+// REQUIRES: the message is not empty.
+inline LinkMessage kind_of(std::string_view message) {
+  return static_cast<LinkMessage>(message.front());
+}
+
+}  // namespace coney
