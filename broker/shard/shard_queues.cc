@@ -49,7 +49,7 @@ void Shard::apply(const Changes& changes) {
 void Shard::put_queue(const QueuePut& put) {
   if (find(put.id)) {
     QueueProxy* const proxy = groups_ ? groups_->find(put.stored_id) : nullptr;
-    return proxy ? proxy->change_nodes(put.members) : replicate(put.id);
+    return proxy ? proxy->change_nodes(put.members, put.founders) : replicate(put.id);
   }
   if (const Queue* former = queues_.occupant(put.id)) retire_queue(former->id());
   QueueFactory factory(*this, *storage_, groups_.get());

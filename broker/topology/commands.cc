@@ -294,7 +294,8 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
     }
   }
   // Without founders the reconciler does not give the queue back the replica that it loses here.
-  const std::uint64_t founders = command.add ? founders_left(*queue, members) : 0;
+  const bool keeps_founders = command.add || state_.needs_its_founder(*queue);
+  const std::uint64_t founders = keeps_founders ? founders_left(*queue, members) : 0;
   state_.apply(QueueMembersPut{command.vhost, command.queue, {}, std::move(members), founders});
   return {};
 }

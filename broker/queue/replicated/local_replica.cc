@@ -45,9 +45,7 @@ void LocalReplica::restore(std::vector<RecoveredLane>& lanes, std::optional<Grou
   is_ready_ = true;
   const auto is_empty = [](const RecoveredLane& lane) { return lane.queue.is_empty(); };
   if (!queue() && (group || !std::ranges::all_of(lanes, is_empty))) make(0);
-  if (!queue()) return;
-  queue()->restore(lanes, std::move(group));
-  replica()->set_nodes(nodes_);  // They may have changed since the replica was made.
+  if (queue()) queue()->restore(lanes, std::move(group));
 }
 
 void LocalReplica::change_settings(QueueSettingsPtr settings) {
@@ -55,9 +53,9 @@ void LocalReplica::change_settings(QueueSettingsPtr settings) {
   if (queue()) queue()->change_settings(std::move(settings));
 }
 
-void LocalReplica::change_nodes(std::vector<MemberId> nodes) {
+void LocalReplica::change_nodes(std::vector<MemberId> nodes, std::uint64_t founders) {
   nodes_ = std::move(nodes);
-  replica() ? replica()->set_nodes(nodes_) : join_if_wanted();
+  queue() ? current_.replica->set_nodes(nodes_, founders) : join_if_wanted();
 }
 
 void LocalReplica::join_if_wanted() {

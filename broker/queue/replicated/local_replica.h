@@ -33,7 +33,7 @@ class LocalReplica final : public StoredQueue {
   void change_settings(QueueSettingsPtr settings);
   // A replica that is no longer wanted stays until its group has agreed on that, because the others
   // may be no majority without it.
-  void change_nodes(std::vector<MemberId> nodes);
+  void change_nodes(std::vector<MemberId> nodes, std::uint64_t founders);
   // Gives up the replica and its messages. If the node is still to have one, an empty one follows.
   void leave();
   void on_time();

@@ -142,8 +142,8 @@ void QueueProxy::on_time() {
 
 // ---- the cluster ----
 
-void QueueProxy::change_nodes(std::vector<MemberId> nodes) {
-  local_.change_nodes(std::move(nodes));
+void QueueProxy::change_nodes(std::vector<MemberId> nodes, std::uint64_t founders) {
+  local_.change_nodes(std::move(nodes), founders);
   request_end_turn();
 }
 

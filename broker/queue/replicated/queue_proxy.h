@@ -26,8 +26,8 @@ class QueueProxy final : public Queue, private SessionClients {
              ReplicaQueue in_use = {});
 
   // ---- the cluster ----
-  // The nodes that are to have replicas.
-  void change_nodes(std::vector<MemberId> nodes);
+  // The nodes that are to have replicas; see QueuePlace.
+  void change_nodes(std::vector<MemberId> nodes, std::uint64_t founders);
   void receive(NodeNumber from, GroupMessage message);
   void link_changed(NodeNumber node, bool is_linked);
   // A node has joined or left the cluster, or its maintenance begins or ends.

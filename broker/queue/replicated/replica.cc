@@ -116,16 +116,33 @@ void Replica::go_on_without_lost(GroupStart& start) const {
   }
 }
 
+// A queue is moved to another node before that node has logged anything of it. Its list then names
+// this member alone, and has no founder; the messages are still at the former node.
 void Replica::restart(std::optional<GroupStart> found) {
-  if (!found && place_.links && is_only_here(place_.nodes)) return begin(bootstrap_again(), true);
+  const bool is_the_only_one = place_.links && is_only_here(place_.nodes);
+  const bool was_moved_here =
+      is_the_only_one && place_.founders == 0 && place_.nodes.front() == self();
+  if (!found && is_the_only_one && !was_moved_here) return begin(bootstrap_again(), true);
   const bool is_new = !found;
   begin(found ? std::move(*found) : bootstrap(), is_new);
+}
+
+// The log is that of this node's former member, and says that it was alone. But the queue has got
+// other nodes since, whose newer messages a leader with a fresh term would overwrite.
+bool Replica::has_outlived_backup(const GroupStart& start) const {
+  const Members members = start.newest_members();
+  return place_.links && members.size() == 1 && members.front().id != self() &&
+         is_only_here({members.front().id}) && !is_only_here(place_.nodes);
 }
 
 void Replica::begin(GroupStart start, bool is_new) {
   if (place_.links) go_on_without_lost(start);
   // Damage to the log may have taken what said so.
   if (!place_.links && start.newest_members().empty()) start.snapshot.members = {{kAlone, true}};
+  if (has_outlived_backup(start)) {
+    start = resigned();
+    is_new = true;
+  }
   const Members members = start.newest_members();
   if (place_.links && members.size() == 1 && is_only_here({members.front().id})) {
     if (members.front().id != self()) start.term = std::max(start.term, bootstrap_again().term);
@@ -354,7 +371,8 @@ bool Replica::leaves_lead() {
   return best != NodeNumber{} && hand_over(best);
 }
 
-void Replica::set_nodes(std::vector<MemberId> nodes) {
+void Replica::set_nodes(std::vector<MemberId> nodes, std::uint64_t founders) {
+  place_.founders = std::min(place_.founders, founders);
   if (nodes == place_.nodes) return;
   for (const MemberId before : place_.nodes) dropped_.insert(node_of(before));
   place_.nodes = std::move(nodes);

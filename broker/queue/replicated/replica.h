@@ -74,7 +74,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // There are others: what is here when it takes the lead may have been delivered by them.
   bool has_others() const { return raft_->members().size() > 1; }
   // Other nodes are to have it from here on.
-  void set_nodes(std::vector<MemberId> nodes);
+  void set_nodes(std::vector<MemberId> nodes, std::uint64_t founders);
   // Of the leader's: a node that is not to have the queue is told when the group is without it.
   void drop_if_unwanted(NodeNumber node);
   // The group is without it, and the log is to say that it has nothing. Returns how many answers of
@@ -119,6 +119,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   GroupStart bootstrap_alone() const;
   GroupStart bootstrap_again() const;
   void begin(GroupStart start, bool is_new);
+  bool has_outlived_backup(const GroupStart& start) const;
   void begin_anew_if_lost(Milliseconds now);
   bool is_only_here(const std::vector<MemberId>& nodes) const;
   void go_on_without_lost(GroupStart& start) const;

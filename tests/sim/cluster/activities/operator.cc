@@ -38,7 +38,13 @@ std::set<std::string> running_nodes(const Node& node) {
 // node knows to be away. Returns whether the command has succeeded.
 bool keep_majority(World& world, Node& node, const Queue& queue,
                    const std::function<CommandResult()>& command) {
-  const unsigned disturbances = world.disturbances;
+  // One disturbance may end a node more than once.
+  const auto count_events = [&world] {
+    unsigned events = world.disturbances;
+    for (const Node& each : world.nodes) events += each.starts();
+    return events;
+  };
+  const unsigned events = count_events();
   // An earlier command, which was judged while more nodes ran, may take effect during this one.
   const bool is_first = world.removing_members.holders() == 0;
   const Holding removing(world.removing_members);
@@ -50,7 +56,7 @@ bool keep_majority(World& world, Node& node, const Queue& queue,
   const QueueRow after = list_queues(node).value_or(Listing{})[queue.name];
   if (is_first && before.state == "running" && after.state == "minority" &&
       after.members.size() < before.members.size() && running_nodes(node) == running &&
-      world.disturbances == disturbances) {
+      count_events() == events) {
     violate(5, "{} has lost its majority by a command without --force", queue.name);
   }
   return true;

@@ -314,6 +314,46 @@ TEST_F(QueueProxyTest, AMemberThatLacksTooMuchGetsTheMessages) {
   EXPECT_EQ(ask(3, GetCall{.no_ack = true}).delivery->message->body(), large);
 }
 
+// Node 1 has the only replica, with one message, and the other nodes have none.
+class QueueOnOneNode : public QueueNodes {
+ protected:
+  QueueOnOneNode() {
+    publish(1, "a");
+    for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->change_nodes({member(1)}, 0);
+    wait(3000);
+  }
+  // Its definitions on disk name the first nodes, and the cluster's name the second ones.
+  void restart(std::size_t n, std::vector<MemberId> stored, std::vector<MemberId> current,
+               std::optional<GroupStart> group) {
+    lose(n);
+    nodes_[n] = std::make_unique<Node>(n, wire_);
+    node(n).host.time = node(1).host.time;
+    node(n).place = {&node(n).links, std::move(stored), 0};
+    node(n).put_proxy();
+    node(n).queue->await_restore();
+    for (std::size_t each = 1; each <= kNodes; ++each) node(each).queue->change_nodes(current, 0);
+    std::vector<RecoveredLane> none;
+    node(n).queue->restore(none, std::move(group));
+    change_links(n, true);
+    wait(10'000);
+  }
+};
+
+TEST_F(QueueOnOneNode, KeepsItsMessagesIfTheNodeThatItMovesToRestartsAtOnce) {
+  restart(2, {member(2)}, {member(2)}, std::nullopt);
+  EXPECT_EQ(node(2).queue->report().gauges.leader, number(2));
+  EXPECT_EQ(ask(2, CountCall{}).messages, 1U);
+}
+
+TEST_F(QueueOnOneNode, KeepsItsMessagesIfItsFormerNodeIsRestoredFromABackup) {
+  constexpr MemberId kFormer{0x202};
+  GroupStart alone{.term = 1, .commit = 2};
+  alone.snapshot = {.index = 2, .term = 1, .members_index = 2, .members = {{kFormer, true}}};
+  restart(2, {kFormer}, {member(1)}, alone);
+  EXPECT_EQ(node(3).queue->report().gauges.leader, number(1));
+  EXPECT_EQ(ask(3, CountCall{}).messages, 1U);
+}
+
 TEST_F(QueueProxyTest, AMemberWhoseLogHasNoBeginningGetsTheMessages) {
   publish(1, "a");
   run();
@@ -371,7 +411,7 @@ TEST_F(QueueProxyTest, DeadLettersAreSentByTheLeaderAlone) {
 TEST_F(QueueProxyTest, ANodeThatLeftIsAMemberAgainOnceItsDiskHasAnswered) {
   const auto is_member = [this] { return ask(1, StatusCall{}).group.replicas.size() == kNodes; };
   const auto change = [this](const std::vector<MemberId>& nodes) {
-    for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->change_nodes(nodes);
+    for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->change_nodes(nodes, 0);
     wait(3000);
   };
   change({member(1), member(2)});
@@ -388,17 +428,17 @@ TEST_F(QueueProxyTest, ANodeThatLeftIsAMemberAgainOnceItsDiskHasAnswered) {
 // Node 2 misses that the queue is left to node 1, and meets node 3, which has dropped its replica.
 TEST_F(QueueProxyTest, AReplicaThatWasDroppedMakesNoMajorityWithOneThatMissedIt) {
   set_reachable(2, false);
-  for (const std::size_t n : {1, 3}) node(n).queue->change_nodes({member(1)});
+  for (const std::size_t n : {1, 3}) node(n).queue->change_nodes({member(1)}, 0);
   wait(15'000);
   lose(1);
-  node(3).queue->change_nodes({member(1), member(2), member(3)});
+  node(3).queue->change_nodes({member(1), member(2), member(3)}, 0);
   set_reachable(2, true);
   publish(2, "a");
   wait(15'000);
   EXPECT_EQ(confirmed(2), 0U);
 
   node(1).is_up = true;
-  node(1).queue->change_nodes({member(1), member(2), member(3)});
+  node(1).queue->change_nodes({member(1), member(2), member(3)}, 0);
   set_reachable(1, true);
   wait(15'000);
   EXPECT_EQ(confirmed(2), 1U);
@@ -718,7 +758,7 @@ TEST_F(QueueProxyTest, AQueueWhoseDeletionHasFailedKeepsWhatItConfirms) {
 
 TEST_F(QueueProxyTest, ALiveReplicaIsNotRemovedWhileTheMajorityNeedsIt) {
   lose(3);
-  for (const std::size_t n : {1, 2}) node(n).queue->change_nodes({member(1), member(3)});
+  for (const std::size_t n : {1, 2}) node(n).queue->change_nodes({member(1), member(3)}, 0);
   wait(3000);
   publish(1, "a");
   run();
