@@ -2,7 +2,7 @@
 
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
 // GET /api/coney/alarms: what blocks publishers now, for every user. Monitoring systems ask
@@ -30,15 +30,17 @@ Answer all_alarms(const Call& call, std::vector<json::object> raised) {
 }
 
 Reply list_alarms(Call& call) {
-  return with_other_nodes(
-      call, get_request(call, call.request.path),
-      [&call](const NodeAnswers& others) { return all_alarms(call, rows_in(others)); });
+  return all_alarms(call, rows_in(call.others));
+}
+
+NodeRequest all_of_them(const Call& call) {
+  return get_request(call, call.request.path);
 }
 
 }  // namespace
 
 void add_alarms(RouteTable& table) {
-  table.add("/api/coney/alarms", {get(Need::kManagement, list_alarms)});
+  table.add("/api/coney/alarms", {at_all_nodes(get(Need::kManagement, list_alarms), all_of_them)});
 }
 
 }  // namespace coney::management

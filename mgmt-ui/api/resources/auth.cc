@@ -3,6 +3,7 @@
 #include "broker/auth/password_hash.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 namespace coney::management {
 
@@ -48,11 +49,12 @@ Reply show_hash(Call& call) {
 }  // namespace
 
 void add_auth(RouteTable& table) {
-  table.add("/api/auth/attempts/{node}", {of_node(get(Need::kMonitoring, list_attempts)),
-                                          of_node(del(Need::kAdministrator, reset_attempts))});
+  table.add("/api/auth/attempts/{node}",
+            {at_named_node(get(Need::kMonitoring, list_attempts)),
+             at_named_node(del(Need::kAdministrator, reset_attempts))});
   table.add("/api/auth/attempts/{node}/source",
-            {of_node(get(Need::kMonitoring, list_attempts_by_source)),
-             of_node(del(Need::kAdministrator, reset_attempts))});
+            {at_named_node(get(Need::kMonitoring, list_attempts_by_source)),
+             at_named_node(del(Need::kAdministrator, reset_attempts))});
   table.add_without_head("/api/auth/hash_password/{password}",
                          {get(Need::kAdministrator, show_hash)});
 }

@@ -7,7 +7,7 @@
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 // Shovels and federation links of all nodes: how they are, and restarts.
 
@@ -30,33 +30,31 @@ bool is_meant_by_path(const Call& call, const BridgeStatus& bridge, bool only_do
   });
 }
 
-using UseBridges = std::function<Reply(const std::vector<BridgeStatus>&, const NodeAnswers&)>;
+using UseBridges = std::function<Answer(const std::vector<BridgeStatus>&)>;
 
-// Those of this node that the path means, and what the others have answered to the same path.
+// Calls `use` with those of this node that the path means.
 Reply with_bridges(Call& call, bool only_down, const UseBridges& use) {
+  return Later([&call, only_down, use](const Respond& respond) {
+    call.services.report_bridges([&call, only_down, use, respond](std::vector<BridgeStatus> own) {
+      std::erase_if(
+          own, [&](const BridgeStatus& each) { return !is_meant_by_path(call, each, only_down); });
+      respond(use(own));
+    });
+  });
+}
+
+// The rows of all nodes are filtered and sorted together.
+NodeRequest without_query(const Call& call) {
   NodeRequest request = same_request(call);
   request.request.query = {};
-  return with_other_nodes(
-      call, std::move(request), [&call, only_down, use](const NodeAnswers& others) {
-        return Later([&call, only_down, use, others](const Respond& respond) {
-          call.services.report_bridges(
-              [&call, only_down, use, others, respond](std::vector<BridgeStatus> own) {
-                std::erase_if(own, [&](const BridgeStatus& each) {
-                  return !is_meant_by_path(call, each, only_down);
-                });
-                Reply reply = use(own, others);
-                if (auto* answer = std::get_if<Answer>(&reply)) return respond(std::move(*answer));
-                std::get<Later>(reply)(respond);
-              });
-        });
-      });
+  return request;
 }
 
 template <bool only_down>
 Reply list_bridges(Call& call) {
   if (!call.names.empty() && !call.vhost()) return no_such_object();
-  return with_bridges(call, only_down, [&call](const auto& own, const NodeAnswers& others) {
-    std::vector<json::object> rows = rows_in(others);
+  return with_bridges(call, only_down, [&call](const auto& own) {
+    std::vector<json::object> rows = rows_in(call.others);
     for (const BridgeStatus& bridge : own) {
       json::object& row = rows.emplace_back(table_to_json(bridge.fields));
       row["node"] = call.config().node_name;
@@ -76,9 +74,9 @@ Reply list_bridges(Call& call) {
 
 Reply restart_bridge(Call& call) {
   if (call.names.size() < 2) return no_such_object();
-  return with_bridges(call, false, [&call](const auto& own, const NodeAnswers& others) {
+  return with_bridges(call, false, [&call](const auto& own) {
     for (const BridgeStatus& bridge : own) call.services.restart_bridge(bridge.id);
-    return own.empty() && others.empty() ? no_such_object() : no_content();
+    return own.empty() && call.others.empty() ? no_such_object() : no_content();
   });
 }
 
@@ -116,9 +114,11 @@ Reply delete_shovel(Call& call) {
 }  // namespace
 
 void add_bridges(RouteTable& table) {
-  const Operation all = monitored(get(Need::kMonitoring, list_bridges<false>));
-  const Operation down = monitored(get(Need::kMonitoring, list_bridges<true>));
-  const Operation restart = del(Need::kPolicymaker, restart_bridge);
+  const Operation all =
+      at_all_nodes(monitored(get(Need::kMonitoring, list_bridges<false>)), without_query);
+  const Operation down =
+      at_all_nodes(monitored(get(Need::kMonitoring, list_bridges<true>)), without_query);
+  const Operation restart = at_all_nodes(del(Need::kPolicymaker, restart_bridge), without_query);
   table.add("/api/shovels", {all});
   table.add("/api/shovels/{vhost}", {all});
   table.add("/api/shovels/vhost/{vhost}/{name}",

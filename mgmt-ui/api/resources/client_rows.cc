@@ -3,7 +3,7 @@
 #include "broker/definitions/argument_json.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/traffic_rows.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/stats/client_name.h"
 #include "mgmt-ui/api/stats/message_stats.h"
 #include "mgmt-ui/api/stats/statistics.h"

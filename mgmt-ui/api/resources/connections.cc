@@ -5,7 +5,7 @@
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/change_log.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/routing/tables_of.h"
 #include "mgmt-ui/api/stats/client_name.h"
 #include "mgmt-ui/api/stats/statistics.h"
@@ -131,12 +131,17 @@ bool may_close_those_of(const Call& call, std::string_view user) {
   return call.caller.is_administrator() || call.caller.name == user;
 }
 
+// This node refuses a caller who may not close it.
+std::optional<NodeNumber> node_that_closes(const Call& call) {
+  const ConnectionStats* connection = find(call).connection;
+  const bool may_close = connection && may_close_those_of(call, connection->facts->user);
+  return may_close ? other_node(connection->id) : std::nullopt;
+}
+
 Reply close_connection(Call& call) {
   const Found found = find(call);
   if (!found.connection) return found.refusal;
   if (!may_close_those_of(call, found.connection->facts->user)) return not_the_callers();
-  if (const ConnectionId id = found.connection->id; !is_here(id))
-    return pass_on(call, node_of(id.shard));
   close(call, *found.connection);
   return no_content();
 }
@@ -167,8 +172,7 @@ Reply close_user_connections(Call& call) {
   for (const ConnectionStats* connection : of_user(call)) {
     if (is_here(connection->id)) close(call, *connection);
   }
-  return with_other_nodes(call, same_request(call),
-                          [](const NodeAnswers&) { return no_content(); });
+  return no_content();
 }
 
 }  // namespace
@@ -177,13 +181,14 @@ void add_connections(RouteTable& table) {
   table.add("/api/connections", {current(get(Need::kManagement, list_connections))});
   table.add("/api/vhosts/{vhost}/connections",
             {current(get(Need::kManagement, list_vhost_connections))});
-  table.add("/api/connections/{name}", {current(get(Need::kManagement, show_connection)),
-                                        current(del(Need::kManagement, close_connection))});
+  table.add("/api/connections/{name}",
+            {current(get(Need::kManagement, show_connection)),
+             at_node(node_that_closes, current(del(Need::kManagement, close_connection)))});
   table.add("/api/connections/{name}/channels",
             {current(get(Need::kManagement, list_channels_of))});
   table.add("/api/connections/username/{user}",
             {current(get(Need::kManagement, list_user_connections)),
-             current(del(Need::kManagement, close_user_connections))});
+             at_all_nodes(current(del(Need::kManagement, close_user_connections)))});
 }
 
 }  // namespace coney::management

@@ -1,7 +1,7 @@
 #include "broker/shard/mail.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
 // DELETE /api/consumers/{vhost}/{name}/{tag}: cancels a consumer of a queue. Its client gets
@@ -37,25 +37,20 @@ void cancel(Call& call, QueueId queue, std::vector<ConsumerKey> keys, Respond re
       });
 }
 
-Reply cancel_here(Call& call, bool was_elsewhere) {
+Reply cancel_consumer(Call& call) {
   const CatalogQueue* queue = queue_of_path(call);
   auto keys = queue ? consumers_of(call, *queue) : std::vector<ConsumerKey>();
-  if (keys.empty()) return was_elsewhere ? no_content() : no_such_object();
+  if (keys.empty()) return call.others.empty() ? no_such_object() : no_content();
   return Later([&call, id = queue->id, keys = std::move(keys)](Respond respond) {
     cancel(call, id, keys, std::move(respond));
-  });
-}
-
-Reply cancel_consumer(Call& call) {
-  return with_other_nodes(call, same_request(call), [&call](const NodeAnswers& others) {
-    return cancel_here(call, !others.empty());
   });
 }
 
 }  // namespace
 
 void add_consumer_cancel(RouteTable& table) {
-  table.add("/api/consumers/{vhost}/{name}/{tag}", {del(Need::kAdministrator, cancel_consumer)});
+  table.add("/api/consumers/{vhost}/{name}/{tag}",
+            {at_all_nodes(del(Need::kAdministrator, cancel_consumer))});
 }
 
 }  // namespace coney::management

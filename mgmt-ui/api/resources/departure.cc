@@ -3,7 +3,7 @@
 #include "mgmt-ui/api/resources/affected.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/routing/tables_of.h"
 
 // What would become of queues and connections if a node stopped now.

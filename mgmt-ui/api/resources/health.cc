@@ -7,7 +7,7 @@
 #include "broker/transport/tls_context.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 // Health checks: 200 when all is well, 503 with the reason when not.
 
@@ -54,9 +54,11 @@ Reply check_local_alarms(Call& call) {
 }
 
 Reply check_alarms(Call& call) {
-  return with_other_nodes(
-      call, get_request(call, {"api", "coney", "alarms"}),
-      [&call](const NodeAnswers& others) { return judge_alarms(call, rows_in(others)); });
+  return judge_alarms(call, rows_in(call.others));
+}
+
+NodeRequest alarms_request(const Call& call) {
+  return get_request(call, {"api", "coney", "alarms"});
 }
 
 // ---- listeners ----
@@ -254,7 +256,6 @@ void add_health(RouteTable& table) {
     Need need = Need::kManagement;  // Probes of an orchestrator need no login, as in RabbitMQ.
   };
   static constexpr Check kChecks[] = {
-      {"/api/health/checks/alarms", unless_stalled<check_alarms>},
       {"/api/health/checks/local-alarms", unless_stalled<check_local_alarms>},
       {"/api/health/checks/certificate-expiration/{within}/{unit}",
        unless_stalled<check_certificates>},
@@ -275,6 +276,8 @@ void add_health(RouteTable& table) {
        unless_stalled<check_leaders_of_vhost>},
       {"/api/healthchecks/node", unless_stalled<check_local_alarms>},
   };
+  const Operation alarms = monitored(get(Need::kManagement, unless_stalled<check_alarms>));
+  table.add("/api/health/checks/alarms", {at_all_nodes(alarms, alarms_request)});
   for (const Check& check : kChecks)
     table.add(check.path, {monitored(get(check.need, check.handler))});
 }

@@ -11,7 +11,7 @@
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/change_log.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/stats/message_stats.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
@@ -256,33 +256,26 @@ std::optional<json::object> other_node_row(const Call& call, std::string_view na
 // Each node is asked for its whole row: this one sorts and chooses.
 Reply list_nodes(Call& call) {
   if (call.is_passed_on) return json_answer(node_row(call));
-  return with_other_nodes(call, same_request(call), [&call](const NodeAnswers& answers) {
-    std::vector<json::object> rows;
-    rows.push_back(node_row(call));
-    for (const auto& [number, node] : call.catalog().nodes()) {
-      if (node->name == call.config().node_name) continue;
-      const auto told = answers.find(number);
-      rows.push_back(told != answers.end() ? told->second.as_object()
-                                           : *other_node_row(call, node->name));
-    }
-    std::ranges::sort(rows, {}, [](const json::object& row) { return row.at("name").as_string(); });
-    return list(call.request, std::move(rows));
-  });
+  const NodeAnswers& answers = call.others;
+  std::vector<json::object> rows;
+  rows.push_back(node_row(call));
+  for (const auto& [number, node] : call.catalog().nodes()) {
+    if (node->name == call.config().node_name) continue;
+    const auto told = answers.find(number);
+    rows.push_back(told != answers.end() ? told->second.as_object()
+                                         : *other_node_row(call, node->name));
+  }
+  std::ranges::sort(rows, {}, [](const json::object& row) { return row.at("name").as_string(); });
+  return list(call.request, std::move(rows));
 }
 
-Reply show_other_node(Call& call) {
-  const auto node = other_node(call, call.name("node"));
-  if (!node) return no_such_object();
-  return Later([&call, node, known = *other_node_row(call, call.name("node"))](Respond respond) {
-    call.services.ask_node(*node, same_request(call),
-                           [&call, known, respond](std::optional<Answer> answer) {
-                             respond(answer ? std::move(*answer) : show(call.request, known));
-                           });
-  });
+Reply show_silent_node(Call& call) {
+  const auto row = other_node_row(call, call.name("node"));
+  return row ? show(call.request, *row) : no_such_object();
 }
 
 Reply show_node(Call& call) {
-  if (!is_this(call)) return show_other_node(call);
+  if (!is_this(call)) return no_such_object();
   json::object row = node_row(call);
   if (call.request.flag("memory")) row["memory"] = memory_of(call);
   return show(call.request, std::move(row));
@@ -329,12 +322,13 @@ Reply forget_node(Call& call) {
 
 void add_nodes(RouteTable& table) {
   table.add("/api/coney/forget-node", {post(Need::kAdministrator, forget_node)});
-  table.add("/api/nodes", {get(Need::kMonitoring, list_nodes)});
-  table.add("/api/nodes/{node}", {get(Need::kMonitoring, show_node)});
-  table.add("/api/nodes/{node}/memory", {of_node(get(Need::kMonitoring, show_memory))});
+  table.add("/api/nodes", {at_all_nodes(get(Need::kMonitoring, list_nodes))});
+  table.add("/api/nodes/{node}",
+            {at_named_node(get(Need::kMonitoring, show_node), show_silent_node)});
+  table.add("/api/nodes/{node}/memory", {at_named_node(get(Need::kMonitoring, show_memory))});
   table.add("/api/nodes/{node}/memory/relative",
-            {of_node(get(Need::kMonitoring, show_relative_memory))});
-  table.add("/api/nodes/{node}/memory/ets", {of_node(get(Need::kMonitoring, show_tables))});
+            {at_named_node(get(Need::kMonitoring, show_relative_memory))});
+  table.add("/api/nodes/{node}/memory/ets", {at_named_node(get(Need::kMonitoring, show_tables))});
 }
 
 }  // namespace coney::management

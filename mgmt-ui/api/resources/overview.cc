@@ -8,7 +8,7 @@
 #include "mgmt-ui/api/resources/node_facts.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/routing/tables_of.h"
 #include "mgmt-ui/api/stats/message_stats.h"
 #include "mgmt-ui/api/stats/statistics.h"
@@ -139,30 +139,29 @@ json::array joined(json::array own, const std::vector<json::object>& others) {
   return own;
 }
 
-Answer overview(const Call& call, const NodeAnswers& others) {
+Reply show_overview(Call& call) {
   json::object row = basics(call);
   if (!without_statistics(call)) put_statistics(call, row);
   row["object_totals"] = object_totals(call);
   if (call.caller.is_monitoring()) {
     row["node"] = call.config().node_name;
     if (!without_statistics(call)) {
-      row["listeners"] = joined(listeners(call), rows_in(others, "listeners"));
-      row["contexts"] = joined(contexts(call, true), rows_in(others, "contexts"));
+      row["listeners"] = joined(listeners(call), rows_in(call.others, "listeners"));
+      row["contexts"] = joined(contexts(call, true), rows_in(call.others, "contexts"));
     }
   }
   return show(call.request, std::move(row));
 }
 
-Reply show_overview(Call& call) {
-  return with_other_nodes(call,
-                          get_request(call, call.request.path, {{"columns", "listeners,contexts"}}),
-                          [&call](const NodeAnswers& others) { return overview(call, others); });
+NodeRequest listeners_request(const Call& call) {
+  return get_request(call, call.request.path, {{"columns", "listeners,contexts"}});
 }
 
 }  // namespace
 
 void add_overview(RouteTable& table) {
-  table.add("/api/overview", {current(get(Need::kManagement, show_overview))});
+  table.add("/api/overview",
+            {at_all_nodes(current(get(Need::kManagement, show_overview)), listeners_request)});
 }
 
 }  // namespace coney::management

@@ -8,7 +8,7 @@
 #include "mgmt-ui/api/resources/queue_order.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 namespace coney::management {
 
@@ -148,6 +148,12 @@ Reply show_queue(Call& call) {
                : no_such_object();
 }
 
+std::optional<NodeNumber> node_in_body(const Call& call) {
+  auto body = JsonBody::parse(call.request);
+  const auto node = body && call.vhost() ? body->optional_text("node") : std::nullopt;
+  return node ? other_node(call, *node) : std::nullopt;
+}
+
 Reply put_queue(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
@@ -162,7 +168,6 @@ Reply put_queue(Call& call) {
   const auto node = body->optional_text("node");
   if (body->faults().any()) return bad_request(body->faults());
   if (node && *node != call.config().node_name) {
-    if (const auto other = other_node(call, *node)) return pass_on(call, *other);
     return bad_request(json::string("Node " + *node + " is not a cluster member"));
   }
   if (auto refusal = check_queue_declare(call, record)) return std::move(*refusal);
@@ -177,9 +182,9 @@ void add_queues(RouteTable& table) {
   table.add("/api/queues/detailed", {get(Need::kManagement, list_queues)});
   table.add("/api/users/{user}/queues", {get(Need::kManagement, list_queues_of_user)});
   table.add("/api/queues/{vhost}", {get(Need::kManagement, list_queues_of_vhost)});
-  table.add("/api/queues/{vhost}/{name}",
-            {get(Need::kManagement, show_queue), put(Need::kManagement, put_queue),
-             del(Need::kManagement, queue_deletion())});
+  table.add("/api/queues/{vhost}/{name}", {get(Need::kManagement, show_queue),
+                                           at_node(node_in_body, put(Need::kManagement, put_queue)),
+                                           del(Need::kManagement, queue_deletion())});
 }
 
 }  // namespace coney::management

@@ -8,7 +8,7 @@
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 // The nodes that have a replicated queue. What RabbitMQ tells of its log beside that is null.
 
@@ -229,8 +229,7 @@ Reply rebalance(Call& call) {
 
 Reply reset_statistics(Call& call) {
   call.services.reset_statistics();
-  return with_other_nodes(call, same_request(call),
-                          [](const NodeAnswers&) { return no_content(); });
+  return no_content();
 }
 Reply reset_statistics_of_node(Call& call) {
   if (call.name("node") != call.config().node_name) return no_such_object();
@@ -251,8 +250,9 @@ void add_quorum(RouteTable& table) {
   table.add("/api/queues/quorum/replicas/on/{node}/shrink", {del(Need::kAdministrator, shrink)});
   table.add("/api/coney/queues/{vhost}/{name}/leader", {post(Need::kAdministrator, move_leader)});
   table.add("/api/rebalance/queues", {post(Need::kAdministrator, rebalance)});
-  table.add("/api/reset", {del(Need::kAdministrator, reset_statistics)});
-  table.add("/api/reset/{node}", {of_node(del(Need::kAdministrator, reset_statistics_of_node))});
+  table.add("/api/reset", {at_all_nodes(del(Need::kAdministrator, reset_statistics))});
+  table.add("/api/reset/{node}",
+            {at_named_node(del(Need::kAdministrator, reset_statistics_of_node))});
 }
 
 }  // namespace coney::management

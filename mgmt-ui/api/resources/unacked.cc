@@ -10,7 +10,7 @@
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/stats/client_name.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
@@ -150,28 +150,37 @@ Reply unacked_of_queue(Call& call) {
     if (channel.connection->facts->vhost == queue->record->vhost) channels.insert(channel.id);
   });
   std::erase_if(channels, [](const ChannelId& channel) { return !is_here(channel.connection); });
-  return with_other_nodes(call, same_request(call),
-                          [&call, id = queue->id, channels](const NodeAnswers& others) {
-                            return collect(call, id, {channels.begin(), channels.end()}, others);
-                          });
+  return collect(call, queue->id, {channels.begin(), channels.end()}, call.others);
+}
+
+const ChannelStats* channel_of_path(const Call& call) {
+  return call.services.statistics().tables().find_channel(call.name("name"));
+}
+
+bool sees_channel(const Call& call, const ChannelStats& channel) {
+  return sees(call, *channel.connection) && call.sees(channel.connection->facts->vhost);
+}
+
+std::optional<NodeNumber> node_of_channel(const Call& call) {
+  const ChannelStats* channel = channel_of_path(call);
+  return channel && sees_channel(call, *channel) ? other_node(channel->id.connection)
+                                                 : std::nullopt;
 }
 
 Reply unacked_of_channel(Call& call) {
-  const ChannelStats* channel = call.services.statistics().tables().find_channel(call.name("name"));
+  const ChannelStats* channel = channel_of_path(call);
   if (!channel) return no_such_object();
-  if (!sees(call, *channel->connection) || !call.sees(channel->connection->facts->vhost)) {
-    return not_authorised("User not authorised to access object");
-  }
-  if (const ConnectionId id = channel->id.connection; !is_here(id))
-    return pass_on(call, node_of(id.shard));
+  if (!sees_channel(call, *channel)) return not_authorised("User not authorised to access object");
   return collect(call, std::nullopt, {channel->id});
 }
 
 }  // namespace
 
 void add_unacked(RouteTable& table) {
-  table.add("/api/coney/queues/{vhost}/{name}/unacked", {get(Need::kManagement, unacked_of_queue)});
-  table.add("/api/coney/channels/{name}/unacked", {get(Need::kManagement, unacked_of_channel)});
+  table.add("/api/coney/queues/{vhost}/{name}/unacked",
+            {at_all_nodes(get(Need::kManagement, unacked_of_queue))});
+  table.add("/api/coney/channels/{name}/unacked",
+            {at_node(node_of_channel, get(Need::kManagement, unacked_of_channel))});
 }
 
 }  // namespace coney::management

@@ -5,7 +5,7 @@
 #include "mgmt-ui/api/resources/json_parts.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 namespace coney::management {
 

@@ -3,7 +3,7 @@
 #include <boost/json.hpp>
 
 #include "broker/log/log.h"
-#include "mgmt-ui/api/routing/passing_on.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 namespace coney::management {
 namespace {
@@ -61,11 +61,6 @@ bool hides_vhost(const Operation& operation, const Call& call) {
     return operation.is_monitored ? !call.monitors(vhost) : !call.sees(vhost);
   }
   return false;
-}
-
-Reply pass_on_by_path(Call& call) {
-  const auto node = other_node(call, call.name("node"));
-  return node ? pass_on(call, *node) : no_such_object();
 }
 
 // Connections are no definitions, and can be closed without a majority.
@@ -165,9 +160,7 @@ std::variant<Answer, Api::Admitted> Api::admit_to(const Route& route, Request& r
     return not_found("Not Found");
   const bool wants_current = request.header("cache-control") == "no-cache";
   call->is_current = operation.is_current || (wants_current && is_safe(request.method));
-  const bool is_elsewhere = operation.is_of_node && other_node(*call, call->name("node"));
-  return Admitted{std::move(call), is_elsewhere ? pass_on_by_path : operation.handler,
-                  operation.max_body, route.allow()};
+  return Admitted{std::move(call), &operation, operation.max_body, route.allow()};
 }
 
 void Api::answer_node(NodeRequest asked, Respond respond) {
@@ -182,7 +175,7 @@ void Api::answer_node(NodeRequest asked, Respond respond) {
     return respond(not_authorised(refusal_text(operation->need)));
   call->is_passed_on = true;
   bind_names(*route, *call);
-  carry_out({std::move(call), operation->handler, operation->max_body, {}}, std::move(respond));
+  carry_out({std::move(call), operation, operation->max_body, {}}, std::move(respond));
 }
 
 void Api::carry_out(Admitted admitted, Respond respond) {
@@ -194,29 +187,30 @@ void Api::carry_out(Admitted admitted, Respond respond) {
     respond(std::move(answer));
   };
   if (deletes_from_cluster(*admitted.call)) {
-    finish = retry_if_not_found(admitted.handler, admitted.call, std::move(finish));
+    finish = retry_if_not_found(*admitted.operation, admitted.call, std::move(finish));
   }
-  if (!admitted.call->is_current) return call_handler(admitted.handler, *admitted.call, finish);
+  if (!admitted.call->is_current) return call_handler(*admitted.operation, *admitted.call, finish);
   services_.refresh_statistics(
-      [handler = admitted.handler, call = admitted.call, finish = std::move(finish)] {
-        call_handler(handler, *call, finish);
+      [&operation = *admitted.operation, call = admitted.call, finish = std::move(finish)] {
+        call_handler(operation, *call, finish);
       });
 }
 
 // Callers take 404 to mean that the object is gone, but a node that is behind may not know it yet.
-Respond Api::retry_if_not_found(Handler handler, std::shared_ptr<Call> call, Respond respond) {
-  return [handler, call = std::move(call), respond = std::move(respond)](Answer answer) {
+Respond Api::retry_if_not_found(const Operation& operation, std::shared_ptr<Call> call,
+                                Respond respond) {
+  return [&operation, call = std::move(call), respond = std::move(respond)](Answer answer) {
     if (answer.status != 404) return respond(std::move(answer));
-    submit_logged(*call, CatchUp{}, [handler, call, respond](const TopologyAnswer& caught_up) {
+    submit_logged(*call, CatchUp{}, [&operation, call, respond](const TopologyAnswer& caught_up) {
       caught_up.error ? respond(error_answer(*caught_up.error))
-                      : call_handler(handler, *call, respond);
+                      : call_handler(operation, *call, respond);
     });
   };
 }
 
-void Api::call_handler(Handler handler, Call& call, const Respond& respond) {
+void Api::call_handler(const Operation& operation, Call& call, const Respond& respond) {
   try {
-    Reply reply = handler(call);
+    Reply reply = dispatch(operation, call);
     if (auto* answer = std::get_if<Answer>(&reply)) return respond(std::move(*answer));
     std::get<Later>(reply)(respond);
   } catch (const std::exception& error) {

@@ -26,7 +26,7 @@ class Api {
 
   struct Admitted {
     std::shared_ptr<Call> call;
-    Handler handler;
+    const Operation* operation;
     std::size_t max_body;
     std::string allow;
   };
@@ -46,8 +46,9 @@ class Api {
 
  private:
   std::variant<Answer, Admitted> admit_to(const Route& route, Request& request);
-  static Respond retry_if_not_found(Handler handler, std::shared_ptr<Call> call, Respond respond);
-  static void call_handler(Handler handler, Call& call, const Respond& respond);
+  static Respond retry_if_not_found(const Operation& operation, std::shared_ptr<Call> call,
+                                    Respond respond);
+  static void call_handler(const Operation& operation, Call& call, const Respond& respond);
   std::optional<Answer> check_method(const Route& route, const Request& request) const;
   Answer outside(const Request& request) const;
   bool strip_prefix(Request& request) const;

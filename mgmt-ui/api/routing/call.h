@@ -2,6 +2,8 @@
 // One request on its way through a handler: the request, who asks, what the names in the path are,
 // and what there is to answer it with. Lives until it is answered.
 
+#include <boost/json/value.hpp>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,6 +20,9 @@
 
 namespace coney::management {
 
+// Of the nodes that have answered with success; null: without a body.
+using NodeAnswers = std::map<NodeNumber, boost::json::value>;
+
 struct Call {
   Request request;
   Caller caller;
@@ -31,6 +36,8 @@ struct Call {
   bool is_current = false;
   // By another node: this one answers for itself alone, and asks no others.
   bool is_passed_on = false;
+  // What the other nodes have answered, if the route is one for at_all_nodes().
+  NodeAnswers others{};
 
   // What {name} in the pattern stands for. REQUIRES: it is in the pattern.
   const std::string& name(std::string_view name) const;

@@ -13,6 +13,10 @@ namespace coney::management {
 
 inline constexpr std::size_t kSmallBody = std::size_t{1} << 20;
 
+// The other node that has to answer a call; nullopt: this node does.
+using FindNode = std::optional<NodeNumber> (*)(const Call& call);
+using MakeNodeRequest = NodeRequest (*)(const Call& call);
+
 struct Operation {
   Method method;
   Need need;
@@ -20,8 +24,11 @@ struct Operation {
   std::size_t max_body = kSmallBody;  // bytes
   bool any_type = false;              // answers whatever the client says that it accepts
   bool is_current = false;            // see Call
-  bool is_of_node = false;            // the {node} of the path answers it
   bool is_monitored = false;          // Call::monitors() guards the {vhost}, not Call::sees()
+  // The router forwards requests by these; see forwarding.h.
+  FindNode find_node = nullptr;
+  Handler if_node_is_down = nullptr;
+  MakeNodeRequest for_all_nodes = nullptr;
 };
 
 // {vhost} in a pattern: for whom may not see the vhost it does not exist.
@@ -55,11 +62,6 @@ inline Operation current(Operation operation) {
 
 inline Operation monitored(Operation operation) {
   operation.is_monitored = true;
-  return operation;
-}
-
-inline Operation of_node(Operation operation) {
-  operation.is_of_node = true;
   return operation;
 }
 
