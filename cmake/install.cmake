@@ -21,11 +21,20 @@ endif()
 install(FILES packaging/coney.conf DESTINATION /etc/coney)
 install(FILES packaging/coney.logrotate DESTINATION /etc/logrotate.d RENAME coney)
 install(FILES packaging/coney.service DESTINATION /lib/systemd/system)
-install(FILES docs/coneyctl.md docs/configuration.md docs/consumer-timeout.md docs/exchanges.md
-        docs/http-api.md docs/running.md README.md CHANGELOG.md
-        DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/doc/coney)
-install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/doc/coney RENAME copyright)
-install(FILES NOTICE DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/doc/coney)
+
+# The manual keeps the repository's layout, so that its relative links work. The list has the files
+# outside docs/ that it links to.
+set(coney_doc_dir ${CMAKE_INSTALL_DATAROOTDIR}/doc/coney)
+install(DIRECTORY docs DESTINATION ${coney_doc_dir})
+foreach(file
+    README.md CHANGELOG.md CONTRIBUTING.md LICENSE NOTICE
+    amqp/README.md broker/README.md conformance/README.md mgmt-ui/README.md
+    persistence/README.md persistence/FORMAT.md
+    tests/README.md tests/bench/README.md tests/sim/README.md)
+  get_filename_component(directory ${file} DIRECTORY)
+  install(FILES ${file} DESTINATION ${coney_doc_dir}/${directory})
+endforeach()
+install(FILES LICENSE DESTINATION ${coney_doc_dir} RENAME copyright)
 
 find_program(GZIP gzip REQUIRED)
 add_custom_command(
