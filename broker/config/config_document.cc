@@ -15,39 +15,42 @@ constexpr std::string_view kIntroduction = R"(# Configuration
 
 <!-- Written by `coney --config-reference`; do not edit. -->
 
-Coney reads the format of `rabbitmq.conf` and its key names. A later source wins:
+Coney reads the format and the key names of `rabbitmq.conf`. Settings come from these sources, and a
+later source overrides an earlier one:
 
-1. the defaults below,
-2. the file: `--config PATH`, else `$CONEY_CONFIG`, else `$RABBITMQ_CONFIG_FILE`, else
-   `/etc/coney/coney.conf` when it exists; of a directory, the `*.conf` files in the order of their
-   names; then `conf.d/*.conf` beside it,
-3. the environment: RabbitMQ's variables (see [running.md](running.md)), then `CONEY_` and the key
-   in upper case with `_` for every dot, such as `CONEY_FRAME_MAX` or `CONEY_LISTENERS_TCP_DEFAULT`,
-4. the command line: `--set key=value`, `--data-dir DIR`.
+1. The defaults below.
+2. The configuration file: `--config PATH`, otherwise `$CONEY_CONFIG`, otherwise
+   `$RABBITMQ_CONFIG_FILE`, otherwise `/etc/coney/coney.conf` if it exists. If the path is a
+   directory, its `*.conf` files are read in the order of their names. After the file, Coney reads
+   `conf.d/*.conf` next to it.
+3. The environment: first RabbitMQ's variables (see [running.md](running.md)), then Coney's own.
+   Their names are `CONEY_` followed by the key in upper case with `_` for every dot, such as
+   `CONEY_FRAME_MAX` or `CONEY_LISTENERS_TCP_DEFAULT`.
+4. The command line: `--set key=value` and `--data-dir DIR`.
 
-A file is UTF-8, or UTF-16 with a byte-order mark, and has lines of these forms:
+A file is encoded in UTF-8, or in UTF-16 with a byte-order mark. Its lines have these forms:
 
-| | |
+| Line | Meaning |
 |---|---|
-| `key = value` | `#` begins a comment, also behind a value |
-| `key = 'value'` | a value with a `#` or with blanks at its ends |
-| `key = '''value'''` | one with quotes in it, over as many lines as it takes |
-| `key = $(NAME)` | the environment variable `NAME`, or the value of that key; also as a part of a value |
-| `key = $(<FILE)` | what a file holds, relative to this one |
-| `include conf.d/*.conf` | other files, in this place |
+| `key = value` | Sets a key. `#` starts a comment, also after a value. |
+| `key = 'value'` | A value that contains `#`, or that starts or ends with spaces. |
+| `key = '''value'''` | A value that contains quotes or spans several lines. |
+| `key = $(NAME)` | The environment variable or the key `NAME`. It may also be part of a value. |
+| `key = $(<FILE)` | The contents of a file. The path is relative to the current file. |
+| `include conf.d/*.conf` | Reads other files at this point. |
 
-`$name` in a key below stands for a name of your choice; a dot in it is written `\.`.
+In the keys below, `$name` stands for a name of your choice. Write a dot in such a name as `\.`.
 
-An unknown key is an error, and so is a value that is not accepted; the broker then does not start
-and says all that is wrong. A key that RabbitMQ knows and that has no effect in Coney gives a
-warning, unless it says who gets in or what is encrypted: then it is
-[refused](#not-supported-and-refused). `coney --check-config` also reads certificates and
-definitions, and finds whatever would keep the broker from starting. Settings take effect at the
-start.
+An unknown key or an invalid value is an error: the broker reports all errors and does not start. A
+RabbitMQ key that has no effect in Coney causes a warning, unless the key controls access or
+encryption, in which case it is [refused](#not-supported-and-refused). `coney --check-config` also
+reads certificates and definitions, and reports anything that would keep the broker from starting.
+Settings take effect when the broker starts.
 
-`advanced.config` holds Erlang terms and is not read; where it lies beside the file, the log says so.
+Coney does not read `advanced.config`, which holds Erlang terms. If that file exists next to the
+configuration file, the log says so.
 
-Keys marked *Coney* are not known to RabbitMQ.
+Keys marked *Coney* do not exist in RabbitMQ.
 )";
 
 std::string markdown_cell(std::string_view text) {
@@ -123,7 +126,7 @@ std::string configuration_markdown() {
                       markdown_row);
   text +=
       "\n## Known without effect\n\n"
-      "Accepted with a warning; `**` stands for the rest of a key.\n\n";
+      "These keys are accepted with a warning. `**` stands for the rest of a key.\n\n";
   for (const std::string_view key : known_keys_without_effect())
     text += fmt::format("- `{}`\n", key);
   return text;

@@ -29,29 +29,31 @@ constexpr ConfigKey kNodeKeys[] = {
     {.key = "product.name",
      .section = Section::kNode,
      .fallback = "RabbitMQ",
-     .help = "`product` in the server-properties of connection.start. Client libraries compare it.",
+     .help = "`product` in the server-properties of connection.start. Client libraries check this "
+             "value.",
      .set = set_product},
     {.key = "server_product",
      .section = Section::kNode,
-     .help = "Another name of `product.name`.",
+     .help = "Alias of `product.name`.",
      .coneys_own = true,
      .set = set_product},
     {.key = "product.version",
      .section = Section::kNode,
      .fallback = "4.3.6",
-     .help = "`version` in the server-properties of connection.start. Client libraries compare it.",
+     .help = "`version` in the server-properties of connection.start. Client libraries check this "
+             "value.",
      .set = set_version},
     {.key = "server_version",
      .section = Section::kNode,
-     .help = "Another name of `product.version`.",
+     .help = "Alias of `product.version`.",
      .coneys_own = true,
      .set = set_version},
     {.key = "shards",
      .section = Section::kNode,
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = 1'024},
      .fallback = "0",
-     .help =
-         "Threads that serve connections and queues; 0 is one per core that the process may use.",
+     .help = "Number of threads that serve connections and queues; 0 means one per core that the "
+             "process may use.",
      .coneys_own = true,
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.shards = static_cast<unsigned>(v.integer); }},
@@ -59,8 +61,9 @@ constexpr ConfigKey kNodeKeys[] = {
      .section = Section::kNode,
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = 100'000'000},
      .fallback = "20000",
-     .help = "Messages a second from which a connection moves to the thread that has its queues, "
-             "if that has the time; 0 is never. In a cluster connections stay.",
+     .help =
+         "Message rate per second at which a connection moves to the thread that owns its queues, "
+         "if that thread has spare capacity; 0 means never. Connections do not move in a cluster.",
      .coneys_own = true,
      .set =
          [](Draft& d, const Name&, const Value& v) {
@@ -69,8 +72,8 @@ constexpr ConfigKey kNodeKeys[] = {
     {.key = "data_dir",
      .section = Section::kNode,
      .fallback = "/var/lib/coney when it can be written, else ~/.local/share/coney",
-     .help = "Directory of everything that the broker stores. The packaged service may write to "
-             "another one only with `ReadWritePaths=` in its unit.",
+     .help = "Directory in which the broker stores all its data. The packaged service can write to "
+             "a different directory only if its systemd unit lists it in `ReadWritePaths=`.",
      .coneys_own = true,
      .set = [](Draft& d, const Name&, const Value& v) { d.config.data_dir = v.text; }},
     {.key = "durability",
@@ -78,21 +81,20 @@ constexpr ConfigKey kNodeKeys[] = {
      .value = {.type = Type::kChoice, .choices = "fsync|write|none"},
      .fallback = "fsync",
      .help =
-         "What is waited for before a persistent message in a durable queue is confirmed. "
-         "`fsync`: it is on the disk (fdatasync), and survives a power failure. `write`: the "
-         "operating system has it; it survives the end of the broker's process, not that of the "
-         "machine, which may lose what was confirmed in the last 100 ms or so. `none`: nothing; "
-         "it is written a moment later, and either end may lose what was confirmed last. The "
-         "same goes for acknowledgements and tx.commit. An orderly stop loses nothing in any of "
-         "the three.",
+         "When a persistent message in a durable queue is confirmed. `fsync`: once it is synced to "
+         "disk (fdatasync), so it survives a power failure. `write`: once it is written to the "
+         "operating system, so it survives a crash of the broker, but a crash of the machine may "
+         "lose the messages confirmed in the last 100 ms or so. `none`: before it is written, so "
+         "either kind of crash may lose the most recently confirmed messages. The same applies to "
+         "acknowledgements and tx.commit. A clean shutdown loses nothing in any mode.",
      .coneys_own = true,
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.durability = static_cast<Durability>(v.choice); }},
     {.key = "durability.vhost.$vhost",
      .section = Section::kNode,
      .value = {.type = Type::kChoice, .choices = "fsync|write|none"},
-     .help = "The same for the queues of one vhost, in place of `durability`: "
-             "`durability.vhost./ = write`.",
+     .help = "Overrides `durability` for the queues of one vhost, for example `durability.vhost./ "
+             "= write`.",
      .coneys_own = true,
      .set =
          [](Draft& d, const Name& n, const Value& v) {
@@ -101,9 +103,10 @@ constexpr ConfigKey kNodeKeys[] = {
     {.key = "queue_deduplication",
      .section = Section::kNode,
      .value = {.type = Type::kChoice, .choices = "recently_seen|still_queued"},
-     .help = "Which messages a queue with `x-message-deduplication` drops: those like one in its "
-             "cache, as LavinMQ does, or those like one that is still in the queue, as RabbitMQ's "
-             "plugin does. When not set it is `still_queued` if `enabled_plugins` names "
+     .help = "Which messages a queue with `x-message-deduplication` drops. `recently_seen`: "
+             "duplicates of a message in the queue's cache, as in LavinMQ. `still_queued`: "
+             "duplicates of a message that is still in the queue, as in RabbitMQ's plugin. The "
+             "default is `still_queued` if `enabled_plugins` lists "
              "`rabbitmq_message_deduplication`, and `recently_seen` otherwise.",
      .coneys_own = true,
      .set =

@@ -26,37 +26,37 @@ constexpr ConfigKey kQueueKeys[] = {
      .section = Section::kLimits,
      .value = {.type = Type::kReal, .minimum = 0, .maximum = 1},
      .fallback = "0.6",
-     .help = "Share of the memory that the broker may use (the machine's, or less when its control "
-             "groups say so) above which connections that publish are blocked.",
+     .help = "Memory use above which publishing connections are blocked, as a fraction of the "
+             "available memory (the machine's memory, or the cgroup limit if that is lower).",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.memory_high_watermark.relative = v.real; }},
     {.key = "vm_memory_high_watermark.absolute",
      .section = Section::kLimits,
      .value = {.type = Type::kResource},
-     .help = "The same in bytes. Wins over the relative limit.",
+     .help = "Memory use in bytes above which publishing connections are blocked. Takes precedence "
+             "over the relative limit.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.memory_high_watermark.absolute = limit<uint64_t>(v); }},
     {.key = "total_memory_available_override_value",
      .section = Section::kLimits,
      .value = {.type = Type::kResource, .minimum = 1},
-     .help = "Bytes that relative limits are shares of, in place of the memory that the broker may "
-             "use.",
+     .help = "Overrides the amount of available memory, in bytes, from which relative limits are "
+             "calculated.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.total_memory = limit<uint64_t>(v); }},
     {.key = "disk_free_limit.absolute",
      .section = Section::kLimits,
      .value = {.type = Type::kResource},
      .fallback = "50000000",
-     .help = "Free bytes of the file system of `data_dir` below which connections that publish are "
-             "blocked.",
+     .help = "Free space in bytes on the file system of `data_dir` below which publishing "
+             "connections are blocked.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.disk_free_limit.absolute = limit<uint64_t>(v); }},
     {.key = "disk_free_limit.relative",
      .section = Section::kLimits,
      .value = {.type = Type::kReal, .minimum = 0, .maximum = 1'000},
-     .help =
-         "The same as a multiple of the memory that the broker may use. The absolute limit wins "
-         "when both are set.",
+     .help = "The free disk space limit as a multiple of the available memory. If both limits are "
+             "set, the absolute limit takes precedence.",
      .set = [](Draft& d, const Name&, const Value& v) { d.disk_free_limit.relative = v.real; }},
 
     // Queues
@@ -64,18 +64,19 @@ constexpr ConfigKey kQueueKeys[] = {
      .section = Section::kQueues,
      .value = {.type = Type::kBoolean},
      .fallback = "false",
-     .help =
-         "Whether quorum queues, and classic ones with a policy's `ha-mode`, are kept as clusters "
-         "will keep them: a message counts once the disk has it, and is delivered then. On one "
-         "node this has no use but to try it.",
+     .help = "Whether a node outside a cluster runs quorum queues, and classic queues with an "
+             "`ha-mode` policy, through a Raft group with one replica. A message is then enqueued "
+             "and delivered only once it is on disk. This is useful only for testing: clusters "
+             "replicate such queues regardless of this key.",
      .coneys_own = true,
      .set = [](Draft& d, const Name&, const Value& v) { d.config.replicates_queues = v.boolean; }},
     {.key = "queue_leader_locator",
      .section = Section::kQueues,
      .value = {.type = Type::kText},
      .fallback = "client-local",
-     .help = "Which node leads a new replicated queue whose arguments and policy do not say: with "
-             "`client-local` the one that declares it, with `balanced` or any other each in turn.",
+     .help = "Which node leads a new replicated queue if neither its arguments nor its policy name "
+             "a locator. `client-local` picks the node on which the queue is declared; `balanced`, "
+             "or any other value, picks each node in turn.",
      .set = set_locator},
     {.key = "queue_master_locator",
      .section = Section::kQueues,
@@ -92,9 +93,8 @@ constexpr ConfigKey kQueueKeys[] = {
      .section = Section::kQueues,
      .value = {.type = Type::kInteger, .minimum = 1, .infinity = true},
      .fallback = "1800000",
-     .help =
-         "Milliseconds that a consumer may keep a delivery without settling it. A queue's argument "
-         "or policy and a consumer's argument come first.",
+     .help = "Milliseconds for which a consumer may hold a delivery without settling it. A queue "
+             "argument, a policy or a consumer argument takes precedence.",
      .set =
          [](Draft& d, const Name&, const Value& v) {
            d.config.consumer_timeout.reset();

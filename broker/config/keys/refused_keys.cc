@@ -16,12 +16,12 @@ constexpr std::string_view kNothing;  // no value is accepted
 constexpr std::string_view kNoOtherUsers =
     "users, passwords and permissions are those that the broker itself keeps";
 constexpr std::string_view kOnlyFiles = "certificates and keys are read from PEM files";
-constexpr std::string_view kNoRevocation = "lists of revoked certificates are not looked at";
+constexpr std::string_view kNoRevocation = "certificate revocation lists are not checked";
 constexpr std::string_view kNoRemoteFiles =
     "definitions are read from this machine: fetch the file and name it in load_definitions";
 constexpr std::string_view kNoTrustStore =
-    "clients are checked against the authorities of ssl_options.cacertfile alone";
-constexpr std::string_view kOnlyPasswords = "the HTTP API knows logins with a password alone";
+    "client certificates are verified only against the authorities in ssl_options.cacertfile";
+constexpr std::string_view kOnlyPasswords = "the HTTP API supports only password logins";
 
 constexpr ConfigKey refused(std::string_view key, std::string_view accepted, std::string_view why) {
   return {.key = key,

@@ -40,52 +40,57 @@ constexpr ConfigKey of_shovel(std::string_view key, ValueRules value, std::strin
 
 constexpr ConfigKey kShovelKeys[] = {
     of_shovel<"src-uri", uris_value>("shovel.static.$name.src_uri", {},
-                                     "Where a shovel of this node takes messages from: URIs, "
-                                     "separated by spaces. `amqp://` is this broker."),
-    of_shovel<"src-queue", text_value>("shovel.static.$name.src_queue", {}, "The queue there."),
+                                     "Source of a static shovel on this node: one or more URIs, "
+                                     "separated by spaces. `amqp://` means this broker."),
+    of_shovel<"src-queue", text_value>("shovel.static.$name.src_queue", {}, "Source queue."),
     of_shovel<"src-exchange", text_value>("shovel.static.$name.src_exchange", {},
-                                          "Or the exchange."),
+                                          "Source exchange, as an alternative to `src_queue`."),
     of_shovel<"src-exchange-key", text_value>("shovel.static.$name.src_exchange_key", {},
-                                              "The key that is bound to it."),
+                                              "Binding key for the source exchange."),
     of_shovel<"src-prefetch-count", integer_value>(
         "shovel.static.$name.src_prefetch_count", {.type = Type::kInteger, .maximum = 65535},
-        "Messages under way at most; 1000 when not set."),
-    of_shovel<"dest-uri", uris_value>("shovel.static.$name.dest_uri", {}, "Where it brings them."),
-    of_shovel<"dest-queue", text_value>("shovel.static.$name.dest_queue", {}, "The queue there."),
-    of_shovel<"dest-exchange", text_value>("shovel.static.$name.dest_exchange", {},
-                                           "Or the exchange; with neither, that of each message."),
-    of_shovel<"dest-exchange-key", text_value>("shovel.static.$name.dest_exchange_key", {},
-                                               "A routing key for all messages."),
+        "Maximum number of messages in flight; 1000 when not set."),
+    of_shovel<"dest-uri", uris_value>("shovel.static.$name.dest_uri", {},
+                                      "Destination of the shovel, in the same form as `src_uri`."),
+    of_shovel<"dest-queue", text_value>("shovel.static.$name.dest_queue", {}, "Destination queue."),
+    of_shovel<"dest-exchange", text_value>(
+        "shovel.static.$name.dest_exchange", {},
+        "Destination exchange, as an alternative to `dest_queue`. If neither is set, each message "
+        "is published to its original exchange."),
+    of_shovel<"dest-exchange-key", text_value>(
+        "shovel.static.$name.dest_exchange_key", {},
+        "Routing key with which all messages are published at the destination."),
     of_shovel<"dest-add-forward-headers", flag_value>(
         "shovel.static.$name.dest_add_forward_headers", {.type = Type::kBoolean},
-        "Whether they get the header `x-shovelled`."),
+        "Whether shovelled messages get the header `x-shovelled`."),
     of_shovel<"dest-add-timestamp-header", flag_value>(
         "shovel.static.$name.dest_add_timestamp_header", {.type = Type::kBoolean},
-        "Whether they get `x-shovelled-timestamp`."),
+        "Whether shovelled messages get the header `x-shovelled-timestamp`."),
     of_shovel<"ack-mode", text_value>(
         "shovel.static.$name.ack_mode",
         {.type = Type::kChoice, .choices = "on-confirm|on-publish|no-ack"},
-        "When the source lets a message go; `on-confirm` when not set."),
+        "When a message is acknowledged at the source; `on-confirm` when not set."),
     of_shovel<"reconnect-delay", integer_value>(
         "shovel.static.$name.reconnect_delay", {.type = Type::kInteger, .maximum = 86400},
-        "Seconds until it tries again; 5 when not set, 0 for never."),
+        "Seconds before the shovel reconnects; 5 when not set, and 0 means never."),
     {.key = "shovel.topology.predeclared",
      .section = Section::kShovels,
      .value = {.type = Type::kBoolean},
      .fallback = "false",
-     .help = "Shovels wait for their queues, and declare none.",
+     .help = "Whether shovels wait for their queues to exist instead of declaring them.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.shovels_are_predeclared = v.boolean; }},
     {.key = "amqp_client.ssl_options.cacertfile",
      .section = Section::kShovels,
-     .help =
-         "File with the authorities (PEM) that shovels and federation links trust at `amqps://` "
-         "URIs; the system's when not set. An option in a URI wins over each of these keys.",
+     .help = "File with the certificate authorities (PEM) that shovels and federation links trust "
+             "for `amqps://` URIs; the system's authorities when not set. An option in a URI takes "
+             "precedence over the corresponding `amqp_client.ssl_options` key.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.client_tls.ca_certificate_file = v.text; }},
     {.key = "amqp_client.ssl_options.certfile",
      .section = Section::kShovels,
-     .help = "File with the certificate (PEM) that they show to the other broker.",
+     .help = "File with the certificate (PEM) that shovels and federation links present to the "
+             "other broker.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.client_tls.certificate_file = v.text; }},
     {.key = "amqp_client.ssl_options.keyfile",
@@ -132,7 +137,7 @@ constexpr ConfigKey kShovelKeys[] = {
          }},
     {.key = "event_exchange.vhost",
      .section = Section::kShovels,
-     .help = "The vhost that has `amq.rabbitmq.event`; `default_vhost` when not set. If this key "
+     .help = "Vhost that contains `amq.rabbitmq.event`; `default_vhost` when not set. If this key "
              "is set, permissions suffice to read the exchange; otherwise a user also needs the "
              "tag `monitoring` or `administrator`.",
      .set = [](Draft& d, const Name&, const Value& v) { d.config.event_exchange_vhost = v.text; }},

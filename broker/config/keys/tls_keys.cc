@@ -20,7 +20,7 @@ constexpr ConfigKey kClientKeys[] = {
                .choices = "distinguished_name|common_name|subject_alternative_name|"
                           "subject_alt_name"},
      .fallback = "distinguished_name",
-     .help = "What of a client's certificate is the user name for the mechanism EXTERNAL.",
+     .help = "Which part of a client's certificate is the user name for the EXTERNAL mechanism.",
      .set =
          [](Draft& d, const Name&, const Value& v) {
            const auto last = static_cast<std::size_t>(CertificateName::kAlternativeName);
@@ -30,13 +30,13 @@ constexpr ConfigKey kClientKeys[] = {
      .section = Section::kTls,
      .value = {.type = Type::kChoice, .choices = "dns|ip|email|uri|other_name"},
      .fallback = "dns",
-     .help = "With `subject_alternative_name`: which of the names, by their type.",
+     .help = "With `subject_alternative_name`: the type of name to use.",
      .set = [](Draft& d, const Name&, const Value& v) { d.config.alternative_name_type = v.text; }},
     {.key = "ssl_cert_login_san_index",
      .section = Section::kTls,
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = kInt32Max},
      .fallback = "0",
-     .help = "With `subject_alternative_name`: which of the names of that type, counted from 0.",
+     .help = "With `subject_alternative_name`: the index, from 0, among the names of that type.",
      .set =
          [](Draft& d, const Name&, const Value& v) {
            d.config.alternative_name_index = static_cast<unsigned>(v.integer);

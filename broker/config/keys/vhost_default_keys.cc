@@ -61,7 +61,7 @@ constexpr ConfigKey of_policy(std::string_view key, ValueRules value) {
   return {.key = key,
           .section = Section::kDefinitions,
           .value = value,
-          .help = "That of the operator policy's settings.",
+          .help = "Sets the corresponding key in the operator policy's definition.",
           .set = [](Draft& d, const Name& n, const Value& v) {
             policy(d, n).definition[name.text] = v.integer;
           }};
@@ -70,41 +70,45 @@ constexpr ConfigKey of_policy(std::string_view key, ValueRules value) {
 constexpr ConfigKey kVhostDefaultKeys[] = {
     {.key = "default_users.$name.password",
      .section = Section::kDefinitions,
-     .help = "Password of a user who is made with each new vhost that they belong to; without it "
-             "they cannot log in with one. A user who exists keeps theirs.",
+     .help = "Password of a default user, who is created along with each new vhost that matches "
+             "`vhost_pattern`. Without this key the user cannot log in with a password. An "
+             "existing user keeps their password.",
      .secret = true,
      .set = set_of_user<&User::password>},
     of_user("default_users.$name.vhost_pattern", kPattern, ".*",
-            "The vhosts that the user belongs to, by an expression that is searched for in their "
-            "names.",
+            "New vhosts in which the user gets permissions. The expression may match any part of "
+            "the vhost's name.",
             set_of_user<&User::vhost_pattern>),
-    of_user("default_users.$name.configure", kPattern, ".*", "What they may configure there.",
-            set_of_user<&User::configure>),
-    of_user("default_users.$name.write", kPattern, ".*", "What they may write to there.",
-            set_of_user<&User::write>),
-    of_user("default_users.$name.read", kPattern, ".*", "What they may read from there.",
-            set_of_user<&User::read>),
-    of_user("default_users.$name.tags", {}, "", "Their tags, separated by commas.", set_tags),
+    of_user("default_users.$name.configure", kPattern, ".*",
+            "The user's configure permission in those vhosts.", set_of_user<&User::configure>),
+    of_user("default_users.$name.write", kPattern, ".*",
+            "The user's write permission in those vhosts.", set_of_user<&User::write>),
+    of_user("default_users.$name.read", kPattern, ".*",
+            "The user's read permission in those vhosts.", set_of_user<&User::read>),
+    of_user("default_users.$name.tags", {}, "", "The user's tags, separated by commas.", set_tags),
 
     of_user("default_limits.vhosts.$id.pattern", kPattern, ".*",
-            "New vhosts that get these limits; of several that match the first counts, by `$id`.",
+            "New vhosts that get these limits. If several patterns match, the first in the order "
+            "of `$id` applies.",
             [](Draft& d, const Name& n, const Value& v) { limits(d, n).vhost_pattern = v.text; }),
     of_user(
         "default_limits.vhosts.$id.max_connections", kPositive, "",
-        "Client connections of such a vhost.",
+        "Maximum number of client connections to each of those vhosts.",
         [](Draft& d, const Name& n, const Value& v) { limits(d, n).max_connections = v.integer; }),
-    of_user("default_limits.vhosts.$id.max_queues", kPositive, "", "Queues of such a vhost.",
+    of_user("default_limits.vhosts.$id.max_queues", kPositive, "",
+            "Maximum number of queues in each of those vhosts.",
             [](Draft& d, const Name& n, const Value& v) { limits(d, n).max_queues = v.integer; }),
 
     of_user("default_policies.operator.$name.vhost_pattern", kPattern, ".*",
             "New vhosts that get an operator policy of this name.",
             set_of_policy<&Policy::vhost_pattern>),
     of_user("default_policies.operator.$name.queue_pattern", kPattern, ".*",
-            "The policy's pattern.", set_of_policy<&Policy::queue_pattern>),
+            "The operator policy's pattern.", set_of_policy<&Policy::queue_pattern>),
     of_user("default_policies.operator.$name.apply_to",
             {.type = Type::kChoice,
              .choices = "all|queues|classic_queues|quorum_queues|streams|exchanges"},
-            "all", "What it applies to.", set_of_policy<&Policy::apply_to>),
+            "all", "Kinds of object that the operator policy applies to.",
+            set_of_policy<&Policy::apply_to>),
     of_policy<"expires">("default_policies.operator.$name.expires",
                          {.type = Type::kDuration, .minimum = 1}),
     of_policy<"message-ttl">("default_policies.operator.$name.message_ttl",

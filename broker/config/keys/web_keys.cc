@@ -22,17 +22,19 @@ constexpr PartOption<WebDraft> kLimitOptions[] = {
     {.name = "idle_timeout",
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = kInt32Max},
      .fallback = "30000",
-     .help = "Milliseconds for which a request or an answer may make no progress; 0 is no limit.",
+     .help =
+         "Milliseconds for which a request or a response may make no progress; 0 means no limit.",
      .set = [](WebDraft& d, const Name&, const Value& v) { d.limits.step = timeout(v); }},
     {.name = "request_timeout",
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = kInt32Max},
      .fallback = "75000",
-     .help = "Milliseconds for which a connection may wait for its next request; 0 is no limit.",
+     .help =
+         "Milliseconds for which a connection may stay idle between requests; 0 means no limit.",
      .set = [](WebDraft& d, const Name&, const Value& v) { d.limits.idle = timeout(v); }},
     {.name = "max_keepalive",
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = kUint32Max},
      .fallback = "0",
-     .help = "Requests that one connection may send; 0 is no limit.",
+     .help = "Maximum number of requests per connection; 0 means no limit.",
      .set = [](WebDraft& d, const Name&,
                const Value& v) { d.limits.requests = static_cast<std::uint32_t>(v.integer); }},
 };
@@ -43,8 +45,9 @@ constexpr ConfigKey kListenerSwitch = {
     .value = {.type = Type::kBoolean},
     .fallback = "false",
     .help =
-        "Whether that listener speaks TLS: with `management.listener.ssl_opts.*` or, without "
-        "any of these, with the certificate of `ssl_options.*`.",
+        "Whether the listener `management.listener` uses TLS. It takes its options from "
+        "`management.listener.ssl_opts.*`, or uses the certificate of `ssl_options.*` if none of "
+        "those keys is set.",
     .set = [](Draft& d, const Name&, const Value& v) { d.management_listener_is_tls = v.boolean; }};
 
 void add_management(std::vector<ConfigKey>& rows) {
@@ -60,19 +63,23 @@ void add_management(std::vector<ConfigKey>& rows) {
   add_rows<&Draft::management_listener, kPlaceOptions>(
       rows, {.prefix = "management.listener.",
              .like = kLimits,
-             .whose = "a listener that is with TLS or without"});
+             .whose = "the listener `management.listener`, which may use TLS or not"});
   rows.push_back(kListenerSwitch);
   add_rows<&Draft::management_listener, kLimitOptions>(
-      rows, {.prefix = "management.listener.server.", .like = kLimits, .whose = "that listener"});
+      rows, {.prefix = "management.listener.server.",
+             .like = kLimits,
+             .whose = "the listener `management.listener`"});
   add_rows<&Draft::management_listener_tls, kTlsOptions>(
-      rows, {.prefix = "management.listener.ssl_opts.", .like = kTls, .whose = "that listener"});
+      rows, {.prefix = "management.listener.ssl_opts.",
+             .like = kTls,
+             .whose = "the listener `management.listener`"});
 }
 
 void add_prometheus(std::vector<ConfigKey>& rows) {
   add_rows<&Draft::prometheus_ssl, kPlaceOptions>(
       rows, {.prefix = "prometheus.ssl.",
              .like = "prometheus.tcp.",
-             .whose = "the metrics over TLS; its port is 15691 when not set"});
+             .whose = "the metrics over TLS, whose port is 15691 when not set"});
   add_rows<&Draft::prometheus_tls, kTlsOptions>(
       rows, {.prefix = "prometheus.ssl.", .like = "ssl_options.", .whose = "the metrics"});
 }
