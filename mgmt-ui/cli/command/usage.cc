@@ -10,20 +10,20 @@ namespace {
 
 constexpr std::string_view kCommonHelp =
     R"(Options of all commands:
-  -n, --node NAME        Carry it out only when the node has this name
-  -p, --vhost VHOST      Of this virtual host, / when not given
-  -t, --timeout SECONDS  How long to wait for an answer
-  -q, --quiet            Results only
-  -s, --silent           Results only, and tables without their headers
-      --no-table-headers Tables without their headers
+  -n, --node NAME        Run the command only if the node has this name
+  -p, --vhost VHOST      The virtual host; the default is /
+  -t, --timeout SECONDS  How long to wait for a response
+  -q, --quiet            Print only results
+  -s, --silent           Print only results, and omit table headers
+      --no-table-headers Omit table headers
       --formatter NAME   table, pretty_table, json or csv
 
-Which node:
-      --data-dir DIR     The one on this machine with this data directory
-      --config PATH      The one on this machine with this configuration
+Choosing the node:
+      --data-dir DIR     The local node with this data directory
+      --config PATH      The local node with this configuration
       --url URL          http(s)://user:password@host:port; also CONEYCTL_URL
-      --password-file F  Has the password for the URL, - is the input; also CONEYCTL_PASSWORD
-      --ca-file FILE     Whose certificates to trust with https
+      --password-file F  File with the URL's password, - for stdin; also CONEYCTL_PASSWORD
+      --ca-file FILE     Certificate authorities to trust with https
 )";
 
 std::string command_usage(std::string_view program, const Command& command) {

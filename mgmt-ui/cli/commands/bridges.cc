@@ -115,13 +115,13 @@ constexpr Option kForce[] = {{"force", 0, Option::Kind::kFlag}};
 
 constexpr Command kCommands[] = {
     {.name = "shovel_status",
-     .help = "Says how each shovel is",
+     .help = "Shows the status of each shovel",
      .run = shovel_status,
      .announce =
          [](const Context& context) { return "Shovel status on node " + node_name(context); }},
     {.name = "restart_shovel",
      .usage = "[--vhost <vhost>] <name>",
-     .help = "Has a dynamic shovel connect anew",
+     .help = "Restarts a dynamic shovel",
      .min_arguments = 1,
      .max_arguments = 1,
      .run =
@@ -147,7 +147,7 @@ constexpr Command kCommands[] = {
      .options = kForce},
     {.name = "federation_status",
      .usage = "[--only-down]",
-     .help = "Says how each federation link is",
+     .help = "Shows the status of each federation link",
      .run = federation_status,
      .announce =
          [](const Context& context) {
@@ -156,7 +156,7 @@ constexpr Command kCommands[] = {
      .options = kOnlyDown},
     {.name = "restart_federation_link",
      .usage = "<link_id>",
-     .help = "Has a federation link connect anew",
+     .help = "Restarts a federation link",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = restart_link,

@@ -38,16 +38,14 @@ std::string announce_forget(const Context& context) {
 constexpr Command kCommands[] = {
     {.name = "forget_cluster_node",
      .usage = "<existing_cluster_member_node>",
-     .help = "Takes a node that does not run out of the cluster, with the queues that are on it",
+     .help = "Removes a stopped node, and the queues on that node, from the cluster",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = forget,
      .announce = announce_forget},
     {.name = "join_cluster",
      .usage = "[--disc] <existing_cluster_member>",
-     .help =
-         "Makes the node, whose app has to be stopped, a part of another one's cluster; what it "
-         "has stored goes",
+     .help = "Joins another node's cluster and deletes this node's data; run stop_app first",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = join,

@@ -147,7 +147,8 @@ constexpr Command kCommands[] = {
     {.name = "export_definitions",
      .usage = "<file_path | \"-\"> [--vhost <vhost>] [--format <json | erlang>] "
               "[--timeout <timeout>]",
-     .help = "Writes the definitions of the node, or of a virtual host, to a file or the output",
+     .help =
+         "Writes the definitions of the node, or of a virtual host, to a file or standard output",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = export_definitions,
@@ -158,9 +159,8 @@ constexpr Command kCommands[] = {
     {.name = "import_definitions",
      .usage = "[<file_path | directory | \"-\">] [--vhost <vhost>] [--check] "
               "[--format <json | erlang>] [--skip-if-unchanged] [--timeout <timeout>]",
-     .help =
-         "Adds the definitions of a file, or of all *.json in a directory, to the node; --check "
-         "shows what that would change",
+     .help = "Imports definitions from a file, or from all *.json files in a directory; --check "
+             "only shows what would change",
      .max_arguments = 1,
      .run = import_definitions,
      .announce = announce_import,

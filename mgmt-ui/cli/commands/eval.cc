@@ -276,7 +276,7 @@ Outcome eval(Context& context) {
 constexpr Command kCommands[] = {
     {.name = "eval",
      .usage = "<expression>",
-     .help = "Evaluates the few Erlang expressions that test rigs change a node with",
+     .help = "Evaluates the few Erlang expressions that test suites use to reconfigure a node",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = eval},

@@ -57,7 +57,7 @@ constexpr Command kCommands[] = {
          "<seconds>] [--max-age <seconds>] [--state ready|unacked] [--direction "
          "forward|backward] [--from <cursor>] [--limit <rows>] [--scan <messages>] [--truncate "
          "<bytes>]",
-     .help = "Shows messages of a queue, which stay where they are",
+     .help = "Shows a queue's messages without removing them",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = run_http<kBrowse>,
@@ -69,7 +69,7 @@ constexpr Command kCommands[] = {
          "<name[=value]>] [--property <name[=value]>] [--body <text>] [--use-regex] [--min-age "
          "<seconds>] [--max-age <seconds>] [--from <cursor>] [--scan <messages>] [--count "
          "<messages>] [--preview]",
-     .help = "Deletes the ready messages of a queue that match, or counts them",
+     .help = "Deletes or counts a queue's ready messages that match the filters",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = run_http<kDelete>,
@@ -79,7 +79,7 @@ constexpr Command kCommands[] = {
      .usage = "[--vhost <vhost>] <queue> [--count <messages>] [--ackmode "
               "ack_requeue_true|reject_requeue_true|ack_requeue_false|reject_requeue_false] "
               "[--encoding auto|base64]",
-     .help = "Gets messages of a queue, and puts them back unless told otherwise",
+     .help = "Gets messages from a queue and, by default, requeues them",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = run_http<kGet>,
@@ -96,13 +96,13 @@ constexpr Command kCommands[] = {
      .check = check_http<kPublish>},
     {.name = "pause_queue",
      .usage = "[--vhost <vhost>] <queue>",
-     .help = "Gives consumers of a queue nothing more until it is resumed",
+     .help = "Pauses deliveries from a queue until resume_queue",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = run_http<kPause>},
     {.name = "resume_queue",
      .usage = "[--vhost <vhost>] <queue>",
-     .help = "Gives consumers of a queue that is paused messages again",
+     .help = "Resumes deliveries from a paused queue",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = run_http<kResume>},

@@ -122,7 +122,7 @@ std::string announce_critical(const Context& context) {
 constexpr Command kCommands[] = {
     {.name = "cancel_sync_queue",
      .usage = "[--vhost <vhost>] <queue>",
-     .help = "Does nothing: mirrors synchronise by themselves",
+     .help = "Does nothing: mirrors synchronise automatically",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = cancel,
@@ -134,7 +134,7 @@ constexpr Command kCommands[] = {
      .announce = announce_critical},
     {.name = "sync_queue",
      .usage = "[--vhost <vhost>] <queue>",
-     .help = "Waits until the mirrors of a queue that run have what it has now",
+     .help = "Waits until a queue's running mirrors have caught up with its current contents",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = synchronise,

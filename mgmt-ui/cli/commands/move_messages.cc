@@ -185,16 +185,17 @@ constexpr Command kCommands[] = {
      .help = "Counts the delayed messages of each exchange, and names the queue to browse",
      .run = list_delayed},
     of_delayed("send_delayed",
-               "Routes the delayed messages of an exchange, or those that match, at once",
+               "Immediately routes an exchange's delayed messages, or those that match the filters",
                send_delayed),
-    of_delayed("cancel_delayed", "Drops the delayed messages of an exchange, or those that match",
+    of_delayed("cancel_delayed",
+               "Drops an exchange's delayed messages, or those that match the filters",
                cancel_delayed),
     {.name = "move_messages",
      .usage = "[--vhost <vhost>] <queue> <destination_queue> | --exchange <exchange> "
               "[--routing-key <key>] [--count <number>] [--key <routing key>] "
               "[--header <name[=value]>] [--property <name[=value]>] [--body <text>] [--regex] "
               "[--min-age <seconds>] [--max-age <seconds>] [--dry-run] [--timeout <timeout>]",
-     .help = "Moves the messages of a queue, or those that match, to another queue or an exchange",
+     .help = "Moves a queue's messages, or those that match the filters, to a queue or an exchange",
      .min_arguments = 1,
      .max_arguments = 2,
      .run = move_messages,

@@ -73,7 +73,7 @@ std::string announce_wait(const Context& context) {
 
 constexpr Command kCommands[] = {
     {.name = "await_startup",
-     .help = "Waits for the node to run",
+     .help = "Waits until the node is running",
      .run = await_startup,
      .waits_for_node = true},
     {.name = "ping",
@@ -83,7 +83,7 @@ constexpr Command kCommands[] = {
      .announce = announce_ping},
     {.name = "wait",
      .usage = "[<pidfile>] [--pid|-P <pid>] [--timeout <timeout>]",
-     .help = "Waits for the node to run",
+     .help = "Waits until the node is running",
      .max_arguments = 1,
      .run = wait,
      .announce = announce_wait,

@@ -107,7 +107,7 @@ std::string announce_disk(const Context& context) {
 constexpr Command kCommands[] = {
     {.name = "set_disk_free_limit",
      .usage = "<disk_limit> | mem_relative <fraction>",
-     .help = "Sets the free disk space below which publishers wait, until the node starts again",
+     .help = "Sets the free disk space below which publishers are blocked, until the node restarts",
      .min_arguments = 1,
      .max_arguments = 2,
      .run = set_disk,
@@ -115,7 +115,7 @@ constexpr Command kCommands[] = {
      .check = check_disk},
     {.name = "set_vm_memory_high_watermark",
      .usage = "<fraction> | absolute <value>",
-     .help = "Sets the memory above which publishers wait, until the node starts again",
+     .help = "Sets the memory use above which publishers are blocked, until the node restarts",
      .min_arguments = 1,
      .max_arguments = 2,
      .run = set_memory,

@@ -44,12 +44,12 @@ std::string announce_rotate(const Context& context) {
 
 constexpr Command kCommands[] = {
     {.name = "rotate_logs",
-     .help = "Opens the log file anew under its name",
+     .help = "Reopens the log file, for log rotation",
      .run = rotate_logs,
      .announce = announce_rotate},
     {.name = "set_log_level",
      .usage = "<log_level>",
-     .help = "Sets the level from which on lines are logged, until the node stops",
+     .help = "Sets the minimum log level until the node stops",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = set_log_level,

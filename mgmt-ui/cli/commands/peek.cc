@@ -96,7 +96,7 @@ std::string announce_peek(const Context& context) {
 constexpr Command kCommands[] = {
     {.name = "peek",
      .usage = "[--vhost <vhost>] <queue> <position> [--timeout <timeout>]",
-     .help = "Shows the message at a position, 1 is the next to be delivered",
+     .help = "Shows the message at a position in a queue; position 1 is the next to be delivered",
      .min_arguments = 2,
      .max_arguments = 2,
      .run = peek,

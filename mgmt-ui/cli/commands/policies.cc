@@ -38,7 +38,8 @@ constexpr Kind kOperatorPolicies{
     .set = "set_operator_policy",
     .clear_help = "Removes an operator policy",
     .list_help = "Lists the operator policies of a virtual host",
-    .set_help = "Sets or replaces an operator policy, which overrides part of users' policies",
+    .set_help =
+        "Sets or replaces an operator policy, which overrides some settings of user policies",
     .cleared = "operator policy",
     .listed = "operator policy overrides",
     .changed = "operator policy override",

@@ -200,7 +200,7 @@ constexpr Command kCommands[] = {
     {.name = "list_unresponsive_queues",
      .usage = "[--local] [--queue-timeout <seconds>] [<column> ...] [--no-table-headers] "
               "[--timeout <timeout>]",
-     .help = "Lists queues that do not answer; there are none while the node does",
+     .help = "Lists unresponsive queues; the list is always empty while the node responds",
      .max_arguments = kAnyNumber,
      .run = list_unresponsive_queues,
      .announce = announce_unresponsive,
@@ -208,7 +208,7 @@ constexpr Command kCommands[] = {
      .check = check_list},
     {.name = "purge_queue",
      .usage = "<queue> [--count <messages>] [--timeout <timeout>]",
-     .help = "Removes all messages that wait in a queue, or the first of them",
+     .help = "Removes all ready messages from a queue, or the first --count of them",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = purge_queue,

@@ -121,8 +121,8 @@ Outcome recover(Context& context) {
 constexpr Command kCommands[] = {
     {.name = "recover_majority",
      .usage = "[--yes]",
-     .help = "Has a stopped node go on alone when most of its cluster is lost for good; says what "
-             "is lost, and asks",
+     .help = "Lets a stopped node continue alone after the permanent loss of most of its cluster; "
+             "shows what would be lost and asks for confirmation",
      .run = recover,
      .options = kYesOption,
      .waits_for_node = true},

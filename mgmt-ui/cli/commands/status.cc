@@ -346,7 +346,7 @@ std::string announce_memory(const Context& context) {
 constexpr Command kCommands[] = {
     {.name = "cluster_status",
      .usage = "[--timeout <timeout>]",
-     .help = "Shows the nodes of the cluster, and what this one knows of itself",
+     .help = "Shows the nodes of the cluster and details of this node",
      .run = cluster_status,
      .announce = announce_cluster},
     {.name = "memory_breakdown",

@@ -70,7 +70,7 @@ std::string announce_list_user(const Context& context) {
 constexpr Command kCommands[] = {
     {.name = "clear_topic_permissions",
      .usage = "[--vhost <vhost>] <username> [<exchange>]",
-     .help = "Clears the topic permissions of a user for an exchange, or for all",
+     .help = "Clears a user's topic permissions for one exchange or for all exchanges",
      .min_arguments = 1,
      .max_arguments = 2,
      .run = clear_permissions,

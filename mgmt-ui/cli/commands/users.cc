@@ -153,7 +153,7 @@ std::string announce_authenticate(const Context& context) {
 constexpr Command kCommands[] = {
     {.name = "add_user",
      .usage = "<username> [<password>] [<password_hash> --pre-hashed-password]",
-     .help = "Creates a new user; the password may come on standard input",
+     .help = "Creates a user; the password may be read from standard input",
      .min_arguments = 1,
      .max_arguments = 2,
      .run = add_user,
@@ -175,7 +175,7 @@ constexpr Command kCommands[] = {
      .announce = announce_change},
     {.name = "clear_password",
      .usage = "<username>",
-     .help = "Clears (resets) the password: the user can no longer log in with one",
+     .help = "Clears a user's password, which disables password logins for that user",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = clear_password,
