@@ -21,13 +21,13 @@ const only = (found) => {
 test('a consumer that hangs is one finding, and needs no higher prefetch', () => {
   const oldest = message({ age: 900, user_provided_name: 'mailer' });
   const finding = only(queueFindings({ queue: queue('mails', { ...silent, oldest_ready_age_ms: 900_000 }), oldest }));
-  assert.equal(finding.title, 'Consumers of mails (/) acknowledge nothing');
-  assert.match(finding.reason, /20 messages are with 1 consumer.*The consumer tag \(mailer, app\) has had the message at position 1 for 15m\. 5,000 messages wait, 30\/s more, the oldest for 15m\./);
+  assert.equal(finding.title, 'Consumers of mails (/) are not acknowledging messages');
+  assert.match(finding.reason, /20 messages are held by 1 consumer.*The consumer tag \(mailer, app\) has held the message at position 1 for 15m\. 5,000 messages are ready, and the queue is growing by 30\/s; the oldest message has waited 15m\./);
   assert.doesNotMatch(finding.fix, /prefetch|[Aa]dd/);
 });
 
 test('consumers that are busy need others beside them, quick ones a higher prefetch', () => {
-  assert.match(only(queueFindings({ queue: queue('work', busy) })).fix, /add some/);
+  assert.match(only(queueFindings({ queue: queue('work', busy) })).fix, /busy: add consumers/);
   const quick = { ...busy, message_stats: { deliver: 900, ack_details: rate(400) } };
   assert.match(only(queueFindings({ queue: queue('work', quick) })).fix, /raise their prefetch/);
 });
@@ -40,17 +40,17 @@ test('a paused queue is said to be paused, whatever its consumers do', () => {
 
 test('what dies because nobody reads it is the same trouble, what consumers refuse is another', () => {
   const dying = (reason) => queue('full', { consumers: 0, messages_ready: 5_000, arguments: { 'x-dead-letter-exchange': 'dead' }, message_stats: { dead_letter: 70, dead_letter_details: rate(3) }, dead_letters_details: { [reason]: rate(3) } });
-  assert.match(only(queueFindings({ queue: dying('maxlen') })).reason, /no consumer\. 3\.0\/s go to dead: 3\.0\/s maxlen/);
-  assert.deepEqual(queueFindings({ queue: dying('rejected') }).map((one) => one.title), ['Nobody reads full (/)', 'Dead letters come from full (/)']);
+  assert.match(only(queueFindings({ queue: dying('maxlen') })).reason, /no consumers\. Messages are dead-lettered to the exchange dead at 3\.0\/s: 3\.0\/s maxlen/);
+  assert.deepEqual(queueFindings({ queue: dying('rejected') }).map((one) => one.title), ['full (/) has no consumers', 'full (/) is dead-lettering messages']);
 });
 
 const unread = (names, growth = 0) => names.flatMap((name) => queueFindings({ queue: queue(name, { consumers: 0, messages_ready: 2_000, messages_details: rate(growth) }) }));
 
 test('queues of an application that has stopped are one row', () => {
   const [row, ...others] = rowsOf(steady([], [...unread(['b', 'a', 'c']), ...queueFindings({ queue: queue('mails', silent) })], 0), 0).reverse();
-  assert.equal(row.title, 'Nobody reads 3 queues');
+  assert.equal(row.title, '3 queues have no consumers');
   assert.deepEqual(row.parts.map((part) => part.name), ['a (/)', 'b (/)', 'c (/)']);
-  assert.deepEqual(others.map((one) => one.title), ['Consumers of mails (/) acknowledge nothing']);
+  assert.deepEqual(others.map((one) => one.title), ['Consumers of mails (/) are not acknowledging messages']);
 });
 
 test('rows keep their places while rates rise and fall', () => {
@@ -58,14 +58,14 @@ test('rows keep their places while rates rise and fall', () => {
   const titles = (kept, now) => rowsOf(kept, now).map((row) => `${row.title}${row.isOver ? ', over' : ''}`);
   let kept = steady([], [...unread(['a'], 50), ...other], 0);
   const first = titles(kept, 0);
-  assert.equal(first[0], 'Nobody reads a (/)');
+  assert.equal(first[0], 'a (/) has no consumers');
   for (let now = 1_000; now < kLinger; now += 1_000) {
     kept = steady(kept, [...unread(['a'], now % 2_000 ? 0 : 50), ...other], now);
     assert.deepEqual(titles(kept, now), first);
   }
   const end = kLinger;
   kept = steady(kept, other, end);
-  assert.deepEqual(titles(kept, end), ['Nobody reads a (/), over', first[1]]);
+  assert.deepEqual(titles(kept, end), ['a (/) has no consumers, over', first[1]]);
   kept = steady(kept, other, end + kLinger);
   assert.deepEqual(titles(kept, end + kLinger), [first[1]]);
 });

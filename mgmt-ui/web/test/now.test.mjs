@@ -21,8 +21,8 @@ pageTest('an application that stops is one row, which the menu counts on every p
     await broker.api('PUT', `/queues/%2F/${name}`, {});
     for (let n = 0; n < 1000; ++n) client.publish('', name, 'x');
   }
-  await page.getByRole('heading', { name: 'Nobody reads 2 queues' }).waitFor();
-  const row = page.getByRole('listitem').filter({ hasText: 'Nobody reads 2 queues' });
+  await page.getByRole('heading', { name: '2 queues have no consumers' }).waitFor();
+  const row = page.getByRole('listitem').filter({ hasText: '2 queues have no consumers' });
   await row.getByRole('link', { name: 'stopped.a (/)' }).waitFor();
   for (const place of ['overview', 'users']) {
     await open(page, broker, place);
@@ -53,8 +53,8 @@ pageTest('messages that fit no queue are found, with exchange, key and sender', 
   client.publish('amq.direct', 'order.payed', 'x');
   client.publish('', 'nosuch', 'x');
   const found = (text) => page.getByRole('listitem').filter({ hasText: text });
-  await found('Messages to amq.direct (/) fit no queue').getByText(/^key order\.payed, from shop <i>frontend<\/i> \(guest\): 1 dropped, the last at \d\d:/).waitFor();
-  await found('Messages to the default exchange (/) fit no queue').getByText(/^key nosuch, /).waitFor();
+  await found('Messages to amq.direct (/) are unroutable').getByText(/^Routing key order\.payed from shop <i>frontend<\/i> \(guest\): 1 dropped, most recently at \d\d:/).waitFor();
+  await found('Messages to the default exchange (/) are unroutable').getByText(/^Routing key nosuch from /).waitFor();
   client.end();
 });
 
@@ -76,12 +76,12 @@ pageTest('figures and charts move under load, and a queue that nobody reads is f
     return (await picture()) !== before;
   });
   await open(page, broker, 'now');
-  const finding = page.getByRole('listitem').filter({ hasText: 'Nobody reads unread' });
+  const finding = page.getByRole('listitem').filter({ hasText: 'unread (/) has no consumers' });
   await until('the finding', async () => {
     await publish(broker, 'unread', 50);
     return finding.isVisible();
   });
-  assert.match(await finding.innerText(), /no consumer[^]*Start its consumer/);
+  assert.match(await finding.innerText(), /The queue has no consumers[^]*Start a consumer/);
   await broker.api('DELETE', '/queues/%2F/unread');
   await finding.waitFor({ state: 'detached' });
 });
@@ -106,7 +106,7 @@ pageTest('publishers that are blocked are found, consumers are not', {}, async (
   await page.route('**/api/coney/alarms', (route) => route.fulfill(json([{ name: 'memory', node: 'n', used: 9 << 20, limit: 8 << 20 }])));
   await open(page, broker, 'now');
   const finding = page.getByRole('listitem').filter({ hasText: 'Memory alarm on n' });
-  await finding.getByText('9.0 MiB are used, the limit is 8.0 MiB. 1 publisher is blocked: shop.').waitFor();
+  await finding.getByText('Memory use is 9.0 MiB; the limit is 8.0 MiB. 1 publisher is blocked: shop.').waitFor();
 });
 
 pageTest('a consumer that is about to be cut off is found before it happens', {}, async (page, broker) => {
@@ -117,22 +117,22 @@ pageTest('a consumer that is about to be cut off is found before it happens', {}
   await page.route('**/api/coney/queues/%2F/slow/unacked?*', (route) =>
     route.fulfill(json({ messages: [{ queue: 'slow', vhost: '/', cursor: '0-1', position: 1, delivery_tag: 1, consumer_tag: 'worker', channel: 'c', connection: 'c', user: 'app', age: 1700, timeout: 1_800_000, in_transaction: false }], more: false })));
   await open(page, broker, 'now');
-  const urgent = page.getByRole('listitem').filter({ hasText: 'A consumer of slow (/) is about to be cut off' });
-  await urgent.getByText('The consumer worker (app) has had the message at position 1 for 28m 20s; after 30m its channel is closed. 2 messages wait, the oldest for 1h.').waitFor();
+  const urgent = page.getByRole('listitem').filter({ hasText: 'A consumer of slow (/) is about to time out' });
+  await urgent.getByText('The consumer worker (app) has held the message at position 1 for 28m 20s; its channel will be closed at the 30m consumer timeout. 2 messages are ready; the oldest message has waited 1h.').waitFor();
 });
 
 pageTest('dead letters are found while they arrive, with where from and why', {}, async (page, broker) => {
   await broker.api('PUT', '/queues/%2F/dead', {});
   await broker.api('PUT', '/queues/%2F/dying', { arguments: { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'dead', 'x-max-length': 2 } });
   await open(page, broker, 'now');
-  const finding = page.getByRole('listitem').filter({ hasText: 'Dead letters come from dying (/)' });
+  const finding = page.getByRole('listitem').filter({ hasText: 'dying (/) is dead-lettering messages' });
   await until('the finding', async () => {
     await publish(broker, 'dying', 20);
     await broker.api('POST', '/queues/%2F/dying/get', { count: 1, ackmode: 'reject_requeue_false', encoding: 'auto' });
     return (await finding.isVisible()) && /rejected/.test(await finding.innerText());
   });
   const said = await finding.innerText();
-  assert.match(said, /\/s go to the queue dead: [\d.,]+\/s maxlen, [\d.]+\/s rejected\. [\d,]+ since the start\./);
+  assert.match(said, /dead-lettered to the queue dead at [\d.,]+\/s: [\d.,]+\/s maxlen, [\d.]+\/s rejected\. The total since startup is [\d,]+\./);
   assert.match(said, /The queue is full/);
   await finding.getByRole('link').click();
   const rates = page.getByRole('region', { name: 'Dead letters', exact: true });
@@ -184,9 +184,9 @@ const kSteady = Array.from({ length: 61 }, (_, at) => 100e9 + at * 30e6 + (at % 
 pageTest('days that the disk has left come from its trend', {}, async (page, broker) => {
   await withDisk(page, kSteady, 60);
   await open(page, broker, 'now');
-  const finding = page.getByRole('listitem').filter({ hasText: /The disk of .* is full in about 2d/ });
+  const finding = page.getByRole('listitem').filter({ hasText: /The disk of .* will be full in about 2d/ });
   await finding.waitFor();
-  assert.match(await finding.innerText(), /93\.1 GiB are free, and 40\.\d GiB fewer each day at the pace of the last 1h/);
+  assert.match(await finding.innerText(), /Free disk space is 93\.1 GiB and is falling by 40\.\d GiB per day, based on the last 1h/);
 });
 
 for (const [name, free] of [
@@ -200,7 +200,7 @@ for (const [name, free] of [
     await open(page, broker, 'now');
     await page.getByText('Nothing needs attention').waitFor();
     await settled(page);
-    assert.equal(await page.getByText(/is full in about/).count(), 0);
+    assert.equal(await page.getByText(/will be full in about/).count(), 0);
   });
 }
 

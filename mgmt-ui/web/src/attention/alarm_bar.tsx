@@ -11,7 +11,7 @@ export function AlarmBar() {
     <div role="alert">
       {alarms.length > 0 && (
         <p class="alarm-bar">
-          <strong>{alarms.map(alarmTitle).join(', ')}:</strong> publishers are blocked. <a href={link(['now'])}>What helps</a>
+          <strong>{alarms.map(alarmTitle).join(', ')}:</strong> publishers are blocked. <a href={link(['now'])}>What to do</a>
         </p>
       )}
     </div>

@@ -13,8 +13,8 @@ export function isSilent(queue: Queue): boolean {
 
 // Empty: they take what there is at once.
 export function howToSpeedUp(queue: Queue): string {
-  if (isSilent(queue)) return 'Its consumers have messages and acknowledge none: see what they are doing. With a higher prefetch they would only hold more.';
+  if (isSilent(queue)) return 'The consumers hold messages but acknowledge none. Check what they are doing: a higher prefetch would only let them hold more.';
   if ((queue.consumer_capacity ?? 1) >= kBusy) return '';
   const pace = (rateOf(queue.message_stats, 'ack') ?? 0) / (queue.consumers || 1);
-  return pace >= kQuick ? 'Its consumers are quick and wait for messages: raise their prefetch.' : 'Its consumers are busy: add some, or make their work shorter.';
+  return pace >= kQuick ? 'The consumers are fast and spend time waiting for deliveries: raise their prefetch.' : 'The consumers are busy: add consumers, or shorten the processing time per message.';
 }

@@ -6,16 +6,16 @@ import { bytes, count, plural, time } from '../ui/value';
 import type { Finding } from './finding';
 
 const kAlarms = {
-  disk: { weight: 950, fix: 'Make room on the disk, or let consumers empty the queues.' },
-  memory: { weight: 900, fix: 'Let consumers catch up, delete or purge queues that nobody needs, or raise vm_memory_high_watermark.' },
+  disk: { weight: 950, fix: 'Free up disk space, or let consumers drain the queues.' },
+  memory: { weight: 900, fix: 'Let consumers catch up, delete or purge unused queues, or raise vm_memory_high_watermark.' },
 } as const;
 
 export const alarmTitle = (alarm: Alarm): string => `${alarm.name === 'disk' ? 'Disk' : 'Memory'} alarm on ${alarm.node}`;
 
 export function alarmReason({ name, used, free, limit }: Alarm): string {
   const isByHand = name === 'disk' ? free! >= limit : used! <= limit;
-  const amounts = name === 'disk' ? `${bytes(free)} are free, the limit is ${bytes(limit)}.` : `${bytes(used)} are used, the limit is ${bytes(limit)}.`;
-  return isByHand ? `${amounts} It was raised by hand, or is about to end.` : amounts;
+  const amounts = name === 'disk' ? `Free disk space is ${bytes(free)}; the limit is ${bytes(limit)}.` : `Memory use is ${bytes(used)}; the limit is ${bytes(limit)}.`;
+  return isByHand ? `${amounts} The alarm was set manually or is about to clear.` : amounts;
 }
 
 function blockedOf(connections: Connection[]): string | undefined {
@@ -33,7 +33,7 @@ export function alarmFindings(alarms: Alarm[], connections: Connection[]): Findi
     tone: 'bad',
     weight: kAlarms[alarm.name].weight,
     title: alarmTitle(alarm),
-    reason: `${alarmReason(alarm)} ${blocked ?? 'Whoever publishes is blocked.'}`,
+    reason: `${alarmReason(alarm)} ${blocked ?? 'Any connection that publishes will be blocked.'}`,
     fix: kAlarms[alarm.name].fix,
     href: link(['nodes', alarm.node]),
   }));
@@ -47,7 +47,7 @@ function senderOf(one: Unroutable): string {
 
 function keyOf(one: Unroutable): string {
   const parts = [one.dropped && `${count(one.dropped)} dropped`, one.returned && `${count(one.returned)} returned`].filter(Boolean);
-  return `${one.routing_key === '' ? 'an empty key' : `key ${one.routing_key}`}, from ${senderOf(one)}: ${parts.join(', ')}, the last at ${time(one.last_at).slice(11)}`;
+  return `${one.routing_key === '' ? 'Empty routing key' : `Routing key ${one.routing_key}`} from ${senderOf(one)}: ${parts.join(', ')}, most recently at ${time(one.last_at).slice(11)}`;
 }
 
 export function unroutableFindings(all: Unroutable[], now: number): Finding[] {
@@ -64,10 +64,10 @@ export function unroutableFindings(all: Unroutable[], now: number): Finding[] {
       id: `unroutable ${id}`,
       tone: isLost ? 'bad' : 'warn',
       weight: isLost ? 560 : 370,
-      title: `Messages to ${name} (${vhost}) fit no queue`,
-      reason: isLost ? 'They are lost, unless the publisher asks for them back (mandatory).' : 'Their publishers get them back.',
+      title: `Messages to ${name} (${vhost}) are unroutable`,
+      reason: isLost ? 'The messages match no queue. They are dropped unless the publisher sets the mandatory flag.' : 'The messages match no queue and are returned to their publishers.',
       details: keys.map(keyOf).sort(),
-      fix: exchange === '' ? 'Declare the queue that the key names, or correct the key in the publisher.' : 'Bind a queue for the key, or correct it in the publisher. An alternate exchange keeps what fits nowhere.',
+      fix: exchange === '' ? 'Declare the queue that the routing key names, or correct the key in the publisher.' : 'Bind a queue with this routing key, or correct the key in the publisher. An alternate exchange can collect unroutable messages.',
       href: link(['exchanges', vhost, exchangeSegment(exchange)], { tab: exchange === '' ? undefined : 'bindings' }),
     };
   });

@@ -17,14 +17,14 @@ export function nodeFindings(node: Node): Finding[] {
   const href = link(['nodes', node.name]);
   const add = (kind: string, tone: Finding['tone'], weight: number, title: string, reason: string, fix: string) =>
     found.push({ id: `node ${node.name} ${kind}`, tone, weight, title, reason, fix, href });
-  if (node.running === false) add('down', 'bad', 1000, `Node ${node.name} is down`, 'It does not answer.', 'Start it, and look at the end of its log.');
+  if (node.running === false) add('down', 'bad', 1000, `Node ${node.name} is down`, 'The node does not respond.', 'Start the node and check the end of its log.');
   if (!node.mem_alarm && node.mem_used && node.mem_limit && node.mem_used / node.mem_limit > kNearLimit) {
-    add('memory', 'warn', 400, `Memory of ${node.name} is nearly used up`, `${percent(node.mem_used / node.mem_limit)} of the limit of ${bytes(node.mem_limit)}. At the limit publishers are blocked.`,
+    add('memory', 'warn', 400, `${node.name} is close to its memory limit`, `The node uses ${percent(node.mem_used / node.mem_limit)} of its ${bytes(node.mem_limit)} limit. At the limit, publishers are blocked.`,
       'Look for long queues and for many unacked messages.');
   }
   if (node.fd_used && node.fd_total && node.fd_used / node.fd_total > kNearLimit) {
-    add('files', 'warn', 420, `${node.name} is running out of descriptors`, `${count(node.fd_used)} of ${count(node.fd_total)} are open. Beyond that no client can connect.`,
-      'Raise the limit of open files of the service, or find who opens so many connections.');
+    add('files', 'warn', 420, `${node.name} is running out of file descriptors`, `${count(node.fd_used)} of ${count(node.fd_total)} file descriptors are in use. At the limit, no new client can connect.`,
+      'Raise the open file limit of the service, or find out which clients open so many connections.');
   }
   return found;
 }
@@ -81,9 +81,9 @@ function littleDisk(node: Node): Finding[] {
       id: `node ${node.name} disk`,
       tone: 'warn',
       weight: 450,
-      title: `Little disk is left on ${node.name}`,
-      reason: `${bytes(node.disk_free)} are free. Below ${bytes(node.disk_free_limit)} publishers are blocked.`,
-      fix: 'Make room on the disk.',
+      title: `${node.name} is low on disk space`,
+      reason: `Free disk space is ${bytes(node.disk_free)}. Below ${bytes(node.disk_free_limit)}, publishers are blocked.`,
+      fix: 'Free up disk space.',
       href: link(['nodes', node.name]),
     },
   ];
@@ -108,9 +108,9 @@ function fullSoon({ node, left, perDay, span }: Shrinking): Finding {
     id: `node ${node.name} disk`,
     tone: left < kDay ? 'bad' : 'warn',
     weight: left < kDay ? 650 : 430,
-    title: `The disk of ${node.name} is full in about ${duration(left)}`,
-    reason: `${bytes(node.disk_free)} are free, and ${bytes(perDay)} fewer each day at the pace of the last ${duration(span)}. Below ${bytes(node.disk_free_limit)} publishers are blocked.`,
-    fix: 'See which queues grow, limit them by a policy, or make room on the disk.',
+    title: `The disk of ${node.name} will be full in about ${duration(left)}`,
+    reason: `Free disk space is ${bytes(node.disk_free)} and is falling by ${bytes(perDay)} per day, based on the last ${duration(span)}. Below ${bytes(node.disk_free_limit)}, publishers are blocked.`,
+    fix: 'Find the queues that are growing and limit them with a policy, or free up disk space.',
     href: link(['nodes', node.name]),
   };
 }
@@ -134,8 +134,8 @@ export function certificateFindings(listeners: Listener[], now: number): Finding
         tone: isUrgent ? 'bad' : 'warn',
         weight: at < now ? 870 : isUrgent ? 750 : 500,
         title: at < now ? `The certificate of ${name} has expired` : `The certificate of ${name} expires in ${duration(at - now)}`,
-        reason: at < now ? `Since ${time(at)} clients that check it cannot connect.` : `After ${time(at)} clients that check it cannot connect.`,
-        fix: 'Put the new files in the place of the old ones; the server takes them up by itself.',
+        reason: at < now ? `Since ${time(at)}, clients that verify the certificate cannot connect.` : `After ${time(at)}, clients that verify the certificate will not be able to connect.`,
+        fix: 'Replace the certificate and key files. The server reloads them automatically.',
         href: link(['nodes', listener.node]),
       } satisfies Finding,
     ];

@@ -25,18 +25,18 @@ const isLate = (queue: Queue) => (queue.oldest_ready_age_ms ?? 0) > kLate;
 const isNearTimeout = (one: UnackedMessage) => one.age * 1000 > (one.timeout ?? Infinity) * kNearTimeout;
 
 function holding(oldest: UnackedMessage): string {
-  const who = oldest.consumer_tag === null ? 'Somebody who got it' : `The consumer ${oldest.consumer_tag}`;
+  const who = oldest.consumer_tag === null ? 'A basic.get client' : `The consumer ${oldest.consumer_tag}`;
   const client = oldest.user_provided_name ? `${oldest.user_provided_name}, ${oldest.user}` : oldest.user;
-  const end = isNearTimeout(oldest) ? `; after ${duration(oldest.timeout)} its channel is closed` : '';
-  return `${who} (${client}) has had the message at position ${count(oldest.position)} for ${duration(oldest.age * 1000)}${end}.`;
+  const end = isNearTimeout(oldest) ? `; its channel will be closed at the ${duration(oldest.timeout)} consumer timeout` : '';
+  return `${who} (${client}) has held the message at position ${count(oldest.position)} for ${duration(oldest.age * 1000)}${end}.`;
 }
 
 function waiting(queue: Queue): string {
   const growth = growthOf(queue);
   const ready = queue.messages_ready ?? 0;
-  const more = growth >= kGrowing ? `, ${rate(growth)} more` : '';
-  const age = isLate(queue) ? `, the oldest for ${duration(queue.oldest_ready_age_ms)}` : '';
-  return ready > 0 ? `${plural(ready, 'message')} wait${ready === 1 ? 's' : ''}${more}${age}.` : '';
+  const more = growth >= kGrowing ? `, and the queue is growing by ${rate(growth)}` : '';
+  const age = isLate(queue) ? `; the oldest message has waited ${duration(queue.oldest_ready_age_ms)}` : '';
+  return ready > 0 ? `${plural(ready, 'message')} ${ready === 1 ? 'is' : 'are'} ready${more}${age}.` : '';
 }
 
 type Said = Pick<Finding, 'tone' | 'weight' | 'title' | 'fix'> & { kind: string; reason: string[]; many: (amount: number) => string; tab?: string };
@@ -50,29 +50,29 @@ function ofReading({ queue, oldest }: ReadQueue): Said | undefined {
   const held = oldest && (isNearTimeout(oldest) || oldest.age >= kHeld) ? oldest : undefined;
   const wait = waiting(queue);
   if (queue.paused && (isLong || isLate(queue))) {
-    return { kind: 'paused', tone: 'warn', weight: 360, title: `${name} is paused`, many: (n) => `${n} queues are paused`, reason: [wait], fix: 'Resume it on its page; until then consumers get nothing.' };
+    return { kind: 'paused', tone: 'warn', weight: 360, title: `${name} is paused`, many: (n) => `${n} queues are paused`, reason: [wait], fix: 'Resume the queue on its page. Until then, consumers receive no messages.' };
   }
   if (consumers === 0 && isLong) {
     const isGrowing = growth >= kGrowing;
-    return { kind: 'unread', tone: isGrowing ? 'bad' : 'warn', weight: isGrowing ? 600 : 300, title: `Nobody reads ${name}`, many: (n) => `Nobody reads ${n} queues`,
-      reason: [wait.replace(/\.$/, ', and there is no consumer.')], fix: 'Start its consumer, set a length or time limit by a policy, or delete it when nobody needs it.' };
+    return { kind: 'unread', tone: isGrowing ? 'bad' : 'warn', weight: isGrowing ? 600 : 300, title: `${name} has no consumers`, many: (n) => `${n} queues have no consumers`,
+      reason: [wait.replace(/\.$/, '. The queue has no consumers.')], fix: 'Start a consumer, set a length limit or TTL with a policy, or delete the queue if it is no longer needed.' };
   }
   if (held && isNearTimeout(held)) {
-    return { kind: 'timeout', tone: 'bad', weight: 700, title: `A consumer of ${name} is about to be cut off`, many: (n) => `Consumers of ${n} queues are about to be cut off`,
-      reason: [holding(held), wait], fix: 'See what it is doing. Work that takes this long wants a longer consumer timeout, or an earlier ack.', tab: 'unacked' };
+    return { kind: 'timeout', tone: 'bad', weight: 700, title: `A consumer of ${name} is about to time out`, many: (n) => `Consumers of ${n} queues are about to time out`,
+      reason: [holding(held), wait], fix: 'Check what the consumer is doing. If processing takes this long, raise the consumer timeout or acknowledge earlier.', tab: 'unacked' };
   }
   if (isSilent(queue) && (unacked >= kStuck || held || isLong || isLate(queue))) {
-    return { kind: 'silent', tone: 'warn', weight: 380, title: `Consumers of ${name} acknowledge nothing`, many: (n) => `Consumers of ${n} queues acknowledge nothing`,
-      reason: [`${plural(unacked, 'message')} ${unacked === 1 ? 'is' : 'are'} with ${plural(consumers, 'consumer')}, and none has been acknowledged lately.`, oldest ? holding(oldest) : '', wait],
-      fix: 'See whether they hang. Closing their connections gives the messages to others.', tab: 'unacked' };
+    return { kind: 'silent', tone: 'warn', weight: 380, title: `Consumers of ${name} are not acknowledging messages`, many: (n) => `Consumers of ${n} queues are not acknowledging messages`,
+      reason: [`${plural(unacked, 'message')} ${unacked === 1 ? 'is' : 'are'} held by ${plural(consumers, 'consumer')}, and none has been acknowledged recently.`, oldest ? holding(oldest) : '', wait],
+      fix: 'Check whether the consumers are stuck. Closing their connections requeues the messages for other consumers.', tab: 'unacked' };
   }
   if (held) {
-    return { kind: 'held', tone: 'warn', weight: 330, title: `A message of ${name} is held long`, many: (n) => `Messages of ${n} queues are held long`,
-      reason: [holding(held), wait], fix: 'See what its consumer is doing. If others of its messages are done meanwhile, it has more than it can do: a lower prefetch leaves them to others.', tab: 'unacked' };
+    return { kind: 'held', tone: 'warn', weight: 330, title: `A message in ${name} has been unacked for a long time`, many: (n) => `Messages in ${n} queues have been unacked for a long time`,
+      reason: [holding(held), wait], fix: 'Check what the consumer is doing. If it is acknowledging other messages, it holds more than it can process: a lower prefetch leaves them to other consumers.', tab: 'unacked' };
   }
   if (consumers > 0 && ((growth >= kGrowing && ready >= kBacklog) || isLate(queue))) {
-    return { kind: 'slow', tone: 'warn', weight: 350, title: `${name} is read too slowly`, many: (n) => `${n} queues are read too slowly`,
-      reason: [wait, `${plural(consumers, 'consumer')} read${consumers === 1 ? 's' : ''} it.`], fix: howToSpeedUp(queue) || 'Add consumers, or find out what makes them slow.' };
+    return { kind: 'slow', tone: 'warn', weight: 350, title: `Consumers of ${name} are not keeping up`, many: (n) => `Consumers of ${n} queues are not keeping up`,
+      reason: [wait, `The queue has ${plural(consumers, 'consumer')}.`], fix: howToSpeedUp(queue) || 'Add consumers, or find out what makes them slow.' };
   }
   return undefined;
 }
@@ -81,10 +81,10 @@ const kDown = ['down', 'crashed', 'stopped'];
 
 // What helps, by why most of them died.
 const kRemedies: Record<string, string> = {
-  rejected: 'See what its consumers refuse, and why: the messages are where the dead letters go.',
-  expired: 'Messages live too short for how long they wait: add consumers, or allow a longer message-ttl.',
-  maxlen: 'The queue is full: add consumers, or allow a higher max-length.',
-  delivery_limit: 'Consumers fail on the same messages again and again: see what is in them where the dead letters go.',
+  rejected: 'Consumers reject messages. To find out why, inspect the messages in the dead letter queue.',
+  expired: 'Messages expire before a consumer takes them. Add consumers, or raise message-ttl.',
+  maxlen: 'The queue is full. Add consumers, or raise max-length.',
+  delivery_limit: 'Consumers repeatedly fail on the same messages. Inspect these messages in the dead letter queue.',
 };
 const kOfWaiting = ['expired', 'maxlen'];
 
@@ -97,16 +97,16 @@ function deathsOf(queue: Queue): [reason: string, each: number][] {
 
 function dying(queue: Queue, deaths: [string, number][]): string {
   const [exchange, key] = [settingOf(queue, 'dead-letter-exchange'), settingOf(queue, 'dead-letter-routing-key')];
-  const where = exchange === '' ? `the queue ${key === undefined ? 'of their routing key' : text(key)}` : text(exchange);
+  const where = exchange === '' ? `the queue ${key === undefined ? 'named by their routing key' : text(key)}` : `the exchange ${text(exchange)}`;
   const pace = rateOf(queue.message_stats, 'dead_letter');
-  return `${rate(pace)} go to ${where}: ${deaths.map(([reason, each]) => `${rate(each)} ${reason.replace('_', ' ')}`).join(', ')}. ${count(numberOf(queue.message_stats, 'dead_letter'))} since the start.`;
+  return `Messages are dead-lettered to ${where} at ${rate(pace)}: ${deaths.map(([reason, each]) => `${rate(each)} ${reason.replace('_', ' ')}`).join(', ')}. The total since startup is ${count(numberOf(queue.message_stats, 'dead_letter'))}.`;
 }
 
 function ofDeaths(queue: Queue, deaths: [string, number][]): Said {
   const isMany = (rateOf(queue.message_stats, 'dead_letter') ?? 0) >= kGrowing;
   const reason = deaths[0]?.[0] ?? '';
-  return { kind: `dead ${reason}`, tone: isMany ? 'bad' : 'warn', weight: isMany ? 550 : 340, title: `Dead letters come from ${nameOf(queue)}`, many: (n) => `Dead letters come from ${n} queues`,
-    reason: [dying(queue, deaths)], fix: kRemedies[reason] ?? 'See what is in them where they go.' };
+  return { kind: `dead ${reason}`, tone: isMany ? 'bad' : 'warn', weight: isMany ? 550 : 340, title: `${nameOf(queue)} is dead-lettering messages`, many: (n) => `${n} queues are dead-lettering messages`,
+    reason: [dying(queue, deaths)], fix: kRemedies[reason] ?? 'Inspect the messages in the dead letter queue.' };
 }
 
 function findingOf(queue: Queue, said: Said): Finding {
@@ -119,7 +119,7 @@ export function queueFindings(one: ReadQueue): Finding[] {
   const { queue } = one;
   if (queue.state && kDown.includes(queue.state)) {
     return [findingOf(queue, { kind: `queue ${queue.state}`, tone: 'bad', weight: 800, title: `Queue ${nameOf(queue)} is ${queue.state}`, many: (n) => `${n} queues are ${queue.state}`,
-      reason: ['Its messages cannot be reached.'], fix: 'Look at the log of the node that it lives on.' })];
+      reason: ['The messages in the queue are unavailable.'], fix: 'Check the log of the node that hosts the queue.' })];
   }
   if (queue.type === 'stream' || isOfExchange(queue)) return [];
   const reading = ofReading(one);

@@ -4,16 +4,16 @@ import { type Attention, useAttention } from '../attention/attention';
 import type { Part, Row } from '../attention/rows';
 import { link } from '../route/route';
 import { Age, Badge, Empty, Failure, Heading } from '../ui/status';
-import { count } from '../ui/value';
+import { count, plural } from '../ui/value';
 
-const kWords = { bad: 'urgent', warn: 'watch' } as const;
+const kWords = { bad: 'urgent', warn: 'warning' } as const;
 const kFirst = 5; // lines of a row that are always shown
 
 function PartLine(props: { part: Part }) {
   const { name, reason, href, isOver } = props.part;
   return (
     <li>
-      <a href={href}>{name}</a> {isOver ? <span class="muted">is over</span> : reason}
+      <a href={href}>{name}</a> {isOver ? <span class="muted">is resolved</span> : reason}
     </li>
   );
 }
@@ -40,7 +40,7 @@ function Item(props: { row: Row }) {
   return (
     <li class={`finding ${tone}`}>
       <span>
-        <Badge tone={tone}>{row.isOver ? 'over' : kWords[row.tone]}</Badge>
+        <Badge tone={tone}>{row.isOver ? 'resolved' : kWords[row.tone]}</Badge>
       </span>
       <h2>{row.href ? <a href={row.href}>{row.title}</a> : row.title}</h2>
       {row.reason && <p>{row.reason}</p>}
@@ -63,8 +63,8 @@ function Found(props: { attention: Attention }) {
   }
   return (
     <Empty>
-      Nothing needs attention: no alarm, no blocked publisher, no queue that grows or has nobody to read it. <br />
-      {count(queues)} queues, <a href={link(['overview'])}>all figures</a>.
+      Nothing needs attention: there are no alarms or blocked publishers, and no queue is building up a backlog. <br />
+      See the <a href={link(['overview'])}>statistics</a> for {plural(queues, 'queue')}.
     </Empty>
   );
 }
@@ -78,7 +78,7 @@ export function Now() {
         <Age readAt={readAt} error={error} />
       </Heading>
       {readAt === undefined && <Failure error={error} />}
-      {isKnown ? readAt !== undefined && <Found attention={attention} /> : <p class="muted">Looking …</p>}
+      {isKnown ? readAt !== undefined && <Found attention={attention} /> : <p class="muted">Checking …</p>}
     </>
   );
 }
