@@ -137,7 +137,7 @@ function NowCount() {
   if (!isKnown || !present.length) return null;
   const tone = present.some((row) => row.tone === 'bad') ? 'bad' : 'warn';
   return (
-    <span class={`count ${tone}`} title={`${plural(present.length, 'thing needs', 'things need')} attention`}>
+    <span class={`count ${tone}`} title={`${plural(present.length, 'problem needs', 'problems need')} attention`}>
       {present.length}
     </span>
   );
@@ -183,7 +183,7 @@ function Preferences() {
         <select value={String(interval)} onChange={(event) => setInterval(Number(event.currentTarget.value))}>
           {kIntervals.map((seconds) => (
             <option key={seconds} value={String(seconds)}>
-              {seconds ? `every ${seconds}s` : 'by hand'}
+              {seconds ? `every ${seconds}s` : 'manually'}
             </option>
           ))}
         </select>
@@ -270,7 +270,7 @@ function Frame(props: { user: string; tags: string[] }) {
         </aside>
         <main ref={main} id="main" tabIndex={-1}>
           <AlarmBar />
-          {place ? place.page(route) : <Empty>There is no such page, or you may not see it.</Empty>}
+          {place ? place.page(route) : <Empty>This page does not exist, or you do not have access to it.</Empty>}
         </main>
         <Toasts />
       </div>

@@ -44,7 +44,7 @@ pageTest('a vhost, a user and its permissions come and go', {}, async (page, bro
 
   await page.getByRole('button', { name: 'Set a limit' }).click();
   dialog = page.getByRole('dialog');
-  await dialog.getByLabel('Number').fill('5');
+  await dialog.getByLabel('Maximum').fill('5');
   await dialog.getByRole('button', { name: 'Set' }).click();
   await row(page, 'Limits', 'max-connections').waitFor();
 
@@ -66,7 +66,7 @@ pageTest('a vhost, a user and its permissions come and go', {}, async (page, bro
 
   await row(page, 'Permissions', 'team/a').getByRole('button', { name: 'Clear' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Clear' }).click();
-  await page.getByText('this user can enter no virtual host').waitFor();
+  await page.getByText('This user cannot access any virtual host.').waitFor();
 
   await page.getByRole('button', { name: 'Delete', exact: true }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
@@ -97,14 +97,14 @@ pageTest('a policy shows what it fits before it is set, and takes effect', {}, a
   await dialog.getByLabel('Pattern').fill('^jobs\\.');
   await dialog.getByLabel('Definition: name 1').fill('max-length');
   await dialog.getByLabel('Definition: value 1').fill('10');
-  await dialog.getByText('It fits 2 queues, applies to 2, changes values on 2.').waitFor();
-  await row(page, 'What it would change', 'jobs.a').getByText('max-length: nothing → 10 policy bounded').waitFor();
+  await dialog.getByText('The policy matches 2 queues, applies to 2, changes values on 2.').waitFor();
+  await row(page, 'What the policy would change', 'jobs.a').getByText('max-length: not set → 10 policy bounded').waitFor();
   await assert.rejects(broker.api('GET', '/policies/%2F/bounded'), /404/);
   await dialog.getByRole('button', { name: 'Add' }).click();
   await row(page, 'policies', 'bounded').waitFor();
 
   await open(page, broker, 'queues/%2F/jobs.a');
-  const effect = page.getByRole('table', { name: 'What is in effect' }).getByRole('row').filter({ hasText: 'max-length' });
+  const effect = page.getByRole('table', { name: 'Effective settings' }).getByRole('row').filter({ hasText: 'max-length' });
   await effect.filter({ hasText: 'bounded' }).waitFor();
 
   await open(page, broker, 'policies?tab=operator');
@@ -133,23 +133,23 @@ pageTest('the simulator tells which policy wins, and what would change', {}, asy
   await page.getByLabel('Pattern').fill('^sim');
   await page.getByLabel('Definition: name 1').fill('message-ttl');
   await page.getByLabel('Definition: value 1').fill('1000');
-  await page.getByText('It fits 2 queues, applies to 1, changes values on 1, leaves out 1 whose type').waitFor();
-  const told = (name) => row(page, 'What it would change', name);
+  await page.getByText('The policy matches 2 queues, applies to 1, changes values on 1, skips 1 whose type').waitFor();
+  const told = (name) => row(page, 'What the policy would change', name);
   await told('sim.a').getByText('applies').waitFor();
   await told('sim.b').getByText('strong (priority 9) wins').waitFor();
-  await told('sim.stream').getByText('a key does not suit stream').waitFor();
+  await told('sim.stream').getByText('key not supported by stream').waitFor();
   await page.getByLabel('Priority').fill('10');
-  await told('sim.b').getByText('max-length: 5 policy strong → nothing').waitFor();
-  await told('sim.b').getByText('message-ttl: nothing → 1000').waitFor();
+  await told('sim.b').getByText('max-length: 5 policy strong → not set').waitFor();
+  await told('sim.b').getByText('message-ttl: not set → 1000').waitFor();
   await page.getByLabel('Definition: name 1').fill('nonsense');
   await page.getByRole('alert').filter({ hasText: 'nonsense' }).waitFor();
-  await page.getByLabel('Begin with').selectOption({ label: 'policy strong (/)' });
+  await page.getByLabel('Start from').selectOption({ label: 'policy strong (/)' });
   await page.getByLabel('Pattern').fill('^sim\\.a$');
   await told('sim.b').getByText('no policy any more').waitFor();
-  await told('sim.a').getByText('max-length: nothing → 5').waitFor();
+  await told('sim.a').getByText('max-length: not set → 5').waitFor();
   assert.equal((await broker.api('GET', '/policies/%2F/strong')).pattern, '^sim\\.b$');
   await page.getByRole('button', { name: 'Set this policy' }).click();
-  await page.getByText('Policy strong is in force.').waitFor();
+  await page.getByText('Policy strong is in effect.').waitFor();
   assert.equal((await broker.api('GET', '/policies/%2F/strong')).pattern, '^sim\\.a$');
   await broker.api('DELETE', '/policies/%2F/strong');
 });
@@ -186,7 +186,7 @@ pageTest('definitions are exported, compared and imported', {}, async (page, bro
       { name: 'settled', vhost: '/', durable: true, auto_delete: true, arguments: {} },
     ],
   }));
-  await page.getByLabel('File of definitions').setInputFiles(file);
+  await page.getByLabel('Definitions file').setInputFiles(file);
   await page.getByText('2 new, 0 changed, 1 conflict').waitFor();
   await row(page, 'What the import would do', 'fresh').filter({ hasText: 'add' }).waitFor();
   await row(page, 'What the import would do', 'settled').filter({ hasText: 'conflict' }).waitFor();
@@ -196,7 +196,7 @@ pageTest('definitions are exported, compared and imported', {}, async (page, bro
   await broker.api('GET', '/queues/imported/fresh');
 
   writeFileSync(file, '{"queues": [{"name": 5}]}');
-  await page.getByLabel('File of definitions').setInputFiles(file);
+  await page.getByLabel('Definitions file').setInputFiles(file);
   await page.getByRole('region', { name: 'Import' }).getByRole('alert').waitFor();
   assert.equal(await page.getByRole('button', { name: 'Import' }).isDisabled(), true);
 });

@@ -28,7 +28,7 @@ pageTest('lists show the names of clients, and their filter finds them', {}, (pa
       await found.waitFor();
       assert.equal(await page.getByRole('table', { name: list }).locator('tbody tr').count(), 1, list);
       await page.getByRole('searchbox').fill('nosuch');
-      await page.getByText('Nothing fits the filter.').waitFor();
+      await page.getByText('Nothing matches the filter.').waitFor();
     }
     await open(page, broker, 'queues/%2F/mails?tab=unacked');
     await page.getByRole('table', { name: 'Unacked messages' }).getByRole('link', { name: 'mailer (1)' }).click();

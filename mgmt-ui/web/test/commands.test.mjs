@@ -65,11 +65,11 @@ pageTest('queues, exchanges and bindings are declared, used and deleted by the l
   await open(page, broker, `messages/%2F/${path(kQueue)}`);
   assert.match(await runLine(page.locator('main'), broker), /"position":2/);
   await open(page, broker, `messages/%2F/${path(kQueue)}?m.body=HOME`);
-  assert.match(await inDialog(page, 'Delete what fits', broker), /matched: 3/);
+  assert.match(await inDialog(page, 'Delete matching', broker), /matched: 3/);
   assert.equal(await broker.ready(kQueue), 3, 'they have been counted');
 
   await open(page, broker, `queues/%2F/${path(kQueue)}`);
-  await inDialog(page, 'Purge', broker, (dialog) => dialog.getByLabel('Only the first').fill('2'));
+  await inDialog(page, 'Purge', broker, (dialog) => dialog.getByLabel('Number of messages').fill('2'));
   assert.equal(await broker.ready(kQueue), 1);
   await inDialog(page, 'Pause', broker);
   await inDialog(page, 'Resume', broker);

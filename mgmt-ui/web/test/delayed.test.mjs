@@ -15,7 +15,7 @@ pageTest('delayed messages are listed, those that fit are cancelled, and the oth
     await open(page, broker, 'exchanges/%2F/later?tab=delayed' + filter);
     await page.getByText(/^due /).first().waitFor();
     await page.getByRole('button', { name: button }).click();
-    await dialog.getByRole('button', { name: 'Count them' }).click();
+    await dialog.getByRole('button', { name: 'Count messages' }).click();
     await dialog.getByRole('button', { name: submit }).click();
     await dialog.getByText('Done.').waitFor();
     await dialog.getByText('Close', { exact: true }).click();

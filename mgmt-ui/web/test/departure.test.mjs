@@ -8,9 +8,9 @@ pageTest('the page of a node says what would become of queues without it, and na
   const [node] = await broker.api('GET', '/nodes?columns=name');
   await open(page, broker, `nodes/${encodeURIComponent(node.name)}`);
   const panel = page.getByRole('region', { name: 'If this node stopped now' });
-  await panel.getByText('1 queue would be away, with all messages, until it is back').waitFor();
-  await panel.getByText('1 queue would be gone, with all messages').waitFor();
-  await panel.getByText('No connection would end.').waitFor();
+  await panel.getByText('1 queue would be unavailable, including all messages, until the node is back').waitFor();
+  await panel.getByText('1 queue would be lost, including all messages').waitFor();
+  await panel.getByText('No connection would be closed.').waitFor();
   await panel.getByRole('link', { name }).click();
   await page.getByRole('heading', { name }).waitFor();
 });

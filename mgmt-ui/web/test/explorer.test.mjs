@@ -26,13 +26,13 @@ pageTest('messages are looked at where they are: pages, order, filters', {}, asy
   await rows(page).nth(49).waitFor();
   assert.equal(await rows(page).count(), 50);
   assert.match(await rows(page).first().innerText(), /"order":0/);
-  await page.getByRole('button', { name: 'Messages after' }).click();
+  await page.getByRole('button', { name: 'Next messages' }).click();
   await until('the second page', async () => /"order":50/.test(await rows(page).first().innerText()));
-  await page.getByRole('button', { name: 'Messages after' }).click();
+  await page.getByRole('button', { name: 'Next messages' }).click();
   await until('the third page', async () => /"order":100/.test(await rows(page).first().innerText()));
   assert.equal(await rows(page).count(), 20);
-  assert.equal(await page.getByRole('button', { name: 'Messages after' }).isDisabled(), true);
-  await page.getByRole('button', { name: 'Messages before' }).click();
+  assert.equal(await page.getByRole('button', { name: 'Next messages' }).isDisabled(), true);
+  await page.getByRole('button', { name: 'Previous messages' }).click();
   await until('the second page again', async () => /"order":50/.test(await rows(page).first().innerText()));
   await page.getByLabel('Order').selectOption('new');
   await until('the newest first', async () => /"order":119/.test(await rows(page).first().innerText()));
@@ -40,20 +40,20 @@ pageTest('messages are looked at where they are: pages, order, filters', {}, asy
 
   await page.getByText('Filter', { exact: true }).click();
   await page.getByLabel('Header').fill('number=7');
-  await page.getByRole('button', { name: 'Look', exact: true }).click();
-  await page.getByText('1 of 120 messages looked at fits').waitFor();
+  await page.getByRole('button', { name: 'Search', exact: true }).click();
+  await page.getByText('1 of 120 messages scanned matches').waitFor();
   assert.match(page.url(), /m\.header=number%3D7/);
   await page.reload();
-  await page.getByText('1 of 120 messages looked at fits').waitFor();
+  await page.getByText('1 of 120 messages scanned matches').waitFor();
   await page.getByRole('button', { name: 'Show all' }).click();
   await page.getByLabel('Body contains').fill('"order":1[01]\\d');
   await page.getByLabel('Regular expressions').check();
-  await page.getByRole('button', { name: 'Look', exact: true }).click();
-  await page.getByText('20 of 120 messages looked at fit').waitFor();
+  await page.getByRole('button', { name: 'Search', exact: true }).click();
+  await page.getByText('20 of 120 messages scanned match').waitFor();
   await page.getByRole('button', { name: 'Show all' }).click();
   await page.getByLabel('Older than (seconds)').fill('3600');
-  await page.getByRole('button', { name: 'Look', exact: true }).click();
-  await page.getByText('No message fits the filter.').waitFor();
+  await page.getByRole('button', { name: 'Search', exact: true }).click();
+  await page.getByText('No message matches the filter.').waitFor();
   assert.equal(await broker.ready('full'), 120);
   const got = await broker.api('POST', '/queues/%2F/full/get', { count: 1, ackmode: 'ack_requeue_true', encoding: 'auto' });
   assert.equal(got[0].redelivered, false);
@@ -85,7 +85,7 @@ pageTest('a stream is read from any place', {}, async (page, broker) => {
   await open(page, broker, 'messages/%2F/river?from=55');
   await until('the last five', async () => (await rows(page).count()) === 5);
   assert.match(await rows(page).first().innerText(), /^55[^]*"order":55/);
-  await page.getByRole('button', { name: 'Messages before' }).click();
+  await page.getByRole('button', { name: 'Previous messages' }).click();
   await until('fifty before', async () => /"order":5\}/.test(await rows(page).first().innerText()));
 });
 
@@ -93,10 +93,10 @@ pageTest('what fits a filter is counted, and deleted when that is wanted', {}, a
   await broker.api('PUT', '/queues/%2F/mixed', { durable: true });
   await publish(broker, 'mixed', 10);
   await open(page, broker, 'messages/%2F/mixed?m.header=source%3Dshop');
-  await page.getByText('5 of 10 messages looked at fit').waitFor();
-  await page.getByRole('button', { name: 'Delete what fits' }).click();
+  await page.getByText('5 of 10 messages scanned match').waitFor();
+  await page.getByRole('button', { name: 'Delete matching' }).click();
   const dialog = page.getByRole('dialog');
-  await dialog.getByRole('button', { name: 'Count them' }).click();
+  await dialog.getByRole('button', { name: 'Count messages' }).click();
   await dialog.getByText('5 ready messages').waitFor();
   assert.equal(await broker.ready('mixed'), 10);
   // The second half of a double click on the button that was there before.
@@ -107,7 +107,7 @@ pageTest('what fits a filter is counted, and deleted when that is wanted', {}, a
   await dialog.getByRole('button', { name: 'Delete 5 messages' }).click();
   await page.getByText('5 messages deleted.').waitFor();
   assert.equal(await broker.ready('mixed'), 5);
-  await page.getByText('No message fits the filter.').waitFor();
+  await page.getByText('No message matches the filter.').waitFor();
 });
 
 pageTest('a queue is paused and resumed', {}, async (page, broker) => {
@@ -137,12 +137,12 @@ pageTest('the log comes as it is written', {}, async (page, broker) => {
   const line = page.locator('.log-line').filter({ hasText: address });
   await line.first().waitFor();
   await page.getByRole('searchbox').fill('no such line');
-  await page.getByText('No line of this level').waitFor();
+  await page.getByText('No lines at this level').waitFor();
   await page.getByRole('searchbox').fill(address);
   await line.first().waitFor();
-  await page.getByRole('button', { name: 'Hold' }).click();
-  await page.getByText('held', { exact: true }).waitFor();
-  await page.getByLabel('From level').selectOption('critical');
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await page.getByText('paused', { exact: true }).waitFor();
+  await page.getByLabel('Minimum level').selectOption('critical');
   await settled(page);
   assert.match(page.url(), /level=critical/);
 });

@@ -167,14 +167,14 @@ pageTest('Enter pressed twice deletes nothing', {}, async (page, broker) => {
   await broker.api('POST', '/exchanges/%2F/amq.default/publish', { routing_key: 'kept', payload: 'dear reader', payload_encoding: 'string', properties: {} });
   await open(page, broker, 'messages/%2F/kept?m.body=dear');
   await settled(page);
-  await enter(page, 'Delete what fits');
+  await enter(page, 'Delete matching');
   await holds(page, 'Cancel');
-  await enter(page, 'Count them');
+  await enter(page, 'Count messages');
   await page.getByRole('button', { name: 'Delete 1 message' }).waitFor();
   await holds(page, 'Close');
   await press(page, 'Enter');
   await page.getByRole('dialog').waitFor({ state: 'detached' });
-  await holds(page, 'Delete what fits');
+  await holds(page, 'Delete matching');
   assert.equal(await broker.ready('kept'), 1);
 });
 

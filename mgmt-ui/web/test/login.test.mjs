@@ -69,7 +69,7 @@ pageTest('a monitoring user sees the queues of its vhosts and no button that wou
   for (const absent of ['Purge', 'Delete']) assert.equal(await page.getByRole('button', { name: absent }).count(), 0, absent);
   for (const absent of ['Publish', 'Get']) assert.equal(await page.getByRole('tab', { name: absent }).count(), 0, absent);
   await open(page, broker, 'users');
-  await page.getByText('There is no such page, or you may not see it.').waitFor();
+  await page.getByText('This page does not exist, or you do not have access to it.').waitFor();
 });
 
 pageTest('a session that the server has ended leads to the login', {}, async (page, broker) => {

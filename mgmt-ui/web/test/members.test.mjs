@@ -11,7 +11,7 @@ test('the page of a replicated queue shows who leads, and a member that goes, fa
   const page = await openPage(suite.browser, nodes[1]);
   await logIn(page, nodes[1], 'guest');
   await open(page, nodes[1], 'queues/%2F/orders');
-  const shows = (node, name) => row(page, 'Members', `rabbit@127.0.0.${node}`).getByRole('cell', { name, exact: true }).waitFor();
+  const shows = (node, name) => row(page, 'Replicas', `rabbit@127.0.0.${node}`).getByRole('cell', { name, exact: true }).waitFor();
   await shows(1, 'leader');
   await shows(3, 'follower');
   await nodes[2].halt();

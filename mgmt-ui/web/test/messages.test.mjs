@@ -35,7 +35,7 @@ pageTest('declare, bind, publish, get, purge and delete', {}, async (page, broke
   await where.getByLabel('Routing key').fill('order.eu.paid');
   await where.getByRole('link', { name: 'orders' }).waitFor();
   await where.getByLabel('Routing key').fill('user.created');
-  await page.getByText('No binding fits').waitFor();
+  await page.getByText('No binding matches').waitFor();
 
   await page.getByRole('tab', { name: 'Publish' }).click();
   await page.getByLabel('Routing key').fill('order.eu');
@@ -63,7 +63,7 @@ pageTest('declare, bind, publish, get, purge and delete', {}, async (page, broke
   }
   await page.getByRole('button', { name: 'Purge' }).click();
   dialog = page.getByRole('dialog');
-  await dialog.getByLabel('Only the first').fill('2');
+  await dialog.getByLabel('Number of messages').fill('2');
   await dialog.getByRole('button', { name: 'Purge' }).click();
   await dialog.waitFor({ state: 'detached' });
   assert.equal(await broker.ready('orders'), 3);
@@ -132,7 +132,7 @@ pageTest('lists are filtered, sorted and paged by the server, and the address ho
   await page.reload();
   await until('the same view', async () => (await page.getByRole('row').nth(1).innerText()).includes('bulk.014'));
   await page.getByRole('searchbox').fill('(');
-  await page.getByText('This is not a regular expression.').waitFor();
+  await page.getByText('The filter is not a valid regular expression.').waitFor();
 });
 
 pageTest('the broker comes back and the page goes on by itself', {}, async (page, broker) => {

@@ -15,8 +15,8 @@ pageTest('messages are counted, and moved to another queue', {}, async (page, br
   await page.getByRole('button', { name: 'Move', exact: true }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name of the queue').fill('moved.to');
-  await dialog.getByLabel('Only the first').fill('5');
-  await dialog.getByRole('button', { name: 'Count them' }).click();
+  await dialog.getByLabel('Number of messages').fill('5');
+  await dialog.getByRole('button', { name: 'Count messages' }).click();
   await dialog.getByRole('button', { name: 'Move 5 messages' }).waitFor();
   assert.deepEqual([await broker.ready('moved.from'), await broker.ready('moved.to')], [12, 0], 'they have been counted');
   assert.equal(await dialog.locator('pre[aria-label=coneyctl]').textContent(), 'coneyctl move_messages -p / --count 5 moved.from moved.to');
@@ -35,11 +35,11 @@ pageTest('what fits no binding stays, and a destination that is not there is tol
   await page.getByRole('button', { name: 'Move', exact: true }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name of the queue').fill('nowhere');
-  await dialog.getByRole('button', { name: 'Count them' }).click();
+  await dialog.getByRole('button', { name: 'Count messages' }).click();
   await dialog.getByRole('alert').waitFor();
   await dialog.getByLabel('To', { exact: true }).selectOption('exchange');
   await dialog.getByLabel('Name of the exchange').fill('amq.topic');
-  await dialog.getByRole('button', { name: 'Count them' }).click();
-  await dialog.getByText('3 messages fit no binding there and would stay.').waitFor();
+  await dialog.getByRole('button', { name: 'Count messages' }).click();
+  await dialog.getByText('3 messages match no binding of the exchange and would stay in the queue.').waitFor();
   assert.equal(await broker.ready('staying'), 3);
 });

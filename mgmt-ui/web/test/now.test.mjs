@@ -224,10 +224,10 @@ pageTest('the age of the oldest message has a chart with a past', {}, async (pag
   await broker.api('PUT', '/queues/%2F/ageing', {});
   await publish(broker, 'ageing', 1);
   await open(page, broker, 'queues/%2F/ageing?range=60');
-  const chart = page.getByRole('region', { name: 'Age of the oldest', exact: true });
-  await until('an age', async () => /waits [1-9]\d*s/.test(await chart.innerText()));
+  const chart = page.getByRole('region', { name: 'Age of the oldest message', exact: true });
+  await until('an age', async () => /age [1-9]\d*s/.test(await chart.innerText()));
   await broker.api('DELETE', '/queues/%2F/ageing/contents');
-  await until('no age', async () => /waits 0s/.test(await chart.innerText()));
+  await until('no age', async () => /age 0s/.test(await chart.innerText()));
   const { oldest_ready_age_ms_details: details } = await broker.api('GET', '/queues/%2F/ageing?lengths_age=60&lengths_incr=5');
   assert.ok(details.samples.some(({ sample }) => sample > 0), 'the past is kept');
   await broker.api('DELETE', '/queues/%2F/ageing');

@@ -95,7 +95,7 @@ for (const tag of ['monitoring', 'management', 'policymaker', 'administrator']) 
       assert.equal(await pages.getByRole('link', { name: title, exact: true }).count(), isOpen ? 1 : 0, title);
       if (isOpen) continue;
       await open(page, broker, place);
-      await page.getByText('There is no such page, or you may not see it.').waitFor();
+      await page.getByText('This page does not exist, or you do not have access to it.').waitFor();
     }
     assert.deepEqual(asked, []);
   });

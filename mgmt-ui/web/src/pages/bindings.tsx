@@ -27,7 +27,7 @@ function Unbind(props: { binding: Binding }) {
       small
       label="Unbind"
       title="Unbind?"
-      said="The binding is gone."
+      said="The binding is deleted."
       // The properties key is an address part as it stands; it is escaped once more for the path.
       action={{
         method: 'DELETE',

@@ -21,9 +21,9 @@ export function CancelConsumer(props: { consumer: Consumer }) {
       what={
         <>
           <p>
-            <strong>1 consumer</strong> of {queue.name} would be cancelled; its client is told.
+            <strong>1 consumer</strong> of {queue.name} would be cancelled, and its client would be notified.
           </p>
-          <p class="muted">What it has not acknowledged stays with its channel.</p>
+          <p class="muted">Its unacked messages stay on its channel.</p>
         </>
       }
     />

@@ -32,12 +32,12 @@ const kColumns: Column<Channel>[] = [
   { id: 'unacked', label: 'Unacked', sort: 'messages_unacknowledged', key: (one) => one.messages_unacknowledged ?? 0, number: true, narrow: true, cell: (one) => count(one.messages_unacknowledged) },
   { id: 'unconfirmed', label: 'Unconfirmed', sort: 'messages_unconfirmed', key: (one) => one.messages_unconfirmed ?? 0, number: true, cell: (one) => count(one.messages_unconfirmed) },
   { id: 'prefetch', label: 'Prefetch', sort: 'prefetch_count', key: (one) => one.prefetch_count ?? 0, number: true, cell: (one) => (one.prefetch_count ? count(one.prefetch_count) : '∞') },
-  { id: 'global', label: 'Prefetch of all', sort: 'global_prefetch_count', key: (one) => one.global_prefetch_count ?? 0, number: true, shown: false, title: 'of all consumers of the channel together', cell: (one) => (one.global_prefetch_count ? count(one.global_prefetch_count) : '∞') },
+  { id: 'global', label: 'Global prefetch', sort: 'global_prefetch_count', key: (one) => one.global_prefetch_count ?? 0, number: true, shown: false, title: 'limit shared by all consumers on the channel', cell: (one) => (one.global_prefetch_count ? count(one.global_prefetch_count) : '∞') },
   { id: 'uncommitted', label: 'Uncommitted', sort: 'messages_uncommitted', number: true, shown: false, cell: (one) => count(one.messages_uncommitted) },
   { id: 'publish', label: 'Publish', sort: 'message_stats.publish_details.rate', number: true, cell: (one) => rate(rateOf(one.message_stats, 'publish') ?? 0) },
   { id: 'confirm', label: 'Confirm', sort: 'message_stats.confirm_details.rate', number: true, shown: false, cell: (one) => rate(rateOf(one.message_stats, 'confirm') ?? 0) },
-  { id: 'returned', label: 'Returned', sort: 'message_stats.return_unroutable_details.rate', number: true, shown: false, title: 'unroutable, given back to the publisher', cell: (one) => rate(rateOf(one.message_stats, 'return_unroutable') ?? 0) },
-  { id: 'dropped', label: 'Dropped', sort: 'message_stats.drop_unroutable_details.rate', number: true, shown: false, title: 'unroutable, and gone', cell: (one) => rate(rateOf(one.message_stats, 'drop_unroutable') ?? 0) },
+  { id: 'returned', label: 'Returned', sort: 'message_stats.return_unroutable_details.rate', number: true, shown: false, title: 'unroutable messages returned to the publisher', cell: (one) => rate(rateOf(one.message_stats, 'return_unroutable') ?? 0) },
+  { id: 'dropped', label: 'Dropped', sort: 'message_stats.drop_unroutable_details.rate', number: true, shown: false, title: 'unroutable messages that were dropped', cell: (one) => rate(rateOf(one.message_stats, 'drop_unroutable') ?? 0) },
   { id: 'redelivered', label: 'Redelivered', sort: 'message_stats.redeliver_details.rate', number: true, shown: false, cell: (one) => rate(rateOf(one.message_stats, 'redeliver') ?? 0) },
   { id: 'deliver', label: 'Deliver', sort: 'message_stats.deliver_get_details.rate', number: true, cell: (one) => rate(rateOf(one.message_stats, 'deliver_get') ?? 0) },
   { id: 'ack', label: 'Ack', sort: 'message_stats.ack_details.rate', number: true, cell: (one) => rate(rateOf(one.message_stats, 'ack') ?? 0) },
@@ -110,7 +110,7 @@ export function ChannelPage(props: { name: string }) {
                   ['Virtual host', channel.vhost ?? '–'],
                   ['Mode', channel.confirm || channel.transactional ? <Mode channel={channel} /> : <span class="muted">plain</span>],
                   ['Prefetch', channel.prefetch_count ? count(channel.prefetch_count) : 'unlimited'],
-                  ['Prefetch of the channel', channel.global_prefetch_count ? count(channel.global_prefetch_count) : 'unlimited'],
+                  ['Global prefetch', channel.global_prefetch_count ? count(channel.global_prefetch_count) : 'unlimited'],
                   ['Uncommitted publishes', count(channel.messages_uncommitted)],
                   ['Uncommitted acks', count(channel.acks_uncommitted)],
                   ['Idle since', channel.idle_since ? time(channel.idle_since) : '–'],
@@ -119,12 +119,12 @@ export function ChannelPage(props: { name: string }) {
             </Panel>
           </div>
           <Panel title="Consumers">
-            <ConsumerRows rows={channel.consumer_details} without={kKnownOfChannel} empty="It consumes nothing." />
+            <ConsumerRows rows={channel.consumer_details} without={kKnownOfChannel} empty="This channel has no consumers." />
           </Panel>
           {!!channel.messages_unacknowledged && <UnackedOfChannel channel={channel.name} />}
           <div class="panels">
             <Places title="Publishes to" rows={channel.publishes} counter="publish" label="Publish" />
-            <Places title="Gets from" rows={channel.deliveries} counter="deliver_get" label="Deliver and get" />
+            <Places title="Receives from" rows={channel.deliveries} counter="deliver_get" label="Deliver and get" />
           </div>
         </>
       )}

@@ -26,7 +26,7 @@ const kColumns: Column<Setting>[] = [
       </div>
     ),
   },
-  { id: 'section', label: 'Part', sort: 'section', cell: (one) => one.section },
+  { id: 'section', label: 'Section', sort: 'section', cell: (one) => one.section },
   { id: 'value', label: 'Value', sort: 'value', cell: (one) => <code>{one.value === '' ? '–' : one.value}</code> },
   { id: 'source', label: 'Set by', sort: 'source', cell: (one) => (one.source === 'default' ? <span class="muted">default</span> : <Badge tone="info">{one.source}</Badge>) },
   { id: 'default', label: 'Default', shown: false, cell: (one) => <code>{one.default === '' ? '–' : one.default}</code> },

@@ -37,15 +37,15 @@ const kColumns: Column<Connection>[] = [
   { id: 'protocol', label: 'Protocol', sort: 'protocol', shown: false, cell: (one) => one.protocol },
   { id: 'client', label: 'Client', cell: (one) => client(one) },
   { id: 'node', label: 'Node', sort: 'node', shown: false, cell: (one) => one.node ?? '–' },
-  { id: 'login', label: 'Login', sort: 'auth_mechanism', shown: false, cell: (one) => one.auth_mechanism ?? '–' },
+  { id: 'login', label: 'Auth mechanism', sort: 'auth_mechanism', shown: false, cell: (one) => one.auth_mechanism ?? '–' },
   { id: 'channels', label: 'Channels', sort: 'channels', number: true, cell: (one) => count(one.channels) },
   { id: 'in', label: 'From client', sort: 'recv_oct_details.rate', number: true, cell: (one) => bytes(one.recv_oct_details?.rate ?? 0) + '/s' },
   { id: 'out', label: 'To client', sort: 'send_oct_details.rate', number: true, cell: (one) => bytes(one.send_oct_details?.rate ?? 0) + '/s' },
-  { id: 'received', label: 'From client in all', sort: 'recv_oct', number: true, shown: false, cell: (one) => bytes(one.recv_oct) },
-  { id: 'sent', label: 'To client in all', sort: 'send_oct', number: true, shown: false, cell: (one) => bytes(one.send_oct) },
+  { id: 'received', label: 'Total from client', sort: 'recv_oct', number: true, shown: false, cell: (one) => bytes(one.recv_oct) },
+  { id: 'sent', label: 'Total to client', sort: 'send_oct', number: true, shown: false, cell: (one) => bytes(one.send_oct) },
   { id: 'heartbeat', label: 'Heartbeat', sort: 'timeout', number: true, shown: false, cell: (one) => (one.timeout ? `${one.timeout}s` : 'none') },
-  { id: 'frame', label: 'Frame size', sort: 'frame_max', number: true, shown: false, cell: (one) => bytes(one.frame_max) },
-  { id: 'most', label: 'Most channels', sort: 'channel_max', number: true, shown: false, cell: (one) => count(one.channel_max) },
+  { id: 'frame', label: 'Frame max', sort: 'frame_max', number: true, shown: false, cell: (one) => bytes(one.frame_max) },
+  { id: 'most', label: 'Channel max', sort: 'channel_max', number: true, shown: false, cell: (one) => count(one.channel_max) },
   { id: 'connected', label: 'Connected', sort: 'connected_at', shown: false, cell: (one) => time(one.connected_at) },
 ];
 
@@ -57,7 +57,7 @@ export function Connections() {
       ofVhost={(vhost) => '/vhosts' + path(vhost) + '/connections'}
       columns={kColumns}
       rowKey={(one: Connection) => one.name}
-      empty="Nobody is connected."
+      empty="There are no connections."
     />
   );
 }
@@ -83,9 +83,9 @@ function CloseForm(props: { connection: Connection; close: () => void }) {
       }}
     >
       <p class="wide">
-        <strong>{plural(connection.channels ?? 0, 'channel')}</strong> would end with it. Most clients connect again.
+        <strong>{plural(connection.channels ?? 0, 'channel')}</strong> would be closed with the connection. Most clients reconnect.
       </p>
-      <TextField label="Reason, told to the client" value={reason} set={setReason} wide />
+      <TextField label="Reason (sent to the client)" value={reason} set={setReason} wide />
     </ActionForm>
   );
 }
@@ -114,16 +114,16 @@ function Details(props: { connection: Connection }) {
             ['Virtual host', connection.vhost ?? '–'],
             ['Protocol', connection.protocol ?? '–'],
             ['TLS', connection.ssl ? [connection.ssl_protocol, connection.ssl_cipher].filter(Boolean).join(', ') : 'no'],
-            ['Login', connection.auth_mechanism ?? '–'],
+            ['Auth mechanism', connection.auth_mechanism ?? '–'],
             ['Connected', connectedAt ? `${time(connectedAt)} (${duration(Date.now() - connectedAt)})` : '–'],
             ['Heartbeat', connection.timeout ? `${connection.timeout}s` : 'none'],
-            ['Frame size', bytes(connection.frame_max)],
-            ['Most channels', count(connection.channel_max)],
+            ['Frame max', bytes(connection.frame_max)],
+            ['Channel max', count(connection.channel_max)],
             ['Node', connection.node ?? '–'],
           ]}
         />
       </Panel>
-      <Panel title="The client says of itself">
+      <Panel title="Client properties">
         <Facts
           facts={[
             ...Object.entries(properties).map(([name, value]): [string, string] => [name, typeof value === 'string' ? value : JSON.stringify(value)]),
@@ -160,8 +160,8 @@ export function ConnectionPage(props: { name: string }) {
             label="Now"
             figures={[
               { name: 'Channels', value: count(connection.channels) },
-              { name: 'From client', value: `${bytes(connection.recv_oct_details?.rate ?? 0)}/s`, more: `${bytes(connection.recv_oct)} in all` },
-              { name: 'To client', value: `${bytes(connection.send_oct_details?.rate ?? 0)}/s`, more: `${bytes(connection.send_oct)} in all` },
+              { name: 'From client', value: `${bytes(connection.recv_oct_details?.rate ?? 0)}/s`, more: `${bytes(connection.recv_oct)} in total` },
+              { name: 'To client', value: `${bytes(connection.send_oct_details?.rate ?? 0)}/s`, more: `${bytes(connection.send_oct)} in total` },
             ]}
           />
           <div class="charts">

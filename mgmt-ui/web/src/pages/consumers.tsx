@@ -16,7 +16,7 @@ const kColumns: Column<Consumer>[] = [
   { id: 'exclusive', label: 'Exclusive', sort: 'exclusive', cell: (one) => <YesNo value={one.exclusive} /> },
   { id: 'prefetch', label: 'Prefetch', sort: 'prefetch_count', key: (one) => one.prefetch_count, number: true, cell: (one) => (one.prefetch_count ? count(one.prefetch_count) : '∞') },
   { id: 'active', label: 'Activity', sort: 'activity_status', cell: (one) => <Badge tone={one.active === false ? 'quiet' : 'good'}>{(one.activity_status ?? 'up').replaceAll('_', ' ')}</Badge> },
-  { id: 'timeout', label: 'Timeout', sort: 'consumer_timeout', number: true, shown: false, title: 'how long it may hold a message without an ack', cell: (one) => duration(one.consumer_timeout) },
+  { id: 'timeout', label: 'Timeout', sort: 'consumer_timeout', number: true, shown: false, title: 'how long the consumer may hold a message without acknowledging it', cell: (one) => duration(one.consumer_timeout) },
   { id: 'arguments', label: 'Arguments', cell: (one) => <Table value={one.arguments} /> },
   { id: 'actions', label: '', cell: (one) => <CancelConsumer consumer={one} /> },
 ];
@@ -42,7 +42,7 @@ export function Consumers() {
       columns={kColumns}
       rowKey={(one: Consumer) => `${one.channel_details?.name}\n${one.queue.vhost}\n${one.queue.name}\n${one.consumer_tag}`}
       sort="queue"
-      empty="Nobody consumes."
+      empty="There are no consumers."
     />
   );
 }

@@ -67,8 +67,8 @@ export function DeclareQueue(props: { vhost: string; close: () => void }) {
           choices={[['durable', 'durable: survives a restart'], ['transient', 'transient']]}
         />
       )}
-      {isPlain && <CheckField label="Auto-delete" value={isAutoDelete} set={setAutoDelete} hint="Deleted when its last consumer goes." />}
-      <ArgumentsField label="Arguments" rows={rows} set={setRows} known={kQueueArguments} hint="Policies can set most of these, and change them later." />
+      {isPlain && <CheckField label="Auto-delete" value={isAutoDelete} set={setAutoDelete} hint="The queue is deleted when its last consumer is gone." />}
+      <ArgumentsField label="Arguments" rows={rows} set={setRows} known={kQueueArguments} hint="A policy can set most of these instead, and can be changed later." />
     </ActionForm>
   );
 }

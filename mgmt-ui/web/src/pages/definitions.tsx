@@ -27,7 +27,7 @@ interface Difference {
 function VhostScope(props: { vhost: string; set: (vhost: string) => void; all: string }) {
   const vhosts = useVhosts();
   return (
-    <Field label="Of">
+    <Field label="Scope">
       {(id) => (
         <select id={id} value={props.vhost} onChange={(event) => props.set(event.currentTarget.value)}>
           <option value="">{props.all}</option>
@@ -64,7 +64,7 @@ function Export() {
       <div class="fields">
         <VhostScope vhost={vhost} set={setVhost} all="everything" />
       </div>
-      <p class="muted">Users are exported with the hashes of their passwords. Messages are not part of it.</p>
+      <p class="muted">The export includes users with their password hashes. It does not include messages.</p>
       <Failure error={error} />
       <div class="form-end">
         <Commands action={{ method: 'GET', path: where, ...(!vhost && { cli: ['export_definitions', 'definitions.json'] }) }} />
@@ -91,8 +91,8 @@ function Differences(props: { preview: Preview }) {
     <div class="wide">
       {refused && <Failure error={new ApiError(400, refused)} />}
       <p class="note" role="status">
-        {differences.length === 0 ? 'Nothing would change: all of it is there already.' : summary(differences)}
-        {differences.some((one) => one.change === 'conflict') && '. A queue or an exchange in conflict stays as it is: its properties cannot change while it exists.'}
+        {differences.length === 0 ? 'Nothing would change: all of these definitions already exist.' : summary(differences)}
+        {differences.some((one) => one.change === 'conflict') && '. A conflicting queue or exchange is left unchanged, because its properties cannot be changed after it is declared.'}
       </p>
       {warnings.length > 0 && (
         <ul class="note" aria-label="Warnings">
@@ -109,7 +109,7 @@ function Differences(props: { preview: Preview }) {
           empty=""
           columns={[
             { id: 'change', label: 'Change', key: (one) => one.change, cell: (one) => <Badge tone={kTones[one.change]}>{one.change}</Badge> },
-            { id: 'what', label: 'What', key: (one) => one.what, cell: (one) => one.what },
+            { id: 'what', label: 'Kind', key: (one) => one.what, cell: (one) => one.what },
             { id: 'vhost', label: 'Virtual host', key: (one) => one.vhost ?? '', cell: (one) => one.vhost ?? '–' },
             { id: 'name', label: 'Name', key: (one) => one.name, cell: (one) => <span class="name">{one.name}</span> },
           ]}
@@ -162,10 +162,10 @@ function Import() {
         }}
       >
         <VhostScope vhost={vhost} set={setVhost} all="the whole server" />
-        <Field label="File of definitions (JSON)">
+        <Field label="Definitions file (JSON)">
           {(id) => <input id={id} type="file" accept=".json,application/json" onChange={(event) => void choose(event.currentTarget.files?.[0])} />}
         </Field>
-        <p class="wide muted">An import removes nothing: what exists and is not in the file stays. It is done as a whole or not at all.</p>
+        <p class="wide muted">An import deletes nothing: objects that are not in the file are kept. The import is applied completely or not at all.</p>
         {error && <div class="wide"><Failure error={error} /></div>}
         {file && !preview && !error && <p class="wide muted">Comparing …</p>}
         {preview && <Differences preview={preview} />}

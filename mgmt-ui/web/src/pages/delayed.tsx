@@ -34,8 +34,8 @@ function EndForm(props: { exchange: Exchange; end: keyof typeof kEnds; close: ()
   });
   if (!found) {
     return (
-      <ActionForm<Moved> key="count" submit="Count them" cancel={close} action={() => action({ dry_run: true })} done={setFound}>
-        <p class="wide">The waiting messages that fit the filter are counted first; without a filter these are all.</p>
+      <ActionForm<Moved> key="count" submit="Count messages" cancel={close} action={() => action({ dry_run: true })} done={setFound}>
+        <p class="wide">First, count the delayed messages that match the filter. Without a filter, all of them match.</p>
       </ActionForm>
     );
   }

@@ -48,12 +48,12 @@ export function DeparturePanel(props: { node: string }) {
   return (
     <Panel title="If this node stopped now">
       <ul class="effects">
-        <Effect queues={found.without_majority} tone="bad" word="no majority" what="would take no messages until it is back" />
-        <Effect queues={found.gone} tone="bad" word="lost" what="would be gone, with all messages" />
-        <Effect queues={found.away} tone="warn" word="away" what="would be away, with all messages, until it is back" />
-        <Effect queues={found.other_leader} tone="good" word="go on" what="would be led by another node" />
-        {!queues && <li>No queue would notice.</li>}
-        <li>{found.connections ? `${plural(found.connections, 'connection')} would end.` : 'No connection would end.'}</li>
+        <Effect queues={found.without_majority} tone="bad" word="no majority" what="would accept no messages until the node is back" />
+        <Effect queues={found.gone} tone="bad" word="lost" what="would be lost, including all messages" />
+        <Effect queues={found.away} tone="warn" word="unavailable" what="would be unavailable, including all messages, until the node is back" />
+        <Effect queues={found.other_leader} tone="good" word="failover" what="would elect a leader on another node" />
+        {!queues && <li>No queue would be affected.</li>}
+        <li>{found.connections ? `${plural(found.connections, 'connection')} would be closed.` : 'No connection would be closed.'}</li>
       </ul>
     </Panel>
   );

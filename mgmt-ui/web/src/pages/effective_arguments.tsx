@@ -31,18 +31,18 @@ export function EffectiveArguments(props: { path: string }) {
   const live = useLive<Effective[]>(props.path + '/effective-arguments');
   if (!live.data) return null;
   return (
-    <Panel title="What is in effect, and why">
+    <Panel title="Effective settings">
       <RowTable
-        label="What is in effect"
+        label="Effective settings"
         rows={live.data}
         rowKey={(one) => one.name}
-        empty="Neither arguments nor policies say anything."
+        empty="No argument or policy sets a value."
         columns={[
           { id: 'name', label: 'Setting', key: (one) => one.name, cell: (one) => one.name },
           { id: 'value', label: 'Value', cell: (one) => <Value name={one.name} value={one.value} /> },
           {
             id: 'source',
-            label: 'From',
+            label: 'Source',
             key: (one) => one.source,
             cell: (one) => (
               <>

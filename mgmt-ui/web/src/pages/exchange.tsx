@@ -31,7 +31,7 @@ function WhereTo(props: { exchange: Exchange; bindings: Binding[] }) {
       <div class="fields">
         <TextField label="Routing key" value={key} set={setKey} />
       </div>
-      {routes.length ? <BindingsTable bindings={routes} shows="destination" /> : <Empty>No binding fits: such a message would be unroutable here.</Empty>}
+      {routes.length ? <BindingsTable bindings={routes} shows="destination" /> : <Empty>No binding matches. This exchange could not route a message with this key.</Empty>}
     </Panel>
   );
 }
@@ -73,8 +73,8 @@ function Delete(props: { exchange: Exchange; bindings: number }) {
       done={() => go(link(['exchanges'], { vhost }))}
       what={
         <p>
-          The exchange and <strong>{plural(props.bindings, 'binding')}</strong> would be deleted. Publishers to it
-          would get an error.
+          The exchange and <strong>{plural(props.bindings, 'binding')}</strong> would be deleted. Clients that publish
+          to the exchange would get an error.
         </p>
       }
     />
@@ -108,9 +108,9 @@ export function ExchangePage(props: { vhost: string; name: string }) {
             <Figures
               label="Now"
               figures={[
-                { name: 'In', value: rate(rateOf(stats, 'publish_in') ?? 0), more: `${count(numberOf(stats, 'publish_in') ?? 0)} in all` },
-                { name: 'Out', value: rate(rateOf(stats, 'publish_out') ?? 0), more: `${count(numberOf(stats, 'publish_out') ?? 0)} in all` },
-                ...(isDefault ? [] : [{ name: 'Bindings from it', value: count(from.data?.length) }, { name: 'Bindings to it', value: count(to.data?.length) }]),
+                { name: 'In', value: rate(rateOf(stats, 'publish_in') ?? 0), more: `${count(numberOf(stats, 'publish_in') ?? 0)} in total` },
+                { name: 'Out', value: rate(rateOf(stats, 'publish_out') ?? 0), more: `${count(numberOf(stats, 'publish_out') ?? 0)} in total` },
+                ...(isDefault ? [] : [{ name: 'Outgoing bindings', value: count(from.data?.length) }, { name: 'Incoming bindings', value: count(to.data?.length) }]),
               ]}
             />
             <Tabs
@@ -138,7 +138,7 @@ export function ExchangePage(props: { vhost: string; name: string }) {
                       </div>
                       <div class="panels">
                         <Publishers rows={exchange.incoming} />
-                        <Places title="Where it routes to" rows={exchange.outgoing} counter="publish" label="Publish" />
+                        <Places title="Destinations" rows={exchange.outgoing} counter="publish" label="Publish" />
                       </div>
                       <EffectiveArguments path={base} />
                     </>
@@ -155,7 +155,7 @@ export function ExchangePage(props: { vhost: string; name: string }) {
                   : []),
               ]}
             />
-            {isDefault && <p class="note">The default exchange routes to the queue whose name is the routing key. It cannot be bound to.</p>}
+            {isDefault && <p class="note">The default exchange routes to the queue whose name is the routing key. You cannot add bindings to it.</p>}
           </>
         );
       }}

@@ -19,8 +19,8 @@ function Features(props: { exchange: Exchange }) {
   return (
     <>
       {exchange.durable && <Badge title="survives a restart">durable</Badge>}
-      {exchange.auto_delete && <Badge title="is deleted with its last binding">auto-delete</Badge>}
-      {exchange.internal && <Badge title="takes messages from exchanges alone">internal</Badge>}
+      {exchange.auto_delete && <Badge title="is deleted when its last binding is removed">auto-delete</Badge>}
+      {exchange.internal && <Badge title="accepts messages only from other exchanges">internal</Badge>}
       {exchange.policy && (
         <Badge tone="info" title="policy">
           {exchange.policy}
@@ -35,8 +35,8 @@ const kColumns: Column<Exchange>[] = [
   { id: 'name', label: 'Name', sort: 'name', narrow: true, cell: (exchange) => <div class="name"><ExchangeLink vhost={exchange.vhost} name={exchange.name} /><VhostBelow vhost={exchange.vhost} /></div> },
   { id: 'type', label: 'Type', sort: 'type', narrow: true, cell: (exchange) => exchange.type },
   { id: 'features', label: 'Features', cell: (exchange) => <Features exchange={exchange} /> },
-  { id: 'in', label: 'In', sort: 'message_stats.publish_in_details.rate', number: true, narrow: true, title: 'messages published to it a second', cell: (exchange) => rate(rateOf(exchange.message_stats, 'publish_in') ?? 0) },
-  { id: 'out', label: 'Out', sort: 'message_stats.publish_out_details.rate', number: true, title: 'messages that it gave to queues a second', cell: (exchange) => rate(rateOf(exchange.message_stats, 'publish_out') ?? 0) },
+  { id: 'in', label: 'In', sort: 'message_stats.publish_in_details.rate', number: true, narrow: true, title: 'messages published to the exchange per second', cell: (exchange) => rate(rateOf(exchange.message_stats, 'publish_in') ?? 0) },
+  { id: 'out', label: 'Out', sort: 'message_stats.publish_out_details.rate', number: true, title: 'messages routed to queues per second', cell: (exchange) => rate(rateOf(exchange.message_stats, 'publish_out') ?? 0) },
 ];
 
 const kUsualTypes = ['direct', 'fanout', 'topic', 'headers'];
@@ -81,8 +81,8 @@ function DeclareExchange(props: { vhost: string; close: () => void }) {
         set={(value) => setDurable(value === 'durable')}
         choices={[['durable', 'durable: survives a restart'], ['transient', 'transient']]}
       />
-      <CheckField label="Auto-delete" value={isAutoDelete} set={setAutoDelete} hint="Deleted with its last binding." />
-      <CheckField label="Internal" value={isInternal} set={setInternal} hint="Clients cannot publish to it." />
+      <CheckField label="Auto-delete" value={isAutoDelete} set={setAutoDelete} hint="The exchange is deleted when its last binding is removed." />
+      <CheckField label="Internal" value={isInternal} set={setInternal} hint="Clients cannot publish to the exchange." />
       <ArgumentsField label="Arguments" rows={rows} set={setRows} known={{ 'alternate-exchange': 'text', 'x-delayed-type': 'text', 'x-recent-history-length': 'number', 'x-cache-size': 'number', 'x-cache-ttl': 'number' }} />
     </ActionForm>
   );
@@ -95,7 +95,7 @@ export function Exchanges() {
       base="/exchanges"
       columns={kColumns}
       rowKey={(exchange: Exchange) => `${exchange.vhost}\n${exchange.name}`}
-      empty="There is no exchange here."
+      empty="There are no exchanges."
       actions={(vhost) =>
         mayDeclareIn(vhost) && (
           <DialogButton label="Declare an exchange" tone="primary" wide>

@@ -37,19 +37,19 @@ export function GetMessages(props: { queue: Queue }) {
         })}
         done={setGot}
       >
-        <ChoiceField label="Afterwards" value={mode} set={setMode} choices={kModes} />
+        <ChoiceField label="Ack mode" value={mode} set={setMode} choices={kModes} />
         <TextField label="Messages" type="number" value={amount} set={setAmount} required />
       </ActionForm>
       {takes && (
         <p class="muted">
-          <Badge tone="warn">removes</Badge> At most {plural(most, 'message')} would leave the queue{mode === 'reject_requeue_false' ? ', to its dead letter exchange if it has one' : ''}.
+          <Badge tone="warn">removes</Badge> At most {plural(most, 'message')} would be removed from the queue{mode === 'reject_requeue_false' ? ' and sent to its dead letter exchange, if it has one' : ''}.
         </p>
       )}
-      {got && got.length === 0 && <Empty>The queue has no ready message.</Empty>}
+      {got && got.length === 0 && <Empty>The queue has no ready messages.</Empty>}
       {got?.map((message, index) => (
         <MessageView key={index} title={`Message ${index + 1}`} message={message} />
       ))}
-      {got && got.length > 0 && <p class="muted more">{plural(got.at(-1)!.message_count, 'message')} more in the queue.</p>}
+      {got && got.length > 0 && <p class="muted more">{plural(got.at(-1)!.message_count, 'message')} left in the queue.</p>}
     </>
   );
 }

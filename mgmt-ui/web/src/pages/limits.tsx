@@ -53,8 +53,8 @@ function SetLimit(props: { kind: Kind; name?: string; close: () => void }) {
       {props.name === undefined && (
         <ChoiceField label={props.kind === 'vhost' ? 'Virtual host' : 'User'} value={name} set={choose} choices={(names.data ?? []).map((one) => one.name)} />
       )}
-      <ChoiceField label="At most so many" value={limit} set={setLimit} choices={kNames[props.kind]} />
-      <TextField label="Number" type="number" value={value} set={setValue} required hint="-1: no limit" />
+      <ChoiceField label="Limit on" value={limit} set={setLimit} choices={kNames[props.kind]} />
+      <TextField label="Maximum" type="number" value={value} set={setValue} required hint="-1 means no limit." />
     </ActionForm>
   );
 }
@@ -83,7 +83,7 @@ function Clear(props: { kind: Kind; name: string; limit: string }) {
       }}
       what={
         <p>
-          <strong>1 limit</strong>: {props.limit} of {props.name} would not be limited any more.
+          <strong>1 limit</strong> would be cleared: {props.limit} of {props.name}.
         </p>
       }
     />

@@ -129,11 +129,11 @@ export function Logs() {
   return (
     <>
       <Heading title="Logs">
-        {log.isOpen ? <Badge tone={isHeld ? 'warn' : 'good'}>{isHeld ? 'held' : 'live'}</Badge> : <Badge tone="bad">not connected</Badge>}
+        {log.isOpen ? <Badge tone={isHeld ? 'warn' : 'good'}>{isHeld ? 'paused' : 'live'}</Badge> : <Badge tone="bad">not connected</Badge>}
       </Heading>
       <div class="toolbar">
         <label class="check">
-          From level
+          Minimum level
           <select value={level} onChange={(event) => setQuery({ level: event.currentTarget.value })}>
             {kLevels.map((one) => (
               <option key={one}>{one}</option>
@@ -143,18 +143,18 @@ export function Logs() {
         <label class="unseen" for="log-text">
           Filter lines
         </label>
-        <input id="log-text" type="search" placeholder="Lines that contain" value={typed} spellcheck={false} data-filter onInput={(event) => type(event.currentTarget.value)} />
+        <input id="log-text" type="search" placeholder="Filter by text" value={typed} spellcheck={false} data-filter onInput={(event) => type(event.currentTarget.value)} />
         <span class="muted" role="status">
           {plural(log.lines.length, 'line')}
-          {log.dropped > 0 && `, ${plural(log.dropped, 'line')} left out: they came too fast`}
+          {log.dropped > 0 && `, ${plural(log.dropped, 'line')} skipped because the log was written too fast`}
         </span>
         <span class="grow" />
         <button type="button" aria-pressed={isHeld} onClick={() => setHeld(!isHeld)}>
-          {isHeld ? 'Go on' : 'Hold'}
+          {isHeld ? 'Resume' : 'Pause'}
         </button>
       </div>
       {log.error && <Failure error={log.error} />}
-      {log.lines.length > 0 ? <Lines lines={log.lines} follows={!isHeld} /> : log.isOpen && <Empty>No line of this level has been written since the start{text && ' that contains this'}.</Empty>}
+      {log.lines.length > 0 ? <Lines lines={log.lines} follows={!isHeld} /> : log.isOpen && <Empty>No lines at this level or above{text && ' that contain this text'} have been logged since startup.</Empty>}
       <Commands action={{ method: 'GET', path: where, cli: coneyctl('log_tail_stream', []) }} />
     </>
   );

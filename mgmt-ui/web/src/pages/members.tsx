@@ -25,16 +25,16 @@ export function MembersBadge(props: { queue: Queue }) {
   const { queue } = props;
   const online = onlineOf(queue);
   const all = queue.members?.length ?? online.length;
-  const title = `led by ${queue.node}; running: ${online.join(', ')}`;
-  if (online.length === all) return <Badge title={title}>on {all}</Badge>;
-  return <Badge tone={hasMajority(queue) ? 'warn' : 'bad'} title={title}>on {online.length} of {all}</Badge>;
+  const title = `leader: ${queue.node}; online: ${online.join(', ')}`;
+  if (online.length === all) return <Badge title={title}>{all} {all === 1 ? 'replica' : 'replicas'}</Badge>;
+  return <Badge tone={hasMajority(queue) ? 'warn' : 'bad'} title={title}>{online.length} of {all} replicas</Badge>;
 }
 
 function Role(props: { runs: boolean; status: Status | undefined }) {
   if (!props.runs) return <Badge tone="bad">down</Badge>;
   if (!props.status) return <Badge>running</Badge>;
   if (props.status['Raft State'] === 'leader') return <Badge tone="good">leader</Badge>;
-  return props.status.Membership === 'voter' ? <Badge>follower</Badge> : <Badge tone="warn">copying</Badge>;
+  return props.status.Membership === 'voter' ? <Badge>follower</Badge> : <Badge tone="warn">catching up</Badge>;
 }
 
 export function Members(props: { queue: Queue }) {
@@ -46,12 +46,12 @@ export function Members(props: { queue: Queue }) {
   const last = Math.max(0, ...told.map((one) => one['Last Log Index'] ?? 0));
   const lag = (status: Status | undefined) => (status ? count(last - (status['Last Log Index'] ?? 0)) : '–');
   return (
-    <Panel title="Members">
+    <Panel title="Replicas">
       <RowTable
-        label="Members"
+        label="Replicas"
         rows={[...new Set([...(queue.members ?? onlineOf(queue)), ...statuses.keys()])].sort()}
         rowKey={(node) => node}
-        empty="No node has it."
+        empty="The queue has no replicas."
         columns={[
           { id: 'node', label: 'Node', cell: (node) => <a href={link(['nodes', node])}>{node}</a> },
           { id: 'role', label: 'Role', cell: (node) => <Role runs={onlineOf(queue).includes(node)} status={statuses.get(node)} /> },

@@ -22,7 +22,7 @@ const kRows = 50;
 const kPreview = 300; // bytes of the body in the list
 const kBody = 262_144; // bytes of the body that is looked at
 const kTones: Record<BrowsedMessage['state'], Tone> = { ready: 'good', unacked: 'warn', delayed: 'info', dead: 'bad' };
-const kWords: Record<BrowsedMessage['state'], string> = { ready: 'ready', unacked: 'with a consumer', delayed: 'delayed', dead: 'dead letter on its way' };
+const kWords: Record<BrowsedMessage['state'], string> = { ready: 'ready', unacked: 'unacked', delayed: 'delayed', dead: 'being dead-lettered' };
 
 const ageOf = (message: BrowsedMessage) => (message.age === null ? '–' : duration(message.age * 1000));
 
@@ -79,7 +79,7 @@ function Opened(props: { vhost: string; queue: string; message: BrowsedMessage }
   };
   return (
     <>
-      {live.data && !isThere && <p class="note">This message has left the queue since. What is known of it is shown.</p>}
+      {live.data && !isThere && <p class="note">This message has left the queue since the list was loaded. Only the data from the list is shown.</p>}
       <MessageView
         title={`Message ${message.position}`}
         message={shown}
@@ -88,8 +88,8 @@ function Opened(props: { vhost: string; queue: string; message: BrowsedMessage }
         facts={[
           ['age', ageOf(shown)],
           ['deliveries', count(shown.delivery_count)],
-          ['held', shown.on_disk ? 'on disk' : 'in memory'],
-          ...(shown.consumer ? ([['with', <ChannelLink name={shown.consumer.channel}>{shown.consumer.consumer_tag}</ChannelLink>]] as [string, preact.JSX.Element][]) : []),
+          ['stored', shown.on_disk ? 'on disk' : 'in memory'],
+          ...(shown.consumer ? ([['consumer', <ChannelLink name={shown.consumer.channel}>{shown.consumer.consumer_tag}</ChannelLink>]] as [string, preact.JSX.Element][]) : []),
         ]}
       />
     </>
@@ -168,8 +168,8 @@ function Found(props: { browsed: Browsed; filtered: boolean }) {
   const { scanned, messages, scan_limited: isLimited, unreadable } = props.browsed;
   return (
     <span class="muted" role="status">
-      {props.filtered ? `${count(messages.length)} of ${plural(scanned, 'message')} looked at fit${messages.length === 1 ? 's' : ''}` : plural(messages.length, 'message')}
-      {isLimited && ', there are more to look at'}
+      {props.filtered ? `${count(messages.length)} of ${plural(scanned, 'message')} scanned match${messages.length === 1 ? 'es' : ''}` : plural(messages.length, 'message')}
+      {isLimited && ', more remain to be scanned'}
       {unreadable > 0 && `, ${plural(unreadable, 'message')} could not be read`}
     </span>
   );
@@ -179,7 +179,7 @@ function Found(props: { browsed: Browsed; filtered: boolean }) {
 function DeleteFitting(props: { vhost: string; queue: string; filter: MessageFilter }) {
   const query = { ...filterQuery(props.filter), state: undefined };
   return (
-    <DialogButton label="Delete what fits" title="Delete the messages that fit?" tone="danger">
+    <DialogButton label="Delete matching" title="Delete the matching messages?" tone="danger">
       {(close) => <DeleteForm vhost={props.vhost} queue={props.queue} query={query} close={close} />}
     </DialogButton>
   );
@@ -209,12 +209,12 @@ function DeleteForm(props: { vhost: string; queue: string; query: Record<string,
   return preview === undefined ? (
     <ActionForm<Fitting>
       key="count" // another form than that which deletes: Enter twice deletes nothing
-      submit="Count them"
+      submit="Count messages"
       cancel={props.close}
       action={() => action({ preview: true })}
       done={setPreview}
     >
-      <p class="wide">The ready messages that fit the filter are counted first; nothing is deleted by that.</p>
+      <p class="wide">First, count the ready messages that match the filter. Counting deletes nothing.</p>
     </ActionForm>
   ) : (
     <ActionForm<{ removed: number }>
@@ -230,10 +230,10 @@ function DeleteForm(props: { vhost: string; queue: string; query: Record<string,
       }}
     >
       <p class="wide">
-        <strong>{plural(preview.matched, 'ready message')}</strong> of {bytes(preview.bytes)} would be deleted, of {plural(preview.scanned, 'message')} looked at
-        {preview.scan_limited && ' from the head of the queue'}. They are gone then, also for dead letter exchanges.
+        <strong>{plural(preview.matched, 'ready message')}</strong> ({bytes(preview.bytes)}) would be deleted, out of {plural(preview.scanned, 'message')} scanned
+        {preview.scan_limited && ' from the head of the queue'}. Deleted messages are lost; they are not dead-lettered.
       </p>
-      {preview.on_disk > 0 && <p class="wide muted">{plural(preview.on_disk, 'message')} of them wait{preview.on_disk === 1 ? 's' : ''} on disk, and would be deleted there.</p>}
+      {preview.on_disk > 0 && <p class="wide muted">This includes {plural(preview.on_disk, 'message')} stored on disk.</p>}
     </ActionForm>
   );
 }
@@ -277,16 +277,16 @@ export function MessageExplorer(props: { vhost: string; queue: string; isStream:
           </select>
         </label>
         <button type="button" onClick={() => (place.from ? goTo(undefined) : live.again())}>
-          {place.from ? 'From the start' : 'Look again'}
+          {place.from ? 'From the start' : 'Reload'}
         </button>
         {browsed && <Found browsed={browsed} filtered={isFiltered(filter)} />}
         <span class="grow" />
         {canDelete && <DeleteFitting vhost={props.vhost} queue={props.queue} filter={filter} />}
         <nav class="pager" aria-label="Pages of messages">
-          <button type="button" disabled={!pages.before} onClick={pages.before} aria-label="Messages before">
+          <button type="button" disabled={!pages.before} onClick={pages.before} aria-label="Previous messages">
             ‹
           </button>
-          <button type="button" disabled={!pages.after} onClick={pages.after} aria-label="Messages after">
+          <button type="button" disabled={!pages.after} onClick={pages.after} aria-label="Next messages">
             ›
           </button>
         </nav>
@@ -295,7 +295,7 @@ export function MessageExplorer(props: { vhost: string; queue: string; isStream:
       {rows && rows.length > 0 && <Rows vhost={props.vhost} queue={props.queue} rows={rows} />}
       {rows && rows.length === 0 && !live.error && (
         <Empty>
-          {browsed.scan_limited ? 'Nothing here fits. The arrow looks further.' : isFiltered(filter) ? 'No message fits the filter.' : 'There are no messages.'}
+          {browsed.scan_limited ? 'None of the scanned messages match. Use the arrow to scan further.' : isFiltered(filter) ? 'No message matches the filter.' : 'There are no messages.'}
         </Empty>
       )}
       <Commands action={{ method: 'GET', path: where, cli: coneyctl('browse_messages', [props.queue], { p: props.vhost, ...flagged(query) }) }} />

@@ -69,7 +69,7 @@ export function FilterForm(props: { filter: MessageFilter; isStream: boolean }) 
             label="State"
             value={typed.state}
             set={(state) => set({ state })}
-            choices={[['', 'any'], ['ready', 'ready'], ['unacked', 'with a consumer']]}
+            choices={[['', 'any'], ['ready', 'ready'], ['unacked', 'unacked']]}
           />
         )}
         <TextField label="Routing key" value={typed.key} set={(key) => set({ key })} />
@@ -78,7 +78,7 @@ export function FilterForm(props: { filter: MessageFilter; isStream: boolean }) 
         <TextField label="Property" value={typed.property} set={(property) => set({ property })} placeholder="message_id=o-7" />
         <TextField label="Body contains" value={typed.body} set={(body) => set({ body })} />
         <TextField label="Older than (seconds)" type="number" value={typed.older} set={(older) => set({ older })} />
-        <TextField label="Younger than (seconds)" type="number" value={typed.younger} set={(younger) => set({ younger })} />
+        <TextField label="Newer than (seconds)" type="number" value={typed.younger} set={(younger) => set({ younger })} />
         <CheckField label="Regular expressions" value={typed.pattern !== ''} set={(isPattern) => set({ pattern: isPattern ? '1' : '' })} />
       </div>
       <div class="form-end">
@@ -95,7 +95,7 @@ export function FilterForm(props: { filter: MessageFilter; isStream: boolean }) 
           </button>
         )}
         <button type="submit" class="primary">
-          Look
+          Search
         </button>
       </div>
     </form>

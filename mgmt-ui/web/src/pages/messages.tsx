@@ -58,8 +58,8 @@ export function Messages() {
   return (
     <>
       <Heading title="Messages" />
-      {vhostsWith('read').length ? <Choose vhost={vhost} queue="" /> : <Empty>You may read in no virtual host.</Empty>}
-      <p class="muted">What is in a queue or a stream can be looked at here without taking it: consumers get every message as if nobody had looked.</p>
+      {vhostsWith('read').length ? <Choose vhost={vhost} queue="" /> : <Empty>You do not have read permission in any virtual host.</Empty>}
+      <p class="muted">Browse the messages in a queue or stream without consuming them. Browsing does not affect delivery to consumers.</p>
     </>
   );
 }
@@ -83,7 +83,7 @@ export function MessagesPage(props: { vhost: string; name: string }) {
         </a>
       </Heading>
       {!queue && <Failure error={live.error} />}
-      {queue && !may('read', vhost, name) && <Empty>You may not read from this queue.</Empty>}
+      {queue && !may('read', vhost, name) && <Empty>You do not have read permission for this queue.</Empty>}
       {queue && may('read', vhost, name) && <MessageExplorer vhost={vhost} queue={name} isStream={queue.type === 'stream'} />}
     </>
   );

@@ -33,13 +33,13 @@ export interface Batch {
 export const kBatch = 1_000; // messages that one request moves
 
 const kStops: Record<string, string> = {
-  rejected: 'The destination takes no more: it is full, or it refuses.',
-  destination_gone: 'The destination is gone.',
-  source_gone: 'The queue is gone.',
-  source_unavailable: 'The queue has no leader, or cannot be reached.',
-  alarm: 'An alarm stops publishing.',
-  in_use: 'Somebody else moves messages of this queue.',
-  access_refused: 'You may not publish there any more.',
+  rejected: 'The destination is full or is rejecting messages.',
+  destination_gone: 'The destination no longer exists.',
+  source_gone: 'The source queue no longer exists.',
+  source_unavailable: 'The source queue has no leader or is unreachable.',
+  alarm: 'An alarm is blocking publishers.',
+  in_use: 'Another move from this queue is in progress.',
+  access_refused: 'You no longer have permission to publish to the destination.',
 };
 
 function moveAction(queue: Queue, destination: Destination, more: Batch): Action {
@@ -84,9 +84,9 @@ export function Moving(props: { next: (batch: Batch) => Action; verb: string; fi
       <p role="status">
         <strong>{plural(sum.moved, 'message')}</strong> of {plural(Math.min(props.matched, props.most), 'message')} {props.verb}. {end}
       </p>
-      {sum.unroutable > 0 && <p class="muted">{plural(sum.unroutable, 'message fits no binding and stays', 'messages fit no binding and stay')}.</p>}
-      {sum.rejected > 0 && <p class="muted">{plural(sum.rejected, 'message was refused and stays', 'messages were refused and stay')}.</p>}
-      {sum.left_meanwhile > 0 && <p class="muted">{plural(sum.left_meanwhile, 'message')} had left the queue in another way meanwhile.</p>}
+      {sum.unroutable > 0 && <p class="muted">{plural(sum.unroutable, 'message matches no binding and stays', 'messages match no binding and stay')} in the queue.</p>}
+      {sum.rejected > 0 && <p class="muted">{plural(sum.rejected, 'message was rejected and stays', 'messages were rejected and stay')} in the queue.</p>}
+      {sum.left_meanwhile > 0 && <p class="muted">{plural(sum.left_meanwhile, 'message')} reached the destination but had meanwhile left the source queue in another way.</p>}
       <Failure error={error} />
       <div class="form-end">
         <span class="grow" />
@@ -124,18 +124,19 @@ export function MoveForm(props: { queue: Queue; close: () => void }) {
         done={setFirst}
       >
         <p class="wide">
-          <strong>{goes}</strong> of the ready ones, {bytes(found.bytes)} in all, would leave {queue.name} for {name}, each once it is safe there.
+          <strong>{goes}</strong> would be moved from {queue.name} to {name}. The ready messages that were counted total {bytes(found.bytes)}. Each
+          message is removed only after the destination has confirmed it.
         </p>
-        {found.unroutable > 0 && <p class="wide muted">{plural(found.unroutable, 'message fits', 'messages fit')} no binding there and would stay.</p>}
+        {found.unroutable > 0 && <p class="wide muted">{plural(found.unroutable, 'message matches', 'messages match')} no binding of the exchange and would stay in the queue.</p>}
       </ActionForm>
     );
   }
   return (
-    <ActionForm<Moved> key="count" submit="Count them" cancel={close} action={() => moveAction(queue, destination, { dry_run: true })} done={setFound}>
+    <ActionForm<Moved> key="count" submit="Count messages" cancel={close} action={() => moveAction(queue, destination, { dry_run: true })} done={setFound}>
       <ChoiceField label="To" value={kind} set={setKind} choices={[['queue', 'a queue'], ['exchange', 'an exchange']]} />
       <TextField label={kind === 'queue' ? 'Name of the queue' : 'Name of the exchange'} value={name} set={setName} required />
-      {kind === 'exchange' && <TextField label="Routing key" value={key} set={setKey} hint="Empty: each keeps its own." />}
-      <TextField label="Only the first" type="number" value={some} set={setSome} hint="Empty: all ready messages." />
+      {kind === 'exchange' && <TextField label="Routing key" value={key} set={setKey} hint="Leave empty to keep the routing key of each message." />}
+      <TextField label="Number of messages" type="number" value={some} set={setSome} hint="Taken from the head of the queue. Leave empty for all ready messages." />
     </ActionForm>
   );
 }

@@ -46,7 +46,7 @@ function QueuesToMove({ broker }: { broker: string }) {
         { id: 'name', label: 'Queue', sort: 'name', cell: (queue) => <QueueLink vhost={queue.vhost} name={queue.name} /> },
         { id: 'consumers', label: 'Consumers here', sort: 'consumers', number: true, cell: (queue) => count(queue.consumers) },
         { id: 'shovel', label: 'Shovel', cell: ofShovel(shovelState) },
-        { id: 'way', label: 'Way', cell: ofShovel((one) => one.src_uri && (kBroker.test(one.src_uri) ? 'from RabbitMQ' : 'to RabbitMQ')) },
+        { id: 'way', label: 'Direction', cell: ofShovel((one) => one.src_uri && (kBroker.test(one.src_uri) ? 'from RabbitMQ' : 'to RabbitMQ')) },
         { id: 'moved', label: 'Moved', number: true, cell: ofShovel((one) => count(one.forwarded)) },
         { id: 'actions', label: '', cell: (queue) => actions(queue) ?? <Start queue={queue} broker={broker} /> },
       ]} />
@@ -60,13 +60,16 @@ export function MovingIn() {
       <Heading title="Move from RabbitMQ" />
       <Panel title="1. Definitions">
         <p>
-          Run <code>rabbitmqctl export_definitions definitions.json</code> there. Shovels and federation in that file begin to run here at
-          once: take out those that should not. Then import it.
+          Run <code>rabbitmqctl export_definitions definitions.json</code> on RabbitMQ. Shovels and federation links in that file start
+          as soon as it is imported, so remove any that should not run on Coney. Then import the file.
         </p>
         <a href={link(['definitions'])}>Import definitions</a>
       </Panel>
       <Panel title="2. Shovels">
-        <p>Messages go to where a queue&apos;s consumers are: fetch them when these are here, send them back while these are still there.</p>
+        <p>
+          Move each queue&apos;s messages to the broker that has its consumers. Choose Fetch if the consumers are on Coney, or Send back while
+          they are still on RabbitMQ.
+        </p>
         <div class="fields">
           <TextField label="Address of RabbitMQ" value={broker} set={setBroker} hint="amqp://user:password@host:5672" wide />
         </div>
@@ -74,8 +77,8 @@ export function MovingIn() {
       </Panel>
       <Panel title="3. Clients">
         <p>
-          Point them here, application by application. When a queue&apos;s consumers move, delete its shovel and fetch. When RabbitMQ has no
-          clients and no messages left, delete all shovels and stop it.
+          Point the clients at Coney, one application at a time. When a queue&apos;s consumers have moved, delete its shovel and choose Fetch.
+          When RabbitMQ has no clients and no messages left, delete all shovels and stop RabbitMQ.
         </p>
       </Panel>
     </>

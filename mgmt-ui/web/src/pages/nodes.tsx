@@ -51,10 +51,10 @@ export function NodesTable(props: { nodes: Node[] | undefined }) {
         { id: 'name', label: 'Name', key: (node) => node.name, cell: (node) => <div class="tag"><a href={link(['nodes', node.name])}>{node.name}</a></div> },
         { id: 'state', label: 'State', cell: (node) => <Alarms node={node} /> },
         { id: 'version', label: 'Version', cell: versionOf },
-        { id: 'uptime', label: 'Up for', number: true, key: (node) => node.uptime ?? 0, cell: (node) => duration(node.uptime) },
+        { id: 'uptime', label: 'Uptime', number: true, key: (node) => node.uptime ?? 0, cell: (node) => duration(node.uptime) },
         { id: 'memory', label: 'Memory', number: true, key: (node) => node.mem_used ?? 0, cell: (node) => <Within value={bytes(node.mem_used)} limit={`alarm above ${bytes(node.mem_limit)}`} /> },
         { id: 'disk', label: 'Disk free', number: true, key: (node) => node.disk_free ?? 0, cell: (node) => <Within value={bytes(node.disk_free)} limit={`alarm below ${bytes(node.disk_free_limit)}`} /> },
-        { id: 'files', label: 'Descriptors', number: true, key: (node) => node.fd_used ?? 0, cell: (node) => <Within value={count(node.fd_used)} limit={`of ${count(node.fd_total)}`} /> },
+        { id: 'files', label: 'File descriptors', number: true, key: (node) => node.fd_used ?? 0, cell: (node) => <Within value={count(node.fd_used)} limit={`of ${count(node.fd_total)}`} /> },
         { id: 'sockets', label: 'Sockets', number: true, key: (node) => node.sockets_used ?? 0, cell: (node) => count(node.sockets_used) },
         { id: 'cores', label: 'Cores', number: true, cell: (node) => count(node.processors) },
       ]}
@@ -119,9 +119,9 @@ function Disk(props: { node: Node; startedAt: number }) {
         figures={[
           { name: 'Average read', value: milliseconds(node['io_read_avg_time']) },
           { name: 'Average write', value: milliseconds(node['io_write_avg_time']) },
-          { name: 'Average sync', value: milliseconds(node['io_sync_avg_time']), more: 'confirms wait for it' },
-          { name: 'Messages read', value: rate(rateOf(stats, 'msg_store_read_count')), more: `${count(numberOf(stats, 'msg_store_read_count'))} in all` },
-          { name: 'Messages written', value: rate(rateOf(stats, 'msg_store_write_count')), more: `${count(numberOf(stats, 'msg_store_write_count'))} in all` },
+          { name: 'Average sync', value: milliseconds(node['io_sync_avg_time']), more: 'confirms wait for the sync' },
+          { name: 'Messages read', value: rate(rateOf(stats, 'msg_store_read_count')), more: `${count(numberOf(stats, 'msg_store_read_count'))} in total` },
+          { name: 'Messages written', value: rate(rateOf(stats, 'msg_store_write_count')), more: `${count(numberOf(stats, 'msg_store_write_count'))} in total` },
         ]}
       />
     </>
@@ -144,7 +144,7 @@ function Memory(props: { name: string }) {
   const parts = Object.entries(live.data?.memory ?? {}).filter((part): part is [string, number] => typeof part[1] === 'number' && part[1] > 0);
   if (!parts.length) return null;
   return (
-    <Panel title="What memory is used for">
+    <Panel title="Memory breakdown">
       <Facts facts={parts.sort(([, one], [, other]) => other - one).map(([name, value]) => [kMemoryParts[name] ?? name.replaceAll('_', ' '), bytes(value)])} />
     </Panel>
   );
@@ -159,11 +159,11 @@ function Details(props: { node: Node }) {
           ['Version', versionOf(node)],
           ['Acts as RabbitMQ', String(node['rabbitmq_version'] ?? '–')],
           ['Cryptography', String(node['crypto_lib_version'] ?? '–')],
-          ['Process', String(node.os_pid ?? '–')],
+          ['Process ID', String(node.os_pid ?? '–')],
           ['Data directory', <code>{node.db_dir ?? '–'}</code>],
           ['Configuration', <code>{node.config_files?.join(', ') || 'none'}</code>],
           ['Log', <code>{node.log_files?.join(', ').replace('<stdout>', 'standard output') || 'none'}</code>],
-          ['Logins', (node.auth_mechanisms ?? []).filter((one) => one.enabled !== false).map((one) => one.name).join(', ') || '–'],
+          ['Auth mechanisms', (node.auth_mechanisms ?? []).filter((one) => one.enabled !== false).map((one) => one.name).join(', ') || '–'],
           ['Plugins', ((node['enabled_plugins'] as string[] | undefined) ?? []).join(', ') || 'none'],
         ]}
       />
@@ -179,13 +179,13 @@ function Ports(props: { node: string }) {
         label="Ports"
         rows={overview.data?.listeners?.filter((listener) => listener.node === props.node)}
         rowKey={(one) => `${one.protocol} ${one.ip_address} ${one.port}`}
-        empty="No port is known."
+        empty="No listening ports are known."
         columns={[
           { id: 'protocol', label: 'Protocol', cell: (one) => one.protocol },
           { id: 'address', label: 'Address', cell: (one) => <code>{one.ip_address}</code> },
           { id: 'port', label: 'Port', number: true, cell: (one) => one.port },
           { id: 'tls', label: 'TLS', cell: (one) => (one.tls ? <Badge tone="good">TLS</Badge> : <span class="muted">no</span>) },
-          { id: 'certificate', label: 'Certificate until', cell: (one) => (one.certificate_expires_at ? time(one.certificate_expires_at) : <span class="muted">–</span>) },
+          { id: 'certificate', label: 'Certificate expires', cell: (one) => (one.certificate_expires_at ? time(one.certificate_expires_at) : <span class="muted">–</span>) },
         ]}
       />
     </Panel>
@@ -214,9 +214,9 @@ export function NodePage(props: { name: string }) {
             figures={[
               { name: 'Memory', value: bytes(node.mem_used), more: <>alarm above {bytes(node.mem_limit)}<Share used={node.mem_used} of={node.mem_limit} what="Memory" /></> },
               { name: 'Disk free', value: bytes(node.disk_free), more: `alarm below ${bytes(node.disk_free_limit)}` },
-              { name: 'Descriptors', value: count(node.fd_used), more: <>of {count(node.fd_total)}<Share used={node.fd_used} of={node.fd_total} what="Descriptors" /></> },
+              { name: 'File descriptors', value: count(node.fd_used), more: <>of {count(node.fd_total)}<Share used={node.fd_used} of={node.fd_total} what="File descriptors" /></> },
               { name: 'Sockets', value: count(node.sockets_used), more: `of ${count(node.sockets_total)}` },
-              { name: 'Up for', value: duration(node.uptime) },
+              { name: 'Uptime', value: duration(node.uptime) },
               { name: 'Cores', value: count(node.processors) },
             ]}
           />

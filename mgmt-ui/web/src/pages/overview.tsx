@@ -78,9 +78,9 @@ export function Overview() {
               rowKey={([id]) => id}
               empty="Nothing yet."
               columns={[
-                { id: 'what', label: 'What', cell: ([, label]) => label },
-                { id: 'now', label: 'Now', number: true, cell: ([id]) => rate(rateOf(data.churn_rates, id)) },
-                { id: 'total', label: 'In all', number: true, cell: ([id]) => count(numberOf(data.churn_rates, id)) },
+                { id: 'what', label: 'Event', cell: ([, label]) => label },
+                { id: 'now', label: 'Rate', number: true, cell: ([id]) => rate(rateOf(data.churn_rates, id)) },
+                { id: 'total', label: 'Total', number: true, cell: ([id]) => count(numberOf(data.churn_rates, id)) },
               ]}
             />
           </Panel>
@@ -104,7 +104,7 @@ export function Overview() {
       </div>
       {isAdministrator() && (
         <p class="muted">
-          Everything that is declared and set up can be exported and imported: <a href={link(['definitions'])}>definitions</a>.
+          You can export and import all declared objects, users and policies as <a href={link(['definitions'])}>definitions</a>.
         </p>
       )}
     </>

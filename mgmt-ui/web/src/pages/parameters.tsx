@@ -15,7 +15,7 @@ function parseValue(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    throw new ApiError(400, 'The value is not JSON. A text stands in double quotes.');
+    throw new ApiError(400, 'The value is not JSON. Put strings in double quotes.');
   }
 }
 
@@ -113,7 +113,7 @@ export function Parameters() {
       <Tabs
         label="Kinds of parameters"
         tabs={[
-          { id: 'vhost', label: 'Of virtual hosts', body: () => <ParameterTable key="vhost" isGlobal={false} /> },
+          { id: 'vhost', label: 'Per virtual host', body: () => <ParameterTable key="vhost" isGlobal={false} /> },
           ...(isAdministrator() ? [{ id: 'global', label: 'Global', body: () => <ParameterTable key="global" isGlobal /> }] : []),
         ]}
       />

@@ -47,7 +47,7 @@ function ClearPermission(props: { one: UserPermission }) {
       done={() => void refreshPermissions()}
       what={
         <p>
-          <strong>1 permission</strong>: {user} could enter {vhost} no more.
+          <strong>1 permission</strong> would be cleared: {user} would lose access to {vhost}.
         </p>
       }
     />
@@ -60,7 +60,7 @@ export function PermissionsTable(props: { permissions: UserPermission[] | undefi
       label="Permissions"
       rows={props.permissions}
       rowKey={(one) => `${one.user}\n${one.vhost}`}
-      empty={props.shows === 'vhost' ? 'No permission: this user can enter no virtual host.' : 'No user may enter this virtual host.'}
+      empty={props.shows === 'vhost' ? 'This user cannot access any virtual host.' : 'No user can access this virtual host.'}
       columns={[
         sideColumn(props.shows),
         patternColumn('configure'),
@@ -98,7 +98,7 @@ export function TopicPermissionsTable(props: { permissions: TopicPermission[] | 
       label="Topic permissions"
       rows={props.permissions}
       rowKey={(one) => `${one.user}\n${one.vhost}\n${one.exchange}`}
-      empty="None: all routing keys of topic exchanges may be used."
+      empty="No topic permissions are set, so all routing keys are allowed on topic exchanges."
       columns={[
         sideColumn(props.shows),
         { id: 'exchange', label: 'Exchange', key: (one) => one.exchange, cell: (one) => exchangeTitle(one.exchange) },
@@ -156,7 +156,7 @@ export function SetPermission(props: { user?: string; vhost?: string; close: () 
       <TextField label="Configure" value={configure} set={setConfigure} hint="declare and delete" />
       <TextField label="Write" value={write} set={setWrite} hint="publish, bind to" />
       <TextField label="Read" value={read} set={setRead} hint="consume, get, purge, bind from" />
-      <p class="wide muted">Regular expressions on the names of exchanges and queues; empty allows nothing.</p>
+      <p class="wide muted">Each field is a regular expression that is matched against exchange and queue names. An empty field allows nothing.</p>
     </ActionForm>
   );
 }

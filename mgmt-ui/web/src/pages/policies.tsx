@@ -99,9 +99,9 @@ function Simulator() {
   const policy = [...(policies.data ?? []), ...(operators.data ?? [])].find((one) => keyOf(kind, one) === chosen);
   return (
     <Panel title="What would this policy change?">
-      <p class="muted">Nothing is set until you say so. The server compares what is in effect now with what would be, against all other policies and operator policies.</p>
+      <p class="muted">Nothing changes until you set the policy. The server compares the effective settings before and after, taking all other policies and operator policies into account.</p>
       <div class="fields">
-        <ChoiceField label="Begin with" value={chosen} set={choose} choices={choices} />
+        <ChoiceField label="Start from" value={chosen} set={choose} choices={choices} />
       </div>
       <PolicyForm key={chosen} kind={kind} vhost={vhost} policy={policy} items={kItemsInSimulator} />
     </Panel>

@@ -45,7 +45,7 @@ interface Effect {
 
 function Side(props: { value: Value | null }) {
   const { value } = props;
-  if (!value) return <span class="muted">nothing</span>;
+  if (!value) return <span class="muted">not set</span>;
   return (
     <>
       <code>{text(value.value)}</code>{' '}
@@ -70,17 +70,17 @@ function Changes(props: { item: Item }) {
 function Outcome(props: { item: Item; isDeletion: boolean }) {
   const { item } = props;
   const next = item.winner ? `${item.winner.name} (priority ${item.winner.priority})` : undefined;
-  if (item.unsupported) return <Badge tone="warn" title="A policy with such a key does not apply to this type at all.">a key does not suit {item.type}</Badge>;
-  if (props.isDeletion) return item.wins ? <Badge tone="info">{next ? `next: ${next}` : 'no policy'}</Badge> : <Badge>does not apply now</Badge>;
+  if (item.unsupported) return <Badge tone="warn" title="A policy does not apply at all to a type that does not support one of its keys.">key not supported by {item.type}</Badge>;
+  if (props.isDeletion) return item.wins ? <Badge tone="info">{next ? `falls back to ${next}` : 'no policy'}</Badge> : <Badge>does not apply now</Badge>;
   if (item.wins) return <Badge tone="good">applies</Badge>;
   if (item.fits) return <Badge tone="warn">{next} wins</Badge>;
-  return <Badge tone="info">{next ? `left to ${next}` : 'no policy any more'}</Badge>;
+  return <Badge tone="info">{next ? `falls back to ${next}` : 'no policy any more'}</Badge>;
 }
 
 function sum(counts: Counts, one: string): string | undefined {
   if (!counts.fits && !counts.changed && !counts.unsupported) return undefined;
-  const parts = [`fits ${plural(counts.fits, one)}`, `applies to ${count(counts.wins)}`, `changes values on ${count(counts.changed)}`];
-  if (counts.unsupported) parts.push(`leaves out ${count(counts.unsupported)} whose type does not support a key`);
+  const parts = [`matches ${plural(counts.fits, one)}`, `applies to ${count(counts.wins)}`, `changes values on ${count(counts.changed)}`];
+  if (counts.unsupported) parts.push(`skips ${count(counts.unsupported)} whose type does not support one of its keys`);
   return parts.join(', ');
 }
 
@@ -95,7 +95,7 @@ function Summary(props: { effect: Effect; isDeletion: boolean }) {
     );
   }
   const sums = [sum(queues, 'queue'), sum(exchanges, 'exchange')].filter(Boolean);
-  return <p>{sums.length ? `It ${sums.join('; ')}.` : 'It fits no queue and no exchange that is there now.'}</p>;
+  return <p>{sums.length ? `The policy ${sums.join('; ')}.` : 'The policy matches no existing queue or exchange.'}</p>;
 }
 
 // `policy`: the body of a policy, or that it would be deleted. Undefined: it is not complete yet.
@@ -118,16 +118,16 @@ export function PolicyEffect(props: {
     );
   }
   const effect = asked.data;
-  if (!effect) return asked.isBusy ? <p class="wide muted">Looking what it would change …</p> : null;
+  if (!effect) return asked.isBusy ? <p class="wide muted">Checking what the policy would change …</p> : null;
   const known = effect.queues.fits + effect.exchanges.fits + effect.queues.unsupported;
   return (
-    <section class="wide effect" aria-label="What it would change" aria-busy={asked.isBusy}>
+    <section class="wide effect" aria-label="What the policy would change" aria-busy={asked.isBusy}>
       <div role="status">
         <Summary effect={effect} isDeletion={isDeletion} />
       </div>
       {effect.items.length > 0 && (
         <RowTable
-          label="What it would change"
+          label="What the policy would change"
           rows={effect.items}
           rowKey={(item) => `${item.kind}\n${item.name}`}
           empty=""
@@ -142,7 +142,7 @@ export function PolicyEffect(props: {
                 </div>
               ),
             },
-            { id: 'kind', label: 'What', key: (item) => `${item.kind} ${item.type}`, cell: (item) => `${item.type} ${item.kind === 'queue' && item.type === 'stream' ? '' : item.kind}` },
+            { id: 'kind', label: 'Type', key: (item) => `${item.kind} ${item.type}`, cell: (item) => `${item.type} ${item.kind === 'queue' && item.type === 'stream' ? '' : item.kind}` },
             { id: 'outcome', label: 'Outcome', cell: (item) => <Outcome item={item} isDeletion={isDeletion} /> },
             { id: 'changes', label: 'Changes', cell: (item) => <Changes item={item} /> },
           ]}

@@ -101,20 +101,20 @@ export function PolicyForm(props: {
       action={() => actionOf(kind, fields)}
       done={() => {
         props.close?.();
-        say(`Policy ${fields.name} is in force.`);
+        say(`Policy ${fields.name} is in effect.`);
       }}
     >
       {!isFixed && vhosts.length > 1 && <ChoiceField label="Virtual host" value={fields.vhost} set={(vhost) => set({ vhost })} choices={vhosts} />}
       {!isFixed && <TextField label="Name" value={fields.name} set={(name) => set({ name })} required autoFocus={!!props.close} />}
-      <TextField label="Pattern" value={fields.pattern} set={(pattern) => set({ pattern })} required hint="A regular expression on names." />
+      <TextField label="Pattern" value={fields.pattern} set={(pattern) => set({ pattern })} required hint="A regular expression for queue or exchange names." />
       <ChoiceField label="Applies to" value={fields.applyTo} set={(applyTo) => set({ applyTo })} choices={choices} />
-      <TextField label="Priority" type="number" value={fields.priority} set={(priority) => set({ priority })} required hint="Of those that fit, the highest applies." />
+      <TextField label="Priority" type="number" value={fields.priority} set={(priority) => set({ priority })} required hint="The matching policy with the highest priority applies." />
       <ArgumentsField label="Definition" rows={fields.rows} set={(rows) => set({ rows })} known={kKeys} />
       {body ? (
         <PolicyEffect kind={kind} vhost={fields.vhost} name={fields.name} policy={body} items={props.items} />
       ) : (
         <p class="wide muted">
-          {fields.pattern && !isPattern(fields.pattern) ? 'The pattern is not a regular expression yet.' : 'With a pattern and a definition, what the policy would change stands here.'}
+          {fields.pattern && !isPattern(fields.pattern) ? 'The pattern is not a valid regular expression.' : 'Enter a pattern and a definition to see what the policy would change.'}
         </p>
       )}
     </ActionForm>

@@ -61,14 +61,14 @@ export function PublishMessage(props: { vhost: string; exchange: string; routing
       >
         {props.routingKey === undefined && <TextField label="Routing key" value={key} set={setKey} />}
         <ChoiceField label="Delivery mode" value={mode} set={setMode} choices={[['2', 'persistent'], ['1', 'transient']]} />
-        <ChoiceField label="Payload is" value={encoding} set={setEncoding} choices={[['string', 'text'], ['base64', 'base64']]} />
+        <ChoiceField label="Payload encoding" value={encoding} set={setEncoding} choices={[['string', 'text'], ['base64', 'base64']]} />
         <TextField label="Payload" value={payload} set={setPayload} rows={4} mono />
         <ArgumentsField label="Headers" rows={headers} set={setHeaders} />
         <ArgumentsField label="Properties" rows={properties} set={setProperties} known={kProperties} />
       </ActionForm>
       {outcome !== undefined && (
         <p class="note" role="status">
-          {outcome ? 'The message was routed.' : 'The message reached no queue: no binding fits, and it is gone.'}
+          {outcome ? 'The message was routed.' : 'The message reached no queue and was dropped, because no binding matches.'}
         </p>
       )}
     </>

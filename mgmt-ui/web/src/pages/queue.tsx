@@ -62,14 +62,14 @@ function Holdings(props: { queue: Queue }) {
   return (
     <Facts
       facts={[
-        ['Bytes of all', bytes(queue.message_bytes)],
+        ['Total bytes', bytes(queue.message_bytes)],
         ['Bytes ready', bytes(queue.message_bytes_ready)],
         ['Bytes unacked', bytes(queue.message_bytes_unacknowledged)],
         ['Bytes persistent', bytes(queue.message_bytes_persistent)],
         ['Persistent', count(queue.messages_persistent)],
         ['In memory', count(queue.messages_ram)],
         ['Memory', bytes(queue.memory)],
-        ['Timestamp of the first', queue.head_message_timestamp ? time(queue.head_message_timestamp * 1000) : '–'],
+        ['Head message timestamp', queue.head_message_timestamp ? time(queue.head_message_timestamp * 1000) : '–'],
       ]}
     />
   );
@@ -84,11 +84,11 @@ function QueueConsumers(props: { queue: Queue }) {
     <>
       {!!queue.consumers && queue.type !== 'stream' && (
         <p class="note">
-          Consumer capacity {percent(queue.consumer_capacity)}: so much of the time the queue could deliver at once.{' '}
+          Consumer capacity is {percent(queue.consumer_capacity)}. This is the share of time in which the queue could deliver a message immediately.{' '}
           {!!queue.messages_ready && howToSpeedUp(queue)}
         </p>
       )}
-      <ConsumerRows rows={queue.consumer_details} without={kKnownOfQueue} empty="Nobody consumes from this queue." />
+      <ConsumerRows rows={queue.consumer_details} without={kKnownOfQueue} empty="This queue has no consumers." />
     </>
   );
 }
@@ -97,7 +97,7 @@ function QueueConsumers(props: { queue: Queue }) {
 function agesOf(queue: Queue): Series[] {
   const samples = queue.oldest_ready_age_ms_details?.samples ?? [];
   if (samples.length < 2) return [];
-  return [{ label: 'waits', color: 4, points: samples.map(({ sample, timestamp }) => [timestamp, sample / 1000] as [number, number]).reverse() }];
+  return [{ label: 'age', color: 4, points: samples.map(({ sample, timestamp }) => [timestamp, sample / 1000] as [number, number]).reverse() }];
 }
 
 const kReasons: [reason: string, color: number][] = [
@@ -124,7 +124,7 @@ function DeadLetters(props: { queue: Queue }) {
   return (
     <div class="charts">
       <ChartPanel title="Dead letters" series={series} unit="rate" />
-      <Panel title="Dead letters since the start">
+      <Panel title="Dead letters since startup">
         <Facts facts={totals.map(([reason, total]) => [reason.replace('_', ' '), count(total)])} />
       </Panel>
     </div>
@@ -139,7 +139,7 @@ function QueueOverview(props: { queue: Queue }) {
       <div class="charts">
         <ChartPanel title="Messages" series={valueSeries(queue as never, kLengths)} unit="count" />
         <ChartPanel title="Rates" series={busy(rateSeries(queue.message_stats, kQueueRates))} unit="rate" />
-        {!isStream && <ChartPanel title="Age of the oldest" series={agesOf(queue)} unit="seconds" />}
+        {!isStream && <ChartPanel title="Age of the oldest message" series={agesOf(queue)} unit="seconds" />}
       </div>
       <DeadLetters queue={queue} />
       {isReplicated(queue) && <Members queue={queue} />}
@@ -150,7 +150,7 @@ function QueueOverview(props: { queue: Queue }) {
         {isStream ? (
           <StreamFacts queue={queue} />
         ) : (
-          <Panel title="What it holds">
+          <Panel title="Contents">
             <Holdings queue={queue} />
           </Panel>
         )}
@@ -195,7 +195,7 @@ function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
     <>
       {queue.exclusive && owner?.name && (
         <p class="note">
-          Belongs to the connection <ConnectionLink name={owner.name}>{owner.user_provided_name}</ConnectionLink> and ends with it.
+          This queue is exclusive to the connection <ConnectionLink name={owner.name}>{owner.user_provided_name}</ConnectionLink> and is deleted when that connection closes.
         </p>
       )}
       <Figures
@@ -204,7 +204,7 @@ function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
           { name: 'Ready', value: count(queue.messages_ready) },
           { name: 'Unacked', value: count(queue.messages_unacknowledged) },
           { name: 'Total', value: count(queue.messages) },
-          ...(isStream ? [] : [{ name: 'Oldest waits', value: duration(queue.oldest_ready_age_ms) }]),
+          ...(isStream ? [] : [{ name: 'Oldest ready', value: duration(queue.oldest_ready_age_ms) }]),
           { name: 'Consumers', value: count(queue.consumers), more: queue.consumers && queue.type !== 'stream' ? `capacity ${percent(queue.consumer_capacity)}` : undefined },
           { name: 'In', value: rate(rateOf(queue.message_stats, 'publish') ?? 0) },
           { name: 'Out', value: rate(rateOf(queue.message_stats, 'deliver_get') ?? 0) },

@@ -34,13 +34,13 @@ function PurgeForm(props: { queue: Queue; close: () => void }) {
         say(`Queue ${queue.name} is purged.`);
       }}
     >
-      <TextField label="Only the first" type="number" value={some} set={setSome} hint="Empty: all ready messages." />
+      <TextField label="Number of messages" type="number" value={some} set={setSome} hint="Taken from the head of the queue. Leave empty for all ready messages." />
       <div class="wide">
         <p>
           <strong>{plural(goes, 'ready message')}</strong> would be deleted.
         </p>
         {!!queue.messages_unacknowledged && (
-          <p class="muted">{plural(queue.messages_unacknowledged, 'message')} that consumers have and have not acknowledged would stay.</p>
+          <p class="muted">{plural(queue.messages_unacknowledged, 'unacked message')} would stay in the queue.</p>
         )}
       </div>
     </ActionForm>
@@ -73,8 +73,8 @@ function Pause(props: { queue: Queue }) {
       said={`Queue ${queue.name} is ${verb}d.`}
       what={
         queue.paused
-          ? `Its ${consumers} would get messages again.`
-          : `Its ${consumers} would get nothing more until it is resumed, nor would basic.get. Publishing goes on. A restart ends the pause.`
+          ? `Delivery to the queue's ${consumers} would resume.`
+          : `Until it is resumed, the queue would deliver no messages to its ${consumers} or to basic.get. Publishing continues. A restart ends the pause.`
       }
     />
   );
@@ -82,7 +82,7 @@ function Pause(props: { queue: Queue }) {
 
 function Move(props: { queue: Queue }) {
   return (
-    <DialogButton label="Move" title={`Move messages of ${props.queue.name}`}>
+    <DialogButton label="Move" title={`Move messages from ${props.queue.name}`}>
       {(close) => <MoveForm queue={props.queue} close={close} />}
     </DialogButton>
   );

@@ -29,7 +29,7 @@ export function QueueFeatures(props: { queue: Queue }) {
   return (
     <>
       {queue.durable && <Badge title="survives a restart">durable</Badge>}
-      {queue.auto_delete && <Badge title="is deleted with its last consumer">auto-delete</Badge>}
+      {queue.auto_delete && <Badge title="is deleted when its last consumer is gone">auto-delete</Badge>}
       {queue.exclusive && <Badge title="belongs to one connection">exclusive</Badge>}
       {isReplicated(queue) && <MembersBadge queue={queue} />}
       {kShort.map(([name, label]) => {
@@ -44,7 +44,7 @@ export function QueueFeatures(props: { queue: Queue }) {
 
 export function QueueState(props: { queue: Queue }) {
   const { paused, idle_since: idleSince, state } = props.queue;
-  if (paused) return <Badge tone="warn" title="consumers get nothing until it is resumed">paused</Badge>;
+  if (paused) return <Badge tone="warn" title="consumers receive no messages until the queue is resumed">paused</Badge>;
   return <State state={state} idleSince={idleSince} />;
 }
 
@@ -60,17 +60,17 @@ const kColumns: Column<Queue>[] = [
   { id: 'unacked', label: 'Unacked', sort: 'messages_unacknowledged', number: true, cell: (queue) => count(queue.messages_unacknowledged) },
   { id: 'total', label: 'Total', sort: 'messages', number: true, cell: (queue) => count(queue.messages) },
   { id: 'consumers', label: 'Consumers', sort: 'consumers', number: true, narrow: true, cell: (queue) => count(queue.consumers) },
-  { id: 'capacity', label: 'Capacity', sort: 'consumer_capacity', number: true, shown: false, title: 'how much of the time the queue could deliver at once', cell: (queue) => (queue.consumers ? percent(queue.consumer_capacity) : '–') },
+  { id: 'capacity', label: 'Capacity', sort: 'consumer_capacity', number: true, shown: false, title: 'share of time in which the queue could deliver a message immediately', cell: (queue) => (queue.consumers ? percent(queue.consumer_capacity) : '–') },
   { id: 'bytes', label: 'Bytes', sort: 'message_bytes', number: true, shown: false, cell: (queue) => bytes(queue.message_bytes) },
   { id: 'bytes-ready', label: 'Bytes ready', sort: 'message_bytes_ready', number: true, shown: false, cell: (queue) => bytes(queue.message_bytes_ready) },
   { id: 'bytes-unacked', label: 'Bytes unacked', sort: 'message_bytes_unacknowledged', number: true, shown: false, cell: (queue) => bytes(queue.message_bytes_unacknowledged) },
   { id: 'in-memory', label: 'In memory', sort: 'messages_ram', number: true, shown: false, cell: (queue) => count(queue.messages_ram) },
   { id: 'persistent', label: 'Persistent', sort: 'messages_persistent', number: true, shown: false, cell: (queue) => count(queue.messages_persistent) },
   { id: 'memory', label: 'Memory', sort: 'memory', number: true, shown: false, cell: (queue) => bytes(queue.memory) },
-  { id: 'in', label: 'In', sort: 'message_stats.publish_details.rate', number: true, title: 'messages published to it a second', cell: (queue) => rate(rateOf(queue.message_stats, 'publish') ?? 0) },
-  { id: 'out', label: 'Out', sort: 'message_stats.deliver_get_details.rate', number: true, title: 'messages delivered and got a second', cell: (queue) => rate(rateOf(queue.message_stats, 'deliver_get') ?? 0) },
+  { id: 'in', label: 'In', sort: 'message_stats.publish_details.rate', number: true, title: 'messages published to the queue per second', cell: (queue) => rate(rateOf(queue.message_stats, 'publish') ?? 0) },
+  { id: 'out', label: 'Out', sort: 'message_stats.deliver_get_details.rate', number: true, title: 'messages delivered or fetched with basic.get per second', cell: (queue) => rate(rateOf(queue.message_stats, 'deliver_get') ?? 0) },
   { id: 'redelivered', label: 'Redelivered', sort: 'message_stats.redeliver_details.rate', number: true, shown: false, cell: (queue) => rate(rateOf(queue.message_stats, 'redeliver') ?? 0) },
-  { id: 'dead', label: 'Dead letters', sort: 'message_stats.dead_letter_details.rate', number: true, shown: false, title: 'messages that die in it a second', cell: (queue) => rate(rateOf(queue.message_stats, 'dead_letter') ?? 0) },
+  { id: 'dead', label: 'Dead letters', sort: 'message_stats.dead_letter_details.rate', number: true, shown: false, title: 'messages dead-lettered per second', cell: (queue) => rate(rateOf(queue.message_stats, 'dead_letter') ?? 0) },
   { id: 'ack', label: 'Ack', sort: 'message_stats.ack_details.rate', number: true, cell: (queue) => rate(rateOf(queue.message_stats, 'ack') ?? 0) },
 ];
 
@@ -81,7 +81,7 @@ export function Queues() {
       base="/queues"
       columns={kColumns}
       rowKey={(queue: Queue) => `${queue.vhost}\n${queue.name}`}
-      empty="There is no queue here yet."
+      empty="There are no queues yet."
       actions={(vhost) =>
         mayDeclareIn(vhost) && (
           <DialogButton label="Declare a queue" tone="primary" wide>

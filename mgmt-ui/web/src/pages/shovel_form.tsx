@@ -14,7 +14,7 @@ export interface ShovelDraft {
   to?: string;
 }
 
-const kUriHint = 'amqp://user:password@host/vhost. Empty: this broker.';
+const kUriHint = 'amqp://user:password@host/vhost. Leave empty for this broker.';
 
 // Commands are on the screen, and are copied into chats.
 const hidden = (json: string) => json.replace(/(:\/\/[^:/@"]*:)[^"]*@/g, '$1PASSWORD@');
@@ -56,7 +56,7 @@ export function ShovelForm({ draft, close }: { draft: ShovelDraft; close: () => 
       <TextField label="From queue" value={source} set={setSource} required />
       <TextField label="To broker" value={to} set={setTo} hint={kUriHint} />
       <TextField label="To queue" value={destination} set={setDestination} required />
-      <CheckField label="Only what is there now" value={isOnce} set={setOnce} hint="Then the shovel deletes itself." />
+      <CheckField label="Move existing messages only" value={isOnce} set={setOnce} hint="The shovel deletes itself after it has moved them." />
     </ActionForm>
   );
 }

@@ -13,7 +13,7 @@ import { count } from '../ui/value';
 import { ExchangeLink, QueueLink } from './links';
 import { ShovelForm } from './shovel_form';
 
-const kAgain = <p>It connects anew. Messages that are under way may arrive twice.</p>;
+const kAgain = <p>The connections would be reopened. Messages in flight may arrive twice.</p>;
 
 const withDetail = (main: preact.ComponentChildren, detail: string | undefined) => (
   <div class="name">
@@ -32,7 +32,7 @@ export function ShovelActions({ shovel: { vhost, name } }: { shovel: Shovel }) {
     <>
       <ActionButton small label="Restart" title={`Restart ${name}?`} what={kAgain}
         action={{ method: 'DELETE', path: base + '/restart', cli: coneyctl('restart_shovel', [name], { p: vhost }) }} />
-      <ConfirmButton small label="Delete" title={`Delete ${name}?`} what={<p>What it has not moved stays in its source queue.</p>}
+      <ConfirmButton small label="Delete" title={`Delete ${name}?`} what={<p>Messages that the shovel has not moved stay in the source queue.</p>}
         action={{ method: 'DELETE', path: base, cli: coneyctl('delete_shovel', [name], { p: vhost }) }} />
     </>
   );
@@ -45,7 +45,7 @@ const kShovelColumns: Column<Shovel>[] = [
   { id: 'from', label: 'From', cell: (one) => withDetail(one.src_queue ?? one.src_exchange, one.src_uri) },
   { id: 'to', label: 'To', cell: (one) => withDetail(one.dest_queue ?? one.dest_exchange, one.dest_uri) },
   { id: 'forwarded', label: 'Moved', sort: 'forwarded', number: true, cell: (one) => count(one.forwarded) },
-  { id: 'pending', label: 'Under way', sort: 'pending', number: true, cell: (one) => count(one.pending) },
+  { id: 'pending', label: 'In flight', sort: 'pending', number: true, cell: (one) => count(one.pending) },
   { id: 'node', label: 'Node', sort: 'node', shown: false, cell: (one) => one.node },
   { id: 'actions', label: '', cell: (one) => <ShovelActions shovel={one} /> },
 ];
@@ -54,7 +54,7 @@ const kLinkColumns: Column<FederationLink>[] = [
   { id: 'vhost', label: 'Virtual host', key: (one) => one.vhost, cell: (one) => one.vhost },
   {
     id: 'here',
-    label: 'Here',
+    label: 'Downstream',
     narrow: true,
     cell: ({ vhost, queue, exchange = '', type }) =>
       withDetail(queue ? <QueueLink vhost={vhost} name={queue} /> : <ExchangeLink vhost={vhost} name={exchange} />, type),
@@ -86,7 +86,7 @@ function Links() {
     <>
       <Failure error={error} />
       <RowTable label="federation links" rows={data} columns={kLinkColumns} rowKey={(one) => one.id + one.node}
-        empty="There are no links. One needs a parameter of the component federation-upstream, and a policy that names it." />
+        empty="There are no federation links. To create one, set a federation-upstream parameter and a policy that names that upstream." />
     </>
   );
 }

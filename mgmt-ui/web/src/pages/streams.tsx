@@ -55,7 +55,7 @@ const kColumns: Column<Queue>[] = [
   { id: 'messages', label: 'Messages', sort: 'messages', number: true, narrow: true, cell: (one) => count(one.messages) },
   { id: 'first', label: 'First offset', number: true, cell: (one) => count(one.first_offset) },
   { id: 'last', label: 'Last offset', number: true, cell: (one) => count(lastOffset(one)) },
-  { id: 'since', label: 'Reaches back to', cell: (one) => (one.first_timestamp ? time(one.first_timestamp) : '–') },
+  { id: 'since', label: 'Oldest message', cell: (one) => (one.first_timestamp ? time(one.first_timestamp) : '–') },
   { id: 'segments', label: 'Segments', number: true, cell: (one) => count(one.segments) },
   { id: 'bytes', label: 'Bytes', sort: 'message_bytes', number: true, shown: false, cell: (one) => bytes(one.message_bytes) },
   { id: 'retention', label: 'Retention', cell: (one) => <RetentionText queue={one} /> },
@@ -72,7 +72,7 @@ export function Streams() {
       query={{ type: 'stream' }}
       columns={kColumns}
       rowKey={(one: Queue) => `${one.vhost}\n${one.name}`}
-      empty="There is no stream here. A queue that is declared with the type stream is one."
+      empty="There are no streams. To create one, declare a queue of type stream."
     />
   );
 }
@@ -87,12 +87,12 @@ export function StreamFacts(props: { queue: Queue }) {
         facts={[
           ['First offset', count(queue.first_offset)],
           ['Last offset', count(lastOffset(queue))],
-          ['Reaches back to', queue.first_timestamp ? time(queue.first_timestamp) : '–'],
+          ['Oldest message', queue.first_timestamp ? time(queue.first_timestamp) : '–'],
           ['Segments', count(queue.segments)],
           ['Bytes', bytes(queue.message_bytes)],
-          ['Kept by age', age ?? <span class="muted">any age</span>],
-          ['Kept by size', most === undefined ? <span class="muted">any size</span> : bytes(most)],
-          ['Largest segment', segment === undefined ? <span class="muted">default</span> : bytes(segment)],
+          ['Max age', age ?? <span class="muted">unlimited</span>],
+          ['Max size', most === undefined ? <span class="muted">unlimited</span> : bytes(most)],
+          ['Max segment size', segment === undefined ? <span class="muted">default</span> : bytes(segment)],
           ['Readers', Object.entries(queue.readers ?? {}).filter(([, amount]) => amount > 0).map(([node, amount]) => `${plural(amount, 'reader')} on ${text(node)}`).join(', ') || 'none'],
         ]}
       />

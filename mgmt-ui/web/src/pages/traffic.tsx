@@ -23,7 +23,7 @@ function counted(label: string, ...counters: string[]): Column<Way> {
     label,
     number: true,
     key: (one) => sum(rateOf, one.stats),
-    cell: (one) => <span title={`${count(sum(numberOf, one.stats))} in all`}>{rate(sum(rateOf, one.stats))}</span>,
+    cell: (one) => <span title={`${count(sum(numberOf, one.stats))} in total`}>{rate(sum(rateOf, one.stats))}</span>,
   };
 }
 
@@ -48,12 +48,12 @@ const channelOf = (one: OfChannel) => one.channel_details.name ?? '';
 
 export function Publishers(props: { rows: OfChannel[] | undefined }) {
   const columns = [...kChannel, counted('Publish', 'publish')];
-  return <Ways title="Who publishes to it" rows={props.rows} rowKey={channelOf} columns={columns} />;
+  return <Ways title="Publishers" rows={props.rows} rowKey={channelOf} columns={columns} />;
 }
 
 export function Receivers(props: { rows: OfChannel[] | undefined }) {
   const columns = [...kChannel, counted('Deliver and get', 'deliver_get'), counted('Ack', 'ack')];
-  return <Ways title="Who gets its messages" rows={props.rows} rowKey={channelOf} columns={columns} />;
+  return <Ways title="Deliveries" rows={props.rows} rowKey={channelOf} columns={columns} />;
 }
 
 interface ToPlace extends Way {
@@ -88,7 +88,7 @@ export function Sources(props: { rows: ToPlace[] | undefined }) {
   const columns: Column<ToPlace>[] = [
     { ...kPlace, label: 'Exchange' },
     counted('Publish', 'publish'),
-    { id: 'by', label: 'Who publishes there', cell: (one) => one.exchange && <PublishersOf exchange={one.exchange} /> },
+    { id: 'by', label: 'Publishers to the exchange', cell: (one) => one.exchange && <PublishersOf exchange={one.exchange} /> },
   ];
-  return <Ways title="Where its messages come from" rows={props.rows} rowKey={placeOf} columns={columns} />;
+  return <Ways title="Source exchanges" rows={props.rows} rowKey={placeOf} columns={columns} />;
 }

@@ -29,8 +29,8 @@ function columnsFor(of: 'queue' | 'channel'): Column<UnackedMessage>[] {
           { id: 'user', label: 'User', key: (one) => one.user, cell: (one) => one.user },
         ];
   return [
-    { id: 'age', label: 'For', number: true, key: (one) => one.age, cell: (one) => duration(one.age * 1000) },
-    { id: 'timeout', label: 'At most', number: true, key: (one) => one.timeout ?? Infinity, title: 'after which its channel is closed', cell: (one) => (one.timeout === null ? '∞' : duration(one.timeout)) },
+    { id: 'age', label: 'Held for', number: true, key: (one) => one.age, cell: (one) => duration(one.age * 1000) },
+    { id: 'timeout', label: 'Timeout', number: true, key: (one) => one.timeout ?? Infinity, title: 'the channel is closed if the message is held longer than this', cell: (one) => (one.timeout === null ? '∞' : duration(one.timeout)) },
     { id: 'position', label: 'Position', number: true, key: (one) => one.position, cell: (one) => <a href={link(['messages', one.vhost, one.queue], { from: one.cursor, open: one.cursor })}>{count(one.position)}</a> },
     { id: 'consumer', label: 'Consumer', key: (one) => one.consumer_tag ?? '', cell: (one) => (one.consumer_tag === null ? <span class="muted">basic.get</span> : <code>{one.consumer_tag}</code>) },
     ...other,
@@ -50,13 +50,13 @@ function UnackedPanel(props: { where: string; of: 'queue' | 'channel' }) {
   const live = useLive<Unacked>(props.where);
   const rows = live.data && [...live.data.messages].sort((a, b) => b.age - a.age);
   return (
-    <Panel title="Delivered and not settled, the oldest first" aside={<Age readAt={live.readAt} error={live.error} />}>
+    <Panel title="Unacked messages, oldest first" aside={<Age readAt={live.readAt} error={live.error} />}>
       {!live.data && <Failure error={live.error} />}
       <RowTable
         label="Unacked messages"
         rows={rows}
         rowKey={(one) => `${one.channel} ${one.delivery_tag}`}
-        empty="At this moment every message that was delivered is settled."
+        empty="There are no unacked messages."
         columns={columnsFor(props.of)}
       />
       {live.data?.more && <p class="muted">The first {count(kRows)} are shown.</p>}

@@ -63,9 +63,9 @@ function ChangePassword(props: { user: UserRecord; close: () => void }) {
         set={setAgain}
         required
         autoComplete="new-password"
-        hint={again && password !== again ? 'The two differ.' : undefined}
+        hint={again && password !== again ? 'The passwords do not match.' : undefined}
       />
-      {user.name === whoami()?.name && <p class="wide muted">It is your own: you will have to log in again.</p>}
+      {user.name === whoami()?.name && <p class="wide muted">This is your own password. You will have to log in again.</p>}
     </ActionForm>
   );
 }
@@ -81,7 +81,7 @@ function Delete(props: { user: UserRecord; permissions: number }) {
       done={() => go(link(['users']))}
       what={
         <p>
-          The user and <strong>{plural(props.permissions, 'permission')}</strong> would be deleted. Its connections would be closed.
+          The user and <strong>{plural(props.permissions, 'permission')}</strong> would be deleted. The user&apos;s connections would be closed.
         </p>
       }
     />
@@ -110,7 +110,7 @@ export function UserPage(props: { name: string }) {
           <Panel title="Details">
             <Facts
               facts={[
-                ['Tags', user.tags.length ? user.tags.map((tag) => <Badge key={tag}>{tag}</Badge>) : <span class="muted">none: AMQP alone</span>],
+                ['Tags', user.tags.length ? user.tags.map((tag) => <Badge key={tag}>{tag}</Badge>) : <span class="muted">none (AMQP access only)</span>],
                 ['Password', user.password_hash ? `set (${(user.hashing_algorithm ?? '').replace('rabbit_password_hashing_', '')})` : 'none'],
               ]}
             />

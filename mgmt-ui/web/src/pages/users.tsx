@@ -19,7 +19,7 @@ export function TagsField(props: { tags: string; set: (tags: string) => void }) 
       set={props.set}
       wide
       suggestions={kTags}
-      hint="Divided by commas. administrator, monitoring, policymaker and management open the dashboard; without a tag a user can only use AMQP."
+      hint="Separate tags with commas. The tags administrator, monitoring, policymaker and management give access to the dashboard. A user without a tag can only use AMQP."
     />
   );
 }
@@ -46,7 +46,7 @@ function AddUser(props: { close: () => void }) {
       })}
       done={() => {
         props.close();
-        say(`User ${name} is added. It has no permission yet.`);
+        say(`User ${name} is added. The user has no permissions yet.`);
       }}
     >
       <TextField label="Name" value={name} set={setName} required autoFocus />
@@ -54,7 +54,7 @@ function AddUser(props: { close: () => void }) {
         label="Logs in with"
         value={kind}
         set={setKind}
-        choices={[['password', 'a password'], ['hash', 'the hash of a password'], ['none', 'no password (certificates alone)']]}
+        choices={[['password', 'a password'], ['hash', 'a password hash'], ['none', 'no password (certificates only)']]}
       />
       {kind === 'password' && (
         <>
@@ -66,7 +66,7 @@ function AddUser(props: { close: () => void }) {
             set={setAgain}
             required
             autoComplete="new-password"
-            hint={differs ? 'The two differ.' : undefined}
+            hint={differs ? 'The passwords do not match.' : undefined}
           />
         </>
       )}
@@ -91,7 +91,7 @@ export function Users() {
         path="/users"
         sort="name"
         rowKey={(user: UserRecord) => user.name}
-        empty="There is no user."
+        empty="There are no users."
         columns={[
           { id: 'name', label: 'Name', sort: 'name', cell: (user) => <div class="name"><a href={link(['users', user.name])}>{user.name}</a></div> },
           { id: 'tags', label: 'Tags', cell: (user) => (user.tags.length ? user.tags.map((tag) => <Badge key={tag}>{tag}</Badge>) : <span class="muted">none</span>) },

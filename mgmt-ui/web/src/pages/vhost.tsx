@@ -24,7 +24,7 @@ function Tracing(props: { vhost: Vhost }) {
         body: { tracing: !vhost.tracing },
         cli: [vhost.tracing ? 'trace_off' : 'trace_on', '-p', vhost.name],
       }}
-      what="The firehose gives a copy of each published and delivered message to amq.rabbitmq.trace. It costs throughput."
+      what="The firehose copies every published and delivered message to the exchange amq.rabbitmq.trace. This reduces throughput."
     />
   );
 }
@@ -42,7 +42,7 @@ function Protection(props: { vhost: Vhost }) {
         path: '/vhosts' + path(vhost.name) + '/deletion/protection',
         cli: [isProtected ? 'disable_vhost_deletion_protection' : 'enable_vhost_deletion_protection', vhost.name],
       }}
-      what="A protected virtual host cannot be deleted until this is taken back."
+      what="A protected virtual host cannot be deleted until the protection is removed."
     />
   );
 }
@@ -64,7 +64,7 @@ function Delete(props: { vhost: Vhost }) {
       }}
       what={
         <p>
-          Everything in it would be deleted: <strong>{queues.data ? plural(queues.data.total_count, 'queue') : '… queues'}</strong> with{' '}
+          Everything in the virtual host would be deleted: <strong>{queues.data ? plural(queues.data.total_count, 'queue') : '… queues'}</strong> with{' '}
           <strong>{plural(vhost.messages ?? 0, 'message')}</strong>, {exchanges.data ? plural(exchanges.data.total_count, 'exchange') : '… exchanges'}, their
           bindings, permissions and policies. Its connections would be closed.
         </p>
@@ -81,10 +81,10 @@ function Details(props: { vhost: Vhost }) {
         facts={[
           ['Description', vhost.description || <span class="muted">none</span>],
           ['Tags', vhost.tags?.length ? vhost.tags.map((tag) => <Badge key={tag}>{tag}</Badge>) : <span class="muted">none</span>],
-          ['Default type of queues', vhost.default_queue_type ?? '–'],
+          ['Default queue type', vhost.default_queue_type ?? '–'],
           ['Firehose', <YesNo value={vhost.tracing} />],
           ['Protected from deletion', <YesNo value={vhost.protected_from_deletion} />],
-          ['In it', <><a href={link(['queues'], { vhost: vhost.name })}>queues</a>, <a href={link(['exchanges'], { vhost: vhost.name })}>exchanges</a>, <a href={link(['connections'], { vhost: vhost.name })}>connections</a></>],
+          ['Contents', <><a href={link(['queues'], { vhost: vhost.name })}>queues</a>, <a href={link(['exchanges'], { vhost: vhost.name })}>exchanges</a>, <a href={link(['connections'], { vhost: vhost.name })}>connections</a></>],
         ]}
       />
     </Panel>

@@ -41,9 +41,9 @@ export function PutVhost(props: { vhost?: Vhost; close: () => void }) {
       }}
     >
       {!vhost && <TextField label="Name" value={name} set={setName} required autoFocus />}
-      <ChoiceField label="Default type of queues" value={type} set={setType} choices={['classic', 'quorum', 'stream']} />
+      <ChoiceField label="Default queue type" value={type} set={setType} choices={['classic', 'quorum', 'stream']} />
       <TextField label="Description" value={description} set={setDescription} wide />
-      <TextField label="Tags" value={tags} set={setTags} wide hint="Divided by commas." />
+      <TextField label="Tags" value={tags} set={setTags} wide hint="Separate tags with commas." />
     </ActionForm>
   );
 }
@@ -65,7 +65,7 @@ export function Vhosts() {
         path="/vhosts"
         sort="name"
         rowKey={(vhost: Vhost) => vhost.name}
-        empty="There is no virtual host."
+        empty="There are no virtual hosts."
         columns={[
           {
             id: 'name',
@@ -80,7 +80,7 @@ export function Vhosts() {
           },
           ...(isAdministrator() ? [{ id: 'users', label: 'Users', cell: (vhost: Vhost) => <Access names={access.get(vhost.name)} page="users" none="No users" /> }] : []),
           { id: 'tags', label: 'Tags', cell: (vhost) => (vhost.tags?.length ? vhost.tags.map((tag) => <Badge key={tag}>{tag}</Badge>) : <span class="muted">none</span>) },
-          { id: 'type', label: 'Default type', title: 'of queues that are declared without one', sort: 'default_queue_type', cell: (vhost) => vhost.default_queue_type },
+          { id: 'type', label: 'Default type', title: 'used for queues that are declared without a type', sort: 'default_queue_type', cell: (vhost) => vhost.default_queue_type },
           {
             id: 'state',
             label: 'State',

@@ -5,7 +5,7 @@ import { logIn } from './session';
 
 function explain(error: ApiError): string {
   if (error.status === 401 && /management/i.test(error.message)) {
-    return 'This user may not use the management. A tag such as "management" is needed.';
+    return 'This user needs a tag such as "management" to use the dashboard.';
   }
   if (error.status === 401) return 'The user name or the password is wrong.';
   return error.message;

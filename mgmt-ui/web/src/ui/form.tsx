@@ -157,11 +157,11 @@ export function argumentsOf(rows: Argument[]): Record<string, unknown> {
       try {
         made[key] = JSON.parse(value) as unknown;
       } catch {
-        throw new ApiError(400, `${key}: this is not JSON.`);
+        throw new ApiError(400, `${key}: the value is not JSON.`);
       }
     }
     if (kind === 'number' && (value.trim() === '' || isNaN(Number(value)))) {
-      throw new ApiError(400, `${key}: this is not a number.`);
+      throw new ApiError(400, `${key}: the value is not a number.`);
     }
   }
   return made;

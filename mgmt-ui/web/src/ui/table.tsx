@@ -172,7 +172,7 @@ function Filter(props: { name: string; useRegex: boolean; label: string }) {
         value={typed}
         spellcheck={false}
         onInput={(event) => changed(event.currentTarget.value)}
-        title="The key / leads here"
+        title="Press / to jump to this filter"
         aria-keyshortcuts="/"
         data-filter
       />
@@ -196,7 +196,7 @@ function Pager(props: { page: number; pages: number }) {
       <button type="button" disabled={props.page <= 1} onClick={() => to(1)} aria-label="First page">
         «
       </button>
-      <button type="button" disabled={props.page <= 1} onClick={() => to(props.page - 1)} aria-label="Page before">
+      <button type="button" disabled={props.page <= 1} onClick={() => to(props.page - 1)} aria-label="Previous page">
         ‹
       </button>
       <span>
@@ -269,7 +269,7 @@ export function ServerTable<Row>(props: ServerTableProps<Row>) {
           onSort={sortBy}
         />
       )}
-      {page && page.items.length === 0 && <Empty>{!list.name ? props.empty : list.useRegex && !isPattern(list.name) ? 'This is not a regular expression.' : 'Nothing fits the filter.'}</Empty>}
+      {page && page.items.length === 0 && <Empty>{!list.name ? props.empty : list.useRegex && !isPattern(list.name) ? 'The filter is not a valid regular expression.' : 'Nothing matches the filter.'}</Empty>}
       {page && (page.page_count > 1 || page.total_count > kPageSizes[0]!) && (
         <div class="toolbar">
           <Pager page={list.page} pages={page.page_count} />
@@ -281,7 +281,7 @@ export function ServerTable<Row>(props: ServerTableProps<Row>) {
                 </option>
               ))}
             </select>
-            rows a page
+            rows per page
           </label>
         </div>
       )}

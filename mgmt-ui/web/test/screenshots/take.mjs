@@ -60,7 +60,7 @@ async function simulate(page) {
   await page.getByLabel('Definition: value 1').fill('60000');
   await page.getByLabel('Definition: name 2').fill('max-length');
   await page.getByLabel('Definition: value 2').fill('50000');
-  await page.getByRole('region', { name: 'What it would change' }).first().waitFor();
+  await page.getByRole('region', { name: 'What the policy would change' }).first().waitFor();
 }
 
 async function take(page, name, file) {
