@@ -2,12 +2,11 @@
 
 import asyncio
 import collections
-import concurrent.futures
 import contextlib
 import random
 import threading
 
-from .broker import Broker, BrokerFailed, free_port
+from .broker import Broker, BrokerFailed, free_port, start_together
 
 SIZE = 3
 
@@ -117,38 +116,24 @@ class Cluster:
 
     def start(self, patience=30.0):
         """They wait for each other."""
-        failures = []
-
-        def start_one(node):
-            try:
-                node.start(patience)
-            except BrokerFailed as failure:
-                failures.append(failure)
-
-        starting = [threading.Thread(target=start_one, args=(node,)) for node in self.nodes]
-        for thread in starting:
-            thread.start()
-        for thread in starting:
-            thread.join()
-        if failures:
+        try:
+            start_together(self.nodes, patience)
+        except BrokerFailed:
             self.kill()
-            raise failures[0]
+            raise
         for balancer, _ in self.balancers:
             balancer.start()
         return self
 
     def kill_node(self, number):
-        node = self.nodes[number]
-        node.process.kill()
-        node.process.wait()
+        self.nodes[number].crash()
 
     def restart_node(self, number):
         self.nodes[number].restart()
 
     def restart_nodes(self, *numbers):
         """Starts them together, because each may need the others. BrokerFailed when one does not start."""
-        with concurrent.futures.ThreadPoolExecutor(len(numbers)) as pool:
-            list(pool.map(self.restart_node, numbers))
+        start_together([self.nodes[number] for number in numbers])
 
     def connections(self, number):
         """Of its clients that came by way of this cluster's ports."""

@@ -1,7 +1,6 @@
 """The brokers that the scoreboard is about: one that runs already, or one that is started here, and may be stopped."""
 
 import base64
-import concurrent.futures
 import contextlib
 import functools
 import json
@@ -11,7 +10,7 @@ import tempfile
 import urllib.parse
 import urllib.request
 
-from .broker import Broker, BrokerFailed, binary, free_port
+from .broker import Broker, BrokerFailed, binary, free_port, start_together
 from .certificates import tls_settings
 from .cluster import Cluster
 from .rabbitmq.server import RabbitMQ
@@ -113,8 +112,7 @@ class OwnConey(OwnTarget):
     def restart(self):
         if complaints := [complaint for node in self.nodes for complaint in node.terminate()]:
             raise BrokerFailed("\n".join(complaints))
-        with concurrent.futures.ThreadPoolExecutor() as pool:  # they wait for each other
-            list(pool.map(Broker.restart, self.nodes))
+        start_together(self.nodes)
 
     @contextlib.contextmanager
     def without_first_node(self):

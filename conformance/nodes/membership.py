@@ -1,6 +1,5 @@
 """Nodes that come into a cluster and leave it, by hand and by what their configuration says."""
 
-import concurrent.futures
 import contextlib
 import json
 import pathlib
@@ -15,7 +14,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from checks import check, expect, run_all
 
-from conformance.broker import Broker, free_port
+from conformance.broker import Broker, free_port, start_together
 from conformance.certificates import certificate
 from conformance.nodes.joining import PATIENCE, PERSISTENT, Node, nodes
 
@@ -162,8 +161,7 @@ def dns():
         node.within = ["unshare", "-m", "sh", "-c", f'mount --bind {hosts} /etc/hosts && exec "$@"', "sh"]
         made.append(node)
     try:
-        with concurrent.futures.ThreadPoolExecutor(len(made)) as pool:    # They wait for each other.
-            list(pool.map(lambda node: node.start(PATIENCE), made))
+        start_together(made, PATIENCE)
         text = subprocess.run([*made[2].tool(), "-q", "cluster_status", "--formatter", "json"],
                               capture_output=True, text=True, check=True).stdout
         expect(sorted(json.loads(text)["disk_nodes"]), [f"rabbit@{name}.rabbits" for name in ("one", "three", "two")])

@@ -46,11 +46,6 @@ def take(node, queue, count):
         return bodies
 
 
-def kill(node):
-    node.process.kill()
-    node.process.wait()
-
-
 def write_with(program):
     """It ends in order once and is killed once, so that messages are in its segments and in its log."""
     one.program = program
@@ -68,7 +63,7 @@ def write_with(program):
     expect(one.terminate(), [])
     one.start()
     publish(one, range(STORED // 2, STORED))
-    kill(one)
+    one.crash()
     one.program = binary()
 
 
@@ -109,7 +104,7 @@ def grown():
 
 @check("the new nodes have every message when the first one is killed")
 def outlived():
-    kill(one)
+    one.crash()
     for queue in ("quorum", "mirrored", "stream"):
         is_whole(three, queue)
 

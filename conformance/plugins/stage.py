@@ -62,8 +62,7 @@ class Stage(Scene):
 
 
 def crash(node):
-    node.process.kill()
-    node.process.wait()
+    node.crash()
     node.restart()
 
 

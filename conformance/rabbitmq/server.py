@@ -3,69 +3,78 @@
 import json
 import os
 import pathlib
-import signal
 import subprocess
-import tempfile
+from collections.abc import Callable, Sequence
 
-from conformance.broker import free_port, serves
-from conformance.node import becomes_true
+from conformance.broker import BrokerFailed, Server, free_port
 from conformance.replay import management
 from conformance.unpacked import erlang_environment, rabbitmq_server
 
 
-class RabbitMQ:
-    """Started as a context."""
+class PlainRabbitMQ(Server):
+    """RabbitMQ as Debian packages it, without plugins. The benchmarks measure this one."""
 
-    def __init__(self, settings=(), plugins=()):
-        self._folder = tempfile.TemporaryDirectory(prefix="coney-rabbitmq-", ignore_cleanup_errors=True)
-        self.host, self.port, self.management_port = "127.0.0.1", free_port(), free_port()
-        folder = pathlib.Path(self._folder.name)
-        (folder / "rabbitmq.conf").write_text(
-            f"listeners.tcp.default = {self.port}\nmanagement.tcp.port = {self.management_port}\n"
-            + "".join(f"{line}\n" for line in settings))
-        (folder / "enabled_plugins").write_text(
-            f"[{','.join(['rabbitmq_management', 'rabbitmq_consistent_hash_exchange', *plugins])}].\n")
-        self._environment = {
+    poll_interval = 0.05
+    environment: dict[str, str]
+
+    def __init__(self) -> None:
+        super().__init__()
+        folder = self.directory
+        self.configure([f"listeners.tcp.default = {self.host}:{self.port}"], [])
+        self.environment = {
             **os.environ, **erlang_environment(),
             "HOME": str(folder), "RABBITMQ_NODENAME": f"exchange{self.port}@localhost",
-            "RABBITMQ_CONFIG_FILE": str(folder / "rabbitmq"),
-            "RABBITMQ_MNESIA_BASE": str(folder / "mnesia"), "RABBITMQ_LOG_BASE": str(folder / "log"),
+            "RABBITMQ_CONFIG_FILE": str(folder / "rabbitmq"), "RABBITMQ_CONF_ENV_FILE": str(folder / "none"),
+            "RABBITMQ_MNESIA_BASE": str(folder / "mnesia"), "RABBITMQ_LOG_BASE": str(folder / "logs"),
             "RABBITMQ_ENABLED_PLUGINS_FILE": str(folder / "enabled_plugins"),
             "RABBITMQ_PID_FILE": str(folder / "pid"), "RABBITMQ_DIST_PORT": str(free_port()),
-            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "+sbwt none +sbwtdcpu none +sbwtdio none",  # no busy waiting
             "ERL_EPMD_PORT": str(free_port())}
-        self._output = open(folder / "output", "wb")
-        self._process = None
+
+    def configure(self, settings: Sequence[str], plugins: Sequence[str]) -> None:
+        (self.directory / "rabbitmq.conf").write_text("".join(f"{line}\n" for line in settings))
+        (self.directory / "enabled_plugins").write_text(f"[{','.join(plugins)}].\n")
+
+    def command(self) -> list[str | pathlib.Path]:
+        return [rabbitmq_server()]
+
+    @property
+    def pid(self) -> int:
+        """The process id of the Erlang VM, which is a child of the script that was started."""
+        return int((self.directory / "pid").read_text())
+
+    def kill(self) -> None:
+        super().kill()
+        subprocess.run(["epmd", "-kill"], env=self.environment, check=False, capture_output=True)
+
+
+class RabbitMQ(PlainRabbitMQ):
+    """Started as a context."""
+
+    start_patience, stop_patience = 90.0, 60.0
+
+    def __init__(self, settings=(), plugins=()):
+        super().__init__()
+        self.management_port = free_port()
+        self.configure([f"listeners.tcp.default = {self.port}", f"management.tcp.port = {self.management_port}",
+                        *settings], ["rabbitmq_management", "rabbitmq_consistent_hash_exchange", *plugins])
+        # no busy waiting
+        self.environment["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "+sbwt none +sbwtdcpu none +sbwtdio none"
 
     def __enter__(self):
-        self._process = subprocess.Popen([rabbitmq_server()], env=self._environment, stdin=subprocess.DEVNULL,
-                                         stdout=self._output, stderr=self._output,
-                                         start_new_session=True)
-        try:
-            becomes_true(self._serves, 90)
-        except BaseException:
-            self.__exit__()
-            raise
-        return self
+        return self.start()
 
-    def restart(self):
-        self._process.terminate()
-        self._process.wait(60)
-        self.__enter__()
+    def restart(self, patience=None):
+        complaints = self.terminate()
+        if self.alive():
+            raise BrokerFailed("\n".join(complaints))
+        return self.start(patience)
 
     def __exit__(self, *_):
-        try:
-            os.killpg(self._process.pid, signal.SIGKILL)
-        except ProcessLookupError:
-            pass
-        self._process.wait()
-        subprocess.run(["epmd", "-kill"], env=self._environment, check=False, capture_output=True)
-        self._output.close()
-        self._folder.cleanup()
+        self.kill()
 
-    def _serves(self):
+    def is_ready(self, logged: Callable[[], str]) -> bool:
         try:
-            return management.request(self, {"path": "/api/overview"})[0]["status"] == 200 and serves(self.port)
+            return management.request(self, {"path": "/api/overview"})[0]["status"] == 200 and super().is_ready(logged)
         except OSError:
             return False
 

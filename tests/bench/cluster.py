@@ -118,8 +118,7 @@ def boot(_, figures, nodes):
     for number in range(3):
         nodes.kill_node(number)
     began = time.monotonic()
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        list(pool.map(nodes.restart_node, range(3)))
+    nodes.restart_nodes(0, 1, 2)
     with nodes.publisher(0) as channel:
         confirm_time(channel)
     figures.below("until each queue has confirmed a message", time.monotonic() - began, "s", 20)

@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from brokers import ROOT, Broker
+from brokers import ROOT, Coney
 
 BIN = ROOT / "build/release/bin"
 STORED = ["--varied", "--persistent", "--confirms", "1000"]
@@ -26,11 +26,8 @@ LOADS = {
 
 def count_instructions(binary: Path, load: list[str], messages: int) -> int:
     with tempfile.TemporaryDirectory() as directory:
-        profile, config = Path(directory, "profile"), Path(directory, "coney.conf")
-        broker = Broker("coney")
-        config.write_text(f"listeners.tcp.default = {broker.port}\nshards = 1\n")
-        callgrind = ["valgrind", "--tool=callgrind", f"--callgrind-out-file={profile}"]
-        broker.launch([*callgrind, binary, "--config", config, "--data-dir", broker.directory / "data"])
+        profile = Path(directory, "profile")
+        broker = Coney(binary, "shards = 1", ["valgrind", "--tool=callgrind", f"--callgrind-out-file={profile}"])
         try:
             subprocess.run([BIN / "coney-bench", "--uri", broker.uri, "throughput", *load, "--max-backlog", "5000",
                             "--messages", str(messages)], check=True, stdout=subprocess.DEVNULL)

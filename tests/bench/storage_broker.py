@@ -1,12 +1,12 @@
 """Coney on data that outlives it, loaded by coney-bench, and figures beside their goals."""
 
 import json
-import os
+import math
 import pathlib
 import subprocess
 import time
 
-from brokers import ROOT, BrokerFailed, Coney, greets
+from brokers import ROOT, BrokerFailed, Coney
 
 BIN = ROOT / "build" / "release" / "bin"
 MB = 1024 * 1024
@@ -34,25 +34,12 @@ class Figures:
 class StorageBroker(Coney):
     """Coney that can be ended and started again on the same data."""
 
-    def __init__(self, binary):
-        self.binary = binary
-        super().__init__(binary)
-
-    def restart(self, how):
+    def time_restart(self, how):
         """Seconds from the start of the process until it serves connections."""
-        os.killpg(self.process.pid, how)
+        self.process.send_signal(how)
         self.process.wait()
         began = time.monotonic()
-        command = [self.binary, "--config", self.directory / "coney.conf",
-                   "--data-dir", self.directory / "data"]
-        with open(self.directory / "output", "ab") as output:
-            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output,
-                                            stderr=subprocess.STDOUT, start_new_session=True)
-        self.pid = self.process.pid
-        while not greets(self.port):
-            if self.process.poll() is not None:
-                raise BrokerFailed("coney does not start again")
-            time.sleep(0.005)
+        self.restart(patience=math.inf)
         return time.monotonic() - began
 
     def messages(self, queue):
