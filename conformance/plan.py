@@ -17,7 +17,7 @@ from .suites import SUITES
 from .tap import Check
 from .wire import rules
 
-ABOUT = {"wire": "the specification and RabbitMQ's extensions, rule by rule, and the replay",
+ABOUT = {"wire": "the specification and RabbitMQ's extensions over raw sockets, and the replay",
          "rules": "the same without the replay",
          "replay": "recorded answers of a RabbitMQ node",
          "clients": f"{len(LIBRARIES)} client libraries, capability by capability",

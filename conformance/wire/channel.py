@@ -7,27 +7,27 @@ chapter = Chapter()
 rule, refusal = chapter.rule, chapter.refusal
 
 
-@refusal("channel.open MUST answer a channel that is open with 504", "connection", 504)
+@refusal("channel.open MUST answer a channel that is open with 504", "connection", 504, cites="channel.open/state")
 def _(s):
     s.call("channel.open")
 
 
-@refusal("channel.open MUST come before other methods of the channel", "connection", 504)
+@refusal("channel.open must come before other methods of the channel", "connection", 504)
 def _(s):
     s.sync(2)
 
 
-@rule("channel.open MUST take the highest number that was agreed on")
+@rule("channel.open must take the highest number that was agreed on")
 def _(s):
     expect(s.other(channel_max=100).call("channel.open", 100).channel, 100)
 
 
-@rule("channel.flow MUST be answered with the state of the channel")
+@rule("channel.flow must be answered with the state of the channel")
 def _(s):
     assert s.call("channel.flow", active=True).active
 
 
-@rule("channel.flow SHOULD hold content back until it is let go on")
+@rule("channel.flow SHOULD hold content back until it is let go on", cites="channel.flow/bidirectional")
 def _(s):
     queue = s.queue()
     s.consume(queue, no_ack=True)
@@ -38,13 +38,14 @@ def _(s):
     s.deliveries(1)
 
 
-@rule("channel.close MUST be answered by close-ok, and free the number")
+@rule("channel.close must be answered by close-ok, and free the number")
 def _(s):
     s.call("channel.close", reply_code=200)
     s.call("channel.open")
 
 
-@rule("channel.close MUST have other methods passed over afterwards, and a close answered")
+@rule("channel.close MUST have other methods passed over afterwards, and a close answered",
+      cites="channel.close/stability")
 def _(s):
     queue, client = s.name(), s.other()
     client.answers_close = False

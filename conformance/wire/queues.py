@@ -7,32 +7,35 @@ chapter = Chapter()
 rule, refusal = chapter.rule, chapter.refusal
 
 
-@rule("queue.declare SHOULD take 256 queues at least")
+@rule("queue.declare SHOULD take 256 queues at least", cites="queue.declare/minimum-queues")
 def _(s):
     expect(len({s.call("queue.declare", exclusive=True).queue for _ in range(256)}), 256)
 
 
-@rule("queue.declare MUST make up a name where there is none")
+@rule("queue.declare MUST make up a name where there is none", cites="queue.declare.queue/default-name")
 def _(s):
     expect(s.get(s.queue(b"x", queue="", exclusive=True)).body, b"x")
 
 
-@refusal("queue.declare MUST refuse a new name with amq. by 403", "channel", 403)
+@refusal("queue.declare MUST refuse a new name with amq. by 403", "channel", 403, cites="queue.declare.queue/reserved")
 def _(s):
     s.queue(queue="amq.conformance")
 
 
-@refusal("queue.declare MUST refuse a name with other than letters, digits and -_.: by 406", "channel", 406)
+@refusal("queue.declare MUST refuse a name with other than letters, digits and -_.: by 406", "channel", 406,
+         cites="queue.declare.queue/syntax")
 def _(s):
     s.queue(queue=s.name(suffix=" ?"))
 
 
-@refusal("queue.declare MUST answer a passive one of a missing queue with 404", "channel", 404)
+@refusal("queue.declare MUST answer a passive one of a missing queue with 404", "channel", 404,
+         cites="queue.declare.passive/passive")
 def _(s):
     s.queue(passive=True)
 
 
-@rule("queue.declare MUST take the same again, and count messages and consumers")
+@rule("queue.declare MUST take the same again, and count messages and consumers",
+      cites="queue.declare.passive/equivalent")
 def _(s):
     queue = s.queue(b"1", b"2", b"3")
     s.call("basic.qos", prefetch_count=1)
@@ -44,18 +47,20 @@ def _(s):
 
 for field, value in {"durable": False, "auto_delete": True, "exclusive": True,
                      "arguments": {"x-expires": 9999}}.items():
-    @refusal(f"queue.declare MUST refuse a queue that is there with other {field.replace('_', '-')}", "channel", 405,
-             406)
+    @refusal(f"queue.declare MUST refuse a queue that is there with other {field.replace('_', '-')}",
+             "channel", 405, 406, cites="queue.declare.passive/equivalent")
     def _(s, field=field, value=value):
         s.queue(queue=s.queue(), **{field: value})
 
 
-@rule("queue.declare MUST have transient queues that all may use")
+@rule("queue.declare MUST have transient queues that all may use",
+      cites="queue.declare.durable/types queue.declare.exclusive/types")
 def _(s):
     s.other().get(s.queue(b"x", durable=False))
 
 
-@rule("queue.declare MUST bring durable queues, their bindings and persistent messages through a restart")
+@rule("queue.declare MUST bring durable queues, their bindings and persistent messages through a restart",
+      cites="queue.declare.durable/persistence queue.bind/durable-exchange basic/01")
 def _(s):
     queue = s.bound(exchange := s.exchange())
     s.call("tx.select")
@@ -68,7 +73,7 @@ def _(s):
     expect([after.get(queue).body for _ in range(2)], [b"before", b"after"])
 
 
-@rule("queue.declare MUST delete an exclusive queue with its connection")
+@rule("queue.declare must delete an exclusive queue with its connection")
 def _(s):
     owner = s.other()
     queue = owner.call("queue.declare", exclusive=True).queue
@@ -76,7 +81,7 @@ def _(s):
     until("its end", lambda: not s.exists("queue", queue))
 
 
-@rule("queue.declare MUST delete an auto-delete queue with its last consumer, and not before")
+@rule("queue.declare must delete an auto-delete queue with its last consumer, and not before")
 def _(s):
     queue = s.queue(auto_delete=True)
     for tag in [s.consume(queue), s.consume(queue)]:
@@ -89,35 +94,41 @@ USES = {"queue.bind": {"exchange": "amq.direct"}, "queue.unbind": {"exchange": "
         "queue.delete": {}, "basic.consume": {}, "basic.get": {}}
 
 for method, fields in USES.items():
-    @refusal(f"{method} MUST answer a missing queue with 404", "channel", 404)
+    # The specification names these two rules only for the methods of the queue class.
+    must, exists, known = (("MUST", f"{method}.queue/must-exist", f"{method}.queue/queue-known")
+                           if method.startswith("queue.") else ("must", "", ""))
+
+    @refusal(f"{method} {must} answer a missing queue with 404", "channel", 404, cites=exists)
     def _(s, method=method, fields=fields):
         s.call(method, queue=s.name(), **fields)
 
-    @refusal(f"{method} MUST refuse an empty name before any queue was declared", "channel connection", 404, 502, 530)
+    @refusal(f"{method} {must} refuse an empty name before any queue was declared", "channel connection", 404, 502, 530,
+             cites=known)
     def _(s, method=method, fields=fields):
         s.call(method, **fields)
 
-    @rule(f"{method} MUST take an empty name for the queue that was declared last")
+    @rule(f"{method} must take an empty name for the queue that was declared last")
     def _(s, method=method, fields=fields):
         s.queue()
         s.call(method, **fields)
 
 for method, given in {**USES, "queue.declare": {"passive": True}}.items():
-    @refusal(f"{method} MUST answer another connection's exclusive queue with 405", "channel", 405)
+    @refusal(f"{method} MUST answer another connection's exclusive queue with 405", "channel", 405,
+             cites="queue.declare.exclusive/exclusive")
     def _(s, method=method, fields=given):
         s.other().call(method, queue=s.bound("amq.direct", queue=s.queue(exclusive=True)), **fields)
 
-for method in ("queue.bind", "queue.unbind"):
-    @refusal(f"{method} MUST answer a missing exchange with 404", "channel", 404)
+for method, exists in {"queue.bind": "exchange-existence", "queue.unbind": "must-exist"}.items():
+    @refusal(f"{method} MUST answer a missing exchange with 404", "channel", 404, cites=f"{method}.exchange/{exists}")
     def _(s, method=method):
         s.call(method, queue=s.queue(), exchange=s.name("exchange"))
 
-    @rule(f"{method} MUST take an empty name for the nameless exchange")
+    @rule(f"{method} MUST take an empty name for the nameless exchange", cites=f"{method}.exchange/default-exchange")
     def _(s, method=method):
         s.call(method, queue=s.queue(), routing_key="key")
 
 
-@rule("queue.bind MUST take the same binding twice for one")
+@rule("queue.bind MUST take the same binding twice for one", cites="queue.bind/duplicates")
 def _(s):
     queue = s.bound(exchange := s.exchange())
     s.bound(exchange, queue=queue)
@@ -127,7 +138,8 @@ def _(s):
     expect(s.drain(queue), [b"bound"])
 
 
-@rule("queue.bind MUST NOT give a queue a message twice, and SHOULD take four bindings")
+@rule("queue.bind MUST NOT give a queue a message twice, and SHOULD take four bindings",
+      cites="queue.bind/unique queue.bind/binding-count")
 def _(s):
     exchange, queue = s.exchange("topic"), s.queue()
     for key in ("#", "a.*", "*.b", "a.b"):
@@ -136,14 +148,14 @@ def _(s):
     expect(s.drain(queue), [b"x"])
 
 
-@rule("queue.bind MUST bind a durable queue to a transient exchange")
+@rule("queue.bind MUST bind a durable queue to a transient exchange", cites="queue.bind/transient-exchange")
 def _(s):
     queue = s.bound(exchange := s.exchange(durable=False))
     s.publish("", exchange=exchange)
     s.get(queue)
 
 
-@rule("queue.bind MUST take the name of the last queue for the key when both are empty")
+@rule("queue.bind must take the name of the last queue for the key when both are empty")
 def _(s):
     exchange, queue = s.exchange(), s.queue()
     s.call("queue.bind", exchange=exchange)
@@ -151,7 +163,7 @@ def _(s):
     s.get(queue)
 
 
-@rule("queue.purge MUST count what it drops, and leave what was delivered")
+@rule("queue.purge MUST count what it drops, and leave what was delivered", cites="queue.purge/02")
 def _(s):
     queue = s.queue(b"1", b"2", b"3")
     tag = s.get(queue, no_ack=False).delivery_tag
@@ -161,24 +173,26 @@ def _(s):
     expect(s.get(queue).body, b"1")
 
 
-@rule("queue.delete MUST count the messages that go with the queue")
+@rule("queue.delete must count the messages that go with the queue")
 def _(s):
     expect(s.call("queue.delete", queue=s.queue(b"1", b"2")).message_count, 2)
 
 
-@rule("queue.delete SHOULD keep these messages as dead letters")
+@rule("queue.delete SHOULD keep these messages as dead letters", cites="queue.delete/01")
 def _(s):
     letters = s.bound(exchange := s.exchange("fanout"))
     s.call("queue.delete", queue=s.queue(b"x", arguments={"x-dead-letter-exchange": exchange}))
     expect(s.drain(letters), [b"x"])
 
 
-@refusal("queue.delete MUST NOT delete one with consumers when if-unused is set", "channel", 406)
+@refusal("queue.delete MUST NOT delete one with consumers when if-unused is set", "channel", 406,
+         cites="queue.delete.if-unused/in-use")
 def _(s):
     s.consume(queue := s.queue())
     s.call("queue.delete", queue=queue, if_unused=True)
 
 
-@refusal("queue.delete MUST NOT delete one with messages when if-empty is set", "channel", 406)
+@refusal("queue.delete MUST NOT delete one with messages when if-empty is set", "channel", 406,
+         cites="queue.delete.if-empty/not-empty")
 def _(s):
     s.call("queue.delete", queue=s.queue(b"x"), if_empty=True)

@@ -1,4 +1,4 @@
-"""The rules of the wire suite, by chapter. Each is a function of a Scene, and fails by an exception."""
+"""The checks of the wire suite, by chapter. Each is a function of a Scene, and fails by an exception."""
 
 import concurrent.futures
 import importlib
@@ -14,21 +14,38 @@ CHAPTERS = {"framing": "framing", "connection": "connection", "channel": "channe
 
 
 class Chapter(dict):
-    """Rules by name. A name begins with its place: a section of the specification, or a class or method of its XML."""
+    """Checks by name. A name begins with its place: a section of the specification, or a class or method of its XML.
 
-    def rule(self, name):
+    `cites` lists the named rules that a check covers, separated by spaces. A named rule is a <rule> element of the
+    XML, written as PLACE/NAME. Only a check that cites one may say MUST or SHOULD in capitals, and the cited rules are
+    appended to its name. conformance/specification verifies both against the XML.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.cited: dict[str, list[str]] = {}  # by the name of the check
+
+    def rule(self, name, cites=""):
+        if cites:
+            name += f" [{', '.join(cites.split())}]"
         assert name not in self, name
+        self.cited[name] = cites.split()
         return lambda function: self.setdefault(name, function)
 
-    def refusal(self, name, scope, *codes):
+    def refusal(self, name, scope, *codes, cites=""):
         """The function does what the broker has to answer by closing."""
         def register(function):
             def check(scene):
                 with closes(scope, *codes):
                     function(scene)
                     scene.sync()
-            return self.rule(name)(check)
+            return self.rule(name, cites)(check)
         return register
+
+
+def chapters() -> dict[str, Chapter]:
+    """All chapters by title."""
+    return {title: importlib.import_module(f"{__package__}.{module}").chapter for module, title in CHAPTERS.items()}
 
 
 def run(target, kills=0):
@@ -39,8 +56,7 @@ def run(target, kills=0):
                 function(scene)
         return attempt(name, check)
 
-    rules = [(title, *rule) for module, title in CHAPTERS.items()
-             for rule in importlib.import_module(f"{__package__}.{module}").chapter.items()]
+    rules = [(title, *rule) for title, chapter in chapters().items() for rule in chapter.items()]
     restarts = [rule for rule in rules if "restart" in rule[1]]  # nothing may run beside these
 
     def each(some, workers):

@@ -7,12 +7,12 @@ chapter = Chapter()
 rule, refusal = chapter.rule, chapter.refusal
 
 for method in ("tx.commit", "tx.rollback"):
-    @refusal(f"{method} MUST be refused before tx.select by 406", "channel", 406)
+    @refusal(f"{method} MUST be refused before tx.select by 406", "channel", 406, cites=f"{method}/transacted")
     def _(s, method=method):
         s.call(method)
 
 
-@rule("tx.commit MUST publish what was held back, and begin the next transaction")
+@rule("tx.commit must publish what was held back, and begin the next transaction")
 def _(s):
     queue, other = s.queue(), s.other()
     s.call("tx.select")
@@ -23,7 +23,7 @@ def _(s):
         expect(other.drain(queue), [body])
 
 
-@rule("tx.commit MUST settle what was acknowledged")
+@rule("tx.commit must settle what was acknowledged")
 def _(s):
     queue = held(s, 2)
     s.call("tx.select")
@@ -33,7 +33,7 @@ def _(s):
     expect(left_after_close(s, queue, 1), [b"2"])
 
 
-@rule("tx.rollback MUST forget publishes and acknowledgements, and deliver nothing again")
+@rule("tx.rollback must forget publishes and acknowledgements, and deliver nothing again")
 def _(s):
     queue = held(s, 1)
     s.call("tx.select")
