@@ -2,8 +2,9 @@ import os
 
 from conformance.checks import expect
 
-from .client import until
+from .client import Client, Method, until
 from .rules import Chapter
+from .scene import Scene
 
 chapter = Chapter()
 rule, refusal = chapter.rule, chapter.refusal
@@ -20,6 +21,17 @@ def left_after_close(s, queue, count):
     s.call("channel.close")
     s.call("channel.open")
     return [s.get(queue).body for _ in range(count)] + s.drain(queue)
+
+
+def next_delivery(clients: list[Client]) -> tuple[Client, Method]:
+    """Waits until one of the clients has a delivery, and returns both."""
+    def recipient() -> Client | None:
+        for client in clients:
+            client.sync()
+        return next((each for each in clients if any(method.name == "basic.deliver" for method in each.unasked)), None)
+
+    client = until("a delivery", recipient)
+    return client, client.wait("basic.deliver")
 
 
 @rule("3.1.1 must not change a body, nor remove or change a property")
@@ -188,6 +200,19 @@ def _(s):
     got = s.wait("basic.deliver")
     expect((got.consumer_tag, got.exchange, got.routing_key, got.redelivered), (tag, exchange, "key", False))
     assert got.delivery_tag != 0
+
+
+@rule("basic.deliver SHOULD redeliver a message to the original client", cites="redelivered/implementation")
+def _(s: Scene) -> None:
+    queue, clients = s.queue(), [s.other(), s.other()]
+    for client in clients:
+        client.consume(queue)
+    s.publish(queue)
+    original, _ = next_delivery(clients)
+    original.call("basic.recover", requeue=True)
+    recipient, message = next_delivery(clients)
+    assert message.redelivered
+    assert recipient is original, "the other client received it"
 
 
 @rule("basic.deliver SHOULD give up a message that has come back too often", cites="basic.deliver/01")

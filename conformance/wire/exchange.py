@@ -2,6 +2,7 @@ from conformance.checks import expect
 
 from .client import until
 from .rules import Chapter
+from .scene import Scene, closes
 
 chapter = Chapter()
 rule, refusal = chapter.rule, chapter.refusal
@@ -124,6 +125,27 @@ def _(s):
          cites="exchange.declare.passive/equivalent")
 def _(s):
     s.exchange(exchange=s.exchange(), durable=False)
+
+
+@rule("exchange.declare MUST accept the same arguments again", cites="exchange.declare.passive/equivalent")
+def _(s: Scene) -> None:
+    queue = s.bound(alternate := s.exchange("fanout"))
+    exchange = s.exchange(arguments={"alternate-exchange": alternate})
+    s.exchange(exchange=exchange, arguments={"alternate-exchange": alternate})
+    s.publish("", b"unroutable", exchange)
+    expect(s.get(queue).body, b"unroutable")
+
+
+for change, (first, second) in {
+    "a changed alternate-exchange": ({"alternate-exchange": "a"}, {"alternate-exchange": "b"}),
+    "an omitted alternate-exchange": ({"alternate-exchange": "a"}, {}),
+    "a changed argument that the broker does not know": ({"conformance": "a"}, {"conformance": "b"}),
+}.items():
+    @rule(f"exchange.declare MUST refuse a redeclaration with {change}", cites="exchange.declare.passive/equivalent")
+    def _(s: Scene, first: dict[str, str] = first, second: dict[str, str] = second) -> None:
+        exchange = s.exchange(arguments=first)
+        with closes("channel", 406):
+            s.exchange(exchange=exchange, arguments=second)
 
 
 @rule("exchange.declare should keep an auto-delete exchange until it has been bound and is no more")

@@ -1,7 +1,10 @@
+import contextlib
+
 from conformance.checks import expect
 
-from .client import until
+from .client import Closed, until
 from .rules import Chapter
+from .scene import Scene
 
 chapter = Chapter()
 rule, refusal = chapter.rule, chapter.refusal
@@ -161,6 +164,20 @@ def _(s):
     s.call("queue.bind", exchange=exchange)
     s.publish(queue, exchange=exchange)
     s.get(queue)
+
+
+@refusal("queue.unbind MUST close the connection when the binding is missing", "connection", cites="queue.unbind/01")
+def _(s: Scene) -> None:
+    s.call("queue.unbind", queue=s.queue(), exchange=s.exchange(), routing_key="never bound")
+
+
+@rule("queue.unbind of a missing binding must leave the other bindings in place")
+def _(s: Scene) -> None:
+    queue = s.bound(exchange := s.exchange(), "bound")
+    with contextlib.suppress(Closed):  # the check above judges the answer
+        s.other().call("queue.unbind", queue=queue, exchange=exchange, routing_key="never bound")
+    s.publish("bound", b"routed", exchange)
+    expect(s.get(queue).body, b"routed")
 
 
 @rule("queue.purge MUST count what it drops, and leave what was delivered", cites="queue.purge/02")
