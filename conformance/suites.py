@@ -46,6 +46,9 @@ INSTALL_MAVEN = ("mvn", "--quiet", "--batch-mode", "-Dmaven.repo.local={cache}/m
 NEEDS_JAVA = ("java:default-jdk-headless", "javac:default-jdk-headless", "mvn:maven")
 
 SUITES = (
+    Suite("specification", "the rules that the wire suite cites, against the specification's XML",
+          (("python3", "check.py"),), INSTALL_NODE, ("package.json", "package-lock.json"), ("npm:npm",),
+          own_brokers=True),
     Suite("coneyctl", "the command line tool over the local socket", (("python3", "check.py"),),
           own_brokers=True),
     Suite("access", "every route of the HTTP API as users of every tag", (("python3", "check.py"),), own_brokers=True),

@@ -154,7 +154,7 @@ phase_crash() {
 
 phase_wire() {
   use gate
-  suites wire
+  suites wire specification
 }
 
 phase_pika() {
