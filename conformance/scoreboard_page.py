@@ -53,11 +53,11 @@ def tables(board):
 
 
 def page(board):
-    lines = ["", "## Results", "", *tables(board), "## What clients cannot do", ""]
-    lines += _table(["client", "why"], [[_joined((row for _, row, _ in places), ", "), reason]
-                                        for reason, places in _reasons(board, "cannot")])
+    lines = ["", "## Results", "", *tables(board), "## Client limitations", ""]
+    lines += _table(["client", "limitation"], [[_joined((row for _, row, _ in places), ", "), reason]
+                                               for reason, places in _reasons(board, "cannot")])
     lines += ["## Known differences", ""]
-    lines += _table(["why", "brokers", "checks"], [
+    lines += _table(["reason", "brokers", "checks"], [
         [reason, _joined((title.split(",")[0] for title, _, _ in places), ", "),
          _joined((check.name if row.startswith("wire") else f"{row}: {check.name}" for _, row, check in places),
                  "<br>")]

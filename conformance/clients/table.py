@@ -40,10 +40,10 @@ _RUST = Suite("clients/rust", "Rust", ("{cache}/debug/driver",),
               (("cargo", "build", "--quiet", "--locked", "--target-dir", "{cache}"),), ("Cargo.toml", "."),
               ("cargo:cargo-web", "pkg-config:pkg-config"), is_quick=False)
 
-_NO_RECOVERY = dict.fromkeys(["killed connection", "restart", "lost node"], "leaves connecting again to its user")
-_NO_TX = {"tx": "has no transactions"}
-_OWN_CHANNELS = {"1,000 channels": "does not give out channels"}
-_NO_RETURNS = {"returns": "does not tell of returned messages"}
+_NO_RECOVERY = dict.fromkeys(["killed connection", "restart", "lost node"], "The application has to reconnect.")
+_NO_TX = {"tx": "The client does not support transactions."}
+_OWN_CHANNELS = {"1,000 channels": "The client does not expose channels."}
+_NO_RETURNS = {"returns": "The client does not report returned messages."}
 
 LIBRARIES = (
     Library("pika", _PYTHON, "pika", _NO_RECOVERY),
@@ -52,18 +52,21 @@ LIBRARIES = (
     Library("amqp-client", _JVM, "WithClient"),
     Library("Spring AMQP", _JVM, "WithSpring", package="spring-rabbit"),
     Library("Vert.x", _JVM, "WithVertx",
-            _NO_TX | _OWN_CHANNELS | _NO_RETURNS | {"100 MiB": "takes 64 MiB at most"}, "vertx-rabbitmq-client"),
+            _NO_TX | _OWN_CHANNELS | _NO_RETURNS | {"100 MiB": "The client limits a message to 64 MiB."},
+            "vertx-rabbitmq-client"),
     Library("amqplib", _NODE, "amqplib", _NO_TX | _NO_RECOVERY),
     Library("@cloudamqp/amqp-client", _NODE, "cloudamqp"),
     Library("rabbitmq-client", _NODE, "rabbitmq-client"),
     Library("amqp-connection-manager", _NODE, "connection-manager", _NO_TX),
     Library("rascal", _NODE, "rascal",
-            _NO_TX | _OWN_CHANNELS | {"RPC": "publishes and consumes on different channels"}),
+            _NO_TX | _OWN_CHANNELS | {"RPC": "The client publishes and consumes on different channels."}),
     Library("NestJS", _NODE, "nestjs", _NO_TX | _OWN_CHANNELS | _NO_RETURNS | {
-        "0 B": "sends JSON only", "stream": "has no arguments for consumers"}, "@nestjs/microservices"),
+        "0 B": "The client sends only JSON.", "stream": "The client does not support consumer arguments."},
+        "@nestjs/microservices"),
     Library("bunny", _RUBY),
     Library("php-amqplib", _PHP, "amqplib.php", _NO_RECOVERY),
-    Library("amqp extension", _PHP, "extension.php", _NO_RECOVERY | {"1,000 channels": "has 256 channels at most"}),
+    Library("amqp extension", _PHP, "extension.php",
+            _NO_RECOVERY | {"1,000 channels": "The client has at most 256 channels."}),
     Library("rabbitmq-c", _C, cannot=_NO_RECOVERY),
     Library("amqp091-go", _GO, cannot=_NO_RECOVERY),
     Library("lapin", _RUST),
