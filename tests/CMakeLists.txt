@@ -74,7 +74,7 @@ list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/support/guarded_file_system.cc)
 foreach(name loopback test_certificates tls_peer)
   list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/${name}.cc)
 endforeach()
-coney_tests(coney_integration_tests SOURCES ${sources} LIBRARIES coney_broker PARTS 6
+coney_tests(coney_integration_tests SOURCES ${sources} LIBRARIES coney_broker coney_client PARTS 6
   LABEL integration
   PRECOMPILED <tests/integration/broker.h> <tests/integration/client.h>)
 
@@ -96,6 +96,7 @@ endforeach()
 add_test(NAME phase_runner COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/runner/runner_test.py)
 set_tests_properties(phase_runner PROPERTIES LABELS sources)
 
+add_subdirectory(client)
 add_subdirectory(bench)
 add_subdirectory(crash)
 add_subdirectory(sim)

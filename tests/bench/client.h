@@ -8,7 +8,7 @@
 
 #include "amqp/methods.h"
 #include "tests/bench/failure.h"
-#include "tests/bench/method_frame.h"
+#include "tests/bench/login.h"
 #include "tests/bench/socket.h"
 #include "tests/bench/uri.h"
 
@@ -19,7 +19,7 @@ struct ClientOptions {
   int timeout_seconds = 30;
 };
 
-class Client {
+class Client : private coney::client::Handler {
  public:
   Client(const Uri& uri, const ClientOptions& options);
 
@@ -33,7 +33,7 @@ class Client {
   // Only puts the method behind what is to be sent; await() and flush() send it.
   template <typename Method>
   void post(const Method& method) {
-    append_method(output_, 1, method);
+    protocol_.send(1, method);
   }
   template <typename Reply>
   Reply await() {
@@ -45,23 +45,24 @@ class Client {
   // connection.close and its answer.
   void close();
 
-  std::uint32_t frame_max() const { return frame_max_; }
+  std::uint32_t frame_max() const { return protocol_.handshake().frame_max(); }
   // Hands the connection to an event loop; `unread` gets what came already. The client is empty
   // then.
   Socket release(std::string& unread);
+  // The same for a caller that goes on with the protocol.
+  std::pair<Socket, coney::client::Protocol> release();
 
  private:
-  void open(const Uri& uri, const ClientOptions& options);
+  void on_close(const coney::client::Close& close) override;
+  void on_answer(std::uint16_t channel, std::uint32_t id, std::string_view arguments) override;
+  void on_message(coney::client::Message message) override;
   std::string_view await_method(std::uint32_t id);
-  // The next frame; its views live until the next call.
-  amqp::Frame next_frame();
-  void read_more();
+  void take_frame();
 
   Socket socket_;
-  std::string input_;
-  std::size_t taken_ = 0;  // of input_
-  std::string output_;
-  std::uint32_t frame_max_ = 0;
+  coney::client::Protocol protocol_;
+  std::optional<std::uint32_t> answer_id_;
+  std::string answer_;
 };
 
 }  // namespace bench

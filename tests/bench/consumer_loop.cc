@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "amqp/frame.h"
-#include "tests/bench/handshake.h"
+#include "tests/bench/login.h"
 #include "tests/bench/process_usage.h"
 
 namespace bench {

@@ -11,11 +11,11 @@
 
 #include "tests/bench/confirm_window.h"
 #include "tests/bench/event_queue.h"
-#include "tests/bench/handshake.h"
 #include "tests/bench/histogram.h"
 #include "tests/bench/inbound.h"
 #include "tests/bench/interruption.h"
 #include "tests/bench/load.h"
+#include "tests/bench/login.h"
 #include "tests/bench/process_usage.h"
 #include "tests/bench/publish_batch.h"
 

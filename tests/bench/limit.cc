@@ -12,7 +12,7 @@
 #include "tests/bench/failure.h"
 #include "tests/bench/interruption.h"
 #include "tests/bench/limit_log.h"
-#include "tests/bench/method_frame.h"
+#include "tests/bench/login.h"
 
 namespace bench {
 namespace {

@@ -7,7 +7,7 @@
 #include "amqp/frame.h"
 #include "tests/bench/failure.h"
 #include "tests/bench/interruption.h"
-#include "tests/bench/method_frame.h"
+#include "tests/bench/login.h"
 #include "tests/bench/process_usage.h"
 
 namespace bench {
@@ -24,8 +24,8 @@ Opening::Opening(const CommonOptions& common) : common_(common), address_(resolv
 }
 
 void Opening::start(std::size_t slot) {
-  connections_[slot] = std::make_unique<Connection>(
-      start_connect(address_), Handshake(common_.uri, common_.heartbeat), now_ns());
+  connections_[slot] =
+      std::make_unique<Connection>(start_connect(address_), Handshake(login_), now_ns());
   connections_[slot]->socket.reset_on_close();
   connections_[slot]->output = amqp::kProtocolHeader;
   events_.add(connections_[slot]->socket.fd(), EPOLLIN | EPOLLOUT | EPOLLET, slot);

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "tests/bench/event_queue.h"
-#include "tests/bench/handshake.h"
 #include "tests/bench/histogram.h"
+#include "tests/bench/login.h"
 #include "tests/bench/options.h"
 #include "tests/bench/report.h"
 #include "tests/bench/socket.h"
@@ -58,6 +58,7 @@ class Opening {
   void begin_close(Connection& connection);
 
   const CommonOptions& common_;
+  const coney::client::Login login_ = login_of(common_.uri, common_.heartbeat);
   Address address_;
   EventQueue events_;
   std::vector<std::unique_ptr<Connection>> connections_;

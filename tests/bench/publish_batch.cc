@@ -3,7 +3,7 @@
 #include <random>
 
 #include "amqp/table.h"
-#include "tests/bench/method_frame.h"
+#include "tests/bench/login.h"
 
 namespace bench {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "amqp/frame.h"
-#include "tests/bench/handshake.h"
+#include "tests/bench/login.h"
 #include "tests/bench/process_usage.h"
 
 namespace bench {

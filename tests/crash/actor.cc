@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "tests/bench/failure.h"
-#include "tests/bench/handshake.h"
+#include "tests/bench/login.h"
 #include "tests/crash/content.h"
 
 namespace coney::crash {

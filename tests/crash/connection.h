@@ -10,17 +10,13 @@
 #include "amqp/frame.h"
 #include "amqp/methods.h"
 #include "tests/bench/client.h"
-#include "tests/bench/method_frame.h"
+#include "tests/bench/login.h"
 
 namespace coney::crash {
 
-struct Incoming {
-  std::uint64_t tag = 0;
-  bool redelivered = false;
-  std::string_view properties, body;
-};
+using Incoming = client::Message;
 
-class Connection {
+class Connection : private client::Handler {
  public:
   // Views live until the call returns.
   class Handler {
@@ -33,13 +29,13 @@ class Connection {
   };
 
   // Takes over what was opened and set up.
-  Connection(bench::Client&& client, Handler& handler);
+  Connection(bench::Client&& opened, Handler& handler) : Connection(opened.release(), handler) {}
 
   int fd() const { return socket_.fd(); }
-  std::size_t unsent() const { return out_.size(); }
+  std::size_t unsent() const { return protocol_.unsent(); }
   template <typename Method>
   void send(const Method& method) {
-    bench::append_method(out_, 1, method);
+    protocol_.send(1, method);
   }
   void publish(std::string_view exchange, std::string_view key, std::string_view properties,
                std::string_view body);
@@ -51,25 +47,31 @@ class Connection {
   void read_rest();
 
  private:
-  struct Content {
-    bool is_delivery = false;
-    Incoming incoming;
-    std::uint64_t size = 0;
-    std::string properties, body;
-  };
+  Connection(std::pair<bench::Socket, client::Protocol> opened, Handler& handler)
+      : socket_(std::move(opened.first)), protocol_(std::move(opened.second)), handler_(handler) {}
 
   std::size_t receive();  // 0: there is nothing, or the stream has ended (alive_)
-  void take_frames();
-  void take(const amqp::Frame& frame);
-  void take_method(std::string_view payload);
-  void finish();
+  void on_message(client::Message message) override;
+  void on_confirm(std::uint64_t number, bool multiple, bool is_ack) override {
+    handler_.on_confirm(number, multiple, is_ack);
+  }
+  void on_answer(std::uint16_t /*channel*/, std::uint32_t id, std::string_view arguments) override {
+    handler_.on_answer(id, arguments);
+  }
+  void on_cancel(std::string_view consumer) override { tell(amqp::BasicCancel{consumer}); }
+  void on_alarm(std::optional<std::string_view> reason) override;
+  void on_close(const client::Close& close) override;
+  template <typename Method>
+  void tell(const Method& method) {
+    std::string payload;
+    amqp::encode_method(payload, method);
+    handler_.on_answer(Method::kMethod.id.packed(), std::string_view(payload).substr(4));
+  }
 
   bench::Socket socket_;
+  client::Protocol protocol_;
   Handler& handler_;
-  const std::uint32_t frame_max_;
   bool alive_ = true;
-  std::string in_, out_;
-  std::optional<Content> content_;
 };
 
 }  // namespace coney::crash

@@ -1,21 +1,17 @@
 #include "tests/crash/process_broker.h"
 
 #include <arpa/inet.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include <cstring>
 #include <deque>
 #include <random>
 #include <thread>
 
 #include "tests/bench/failure.h"
 #include "tests/bench/socket.h"
+#include "tests/integration/broker.h"
 #include "tests/support/reserved_port.h"
 
 namespace coney::crash {
@@ -37,11 +33,6 @@ bool accepts(std::uint16_t port) {
   return ::connect(socket.fd(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
 }
 
-std::string describe(int status) {
-  if (WIFSIGNALED(status)) return fmt::format("killed by signal {}", WTERMSIG(status));
-  return fmt::format("exit code {}", WEXITSTATUS(status));
-}
-
 }  // namespace
 
 std::uint16_t free_port() {
@@ -57,9 +48,7 @@ ProcessBroker::ProcessBroker(std::filesystem::path program, std::filesystem::pat
       settings_(std::move(settings)),
       port_(free_port()) {}
 
-ProcessBroker::~ProcessBroker() {
-  if (pid_ >= 0) end(SIGKILL);
-}
+ProcessBroker::~ProcessBroker() = default;
 
 void ProcessBroker::start() {
   begin();
@@ -91,18 +80,7 @@ void ProcessBroker::begin() {
     words.emplace_back("--set");
     words.push_back(setting);
   }
-  std::vector<char*> arguments;
-  for (std::string& word : words) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  pid_ = ::fork();
-  if (pid_ < 0) throw bench::Failure("fork: {}", std::strerror(errno));
-  if (pid_ > 0) return;
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  const int out = ::open(log_.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600);
-  ::dup2(out, STDOUT_FILENO);
-  ::dup2(out, STDERR_FILENO);
-  ::execv(arguments[0], arguments.data());
-  ::_exit(127);
+  process_ = std::make_unique<test::BrokerProcess>(std::move(words), log_);
 }
 
 void ProcessBroker::await_ready() {
@@ -115,16 +93,18 @@ void ProcessBroker::await_ready() {
 }
 
 void ProcessBroker::end(int signal) {
-  ::kill(pid_, signal);
-  ::waitpid(pid_, nullptr, 0);
-  pid_ = -1;
+  if (!process_) return;
+  process_->signal(signal);
+  process_->wait();
+  process_.reset();
 }
 
 std::optional<std::string> ProcessBroker::ended() {
-  int status = 0;
-  if (pid_ < 0 || ::waitpid(pid_, &status, WNOHANG) != pid_) return std::nullopt;
-  pid_ = -1;
-  return describe(status);
+  const std::optional<int> result = process_ ? process_->poll() : std::nullopt;
+  if (!result) return std::nullopt;
+  process_.reset();
+  return *result < 0 ? fmt::format("killed by signal {}", -*result)
+                     : fmt::format("exit code {}", *result);
 }
 
 }  // namespace coney::crash

@@ -1,13 +1,16 @@
 #pragma once
 // A broker that is a process of its own, killed with SIGKILL.
 
-#include <sys/types.h>
-
 #include <filesystem>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "tests/crash/broker.h"
+
+namespace coney::test {
+class BrokerProcess;
+}
 
 namespace coney::crash {
 
@@ -28,7 +31,7 @@ class ProcessBroker final : public Broker {
   void save(const std::filesystem::path& directory) override;
   std::optional<std::string> ended() override;
   // Nobody has ended it, as far as ended() was asked.
-  bool is_running() const { return pid_ >= 0; }
+  bool is_running() const { return process_ != nullptr; }
 
  private:
   void begin();
@@ -38,7 +41,7 @@ class ProcessBroker final : public Broker {
   const std::filesystem::path program_, data_directory_, log_;
   const std::vector<std::string> settings_;
   const std::uint16_t port_;
-  pid_t pid_ = -1;
+  std::unique_ptr<test::BrokerProcess> process_;
 };
 
 }  // namespace coney::crash

@@ -1,5 +1,6 @@
 #include "tests/integration/broker.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -15,10 +16,20 @@
 namespace coney::test {
 namespace {
 
+pid_t fork_child() {
+  const pid_t pid = ::fork();
+  if (pid < 0) throw std::runtime_error("fork");
+  if (pid == 0) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  return pid;
+}
+
+int result_of(int status) {
+  return WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
+}
+
 // The child's life: the ports go into the pipe as soon as it listens.
 [[noreturn]] void serve(Config config, std::optional<std::uint64_t> headroom,
                         const StorageOptions& storage, StatsReceiver* statistics, int pipe) {
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   block_signals();
   config.log.console = false;
   log::start(config.log);
@@ -61,13 +72,25 @@ BrokerProcess::BrokerProcess(Config config, std::optional<std::uint64_t> headroo
   int ends[2];
   if (::pipe(ends) != 0) throw std::runtime_error("pipe");
   FileDescriptor reading(ends[0]), writing(ends[1]);
-  pid_ = ::fork();
-  if (pid_ < 0) throw std::runtime_error("fork");
+  pid_ = fork_child();
   if (pid_ == 0) serve(std::move(config), headroom, storage, statistics, writing.release());
   writing.reset();
   std::uint16_t port;
   while (::read(reading.get(), &port, sizeof port) == sizeof port) ports_.push_back(port);
   if (ports_.empty()) throw std::runtime_error("the broker's process did not start");
+}
+
+BrokerProcess::BrokerProcess(std::vector<std::string> command, const std::filesystem::path& log) {
+  std::vector<char*> arguments;
+  for (std::string& word : command) arguments.push_back(word.data());
+  arguments.push_back(nullptr);
+  pid_ = fork_child();
+  if (pid_ > 0) return;
+  const int out = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600);
+  ::dup2(out, STDOUT_FILENO);
+  ::dup2(out, STDERR_FILENO);
+  ::execv(arguments[0], arguments.data());
+  ::_exit(127);
 }
 
 BrokerProcess::~BrokerProcess() {
@@ -86,7 +109,14 @@ int BrokerProcess::wait() {
   int status = 0;
   ::waitpid(pid_, &status, 0);
   pid_ = -1;
-  return WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
+  return result_of(status);
+}
+
+std::optional<int> BrokerProcess::poll() {
+  int status = 0;
+  if (pid_ < 0 || ::waitpid(pid_, &status, WNOHANG) != pid_) return std::nullopt;
+  pid_ = -1;
+  return result_of(status);
 }
 
 }  // namespace coney::test

@@ -1,11 +1,13 @@
 #pragma once
-// Brokers for the tests: one in this process, one in a process of its own that may be killed.
+// The launcher of all C++ tests. It has two brokers: one in this process, one in a process of its
+// own that may be killed.
 
 #include <sys/types.h>
 
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "broker/server/server.h"
@@ -39,6 +41,9 @@ class BrokerProcess {
   // `headroom`: the memory limit is so many bytes above what the process uses when it starts.
   explicit BrokerProcess(Config config, std::optional<std::uint64_t> headroom = std::nullopt,
                          const StorageOptions& storage = {}, StatsReceiver* statistics = nullptr);
+  // Runs the installed program instead, and does not wait until it listens. Its output is appended
+  // to `log`.
+  BrokerProcess(std::vector<std::string> command, const std::filesystem::path& log);
   ~BrokerProcess();
   BrokerProcess(const BrokerProcess&) = delete;
   BrokerProcess& operator=(const BrokerProcess&) = delete;
@@ -47,6 +52,8 @@ class BrokerProcess {
   void signal(int number);
   // Its end; the exit code, or the number of the signal that killed it, negative.
   int wait();
+  // The same without waiting; nullopt: it still runs.
+  std::optional<int> poll();
 
  private:
   pid_t pid_ = -1;

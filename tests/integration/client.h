@@ -19,6 +19,7 @@
 #include "amqp/methods.h"
 #include "amqp/properties.h"
 #include "amqp/table.h"
+#include "tests/client/protocol.h"
 #include "tests/integration/stream.h"
 
 namespace coney::test {
@@ -62,25 +63,19 @@ struct QueueCounts {
   std::uint32_t consumers = 0;
 };
 
-struct Login {
-  std::string mechanism = "PLAIN";
-  std::string response = std::string("\0guest\0guest", 12);
-  std::optional<std::string> secure_response;  // to connection.secure
-  std::string vhost = "/";
-  // Beside those of every test client.
-  amqp::Table properties;
-  bool consumer_cancel_notify = false;
-};
-Login plain_login(const std::string& user, const std::string& password);
+using client::Login;
+using client::plain_login;
 
-class Client {
+class Client : private client::Handler {
  public:
   // Connected as guest, with channel 1 open.
   explicit Client(std::uint16_t port);
   explicit Client(std::unique_ptr<Stream> stream, const Login& login = {});
 
-  const std::string& mechanisms() const { return mechanisms_; }  // as offered
-  std::uint16_t channel_max() const { return channel_max_; }     // as offered
+  const std::string& mechanisms() const {
+    return protocol_.handshake().mechanisms();
+  }                                                                                  // as offered
+  std::uint16_t channel_max() const { return protocol_.handshake().channel_max(); }  // as offered
   void open_channel(std::uint16_t number);
 
   QueueCounts declare(const std::string& queue, QueueFlags flags = {},
@@ -152,11 +147,6 @@ class Client {
   std::uint16_t wait_for_channel_close();
 
  private:
-  struct Content {  // a method with content, its body still arriving
-    std::string method;
-    std::uint64_t missing = 0;
-    Delivery delivery;
-  };
   template <typename Method>
   struct Answer {
     std::unique_ptr<std::string> payload;
@@ -170,22 +160,29 @@ class Client {
   template <typename Method>
   bool exists(const Method& passive_declare);
 
-  void handshake(const Login& login);
   void read_some();
-  void take_frames();
-  void take(const amqp::Frame& frame);
-  void take_method(std::uint16_t channel, std::string_view payload);
-  bool take_event(std::string_view payload);
-  void take_confirm(std::uint64_t tag, bool multiple, bool accepted);
-  void finish_content();
+  void on_message(client::Message message) override;
+  void on_confirm(std::uint64_t tag, bool multiple, bool accepted) override;
+  void on_cancel(std::string_view consumer) override { cancelled_.emplace_back(consumer); }
+  void on_alarm(std::optional<std::string_view> reason) override {
+    alarms_.emplace_back(reason.value_or(""));
+  }
+  void on_close(const client::Close& close) override {
+    throw ClosedByBroker(close.only_channel, close.code, close.text);
+  }
+  void on_answer(std::uint16_t channel, std::uint32_t id, std::string_view arguments) override {
+    answers_.push_back({channel, id, std::string(arguments)});
+  }
+
+  struct Received {
+    std::uint16_t channel = 0;
+    std::uint32_t id = 0;
+    std::string arguments;
+  };
 
   std::unique_ptr<Stream> stream_;
-  std::string mechanisms_;
-  std::uint16_t channel_max_ = 0;
-  std::string in_, out_;
-  bool frames_left_ = false;  // in in_, whole ones perhaps, behind a close
-  std::optional<Content> content_;
-  std::deque<std::pair<std::uint16_t, std::string>> answers_;  // channel, method payload
+  client::Protocol protocol_;
+  std::deque<Received> answers_;
   std::deque<Delivery> deliveries_;
   std::deque<std::string> alarms_;
   std::deque<std::string> cancelled_;

@@ -24,7 +24,7 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS cluster/*.cc)
 add_library(coney_sim_cluster STATIC ${sources})
 coney_in_batches(coney_sim_cluster)
 coney_compiled_plainly(coney_sim_cluster)
-target_link_libraries(coney_sim_cluster PUBLIC coney_sim_system coney_management coney_cli)
+target_link_libraries(coney_sim_cluster PUBLIC coney_sim_system coney_client coney_management coney_cli)
 
 add_executable(coney-sim main.cc)
 target_link_libraries(coney-sim PRIVATE coney_sim coney_sim_cluster coney_sim_libc CLI11::CLI11)

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "tests/bench/failure.h"
-#include "tests/bench/handshake.h"
+#include "tests/bench/login.h"
 
 namespace coney::crash {
 namespace {

@@ -11,6 +11,7 @@
 #include "amqp/frame.h"
 #include "amqp/methods.h"
 #include "amqp/properties.h"
+#include "tests/client/protocol.h"
 #include "tests/sim/cluster/node.h"
 
 namespace coney::sim::cluster {
@@ -29,10 +30,9 @@ struct Delivery {
   amqp::Table headers() const { return amqp::decode_table(decoded().headers.value_or("")).value(); }
 };
 
-// A table as methods carry it.
-std::string encoded(const amqp::Table& table);
+using coney::client::encoded;
 
-class Client {
+class Client : private coney::client::Handler {
  public:
   explicit Client(Node& node, std::string_view user = "guest");
 
@@ -40,9 +40,7 @@ class Client {
 
   template <typename Method>
   void send(const Method& method, std::uint16_t channel = 1) {
-    std::string payload;
-    amqp::encode_method(payload, method);
-    amqp::append_frame(output_, amqp::FrameType::kMethod, channel, payload);
+    protocol_.send(channel, method);
   }
   // The answer's views live until the next call.
   template <typename Answer, typename Method>
@@ -65,7 +63,7 @@ class Client {
 
   // These may send(), but must not wait.
   std::function<void(const Delivery&)> on_delivery, on_return;
-  std::function<void(std::uint64_t number, bool multiple, bool is_ack)> on_confirm;
+  std::function<void(std::uint64_t number, bool multiple, bool is_ack)> when_confirmed;
   bool was_cancelled = false;
 
  private:
@@ -80,25 +78,28 @@ class Client {
     const std::shared_ptr<os::Descriptor> stream;
   };
 
+  void await(std::string_view request, const std::function<bool()>& is_answered);
   void await_answer(std::string_view request);
   [[noreturn]] void unexpected(std::string_view request) const;
   [[noreturn]] void end(Closed closed);
   void flush();
   bool receive();
-  bool take_frame();
-  void take_method(std::uint32_t id, std::string_view arguments);
-  void finish_content();
+  void on_message(coney::client::Message message) override;
+  void on_confirm(std::uint64_t number, bool multiple, bool is_ack) override {
+    when_confirmed(number, multiple, is_ack);
+  }
+  void on_cancel(std::string_view /*consumer*/) override { was_cancelled = true; }
+  void on_alarm(std::optional<std::string_view> reason) override;
+  void on_close(const coney::client::Close& close) override { end({close.code, close.text}); }
+  void on_answer(std::uint16_t channel, std::uint32_t id, std::string_view arguments) override;
 
   Node& node_;
   Socket socket_;
-  std::string input_, output_;
-  std::size_t taken_ = 0;  // of the input
+  coney::client::Protocol protocol_;
   std::uint64_t published_ = 0;
   std::optional<std::uint32_t> answer_id_;
   std::string answer_;
-  std::uint32_t content_id_ = 0;  // the method whose content is coming
-  std::uint64_t content_size_ = 0;
-  Delivery content_;
+  Delivery got_;
   bool is_blocked_ = false;
   Time unblocked_at_{};
 };

@@ -16,7 +16,7 @@ amqp::Table headers_of(MessageId id, const Message& message) {
 
 Publisher::Publisher(World& world, Client& client, Mode mode)
     : world_(world), client_(client), number_(world.ledger.new_publisher()) {
-  client.on_confirm = std::bind_front(&Publisher::take_confirm, this);
+  client.when_confirmed = std::bind_front(&Publisher::take_confirm, this);
   client.on_return = [&ledger = world.ledger](const Delivery& returned) {
     ledger.returned(ledger.id_of(returned));
   };

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "amqp/properties.h"
-#include "tests/bench/method_frame.h"
+#include "tests/bench/login.h"
 
 namespace bench {
 namespace {

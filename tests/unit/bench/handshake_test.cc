@@ -1,10 +1,9 @@
-#include "tests/bench/handshake.h"
 
 #include <gtest/gtest.h>
 
 #include "amqp/methods.h"
 #include "tests/bench/load.h"
-#include "tests/bench/method_frame.h"
+#include "tests/bench/login.h"
 #include "tests/bench/report.h"
 
 namespace bench {
@@ -29,7 +28,8 @@ Method take(std::string& bytes) {
 
 TEST(Handshake, OpensAConnectionAndAChannel) {
   const Uri uri{"me", "secret", "host", "1", "vh"};
-  Handshake handshake(uri, 7);
+  const auto login = login_of(uri, 7);
+  Handshake handshake(login);
   std::string out;
   EXPECT_EQ(give(handshake, amqp::ConnectionStart{}, out), Handshake::State::kGoingOn);
   const auto start_ok = take<amqp::ConnectionStartOk>(out);
@@ -50,16 +50,16 @@ TEST(Handshake, OpensAConnectionAndAChannel) {
 }
 
 TEST(Handshake, AFrameMaxOfZeroMeansNoLimit) {
-  const Uri uri;
-  Handshake handshake(uri, 0);
+  const coney::client::Login login;
+  Handshake handshake(login);
   std::string out;
   give(handshake, amqp::ConnectionTune{}, out);
   EXPECT_EQ(take<amqp::ConnectionTuneOk>(out).frame_max, 131072u);
 }
 
 TEST(Handshake, TellsWhyTheServerRefused) {
-  const Uri uri;
-  Handshake handshake(uri, 0);
+  const coney::client::Login login;
+  Handshake handshake(login);
   std::string out;
   amqp::ConnectionClose close;
   close.reply_code = 403;

@@ -10,7 +10,7 @@
 #include "amqp/frame.h"
 #include "amqp/methods.h"
 #include "tests/bench/consumer_loop.h"
-#include "tests/bench/method_frame.h"
+#include "tests/bench/login.h"
 #include "tests/bench/publisher_loop.h"
 
 namespace bench {

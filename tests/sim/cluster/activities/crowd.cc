@@ -40,7 +40,7 @@ class CrowdMember {
  public:
   CrowdMember(Node& node, Dice& dice)
       : client_(node), dice_(dice), in_transactions_(dice.one_in(4)) {
-    client_.on_confirm = [](std::uint64_t, bool, bool) {};
+    client_.when_confirmed = [](std::uint64_t, bool, bool) {};
     client_.on_delivery = [this](const Delivery& delivery) {
       if (!dice_.one_in(10)) client_.send(amqp::BasicAck{delivery.tag});
     };

@@ -61,7 +61,7 @@ Client& Witness::client() {
   client_->on_return = [this](const Delivery& message) {
     lines_.push_back(message.body + " returns");
   };
-  client_->on_confirm = [this](std::uint64_t number, bool multiple, bool is_ack) {
+  client_->when_confirmed = [this](std::uint64_t number, bool multiple, bool is_ack) {
     trace(Verbosity::kMessages, "{} has answered publish {}", node_.name(), number);
     for (auto& [each, confirm] : confirms_) {
       if (!confirm && (multiple ? each <= number : each == number)) confirm = is_ack;

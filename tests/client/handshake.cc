@@ -1,4 +1,4 @@
-#include "tests/bench/handshake.h"
+#include "tests/client/handshake.h"
 
 #include <fmt/format.h>
 
@@ -6,25 +6,23 @@
 
 #include "amqp/methods.h"
 #include "amqp/table.h"
-#include "tests/bench/method_frame.h"
+#include "tests/client/method_frame.h"
 
-namespace bench {
+namespace coney::client {
 namespace {
 
 constexpr std::uint32_t kWantedFrameMax = 131072;
 
-std::string client_properties() {
-  const amqp::Table capabilities{
-      {"authentication_failure_close", amqp::Value::boolean(true)},
-      {"basic.nack", amqp::Value::boolean(true)},
-      {"connection.blocked", amqp::Value::boolean(true)},
-      {"consumer_cancel_notify", amqp::Value::boolean(true)},
-      {"publisher_confirms", amqp::Value::boolean(true)},
-  };
-  std::string encoded;
-  amqp::encode_table(encoded, {{"capabilities", amqp::Value::table(capabilities)},
-                               {"product", amqp::Value::text("coney-bench")}});
-  return encoded.substr(4);
+std::string client_properties(const Login& login) {
+  const amqp::Value yes = amqp::Value::boolean(true);
+  amqp::Table capabilities{{"authentication_failure_close", yes},
+                           {"basic.nack", yes},
+                           {"connection.blocked", yes},
+                           {"publisher_confirms", yes}};
+  if (login.consumer_cancel_notify) capabilities.append("consumer_cancel_notify", yes);
+  amqp::Table properties = login.properties;
+  properties.append("capabilities", amqp::Value::table(std::move(capabilities)));
+  return encoded(properties);
 }
 
 template <typename Close>
@@ -35,6 +33,16 @@ std::string describe_close(std::string_view arguments) {
 }
 
 }  // namespace
+
+Login plain_login(const std::string& user, const std::string& password) {
+  return {.response = '\0' + user + '\0' + password};
+}
+
+std::string encoded(const amqp::Table& table) {
+  std::string bytes;
+  amqp::encode_table(bytes, table);
+  return bytes.substr(sizeof(std::uint32_t));
+}
 
 std::string describe_method(std::uint32_t id, std::string_view arguments) {
   if (id == amqp::ConnectionClose::kMethod.id.packed()) {
@@ -57,6 +65,10 @@ Handshake::State Handshake::on_frame(const amqp::Frame& frame, std::string& out)
   const auto id = amqp::wire::load<std::uint32_t>(frame.payload.data());
   const std::string_view arguments = frame.payload.substr(4);
   if (id == amqp::ConnectionStart::kMethod.id.packed()) return on_start(arguments, out);
+  if (id == amqp::ConnectionSecure::kMethod.id.packed() && login_->secure_response) {
+    append_method(out, 0, amqp::ConnectionSecureOk{.response = *login_->secure_response});
+    return State::kGoingOn;
+  }
   if (id == amqp::ConnectionTune::kMethod.id.packed()) return on_tune(arguments, out);
   if (id == amqp::ConnectionOpenOk::kMethod.id.packed()) {
     append_method(out, 1, amqp::ChannelOpen{});
@@ -69,12 +81,12 @@ Handshake::State Handshake::on_frame(const amqp::Frame& frame, std::string& out)
 Handshake::State Handshake::on_start(std::string_view arguments, std::string& out) {
   const auto start = amqp::decode_arguments<amqp::ConnectionStart>(arguments);
   if (!start) return fail("connection.start cannot be read");
-  static const std::string properties = client_properties();
-  const std::string response = '\0' + uri_->user + '\0' + uri_->password;
+  mechanisms_ = start->mechanisms;
+  const std::string properties = client_properties(*login_);
   amqp::ConnectionStartOk ok;
   ok.client_properties = properties;
-  ok.mechanism = "PLAIN";
-  ok.response = response;
+  ok.mechanism = login_->mechanism;
+  ok.response = login_->response;
   ok.locale = "en_US";
   append_method(out, 0, ok);
   return State::kGoingOn;
@@ -84,13 +96,14 @@ Handshake::State Handshake::on_tune(std::string_view arguments, std::string& out
   const auto tune = amqp::decode_arguments<amqp::ConnectionTune>(arguments);
   if (!tune) return fail("connection.tune cannot be read");
   frame_max_ = tune->frame_max == 0 ? kWantedFrameMax : std::min(tune->frame_max, kWantedFrameMax);
+  channel_max_ = tune->channel_max;
   amqp::ConnectionTuneOk ok;
   ok.channel_max = tune->channel_max;
   ok.frame_max = frame_max_;
-  ok.heartbeat = heartbeat_;
+  ok.heartbeat = login_->heartbeat;
   append_method(out, 0, ok);
   amqp::ConnectionOpen open;
-  open.virtual_host = uri_->vhost;
+  open.virtual_host = login_->vhost;
   append_method(out, 0, open);
   return State::kGoingOn;
 }
@@ -100,4 +113,4 @@ Handshake::State Handshake::fail(std::string why) {
   return State::kFailed;
 }
 
-}  // namespace bench
+}  // namespace coney::client

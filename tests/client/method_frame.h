@@ -4,7 +4,7 @@
 #include "amqp/frame.h"
 #include "amqp/methods.h"
 
-namespace bench {
+namespace coney::client {
 
 // Appends a method as a whole frame.
 template <typename Method>
@@ -14,4 +14,4 @@ void append_method(std::string& out, std::uint16_t channel, const Method& method
   amqp::append_frame(out, amqp::FrameType::kMethod, channel, payload);
 }
 
-}  // namespace bench
+}  // namespace coney::client
