@@ -145,13 +145,14 @@ StorageResult<std::optional<int>> read_format(const fs::path& directory) {
   auto version = parse_format(*content);
   if (!version) {
     return StorageError{StorageErrorCode::kCorrupt,
-                        path.string() + " does not hold the format of a data directory"};
+                        path.string() + " does not contain a valid data directory format version"};
   }
   if (*version > kFormatVersion) {
     return StorageError{StorageErrorCode::kOtherVersion,
                         "data directory " + directory.string() + " has format " +
-                            std::to_string(*version) + ", this program knows formats up to " +
-                            std::to_string(kFormatVersion) + ": run the newer program"};
+                            std::to_string(*version) +
+                            ", but this version of Coney supports formats up to " +
+                            std::to_string(kFormatVersion) + ": run a newer version of Coney"};
   }
   return version;
 }
@@ -185,7 +186,7 @@ StorageResult<void> remove_all(std::initializer_list<fs::path> paths) {
 
 StorageResult<fs::path> absolute_path(const fs::path& path) {
   if (path.empty()) {
-    return StorageError{StorageErrorCode::kCannotOpen, "the data directory has no name"};
+    return StorageError{StorageErrorCode::kCannotOpen, "the data directory path is empty"};
   }
   std::error_code error;
   fs::path absolute = fs::absolute(path, error).lexically_normal();
@@ -227,7 +228,7 @@ StorageResult<DataDirectoryPaths> DataDirectory::inspect(const fs::path& path) {
   if (!version) return version.error();
   if (!*version) {
     return StorageError{StorageErrorCode::kCannotOpen,
-                        absolute->string() + " is not a data directory of Coney"};
+                        absolute->string() + " is not a Coney data directory"};
   }
   return DataDirectoryPaths(std::move(*absolute));
 }

@@ -170,7 +170,7 @@ def damage_log(cluster, chance):
         file.write(chance.randbytes(16))
     said = node.listen()
     cluster.restart_nodes(number)
-    until("a word about the damage", lambda: "is damaged; its bytes are in" in said())
+    until("a word about the damage", lambda: "is damaged; a copy of the block is in" in said())
     await_copies(cluster)
 
 

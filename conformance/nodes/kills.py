@@ -29,7 +29,7 @@ from conformance.network import Network
 from conformance.nodes.faults import FAULTS, QUEUES, disk_for, has_network, has_small_disk
 
 # What a node has to say of the faults of its disk.
-EXPECTED = re.compile(r"<storage>.*?(is damaged; its bytes are in|"
+EXPECTED = re.compile(r"<storage>.*?(is damaged; a copy of the block is in|"
                       r"the log cannot be written(?=.*No space left on device)|No space left on device)")
 
 

@@ -73,7 +73,7 @@ StorageResult<void> write_log_again(const std::filesystem::path& database, const
       [](const char* text) { sqlite3_free_filename(text); });
   const int code = LogFile(system, sqlite3_filename_wal(name.get())).write_again();
   if (code == SQLITE_OK) return {};
-  return system_error(system->xGetLastError(system, 0, nullptr), "cannot write once more", log);
+  return system_error(system->xGetLastError(system, 0, nullptr), "cannot rewrite", log);
 }
 
 }  // namespace coney::sqlite

@@ -188,13 +188,14 @@ StorageResult<void> migrate(sqlite::Database& database, std::span<const char* co
   if (!version) return database.error(sqlite3_extended_errcode(database.handle()), "reading");
   if (*version < 0 || is_foreign(database, *version)) {
     return StorageError{StorageErrorCode::kCannotOpen,
-                        database.path() + " is not a definitions database of Coney"};
+                        database.path() + " is not a Coney definitions database"};
   }
   if (*version > static_cast<std::int64_t>(migrations.size())) {
     return StorageError{StorageErrorCode::kOtherVersion,
                         "definitions database " + database.path() + " has schema version " +
-                            std::to_string(*version) + ", this program knows versions up to " +
-                            std::to_string(migrations.size()) + ": run the newer program"};
+                            std::to_string(*version) +
+                            ", but this version of Coney supports schema versions up to " +
+                            std::to_string(migrations.size()) + ": run a newer version of Coney"};
   }
   for (auto step = static_cast<std::size_t>(*version); step < migrations.size(); ++step) {
     if (auto done = apply_step(database, step, migrations[step]); !done) return done;

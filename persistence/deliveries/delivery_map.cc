@@ -67,7 +67,7 @@ StorageResult<Kind> kind_of(File& file, const fs::path& path) {
   if (version <= kVersion) return Kind::kMap;
   return StorageError{
       StorageErrorCode::kOtherVersion,
-      path.string() + " has format " + std::to_string(version) + ": run the newer program"};
+      path.string() + " has format " + std::to_string(version) + ": run a newer version of Coney"};
 }
 
 }  // namespace

@@ -159,7 +159,7 @@ class PosixFile : public File {
     const int done = ::sync_file_range(descriptor_, static_cast<off_t>(offset),
                                        static_cast<off_t>(bytes), kAndWait);
     if (done != 0 && (errno == EIO || errno == ENOSPC)) {
-      return system_error(errno, "cannot write out", path_);
+      return system_error(errno, "cannot flush", path_);
     }
     return {};  // or this file system has no such thing
   }
@@ -180,7 +180,7 @@ class PosixFile : public File {
 
   StorageResult<std::uint64_t> size() override {
     struct stat status;
-    if (::fstat(descriptor_, &status) != 0) return system_error(errno, "cannot look at", path_);
+    if (::fstat(descriptor_, &status) != 0) return system_error(errno, "cannot stat", path_);
     return static_cast<std::uint64_t>(status.st_size);
   }
 
@@ -246,7 +246,7 @@ class PosixFileSystem : public FileSystem {
   StorageResult<std::uint64_t> free_bytes(const fs::path& directory) override {
     struct statvfs status;
     if (::statvfs(directory.c_str(), &status) != 0) {
-      return system_error(errno, "cannot look at", directory);
+      return system_error(errno, "cannot stat", directory);
     }
     return std::uint64_t{status.f_bavail} * status.f_frsize;
   }

@@ -150,7 +150,8 @@ void LogCommitter::commit(std::vector<Submission>& batches) {
 StorageResult<void> LogCommitter::write(std::vector<Submission>& batches) {
   for (Submission& submission : batches) {
     if (lost_a_part(submission.batch)) {
-      return StorageError{StorageErrorCode::kIo, "a part of a transaction could not be logged"};
+      return StorageError{StorageErrorCode::kIo,
+                          "part of a transaction could not be written to the log"};
     }
     LogFileNumber first_file = writer_.file();
     for (LogBlock& block : submission.batch.seal()) {

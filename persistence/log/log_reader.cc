@@ -160,8 +160,8 @@ StorageResult<void> DirectoryReader::find_files() {
     if (fault == log_format::HeaderFault::kOtherVersion) {
       return StorageError{StorageErrorCode::kOtherVersion,
                           (directory_ / found.name).string() +
-                              " has another format than this program reads: run the one that has "
-                              "written it"};
+                              " has a format that this version of Coney cannot read: run the "
+                              "version that wrote the file"};
     }
     found.header_good = fault == log_format::HeaderFault::kNone && found.header.number == *number;
     report_.history.next = LogFileNumber{static_cast<std::uint64_t>(*number) + 1};
@@ -249,7 +249,7 @@ void DirectoryReader::visit(std::string_view content, const LogScan& scan, std::
     report.records += records;
     if (records < block.header.records) {
       bad(report.number, content, {block.offset, block.end(), block.header.records - records},
-          "holds something that is no record");
+          "contains an invalid record");
     }
   }
   report_.records += report.records;
@@ -281,7 +281,7 @@ std::optional<std::string> DirectoryReader::keep_aside(LogFileNumber number, std
   auto file = system_.open(path, OpenMode::kCreate);
   if (!file) return file.error().message;
   if (auto written = (*file)->write_at(0, bytes); !written) return written.error().message;
-  return "its bytes are in " + path.string();
+  return "a copy of the block is in " + path.string();
 }
 
 StorageResult<ByteBuffer> DirectoryReader::content(const std::string& name) {

@@ -17,7 +17,8 @@ std::string_view zeros(std::uint64_t count) {
 }
 
 StorageError failed_before() {
-  return {StorageErrorCode::kIo, "the log has failed and not begun a new file yet"};
+  return {StorageErrorCode::kIo,
+          "an earlier log write failed, and no new log file has been started yet"};
 }
 
 }  // namespace

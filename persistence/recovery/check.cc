@@ -57,7 +57,7 @@ class Checking {
     tell_segments(segments->report);
     tell_queues(*stored, *recovery);
     if (auto told = tell_marks(); !told) return told.error();
-    text_ << (report_.sound ? "No damage was found.\n" : "There is damage.\n");
+    text_ << (report_.sound ? "No damage was found.\n" : "Damage was found.\n");
     report_.text = std::move(text_).str();
     return std::move(report_);
   }
@@ -75,7 +75,8 @@ class Checking {
             << file.blocks << " blocks, " << file.records << " records\n";
     }
     if (log.torn_bytes != 0) {
-      text_ << "  " << log.torn_bytes << " bytes at the end were not written to their end\n";
+      text_ << "  " << log.torn_bytes
+            << " bytes at the end of the log belong to an incomplete write\n";
     }
     if (log.open_transactions != 0) {
       text_ << "  " << log.open_transactions << " transactions were not committed\n";
@@ -87,7 +88,7 @@ class Checking {
     text_ << "segments: " << segments.files << " files, " << segments.chunks << " chunks, "
           << segments.messages << " messages, " << segments.bytes << " bytes\n";
     if (segments.torn_bytes != 0) {
-      text_ << "  " << segments.torn_bytes << " bytes were not written to their end\n";
+      text_ << "  " << segments.torn_bytes << " bytes belong to incomplete writes\n";
     }
     if (segments.damaged_chunks != 0 || segments.damaged_bytes != 0) {
       damage(std::to_string(segments.damaged_chunks) + " chunks, " +
@@ -122,13 +123,13 @@ class Checking {
     }
     if (recovery.deleted_queues != 0) {
       text_ << "  " << recovery.deleted_queues
-            << " deleted queues have left something behind, which a start removes\n";
+            << " deleted queues have leftover data, which the next start removes\n";
     }
     std::uint64_t lost = 0;
     for (const auto& [id, queue] : recovery.lost) lost += queue.count();
     if (lost != 0) {
-      damage("the definitions do not know the queues of " + std::to_string(lost) +
-             " messages, which a start puts into quarantine/");
+      damage("the definitions do not contain the queues of " + std::to_string(lost) +
+             " messages, which the next start moves to quarantine/");
     }
   }
 
@@ -139,17 +140,19 @@ class Checking {
   void tell_group(const GroupStart& group) {
     text_ << "    replicated: " << group.snapshot.members.size() << " members, term " << group.term
           << ", " << group.commit << " entries committed, " << group.entries.size()
-          << " behind them\n";
+          << " after the snapshot\n";
   }
 
   StorageResult<void> tell_marks() {
     auto marks = DeliveryMap::inspect(files_, paths_.deliveries_path());
     if (!marks) return marks.error();
-    text_ << "deliveries.map: how far " << marks->queues << " queues have delivered\n";
-    if (marks->damaged_header) damage("it is no such map: messages may come as redelivered");
+    text_ << "deliveries.map: delivery positions of " << marks->queues << " queues\n";
+    if (marks->damaged_header)
+      damage("the header is invalid: messages may be marked as redelivered");
     if (marks->damaged != 0) {
       damage(std::to_string(marks->damaged) +
-             " queues' marks: all their messages will come as redelivered");
+             " queues' delivery positions: all messages of these queues will be marked as "
+             "redelivered");
     }
     return {};
   }

@@ -34,16 +34,15 @@ std::optional<StorageError> find_missing_definitions(FileSystem& files,
   const fs::path definitions = paths.definitions_path();
   if (!is_missing(definitions) || !has_been_used(files, paths)) return std::nullopt;
   const std::string name = definitions.filename().string();
-  return StorageError{
-      StorageErrorCode::kCannotOpen,
-      definitions.string() +
-          " is missing or empty, but this is no new data directory: the messages in it belong to "
-          "queues that only this file knows. Nothing was changed. Check that the right disk is "
-          "mounted, or put " +
-          name + " back, together with " + name +
-          "-wal if there is one. To begin anew without these messages, move wal, segments and "
-          "deliveries.map out of " +
-          paths.path().string()};
+  return StorageError{StorageErrorCode::kCannotOpen,
+                      definitions.string() +
+                          " is missing or empty, but the data directory is not new: it contains "
+                          "messages of queues that are defined only in that file. Nothing was "
+                          "changed. Check that the right disk is mounted, or restore " +
+                          name + ", together with " + name +
+                          "-wal if that file exists. To start without these messages, move wal, "
+                          "segments and deliveries.map out of " +
+                          paths.path().string()};
 }
 
 }  // namespace coney

@@ -159,7 +159,8 @@ StorageResult<Chunk> Chunk::parse(ByteBuffer bytes) {
   if (header->chunk_bytes() != bytes.size()) return corrupt(*header, "its length is wrong");
   const std::string_view payload = bytes.view().substr(kHeader);
   if (crc32c(payload) != header->payload_crc) return corrupt(*header, "its checksum is wrong");
-  if (!entries_match(*header, payload)) return corrupt(*header, "its entries contradict it");
+  if (!entries_match(*header, payload))
+    return corrupt(*header, "its entries do not match its header");
   return Chunk(*header, std::move(bytes));
 }
 

@@ -43,7 +43,8 @@ class SegmentWalk {
     if (header->version != SegmentHeader::kVersion) {
       return StorageError{StorageErrorCode::kOtherVersion,
                           "segment " + segment_name(number_) + " has format " +
-                              std::to_string(header->version) + ", this program reads format " +
+                              std::to_string(header->version) +
+                              ", but this version of Coney reads format " +
                               std::to_string(SegmentHeader::kVersion)};
     }
     salt_ = header->salt;

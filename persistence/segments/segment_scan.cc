@@ -69,7 +69,7 @@ class FileScan {
       }
     }
     if (contents.unreadable) {
-      note({StorageErrorCode::kIo, path_.string() + " cannot be read in parts"});
+      note({StorageErrorCode::kIo, path_.string() + " is partly unreadable"});
     }
     for (const DirectoryEntry& entry : contents.chunks) {
       ++report.chunks;
@@ -81,7 +81,7 @@ class FileScan {
   std::string describe(const SegmentFault& fault) const {
     return path_.string() + ": " + std::to_string(fault.length) + " bytes at " +
            std::to_string(fault.offset) +
-           (fault.was_synced ? " are damaged" : " were written but never finished");
+           (fault.was_synced ? " are damaged" : " belong to an incomplete write");
   }
 
   // Leaves a file as if it had been closed. What fails is noted, and done at the next start; but

@@ -66,7 +66,7 @@ TEST(OfflineExport, SaysWhatIsNoDataDirectory) {
   for (const auto& path : {temporary.path(), temporary / "absent"}) {
     auto json = export_data_directory(path, kHeader);
     ASSERT_FALSE(json);
-    EXPECT_EQ(json.error().message, path.string() + " is not a data directory of Coney");
+    EXPECT_EQ(json.error().message, path.string() + " is not a Coney data directory");
   }
   EXPECT_TRUE(std::filesystem::is_empty(temporary.path()));
 }

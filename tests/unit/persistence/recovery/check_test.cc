@@ -87,7 +87,7 @@ TEST_F(CheckedDirectory, DamageInTheLogIsFound) {
   EXPECT_FALSE(report.sound);
   EXPECT_THAT(report.text, HasSubstr("damaged: "));
   EXPECT_THAT(report.text, HasSubstr("0000000000000001.wal: the block at 8192"));
-  EXPECT_THAT(report.text, HasSubstr("There is damage."));
+  EXPECT_THAT(report.text, HasSubstr("Damage was found."));
 }
 
 TEST_F(CheckedDirectory, DamageInASegmentIsFound) {
@@ -110,13 +110,13 @@ TEST_F(CheckedDirectory, DamagedDeliveryMarksAreFound) {
     ASSERT_TRUE(marks.write(**map));
   }
   EXPECT_TRUE(checked().sound);
-  EXPECT_THAT(checked().text, HasSubstr("how far 3 queues have delivered"));
+  EXPECT_THAT(checked().text, HasSubstr("delivery positions of 3 queues"));
   damage("deliveries.map", 4096 + 16 + 10);
   CheckReport report = checked();
   EXPECT_FALSE(report.sound);
-  EXPECT_THAT(report.text, HasSubstr("damaged: 1 queues' marks"));
+  EXPECT_THAT(report.text, HasSubstr("damaged: 1 queues' delivery positions"));
   damage("deliveries.map", 9);
-  EXPECT_THAT(checked().text, HasSubstr("damaged: it is no such map"));
+  EXPECT_THAT(checked().text, HasSubstr("damaged: the header is invalid"));
 }
 
 TEST_F(CheckedDirectory, MissingDefinitionsAreToldAsAStartTellsThem) {
@@ -131,7 +131,7 @@ TEST_F(CheckedDirectory, MessagesThatTheDefinitionsAreTooOldForAreFound) {
   ASSERT_TRUE(DefinitionStore::open(path() / "definitions.sqlite"));
   CheckReport report = checked();
   EXPECT_FALSE(report.sound);
-  EXPECT_THAT(report.text, HasSubstr("do not know the queues of 13 messages"));
+  EXPECT_THAT(report.text, HasSubstr("do not contain the queues of 13 messages"));
 }
 
 TEST_F(CheckedDirectory, NothingIsChanged) {
