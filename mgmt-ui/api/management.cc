@@ -302,7 +302,7 @@ std::optional<std::string> Management::listen_api() {
   if (!management.tcp) return std::nullopt;
   auto failure = listen(*management.tcp, "http", http_, nullptr, management.http);
   if (!failure || management.tcp != ManagementConfig().tcp) return failure;
-  log::warning(Category::kDefault, "the HTTP API is not served: {}", *failure);
+  log::warning(Category::kDefault, "the HTTP API is unavailable: {}", *failure);
   return std::nullopt;
 }
 
@@ -316,7 +316,7 @@ std::optional<std::string> Management::listen_metrics() {
   if (!management.prometheus) return std::nullopt;
   auto failure = listen(*management.prometheus, "http/prometheus", metrics_http_, nullptr, {});
   if (!failure || management.prometheus != ManagementConfig().prometheus) return failure;
-  log::warning(Category::kDefault, "metrics for Prometheus are not served: {}", *failure);
+  log::warning(Category::kDefault, "the Prometheus endpoint is unavailable: {}", *failure);
   return std::nullopt;
 }
 
@@ -329,7 +329,7 @@ void Management::open_door() {
           http_.serve(std::move(*held), peer, nullptr);
         });
   });
-  if (failure) log::warning(Category::kDefault, "coneyctl has no way in: {}", *failure);
+  if (failure) log::warning(Category::kDefault, "coneyctl cannot connect locally: {}", *failure);
 }
 
 void Management::watch_certificates() {
@@ -339,7 +339,7 @@ void Management::watch_certificates() {
     for (const auto& [protocol, credentials] : tls_) {
       const TlsReloadResult result = credentials->reload_if_changed();
       if (result.outcome == TlsReload::kFailed) {
-        log::error(Category::kConnection, "{} certificates not loaded again: {}", protocol,
+        log::error(Category::kConnection, "cannot reload the {} certificates: {}", protocol,
                    result.reason);
       }
     }

@@ -109,7 +109,7 @@ std::variant<Caller, Answer> Gate::check(const std::string& name, const std::str
   const PasswordHashing hashing = user ? user->record->hashing : PasswordHashing::kSha256;
   if (!verify_password(password, hash, hashing) || !user) return refuse(peer, now);
   if (!is_allowed_from(name, peer.address, services_.live_settings().loopback_users)) {
-    log::warning(Category::kConnection, "HTTP: user '{}' may only log in from this machine", name);
+    log::warning(Category::kConnection, "HTTP: user '{}' may only log in from localhost", name);
     return refuse(peer, now);
   }
   return admit(*user);
@@ -119,7 +119,7 @@ Answer Gate::refuse(const Peer& peer, Clock::time_point now) {
   ++attempts_.failed;
   failed_.failed(peer.address, now);
   if (!failed_.may_try(peer.address, now)) {
-    log::warning(Category::kConnection, "HTTP: {} has failed to log in too often", peer.address);
+    log::warning(Category::kConnection, "HTTP: too many failed logins from {}", peer.address);
   }
   return wrong_credentials();
 }

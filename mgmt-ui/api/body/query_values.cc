@@ -17,7 +17,7 @@ std::uint64_t read_number(const Request& request, std::string_view name, std::ui
       number <= most) {
     return number;
   }
-  const std::string wanted = "not a number from " + std::to_string(least) + " to ";
+  const std::string wanted = "must be a number from " + std::to_string(least) + " to ";
   faults.report(json_pointer(name), boost::json::string(wanted + std::to_string(most)));
   return usual;
 }
@@ -25,7 +25,7 @@ std::uint64_t read_number(const Request& request, std::string_view name, std::ui
 bool read_flag(const Request& request, std::string_view name, bool usual, Faults& faults) {
   const auto text = request.parameter(name);
   if (!text) return usual;
-  if (text != "true" && text != "false") faults.report(json_pointer(name), "is true or false");
+  if (text != "true" && text != "false") faults.report(json_pointer(name), "must be true or false");
   return text == "true";
 }
 

@@ -27,7 +27,9 @@ std::optional<TextMatch> text_match(std::string_view text, Kind kind, std::strin
     return std::nullopt;
   }
   if (parameter == "body" && !expression->is_linear()) {
-    faults.report("/body", "look-around and back-references take too long in a body");
+    faults.report("/body",
+                  "look-around and back-references are not allowed in a body filter because they "
+                  "are too slow");
     return std::nullopt;
   }
   return TextMatch(std::move(*expression));
@@ -42,7 +44,7 @@ std::optional<double> seconds(const Request& request, std::string_view name, Fau
       value >= 0) {
     return value;
   }
-  faults.report(json_pointer(name), "not a number of seconds");
+  faults.report(json_pointer(name), "must be a number of seconds");
   return std::nullopt;
 }
 
@@ -89,7 +91,7 @@ MessageFilter MessageFilter::parse(const Request& request, Faults& faults) {
     if (parameter != "header" && parameter != "property") continue;
     auto& named = parameter == "header" ? filter.headers_ : filter.properties_;
     if (named.size() == kMostNamed) {
-      faults.report(json_pointer(parameter), "too many of them");
+      faults.report(json_pointer(parameter), "the parameter is given too many times");
       break;
     }
     const std::size_t equals = text.find('=');

@@ -91,19 +91,19 @@ class StoppedNode::State final : private Services {
     io_->stop();
   }
   std::optional<std::string> join_cluster(const std::string& node) override {
-    if (!data_) return "the data directory is not this node's";
+    if (!data_) return "the node could not open its data directory";
     return coney::join_cluster(config_, *data_, node);
   }
   std::variant<MajorityLoss, std::string> look_at_majority() override {
-    if (!data_) return "the data directory is not this node's";
+    if (!data_) return "the node could not open its data directory";
     return coney::look_at_majority(*data_);
   }
   std::optional<std::string> recover_majority() override {
-    if (!data_) return "the data directory is not this node's";
+    if (!data_) return "the node could not open its data directory";
     return coney::recover_majority(*data_);
   }
   std::optional<std::string> reset(bool force) override {
-    if (!data_) return "the data directory is not this node's";
+    if (!data_) return "the node could not open its data directory";
     if (!force) {
       if (auto failure = leave_cluster(config_, *data_)) return failure;
     }

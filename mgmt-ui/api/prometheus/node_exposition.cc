@@ -60,13 +60,13 @@ void write_info(Exposition& out, const Call& call, std::string_view endpoint) {
                                     {"prometheus_client_version", CONEY_VERSION},
                                     {"erlang_version", "0.0"}}};
   write_one(out, "rabbitmq_build_info", Type::kUntyped,
-            "Which broker this is and what it is compatible with", 1, build);
+            "Broker version and compatibility information", 1, build);
   const std::string cluster = cluster_name(call.catalog(), call.config());
   const std::array<Label, 4> identity{{{"rabbitmq_node", config.node_name},
                                        {"rabbitmq_cluster", cluster},
                                        {"rabbitmq_cluster_permanent_id", cluster},
                                        {"rabbitmq_endpoint", endpoint}}};
-  write_one(out, "rabbitmq_identity_info", Type::kUntyped, "Which node and cluster this is", 1,
+  write_one(out, "rabbitmq_identity_info", Type::kUntyped, "Node and cluster identity", 1,
             identity);
 }
 
@@ -90,12 +90,12 @@ constexpr ProtocolMetric kProtocolMetrics[] = {
     {"messages_received_confirm_total", "Messages published on channels in confirm mode",
      [](const StatsTables& tables) { return tables.published_for_confirm(); }},
     {"messages_received_total", "Messages published", total<kPublish>},
-    {"messages_routed_total", "Copies of messages that queues and streams were given",
+    {"messages_routed_total", "Message copies routed to queues and streams",
      [](const StatsTables& tables) { return tables.routed(); }},
-    {"messages_unroutable_dropped_total", "Messages that fitted no queue and were dropped",
+    {"messages_unroutable_dropped_total", "Unroutable messages that were dropped",
      total<kDropUnroutable>},
     {"messages_unroutable_returned_total",
-     "Mandatory messages that fitted no queue and were returned", total<kReturnUnroutable>},
+     "Unroutable mandatory messages that were returned to the publisher", total<kReturnUnroutable>},
 };
 
 struct QueueTypeMetric {
@@ -116,11 +116,11 @@ constexpr QueueTypeMetric kQueueTypeMetrics[] = {
      {kDeliver},
      1},
     {"messages_delivered_get_auto_ack_total",
-     "Messages taken by basic.get for good",
+     "Messages fetched with basic.get in automatic acknowledgement mode",
      {kGetNoAck},
      1},
     {"messages_delivered_get_manual_ack_total",
-     "Messages taken by basic.get, to be acknowledged",
+     "Messages fetched with basic.get in manual acknowledgement mode",
      {kGet},
      1},
     {"messages_delivered_total",
@@ -128,7 +128,7 @@ constexpr QueueTypeMetric kQueueTypeMetrics[] = {
      {kDeliver, kDeliverNoAck, kGet, kGetNoAck},
      4},
     {"messages_get_empty_total", "Calls of basic.get that found nothing", {kGetEmpty}, 1},
-    {"messages_redelivered_total", "Messages that were sent again", {kRedeliver}, 1},
+    {"messages_redelivered_total", "Messages that were redelivered", {kRedeliver}, 1},
 };
 
 constexpr QueueType kTypes[] = {QueueType::kClassic, QueueType::kQuorum, QueueType::kStream};
@@ -147,10 +147,10 @@ void write_by_queue_type(Exposition& out, const Call& call) {
 
 void write_dead_letters(Exposition& out, const Call& call) {
   constexpr std::pair<std::string_view, std::string_view> kReasons[] = {
-      {"rejected", "Dead letters that a client had rejected"},
-      {"expired", "Dead letters that had become too old"},
-      {"maxlen", "Dead letters of queues that were full"},
-      {"delivery_limit", "Dead letters that had come back too often"}};
+      {"rejected", "Messages dead-lettered because a client rejected them"},
+      {"expired", "Messages dead-lettered because they expired"},
+      {"maxlen", "Messages dead-lettered because a queue exceeded its length limit"},
+      {"delivery_limit", "Messages dead-lettered because they exceeded the delivery limit"}};
   const auto& counts = scraped(call).shard_totals().dead_lettered;
   for (std::size_t reason = 0; reason != std::size(kReasons); ++reason) {
     const auto& [name, help] = kReasons[reason];
@@ -219,9 +219,11 @@ void write_global(Exposition& out, const Call& call) {
   write_message_sizes(out, call);
   const ShardCounters& counters = scraped(call).shard_totals();
   write_latency(out, "coney_time_in_queue_seconds",
-                "Time from a publish to its first delivery, of samples", counters.time_in_queue);
+                "Time from a publish to its first delivery, for sampled messages",
+                counters.time_in_queue);
   write_latency(out, "coney_confirm_latency_seconds",
-                "Time from a publish to its confirm, of samples", counters.confirm_latency);
+                "Time from a publish to its confirm, for sampled messages",
+                counters.confirm_latency);
   out.family("coney_connections_moved_total", Type::kCounter,
              "Moves of connections to the shard of their queues, and back");
   out.sample(static_cast<double>(counters.connections_moved));
@@ -243,7 +245,7 @@ void write_alarms(Exposition& out, const Call& call) {
   write_one(out, "process_max_fds", Type::kGauge, "File descriptors that the process may use",
             number(node.fd_total));
   write_one(out, "process_resident_memory_bytes", Type::kGauge,
-            "Bytes of memory that the process takes", number(node.resources.memory_used));
+            "Bytes of memory used by the process", number(node.resources.memory_used));
   write_one(out, "process_start_time_seconds", Type::kGauge,
             "Start of the process, seconds since 1970",
             number(statistics.date_of(statistics.started_at())) / kMilliseconds);

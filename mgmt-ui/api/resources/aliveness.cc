@@ -23,10 +23,10 @@ Answer dead(std::string_view reason) {
 }
 
 void get_back(Call& call, QueueId queue, Respond respond) {
-  call.services.ask(queue, GetCall{.no_ack = true},
-                    [respond = std::move(respond)](QueueAnswer answer) {
-                      respond(answer.delivery ? alive() : dead("the message did not come back"));
-                    });
+  call.services.ask(
+      queue, GetCall{.no_ack = true}, [respond = std::move(respond)](QueueAnswer answer) {
+        respond(answer.delivery ? alive() : dead("the test message was not received"));
+      });
 }
 
 void publish_and_get(Call& call, Respond respond) {

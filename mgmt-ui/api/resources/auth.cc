@@ -42,7 +42,7 @@ Reply reset_attempts(Call& call) {
 
 Reply show_hash(Call& call) {
   auto hash = hash_password(call.name("password"), PasswordHashing::kSha256, random_salt());
-  if (!hash) return bad_request("an empty password has no hash");
+  if (!hash) return bad_request("cannot hash an empty password");
   return json_answer(json::object{{"ok", *hash}});
 }
 

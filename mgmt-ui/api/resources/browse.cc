@@ -62,7 +62,7 @@ Page read_page(const Request& request, Faults& faults) {
   page.truncate = read_number(request, "truncate", kUsualBytes, 0, kMostBytes, faults);
   const std::string_view encoding = request.parameter("encoding").value_or("auto");
   page.base64 = encoding == "base64";
-  if (encoding != "auto" && !page.base64) faults.report("/encoding", "is auto or base64");
+  if (encoding != "auto" && !page.base64) faults.report("/encoding", "must be auto or base64");
   return page;
 }
 

@@ -19,9 +19,9 @@ struct Feature {
 
 constexpr Feature kFeatures[] = {
     {"detailed_queues_endpoint", "All fields of queues at /api/queues/detailed"},
-    {"direct_exchange_routing_v2", "Direct exchanges find their queues by one look-up"},
-    {"drop_unroutable_metric", "Messages that nobody gets are counted"},
-    {"empty_basic_get_metric", "Gets that find nothing are counted"},
+    {"direct_exchange_routing_v2", "Direct exchanges route with a single lookup"},
+    {"drop_unroutable_metric", "Dropped unroutable messages are counted"},
+    {"empty_basic_get_metric", "Empty basic.get calls are counted"},
     {"implicit_default_bindings", "Bindings of the default exchange are not stored"},
     {"quorum_queue", "Queues of type quorum"},
     {"rabbit_exchange_type_local_random", "Exchanges of type x-local-random"},
@@ -32,9 +32,9 @@ constexpr Feature kFeatures[] = {
 };
 
 constexpr Feature kDeprecated[] = {
-    {"classic_queue_mirroring", "Policies that ask for mirrors are taken"},
+    {"classic_queue_mirroring", "Classic queue mirroring policies are accepted"},
     {"global_qos", "Prefetch limits that a channel's consumers share"},
-    {"queue_master_locator", "The argument is taken"},
+    {"queue_master_locator", "The x-queue-master-locator argument is accepted"},
     {"transient_nonexcl_queues", "Queues that are neither durable nor exclusive"},
 };
 

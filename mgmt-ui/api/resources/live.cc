@@ -23,13 +23,14 @@ Reply follow_views(Call& call) {
   }
   if (live.views.empty() || live.views.size() > LiveFeed::kMaxViews ||
       !std::ranges::all_of(live.views, is_view)) {
-    faults.report("/view", "expected up to 16 paths below /api, each with a slash before it");
+    faults.report("/view", "expected up to 16 paths below /api, each starting with a slash");
   }
   if (faults.any()) return bad_request(faults);
   Answer answer;
   answer.content_type = "text/event-stream";
   answer.events = call.services.follow_views(std::move(live));
-  if (!answer.events) return error_answer(503, "too_many_listeners", "Too many listen already.");
+  if (!answer.events)
+    return error_answer(503, "too_many_listeners", "Too many event streams are open.");
   return answer;
 }
 

@@ -35,7 +35,8 @@ void read_channel_max(JsonBody& body, LiveValues& values) {
   const auto wanted = body.optional_integer("channel_max");
   if (!wanted) return;
   if (*wanted < 0 || *wanted > UINT16_MAX) {
-    return body.faults().report("/channel_max", json::string("expected 0 to 65535, 0 is no limit"));
+    return body.faults().report("/channel_max",
+                                json::string("expected 0 to 65535, where 0 means no limit"));
   }
   values.channel_max = static_cast<std::uint16_t>(*wanted);
 }
@@ -84,7 +85,7 @@ Reply change_settings(Call& call) {
   read_limit(*body, "vm_memory_high_watermark", 1, values.memory_high_watermark);
   read_limit(*body, "disk_free_limit", kMostMemories, values.disk_free_limit);
   if (body->faults().any()) return bad_request(body->faults());
-  log::notice(log::Category::kDefault, "{} changes settings until the next start: {}",
+  log::notice(log::Category::kDefault, "{} changes settings until the node restarts: {}",
               who(call.caller, call.request.peer), json::serialize(body->object()));
   call.services.change_settings(values);
   return no_content();
@@ -93,8 +94,8 @@ Reply change_settings(Call& call) {
 Reply hold_alarm(Call& call, bool on) {
   const std::string& name = call.name("resource");
   if (name != "memory" && name != "disk") return not_found("Not Found");
-  log::notice(log::Category::kDefault, "{} {} the {} alarm by hand",
-              who(call.caller, call.request.peer), on ? "raises" : "takes back", name);
+  log::notice(log::Category::kDefault, "{} {} the {} alarm manually",
+              who(call.caller, call.request.peer), on ? "raises" : "clears", name);
   call.services.hold_alarm(name == "memory" ? AlarmedResource::kMemory : AlarmedResource::kDisk,
                            on);
   return no_content();

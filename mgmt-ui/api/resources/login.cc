@@ -36,7 +36,7 @@ boost::system::result<Credentials, Answer> credentials_of(const Request& request
   auto fields = parse_query(request.body);
   if (fields) form.query = std::move(*fields);
   auto user = form.parameter("username"), password = form.parameter("password");
-  if (!user || !password) return bad_request("username and password are needed");
+  if (!user || !password) return bad_request("username and password are required");
   return Credentials{std::string(*user), std::string(*password)};
 }
 

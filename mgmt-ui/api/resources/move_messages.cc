@@ -38,10 +38,10 @@ Destination read_destination(JsonBody& body) {
   Destination destination{queue.value_or(""), exchange.value_or(""),
                           body.optional_text("routing_key")};
   if (queue.has_value() == exchange.has_value() || (queue && queue->empty())) {
-    body.faults().report("", "name a destination_queue or an exchange");
+    body.faults().report("", "specify either destination_queue or exchange");
   }
   const auto& key = destination.routing_key;
-  if (queue && key) body.faults().report("/routing_key", "goes with an exchange");
+  if (queue && key) body.faults().report("/routing_key", "is only allowed together with exchange");
   if (key && key->size() > 255) body.faults().report("/routing_key", "is too long");
   return destination;
 }
@@ -114,7 +114,7 @@ std::optional<Answer> check_destination(const Call& call, const CatalogQueue& so
     return check_publish(call, *exchange, destination.routing_key.value_or(""));
   }
   if (destination.queue == source.record->name) {
-    return bad_request("the destination is the queue itself");
+    return bad_request("the destination is the same as the source queue");
   }
   const CatalogQueue* queue = call.vhost()->find_queue(destination.queue);
   if (!queue) return not_found("queue_not_found");
@@ -130,7 +130,7 @@ Answer outcome_answer(const MoveOutcome& outcome) {
   if (outcome.scanned == 0 && outcome.stopped == "source_gone") return no_such_object();
   if (outcome.scanned == 0 && outcome.stopped == "source_unavailable") return queue_unavailable();
   if (outcome.scanned == 0 && outcome.stopped == "in_use") {
-    return error_answer(409, "in_use", "messages of the queue are being moved already");
+    return error_answer(409, "in_use", "another move from this queue is in progress");
   }
   const auto& next = outcome.next;
   const bool ended = outcome.stopped.empty();
@@ -178,10 +178,10 @@ std::optional<Answer> check_move_source(const Call& call, const CatalogQueue* qu
 MoveRequest read_move(const Call& call, JsonBody& body) {
   const std::int64_t count = body.optional_integer("count").value_or(kMostMoved);
   if (count < 1 || count > kMostMoved)
-    body.faults().report("/count", "not a number from 1 to 100000");
+    body.faults().report("/count", "must be a number from 1 to 100000");
   const bool dry_run = body.flag("dry_run", false);
   const BrowseOrder order = read_order(call.request, body.faults());
-  if (order.call.backward) body.faults().report("/direction", "is forward");
+  if (order.call.backward) body.faults().report("/direction", "must be forward");
   if (!order.call.ready) body.faults().report("/state", "only ready messages can be moved");
   // Without a word about it all that may be moved may be looked at.
   const bool says_scan = call.request.parameter("scan").has_value();

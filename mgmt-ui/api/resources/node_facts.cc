@@ -21,9 +21,9 @@ std::string_view description_of(std::string_view exchange_type) {
       {"x-random", "Picks one binding (queue) at random to route via (to)."},
       {"x-local-random", "Picks one random local binding (queue) to route via (to)."},
       {"x-regex", "Routing keys by regular expressions"},
-      {"x-delayed-message", "Routes a message when its x-delay has passed"},
-      {"x-message-deduplication", "Drops messages whose x-deduplication-header it has seen"},
-      {"x-recent-history", "Gives its last messages to what is bound later"},
+      {"x-delayed-message", "Routes a message after its x-delay has elapsed"},
+      {"x-message-deduplication", "Drops messages with a duplicate x-deduplication-header"},
+      {"x-recent-history", "Replays its most recent messages to new bindings"},
   };
   for (const auto& [name, text] : kTexts) {
     if (name == exchange_type) return text;

@@ -69,7 +69,7 @@ Reply join_cluster(Call& call) {
   if (!body) return body.error();
   const std::string member = body->text("member");
   if (body->faults().any()) return bad_request(body->faults());
-  tell(call, "has the node join the cluster of " + member);
+  tell(call, "joins the node to the cluster of " + member);
   return answer_to(call.services.join_cluster(member));
 }
 
@@ -83,7 +83,7 @@ Reply show_majority(Call& call) {
 Reply recover_majority(Call& call) {
   if (auto answer = another_is_meant(call)) return std::move(*answer);
   if (auto answer = is_in_use(call)) return std::move(*answer);
-  tell(call, "has the node go on without the others of its cluster");
+  tell(call, "forces the node to continue without the other nodes of its cluster");
   return answer_to(call.services.recover_majority());
 }
 

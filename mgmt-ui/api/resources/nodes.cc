@@ -305,7 +305,7 @@ Reply forget_node(Call& call) {
   if (body->faults().any()) return bad_request(body->faults());
   const auto other = name == call.config().node_name ? std::nullopt : other_node_row(call, name);
   if (other && !other->at("running").as_bool()) {
-    log::notice(log::Category::kDefault, "{} takes node {} out of the cluster",
+    log::notice(log::Category::kDefault, "{} removes node {} from the cluster",
                 who(call.caller, call.request.peer), name);
     return carry_out(call, RemoveNode{name}, without_content);
   }

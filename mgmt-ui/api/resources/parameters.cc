@@ -134,7 +134,7 @@ Reply put_parameter(Call& call) {
                                     "\" may not connect to vhost \"" + *vhost + "\"\n"));
   }
   if (reads_closed_events(call, parameter_value_of(record))) {
-    return not_authorised("Events need the tag monitoring or administrator.");
+    return not_authorised("Reading events requires the monitoring or administrator tag.");
   }
   return carry_out(call, PutParameter{std::move(record)});
 }

@@ -68,7 +68,7 @@ Wanted read(JsonBody& body) {
     body.faults().report("/encoding", "Unsupported encoding. Please use auto or base64.");
   }
   if (const auto truncate = body.optional_integer("truncate")) {
-    if (*truncate < 0) body.faults().report("/truncate", "is below 0");
+    if (*truncate < 0) body.faults().report("/truncate", "must not be negative");
     wanted.truncate = static_cast<std::size_t>(*truncate);
   }
   return wanted;
@@ -178,7 +178,7 @@ Reply purge_some(Call& call, const CatalogQueue& queue, std::string_view count) 
   std::uint64_t wanted = 0;
   const auto [end, error] = std::from_chars(count.data(), count.data() + count.size(), wanted);
   if (error != std::errc() || end != count.data() + count.size() || wanted > kMaxMessages) {
-    return bad_request("count is a number up to 100000");
+    return bad_request("count must be a number up to 100000");
   }
   return Later([&call, id = queue.id, wanted](Respond respond) {
     take_off(call, id, wanted, 0, std::move(respond));

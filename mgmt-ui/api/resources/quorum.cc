@@ -125,7 +125,7 @@ Reply move_leader(Call& call) {
     call.services.ask(id, TransferCall{node}, [respond](const QueueAnswer& answer) {
       respond(answer.status == QueueStatus::kOk
                   ? no_content()
-                  : bad_request("The node has no replica that could lead now"));
+                  : bad_request("The node has no replica that can become the leader now"));
     });
   });
 }

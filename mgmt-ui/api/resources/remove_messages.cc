@@ -106,8 +106,9 @@ Reply remove_messages(Call& call) {
       read_number(call.request, "count", kMostRemoved, 1, kMostRemoved, faults);
   const bool preview = read_flag(call.request, "preview", false, faults);
   MessageFilter filter = MessageFilter::parse(call.request, faults);
-  if (!faults.any() && filter.is_empty()) faults.report("", "name what to remove");
-  if (order.call.backward) faults.report("/direction", "is forward");
+  if (!faults.any() && filter.is_empty())
+    faults.report("", "specify a filter for the messages to remove");
+  if (order.call.backward) faults.report("/direction", "must be forward");
   if (!order.call.ready) faults.report("/state", "only ready messages can be removed");
   if (faults.any()) return bad_request(faults);
   return Later([&call, id = queue->id, order, filter, most, preview](Respond respond) {

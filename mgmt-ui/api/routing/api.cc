@@ -140,7 +140,7 @@ std::variant<Answer, Api::Admitted> Api::admit_to(const Route& route, Request& r
   if (auto answer = check_method(route, request)) return std::move(*answer);
   const Operation& operation = *route.find(request.method);
   if (!is_safe(request.method) && is_cross_site(request, services_.config())) {
-    return error_answer(403, "forbidden", "The request comes from a page of another site.");
+    return error_answer(403, "forbidden", "Cross-site requests are not allowed.");
   }
   Caller caller;
   if (operation.need != Need::kNothing) {

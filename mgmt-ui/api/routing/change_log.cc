@@ -35,31 +35,32 @@ struct ChangeText {
     return fmt::format("changed the password of user '{}'", command.user);
   }
   std::string operator()(const SetTags& command) const {
-    return fmt::format("given user '{}' the tags [{}]", command.user,
+    return fmt::format("set the tags of user '{}' to [{}]", command.user,
                        fmt::join(command.tags, ", "));
   }
 
   std::string operator()(const SetPermissions& command) const {
     const PermissionRecord& record = command.record;
     return fmt::format(
-        "given user '{}' permissions in vhost '{}': configure '{}', write '{}', read '{}'",
+        "granted user '{}' permissions in vhost '{}': configure '{}', write '{}', read '{}'",
         record.user, record.vhost, record.configure, record.write, record.read);
   }
   std::string operator()(const ClearPermissions& command) const {
-    return fmt::format("taken the permissions in vhost '{}' from user '{}'", command.vhost,
+    return fmt::format("revoked the permissions in vhost '{}' from user '{}'", command.vhost,
                        command.user);
   }
   std::string operator()(const SetTopicPermissions& command) const {
     const TopicPermissionRecord& record = command.record;
     return fmt::format(
-        "given user '{}' topic permissions for exchange '{}' in vhost '{}': write '{}', read '{}'",
+        "granted user '{}' topic permissions for exchange '{}' in vhost '{}': write '{}', read "
+        "'{}'",
         record.user, record.exchange, record.vhost, record.write, record.read);
   }
   std::string operator()(const ClearTopicPermissions& command) const {
     const std::string exchange =
         command.exchange ? fmt::format("exchange '{}'", *command.exchange) : "every exchange";
-    return fmt::format("taken the topic permissions for {} in vhost '{}' from user '{}'", exchange,
-                       command.vhost, command.user);
+    return fmt::format("revoked the topic permissions for {} in vhost '{}' from user '{}'",
+                       exchange, command.vhost, command.user);
   }
 
   static std::string text_of(const Limits& limits) {

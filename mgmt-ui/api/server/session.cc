@@ -168,8 +168,8 @@ asio::awaitable<bool> Session::serve_one(RequestParser& parser) {
     if (body == Body::kLost) co_return false;
     keep_alive = keep_alive && body == Body::kRead;
     if (body == Body::kTooLarge) {
-      answer =
-          error_answer(413, "payload_too_large", "The body is longer than this endpoint takes.");
+      answer = error_answer(413, "payload_too_large",
+                            "The request body exceeds the size limit of this endpoint.");
     } else if (body == Body::kMalformed) {
       answer = empty_answer(400);
     } else {

@@ -15,7 +15,7 @@ TEST(ChangeLog, SaysWhatHasChanged) {
   EXPECT_EQ(change_text(PutUser{.name = "bob", .tags = {"monitoring", "x"}}, false),
             "created user 'bob' with the tags [monitoring, x]");
   EXPECT_EQ(change_text(SetPermissions{{"bob", "/", "^a", ".*", ""}}, false),
-            "given user 'bob' permissions in vhost '/': configure '^a', write '.*', read ''");
+            "granted user 'bob' permissions in vhost '/': configure '^a', write '.*', read ''");
   EXPECT_EQ(change_text(SetVhostLimits{"/", {{"max-queues", 7}, {"max-connections", {}}}}, true),
             "set limits of vhost '/': no max-connections, max-queues 7");
   PolicyRecord policy{.vhost = "/", .name = "p", .pattern = "^a"};

@@ -65,7 +65,7 @@ TEST_F(LogStreamTest, LinesSoFarEndTheAnswer) {
   const Answer answer = get("/api/coney/log?follow=false");
   EXPECT_EQ(count(answer.body, "event: log"), 1);
   EXPECT_FALSE(answer.events);
-  EXPECT_EQ(reason_of(get("/api/coney/log?follow=maybe")), "is true or false");
+  EXPECT_EQ(reason_of(get("/api/coney/log?follow=maybe")), "must be true or false");
 }
 
 TEST_F(LogStreamTest, WhoIsTooSlowIsToldHowManyWereDropped) {
