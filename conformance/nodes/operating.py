@@ -192,7 +192,7 @@ def majority_lost():
     asked = subprocess.run([*cluster.tool(), "recover_majority"], input="no\n", capture_output=True, text=True,
                            check=False)
     expect((asked.returncode, "queue 'elsewhere' in vhost '/'\n" in asked.stdout,
-            "queue 'kept' in vhost '/': 200 messages are here" in asked.stdout), (64, True, True))
+            "queue 'kept' in vhost '/': 200 messages on this node" in asked.stdout), (64, True, True))
     coneyctl("recover_majority", "--yes")
     coneyctl("start_app")
     with channel_at(0) as channel:

@@ -99,7 +99,7 @@ Result<json::object> get_node_row(Context& context, bool with_memory) {
   auto self = context.node.get("/api/coney/node");
   if (!self) return self.error();
   if (!row->is_object() || !self->is_object()) {
-    return error(ExitCode::kSoftware, "the node does not describe itself");
+    return error(ExitCode::kSoftware, "the node's status response is not a JSON object");
   }
   // The row is some seconds old, alarms are asked for because of what is now.
   for (const char* alarm : {"mem_alarm", "disk_free_alarm"}) {

@@ -54,11 +54,12 @@ std::optional<std::string> wrong_options(const Arguments& arguments) {
   if (!arguments.incomplete().empty()) return arguments.incomplete() + " needs a value";
   const auto form = arguments.text("formatter");
   if (form && !form_from(*form)) {
-    return fmt::format("'{}' is no formatter; use table, pretty_table, json or csv", *form);
+    return fmt::format("'{}' is not a valid formatter; use table, pretty_table, json or csv",
+                       *form);
   }
   const auto timeout = arguments.text("timeout");
   if (timeout && *timeout != "infinity" && to_number(*timeout).value_or(-1) < 0) {
-    return fmt::format("'{}' is no timeout in seconds", *timeout);
+    return fmt::format("'{}' is not a valid timeout in seconds", *timeout);
   }
   return std::nullopt;
 }

@@ -219,7 +219,7 @@ std::optional<std::string> check_within(const Arguments& arguments) {
     return fmt::format("unit '{}' is not supported; use days, weeks, months or years", unit);
   }
   if (to_integer(arguments.text_or("within", "4")).value_or(-1) < 0) {
-    return "--within is a whole number";
+    return "--within must be a whole number";
   }
   return std::nullopt;
 }

@@ -147,7 +147,8 @@ Outcome close_all_user_connections(Context& context) {
 std::optional<std::string> check_close_all(const Arguments& arguments) {
   for (std::string_view name : {"limit", "per-connection-delay"}) {
     const std::string value = arguments.text_or(name, "0");
-    if (to_integer(value).value_or(-1) < 0) return fmt::format("'{}' is no number", value);
+    if (to_integer(value).value_or(-1) < 0)
+      return fmt::format("'{}' is not a non-negative integer", value);
   }
   return std::nullopt;
 }

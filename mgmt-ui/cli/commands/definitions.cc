@@ -128,7 +128,7 @@ Outcome import_definitions(Context& context) {
 std::optional<std::string> check_format(const Arguments& arguments) {
   const std::string format = arguments.text_or("format", "json");
   if (format == "json" || format == "JSON") return std::nullopt;
-  return fmt::format("definitions are JSON, not {}", format);
+  return fmt::format("definitions must be in JSON format, not {}", format);
 }
 
 std::string announce_export(const Context& context) {

@@ -32,7 +32,7 @@ Failure refused(const std::string& text) {
 Failure bad_argument(std::string_view function, const std::vector<Term>& arguments) {
   std::string given;
   for (const Term& argument : arguments) given += (given.empty() ? "" : ", ") + to_text(argument);
-  return refused(fmt::format("badarg: {} does not take ({})", function, given));
+  return refused(fmt::format("badarg: {} does not accept the arguments ({})", function, given));
 }
 
 // ---- the application's environment ----
@@ -48,8 +48,9 @@ std::string known_keys() {
 }
 
 Failure unknown_key(const Term& key) {
-  return refused(fmt::format("the setting {} cannot be read or changed on a running node; {} can",
-                             to_text(key), known_keys()));
+  return refused(fmt::format(
+      "the setting {} cannot be read or changed on a running node; the supported settings are {}",
+      to_text(key), known_keys()));
 }
 
 Result<Term> set_env(Context& context, const std::vector<Term>& arguments) {
@@ -182,7 +183,7 @@ const Term* unknown_call(const Term& term) {
 Result<Term> add(const Term& sum) {
   const Term &left = sum.elements[0], &right = sum.elements[1];
   if (left.kind != Kind::kInteger || right.kind != Kind::kInteger) {
-    return refused("badarith: only whole numbers are added and multiplied here");
+    return refused("badarith: arithmetic is supported only on integers");
   }
   std::int64_t result = 0;
   bool overflow = false;
@@ -214,15 +215,15 @@ class Evaluation {
  private:
   Result<Term> variable(const std::string& name) const {
     const auto found = variables_.find(name);
-    if (found == variables_.end()) return refused(fmt::format("variable {} has no value", name));
+    if (found == variables_.end()) return refused(fmt::format("variable {} is unbound", name));
     return found->second;
   }
 
   Result<Term> match(const Term& term) {
     auto value = value_of(term.elements[1]);
     if (value && !fits(term.elements[0], *value)) {
-      return refused(
-          fmt::format("badmatch: {} is not {}", to_text(*value), to_text(term.elements[0])));
+      return refused(fmt::format("badmatch: {} does not match {}", to_text(*value),
+                                 to_text(term.elements[0])));
     }
     return value;
   }
@@ -254,13 +255,12 @@ Outcome eval(Context& context) {
   auto& expressions = std::get<std::vector<Term>>(parsed);
   for (const Term& expression : expressions) {
     if (const Term* unknown = unknown_call(expression)) {
-      return refused(fmt::format(
-          "{} is not there: Coney is not written in Erlang, and eval only knows "
-          "application:set_env "
-          "and get_env of {}, rabbit_alarm:set_alarm, clear_alarm and get_alarms, node(), length, "
-          "element and lists:member. "
-          "Nothing was done. See '{} help' for a command that does it.",
-          to_text(*unknown), known_keys(), context.program));
+      return refused(
+          fmt::format("{} is not supported: Coney is not written in Erlang, and eval supports only "
+                      "application:set_env and get_env of {}, rabbit_alarm:set_alarm, clear_alarm "
+                      "and get_alarms, node(), length, element and lists:member. Nothing was "
+                      "evaluated. See '{} help' for an equivalent command.",
+                      to_text(*unknown), known_keys(), context.program));
     }
   }
   Evaluation evaluation(context);

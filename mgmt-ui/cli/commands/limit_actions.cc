@@ -11,7 +11,8 @@ Outcome set_limits(Context& context, std::string_view resource, std::string_view
   auto definition = parse_json_argument(text);
   if (!definition) return definition.error();
   if (!definition->is_object()) {
-    return error(ExitCode::kDataError, "the limits are a JSON object: {\"max-connections\": 10}");
+    return error(ExitCode::kDataError,
+                 "the limits must be a JSON object, such as {\"max-connections\": 10}");
   }
   for (const auto& [name, value] : definition->get_object()) {
     auto set = context.node.put(api_path({resource, of, std::string_view(name)}),

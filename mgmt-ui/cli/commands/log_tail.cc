@@ -59,7 +59,7 @@ std::string line_of(const EventReader::Event& event) {
   const json::object& line = value.get_object();
   if (event.name == "dropped") {
     const json::value* count = line.if_contains("count");
-    return count ? fmt::format("({} lines left out)\n", json::serialize(*count)) : "";
+    return count ? fmt::format("({} lines skipped)\n", json::serialize(*count)) : "";
   }
   if (event.name != "log") return {};
   return log::format_line(
@@ -102,7 +102,7 @@ Outcome log_tail_stream(Context& context) {
 std::optional<std::string> check_number(const Arguments& arguments) {
   const long long number = number_of(arguments);
   if (number >= 1 && number <= kMostLines) return std::nullopt;
-  return fmt::format("--number is a whole number from 1 to {}", kMostLines);
+  return fmt::format("--number must be a whole number from 1 to {}", kMostLines);
 }
 
 std::optional<std::string> check_duration(const Arguments& arguments) {
@@ -111,7 +111,7 @@ std::optional<std::string> check_duration(const Arguments& arguments) {
   if (!given) return std::nullopt;
   const double seconds = to_number(*given).value_or(-1);
   if (seconds >= 0 && seconds <= kMost) return std::nullopt;
-  return "--duration is a number of seconds";
+  return "--duration must be a number of seconds";
 }
 
 std::string announce_tail(const Context& context) {

@@ -60,8 +60,9 @@ Outcome drain(Context& context) {
     if (led == 0) return Done{};
     std::this_thread::sleep_for(kPause);
   } while (Clock::now() < end);
-  return error(ExitCode::kTemporary,
-               fmt::format("the node is in maintenance, and still leads {} queues", led));
+  return error(
+      ExitCode::kTemporary,
+      fmt::format("the node is in maintenance mode but is still the leader of {} queues", led));
 }
 
 Outcome revive(Context& context) {

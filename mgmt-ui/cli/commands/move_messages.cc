@@ -68,13 +68,13 @@ std::int64_t number_in(const json::object& object, const char* name) {
 }
 
 const char* reason_text(std::string_view stopped) {
-  if (stopped == "rejected") return "the destination does not take more";
-  if (stopped == "destination_gone") return "the destination is gone";
-  if (stopped == "source_gone") return "the queue is gone";
-  if (stopped == "source_unavailable") return "the queue has no leader, or cannot be reached";
-  if (stopped == "alarm") return "the node blocks publishers: it is short of memory or disk";
-  if (stopped == "in_use") return "its messages are being moved by somebody else, too";
-  return "the destination may not be published to";
+  if (stopped == "rejected") return "the destination is full or is rejecting messages";
+  if (stopped == "destination_gone") return "the destination no longer exists";
+  if (stopped == "source_gone") return "the source queue no longer exists";
+  if (stopped == "source_unavailable") return "the source queue has no leader or is unreachable";
+  if (stopped == "alarm") return "a memory or disk alarm is blocking publishers";
+  if (stopped == "in_use") return "another move from this queue is in progress";
+  return "publishing to the destination is not permitted";
 }
 
 Outcome report(const Context& context, Verb verb, const json::object& total,
@@ -85,9 +85,9 @@ Outcome report(const Context& context, Verb verb, const json::object& total,
   const auto add = [&](const char* count, std::string_view what) {
     if (number_in(total, count) != 0) text += fmt::format(", {} {}", number_in(total, count), what);
   };
-  add("unroutable", "have no route and stay");
-  add("rejected", "were not taken and stay");
-  add("left_meanwhile", "had left the queue meanwhile");
+  add("unroutable", "were unroutable and remain in the queue");
+  add("rejected", "were rejected and remain in the queue");
+  add("left_meanwhile", "had already left the source queue");
   if (stopped.empty()) return Document{total, text};
   return Failure{ExitCode::kUnavailable, fmt::format("Error:\n{}: {}", reason_text(stopped), text),
                  total};
@@ -105,7 +105,8 @@ Outcome repeat(Context& context, Verb verb, const std::string& request) {
     if (!from.empty()) path += "&from=" + management::percent_encode(from);
     auto moved = context.node.post(path, body);
     if (!moved) return moved.error();
-    if (!moved->is_object()) return error(ExitCode::kDataError, "the node's answer is no object");
+    if (!moved->is_object())
+      return error(ExitCode::kDataError, "the node's response is not a JSON object");
     const json::object& counts = moved->get_object();
     for (const char* count : kCounts) {
       total[count] = number_in(total, count) + number_in(counts, count);
@@ -145,12 +146,12 @@ std::optional<std::string> check_count(const Arguments& arguments) {
   if (!count) return std::nullopt;
   const auto number = to_integer(*count);
   if (number && *number > 0) return std::nullopt;
-  return "--count is a positive number";
+  return "--count must be a positive number";
 }
 
 std::optional<std::string> check(const Arguments& arguments) {
   if (arguments.positional().size() == 2 ? arguments.has("exchange") : !arguments.has("exchange")) {
-    return "name a queue or an --exchange to move the messages to";
+    return "specify either a destination queue or --exchange";
   }
   return check_count(arguments);
 }

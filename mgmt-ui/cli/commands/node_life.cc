@@ -34,7 +34,7 @@ Outcome await_running(Context& context, double timeout) {
     if (std::chrono::steady_clock::now() > end) {
       auto node = context.node.get("/api/coney/node");
       const std::string text = node ? "Error:\nthe node is not running" : node.error().text;
-      return Failure{ExitCode::kTemporary, text + "\nIt has not started in time."};
+      return Failure{ExitCode::kTemporary, text + "\nThe node did not start in time."};
     }
     std::this_thread::sleep_for(kPause);
   }

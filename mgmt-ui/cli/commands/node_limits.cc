@@ -35,7 +35,8 @@ json::object relative(const std::string& fraction) {
 
 std::optional<std::string> check_bytes(const std::string& text) {
   if (parse_value(rules_of(text), text)) return std::nullopt;
-  return fmt::format("'{}' is no limit: expected {}", text, accepted_values(rules_of(text)));
+  return fmt::format("'{}' is not a valid limit: expected {}", text,
+                     accepted_values(rules_of(text)));
 }
 
 // ---- memory ----
@@ -51,7 +52,7 @@ std::optional<std::string> check_memory(const Arguments& arguments) {
   }
   if (words.size() > 1) return "too many arguments.";
   if (to_number(words[0])) return std::nullopt;
-  return fmt::format("'{}' is no fraction of the memory, from 0.0 to 1.0", words[0]);
+  return fmt::format("'{}' is not a fraction of the total memory; expected 0.0 to 1.0", words[0]);
 }
 
 Outcome set_memory(Context& context) {
@@ -86,7 +87,7 @@ std::optional<std::string> check_disk(const Arguments& arguments) {
   if (words.size() < 2) return "not enough arguments.";
   const auto fraction = to_number(words[1]);
   if (fraction && *fraction >= 0) return std::nullopt;
-  return fmt::format("'{}' is no fraction of the memory", words[1]);
+  return fmt::format("'{}' is not a valid multiple of the total memory", words[1]);
 }
 
 Outcome set_disk(Context& context) {

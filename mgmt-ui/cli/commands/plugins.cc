@@ -123,8 +123,9 @@ Outcome enable(Context& context) {
   for (const std::string& name : context.arguments.positional()) {
     const Plugin* plugin = find(*plugins, name);
     if (plugin && plugin->built_in) continue;
-    return error(ExitCode::kUnavailable,
-                 fmt::format("Coney has no plugins, and what {} does is not built in", name));
+    return error(
+        ExitCode::kUnavailable,
+        fmt::format("Coney has no plugins, and the functionality of {} is not built in", name));
   }
   return Message{"Plugin configuration unchanged."};
 }
@@ -142,7 +143,7 @@ Outcome disable(Context& context) {
 }
 
 Outcome directories(Context&) {
-  return Message{"There are none: nothing is loaded from outside of the program"};
+  return Message{"Coney has no plugin directories: it loads no external code"};
 }
 
 std::string names_of(const Context& context) {

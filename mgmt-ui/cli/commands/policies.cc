@@ -107,7 +107,7 @@ std::string announce_list(const Context& context) {
 std::optional<std::string> check_priority(const Arguments& arguments) {
   const std::string priority = arguments.text_or("priority", "0");
   if (to_integer(priority)) return std::nullopt;
-  return "the priority is a whole number, not '" + priority + "'";
+  return "the priority must be a whole number, not '" + priority + "'";
 }
 
 template <const Kind& kind>

@@ -83,25 +83,28 @@ void print_queues(std::ostream& out, const json::object& loss, bool lost, std::s
     if (std::exchange(is_first, false)) out << '\n' << title << "\n\n";
     out << fmt::format("  queue '{}' in vhost '{}'", text_at(queue, "name"),
                        text_at(queue, "vhost"));
-    if (!lost) out << fmt::format(": {} messages are here", number_at(queue, "messages"));
+    if (!lost) out << fmt::format(": {} messages on this node", number_at(queue, "messages"));
     out << '\n';
   }
 }
 
 void print(std::ostream& out, const json::object& loss) {
-  out << "These nodes are forgotten. They may come back only with an empty data directory:\n\n  "
+  out << "These nodes will be removed from the cluster. They can rejoin only with an empty data "
+         "directory:\n\n  "
       << names(loss.at("nodes")) << '\n';
-  print_queues(out, loss, true, "Lost with all their messages, as this node does not have them:");
-  print_queues(
-      out, loss, false,
-      "Kept with what this node has. Messages that the others have confirmed without it are "
-      "lost, and how many\nthat are nobody knows: none if it was not behind them.");
+  print_queues(out, loss, true,
+               "These queues will be lost with all their messages, because this node has no "
+               "replica of them:");
+  print_queues(out, loss, false,
+               "These queues will keep the messages that this node has. Messages that the other "
+               "nodes confirmed without\nthis node will be lost. Their number is unknown; it is "
+               "zero if this node was up to date.");
   out << std::flush;
 }
 
 bool is_meant(Context& context) {
   if (context.arguments.has("yes")) return true;
-  context.output << "\nType 'yes' to go on: " << std::flush;
+  context.output << "\nType 'yes' to continue: " << std::flush;
   std::string answer;
   return std::getline(context.input, answer) && answer == "yes";
 }

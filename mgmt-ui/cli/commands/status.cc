@@ -202,7 +202,8 @@ Outcome memory_breakdown(Context& context) {
   auto row = get_node_row(context, true);
   if (!row) return row.error();
   const json::value memory = field_at(*row, "memory");
-  if (!memory.is_object()) return error(ExitCode::kUnavailable, "the memory is unknown");
+  if (!memory.is_object())
+    return error(ExitCode::kUnavailable, "the node did not report its memory use");
   json::object parts;
   std::string text;
   for (const MemoryPart& part : memory_parts(memory.get_object())) {

@@ -39,7 +39,7 @@ class Parser {
     } while (take(","));
     take(".");
     skip_spaces();
-    if (at_ != text_.size()) return SyntaxFault{at_, "something follows the expression"};
+    if (at_ != text_.size()) return SyntaxFault{at_, "unexpected text after the expression"};
     return found;
   }
 
@@ -76,13 +76,13 @@ class Parser {
   // Left to right; one kind of operator for all: a product binds no closer here, so it may not
   // stand beside a sum.
   std::optional<Term> sum() {
-    if (++depth_ > kMaxDepth) return fault("it is nested too deeply");
+    if (++depth_ > kMaxDepth) return fault("the expression is nested too deeply");
     auto left = operand();
     while (left) {
       const std::string_view sign = sees("+") ? "+" : sees("-") ? "-" : sees("*") ? "*" : "";
       if (sign.empty()) break;
       if (left->kind == Term::Kind::kSum && (left->text == "*") != (sign == "*")) {
-        return fault("sums and products are not read together");
+        return fault("sums and products cannot be mixed in one expression");
       }
       take(sign);
       auto right = operand();
@@ -106,7 +106,7 @@ class Parser {
     if (is_digit(c) || c == '-') return number();
     if (take("[")) return sequence(Term::Kind::kList, "]");
     if (take("{")) return sequence(Term::Kind::kTuple, "}");
-    return fault(c == '\0' ? "the expression ends too early" : "a term is due");
+    return fault(c == '\0' ? "the expression ends too early" : "expected a term");
   }
 
   std::optional<Term> sequence(Term::Kind kind, std::string_view end) {
@@ -117,16 +117,16 @@ class Parser {
       if (!element) return element;
       term.elements.push_back(std::move(*element));
     } while (take(","));
-    if (!take(end)) return fault(fmt::format("'{}' or ',' is due", end));
+    if (!take(end)) return fault(fmt::format("expected '{}' or ','", end));
     return term;
   }
 
   std::optional<Term> binary_literal() {
     if (take(">>")) return binary("");
     skip_spaces();
-    if (next() != '"') return fault("a binary is read as <<\"text\">> only");
+    if (next() != '"') return fault("only binaries of the form <<\"text\">> are supported");
     auto term = quoted(Term::Kind::kBinary);
-    if (term && !take(">>")) return fault("'>>' is due");
+    if (term && !take(">>")) return fault("expected '>>'");
     return term;
   }
 
@@ -148,7 +148,7 @@ class Parser {
 
   std::optional<Term> atom_literal() {
     if (next() == '\'') return quoted(Term::Kind::kAtom);
-    if (!is_lower(next())) return fault("a name is due");
+    if (!is_lower(next())) return fault("expected a name");
     return atom(word());
   }
 
@@ -168,7 +168,7 @@ class Parser {
       skip_spaces();
       name = atom_literal();
       if (!name) return name;
-      if (!sees("(")) return fault("'(' is due");
+      if (!sees("(")) return fault("expected '('");
     }
     if (!take("(")) return name;
     auto call = sequence(Term::Kind::kCall, ")");
@@ -191,7 +191,7 @@ class Parser {
     const char* const to = text_.data() + end;
     const auto result =
         real ? std::from_chars(from, to, term.real) : std::from_chars(from, to, term.integer);
-    if (result.ec != std::errc() || result.ptr != to) return fault("this number cannot be read");
+    if (result.ec != std::errc() || result.ptr != to) return fault("invalid number");
     at_ = end;
     return term;
   }

@@ -22,14 +22,14 @@ std::string place_text(const RemotePlace& place) {
 
 std::string next_step(int error) {
   if (error == EACCES || error == EPERM) {
-    return "This user may not use the socket. Run the command as root or as the broker's user "
-           "(sudo -u coney coneyctl ...).";
+    return "The current user has no permission to use the socket. Run the command as root or as "
+           "the broker's user (sudo -u coney coneyctl ...).";
   }
   std::string text = "Start the broker (systemctl start coney)";
   if (error == ENOENT || error == ENOTDIR) {
     text += ", or name its data directory with --data-dir";
   }
-  return text + ", or a node elsewhere with --url http://user:password@host:15672.";
+  return text + ", or specify a remote node with --url http://user:password@host:15672.";
 }
 
 }  // namespace
@@ -57,7 +57,7 @@ Failure no_answer(const NodePlace& place, const boost::system::error_code& error
   return {late ? ExitCode::kTemporary : ExitCode::kUnavailable,
           headline(where) + fmt::format("The connection to {} ended without an answer: {}.{}",
                                         where, error.message(),
-                                        late ? "\nGive it more time with --timeout." : "")};
+                                        late ? "\nIncrease the timeout with --timeout." : "")};
 }
 
 Failure another_node(const std::string& wanted, const std::string& found) {

@@ -96,7 +96,7 @@ TEST_F(EvalTest, NumbersAreAdded) {
 TEST_F(EvalTest, AnythingElseIsRefusedAndDoesNothing) {
   const Ran ran = refused("application:set_env(rabbit, channel_max, 5), os:cmd(\"true\").");
   EXPECT_EQ(ran.code, ExitCode::kUnavailable);
-  EXPECT_NE(ran.errors.find("os:cmd(\"true\") is not there"), std::string::npos) << ran.errors;
+  EXPECT_NE(ran.errors.find("os:cmd(\"true\") is not supported"), std::string::npos) << ran.errors;
   EXPECT_EQ(services().live_settings().channel_max, 2047);
   refused("application:get_env(rabbit, tcp_listeners).");
   refused("application:get_env(kernel, channel_max).");

@@ -48,7 +48,7 @@ TEST_F(LogTailTest, OfTooManyBytesTheNewestLinesAreLeft) {
   const std::string output = output_of("coneyctl log_tail -N 900");
   EXPECT_NE(output.find("line 899x"), output.npos);
   EXPECT_EQ(output.find("line 1x"), output.npos);
-  EXPECT_NE(output.find("lines left out)"), output.npos);
+  EXPECT_NE(output.find("lines skipped)"), output.npos);
 }
 
 TEST_F(LogTailTest, NumbersThatAreNoneAreWrongUsage) {

@@ -47,7 +47,8 @@ TEST_F(MoveMessages, GoesOnUntilAllAreMoved) {
               R"({"matched":5,"moved":4,"unroutable":1,"next":null,"stopped":null})"};
   const Ran ran = move({"-q", "-p", "v", "q", "to", "--header", "a=b c", "--regex"});
   EXPECT_EQ(ran.code, ExitCode::kOk) << ran.errors;
-  EXPECT_EQ(ran.output, "Moved 20004 of 20005 messages, 1 have no route and stay\n");
+  EXPECT_EQ(ran.output,
+            "Moved 20004 of 20005 messages, 1 were unroutable and remain in the queue\n");
   ASSERT_EQ(asked_.size(), 2u);
   EXPECT_EQ(asked_[0].target,
             "/api/coney/queues/v/q/move?scan=100000&header=a%3Db%20c&use_regex=true");
@@ -68,7 +69,8 @@ TEST_F(MoveMessages, SaysWhyItEndedEarly) {
   answers_ = {R"({"matched":9,"moved":7,"rejected":2,"next":"0-7","stopped":"rejected"})"};
   const Ran ran = move({"q", "to"});
   EXPECT_EQ(ran.code, ExitCode::kUnavailable);
-  EXPECT_NE(ran.errors.find("the destination does not take more: Moved 7 of 9"), std::string::npos)
+  EXPECT_NE(ran.errors.find("the destination is full or is rejecting messages: Moved 7 of 9"),
+            std::string::npos)
       << ran.errors;
 }
 
