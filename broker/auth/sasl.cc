@@ -27,7 +27,7 @@ constexpr std::size_t kMaxMechanismText = 32;
 
 // RFC 4616 without an authorization identity, which RabbitMQ does not take.
 SaslStep parse_plain(std::string_view response) {
-  SaslMalformed malformed{"response to PLAIN is not NUL username NUL password"};
+  SaslMalformed malformed{"the PLAIN response is not of the form NUL username NUL password"};
   if (!response.starts_with('\0')) return malformed;
   response.remove_prefix(1);
   std::size_t end = response.find('\0');
@@ -87,7 +87,7 @@ SaslStep SaslExchange::respond_to_demo(std::string_view response) {
     return SaslChallenge{kDemoChallenge};
   }
   if (!response.starts_with(kDemoAnswer)) {
-    return SaslMalformed{"response to RABBIT-CR-DEMO does not tell the password"};
+    return SaslMalformed{"the RABBIT-CR-DEMO response does not contain the password"};
   }
   response.remove_prefix(kDemoAnswer.size());
   return PasswordLogin{std::exchange(demo_username_, std::nullopt).value(), std::string(response)};

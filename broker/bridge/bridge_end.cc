@@ -18,7 +18,8 @@ void BridgeEnd::connect_if_due(Clock::time_point now) {
 // Each further attempt would leave one more thread behind the same file or name server.
 void BridgeEnd::dial() {
   if (!busy_[next_uri_].expired()) {
-    return connected(SetupError{"an earlier attempt still waits for a TLS file or a name server"});
+    return connected(
+        SetupError{"an earlier attempt is still waiting for a TLS file or a DNS lookup"});
   }
   const auto busy = std::make_shared<bool>();
   busy_[next_uri_] = busy;
@@ -60,7 +61,8 @@ void BridgeEnd::watch_time(Clock::time_point now) {
   const auto silence = std::chrono::duration_cast<milliseconds>(now - heard_at_);
   if (!session_->is_open()) {
     const std::int64_t patience = uri().number_option("connection_timeout").value_or(0);
-    if (silence.count() > (patience > 0 ? patience : 10'000)) session_->fail("no answer in time");
+    if (silence.count() > (patience > 0 ? patience : 10'000))
+      session_->fail("timed out waiting for the server");
     return;
   }
   const milliseconds interval = std::chrono::seconds(session_->heartbeat());

@@ -43,7 +43,7 @@ void ClientSession::fail(std::string reason) {
 
 void ClientSession::log_in(std::string_view arguments) {
   const auto start = amqp::decode_arguments<amqp::ConnectionStart>(arguments);
-  if (!start) return fail("connection.start cannot be read");
+  if (!start) return fail("cannot decode connection.start");
   const auto server = amqp::decode_table(start->server_properties);
   if (const amqp::Value* name = server ? server->find("cluster_name") : nullptr)
     cluster_name_ = *name;
@@ -70,7 +70,7 @@ void ClientSession::log_in(std::string_view arguments) {
 
 void ClientSession::tune(std::string_view arguments) {
   const auto offer = amqp::decode_arguments<amqp::ConnectionTune>(arguments);
-  if (!offer) return fail("connection.tune cannot be read");
+  if (!offer) return fail("cannot decode connection.tune");
   frame_max_ =
       std::max(amqp::kFrameMinSize,
                agreed_limit(offer->frame_max, uri_.number_option("frame_max"), kUsualFrame));
@@ -143,7 +143,7 @@ std::size_t ClientSession::receive(std::string_view bytes) {
 template <typename... Methods>
 bool ClientSession::dispatch(amqp::MethodId id, std::string_view arguments) {
   const auto take = [this](const auto& method) {
-    method ? this->on(*method) : fail("a method cannot be read");
+    method ? this->on(*method) : fail("cannot decode a method frame");
     return true;
   };
   return ((id == Methods::kMethod.id && take(amqp::decode_arguments<Methods>(arguments))) || ...);
@@ -157,7 +157,7 @@ void ClientSession::take_method(std::string_view payload) {
   if (dispatch<BasicDeliver, BasicAck, BasicNack, BasicReturn, BasicCancel, ConnectionBlocked,
                ConnectionUnblocked, ChannelFlow, ChannelClose, ConnectionClose>(id, arguments))
     return;
-  if (calls_.empty()) return fail("the server answers what was not asked");
+  if (calls_.empty()) return fail("the server sent an unexpected reply");
   const Then then = std::move(calls_.front().then);
   calls_.pop_front();
   send_next_call();
@@ -167,7 +167,8 @@ void ClientSession::take_method(std::string_view payload) {
 // ---- messages ----
 
 void ClientSession::on(const amqp::BasicDeliver& deliver) {
-  if (std::exchange(tag_, deliver.delivery_tag) != 0) return fail("a message is cut off");
+  if (std::exchange(tag_, deliver.delivery_tag) != 0)
+    return fail("a new delivery began before the previous message was complete");
   redelivered_ = deliver.redelivered;
   exchange_ = deliver.exchange;
   routing_key_ = deliver.routing_key;
@@ -176,13 +177,15 @@ void ClientSession::on(const amqp::BasicDeliver& deliver) {
 void ClientSession::take_content(const amqp::Frame& frame) {
   const auto due = content_.active() ? amqp::FrameType::kBody : amqp::FrameType::kHeader;
   if (tag_ == 0 || frame.type != static_cast<std::uint8_t>(due))
-    return fail("a frame is out of place");
+    return fail("the server sent an unexpected frame");
   if (content_.active()) {
-    if (frame.payload.size() > content_.missing()) return fail("a body is longer than announced");
+    if (frame.payload.size() > content_.missing())
+      return fail("a message body is longer than its content header announced");
     content_.append(frame.payload);
   } else {
     const auto header = amqp::decode_content_header(frame.payload);
-    if (!header || header->body_size > kLargestBody) return fail("a content header cannot be used");
+    if (!header || header->body_size > kLargestBody)
+      return fail("a content header is malformed or announces too large a body");
     content_ = MessageBuilder(exchange_, routing_key_, frame.payload, header->body_size, false);
   }
   if (content_.missing() == 0)

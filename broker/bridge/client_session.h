@@ -94,7 +94,11 @@ class ClientSession {
   void on(const amqp::BasicNack& nack) {
     listener_.on_confirm(nack.delivery_tag, nack.multiple, false);
   }
-  void on(const amqp::BasicReturn&) { fail("the queue is gone, or its node is"); }
+  void on(const amqp::BasicReturn&) {
+    fail(
+        "the server returned a message: the destination queue no longer exists or its node is "
+        "down");
+  }
   void on(const amqp::BasicCancel&) { fail("the server has cancelled the consumer"); }
   void on(const amqp::ConnectionBlocked&) { is_blocked_ = true; }
   void on(const amqp::ConnectionUnblocked&) { is_blocked_ = false; }

@@ -83,13 +83,13 @@ Dialer::Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, const Config
       tell(prepared);
     }).detach();
   } catch (const std::system_error&) {
-    tell(SetupError{"there is no thread to look the host up"});
+    tell(SetupError{"cannot start a thread for the DNS lookup"});
   }
 }
 
 SetupResult<Dialer::Prepared> Dialer::prepare(const AmqpUri& uri, const TlsOptions& options) {
   Prepared prepared{look_up(uri.host, uri.port), nullptr};
-  if (prepared.addresses.empty()) return SetupError{"the host is not known"};
+  if (prepared.addresses.empty()) return SetupError{"cannot resolve the host name"};
   if (!uri.tls) return prepared;
   const auto tls = load_tls(options);
   if (!tls) return tls.error();
@@ -146,7 +146,8 @@ void Dialer::shake_hands() {
   if (result.status == IoStatus::kWantWrite) return watch_->wait_writable();
   watch_.reset();
   if (result.status == IoStatus::kOk) return then_(std::move(transport_));
-  then_(SetupError{result.error.empty() ? "closed in the TLS handshake" : result.error});
+  then_(SetupError{result.error.empty() ? "the connection was closed during the TLS handshake"
+                                        : result.error});
 }
 
 }  // namespace coney

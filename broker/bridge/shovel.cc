@@ -79,7 +79,7 @@ class Shovel final : public Bridge {
   void prepare_source(ClientSession& source) override {
     const auto declared = [this, &source](std::string_view answer) {
       const auto queue = amqp::decode_arguments<amqp::QueueDeclareOk>(answer);
-      if (!queue) return source.fail("queue.declare-ok cannot be read");
+      if (!queue) return source.fail("cannot decode queue.declare-ok");
       route_.queue = queue->queue;
       if (!limit_ && plan_.text("src-delete-after") == "queue-length")
         limit_to(queue->message_count);

@@ -101,9 +101,8 @@ void AcknowledgementTimeouts::cancel(const std::vector<ConsumerNumber>& overdue)
     const Consumer& consumer = *consumers_.find(number);
     ++client_.shard().counters().consumer_timeouts;
     log::warning(log::Category::kChannel,
-                 "channel {} of connection {}: consumer '{}' is cancelled, it "
-                 "has not acknowledged "
-                 "a delivery for {} ms",
+                 "channel {} of connection {}: cancelled consumer '{}' because it has not "
+                 "acknowledged a delivery for {} ms",
                  client_.channel(), client_.connection().identity().title(), consumer.tag,
                  consumer.allowance.milliseconds);
     client_.send(amqp::BasicCancel{.consumer_tag = consumer.tag, .no_wait = true});

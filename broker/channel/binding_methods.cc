@@ -65,7 +65,7 @@ bool check_event_access(ChannelClient& client, const BindingRecord& binding) {
   client.fail(channel_error(ReplyCode::kAccessRefused,
                             "read access to " + exchange_text(binding.source, binding.vhost) +
                                 " refused for user '" + client.user() +
-                                "': events need the tag monitoring or administrator"));
+                                "': reading events requires the monitoring or administrator tag"));
   return false;
 }
 

@@ -36,8 +36,9 @@ bool Transaction::check_selected() {
 void Transaction::on(const amqp::TxCommit&) {
   if (!check_selected()) return;
   if (removes_lost_message()) {
-    return client_.fail(channel_error(ReplyCode::kPreconditionFailed,
-                                      "a message of the transaction was returned to its queue"));
+    return client_.fail(channel_error(
+        ReplyCode::kPreconditionFailed,
+        "a message that the transaction acknowledges or rejects has already been requeued"));
   }
   Uncommitted work = std::exchange(uncommitted_, {.transactional = true});
   Shard& shard = client_.shard();

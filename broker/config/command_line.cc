@@ -28,21 +28,20 @@ void describe(CLI::App& app, Flags& flags) {
   app.add_option("--config", flags.sources.file,
                  "Configuration in rabbitmq.conf's format: a file, or a directory of *.conf files")
       ->type_name("PATH");
-  app.add_option("--data-dir", flags.data_dir, "Directory of everything that the broker stores")
+  app.add_option("--data-dir", flags.data_dir, "Directory in which the broker stores its data")
       ->type_name("DIR");
   app.add_option("--set", flags.settings, "Set one key of the configuration; may be repeated")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
   app.add_flag("--check-config", flags.check_config,
-               "Check the configuration, print what is wrong with it and exit");
+               "Check the configuration, print any errors and warnings, and exit");
   app.add_option("--export-definitions", flags.export_definitions,
                  "Print the definitions of a data directory in RabbitMQ's JSON format and exit")
       ->type_name("DIR")
       ->excludes("--check-config");
-  app.add_option(
-         "--fsck", flags.fsck,
-         "Read all of a data directory that no broker uses, print what it holds and what is "
-         "damaged, and exit; nothing is changed")
+  app.add_option("--fsck", flags.fsck,
+                 "Check the data directory of a stopped broker, report its contents and any "
+                 "damage, and exit; nothing is changed")
       ->type_name("DIR")
       ->excludes("--check-config")
       ->excludes("--export-definitions");

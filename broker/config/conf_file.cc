@@ -64,21 +64,22 @@ class ConfParser {
   void parse_line(std::string_view line) {
     line = trimmed(line);
     if (line.empty() || line.front() == '#') return;
-    if (line.find('\0') != line.npos) return error("the line has a zero byte");
+    if (line.find('\0') != line.npos) return error("the line contains a NUL byte");
     if (line.front() == '[' || line.front() == '%') return refuse_terms();
     if (is_include(line)) return add_include(line.substr(kInclude.size()));
     const size_t equals = line.find('=');
     const std::string_view key = trimmed(line.substr(0, equals));
     if (equals == line.npos || key.empty()) return error("expected: key = value");
     if (!std::all_of(key.begin(), key.end(), is_key_character)) {
-      return error(fmt::format("'{}' is not a key", key));
+      return error(fmt::format("'{}' is not a valid key", key));
     }
     parse_setting(key, trimmed(line.substr(equals + 1)));
   }
 
   void refuse_terms() {
     error(
-        "these are Erlang terms, as in rabbitmq.config and advanced.config; expected: key = value");
+        "the file contains Erlang terms, as in rabbitmq.config and advanced.config; expected: key "
+        "= value");
     is_foreign_ = true;
   }
 

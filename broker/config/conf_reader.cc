@@ -121,7 +121,7 @@ void ConfReader::include(const Setting& setting, const std::string& from) {
   const std::vector<std::string> files = files_of(pattern);
   const bool is_pattern = setting.value.find_first_of("*?[") != std::string::npos;
   if (files.empty() && !is_pattern) {
-    return fail(setting.where, fmt::format("include: there is no file {}", pattern));
+    return fail(setting.where, fmt::format("include: file {} does not exist", pattern));
   }
   for (const std::string& file : files) read_all(file);
 }
@@ -160,7 +160,9 @@ void ConfReader::note_terms(const std::string& path) {
     }
     text.remove_prefix(std::min(end + 1, text.size()));
   }
-  warn(path, "this file is not read: it holds Erlang terms; set what it says as key = value");
+  warn(path,
+       "this file is not read because it contains Erlang terms; write its settings as key = value "
+       "in the configuration file");
 }
 
 }  // namespace coney

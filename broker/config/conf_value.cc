@@ -61,7 +61,7 @@ class Expansion {
   }
 
   ExpandedValue value_of(std::string_view name) {
-    if (--names_left_ < 0) return {{}, "what stands in $( ) refers to itself"};
+    if (--names_left_ < 0) return {{}, "a $( ) substitution refers to itself"};
     const auto variable = environment_.find(name);
     if (variable != environment_.end()) return {variable->second, {}};
     const auto setting = std::find_if(settings_.rbegin(), settings_.rend(),

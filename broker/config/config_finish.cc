@@ -93,8 +93,8 @@ class Finish {
     for (const auto& [number, name] : draft.ciphers) {
       if (is_known_cipher(name)) continue;
       warn(fmt::format("{}ciphers.{}", prefix, number),
-           fmt::format("{}ciphers.{}: OpenSSL has no cipher suite '{}', it is left out", prefix,
-                       number, name));
+           fmt::format("{}ciphers.{}: OpenSSL has no cipher suite '{}'; the suite is ignored",
+                       prefix, number, name));
     }
     tls.ciphers = values_of(std::move(draft.ciphers));
     return tls;
@@ -158,7 +158,7 @@ class Finish {
 
   void set_limit(ResourceLimit& limit, ResourceLimit& given, std::string_view key) {
     if (given.absolute && given.relative) {
-      warn(key, fmt::format("{0}.absolute wins over {0}.relative", key));
+      warn(key, fmt::format("{0}.absolute takes precedence over {0}.relative", key));
       given.relative.reset();
     }
     if (given != ResourceLimit()) limit = given;
@@ -185,7 +185,7 @@ class Finish {
     if (cluster.secret.empty()) {
       const bool looks = cluster.nodes.size() > 1 || !cluster.dns_host.empty();
       cluster = {};
-      if (looks) warn(kFormation, "the nodes form no cluster, because cluster.secret is not set");
+      if (looks) warn(kFormation, "clustering is disabled because cluster.secret is not set");
       return;
     }
     check_cluster_nodes();
@@ -201,10 +201,10 @@ class Finish {
     for (const std::string& node : nodes) {
       const std::size_t at = node.find('@');
       if (at != 0 && at != node.npos && at + 1 != node.size()) continue;
-      fail(kNodes, "'" + node + "' is no name of a node: it is written as rabbit@host");
+      fail(kNodes, "'" + node + "' is not a valid node name; expected the form rabbit@host");
     }
     if (nodes.empty() || std::ranges::find(nodes, config_.node_name) != nodes.end()) return;
-    fail(kNodes, "the name of this node, " + config_.node_name + ", is not among them");
+    fail(kNodes, "the name of this node, " + config_.node_name + ", is not in the list");
   }
 
   // What RabbitMQ's nodes know each other by; a line end behind it is none of it.

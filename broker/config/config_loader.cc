@@ -97,9 +97,11 @@ class ConfigLoader {
 
   void add_variable(const std::string& variable, std::string_view name, const std::string& value) {
     const std::vector<KeyMatch> matches = find_environment_key(name);
-    if (matches.empty()) return warn(variable, "no key has this name, the variable is ignored");
+    if (matches.empty())
+      return warn(variable, "the variable matches no configuration key and is ignored");
     if (matches.size() > 1) {
-      return fail(variable, fmt::format("this may be '{}' or '{}'; set it in the file instead",
+      return fail(variable, fmt::format("the variable is ambiguous: it matches '{}' and '{}'; set "
+                                        "the key in the configuration file instead",
                                         matches[0].key, matches[1].key));
     }
     apply(matches[0], variable, value);
@@ -107,14 +109,13 @@ class ConfigLoader {
 
   void apply(const KeyMatch& match, const std::string& where, const std::string& value) {
     if (!match.row) {
-      return warn(where, fmt::format("{}: known from RabbitMQ, has no effect in Coney", match.key));
+      return warn(where, fmt::format("{}: this RabbitMQ key has no effect in Coney", match.key));
     }
     const ConfigKey& row = *match.row;
     if (row.secret && value.starts_with("encrypted:")) {
-      return fail(where,
-                  fmt::format("{}: encrypted values are not supported: Coney has no passphrase to "
-                              "read them with; write the value itself, or $(<FILE)",
-                              match.key));
+      return fail(where, fmt::format("{}: encrypted values are not supported: Coney has no "
+                                     "passphrase to decrypt them; use the plain value or $(<FILE)",
+                                     match.key));
     }
     if (const std::optional<Value> parsed = parse_value(row.value, value)) {
       result_.settings.push_back({&row, match.key, row.secret ? "" : value, where});

@@ -215,16 +215,18 @@ std::string describe_type(const ValueRules& rules) {
     case ValueType::kInteger:
       return "an integer " + bounds(rules);
     case ValueType::kBytes:
-      return "a number of bytes " + bounds(rules) + ", also with a unit: kB, MB, GB (in 1024)";
+      return "a number of bytes " + bounds(rules) +
+             ", optionally with a unit: kB, MB, GB (powers of 1024)";
     case ValueType::kResource:
       return "a number of bytes " + bounds(rules) +
-             ", also with a unit: kB, MB, GB, TB (in 1000), KiB, MiB, GiB, TiB (in 1024)";
+             ", optionally with a unit: kB, MB, GB, TB (powers of 1000), KiB, MiB, GiB, TiB "
+             "(powers of 1024)";
     case ValueType::kDuration:
       return "a number of milliseconds " + bounds(rules) + ", or a time such as 30s or 1h30m";
     case ValueType::kReal:
       return "a number " + bounds(rules);
     case ValueType::kText:
-      return "a text";
+      return "a string";
     case ValueType::kChoice:
       return join_choices(rules.choices);
     case ValueType::kPattern:

@@ -69,7 +69,8 @@ class Variables {
     if (name == "LOG") return set_levels(value);
     if (turns_on_tls(name)) {
       result_.errors.push_back(
-          {variable_, "this variable is not supported; set the key of the configuration file"});
+          {variable_,
+           "this variable is not supported; set the corresponding key in the configuration file"});
     } else {
       warn("this variable has no effect in Coney");
     }
@@ -93,7 +94,7 @@ class Variables {
 
   void set_log(const std::string& value) {
     if (value.starts_with("exchange:") || value.starts_with("syslog:")) {
-      return warn("the log goes to the console or to a file, the variable is ignored");
+      return warn("Coney logs only to the console or to a file, so the variable is ignored");
     }
     const bool to_console = value == "-" || value == "-stderr";
     set("log.console", to_console ? "true" : "false");

@@ -71,7 +71,7 @@ void Connection::continue_tls_handshake() {
     case IoStatus::kWantWrite:
       return watch_->wait_writable();
     case IoStatus::kEof:
-      return lose("closed in the TLS handshake");
+      return lose("connection closed during the TLS handshake");
     case IoStatus::kError:
       return lose(result.error);
   }

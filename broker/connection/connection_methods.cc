@@ -271,8 +271,9 @@ void Connection::lose(const std::string& reason) {
   const bool has_spoken =
       in_handshake ? has_sent_anything(transport_->fd()) : counters_.recv_oct != 0;
   if (has_spoken) return drop(reason);
-  log::debug(log::Category::kConnection, "connection {} on {} was closed without a byte",
-             identity_.name, listener_);
+  log::debug(log::Category::kConnection,
+             "connection {} on {} was closed before the client sent any data", identity_.name,
+             listener_);
   drop("");
 }
 

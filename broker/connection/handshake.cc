@@ -278,7 +278,8 @@ std::optional<std::string> Handshake::log_in(const SaslStep& step) {
     if (!identity_.is_direct || !login->password.empty()) refused = check_password(*login);
   } else if (std::holds_alternative<CertificateLogin>(step)) {
     identity_.user = certificate_user(*environment_.tls_peer, config);  // offers() has looked
-    if (identity_.user.empty()) refused = "the certificate has no such name";
+    if (identity_.user.empty())
+      refused = "the client certificate does not contain the name that ssl_cert_login_from selects";
   } else {
     identity_.user = config.anonymous_user;
     if (identity_.user.empty()) refused = "no anonymous user is configured";
@@ -301,7 +302,7 @@ std::optional<std::string> Handshake::check_user(std::string_view user) const {
   const std::vector<std::string> local = environment_.live.read().loopback_users;
   if (std::find(local.begin(), local.end(), user) != local.end() &&
       !identity_.client.is_loopback()) {
-    return "the user may connect from the broker's own machine only";
+    return "the user may only connect from localhost";
   }
   return std::nullopt;
 }

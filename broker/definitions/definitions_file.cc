@@ -92,7 +92,8 @@ class DefinitionsReader {
     user.password_hash =
         entry.has("password") ? hash_of_password(entry, user) : entry.text_or("password_hash", "");
     if (!is_password_hash(user.password_hash, user.hashing)) {
-      warn("user '" + user.name + "' cannot log in by password: password_hash is not one of " +
+      warn("user '" + user.name +
+           "' cannot log in with a password: password_hash is not a valid hash for " +
            std::string(to_string(user.hashing)));
     }
     user.tags = entry.words("tags");
@@ -104,7 +105,8 @@ class DefinitionsReader {
 
   std::string hash_of_password(const JsonObjectReader& entry, const UserRecord& user) {
     auto hash = hash_password(entry.text("password"), user.hashing, options_.salt());
-    if (!hash) warn("user '" + user.name + "' cannot log in by password: it is empty");
+    if (!hash)
+      warn("user '" + user.name + "' cannot log in with a password: the password is empty");
     return hash.value_or("");
   }
 

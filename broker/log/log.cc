@@ -196,7 +196,9 @@ void redirect(Level threshold, Receiver receiver) {
 void stop() {
   if (running) {
     if (const size_t dropped = running->thread->overrun_counter()) {
-      error(Category::kDefault, "{} log lines were dropped, they came too fast", dropped);
+      error(Category::kDefault,
+            "{} log lines were dropped because they were logged faster than they could be written",
+            dropped);
     }
   }
   open_gates(nullptr);

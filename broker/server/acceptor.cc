@@ -55,7 +55,7 @@ Acceptor::Accepted Acceptor::handle_error(const AcceptResult& result) {
     return Accepted::kLater;
   }
   if (!std::exchange(told_exhausted_, true)) {
-    log::error(log::Category::kConnection, "connections on {} have to wait: {}",
+    log::error(log::Category::kConnection, "cannot accept connections on {} for now: {}",
                socket_.endpoint().to_string(), result.error);
   }
   return Accepted::kLater;

@@ -103,7 +103,7 @@ bool has_to_end() {
 }
 
 std::string_view by_hand(const ResourceAlarm& alarm) {
-  return alarm.held() ? ", raised by hand" : "";
+  return alarm.held() ? ", raised manually" : "";
 }
 
 }  // namespace
@@ -251,7 +251,8 @@ std::vector<Server::Step> Server::own_steps() {
 std::optional<std::string> Server::start() {
   log::info(Category::kDefault, "starting Coney {} as node {}", CONEY_VERSION, context_.node_name);
   log::info(Category::kDefault,
-            "publishers are blocked above {:.0f} MiB of memory and below {:.0f} MiB of free disk",
+            "publishers are blocked when memory use exceeds {:.0f} MiB or free disk space falls "
+            "below {:.0f} MiB",
             mebibytes(alarms_.memory.limit()), mebibytes(alarms_.disk.limit()));
   raise_file_limit();
   for (Step& step : steps()) {
@@ -294,13 +295,13 @@ Server::Failure Server::open_data_directory() {
 Server::Failure Server::open_cluster() {
   if (context_.config.cluster.secret.empty()) {
     if (!std::filesystem::exists(data_directory_->cluster_path())) return std::nullopt;
-    return "the node belongs to a cluster, and cluster.secret is not set";
+    return "the node belongs to a cluster, but cluster.secret is not set";
   }
   constexpr std::size_t kShortestSafeSecret = 16;
   if (context_.config.cluster.secret.size() < kShortestSafeSecret) {
     log::warning(Category::kDefault,
-                 "the cluster's secret has fewer than {} characters; whoever records a link "
-                 "between nodes may guess it",
+                 "cluster.secret has fewer than {} characters; an attacker who records the traffic "
+                 "between nodes may be able to guess it",
                  kShortestSafeSecret);
   }
   Failure failure = Cluster::open(context_.config, *data_directory_, has_to_end, cluster_);
@@ -323,7 +324,7 @@ Server::Failure Server::join_cluster() {
     constexpr unsigned kLong = 20;
     if (cluster_->must_rejoin()) {
       cluster_->stop();
-      return rejoin(storage_->first_file(), "its data is older than the cluster's");
+      return rejoin(storage_->first_file(), "this node's data is older than the cluster's");
     }
     if (tries == kLong) {
       log::info(Category::kDefault, "waiting for a majority of the cluster's nodes");
@@ -332,9 +333,10 @@ Server::Failure Server::join_cluster() {
       if (topology_->last_entry() != 0) return forgotten;
       // An earlier request of this node was carried out late. The node has nothing to lose yet.
       cluster_->stop();
-      return rejoin(storage_->first_file(), "the cluster has withdrawn its admission");
+      return rejoin(storage_->first_file(), "the cluster has withdrawn this node's admission");
     }
-    if (has_to_end()) return "ended while it waited for a majority of the nodes";
+    if (has_to_end())
+      return "the node was stopped while waiting for a majority of the cluster's nodes";
   }
   await_other_nodes();
   forget_lost_nodes();
@@ -345,14 +347,15 @@ Server::Failure Server::join_cluster() {
 Server::Failure Server::check_standing() {
   const Standing standing = cluster_->ask_standing();
   if (standing == Standing::kForgotten) {
-    return "the other nodes have taken this one out of the cluster. Its data directory still has "
-           "the queues that lived here; to join again, it needs an empty one";
+    return "the other nodes have removed this node from the cluster. Its data directory still "
+           "contains the queues that it hosted; to join again, the node needs an empty one";
   }
   if (standing == Standing::kOtherCluster && !std::exchange(told_of_other_cluster_, true)) {
     log::error(Category::kDefault,
-               "the other nodes have founded a new, empty cluster, and this node may have the only "
-               "copy of the old one. Keep its data directory. To go on with it, stop this node, "
-               "run 'coneyctl recover_majority', start it, and join the other nodes to it");
+               "the other nodes have bootstrapped a new, empty cluster, and this node may have the "
+               "only copy of the old cluster's data. Keep this node's data directory. To continue "
+               "with that data, stop this node, run 'coneyctl recover_majority', start the node, "
+               "and join the other nodes to it");
   }
   return std::nullopt;
 }
@@ -364,8 +367,7 @@ void Server::await_other_nodes() {
   const auto give_up = std::chrono::steady_clock::now() + 5s;
   while (!topology_->finds_all_queues() && !has_to_end()) {
     if (std::chrono::steady_clock::now() >= give_up) {
-      return log::warning(Category::kDefault,
-                          "starting without the queues of a node that does not answer this one");
+      return log::warning(Category::kDefault, "starting without the queues of an unreachable node");
     }
     std::this_thread::sleep_for(2ms);
   }
@@ -375,7 +377,7 @@ void Server::await_other_nodes() {
 void Server::forget_lost_nodes() {
   for (const auto& [number, node] : topology_->catalog().nodes()) {
     if (context_.cluster.is_lost(node->member)) {
-      log::notice(Category::kDefault, "going on without {}", node->name);
+      log::notice(Category::kDefault, "removing lost node {} from the cluster", node->name);
       topology_->submit({}, RemoveNode{node->name, node->member});
     }
   }
@@ -470,11 +472,11 @@ Server::Failure Server::rejoin(LogFileNumber since, std::string_view reason) {
   if (!resigned) return resigned.error().message;
   if (!*resigned) return std::nullopt;
   log::warning(Category::kStorage,
-               "{}: the node joins its cluster anew, and gets the messages of replicated queues "
-               "from the others",
+               "{}: the node rejoins its cluster and copies the messages of replicated queues from "
+               "the other nodes",
                reason);
   starts_again_ = true;
-  return "it has to join the cluster again";
+  return "the node has to rejoin the cluster";
 }
 
 Server::Failure Server::load_credentials() {
@@ -580,13 +582,14 @@ Server::End Server::run() {
   if (!paused) notify_service_manager(kStopping);
   if (!paused && is_stalled()) {
     // An orderly stop would wait for the stalled shard. All that was confirmed is on disk.
-    log::critical(Category::kDefault, "ending at once, because a shard is stalled");
+    log::critical(Category::kDefault, "exiting immediately because a shard is stalled");
     log::stop();
     std::_Exit(EXIT_FAILURE);
   }
   stop();
   if (paused && starts_again_) return End::kStartAgain;
-  log::info(Category::kDefault, "stopped{}", paused ? "; the process waits to be started" : "");
+  log::info(Category::kDefault, "stopped{}",
+            paused ? "; the process keeps running and waits for start_app" : "");
   return paused ? End::kPaused : End::kStopped;
 }
 
@@ -618,7 +621,7 @@ void Server::watch_cluster(unsigned checks) {
   }
   if (checks % kChecksPerStandingCheck != 0 || cluster_->has_current_definitions()) return;
   if (const Failure failure = check_standing()) {
-    log::critical(Category::kDefault, "serving no clients any more: {}", *failure);
+    log::critical(Category::kDefault, "no longer serving clients: {}", *failure);
     pause();
   }
 }
@@ -630,11 +633,12 @@ void Server::watch_shards() {
   for (std::size_t shard = 0; shard != shards_.size(); ++shard) {
     const Watchdog::Change change = watchdog_.observe(shard, shards_[shard]->progress(), elapsed);
     if (change == Watchdog::Change::kStalled) {
-      log::error(Category::kDefault,
-                 "shard {} has made no progress for {} seconds; its clients and queues wait", shard,
-                 Watchdog::kStalledAfter.count());
+      log::error(
+          Category::kDefault,
+          "shard {} has made no progress for {} seconds; its connections and queues are stalled",
+          shard, Watchdog::kStalledAfter.count());
     } else if (change == Watchdog::Change::kRecovered) {
-      log::notice(Category::kDefault, "shard {} runs again", shard);
+      log::notice(Category::kDefault, "shard {} is making progress again", shard);
     }
   }
   is_stalled_.store(watchdog_.has_stalled_shard(), std::memory_order_relaxed);
@@ -705,7 +709,7 @@ bool Server::check_disk() {
   const std::optional<std::uint64_t> free = probe_.free_disk_space(directory);
   if (!std::exchange(disk_unknown_, !free) && !free) {
     log::warning(Category::kStorage,
-                 "the free space of {} is unknown; the disk alarm does not work",
+                 "cannot determine the free disk space of {}; the disk alarm does not work",
                  directory.string());
   }
   return check_disk_space(free, directory.string());
@@ -733,9 +737,10 @@ bool Server::check_disk_space(std::optional<std::uint64_t> known, const std::str
 void Server::reload_credentials() {
   const TlsReloadResult result = context_.tls->reload_if_changed();
   if (result.outcome == TlsReload::kReloaded) {
-    log::info(Category::kConnection, "TLS certificates loaded again");
+    log::info(Category::kConnection, "TLS certificates reloaded");
   } else if (result.outcome == TlsReload::kFailed) {
-    log::error(Category::kConnection, "TLS certificates not loaded again, the old ones stay: {}",
+    log::error(Category::kConnection,
+               "cannot reload the TLS certificates; the previous certificates remain in use: {}",
                result.reason);
   }
 }

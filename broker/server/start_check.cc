@@ -135,7 +135,7 @@ class StartCheck {
     const bool meets = listener.host.empty() || other->second.second.empty() ||
                        listener.host == other->second.second;
     if (is_new || listener.port == 0 || !meets) return;
-    fail(key, fmt::format("port {} is that of {}, too", listener.port, other->second.first));
+    fail(key, fmt::format("port {} is also used by {}", listener.port, other->second.first));
   }
 
   LoadedConfig& loaded_;

@@ -53,7 +53,7 @@ class MemoryTransport final : public Transport {
 
   IoResult write(std::span<const iovec> from) override {
     const std::lock_guard lock(lanes_->mutex);
-    if (out_.is_unread) return {IoStatus::kError, 0, "the other end is gone"};
+    if (out_.is_unread) return {IoStatus::kError, 0, "the peer has closed the connection"};
     IoResult result;
     for (const iovec& piece : from) {
       const std::size_t count = std::min(piece.iov_len, MemoryLane::kCapacity - out_.bytes.size());

@@ -96,7 +96,7 @@ ProxyRead read_v2_family(std::uint8_t family, std::string_view body) {
     case kUnixStream:
       return {ProxyStatus::kDone, {}, 0, ""};
     default:
-      return failed("PROXY v2: not a stream of a known family");
+      return failed("PROXY v2: unsupported address family or transport protocol");
   }
 }
 

@@ -47,7 +47,7 @@ IoResult ProxyReceiver::take(int fd, std::size_t known, const ProxyRead& read) {
   }
   IoResult taken = receive_some(fd, std::span(bytes_).subspan(known), 0);
   bool short_count = taken.status == IoStatus::kOk && taken.bytes != bytes_.size() - known;
-  if (short_count) return {IoStatus::kError, 0, "peeked bytes are gone from the socket"};
+  if (short_count) return {IoStatus::kError, 0, "the socket returned fewer bytes than were peeked"};
   return taken;
 }
 

@@ -93,7 +93,8 @@ SetupResult<void> set_versions_and_ciphers(SSL_CTX* context, const TlsOptions& o
     if (lists.tls13.empty()) *off |= SSL_OP_NO_TLSv1_3;
     if (lists.before.empty()) *off |= kBefore13Off;
   }
-  if (*off == kAllOff) return SetupError{"the TLS versions and ciphers leave nothing to offer"};
+  if (*off == kAllOff)
+    return SetupError{"no cipher suite is available for the configured TLS versions"};
   if (!lists.tls13.empty()) SSL_CTX_set_ciphersuites(context, lists.tls13.c_str());
   if (!lists.before.empty()) SSL_CTX_set_cipher_list(context, lists.before.c_str());
   SSL_CTX_set_min_proto_version(context, 0);  // the system's configuration may have narrowed it

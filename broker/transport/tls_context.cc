@@ -94,7 +94,7 @@ void TlsContext::Free::operator()(SSL_CTX* context) const {
 SetupResult<std::shared_ptr<const TlsContext>> TlsContext::load(const TlsOptions& options) {
   if (auto checked = check(options); !checked) return checked.error();
   Handle context(SSL_CTX_new(TLS_method()));
-  if (!context) return SetupError{"cannot make a TLS context: " + take_openssl_error()};
+  if (!context) return SetupError{"cannot create a TLS context: " + take_openssl_error()};
   set_behaviour(context.get());
   set_resumption(context.get(), options.verify_peer);
   for (auto step : {set_versions_and_ciphers, use_own_certificate, use_authorities}) {
@@ -106,7 +106,7 @@ SetupResult<std::shared_ptr<const TlsContext>> TlsContext::load(const TlsOptions
 SetupResult<std::shared_ptr<const TlsContext>> TlsContext::load_for_client(
     const TlsOptions& options) {
   Handle context(SSL_CTX_new(TLS_client_method()));
-  if (!context) return SetupError{"cannot make a TLS context: " + take_openssl_error()};
+  if (!context) return SetupError{"cannot create a TLS context: " + take_openssl_error()};
   set_behaviour(context.get());
   auto done = set_versions_and_ciphers(context.get(), options);
   if (done && !options.certificate_file.empty()) done = use_own_certificate(context.get(), options);

@@ -170,7 +170,7 @@ def restored_node() -> None:
         with without(2):
             shutil.rmtree(data)
             backup.rename(data)
-        expect("joins its cluster anew" in said(), True)
+        expect("rejoins its cluster" in said(), True)
         publish(b"after")
         expect(drain(0, "restored"), [b"before", b"after"])
         channel.queue_delete("restored")

@@ -56,7 +56,7 @@ def join_and_forget():
         with one.channel() as channel:
             channel.queue_declare("new", durable=True)  # the other one has gone with its node
         code, text = two.run("start_app")
-        expect((code, "taken this one out of the cluster" in text), (70, True))
+        expect((code, "removed this node from the cluster" in text), (70, True))
         two.does("reset")
         two.does("start_app")
         expect(two.members(), [two.name])

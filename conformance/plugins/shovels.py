@@ -216,7 +216,7 @@ def blocked_file():
         wait_for_reason(with_authority("pipe")[0], "not a regular file")
         with open(target.certificates / "leased", "w") as leased:
             fcntl.fcntl(leased, fcntl.F_SETLEASE, fcntl.F_WRLCK)  # Now open() blocks in other processes.
-            wait_for_reason(with_authority("leased")[0], "still waits for a TLS file")
+            wait_for_reason(with_authority("leased")[0], "still waiting for a TLS file")
             expect(s.get(with_authority("ca.pem")[1]).body, b"1")
             target.restart()
 

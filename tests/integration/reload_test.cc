@@ -58,7 +58,7 @@ TEST_F(Reload, SighupTakesChangedCertificates) {
   BrokerProcess broker(config());
   replace_certificate(renewed_);
   broker.signal(SIGHUP);
-  EXPECT_TRUE(log_says("TLS certificates loaded again"));
+  EXPECT_TRUE(log_says("TLS certificates reloaded"));
   EXPECT_EQ(server_name(broker), "renewed");
 }
 
@@ -66,12 +66,13 @@ TEST_F(Reload, OldCertificateStaysWhenTheNewOneIsBroken) {
   BrokerProcess broker(config());
   files_.directory.write("server.pem", "this is not a certificate");
   broker.signal(SIGHUP);
-  EXPECT_TRUE(log_says("TLS certificates not loaded again, the old ones stay: "));
+  EXPECT_TRUE(
+      log_says("cannot reload the TLS certificates; the previous certificates remain in use: "));
   EXPECT_EQ(server_name(broker), "localhost");
   Client served(std::make_unique<TlsStream>(broker.port(kTlsListener)));
   replace_certificate(renewed_);
   broker.signal(SIGHUP);
-  EXPECT_TRUE(log_says("TLS certificates loaded again"));
+  EXPECT_TRUE(log_says("TLS certificates reloaded"));
   EXPECT_EQ(server_name(broker), "renewed");
 }
 
@@ -79,7 +80,8 @@ TEST_F(Reload, OldCertificateStaysWhenTheKeyIsAnothers) {
   BrokerProcess broker(config());
   files_.directory.write("server.key", renewed_.key_pem());
   broker.signal(SIGHUP);
-  EXPECT_TRUE(log_says("TLS certificates not loaded again, the old ones stay: "));
+  EXPECT_TRUE(
+      log_says("cannot reload the TLS certificates; the previous certificates remain in use: "));
   EXPECT_EQ(server_name(broker), "localhost");
 }
 

@@ -41,7 +41,7 @@ ConfigKey repeated_row(const RepeatedAt& at) {
   const auto& option = options[n];
   std::string_view help = option.help;
   if (!at.like.empty()) {
-    help = kept("As `" + std::string(at.like) + std::string(option.name) + "`, for " +
+    help = kept("Same as `" + std::string(at.like) + std::string(option.name) + "`, for " +
                 std::string(at.whose) + ".");
   }
   return {.key = kept(std::string(at.prefix) + std::string(option.name)),

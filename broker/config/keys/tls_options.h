@@ -8,17 +8,16 @@ namespace coney::setting {
 inline constexpr std::size_t kTlsFileOptions = 4;  // the first of them
 inline constexpr PartOption<TlsDraft> kTlsOptions[] = {
     {.name = "cacertfile",
-     .help = "File with the certificates (PEM) of the authorities that client certificates are "
-             "checked against.",
+     .help = "PEM file with the CA certificates that are used to verify client certificates.",
      .set = [](TlsDraft& d, const Name&,
                const Value& v) { d.config.ca_certificate_file = v.text; }},
     {.name = "certfile",
-     .help = "File with the broker's certificate (PEM), followed by the rest of its chain. Needed "
-             "with a TLS listener.",
+     .help = "PEM file with the broker's certificate, followed by the rest of its chain. Required "
+             "for a TLS listener.",
      .set = [](TlsDraft& d, const Name&, const Value& v) { d.config.certificate_file = v.text; }},
     {.name = "keyfile",
-     .help = "File with the private key (PEM) of the certificate; when not set, the key is in "
-             "the certificate's file.",
+     .help = "PEM file with the certificate's private key. If not set, the key is read from the "
+             "certificate file.",
      .set = [](TlsDraft& d, const Name&, const Value& v) { d.config.key_file = v.text; }},
     {.name = "password",
      .help = "Password of the private key.",
@@ -27,20 +26,20 @@ inline constexpr PartOption<TlsDraft> kTlsOptions[] = {
     {.name = "verify",
      .value = {.type = Type::kChoice, .choices = "verify_none|verify_peer"},
      .fallback = "verify_none",
-     .help = "Whether a client is asked for a certificate, which then has to be valid.",
+     .help = "Whether the broker requests a client certificate and verifies it.",
      .set = [](TlsDraft& d, const Name&,
                const Value& v) { d.config.verify = static_cast<TlsConfig::Verify>(v.choice); }},
     {.name = "fail_if_no_peer_cert",
      .value = {.type = Type::kBoolean},
      .fallback = "false",
-     .help = "With verify_peer: refuse clients that show no certificate.",
+     .help = "With verify_peer, refuse clients that present no certificate.",
      .set = [](TlsDraft& d, const Name&,
                const Value& v) { d.config.fail_if_no_peer_certificate = v.boolean; }},
     {.name = "depth",
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = 255},
      .fallback = "10",
-     .help = "How many intermediate certificates may stand between a client's certificate and a "
-             "trusted authority.",
+     .help = "Maximum number of intermediate certificates between a client certificate and a "
+             "trusted CA.",
      .set = [](TlsDraft& d, const Name&,
                const Value& v) { d.config.depth = static_cast<int>(v.integer); }},
     {.name = "versions.$n",
@@ -49,8 +48,8 @@ inline constexpr PartOption<TlsDraft> kTlsOptions[] = {
      .help = "TLS versions to accept, one per key.",
      .set = [](TlsDraft& d, const Name& n, const Value& v) { d.versions[n] = v.text; }},
     {.name = "ciphers.$n",
-     .help = "Cipher suites to accept, by their OpenSSL names, one per key, the preferred first. "
-             "Those that OpenSSL does not have are left out with a warning.",
+     .help = "Cipher suites to accept, by their OpenSSL names, one per key, in order of "
+             "preference. Suites that OpenSSL does not support are ignored with a warning.",
      .set = [](TlsDraft& d, const Name& n, const Value& v) { d.ciphers[n] = v.text; }},
 };
 

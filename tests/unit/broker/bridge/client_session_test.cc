@@ -49,10 +49,13 @@ TEST_F(ClientSessionTest, ReadsAStreamThatComesByteByByte) {
 
 TEST_F(ClientSessionTest, SaysWhatIsWrongWithAServer) {
   EXPECT_EQ(error_after("HTTP/1.1 400 Bad Request\r\n"), "the server does not speak AMQP 0-9-1");
-  EXPECT_EQ(error_after(opening_ + delivery(2, "hello")), "a body is longer than announced");
-  EXPECT_EQ(error_after(opening_ + delivery(9, "a") + delivery(1, "a")), "a message is cut off");
-  EXPECT_EQ(error_after(opening_ + delivery(UINT64_MAX, "a")), "a content header cannot be used");
-  EXPECT_EQ(error_after(opening_ + opening_), "the server answers what was not asked");
+  EXPECT_EQ(error_after(opening_ + delivery(2, "hello")),
+            "a message body is longer than its content header announced");
+  EXPECT_EQ(error_after(opening_ + delivery(9, "a") + delivery(1, "a")),
+            "a new delivery began before the previous message was complete");
+  EXPECT_EQ(error_after(opening_ + delivery(UINT64_MAX, "a")),
+            "a content header is malformed or announces too large a body");
+  EXPECT_EQ(error_after(opening_ + opening_), "the server sent an unexpected reply");
   EXPECT_EQ(got_, "");
 }
 

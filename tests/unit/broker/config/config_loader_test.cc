@@ -182,7 +182,7 @@ TEST(ConfFile, MalformedLinesAreErrorsWithTheirLine) {
   EXPECT_EQ(only_error("heartbeat ="), "coney.conf:1: heartbeat: the value is missing");
   EXPECT_THAT(only_error("default_pass = 'x"), HasSubstr("the closing quote is missing"));
   EXPECT_THAT(only_error("default_pass = 'x' y"), HasSubstr("text after the closing quote"));
-  EXPECT_THAT(only_error("a b = 1"), HasSubstr("'a b' is not a key"));
+  EXPECT_THAT(only_error("a b = 1"), HasSubstr("'a b' is not a valid key"));
 }
 
 // --- what is wrong is said at once ---------------------------------------------------------------
@@ -204,7 +204,7 @@ TEST(ConfigLoader, ClusterNeedsASecretAndThisNodeAmongItsNodes) {
               testing::ElementsAre("rabbit@a", "rabbit@b"));
   const auto stranger = load(joined + "nodename = rabbit@c");
   ASSERT_THAT(stranger.errors, SizeIs(1));
-  EXPECT_THAT(to_string(stranger.errors[0]), HasSubstr("rabbit@c, is not among them"));
+  EXPECT_THAT(to_string(stranger.errors[0]), HasSubstr("rabbit@c, is not in the list"));
 }
 
 TEST(ConfigLoader, LinksListenOnTheDistributionInterfaceUnlessTheyHaveTheirOwnAddress) {
@@ -216,7 +216,7 @@ TEST(ConfigLoader, LinksListenOnTheDistributionInterfaceUnlessTheyHaveTheirOwnAd
 
 TEST(ConfigLoader, KnownKeyWithoutEffectIsAWarning) {
   EXPECT_EQ(only_warning("hipe_compile = true"),
-            "coney.conf:1: hipe_compile: known from RabbitMQ, has no effect in Coney");
+            "coney.conf:1: hipe_compile: this RabbitMQ key has no effect in Coney");
   EXPECT_THAT(only_warning("management.tcp.compress = true"), HasSubstr("management.tcp.compress"));
   EXPECT_THAT(only_warning("auth_ldap.servers.1 = ldap.example"), HasSubstr("no effect"));
   EXPECT_THAT(only_warning("cluster_formation.aws.region = north"), HasSubstr("no effect"));
@@ -348,7 +348,7 @@ TEST(ConfigLoader, VariablesThatMeanNothingHereAreNamed) {
 
 TEST(ConfigLoader, UnknownVariableIsAWarning) {
   EXPECT_EQ(only_warning("", {{"CONEY_FROB", "1"}, {"PATH", "/bin"}, {"CONEY_CONFIG", "x"}}),
-            "CONEY_FROB: no key has this name, the variable is ignored");
+            "CONEY_FROB: the variable matches no configuration key and is ignored");
 }
 
 TEST(ConfigLoader, OverrideNeedsAKeyAndAValue) {
@@ -454,8 +454,8 @@ TEST(ConfigLoader, MetricsAreServedAsTheConfigurationSays) {
 
 TEST(ConfigLoader, CipherThatOpenSslLacksIsLeftOutWithAWarning) {
   EXPECT_EQ(last_warning("ssl_options.ciphers.1 = AES256-GCM-SHA384\nssl_options.ciphers.2 = X-1"),
-            "coney.conf:2: ssl_options.ciphers.2: OpenSSL has no cipher suite 'X-1', it is left "
-            "out");
+            "coney.conf:2: ssl_options.ciphers.2: OpenSSL has no cipher suite 'X-1'; the suite is "
+            "ignored");
 }
 
 TEST(ConfigLoader, AlternativeNamesLogIn) {
@@ -522,7 +522,7 @@ TEST(ConfigLoader, LimitsAreAbsoluteOrRelative) {
             (ResourceLimit{1'000'000'000, std::nullopt}));
   EXPECT_THAT(last_warning(
                   "vm_memory_high_watermark.absolute = 1\nvm_memory_high_watermark.relative = 0.5"),
-              HasSubstr("absolute wins"));
+              HasSubstr("absolute takes precedence"));
 }
 
 TEST(ConfigLoader, FiftyMegabytesOfTheDiskStayFree) {

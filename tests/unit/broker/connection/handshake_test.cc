@@ -326,7 +326,8 @@ TEST_F(HandshakeTest, MalformedResponsesGetSyntaxError) {
     header();
     start_ok("PLAIN", response);
     expect_close(ReplyCode::kSyntaxError,
-                 "SYNTAX_ERROR - response to PLAIN is not NUL username NUL password", {10, 11});
+                 "SYNTAX_ERROR - the PLAIN response is not of the form NUL username NUL password",
+                 {10, 11});
   }
   begin();
   header();
@@ -370,7 +371,8 @@ TEST_F(HandshakeTest, ChallengeIsAnsweredBySecureOk) {
   start_ok("RABBIT-CR-DEMO", "guest");
   send(amqp::ConnectionSecureOk{"no"});
   expect_close(ReplyCode::kSyntaxError,
-               "SYNTAX_ERROR - response to RABBIT-CR-DEMO does not tell the password", {10, 21});
+               "SYNTAX_ERROR - the RABBIT-CR-DEMO response does not contain the password",
+               {10, 21});
 }
 
 TEST_F(HandshakeTest, AnonymousIsTheConfiguredUser) {

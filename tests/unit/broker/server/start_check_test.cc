@@ -76,7 +76,7 @@ TEST_F(StartCheckTest, AddressHasToBeOfThisMachine) {
 
 TEST_F(StartCheckTest, TwoListenersCannotShareAPort) {
   EXPECT_THAT(faults("listeners.tcp.1 = 5672\nmanagement.tcp.port = 5672"),
-              ElementsAre("coney.conf:3: management: port 5672 is that of listeners.tcp, too"));
+              ElementsAre("coney.conf:3: management: port 5672 is also used by listeners.tcp"));
   EXPECT_THAT(faults("listeners.tcp.1 = 127.0.0.1:5672\nlisteners.tcp.2 = [::1]:5672"), IsEmpty());
 }
 

@@ -80,14 +80,14 @@ TEST(TlsContext, NamesUnknownVersionsAndLeavesOutUnknownCiphers) {
   files.options.versions = {"tlsv1.2", "tlsv1.4"};
   EXPECT_EQ(reason(files.options), "unknown TLS version 'tlsv1.4'");
   files.options.versions = {};
-  EXPECT_EQ(reason(files.options), "the TLS versions and ciphers leave nothing to offer");
+  EXPECT_EQ(reason(files.options), "no cipher suite is available for the configured TLS versions");
   files.options.versions = {"tlsv1.2"};
   files.options.ciphers = {"ECDHE-ECDSA-AES256-GCM-SHA384", "ROT-13"};
   EXPECT_TRUE(TlsContext::load(files.options));
   files.options.ciphers = {"ROT-13"};
-  EXPECT_EQ(reason(files.options), "the TLS versions and ciphers leave nothing to offer");
+  EXPECT_EQ(reason(files.options), "no cipher suite is available for the configured TLS versions");
   files.options.ciphers = {"TLS_AES_256_GCM_SHA384"};
-  EXPECT_EQ(reason(files.options), "the TLS versions and ciphers leave nothing to offer");
+  EXPECT_EQ(reason(files.options), "no cipher suite is available for the configured TLS versions");
 }
 
 TEST(TlsContext, RefusesRulesThatCannotHold) {
