@@ -1,2 +1,2 @@
-// Asio is compiled once; its TLS here.
+// The one place where Boost.Asio's TLS code is compiled.
 #include <boost/asio/ssl/impl/src.hpp>

@@ -36,7 +36,8 @@ std::optional<std::string> Cluster::open(const Config& config, const DataDirecto
   const MemberId member = store.identity().member;
   const auto own = std::ranges::find(store.nodes(), member, &NodeRecord::member);
   if (own != store.nodes().end() && own->name != config.node_name) {
-    return "the node is " + own->name + " in its cluster, and cannot be " + config.node_name;
+    return "the node is " + own->name + " in its cluster, and cannot be renamed to " +
+           config.node_name;
   }
   auto place = place_of(config);
   if (!place) return place.error().reason;
@@ -171,7 +172,7 @@ void Cluster::received(NodeNumber node, Lane lane, Payload message) {
   }
 }
 
-// A batch says for which shard it is.
+// The second byte of a batch names the receiving shard.
 void Cluster::hand_to_shard(NodeNumber from, Payload batch) {
   if (batch->size() < 2) return;
   const char to = (*batch)[1];
@@ -184,7 +185,7 @@ void Cluster::hand_to_shard(NodeNumber from, Payload batch) {
   shards_[shard]->deliver_mail(mail);
 }
 
-// --- who comes and goes --------------------------------------------------------------------------
+// --- joining and leaving -------------------------------------------------------------------------
 
 void Cluster::set_nodes(std::vector<NodeRecord> nodes) {
   if (auto kept = store_->keep(nodes); !kept) {
@@ -202,11 +203,11 @@ void Cluster::asked(std::string question, std::function<void(std::string)> answe
     case JoinRequest::Kind::kVerify:
       return answer(encode(verify(*request)));
     case JoinRequest::Kind::kJoin:
-      return let_in(*request, std::move(answer));
+      return handle_join(*request, std::move(answer));
     case JoinRequest::Kind::kLeave:
-      return let_go(*request, std::move(answer));
+      return handle_leave(*request, std::move(answer));
   }
-  answer(refusal("it asks for what this version does not know"));
+  answer(refusal("the request is not supported by this version"));
 }
 
 JoinAnswer Cluster::verify(const JoinRequest& request) {
@@ -217,13 +218,13 @@ JoinAnswer Cluster::verify(const JoinRequest& request) {
           .cluster = store_->identity().cluster};
 }
 
-void Cluster::let_in(const JoinRequest& request, std::function<void(std::string)> answer) {
+void Cluster::handle_join(const JoinRequest& request, std::function<void(std::string)> answer) {
   {
     std::lock_guard lock(mutex_);
     const auto known = std::ranges::find(nodes_, request.name, &NodeRecord::name);
     const bool runs =
         known != nodes_.end() && (known->number == self() || is_connected(known->number));
-    if (runs) return answer(refusal("a node of the name " + request.name + " is there already"));
+    if (runs) return answer(refusal("a node named " + request.name + " is already running"));
   }
   topology_->submit(AddNode{request.name, request.member},
                     [this, answer = std::move(answer)](const TopologyAnswer& added) {
@@ -236,8 +237,8 @@ void Cluster::let_in(const JoinRequest& request, std::function<void(std::string)
                     });
 }
 
-// One that they do not know has left.
-void Cluster::let_go(const JoinRequest& request, std::function<void(std::string)> answer) {
+// A node that the cluster does not know counts as having left.
+void Cluster::handle_leave(const JoinRequest& request, std::function<void(std::string)> answer) {
   topology_->submit(RemoveNode{request.name, request.member},
                     [answer = std::move(answer)](const TopologyAnswer& removed) {
                       if (removed.error) return answer(refusal(removed));

@@ -1,6 +1,7 @@
 #pragma once
-// This node as one of several: its identity, the links to the others, and what comes over them.
-// Made before the shards, which are told of it; start() when they and the topology are there.
+// This node's part in a cluster: its identity, its links to the other nodes, and the dispatch of
+// their messages. It is created before the shards, which refer to it. Call start() once the shards
+// and the topology exist.
 
 #include <array>
 #include <atomic>
@@ -30,8 +31,8 @@ struct PeerLinkMail;
 
 class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks {
  public:
-  // Error: a sentence. Finds the cluster when it is in none yet, which may take a while; `stopping`
-  // ends that. REQUIRES: the configuration has a cluster.
+  // Joins or bootstraps a cluster if the node is in none yet. That may take long, and `stopping`
+  // aborts it. Returns an error text on failure. REQUIRES: the configuration has a cluster.
   static std::optional<std::string> open(const Config& config, const DataDirectoryPaths& data,
                                          const std::function<bool()>& stopping,
                                          std::unique_ptr<Cluster>& cluster);
@@ -42,34 +43,38 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   // See MemberStore.
   const std::vector<MemberId>& lost() const { return store_->lost(); }
   std::uint64_t run() const { return store_->identity().run; }
-  // Since which log file it is this member.
+  // The log file from which on the node has had its current member id.
   LogFileNumber since() const { return store_->identity().since; }
-  // Its disk is older than its promises, so it has to resign(). Any thread, after start().
+  // The node's disk is older than its Raft promises, so the node has to resign(). Any thread, after
+  // start().
   bool must_rejoin() const { return metadata_->must_rejoin(); }
-  // The node is another member from this log file on, and is to be opened again. False: no other
-  // node is there, so nothing was promised. Before start(), or after stop().
+  // Gives the node a new member id from this log file on; the Cluster must then be opened again.
+  // Returns false if the node is alone, and so has promised nothing. Call it before start() or
+  // after stop().
   StorageResult<bool> resign(LogFileNumber since);
-  // Another one with each start, for a thousand of them.
+  // Differs for each of 1,024 consecutive incarnations.
   std::uint32_t first_generation() const {
     return static_cast<std::uint32_t>(store_->identity().run) << 22;
   }
 
-  // Before start(). It outlives the links.
+  // Call it before start(). The listener must outlive the links.
   void listen(NodeListener& listener) { listener_ = &listener; }
-  // To the listener there; lost when there is no link. Any thread.
+  // Sends a message to that node's listener. The message is lost if there is no link. Any thread.
   void tell_listener(NodeNumber to, const std::string& message);
 
-  // The topology's changes go through the cluster from here on: it is to be started next. Both
-  // outlive the links.
+  // Routes the topology's changes through the cluster; start the topology next. The topology and
+  // the shards must outlive the links.
   std::optional<std::string> start(Topology& topology, const std::vector<Shard*>& shards);
   void stop();
-  // What `limits` count holds for the connections of all nodes from here on. Before start().
+  // Makes `limits` count the connections of all nodes. Call it before start().
   void share(ConnectionLimits& limits) { limits_ = &limits; }
-  // Now and then: tells the others of this node's connections.
+  // Sends this node's connection counts to the other nodes if they have changed. Call it regularly.
   void tell_counts();
-  // Of this node; empty: it is over. Others hold their publishers back. Any thread.
+  // Reports this node's alarm to the other nodes, which then block their publishers. An empty
+  // reason clears the alarm. Any thread.
   void tell_alarm(const std::string& reason);
-  // For who waits for the others in vain. Takes half a second.
+  // Asks the other nodes whether this node is still a member, for use when it has waited for them
+  // in vain. Takes half a second.
   Standing ask_standing();
 
   // PeerLinks
@@ -99,13 +104,13 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   template <typename Told>
   void tell_shards(const Told& mail);
   JoinAnswer verify(const JoinRequest& request);
-  void let_in(const JoinRequest& request, std::function<void(std::string)> answer);
-  void let_go(const JoinRequest& request, std::function<void(std::string)> answer);
+  void handle_join(const JoinRequest& request, std::function<void(std::string)> answer);
+  void handle_leave(const JoinRequest& request, std::function<void(std::string)> answer);
 
   const Config config_;
   const LinkPlace place_;
-  const std::unique_ptr<MemberStore> store_;        // of the topology thread once it runs
-  std::array<std::atomic<bool>, 256> connected_{};  // by number
+  const std::unique_ptr<MemberStore> store_;        // Owned by the topology thread once that runs.
+  std::array<std::atomic<bool>, 256> connected_{};  // Indexed by node number.
   std::vector<Shard*> shards_;
   Topology* topology_ = nullptr;
   ConnectionLimits* limits_ = nullptr;
@@ -116,7 +121,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   std::mutex mutex_;
   std::vector<NodeRecord> nodes_;  // guarded by mutex_
   std::string alarm_;              // guarded by mutex_
-  std::string counts_;             // of connections, as told; guarded by mutex_
+  std::string counts_;             // The connection counts last sent; guarded by mutex_.
 };
 
 }  // namespace coney

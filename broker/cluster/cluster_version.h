@@ -29,7 +29,8 @@ class ClusterVersion {
   MemberStore& store_;
   const std::uint64_t own_;
   std::uint64_t told_ = 0;
-  std::map<NodeNumber, std::uint64_t> seen_;  // The version of each node's last link in this run.
+  // The version of each node's last link in this incarnation.
+  std::map<NodeNumber, std::uint64_t> seen_;
 };
 
 }  // namespace coney

@@ -1,5 +1,5 @@
 #pragma once
-// What nodes tell each other of their connections, so that limits hold for all together. Pure.
+// Encodes the connection counts that nodes exchange to enforce limits across the cluster. Pure.
 
 #include <optional>
 #include <string>

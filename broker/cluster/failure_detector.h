@@ -23,7 +23,7 @@ class FailureDetector {
   void disconnected(NodeNumber node, Time now) { nodes_[node] = {.lost_at = now}; }
   // The node has no link because its process has ended, not because it is silent.
   void ended(NodeNumber node);
-  // The cluster's nodes have changed. One that has never had a link is silent from now on.
+  // Sets the cluster's nodes. A node that has never had a link counts as silent from now on.
   void set_nodes(const Catalog::Nodes& nodes, Time now);
 
   bool is_connected(NodeNumber node) const;

@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
 constexpr auto kBeat = 250ms;
-constexpr auto kLongestDial = 1s;  // A host that is down does not even refuse.
+constexpr auto kLongestDial = 1s;  // A host that is down does not even refuse the connection.
 
 }  // namespace
 

@@ -1,6 +1,6 @@
 #pragma once
-// Asks other nodes the same until somebody has heard enough: a node that has no links yet. It works
-// on the calling thread, while run() does.
+// Repeats a JoinRequest to other nodes and collects their answers, for a node that has no links
+// yet. All work happens on the calling thread, inside run().
 
 #include <chrono>
 #include <map>
@@ -19,18 +19,19 @@ class Inquiry {
   Inquiry(const LinkPlace& place, const JoinRequest& request);
   ~Inquiry();
 
-  // By their names, rabbit@host; again is nothing new.
+  // Adds nodes to ask, by name (rabbit@host). Names that were added before are ignored.
   void ask(const std::vector<std::string>& nodes);
 
-  // Tells others who ask that this node is in no cluster either. Error: a sentence.
+  // Starts answering other nodes' requests with kUndecided, because this node is in no cluster
+  // either. Returns an error text on failure.
   std::optional<std::string> listen();
   void run(std::chrono::milliseconds time);
 
-  // The last answer of each node that can be reached, by its name.
+  // The latest answer of each reachable node, by name.
   std::map<std::string, JoinAnswer> answers() const;
-  // A node has taken the connection and has not answered yet, or was dialled just now.
+  // A node has accepted the connection and has not answered yet, or was dialled just now.
   bool expects_answer() const;
-  // Why one cannot be reached, when none can.
+  // The reason of the latest failure to reach a node.
   std::string trouble() const;
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// What a node that is no part of a cluster, or leaves its own, asks of another, and the answer.
-// Asked over a link, so both know the secret. Pure.
+// The request with which a node joins or leaves a cluster or verifies its membership, and the
+// answer. Both travel over a link, so both nodes know the secret. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -16,7 +16,7 @@ struct JoinRequest {
   enum class Kind : std::uint8_t {
     kJoin = 1,
     kLeave,
-    kVerify,  // is it still one of them?
+    kVerify,  // Asks whether the sender is still a member.
   };
   Kind kind{};
   std::string name;
@@ -25,14 +25,14 @@ struct JoinRequest {
 
 struct JoinAnswer {
   enum class Kind : std::uint8_t {
-    kUndecided = 1,  // it is in no cluster itself
+    kUndecided = 1,  // The answering node is in no cluster itself.
     kDone,
     kRefused,
   };
   Kind kind{};
-  std::string reason{};             // kRefused: a sentence
-  std::uint64_t cluster = 0;        // To a node that joins or verifies.
-  std::vector<NodeRecord> nodes{};  // kDone, to a node that joins; itself included
+  std::string reason{};             // With kRefused: the error text.
+  std::uint64_t cluster = 0;        // Set in answer to kJoin and kVerify.
+  std::vector<NodeRecord> nodes{};  // With kDone for kJoin: all nodes, including the new one.
 };
 
 std::string encode(const JoinRequest& request);

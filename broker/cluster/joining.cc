@@ -20,7 +20,7 @@ using Answer = JoinAnswer::Kind;
 using Request = JoinRequest::Kind;
 
 constexpr auto kPause = 50ms;
-constexpr auto kLongestWait = 10s;  // of an operator's command
+constexpr auto kLongestWait = 10s;  // The timeout of an operator's command.
 
 std::vector<std::string> others_in(const std::vector<NodeRecord>& all, const std::string& name) {
   std::vector<std::string> nodes;
@@ -30,7 +30,7 @@ std::vector<std::string> others_in(const std::vector<NodeRecord>& all, const std
   return nodes;
 }
 
-// What the addresses of the name are called, by the same DNS.
+// Resolves the configured host name, and derives node names from reverse lookups of its addresses.
 std::vector<std::string> nodes_by_dns(const Config& config) {
   boost::asio::io_context context;
   boost::asio::ip::tcp::resolver resolver(context);
@@ -46,7 +46,7 @@ std::vector<std::string> nodes_by_dns(const Config& config) {
 
 struct Nodes {
   std::vector<std::string> others;
-  bool may_found = false;  // this one, if all are in no cluster
+  bool may_bootstrap = false;  // This node may bootstrap if the others are in no cluster.
 };
 
 Nodes known_nodes(const Config& config) {
@@ -55,9 +55,10 @@ Nodes known_nodes(const Config& config) {
   const bool by_dns = !cluster.dns_host.empty();
   std::vector<std::string> all = by_dns ? nodes_by_dns(config) : cluster.nodes;
   const std::size_t wanted = by_dns ? std::max(cluster.size_hint, kLeast) : kLeast;
-  const bool may_found = all.size() >= wanted && *std::ranges::min_element(all) == config.node_name;
+  const bool may_bootstrap =
+      all.size() >= wanted && *std::ranges::min_element(all) == config.node_name;
   std::erase(all, config.node_name);
-  return {std::move(all), may_found};
+  return {std::move(all), may_bootstrap};
 }
 
 std::optional<std::string> failure_of(const StorageResult<void>& done) {
@@ -67,20 +68,21 @@ std::optional<std::string> failure_of(const StorageResult<void>& done) {
 std::optional<std::string> enter(const JoinAnswer& answer, const std::string& name,
                                  MemberStore& store) {
   const auto own = std::ranges::find(answer.nodes, name, &NodeRecord::name);
-  if (own == answer.nodes.end()) return "the cluster does not know the node that it has let in";
-  log::info(Category::kDefault, "the node is number {} of a cluster of {}",
+  if (own == answer.nodes.end())
+    return "the cluster accepted the join, but does not list this node";
+  log::info(Category::kDefault, "joined as node number {}; the cluster has {} nodes",
             static_cast<int>(own->number), answer.nodes.size());
   return failure_of(store.join(answer.cluster, own->member, answer.nodes));
 }
 
-std::optional<std::string> found(MemberStore& store) {
-  log::info(Category::kDefault, "founding a cluster");
+std::optional<std::string> bootstrap(MemberStore& store) {
+  log::info(Category::kDefault, "bootstrapping a new cluster");
   constexpr NodeNumber kFirst{1};
-  const auto cluster = static_cast<std::uint64_t>(draw_member(kFirst));  // any number but 0
+  const auto cluster = static_cast<std::uint64_t>(draw_member(kFirst));  // Any number except 0.
   return failure_of(store.join(cluster, draw_member(kFirst), {}));
 }
 
-// Of several the first that has let the node do it, or has refused.
+// Returns the first answer that grants the request, or else a refusal, or else null.
 const JoinAnswer* decision(const std::map<std::string, JoinAnswer>& answers) {
   const JoinAnswer* refused = nullptr;
   for (const auto& [name, answer] : answers) {
@@ -90,7 +92,7 @@ const JoinAnswer* decision(const std::map<std::string, JoinAnswer>& answers) {
   return refused;
 }
 
-// For an operator, who waits.
+// Waits for a decision, but only as long as an operator's command may take.
 std::optional<std::string> ask(Inquiry& inquiry, JoinAnswer& answer) {
   const auto end = std::chrono::steady_clock::now() + kLongestWait;
   while (std::chrono::steady_clock::now() < end) {
@@ -102,9 +104,9 @@ std::optional<std::string> ask(Inquiry& inquiry, JoinAnswer& answer) {
     if (answer.kind == Answer::kRefused) return answer.reason;
     return std::nullopt;
   }
-  if (!inquiry.answers().empty()) return "it is in no cluster itself";
+  if (!inquiry.answers().empty()) return "the other node is in no cluster itself";
   const std::string trouble = inquiry.trouble();
-  return trouble.empty() ? "it does not answer" : trouble;
+  return trouble.empty() ? "the other node does not answer" : trouble;
 }
 
 }  // namespace
@@ -128,12 +130,12 @@ std::optional<std::string> find_cluster(const Config& config, bool is_new, Membe
   const std::vector<std::string> former = others_in(store.nodes(), name);
   const bool looks =
       !former.empty() || config.cluster.nodes.size() > 1 || !config.cluster.dns_host.empty();
-  if (!looks) return found(store);
+  if (!looks) return bootstrap(store);
   if (!is_new && former.empty()) {
     log::notice(Category::kDefault,
-                "the node has definitions of its own and does not look for others: see "
+                "the node already has definitions, so it does not look for a cluster: see "
                 "'coneyctl join_cluster'");
-    return found(store);
+    return bootstrap(store);
   }
   auto place = place_of(config);
   if (!place) return place.error().reason;
@@ -156,15 +158,15 @@ std::optional<std::string> find_cluster(const Config& config, bool is_new, Membe
     const JoinAnswer* decided = decision(answers);
     if (decided && decided->kind == Answer::kDone) return enter(*decided, name, store);
     if (decided && std::exchange(refused, decided->reason) != decided->reason) {
-      log::warning(Category::kDefault, "the cluster does not take this node: {}", refused);
+      log::warning(Category::kDefault, "the cluster refuses to add this node: {}", refused);
     }
     const bool is_majority = answers.size() + 1 > (nodes.others.size() + 1) / 2;
-    // A node of a cluster answers later than the others, because it has to commit the admission.
-    if (nodes.may_found && !decided && is_majority && !inquiry.expects_answer())
-      return found(store);
+    // A node that is in a cluster answers later than the others, because it has to commit the join.
+    if (nodes.may_bootstrap && !decided && is_majority && !inquiry.expects_answer())
+      return bootstrap(store);
     inquiry.run(kPause);
   }
-  return "ended while it looked for its cluster";
+  return "stopped while looking for the cluster";
 }
 
 std::optional<std::string> join_cluster(const Config& config, DataDirectory& data,
@@ -204,8 +206,8 @@ std::optional<std::string> leave_cluster(const Config& config, const DataDirecto
   JoinAnswer answer;
   auto failure = ask(inquiry, answer);
   if (!failure) return std::nullopt;
-  return "the cluster's other nodes have not let it go: " + *failure +
-         ". 'coneyctl force_reset' does without them";
+  return "the other nodes have not removed this node from the cluster: " + *failure +
+         ". 'coneyctl force_reset' resets the node without them";
 }
 
 Standing ask_standing(const Config& config, const LinkPlace& place, const NodeIdentity& identity,

@@ -1,6 +1,6 @@
 #pragma once
-// How a node comes into a cluster and leaves it: before it has links, or while it serves nobody.
-// Main thread. An error is a sentence.
+// Joins and leaves a cluster. Called on the main thread, before the node has links or while it
+// serves no clients. Errors are returned as text.
 
 #include <functional>
 #include <optional>
@@ -13,31 +13,32 @@
 
 namespace coney {
 
-// Where links go and what they need.
+// Builds the address and the credentials of the links from the configuration.
 SetupResult<LinkPlace> place_of(const Config& config);
 
-// Of a node that is in no cluster yet, or had to resign: then it looks for the nodes that it knows,
-// which have its cluster. `is_new`: it has nothing on its disk, and looks for the
-// nodes of the configuration; the first of them by name founds the cluster when most of them are in
-// none either. One that has something founds a cluster of its own. Waits for as long as it takes,
-// or until `stopping`.
+// Joins or bootstraps a cluster, and blocks until that is done or `stopping` returns true.
+// - A node that had to resign looks for the nodes of its former cluster.
+// - A node with an empty disk (`is_new`) looks for the configured nodes. The first of them by name
+//   bootstraps the cluster if a majority of them is in no cluster either.
+// - A node that already has data bootstraps a cluster of its own.
 std::optional<std::string> find_cluster(const Config& config, bool is_new, MemberStore& store,
                                         const std::function<bool()>& stopping);
 
-// Into the cluster of `node`; what is in the directory goes. REQUIRES: nothing in it is open.
+// Joins the cluster of `node` and erases the data directory.
+// REQUIRES: no file in the directory is open.
 std::optional<std::string> join_cluster(const Config& config, DataDirectory& data,
                                         const std::string& node);
-// The others forget the node. Nothing to do: it is in no cluster, or alone in it.
-// REQUIRES: nothing in the directory is open.
+// Has the other nodes forget this node. Does nothing if the node is in no cluster or alone in it.
+// REQUIRES: no file in the directory is open.
 std::optional<std::string> leave_cluster(const Config& config, const DataDirectoryPaths& data);
 
-// What most of the other nodes say of this one.
+// What a majority of the other nodes says about this node's membership.
 enum class Standing : std::uint8_t {
   kMember,  // Also when too few of them answer.
   kForgotten,
-  kOtherCluster,  // They have lost their data, and founded a new cluster.
+  kOtherCluster,  // They have lost their data, and bootstrapped a new cluster.
 };
-// `nodes`: those of its cluster. Takes half a second.
+// `nodes` are the nodes of this node's cluster. Takes half a second.
 Standing ask_standing(const Config& config, const LinkPlace& place, const NodeIdentity& identity,
                       const std::vector<NodeRecord>& nodes);
 

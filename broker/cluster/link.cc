@@ -13,17 +13,18 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t kHead = sizeof(std::uint32_t);  // a frame's length
+constexpr std::size_t kHead = sizeof(std::uint32_t);  // The size of a frame's length field.
 constexpr std::size_t kBuffer = std::size_t{16} * 1024;
 constexpr std::size_t kTlsBuffer = 4 * kBuffer;
-constexpr std::size_t kMostPieces = 64;          // of one write
-constexpr std::size_t kLongestGreeting = 1'024;  // all that a stranger gets memory for
+constexpr std::size_t kMostPieces = 64;  // The most buffers in one write.
+// Limits the memory that an unauthenticated peer can claim.
+constexpr std::size_t kLongestGreeting = 1'024;
 constexpr std::size_t kLongestMessage = std::size_t{1} << 30;
-// Longer than a leader counts on its members' word (RaftOptions::election), and two ticks.
+// Longer than a leader's lease (RaftOptions::election) plus two ticks.
 constexpr auto kSilence = 2250ms;
 
-constexpr const char* kWrongSecret = "it does not know the cluster's secret";
-constexpr const char* kNoNode = "it does not speak as a node does";
+constexpr const char* kWrongSecret = "the peer does not know the cluster's secret";
+constexpr const char* kNoNode = "the peer does not speak as a node does";
 
 }  // namespace
 
@@ -64,17 +65,17 @@ void Link::shake_hands() {
   assert(state_ == State::kTls && tls_);
   using Handshake = LinkTls::Handshake;
   const Handshake result = tls_->shake_hands();
-  write();  // After a failure this is the alert.
+  write();  // After a failure, this sends the TLS alert.
   if (result == Handshake::kUnderWay) return;
   if (result == Handshake::kWrongKey && place_.shared_key) return close(kWrongSecret);
-  if (result != Handshake::kDone) return close("no TLS: " + tls_->failure());
+  if (result != Handshake::kDone) return close("TLS handshake failed: " + tls_->failure());
   const auto key = tls_->session_key();
-  if (!key) return close("TLS gives no key of its own");
+  if (!key) return close("the TLS session key cannot be exported");
   secret_ += *key;
   begin();
 }
 
-// This gives nothing away, because the other node has to prove the secret first.
+// This reveals nothing, because the other node has to prove the secret first.
 void Link::dial_without_tls() {
   assert(dials_ && fallback_ && state_ == State::kTls);
   ++connection_;
@@ -101,11 +102,11 @@ void Link::begin() {
   }
 }
 
-// --- who is there --------------------------------------------------------------------------------
+// --- authentication ------------------------------------------------------------------------------
 
 void Link::take_greeting(std::string_view message) {
   if (dials_) {
-    // A greeting, and the proof behind it.
+    // The message is a greeting followed by the proof.
     constexpr std::size_t kProof = 32;
     if (message.size() < kProof) return close(kNoNode);
     theirs_ = message.substr(0, message.size() - kProof);
@@ -118,8 +119,10 @@ void Link::take_greeting(std::string_view message) {
   }
   const auto greeting = decode_greeting(theirs_);
   if (!greeting) return close(kNoNode);
-  if (greeting->version < LinkGreeting::kOldestVersion) return close("its program is too old");
-  if (!tls_ && greeting->version >= LinkGreeting::kEncrypted) return close("it has left out TLS");
+  if (greeting->version < LinkGreeting::kOldestVersion)
+    return close("the peer's version is too old");
+  if (!tls_ && greeting->version >= LinkGreeting::kEncrypted)
+    return close("the peer's version requires TLS, but the peer did not use it");
   peer_ = *greeting;
   if (dials_) {
     send(link_proof(secret_, LinkSide::kDials, ours_, theirs_));
@@ -150,7 +153,7 @@ void Link::take_proof(std::string_view message) {
 void Link::open() {
   state_ = State::kOpen;
   heard_ = std::chrono::steady_clock::now();
-  if (!owner_.link_opened(shared_from_this())) close("it is not one of the cluster's nodes");
+  if (!owner_.link_opened(shared_from_this())) close("the peer is not one of the cluster's nodes");
 }
 
 void Link::close(const std::string& reason) {
@@ -158,7 +161,7 @@ void Link::close(const std::string& reason) {
   const bool was_open = std::exchange(state_, State::kClosed) == State::kOpen;
   boost::system::error_code ignored;
   if (was_open && tls_) {
-    // The handler of a write that is under way runs first, and says how far that has come.
+    // The handler of a pending write runs before hang_up(), and records how much was written.
     socket_.cancel(ignored);
     boost::asio::post(socket_.get_executor(), [self = shared_from_this()] { self->hang_up(); });
   } else {
@@ -195,9 +198,9 @@ bool Link::is_silent() const {
 
 void Link::tick() {
   if (is_silent()) {
-    if (state_ != State::kAdmission) return close("it is silent");
+    if (state_ != State::kAdmission) return close("the peer is silent");
     peer_ = {};
-    return close("it cannot encrypt the link, and no node of the cluster is known to run 0.2.0");
+    return close("the peer cannot encrypt the link, and no cluster node is known to run 0.2.0");
   }
   if (state_ == State::kAdmission) answer_greeting();
   if (state_ == State::kOpen && !writes_) send({});
@@ -220,8 +223,8 @@ void Link::read() {
 }
 
 void Link::received(std::size_t count) {
-  // After a pause of this process the bytes are old, and would pass for a recent word of a leader.
-  if (state_ == State::kOpen && is_silent()) return close("it is silent");
+  // After a pause of this process the bytes are stale, but would pass for a recent heartbeat.
+  if (state_ == State::kOpen && is_silent()) return close("the peer is silent");
   fallback_.reset();
   const char* const bytes = tls_ ? undecrypted_.data() : buffer_.data();
   if (state_ == State::kConnecting) {

@@ -20,12 +20,12 @@
 
 namespace coney {
 
-// Of a greeting: a node that is in no cluster, or leaves it, asks something (join_messages.h).
+// The lane in the greeting of a connection that carries a JoinRequest (join_messages.h).
 constexpr std::uint64_t kJoinLane = 2;
 
 class Link;
 
-// How nodes reach each other, and how they know that they may.
+// The address and the credentials of the links between nodes.
 struct LinkPlace {
   std::string secret;
   std::uint16_t port = 0;
@@ -38,10 +38,11 @@ struct LinkPlace {
 class LinkOwner {
  public:
   virtual ~LinkOwner() = default;
-  // May a caller with this greeting, which is not proved, have the handshake of 0.2.0
-  // (old_nodes.h)? If not, the link asks again with each tick until it times out.
+  // Returns whether a caller with this greeting, which is not authenticated yet, may use the
+  // handshake of 0.2.0 (old_nodes.h). If not, the link asks again with each tick until it times
+  // out.
   virtual bool admits_old_handshake(const LinkGreeting& greeting) = 0;
-  // May the other node have this link? Else it ends.
+  // Called after the handshake. Returning false closes the link.
   virtual bool link_opened(const std::shared_ptr<Link>& link) = 0;
   virtual void link_closed(Link& link, const std::string& reason) = 0;
   virtual void link_received(Link& link, Payload message) = 0;
@@ -56,16 +57,16 @@ class Link final : public std::enable_shared_from_this<Link> {
 
   void start();
   void send(std::string message);
-  // The same in two steps, so that several leave together.
+  // send() in two steps, so that several messages leave in one write.
   void add(Parcel message);
   void write();
   void close(const std::string& reason);
-  // A few times a second: says that it is there, and closes a link whose other end does not, or
-  // does not prove in time who it is.
+  // Call it a few times a second. Sends a keepalive, and closes the link if the peer is silent or
+  // does not authenticate in time.
   void tick();
 
   const LinkGreeting& peer() const { return peer_; }
-  // Of a link that this node has dialled, also before it is answered; otherwise 0.
+  // The session of a link that this node has dialled, even before the peer answers; otherwise 0.
   std::uint64_t dialled_session() const { return dials_ ? greeting_.session : 0; }
   bool is_open() const { return state_ == State::kOpen; }
   bool was_closed_by_peer() const { return was_closed_by_peer_; }
@@ -102,24 +103,25 @@ class Link final : public std::enable_shared_from_this<Link> {
   void written(std::size_t count);
 
   boost::asio::ip::tcp::socket socket_;
-  // Where to dial again if the other node hangs up on TLS without a word, as those of 0.2.0 do.
+  // Where to dial again if the peer closes without answering TLS, as nodes of 0.2.0 do.
   std::optional<boost::asio::ip::tcp::endpoint> fallback_;
-  unsigned connection_ = 0;  // Handlers of an earlier one do nothing.
+  // Counts the sockets, so that handlers of an earlier socket do nothing.
+  unsigned connection_ = 0;
   std::optional<LinkTls> tls_;
   LinkOwner& owner_;
   const LinkPlace& place_;
-  std::string secret_;  // with TLS of this connection alone, so that nobody can pass proofs on
+  std::string secret_;  // With TLS it includes the session key, so that proofs cannot be relayed.
   const LinkGreeting greeting_;
   const bool dials_;
   State state_ = State::kConnecting;
-  std::string ours_, theirs_;  // greetings
+  std::string ours_, theirs_;  // The encoded greetings.
   LinkGreeting peer_;
 
-  // The rest of a message that has begun is read into its own memory, what follows into the buffer.
+  // The rest of a partly received message is read into message_, and later bytes into buffer_.
   std::shared_ptr<char[]> message_;
   std::size_t length_ = 0, missing_ = 0;
   ByteBuffer buffer_;
-  std::size_t received_ = 0;  // in it, of the next message's length
+  std::size_t received_ = 0;  // Bytes of the next message's length that are in buffer_.
   ByteBuffer undecrypted_;
   std::deque<Payload> unwritten_, encrypted_;
   bool writes_ = false;

@@ -3,7 +3,7 @@
 // never given to another kind, and a node ignores the kinds that it does not know.
 //
 // On Lane::kMessages only kTunnel occurs. Any other first byte there is the number of the shard
-// that has sent a batch of mail, and the second byte says whom the batch is for.
+// that has sent a batch of mail, and the second byte is the batch's recipient.
 
 #include <cstdint>
 #include <string>
@@ -12,14 +12,14 @@
 namespace coney {
 
 enum class LinkMessage : std::uint8_t {
-  kAlarm = 0,  // The reason of the sender's memory or disk alarm; empty: it is over.
+  kAlarm = 0,  // The reason of the sender's memory or disk alarm; empty if the alarm has cleared.
 
   // These are for the metadata log.
   kRaft = 1,
   kProposal = 2,
   kPass = 3,       // The sender does not need its turn to propose.
   kApplied = 4,    // The sender's shards have all entries up to this one.
-  kLocations = 5,  // Those of the sender's queues, and the nodes that it has links to.
+  kLocations = 5,  // The sender's queue locations, and the nodes that it has links to.
   kAskLocations = 6,
   kRestoreGuard = 7,
   kClusterVersion = 8,
@@ -30,7 +30,7 @@ enum class LinkMessage : std::uint8_t {
   kTunnel = 0xFF,  // See tunnels.h. No shard of a cluster's node has this number.
 };
 
-// In place of the shard that a batch is for: the batch is for the NodeListener.
+// As the recipient of a batch, this names the NodeListener instead of a shard.
 constexpr char kForListener = '\xFF';
 
 inline std::string link_message(LinkMessage kind, std::string_view content = {}) {

@@ -1,7 +1,7 @@
 #pragma once
-// How two nodes make sure of each other. The one that dials begins with its greeting, the other
-// answers with its own and a proof, the first one answers with its proof. Proofs are about both
-// greetings, which have a random part each: none can be used again. Pure but for the random part.
+// Mutual authentication of two nodes. The caller sends its greeting, the other node answers with
+// its own greeting and a proof, and the caller sends its proof. A proof covers both greetings, and
+// each greeting has a random part, so no proof can be replayed. Pure except for the random part.
 
 #include <cstdint>
 #include <optional>
@@ -13,20 +13,20 @@
 namespace coney {
 
 struct LinkGreeting {
-  // Of what is said on the links. Version 1 was in no release, and is not understood.
+  // Versions of the link protocol. Version 1 was never released, and is not supported.
   static constexpr std::uint64_t kOldestVersion = 2;
-  static constexpr std::uint64_t kWithRuns = 3;  // mail may have several messages
+  static constexpr std::uint64_t kWithRuns = 3;  // One mail may carry a batch of messages.
   static constexpr std::uint64_t kWithTunnels = 4;
-  static constexpr std::uint64_t kEncrypted = 4;  // Also without certificates.
+  static constexpr std::uint64_t kEncrypted = 4;  // Links use TLS even without certificates.
   std::uint64_t version = 4;
   std::uint64_t lane = 0;
   MemberId member{};
   std::uint64_t run = 0;
-  std::uint64_t session = 0;  // the same for all connections that belong together
-  std::uint64_t shards = 0;   // that the node has
+  std::uint64_t session = 0;  // Shared by all connections of one link.
+  std::uint64_t shards = 0;   // The number of shards of the node.
 };
 
-// With a random part.
+// Adds the random part.
 std::string encode_greeting(const LinkGreeting& greeting);
 std::optional<LinkGreeting> decode_greeting(std::string_view bytes);
 

@@ -77,7 +77,7 @@ Payload LinkTls::take_output() {
   return {std::move(memory), bytes};
 }
 
-// For a call of OpenSSL that has not succeeded. If more input cannot help, this notes why.
+// Call it after an OpenSSL call has failed. Records the reason if more input cannot help.
 bool LinkTls::needs_input(int result) {
   const int error = SSL_get_error(session_.get(), result);
   if (error == SSL_ERROR_WANT_READ) return true;
@@ -91,7 +91,7 @@ LinkTls::Handshake LinkTls::shake_hands() {
   if (result == 1) return Handshake::kDone;
   const int reason = ERR_GET_REASON(ERR_peek_error());
   if (needs_input(result)) return Handshake::kUnderWay;
-  // OpenSSL's versions tell the other side of a wrong key with different alerts.
+  // Different versions of OpenSSL report a wrong key with different alerts.
   const bool is_wrong_key = reason == SSL_R_BINDER_DOES_NOT_VERIFY ||
                             reason == SSL_R_SSLV3_ALERT_ILLEGAL_PARAMETER ||
                             reason == SSL_R_TLSV1_ALERT_DECRYPT_ERROR;

@@ -14,7 +14,7 @@ std::optional<std::string> listen_for_links(tcp::acceptor& acceptor, const std::
     if (!error && !found.empty()) place = found.begin()->endpoint();
   }
   if (!error) acceptor.open(place.protocol(), error);
-  if (error && host.empty()) {  // a machine without IPv6
+  if (error && host.empty()) {  // The machine has no IPv6.
     place = tcp::endpoint(tcp::v4(), port);
     acceptor.open(place.protocol(), error);
   }
@@ -22,7 +22,7 @@ std::optional<std::string> listen_for_links(tcp::acceptor& acceptor, const std::
   if (!error) acceptor.bind(place, error);
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
   if (!error) return std::nullopt;
-  return "no place for the links between nodes, " + (host.empty() ? "port" : host) + " " +
+  return "cannot listen for links between nodes on " + (host.empty() ? "port" : host) + " " +
          std::to_string(port) + ": " + error.message();
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// The place where a node waits for links.
+// Opens the socket on which a node accepts links.
 
 #include <boost/asio/ip/tcp.hpp>
 #include <cstdint>
@@ -8,11 +8,11 @@
 
 namespace coney {
 
-// `host` empty: all addresses. Error: a sentence.
+// An empty `host` means all addresses. Returns an error text on failure.
 std::optional<std::string> listen_for_links(boost::asio::ip::tcp::acceptor& acceptor,
                                             const std::string& host, std::uint16_t port);
 
-// Of rabbit@host.
+// Returns the host of a node name (rabbit@host).
 inline std::string host_of(const std::string& node) {
   return node.substr(node.find('@') + 1);
 }

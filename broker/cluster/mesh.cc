@@ -27,7 +27,7 @@ using log::Category;
 using namespace std::chrono_literals;
 
 constexpr auto kTick = 250ms;
-constexpr auto kDialAgain = 2s;  // when it has begun to answer
+constexpr auto kDialAgain = 2s;  // Applies once the peer has accepted a connection.
 constexpr std::size_t kMostCalls = 8;
 constexpr std::size_t kLanes = 2;
 constexpr std::size_t kNumbers = 256;
@@ -52,15 +52,15 @@ class Mesh::Impl final : public LinkOwner {
 
  private:
   struct Peer {
-    NodeRecord record;  // without a name: there is no such node
+    NodeRecord record;  // An empty name means that there is no such node.
     std::uint64_t session = 0;
     std::array<std::shared_ptr<Link>, kLanes> links;
     std::chrono::steady_clock::time_point next_dial{};
-    std::deque<std::shared_ptr<tcp::socket>> calls;  // that it has not answered
+    std::deque<std::shared_ptr<tcp::socket>> calls;  // Pending connection attempts.
     bool resolves = false;
     bool connected = false;
-    std::uint64_t losses = 0;  // Of its direct links.
-    std::string last_trouble;  // is told once
+    std::uint64_t losses = 0;  // How many direct links have ended.
+    std::string last_trouble;  // Each failure is logged only once in a row.
   };
   struct Outgoing {
     NodeNumber to{};
@@ -101,13 +101,14 @@ class Mesh::Impl final : public LinkOwner {
   tcp::resolver resolver_{context_};
   asio::steady_timer timer_{context_};
   OldNodes old_nodes_{context_, place_};
-  std::vector<Peer> peers_;                       // by number
-  std::vector<std::shared_ptr<Link>> strangers_;  // that have not proved who they are
-  // What a node has sent before both of its links were there.
+  std::vector<Peer> peers_;  // Indexed by node number.
+  // Links that are not authenticated yet, or carry a JoinRequest.
+  std::vector<std::shared_ptr<Link>> strangers_;
+  // Messages that a node has sent before both of its connections were open.
   EarlyMail<NodeNumber, std::pair<Lane, Payload>> early_;
   std::mt19937_64 random_{std::random_device()()};
   std::optional<Tunnels> tunnels_;  // From start() on.
-  std::string last_stranger_;       // why the last one was sent away
+  std::string last_stranger_;       // Why the last unauthenticated link was closed.
   unsigned ticks_ = 0;
   std::thread thread_;
 
@@ -138,13 +139,13 @@ void Mesh::Impl::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-// --- links come and go ---------------------------------------------------------------------------
+// --- opening and closing links -------------------------------------------------------------------
 
 void Mesh::Impl::accept() {
   accepts_ = true;
   acceptor_.async_accept([this](const auto& error, tcp::socket socket) {
     accepts_ = false;
-    if (error) return;  // tick() tries again: there may be no descriptor left
+    if (error) return;  // tick() tries again; the process may be out of file descriptors.
     strangers_.push_back(std::make_shared<Link>(std::move(socket), *this, place_,
                                                 greeting(Lane::kAgreement, 0), false));
     strangers_.back()->start();
@@ -152,10 +153,11 @@ void Mesh::Impl::accept() {
   });
 }
 
-// The node with the lower number does, with each tick: the system would try again after seconds.
+// The node with the lower number dials. It does so with each tick, because TCP would retry only
+// after seconds.
 void Mesh::Impl::dial(NodeNumber node) {
   assert(node > self() && !peer(node).connected);
-  drop(node, "not all of its links came");
+  drop(node, "not all connections of the link were opened in time");
   if (std::exchange(peer(node).resolves, true)) return;
   resolver_.async_resolve(host_of(name(node)), std::to_string(place_.port),
                           [this, node](const auto& error, const auto& places) {
@@ -165,7 +167,7 @@ void Mesh::Impl::dial(NodeNumber node) {
                           });
 }
 
-// The first call that is answered ends the others, and is followed by that for the second lane.
+// The first attempt that succeeds cancels the others, and then the second lane is dialled.
 void Mesh::Impl::dial(NodeNumber node, const tcp::resolver::results_type& places, Lane lane) {
   hang_up(peer(node), kMostCalls - 1);
   const auto socket = peer(node).calls.emplace_back(std::make_shared<tcp::socket>(context_));
@@ -191,7 +193,7 @@ void Mesh::Impl::answered(NodeNumber node, tcp::socket socket, Lane lane) {
   strangers_.back()->start();
 }
 
-// All but the last so many.
+// Cancels all connection attempts except the latest `kept`.
 void Mesh::Impl::hang_up(Peer& other, std::size_t kept) {
   boost::system::error_code ignored;
   for (; other.calls.size() > kept; other.calls.pop_front()) other.calls.front()->close(ignored);
@@ -217,8 +219,8 @@ bool Mesh::Impl::link_opened(const std::shared_ptr<Link>& link) {
   const bool is_known = !other.record.name.empty() && other.record.member == greeting.member;
   if (!is_known || node == self() || greeting.lane >= kLanes) return false;
   if (other.session != greeting.session) {
-    if (node > self()) return false;  // this node has dialled again meanwhile
-    drop(node, "it has begun anew");
+    if (node > self()) return false;  // This node has dialled again meanwhile.
+    drop(node, "the peer has opened a new link");
     other.session = greeting.session;
   }
   other.links[greeting.lane] = link;
@@ -239,14 +241,15 @@ void Mesh::Impl::link_closed(Link& link, const std::string& reason) {
   const NodeNumber node = node_of(link.peer().member);
   if (name(node).empty()) {
     // A node that is still joining hangs up, or answers without a number. It is dialled again with
-    // the next tick, before its messages take a detour that would soon have to be given up.
+    // the next tick, before its messages take a tunnel that would soon be closed again.
     const auto dialled = std::ranges::find(peers_, link.dialled_session(), &Peer::session);
     if (dialled != peers_.end() && dialled->session != 0 && !dialled->connected) {
       drop(static_cast<NodeNumber>(dialled - peers_.begin()), reason);
     }
-    if (std::exchange(last_stranger_, reason) == reason) return;  // it tries again and again
-    return log::warning(Category::kDefault, "a link between nodes has ended before it was one: {}",
-                        reason);
+    // The peer retries, so log only once.
+    if (std::exchange(last_stranger_, reason) == reason) return;
+    return log::warning(Category::kDefault,
+                        "a link between nodes was closed during its handshake: {}", reason);
   }
   if (peer(node).session != link.peer().session) return;
   const bool has_ended = peer(node).connected && link.was_closed_by_peer();
@@ -299,7 +302,7 @@ void Mesh::Impl::renew_certificates() {
   if (!place_.certificates || ++ticks_ % kTicks != 0) return;
   const TlsReloadResult result = place_.certificates->reload_if_changed();
   if (result.outcome != TlsReload::kFailed) return;
-  log::error(Category::kConnection, "certificates of the links between nodes not loaded again: {}",
+  log::error(Category::kConnection, "cannot reload the certificates of the links between nodes: {}",
              result.reason);
 }
 
@@ -313,7 +316,7 @@ void Mesh::Impl::set_nodes(std::vector<NodeRecord> nodes) {
     for (std::size_t number = 1; number != kNumbers; ++number) {
       Peer& other = peers_[number];
       if (other.record == records[number]) continue;
-      drop(static_cast<NodeNumber>(number), "it is no part of the cluster any more");
+      drop(static_cast<NodeNumber>(number), "the peer is no longer a member of the cluster");
       old_nodes_.forget(static_cast<NodeNumber>(number));
       other.record = std::move(records[number]);
       tunnels_->set_node(static_cast<NodeNumber>(number), other.record);
@@ -377,7 +380,7 @@ void Mesh::Impl::hand_out() {
   }
 }
 
-// --- outside -------------------------------------------------------------------------------------
+// --- Mesh ----------------------------------------------------------------------------------------
 
 Mesh::Mesh(const NodeIdentity& self, LinkPlace place, MeshEvents& events)
     : impl_(std::make_shared<Impl>(self, std::move(place), events)) {}

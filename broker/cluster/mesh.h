@@ -1,9 +1,9 @@
 #pragma once
-// The links between the nodes of a cluster, on a thread of their own. Two connections lead to each
-// other node: one for what the nodes agree on, one for messages, which may be large. Both sides
-// prove that they know the cluster's secret, which is never sent. When one of the two ends, so does
-// the other; what was on its way is lost then. A node that cannot be reached directly is reached
-// through a third one (tunnels.h).
+// The links between the nodes of a cluster, on a thread of their own. A link has two connections:
+// one for consensus, and one for messages, which may be large. Both sides prove that they know the
+// cluster's secret, which is never sent. When one connection ends, the other is closed too, and all
+// data in flight is lost. A node that cannot be reached directly is reached through a third node
+// (tunnels.h).
 
 #include <array>
 #include <cstdint>
@@ -23,15 +23,15 @@ namespace coney {
 class Mesh {
  public:
   Mesh(const NodeIdentity& self, LinkPlace place, MeshEvents& events);
-  ~Mesh();  // stops it
+  ~Mesh();  // Calls stop().
 
-  // Any thread. Who is not among them has no link any more.
+  // Closes the links to nodes that are not in the list. Any thread.
   void set_nodes(std::vector<NodeRecord> nodes);
-  // `shards`: so many this node has. Error: a sentence.
+  // `shards` is the number of this node's shards. Returns an error text on failure.
   std::optional<std::string> start(unsigned shards);
   void stop();
-  // Any thread. In order; lost when there is no link. With `losses`, the messages are also lost
-  // unless disconnected() has been reported exactly so often for that node.
+  // Any thread. Messages arrive in order, and are lost if there is no link. With `losses`, they are
+  // also dropped unless disconnected() has been reported exactly that often for the node.
   void send(NodeNumber to, Lane lane, std::vector<Parcel> messages,
             std::optional<std::uint64_t> losses = std::nullopt);
   void send(NodeNumber to, Lane lane, std::string message) {

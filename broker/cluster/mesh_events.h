@@ -13,7 +13,7 @@ namespace coney {
 
 enum class Lane : std::uint8_t { kAgreement, kMessages };
 
-// Called on the mesh's thread, which must not be held up.
+// Called on the mesh's thread, which must not be blocked.
 class MeshEvents {
  public:
   virtual ~MeshEvents() = default;
@@ -22,7 +22,8 @@ class MeshEvents {
   // The node has closed its link or refuses a new one, so its process has probably ended.
   virtual void ended(NodeNumber node) = 0;
   virtual void received(NodeNumber node, Lane lane, Payload message) = 0;
-  // By a node without links (join_messages.h). `answer`: any thread, once.
+  // A node without links has sent a JoinRequest (join_messages.h). Call `answer` once, on any
+  // thread.
   virtual void asked(std::string question, std::function<void(std::string)> answer) = 0;
 };
 

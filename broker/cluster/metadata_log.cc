@@ -18,16 +18,17 @@ namespace {
 using namespace std::chrono_literals;
 using log::Category;
 
-constexpr auto kPatience = 10s;        // of who changes something
-constexpr auto kProposeAgain = 100ms;  // unless something comes
+constexpr auto kPatience = 10s;        // How long a proposal waits for its commit.
+constexpr auto kProposeAgain = 100ms;  // Sooner if a new entry is applied.
 constexpr auto kLongestTurn = 10s;
-constexpr auto kWaitForOthers = 500ms;  // to apply what is answered
+// How long an answer waits for the other nodes to apply its entry.
+constexpr auto kWaitForOthers = 500ms;
 constexpr auto kStaleAfter = 5s;
-constexpr auto kRestart = 1s;  // of the group, after its disk has failed
+constexpr auto kRestart = 1s;  // The delay before the group restarts after a disk failure.
 constexpr RaftIndex kFarBehind = 1'000;
 constexpr std::uint64_t kMostRecords = 10'000;
 
-const Payload kStateToCome = std::make_shared<const std::string>();
+const Payload kSnapshotPlaceholder = std::make_shared<const std::string>();
 
 void visit_origin(auto& fields, auto& origin) {
   fields(origin.node);
@@ -58,7 +59,7 @@ Milliseconds MetadataLog::milliseconds() const {
   return static_cast<Milliseconds>((Clock::now() - started_) / 1ms) + 1;
 }
 
-// --- what comes from others ----------------------------------------------------------------------
+// --- events from the links -----------------------------------------------------------------------
 
 void MetadataLog::connected(NodeNumber node, const LinkGreeting& greeting) {
   push({Event::Kind::kConnected, node, greeting});
@@ -106,7 +107,7 @@ void MetadataLog::process() {
 
 void MetadataLog::note_leader() {
   if (!group_) return;
-  // Nothing can change without a node that is the only member, however long this thread is busy.
+  // The only member is always current, however long this thread is busy.
   if (group_->members().size() == 1 && group_->leads()) {
     return current_until_.store(Time::max(), std::memory_order_relaxed);
   }
@@ -121,7 +122,8 @@ void MetadataLog::note_leader() {
   heard_.reset();
 }
 
-// An older word is kept until it is reached, or a busy leader would always be ahead.
+// Keeps an older commit index until this node has reached it. Otherwise a busy leader would always
+// be ahead.
 void MetadataLog::hear(Heard heard) {
   if (!heard_ || heard.commit <= heard_->commit) heard_ = heard;
 }
@@ -212,7 +214,7 @@ void MetadataLog::handle_message(const Event& event) {
       locations_.asked_by(node);
       break;
     default:
-      break;  // of a newer version
+      break;  // The message is from a newer version.
   }
 }
 
@@ -223,7 +225,7 @@ void MetadataLog::receive_raft(NodeNumber node, RaftMessage message, Time came_a
     guard_.heard_leader(came_at);
   }
   if (!group_ || !guard_.trusts(node)) return;
-  // A heartbeat that overtakes entries does not say how far the leader is.
+  // A heartbeat that overtakes entries does not carry the leader's full commit index.
   if (message.kind == kEngineAppend && !message.overtakes && message.term >= group_->term()) {
     hear({came_at, message.commit});
   }
@@ -237,7 +239,8 @@ void MetadataLog::receive_raft(NodeNumber node, RaftMessage message, Time came_a
   }
 }
 
-// Without records it is new here: who founds the cluster begins, all others are sent what there is.
+// Without records, the node is new in the group. The node that bootstraps the cluster creates the
+// group, and all other nodes receive a snapshot.
 void MetadataLog::restart_group() {
   restart_at_.reset();
   auto start = store_.load();
@@ -247,12 +250,12 @@ void MetadataLog::restart_group() {
     return;
   }
   const bool is_new = !start->has_value();
-  const bool founds = is_new && store_.nodes().empty();
-  start_group(founds ? bootstrap() : start->value_or(GroupStart{}), is_new);
+  const bool bootstraps = is_new && store_.nodes().empty();
+  start_group(bootstraps ? bootstrap() : start->value_or(GroupStart{}), is_new);
 }
 
-// Behind what the node has had before there was a cluster, so that others are sent that too. The
-// engine sends no state of index 1.
+// The log starts after the definitions that the node had before it formed a cluster, so that the
+// other nodes receive those in a snapshot. libraft sends no snapshot at index 1.
 GroupStart MetadataLog::bootstrap() const {
   const RaftIndex first = applied_ + 2;
   GroupStart start;
@@ -262,8 +265,8 @@ GroupStart MetadataLog::bootstrap() const {
   return start;
 }
 
-// Of two nodes the other is gone for good: together they were the majority, so this one has all
-// that was committed.
+// Continues alone after the other node of two is removed. Every majority included both nodes, so
+// this node has all committed entries.
 void MetadataLog::go_on_without(NodeNumber node) {
   const MemberId own = store_.identity().member;
   const auto is_ours = [&](const Member& member) {
@@ -272,22 +275,22 @@ void MetadataLog::go_on_without(NodeNumber node) {
   if (!group_ || !std::ranges::all_of(group_->members(), is_ours)) return;
   auto stored = store_.load();
   if (!stored || !stored->has_value()) return;
-  log::notice(Category::kDefault, "the node goes on alone");
+  log::notice(Category::kDefault, "the node continues as the only member of its cluster");
   GroupStart start = std::move(**stored);
   const Members alone{{own, true}};
   start.snapshot.members = alone;
   for (RaftEntry& entry : start.entries) {
     if (entry.kind == RaftEntry::Kind::kMembers) entry.payload = encode_members(alone);
   }
-  compacting_ = true;  // in place of what is there
+  compacting_ = true;  // The next write replaces the stored records.
   start_group(std::move(start), true);
 }
 
 void MetadataLog::start_group(GroupStart start, bool is_new) {
   assert(!restart_at_);
-  // What this node's catalog has needs no state of the group's own.
+  // A snapshot without data stands for the definitions that are already in this node's catalog.
   if (!start.snapshot.state) applied_ = std::max(applied_, start.snapshot.index);
-  // A new member takes the leader's state, whatever the definitions of the former one say.
+  // A new member takes the leader's snapshot, whatever definitions the node had before.
   if (start.snapshot.index == 0) applied_ = 0;
   records_ = 0;
   kept_records_ = start.entries.size();
@@ -300,7 +303,7 @@ void MetadataLog::start_group(GroupStart start, bool is_new) {
   carry_out();
 }
 
-// Who has made an entry waits for it.
+// The leader announces commits at once, because the proposing node waits for its entry.
 void MetadataLog::carry_out() {
   write_records();
   if (!group_ || !group_->leads()) return;
@@ -308,7 +311,7 @@ void MetadataLog::carry_out() {
   write_records();
 }
 
-// Records are on disk before anything is said that depends on them.
+// Records are synced before any message that depends on them is sent.
 void MetadataLog::write_records() {
   while (group_) {
     RaftOutput output = group_->take_output();
@@ -334,7 +337,7 @@ void MetadataLog::write_records() {
 void MetadataLog::send(RaftMessage message) {
   assert(message.to != store_.identity().member);
   if (!guard_.trusts(node_of(message.to))) return;
-  if (message.kind == kEngineInstall) return states_.push_back(std::move(message));
+  if (message.kind == kEngineInstall) return pending_snapshots_.push_back(std::move(message));
   links_.send_metadata(node_of(message.to),
                        link_message(LinkMessage::kRaft) + encode_raft_message(message));
 }
@@ -363,7 +366,7 @@ void MetadataLog::change_nodes() {
   nodes_.set_nodes(told_nodes_, Clock::now());
 }
 
-// Maintenance changes nothing about links.
+// Omits the maintenance flag, which does not affect links.
 std::vector<NodeRecord> MetadataLog::linked_nodes() const {
   std::vector<NodeRecord> nodes;
   for (const auto& [number, node] : told_nodes_)
@@ -392,9 +395,10 @@ void MetadataLog::apply(RaftIndex index, const RaftEntry& entry) {
   if (entry.kind == RaftEntry::Kind::kOperations) committed_.push_back({index, entry.payload});
 }
 
-// The catalog may be in the middle of something: it is filled in when the message is sent.
+// Returns a placeholder, because the catalog may have uncommitted changes. send_snapshots() fills
+// in the data.
 Payload MetadataLog::state() const {
-  return kStateToCome;
+  return kSnapshotPlaceholder;
 }
 
 void MetadataLog::restore(const Payload& state) {
@@ -408,21 +412,21 @@ void MetadataLog::restore(const Payload& state) {
   committed_.push_back({index, state, true});
 }
 
-void MetadataLog::send_states() {
-  if (states_.empty() || !committed_.empty()) return;
+void MetadataLog::send_snapshots() {
+  if (pending_snapshots_.empty() || !committed_.empty()) return;
   std::string state;
   FieldWriter fields(state);
   fields(applied_);
   fields(encode_changes(everything_in(catalog_)));
   const auto payload = std::make_shared<const std::string>(std::move(state));
-  for (RaftMessage& message : std::exchange(states_, {})) {
+  for (RaftMessage& message : std::exchange(pending_snapshots_, {})) {
     message.state = payload;
     links_.send_metadata(node_of(message.to),
                          link_message(LinkMessage::kRaft) + encode_raft_message(message));
   }
 }
 
-// The database has what was applied.
+// Applied entries can be dropped, because their changes are in the definitions database.
 void MetadataLog::compact() {
   if (!group_ || kept_records_ < kMostRecords || !committed_.empty()) return;
   compacting_ = true;
@@ -437,7 +441,7 @@ ChangeLog::Time MetadataLog::next_tick() const {
   return started_ + std::chrono::milliseconds(group_->next_tick());
 }
 
-// --- changes of this node ------------------------------------------------------------------------
+// --- this node's proposals -----------------------------------------------------------------------
 
 bool MetadataLog::reaches_majority() const {
   if (!group_ || guard_.is_outdated()) return false;
@@ -451,8 +455,8 @@ bool MetadataLog::reaches_majority() const {
   return reached > voters / 2;
 }
 
-// The first commit of an incarnation makes an entry in any case: then this node has all earlier
-// ones.
+// The first commit of an incarnation always writes an entry, which proves that this node has all
+// earlier entries.
 ChangeLog::Outcome MetadataLog::commit(const Changes& changes, const Terms& terms) {
   assert(!proposal_);
   entry_ = 0;
@@ -507,7 +511,7 @@ ChangeLog::Outcome MetadataLog::take_own_entry(const Origin& origin) {
   assert(committed_.front().index <= applied_);
   Origin first;
   FieldReader came(*committed_.front().payload);
-  if (!committed_.front().is_state) visit_origin(came, first);
+  if (!committed_.front().is_snapshot) visit_origin(came, first);
   if (first != origin) {
     was_late_ = true;
     return Outcome::kStale;
@@ -538,19 +542,19 @@ void MetadataLog::propose() {
   links_.send_metadata(node_of(group_->leader()), std::move(message));
 }
 
-// Who is refused learns it by the entry that came in between.
+// A rejected node gets no answer. It notices the rejection when another entry is committed first.
 void MetadataLog::accept(const Origin& origin, RaftIndex based_on, Payload entry) {
   assert(entry);
   if (!group_ || !group_->leads_surely()) return;
   Origin& taken = last_taken_[origin.node];
-  if (taken == origin) return;  // it was sent twice
+  if (taken == origin) return;  // The proposal was sent twice.
   if (!has_turn(origin.node) || based_on != group_->last()) return ask_for_turn(origin.node);
   if (!group_->submit(std::move(entry), milliseconds())) return;
   taken = origin;
   std::erase_if(turns_, [&origin](const Turn& turn) { return turn.node == origin.node; });
 }
 
-// Large changes would never get through between many small ones.
+// Rejected nodes take turns, so that a stream of small changes cannot starve a large change.
 bool MetadataLog::has_turn(NodeNumber node) {
   const Time now = Clock::now();
   std::erase_if(turns_, [&](const Turn& turn) {
@@ -570,7 +574,7 @@ void MetadataLog::pass() {
   tell_all(link_message(LinkMessage::kPass));
 }
 
-// --- changes of all ------------------------------------------------------------------------------
+// --- committed changes ---------------------------------------------------------------------------
 
 std::optional<ChangeLog::News> MetadataLog::next() {
   if (auto located = locations_.take_changes()) return News{std::move(*located), 0, true};
@@ -581,7 +585,7 @@ std::optional<ChangeLog::News> MetadataLog::next() {
   Origin origin;
   RaftIndex index = 0;
   std::string bytes;
-  if (last_.is_state) {
+  if (last_.is_snapshot) {
     fields(index);
   } else {
     visit_origin(fields, origin);
@@ -590,14 +594,14 @@ std::optional<ChangeLog::News> MetadataLog::next() {
   auto changes = decode_changes(bytes);
   if (!fields.ok() || !changes) {
     log::critical(Category::kDefault,
-                  "a change of the cluster cannot be read: run the newer program");
+                  "a change in the metadata log cannot be decoded: run the newer program");
     std::abort();
   }
-  const auto incarnation = last_.is_state ? std::nullopt : std::optional(origin.run);
+  const auto incarnation = last_.is_snapshot ? std::nullopt : std::optional(origin.run);
   for (Change& change : *changes) {
     if (auto* put = std::get_if<QueuePut>(&change)) locations_.locate(*put, incarnation);
   }
-  if (last_.is_state) {
+  if (last_.is_snapshot) {
     *changes = difference(everything_in(catalog_), *changes);
     locations_.ask_all();
   }
@@ -632,7 +636,7 @@ void MetadataLog::work() {
   tell_nodes();
   process();
   tell_node_list();
-  send_states();
+  send_snapshots();
   compact();
   locations_.work();
 }

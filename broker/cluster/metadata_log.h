@@ -1,11 +1,11 @@
 #pragma once
-// The changes of a cluster's topology in one order: a Raft group in which every node has a part. A
-// node executes its clients' commands on its own catalog and proposes what came of them. The leader
-// takes a proposal only when it was made on top of the last entry; who was too late applies what is
-// new, executes again, and has the next turn.
+// Orders the changes of a cluster's topology with a Raft group of all nodes. A node executes its
+// clients' commands on its own catalog and proposes the resulting changes. The leader accepts a
+// proposal only if it is based on the latest entry. A rejected node applies the newer entries,
+// executes the commands again, and gets the next turn to propose.
 //
-// Used by the topology thread, but for what comes from the links. No method waits for
-// another node.
+// Used by the topology thread, except for the events of the links. No method waits for another
+// node.
 
 #include <atomic>
 #include <chrono>
@@ -37,8 +37,9 @@ namespace coney {
 
 class MetadataLog final : public ChangeLog, private GroupMachine {
  public:
-  // All of which outlive it. `last_entry`: that the catalog has. `wake`: any thread; work() is to
-  // be called soon. `gone_after`: see NodeState::kGone.
+  // `store`, `catalog` and `links` must outlive the log. `last_entry` is the last entry in the
+  // catalog. `wake` is called on any thread when work() is due. For `gone_after`, see
+  // NodeState::kGone.
   // REQUIRES: the node is in a cluster.
   MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLinks& links,
               std::uint64_t last_entry, std::function<void()> wake,
@@ -78,9 +79,9 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
     NodeNumber node{};
     LinkGreeting greeting{};
     std::string message{};
-    Time came_at{};  // This thread may handle it much later, above all while the node starts.
+    Time came_at{};  // This thread may handle the event much later, especially during startup.
   };
-  // Whose entry it is.
+  // Identifies a proposal.
   struct Origin {
     NodeNumber node{};
     std::uint64_t run = 0;
@@ -99,9 +100,10 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   struct Committed {
     RaftIndex index = 0;
     Payload payload;
-    bool is_state = false;  // of all, in place of the entries up to it
+    bool is_snapshot =
+        false;  // The payload is a snapshot, which replaces the entries up to `index`.
   };
-  // At this time the leader had committed the entries up to this one.
+  // At time `at`, the leader had committed the entries up to `commit`.
   struct Heard {
     Time at{};
     RaftIndex commit = 0;
@@ -141,7 +143,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void write_records();
   void send(RaftMessage message);
   void look_after_members();
-  void send_states();
+  void send_snapshots();
   void compact();
   Time next_tick() const;
 
@@ -168,35 +170,37 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::mutex mutex_;
   std::vector<Event> events_;  // guarded by mutex_
   std::atomic<Time> current_until_{};
-  std::optional<Heard> heard_;  // It makes this node current once the catalog has those entries.
+  std::optional<Heard> heard_;  // Makes this node current once the catalog has those entries.
 
   FailureDetector nodes_;
   QueueLocations locations_{self(), catalog_, nodes_, links_};
-  std::map<NodeNumber, RaftIndex> applied_by_;  // What the other nodes have told on their links.
-  std::unique_ptr<RaftGroup> group_;            // null: the disk has failed
-  std::optional<Time> restart_at_{};            // of the group
-  Catalog::Nodes told_nodes_;                   // as committed
-  bool links_lack_nodes_ = false;               // They have another list than told_nodes_.
-  bool peers_lack_nodes_ = false;               // One of them may not have been told that list.
-  std::uint64_t records_ = 0;                   // of the group, written
-  std::uint64_t kept_records_ = 0;              // in the file
+  // The last entry that each connected node has reported as applied.
+  std::map<NodeNumber, RaftIndex> applied_by_;
+  std::unique_ptr<RaftGroup> group_;  // Null after a disk failure.
+  std::optional<Time> restart_at_{};  // When to restart the group.
+  Catalog::Nodes told_nodes_;         // The committed list of nodes.
+  bool links_lack_nodes_ = false;     // The links use a different list than told_nodes_.
+  bool peers_lack_nodes_ = false;     // A peer may not have been sent that list.
+  std::uint64_t records_ = 0;         // Records written since the group started.
+  std::uint64_t kept_records_ = 0;    // Records in the file.
   bool compacting_ = false;
-  std::vector<RaftMessage> states_;  // that wait for the catalog to be at rest
+  // Snapshot messages that wait until the catalog matches applied_.
+  std::vector<RaftMessage> pending_snapshots_;
 
-  RaftIndex applied_ = 0;  // all up to it are in the catalog, or in committed_
+  RaftIndex applied_ = 0;  // All entries up to this one are in the catalog or in committed_.
   std::deque<Committed> committed_;
-  Committed last_;  // that next() or commit() has given
+  Committed last_;  // The last entry that next() or commit() has returned.
 
   std::optional<Proposal> proposal_;
   std::uint64_t proposals_ = 0;
-  bool up_to_date_ = false;  // since it has committed something in this run
+  bool up_to_date_ = false;  // This incarnation has committed an entry.
   bool was_late_ = false;
   std::uint64_t entry_ = 0;
   Time committed_at_{};
   RaftIndex told_applied_ = 0;
   RaftIndex in_shards_ = 0;
 
-  std::deque<Turn> turns_;  // of the leader: who was late
+  std::deque<Turn> turns_;  // On the leader: the nodes whose proposals were rejected, in order.
   std::map<NodeNumber, Origin> last_taken_;
 };
 

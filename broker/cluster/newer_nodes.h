@@ -1,9 +1,10 @@
 #pragma once
-// The nodes of the cluster, as another node with newer definitions has told them.
+// The list of the cluster's nodes, as reported by a peer with newer definitions.
 //
-// A node takes links only from the nodes that it knows, and learns of new ones from the metadata
-// leader. If the leader has joined while this node was away, it would never hear from it. Its other
-// peers therefore tell it their list, which it uses for its links until it has caught up. Pure.
+// A node accepts links only from the nodes that it knows, and learns of new nodes from the metadata
+// leader. If the leader has joined while this node was down, this node would never hear from the
+// leader. Its other peers therefore send their list, which the node uses for its links until it has
+// caught up. Pure.
 
 #include <chrono>
 #include <optional>
@@ -32,11 +33,11 @@ class NewerNodes {
 
   // Keeps the newest list that has this node in it.
   void told(NodeList list, Time now);
-  // For a node that hears the leader. A list that it has not reached after some time is of a
-  // history that was given up when nodes were restored from backups.
+  // Call it while the node hears a leader. A list that the node has not caught up with after 30
+  // seconds belongs to a history that was discarded when nodes were restored from backups.
   void forget_if_old(Time now);
-  // For a node that hears no leader and has the entries up to `applied`. Returns the list for its
-  // links, once, if there is a newer one.
+  // Call it while the node hears no leader. If there is a list that is newer than the entry
+  // `applied`, returns that list once, for use by the links.
   std::optional<std::vector<NodeRecord>> take_if_newer(RaftIndex applied, Time now);
   // The links have a list that is newer than the definitions with the entries up to `applied`.
   bool is_ahead_of(RaftIndex applied) const { return taken_ > applied; }

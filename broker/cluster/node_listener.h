@@ -1,5 +1,6 @@
 #pragma once
-// Who speaks with its like on the other nodes, outside of shards and topology: the management.
+// Receives messages from its counterparts on the other nodes, bypassing shards and topology. The
+// management API implements it.
 
 #include <string>
 
@@ -7,7 +8,7 @@
 
 namespace coney {
 
-// Called on the links' thread, which must not be held up. A node's messages come in their order.
+// Called on the mesh's thread, which must not be blocked. A node's messages arrive in order.
 class NodeListener {
  public:
   virtual ~NodeListener() = default;

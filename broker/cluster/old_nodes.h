@@ -22,11 +22,11 @@ class OldNodes final : private LinkOwner {
   OldNodes(boost::asio::io_context& context, const LinkPlace& place)
       : context_(context), place_(place) {}
 
-  // The node has proved this greeting.
+  // Records the version of an authenticated greeting.
   void linked(const LinkGreeting& greeting);
   void forget(NodeNumber node) { old_.erase(node); }
   bool any() const { return !old_.empty(); }
-  // If it is not known that the node is old, this calls the node to find out.
+  // If the node is not known to be old, returns false and dials the node to find out.
   bool is_old(const NodeRecord& node);
   // Call it a few times a second.
   void tick();

@@ -40,8 +40,8 @@ void QueueLocations::receive(NodeNumber node, std::string_view locations) {
   }
 }
 
-// An id holds for one incarnation of the queue's home. If this node is the home, it has taken its
-// own declaration back before the entry came, so it gives out a new id and tells the others.
+// An id is valid for one incarnation of the queue's home. If this node is the home, it rolled back
+// its own declaration before the entry arrived, so it assigns a new id and tells the other nodes.
 void QueueLocations::locate(QueuePut& put, std::optional<std::uint64_t> incarnation) {
   if (!put.members.empty()) return;  // Each node has a proxy for a replicated queue.
   if (put.home == self_) {
@@ -57,7 +57,7 @@ void QueueLocations::locate(QueuePut& put, std::optional<std::uint64_t> incarnat
   if (!nodes_.is_connected(put.home) || home.incarnation != incarnation) put.id = {};
   const auto found = home.told.find(put.stored_id);
   if (found != home.told.end()) put.id = found->second;
-  // With news, find_changes() needs the id as well.
+  // If has_news is set, find_changes() still needs the id.
   if (found != home.told.end() && !home.has_news) home.told.erase(found);
   if (!put.id.valid() && !ask_again_at_) ask_again_at_ = Clock::now() + kAskAgain;
 }
@@ -100,7 +100,7 @@ std::optional<Changes> QueueLocations::take_changes() {
   return first;
 }
 
-// A home that has come back may have answered before it knew of a queue that the others knew of.
+// A restarted home may have answered before it learned of a queue that the other nodes knew.
 void QueueLocations::ask_for_missing() {
   if (!ask_again_at_ || Clock::now() < *ask_again_at_) return;
   ask_again_at_.reset();
@@ -139,7 +139,7 @@ void QueueLocations::tell(NodeNumber to) {
   links_.send_metadata(to, message + locations);
 }
 
-// A node that another one reaches runs, and its link to this one is about to come.
+// A node that a peer reaches is running, so its link to this node is about to open.
 bool QueueLocations::knows_all() const {
   const auto has_told = [this](NodeNumber node) {
     const auto home = homes_.find(node);

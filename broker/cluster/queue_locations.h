@@ -1,7 +1,7 @@
 #pragma once
-// Learns the ids under which the other nodes' unreplicated queues can be reached, and tells them
-// those of this node's. A queue's home gives it a new id with each start, so the ids are not in the
-// metadata log, and each node keeps them for itself. Used on the topology thread.
+// Learns the ids under which the other nodes' unreplicated queues can be reached, and sends the ids
+// of this node's queues. A queue's home node gives the queue a new id with each start, so the ids
+// are not in the metadata log, and each node tracks them itself. Used on the topology thread.
 
 #include <chrono>
 #include <cstdint>
@@ -32,27 +32,29 @@ class QueueLocations {
   void receive(NodeNumber node, std::string_view locations);
   void asked_by(NodeNumber node) { asked_by_.insert(node); }
 
-  // Gives a queue from the log the id that holds now, or none. `incarnation` is that of the node
-  // that has written the entry; nullopt: the queue comes from a snapshot.
+  // Gives a queue from the log its current id, or no id. `incarnation` belongs to the node that
+  // wrote the entry, and is nullopt if the queue comes from a snapshot.
   void locate(QueuePut& put, std::optional<std::uint64_t> incarnation);
-  // Has all nodes tell their locations again.
+  // Asks all connected nodes for their locations again.
   void ask_all();
-  // Compares the catalog with what is known, and answers and asks the other nodes.
+  // Compares the catalog with the known locations, answers the other nodes, and asks them for
+  // missing locations.
   // REQUIRES: the catalog has no uncommitted changes.
   void work();
   std::optional<Clock::time_point> next_work() const { return ask_again_at_; }
   // The next changes that bring the catalog's ids up to date.
   std::optional<Changes> take_changes();
-  // Every node that runs has told its locations, and take_changes() has given them.
+  // Every running node has sent its locations, and take_changes() has returned them.
   bool knows_all() const;
 
  private:
   struct Home {
     std::uint64_t incarnation = 0;
-    bool has_news = false;  // The catalog's ids of its queues have to be looked at.
-    bool is_void = false;   // They are from before its link was last lost or made.
+    bool has_news = false;  // The catalog's ids of this node's queues have to be checked.
+    bool is_void = false;   // Those ids date from before the link was last lost or opened.
     std::unordered_map<StoredQueueId, QueueId> told{};  // Ids that are not in the catalog yet.
-    std::optional<std::set<NodeNumber>> reaches{};      // Told with the ids, on this link.
+    // The node's links, as sent with the ids on this link.
+    std::optional<std::set<NodeNumber>> reaches{};
   };
 
   void find_changes();

@@ -14,11 +14,11 @@
 namespace coney {
 namespace {
 
-constexpr const char* kAlone = "the node is in no cluster with others";
+constexpr const char* kAlone = "the node is in no cluster with other nodes";
 
 struct OpenedStore {
   std::unique_ptr<MemberStore> store;
-  std::string failure;  // empty: there are others in its cluster
+  std::string failure;  // Empty if the store is open and the cluster has other nodes.
 };
 
 OpenedStore open_store(const DataDirectoryPaths& data) {
@@ -29,8 +29,9 @@ OpenedStore open_store(const DataDirectoryPaths& data) {
   return {std::move(*store), is_alone ? kAlone : ""};
 }
 
-// What entries that are not known to be committed add to the queue's messages: they will be.
-std::int64_t change_behind(const GroupStart& group) {
+// Returns how the entries that are not known to be committed change the queue's message count.
+// Recovery will commit them.
+std::int64_t uncommitted_change(const GroupStart& group) {
   std::int64_t change = 0;
   for (const RaftEntry& entry : group.entries) {
     if (entry.kind != RaftEntry::Kind::kOperations || !entry.payload) continue;
@@ -44,12 +45,12 @@ std::int64_t change_behind(const GroupStart& group) {
   return change;
 }
 
-// Of all lanes.
+// Counts each queue's messages across all of its lanes.
 std::unordered_map<StoredQueueId, std::uint64_t> message_counts(const Recovery& recovery) {
   std::unordered_map<StoredQueueId, std::uint64_t> counts;
   for (const auto& [lane, queue] : recovery.queues) counts[stored_queue(lane)] += queue.count();
   for (const auto& [queue, group] : recovery.groups) {
-    const auto count = static_cast<std::int64_t>(counts[queue]) + change_behind(group);
+    const auto count = static_cast<std::int64_t>(counts[queue]) + uncommitted_change(group);
     counts[queue] = static_cast<std::uint64_t>(std::max<std::int64_t>(count, 0));
   }
   return counts;
@@ -89,8 +90,8 @@ std::variant<MajorityLoss, std::string> look_at_majority(const DataDirectoryPath
   return loss;
 }
 
-// The node's identity goes last: until then it can be done again. It gets another one, so that
-// nodes that come back after all do not know it, nor it them.
+// The node's identity is replaced last, so that an interrupted recovery can be repeated. With the
+// new identity, the node and any lost nodes that do return reject each other.
 std::optional<std::string> recover_majority(const DataDirectoryPaths& data) {
   const auto [store, failure] = open_store(data);
   if (!failure.empty()) return failure;

@@ -1,10 +1,11 @@
 #pragma once
-// A cluster that has lost most of its nodes for good, and a node that is to go on without them. It
-// becomes the only one: it keeps its definitions, its own queues, and what it has of replicated
-// ones. Whoever was lost must not come back with what it had.
+// Lets one node continue alone after its cluster has permanently lost a majority of its nodes. The
+// node keeps its definitions, its own queues and its replicas. The lost nodes must not return with
+// their old data.
 //
-// A group's log here has every entry that this node has said to have, so what a majority with it
-// has confirmed stays. What the others have confirmed without it is theirs, and nobody knows it.
+// The local log of a group has every entry that this node has acknowledged, so messages confirmed
+// by a majority that included this node survive. Messages that the other nodes confirmed without it
+// are lost, and cannot be listed.
 
 #include <cstdint>
 #include <optional>
@@ -20,17 +21,17 @@ struct MajorityLoss {
   struct Queue {
     std::string vhost, name;
     bool is_here = false;
-    std::uint64_t messages = 0;  // that are here
-    bool had_others = false;     // which may have had more of it
+    std::uint64_t messages = 0;  // The number of messages on this node.
+    bool had_others = false;     // The queue had other replicas, which may have had more messages.
   };
-  std::vector<std::string> nodes;  // that would be forgotten
-  std::vector<Queue> queues;       // those that are here alone are not among them
+  std::vector<std::string> nodes;  // The nodes that would be forgotten.
+  std::vector<Queue> queues;       // Omits the queues that exist only on this node.
 };
 
-// Reads all that is stored. An error is a sentence. REQUIRES: nothing in the directory is open,
-// below too.
+// Reads all stored data to report the effect of recover_majority(). Returns an error text on
+// failure. REQUIRES, for both functions: no file in the directory is open.
 std::variant<MajorityLoss, std::string> look_at_majority(const DataDirectoryPaths& data);
-// It is in effect with the next start. May be called again when it was interrupted.
+// Takes effect with the next start. May be called again after an interruption.
 std::optional<std::string> recover_majority(const DataDirectoryPaths& data);
 
 }  // namespace coney

@@ -44,7 +44,7 @@ void RestoreGuard::receive(NodeNumber node, std::string_view message, Time now) 
     case Kind::kKnows:
       return check(node, mark, now);
     case Kind::kMark:
-      // The first mark of a run is synced at once, in case the whole cluster stops now.
+      // The first mark of an incarnation is synced at once, in case the whole cluster stops now.
       if (store_.mark_of(peer.member).run != mark.run) marks_at_ = now;
       store_.note_mark(peer.member, mark);
       peer.has_answered = true;
@@ -55,8 +55,8 @@ void RestoreGuard::receive(NodeNumber node, std::string_view message, Time now) 
       return;
     case Kind::kForked:
       log::warning(log::Category::kDefault,
-                   "the other nodes were restored from older copies and have gone on from there; "
-                   "what only this node has of definitions and replicated queues is given up");
+                   "the other nodes were restored from older backups and have continued; "
+                   "definitions and replicated messages that only this node has are discarded");
       must_rejoin_ = true;
       return;
   }
@@ -96,13 +96,13 @@ void RestoreGuard::tick(Time now) {
   }
 }
 
-// A node that remembers more would contradict what the restored ones are about to commit. It has to
-// start anew, unless there is no majority without it.
+// A node that remembers more would contradict the entries that the restored nodes are about to
+// commit. It has to rejoin, unless there is no majority without it.
 void RestoreGuard::go_on() {
   assert(is_outdated() && !must_rejoin());
   log::warning(log::Category::kDefault,
-               "no majority of the nodes has current data, so this node goes on from its older "
-               "copy; what was confirmed after the copy was made may be lost");
+               "no majority of the nodes has current data, so this node continues from its older "
+               "backup; messages and changes confirmed after the backup may be lost");
   const auto is_ahead = [](const auto& each) {
     return each.second.knows_more && !each.second.is_outdated;
   };

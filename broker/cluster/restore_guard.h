@@ -1,11 +1,12 @@
 #pragma once
-// Finds out that this node's disk was put back from a copy, before the node votes or confirms with
-// a memory that lacks its earlier promises.
+// Detects that this node's disk was restored from a backup, before the node votes or confirms
+// anything without remembering its earlier promises.
 //
-// Each node writes a mark to its disk every two seconds and tells it to the others. On a new link
-// both nodes say which mark of the other they know. A node whose disk has not passed that mark is
-// outdated, and stays out of the metadata group. If the others have a leader without it, it rejoins
-// as a new member. If they find none, most disks were restored, and it goes on with what it has.
+// Each node writes a mark to its disk every two seconds and sends the mark to the other nodes. On a
+// new link, each side reports the latest mark that it knows from the other side. A node whose disk
+// has not passed that mark is outdated, and stays out of the metadata group. If the other nodes
+// have a leader without it, the node rejoins as a new member. If they elect no leader, most disks
+// were restored, and the node continues with its data.
 // Used by the topology thread, except for must_rejoin().
 
 #include <atomic>
@@ -30,10 +31,10 @@ class RestoreGuard {
   using Send = std::function<void(NodeNumber, const std::string&)>;
 
   static constexpr std::chrono::seconds kMarkEvery{2};
-  // A leader that speaks for this long has a majority without the outdated node.
+  // A leader that is heard for this long has a majority without the outdated node.
   static constexpr std::chrono::milliseconds kLeaderProvenAfter{3500};
   static constexpr std::chrono::seconds kGoOnAfter{20};
-  // A node that has served for this long has made history with the others.
+  // A node that has served for this long shares a new history with the other nodes.
   static constexpr std::chrono::seconds kEstablishedAfter{5};
 
   RestoreGuard(MemberStore& store, Send send) : store_(store), send_(std::move(send)) {}
@@ -44,7 +45,7 @@ class RestoreGuard {
   void receive(NodeNumber node, std::string_view message, Time now);
   // A node has sent a message that only a leader sends.
   void heard_leader(Time now);
-  // This node has committed its first entry of this run.
+  // This node has committed the first entry of this incarnation.
   void caught_up(Time now) { caught_up_at_ = caught_up_at_.value_or(now); }
   void tick(Time now);
   // The Raft group has found that this node's log contradicts the leader's.
@@ -57,10 +58,10 @@ class RestoreGuard {
 
  private:
   enum class Kind : std::uint8_t {
-    kKnows = 1,  // The mark of the receiver that the sender knows. A node of 0.2.0 sends none.
-    kMark,       // The sender has passed that mark, and this is its latest.
+    kKnows = 1,  // The receiver's latest mark that the sender knows. Nodes of 0.2.0 send none.
+    kMark,       // The sender has passed the mark in kKnows, and this is its latest mark.
     kOutdated,
-    kForked,  // The cluster has gone on without what the receiver remembers.
+    kForked,  // The cluster has continued without the entries that only the receiver has.
   };
   struct Peer {
     MemberId member{};

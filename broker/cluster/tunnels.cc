@@ -83,7 +83,7 @@ void Tunnels::close(NodeNumber node) {
   events_.disconnected(node);
 }
 
-// ---- what leaves ----
+// ---- sending ----
 
 void Tunnels::write(NodeNumber neighbour, Lane lane, const Head& head, Parcel body) {
   const auto way = nodes_.find(neighbour);
@@ -120,7 +120,7 @@ void Tunnels::announce_neighbours() {
   }
 }
 
-// ---- what comes ----
+// ---- receiving ----
 
 void Tunnels::receive(NodeNumber neighbour, Lane lane, const Payload& message) {
   if (message->size() < kHeadBytes || !nodes_.contains(neighbour)) return;

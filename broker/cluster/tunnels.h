@@ -32,12 +32,12 @@ class Tunnels {
   Tunnels(const LinkGreeting& self, Send send, MeshEvents& events)
       : self_(self), send_(std::move(send)), events_(events) {}
 
-  // Whether a message of a direct link is for receive().
+  // Whether a message from a direct link should be passed to receive().
   static bool is_ours(const Payload& message);
 
   // A record without a name removes the node.
   void set_node(NodeNumber node, const NodeRecord& record);
-  // Before MeshEvents hears of a direct link.
+  // Call it before MeshEvents is told of the direct link.
   void linked(NodeNumber node, const LinkGreeting& greeting);
   void unlinked(NodeNumber node);
   void receive(NodeNumber neighbour, Lane lane, const Payload& message);
@@ -84,7 +84,8 @@ class Tunnels {
   const Send send_;
   MeshEvents& events_;
   std::map<NodeNumber, Node> nodes_;
-  std::array<std::uint64_t, 256> losses_{};  // By node number. They outlast a node's record.
+  // Indexed by node number. The counts outlive a node's record.
+  std::array<std::uint64_t, 256> losses_{};
 };
 
 }  // namespace coney
