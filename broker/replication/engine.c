@@ -11,7 +11,7 @@ struct coney_engine {
   bool asked_votes;
 };
 
-// The library wants addresses that differ; it does nothing else with them.
+// libraft requires distinct addresses, but does not otherwise use them.
 static int configuration(const struct coney_engine_members* members,
                          struct raft_configuration* out) {
   raft_configuration_init(out);
@@ -41,7 +41,7 @@ static void free_entries(struct raft_entry* entries, unsigned count) {
   raft_free(entries);
 }
 
-// One batch for all, as the library frees that of the first entry when it wants none of them.
+// All entries share one batch, because libraft frees the first entry's batch when it rejects them.
 static int make_entries(const struct coney_engine_entry* from, unsigned count,
                         struct raft_entry** out) {
   *out = NULL;
@@ -70,14 +70,14 @@ static int make_entries(const struct coney_engine_entry* from, unsigned count,
   return error;
 }
 
-// Steps, and frees `entries` and their batch, unless the library did.
+// Calls raft_step(), and frees `entries` and their batch unless libraft has done so.
 static int step(struct coney_engine* engine, struct raft_event* event, uint64_t now,
                 struct raft_entry* entries, unsigned count) {
   event->time = now;
   event->capacity = 0;
   void* batch = count > 0 ? entries[0].batch : NULL;
   const int error = raft_step(&engine->raft, event, &engine->update);
-  if (error != 0 && event->type == RAFT_START) return error;  // it freed all
+  if (error != 0 && event->type == RAFT_START) return error;  // libraft has freed everything.
   if (error == 0 && (engine->update.flags & RAFT_UPDATE_ENTRIES))
     raft_free(engine->update.entries.batch[0].batch);
   else if (event->type == RAFT_START || event->type == RAFT_SUBMIT)
@@ -99,7 +99,7 @@ struct coney_engine* coney_engine_new(uint64_t id, const struct coney_engine_opt
     return NULL;
   }
   engine->asked_votes = options->asked_votes;
-  engine->raft.tracer = NULL;  // it formats every message into one buffer for all threads
+  engine->raft.tracer = NULL;  // The tracer formats every message into one buffer for all threads.
   raft_seed(&engine->raft, options->seed);
   raft_set_heartbeat_timeout(&engine->raft, options->heartbeat);
   raft_set_election_timeout(&engine->raft, options->election);
@@ -182,7 +182,7 @@ static void fill(const struct coney_engine_message* from, struct raft_entry* ent
           .pre_vote = from->pre_vote,
       };
       return;
-    case kEngineInstall:  // without members and data, so that none of them has to be freed
+    case kEngineInstall:  // Omits the members and the data, so that neither has to be freed.
       to->type = RAFT_INSTALL_SNAPSHOT;
       to->install_snapshot = (struct raft_install_snapshot){
           .version = from->version,
@@ -203,7 +203,7 @@ static void fill(const struct coney_engine_message* from, struct raft_entry* ent
   }
 }
 
-// The member's own role; NULL when it does not know itself as a member.
+// Returns this member's role, or NULL if its configuration does not include it.
 static int* own_role(struct coney_engine* engine) {
   struct raft_configuration* members = &engine->raft.configuration;
   for (unsigned i = 0; i < members->n; ++i)
@@ -265,8 +265,8 @@ int coney_engine_members_committed(struct coney_engine* engine, uint64_t now,
   return error != 0 ? error : step(engine, &event, now, NULL, 0);
 }
 
-// Whoever has stood once would do so again and again, with a new term each time, although nobody
-// can elect it: each election begins with the question whether it can be won.
+// Begins every election with a pre-vote. libraft would let a former candidate campaign repeatedly,
+// with a new term each time, even if it cannot win.
 int coney_engine_timeout(struct coney_engine* engine, uint64_t now) {
   struct raft* raft = &engine->raft;
   if (raft->state == RAFT_CANDIDATE && raft_timeout(raft) <= now) {

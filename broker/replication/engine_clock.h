@@ -1,6 +1,6 @@
 #pragma once
-// The time as a group's engine is told it. While the group rests it passes more slowly, and so
-// heartbeats and elections come later by the same factor. Pure; milliseconds.
+// The clock of a group's engine, in milliseconds. It runs more slowly while the group is quiescent,
+// which delays heartbeats and elections by the same factor. Pure.
 
 #include <algorithm>
 #include <cstdint>
@@ -10,7 +10,7 @@ namespace coney {
 class EngineClock {
  public:
   std::uint64_t at(std::uint64_t now) const { return shown_ + (now - since_) / slowdown_; }
-  // When it will show this time.
+  // Returns the real time at which this clock shows `time`.
   std::uint64_t when(std::uint64_t time) const {
     return since_ + (std::max(time, shown_) - shown_) * slowdown_;
   }

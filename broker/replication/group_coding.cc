@@ -107,7 +107,7 @@ class Reader {
   const Payload& whole_;
 };
 
-// ---- one list for both directions; new fields come last ----
+// ---- the fields of each type, for both reading and writing; new fields come last ----
 
 void visit_parts(auto& fields, Is<RaftEntry> auto& one) {
   fields(one.term);

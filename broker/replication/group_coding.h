@@ -1,5 +1,5 @@
 #pragma once
-// What nodes say to each other about a group, as bytes for the links between them. Pure.
+// Encodes the messages of a Raft group for the links between nodes. Pure.
 
 #include <optional>
 #include <string>
@@ -11,11 +11,11 @@
 namespace coney {
 
 std::string encode_raft_message(const RaftMessage& message);
-// nullopt: this is none.
+// Returns nullopt if the bytes are malformed.
 std::optional<RaftMessage> decode_raft_message(std::string_view bytes);
 
 void write_group_message(ParcelWriter& to, const GroupMessage& message);
-// REQUIRES: the bytes are some of `whole`, which large entries go on to share.
+// REQUIRES: `bytes` is a part of `whole`, whose memory large entries continue to share.
 std::optional<GroupMessage> decode_group_message(std::string_view bytes, const Payload& whole);
 
 }  // namespace coney

@@ -1,5 +1,5 @@
 #pragma once
-// All that nodes say to each other about one replicated queue.
+// All messages that nodes exchange about one replicated queue.
 
 #include <variant>
 
@@ -8,23 +8,22 @@
 
 namespace coney {
 
-// A member that lacks more than the others' logs have asks the leader's queue for its messages, one
-// part after the other.
+// A replica that installs a snapshot requests the queue's messages from the leader, part by part.
 struct CopyRequest {
-  std::uint64_t copy = 0;  // another one each time that it begins anew
+  std::uint64_t copy = 0;  // Changes each time that the copy restarts.
   QueuePosition from = 0;
-  RaftIndex state = 0;  // only from who has applied this entry
+  RaftIndex state = 0;  // Only a replica that has applied this entry may answer.
   // The copy starts with the lane of dead letters. A node of 0.2.0 expects these in the last part.
   bool letters_first = false;
 };
 struct CopyPart {
   std::uint64_t copy = 0;
-  Payload messages;  // publish operations
+  Payload messages;  // Encoded publish operations.
   bool is_last = false;
-  QueuePosition next = 0;  // else
+  QueuePosition next = 0;  // Where the next part starts, unless this part is the last.
 };
 
-// From the leader: the node has no part in the group any more.
+// The leader tells a node that its replica was removed from the group.
 struct DroppedNotice {};
 
 using GroupMessage =

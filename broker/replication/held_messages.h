@@ -1,6 +1,6 @@
 #pragma once
-// What the consumers of a front have and have not settled. Consecutive messages of one consumer
-// take one entry. Pure.
+// The unsettled messages of a proxy's consumers. Consecutive messages of one consumer share an
+// entry. Pure.
 
 #include <cstdint>
 #include <map>
@@ -12,9 +12,9 @@ namespace coney {
 
 class HeldMessages {
  public:
-  // One that is held already stays with its consumer.
+  // A message that is already held stays with its consumer.
   void add(QueuePosition position, ProxyConsumer consumer);
-  // Those among them that were held, in order and in as few ranges as can be.
+  // Returns the removed positions that were held, in order and in as few ranges as possible.
   std::vector<PositionRange> remove(QueuePosition first, std::uint64_t count);
   bool contains(QueuePosition position) const;
   std::vector<HeldMessage> all() const;
@@ -26,7 +26,7 @@ class HeldMessages {
   };
   void begin_run_at(QueuePosition position);
 
-  std::map<QueuePosition, Run> runs_;  // by their first
+  std::map<QueuePosition, Run> runs_;  // Keyed by the first position.
 };
 
 }  // namespace coney

@@ -55,7 +55,7 @@ void LeaderSession::settle_all(ProxyConsumer consumer, Settlement how) {
 void LeaderSession::receive(NodeNumber from, const LeaderMessage& message) {
   if (message.term < term_) return;
   if (std::holds_alternative<LeadsNotice>(message.what)) {
-    // A second attachment would not name the deliveries that are on their way, and repeat calls.
+    // A second attach would omit the deliveries that are in flight, and would repeat calls.
     if (message.term == term_ && from == leader_) return;
     term_ = message.term;
     leader_ = from;
@@ -71,7 +71,7 @@ void LeaderSession::disconnected(NodeNumber node) {
   messages_.clear();
 }
 
-// Everything without an answer, in the order in which it came.
+// Attaches to the leader, and resends all unanswered requests in order.
 void LeaderSession::attach() {
   messages_.clear();
   AttachRequest request{answered(), clients_.consumers(), held_.all(), latest_, true};
@@ -129,7 +129,8 @@ void LeaderSession::receive(const DeliveryNotice& delivery) {
 }
 
 void LeaderSession::receive(const OwnDeliveryNotice& own) {
-  if (own.publish <= answered() || own.publish >= next_) return;  // no sound leader names it
+  // Only a faulty leader sends this.
+  if (own.publish <= answered() || own.publish >= next_) return;
   DeliveryNotice delivery = own.delivery;
   delivery.message = publishes_[own.publish - answered() - 1].message;
   receive(delivery);

@@ -1,7 +1,7 @@
 #pragma once
-// A node's memory for one replicated queue: what its clients have sent and have no answer for, and
-// what its consumers have. With it nothing is lost, doubled or out of order when the lead changes.
-// Pure; the shard's that its queue is on.
+// A proxy's session with the leader of a replicated queue. It remembers the clients' unanswered
+// requests and the consumers' unsettled messages, so that a change of leader loses, duplicates and
+// reorders nothing. Pure; owned by the queue's shard.
 
 #include <map>
 #include <optional>
@@ -16,21 +16,22 @@
 
 namespace coney {
 
-// The clients of a front. Called from inside its methods: must not call back, but for settle().
+// The clients of a proxy. LeaderSession calls them from inside its methods, so they must not call
+// back, except for settle().
 class SessionClients {
  public:
   virtual ~SessionClients() = default;
-  // Once for each publish.
+  // Called once for each publish.
   virtual void answered(Sequence sequence, bool stored) = 0;
-  // Also for a call that was forgotten, or that has had an answer.
+  // Also called for a call that was forgotten or already answered.
   virtual void call_answered(Sequence /*number*/, const Payload& /*answer*/) {}
-  // Once for each flush. `is_whole`: none of its messages was lost before it was settled.
+  // Called once for each flush. `is_whole` means that no message was lost before it was settled.
   virtual void flushed(Sequence /*number*/, bool /*is_whole*/) {}
   virtual void deliver(const DeliveryNotice& delivery) = 0;
-  // Of a delivery: the queue has given it to another.
+  // The queue has given a delivered message to another consumer.
   virtual void lost(QueuePosition position) = 0;
   virtual void told(const StatisticsNotice& /*statistics*/) {}
-  // Those that the next leader is to know.
+  // Returns the consumers to report to the next leader.
   virtual std::vector<Payload> consumers() const { return {}; }
 };
 
@@ -43,23 +44,23 @@ class LeaderSession {
   // Waits for the settlements of these messages, which are to follow, and then calls flushed().
   // Returns the number of that call, or nullopt if a message is lost already.
   std::optional<Sequence> flush(std::span<const QueuePosition> positions);
-  // Nobody waits for its answer any more.
+  // The call's answer is no longer needed, so the call is not resent.
   void forget_call(Sequence number) { calls_.erase(number); }
-  // The next leader knows nothing of what has reached whom.
+  // Credit is not resent, because the next leader does not know the earlier deliveries.
   void give_credit(const CreditRequest& credit) { send(credit); }
-  // The answer to a call has brought a message, which is to be settled.
+  // Holds a message that came in the answer to a call, and has to be settled.
   void take(QueuePosition position, ProxyConsumer consumer = 0) { held_.add(position, consumer); }
-  // Of messages that were delivered here and are not lost; others are passed over.
+  // Ignores messages that were not delivered through this proxy, or that were lost.
   void settle(QueuePosition first, std::uint64_t count, Settlement how, bool more = false);
 
-  // All that a consumer has.
+  // Settles all messages that a consumer holds.
   void settle_all(ProxyConsumer consumer, Settlement how);
 
   void receive(NodeNumber from, const LeaderMessage& message);
-  // The link to the node broke: what was on its way may be lost.
+  // The link to the node has ended, so messages in flight may be lost.
   void disconnected(NodeNumber node);
 
-  // To whoever leads, which may be nobody: then there are none.
+  // Returns the messages for the leader. There are none while no leader is known.
   std::vector<ProxyMessage> take_messages() { return std::exchange(messages_, {}); }
   bool has_messages() const { return !messages_.empty(); }
   NodeNumber leader() const { return leader_; }
@@ -93,19 +94,19 @@ class LeaderSession {
 
   ProxyId self_;
   SessionClients& clients_;
-  NodeNumber leader_{};  // 0: not known, or no link to it
+  NodeNumber leader_{};  // 0 if the leader is unknown or has no link.
   RaftTerm term_ = 0;
   Sequence next_ = 1;
-  Fifo<Publish> publishes_;  // the last ones, from the first without an answer on
-  std::size_t bytes_ = 0;    // of those without one
+  Fifo<Publish> publishes_;  // All publishes from the first unanswered one on.
+  std::size_t bytes_ = 0;    // The size of the unanswered publishes.
   std::map<Sequence, Payload> calls_;
   Sequence last_call_ = 0;
-  Fifo<SettleRequest> settlements_;  // not committed
+  Fifo<SettleRequest> settlements_;  // Not committed yet.
   Sequence next_settlement_ = 1;
   std::uint64_t committed_settlements_ = 0;
   PendingFlushes flushes_;
   HeldMessages held_;
-  HeldMessage latest_;  // that was delivered
+  HeldMessage latest_;  // The delivered message with the highest position.
   std::vector<ProxyMessage> messages_;
 };
 

@@ -20,7 +20,7 @@ class PendingFlushes {
 
   // The settlements of these messages are to follow. REQUIRES: there is at least one.
   void add(Sequence call, std::span<const QueuePosition> positions);
-  // These messages are in the front's settlement with this number.
+  // These messages are in the proxy's settlement with this number.
   void settled(PositionRange run, std::uint64_t settlement);
   // The queue has given the message to another client.
   void lost(QueuePosition position);

@@ -13,7 +13,7 @@ constexpr Milliseconds kAttachWithin = 1000;
 
 }  // namespace
 
-// --- the lead ------------------------------------------------------------------------------------
+// --- leadership ----------------------------------------------------------------------------------
 
 void ProxiedGroup::began_to_lead(Milliseconds now) {
   assert(attached_.empty() && settled_.empty() && while_waking_.empty());
@@ -32,7 +32,7 @@ void ProxiedGroup::stopped_leading() {
   last_stored_ = {};
 }
 
-// Before all have attached the queue would give to others what consumers of a front have.
+// Until all proxies have attached, the queue could redeliver messages that their consumers hold.
 bool ProxiedGroup::knows_consumers(Milliseconds now) {
   if (now >= wait_until_) waiting_.clear();
   return waiting_.empty();
@@ -81,7 +81,7 @@ void ProxiedGroup::end_turn(RaftGroup& group, Milliseconds now) {
 void ProxiedGroup::answer_committed() {
   assert(leads());
   for (; !settled_.empty() && settled_.front().index <= applied(); settled_.pop_front())
-    send(attached_[settled_.front().node].front, SettleAnswer{settled_.front().sequence});
+    send(attached_[settled_.front().node].proxy, SettleAnswer{settled_.front().sequence});
   for (; !deferred_.empty(); deferred_.pop_front()) {
     Deferred& next = deferred_.front();
     if (next.index == 0 || next.index > applied()) return;
@@ -89,7 +89,7 @@ void ProxiedGroup::answer_committed() {
   }
 }
 
-// --- fronts --------------------------------------------------------------------------------------
+// --- proxies -------------------------------------------------------------------------------------
 
 void ProxiedGroup::connected(NodeNumber node) {
   use();
@@ -99,7 +99,8 @@ void ProxiedGroup::connected(NodeNumber node) {
 
 void ProxiedGroup::disconnected(NodeNumber node) {
   use();
-  // They would come behind the word who leads, perhaps to another run of the node.
+  // These answers would follow the next LeadsNotice, and might reach another incarnation of the
+  // node.
   std::erase_if(answers_, [node](const Outgoing& one) { return one.to == node; });
   last_stored_ = {};
   std::erase_if(while_waking_, [node](const ProxyMessage& one) { return one.from.node == node; });
@@ -111,7 +112,7 @@ void ProxiedGroup::disconnected(NodeNumber node) {
   attached->second.here = false;
   attached->second.settled = 0;
   std::erase_if(settled_, [node](const Settled& one) { return one.node == node; });
-  queue_.detach(attached->second.front);
+  queue_.detach(attached->second.proxy);
 }
 
 void ProxiedGroup::receive(const ProxyMessage& message) {
@@ -122,8 +123,8 @@ void ProxiedGroup::receive(const ProxyMessage& message) {
   if (!waiting_.empty() && (preparing_.contains(message.from.node) || must_wait(message))) {
     return preparing_[message.from.node].push_back(message);
   }
-  // Nodes of 0.2.0 may send over a new link what they had written for the former one. Messages in
-  // front of it are then missing, and all of them follow the next attachment.
+  // Nodes of 0.2.0 may send a message over a new link that they wrote for the previous link.
+  // Earlier messages are then missing, and the proxy resends all of them after it attaches again.
   if (!is_attached(message.from) && !std::holds_alternative<AttachRequest>(message.what)) return;
   std::visit([&](const auto& what) { handle(message.from, what); }, message.what);
 }
@@ -131,7 +132,7 @@ void ProxiedGroup::receive(const ProxyMessage& message) {
 void ProxiedGroup::handle(const ProxyId& from, const AttachRequest& request) {
   assert(leads() && !was_quiescent_);
   Attached& attached = attached_[from.node];
-  if (attached.front != from) attached = {from, false, 0, 0};
+  if (attached.proxy != from) attached = {from, false, 0, 0};
   attached.here = true;
   attached.takes_own = request.takes_own;
   attached.taken = std::max(attached.taken, request.answered);
@@ -167,13 +168,13 @@ void ProxiedGroup::handle(const ProxyId& from, const SettleRequest& request) {
   attached.settled = request.sequence;
 }
 
-bool ProxiedGroup::is_attached(const ProxyId& front) const {
-  const auto attached = attached_.find(front.node);
-  return attached != attached_.end() && attached->second.here && attached->second.front == front;
+bool ProxiedGroup::is_attached(const ProxyId& proxy) const {
+  const auto attached = attached_.find(proxy.node);
+  return attached != attached_.end() && attached->second.here && attached->second.proxy == proxy;
 }
 
-void ProxiedGroup::send(const ProxyId& front, decltype(LeaderMessage::what) what) {
-  if (is_attached(front)) messages_.push_back({front.node, {term(), std::move(what)}});
+void ProxiedGroup::send(const ProxyId& proxy, decltype(LeaderMessage::what) what) {
+  if (is_attached(proxy)) messages_.push_back({proxy.node, {term(), std::move(what)}});
 }
 
 void ProxiedGroup::when_committed(std::function<void()> then) {
@@ -198,7 +199,7 @@ void ProxiedGroup::deliver(NodeNumber node, DeliveryNotice delivery) {
 }
 
 void ProxiedGroup::tell_all(const StatisticsNotice& statistics) {
-  for (const auto& [node, attached] : attached_) send(attached.front, statistics);
+  for (const auto& [node, attached] : attached_) send(attached.proxy, statistics);
 }
 
 void ProxiedGroup::noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) {

@@ -1,6 +1,6 @@
 #pragma once
-// A queue's group with clients on several nodes: the leader takes what their fronts send, has the
-// queue decide, and tells them what became of it. Pure, as the group is.
+// The group of a queue with clients on several nodes. The leader receives the proxies' requests,
+// has the queue decide, and reports the outcomes to the proxies. Pure, like QueueGroup.
 
 #include <deque>
 #include <functional>
@@ -14,7 +14,7 @@
 
 namespace coney {
 
-// A queue that is used through fronts. Leaders only.
+// A queue that is used through proxies. Called only on the leader.
 class LeaderQueue {
  public:
   struct Judgement {
@@ -25,27 +25,27 @@ class LeaderQueue {
 
   virtual ~LeaderQueue() = default;
 
-  // The lead is about to be handed over: what the queue logs now reaches the successor first.
+  // Leadership is about to be transferred. Operations logged now reach the successor first.
   virtual void prepare_handover() {}
-  // It has nothing to do until a front asks for something: its group may rest.
+  // The queue has no work until a proxy sends a request, so its group may become quiescent.
   virtual bool is_idle() { return false; }
-  // Of a publish that would be the next one.
+  // Decides on a publish as if it were the next message of the queue.
   virtual Judgement judge(const PublishRequest& publish) = 0;
-  // The one that was judged last, and not refused, has this position if it is ever committed.
+  // The last judged publish was accepted, and has this position if it is ever committed.
   virtual void taken(QueuePosition /*position*/) {}
-  // Whether the messages that the front holds are in memory, as attach() needs them. If they are
-  // not, the queue reads them, and keeps them until it serves or follows.
+  // Returns whether the messages that the proxy holds are in memory, as attach() requires. If they
+  // are not, the queue reads them, and keeps them until it serves or follows.
   virtual bool prepare_to_attach(const AttachRequest& /*request*/) { return true; }
-  // The front has these consumers, which have these messages, and no others. What was given to
-  // another is to be told to the front with a LostNotice.
-  virtual void attach(const ProxyId& front, const AttachRequest& request) = 0;
-  // Its consumers are gone.
-  virtual void detach(const ProxyId& front) = 0;
-  // REQUIRES of the queue: passes over what the front does not have.
-  virtual void settle(const ProxyId& front, const SettleRequest& request) = 0;
-  // Answered by a CallAnswer.
-  virtual void call(const ProxyId& front, const CallRequest& request) = 0;
-  virtual void credit(const ProxyId& front, const CreditRequest& request) = 0;
+  // The proxy has exactly these consumers, which hold exactly these messages. The queue must send a
+  // LostNotice for each of the messages that it has given to another consumer.
+  virtual void attach(const ProxyId& proxy, const AttachRequest& request) = 0;
+  // The proxy's consumers are gone.
+  virtual void detach(const ProxyId& proxy) = 0;
+  // The queue must ignore messages that the proxy does not hold.
+  virtual void settle(const ProxyId& proxy, const SettleRequest& request) = 0;
+  // The queue answers with a CallAnswer.
+  virtual void call(const ProxyId& proxy, const CallRequest& request) = 0;
+  virtual void credit(const ProxyId& proxy, const CreditRequest& request) = 0;
 };
 
 class ProxiedGroup : public QueueGroup {
@@ -57,28 +57,28 @@ class ProxiedGroup : public QueueGroup {
 
   ProxiedGroup(GroupedQueue& grouped, LeaderQueue& queue) : QueueGroup(grouped), queue_(queue) {}
 
-  // Links to nodes, this one's own included.
+  // Report the links to nodes, including this node itself.
   void connected(NodeNumber node);
   void disconnected(NodeNumber node);
   void receive(const ProxyMessage& message);
-  // The queue may have something to do: a group that rests wakes at the end of the turn.
+  // The queue may have work, so a quiescent group wakes at the end of the turn.
   void use() { is_used_ = true; }
   void end_turn(RaftGroup& group, Milliseconds now);
-  // When end_turn() has something to do without an event; 0: not by itself.
+  // The time at which end_turn() has work even without an event; 0 if there is no such time.
   Milliseconds next_turn() const { return waiting_.empty() ? 0 : wait_until_; }
   std::vector<Outgoing> take_messages();
   bool has_messages() const { return !messages_.empty() || !answers_.empty(); }
 
-  // For the queue.
-  void send(const ProxyId& front, decltype(LeaderMessage::what) what);
-  // Calls `then` at the end of a turn, once all that the queue decides in this turn is committed.
-  // It is never called if the lead is lost before.
+  // Called by the queue.
+  void send(const ProxyId& proxy, decltype(LeaderMessage::what) what);
+  // Calls `then` at the end of a turn, once all of the queue's decisions of this turn are
+  // committed. It is never called if leadership is lost before that.
   void when_committed(std::function<void()> then);
-  // The queue is deleted, so nothing that it has decided can be taken back: calls them all.
+  // Runs all pending callbacks. For a deleted queue, whose decisions can no longer be undone.
   void stop_waiting_for_commits();
-  // To the front of this node.
+  // Sends a delivery to the proxy on `node`.
   void deliver(NodeNumber node, DeliveryNotice delivery);
-  bool is_attached(const ProxyId& front) const;
+  bool is_attached(const ProxyId& proxy) const;
   void tell_all(const StatisticsNotice& statistics);
 
  protected:
@@ -86,10 +86,10 @@ class ProxiedGroup : public QueueGroup {
 
  private:
   struct Attached {
-    ProxyId front;
-    bool here = false;     // false: its link broke
-    Sequence taken = 0;    // publishes up to here are answered or under way
-    Sequence settled = 0;  // the last settlement that is in no entry yet; 0: none
+    ProxyId proxy;
+    bool here = false;     // False after the proxy's link has ended.
+    Sequence taken = 0;    // Publishes up to this one are answered or in progress.
+    Sequence settled = 0;  // The last settlement that is in no entry yet; 0 if there is none.
     bool takes_own = false;
   };
   struct Stored {
@@ -127,19 +127,19 @@ class ProxiedGroup : public QueueGroup {
   LeaderQueue& queue_;
   std::set<NodeNumber> links_;
 
-  // While it leads.
-  std::set<NodeNumber> waiting_;  // for these to attach, but not longer than...
+  // The remaining fields are used only by the leader.
+  std::set<NodeNumber> waiting_;  // Nodes that have yet to attach, until wait_until_.
   Milliseconds wait_until_ = 0;
-  // An attachment for which the queue reads from disk, and what its node has sent since.
+  // An AttachRequest for which the queue reads from disk, and the later messages of its node.
   std::map<NodeNumber, std::vector<ProxyMessage>> preparing_;
   std::map<NodeNumber, Attached> attached_;
   std::deque<Settled> settled_;
   Fifo<Deferred> deferred_;
   std::vector<Outgoing> messages_;
-  std::vector<Outgoing> answers_;  // to publishes; they leave behind the messages
-  Stored last_stored_;             // that one of them is about; of no node: none
-  bool is_used_ = false;           // in this turn
-  // After a rest the leader makes sure that it still is one; fronts wait for that.
+  std::vector<Outgoing> answers_;  // Answers to publishes, which are sent after messages_.
+  Stored last_stored_;    // The last stored publish in answers_; its node is 0 if there is none.
+  bool is_used_ = false;  // Reset in each turn.
+  // After quiescence, the leader confirms its leadership, and proxies' messages wait for that.
   bool was_quiescent_ = false;
   std::vector<ProxyMessage> while_waking_;
 };

@@ -1,8 +1,8 @@
 #pragma once
-// What a front, a node's view of a replicated queue, and the queue's leader say to each other.
-// Between two nodes messages keep their order, and none is lost while the link stands. Each names
-// the term of the leader that it is for or from: whoever is in another one passes it over, because
-// after a change of leader all that is not answered is sent again.
+// The messages between a replicated queue's leader and its proxies, which represent the queue on
+// each node. Messages between two nodes keep their order, and none is lost while the link is up.
+// Each message carries the leader's term. A receiver in another term ignores the message, because a
+// proxy resends all unanswered requests after a change of leader.
 
 #include <variant>
 #include <vector>
@@ -13,7 +13,7 @@
 
 namespace coney {
 
-// A consumer of a front, by the front's own number; 0: whoever asked for one message.
+// The proxy's own number for one of its consumers; 0 stands for basic.get.
 using ProxyConsumer = std::uint32_t;
 
 struct HeldMessage {
@@ -24,14 +24,14 @@ struct HeldMessage {
 
 // --- to the leader -------------------------------------------------------------------------------
 
-// The first in each term, and on each new link; what is not answered follows at once.
+// The first request in each term and on each new link. The unanswered requests follow at once.
 struct AttachRequest {
-  Sequence answered = 0;           // of publishes: all up to here
-  std::vector<Payload> consumers;  // in the queue's own coding, as are calls
-  // What consumers here have and have not settled for good.
+  Sequence answered = 0;           // All publishes up to this one are answered.
+  std::vector<Payload> consumers;  // Encoded by the queue, as calls are.
+  // Delivered messages whose settlement is not committed yet.
   std::vector<HeldMessage> held;
-  HeldMessage latest;      // that was delivered here, settled or not
-  bool takes_own = false;  // it knows OwnDeliveryNotice; older nodes do not
+  HeldMessage latest;      // The last message delivered through this proxy, settled or not.
+  bool takes_own = false;  // The proxy understands OwnDeliveryNotice; older nodes do not.
 };
 struct PublishRequest {
   Sequence sequence = 0;
@@ -39,28 +39,28 @@ struct PublishRequest {
   MessageRef message;
   MessageFacts facts;
 };
-// Of consecutive positions.
+// Settles consecutive positions.
 struct SettleRequest {
-  Sequence sequence = 0;  // of settlements; begins anew with each attach
+  Sequence sequence = 0;  // Numbers the settlements, and restarts with each attach.
   QueuePosition first = 0;
   std::uint64_t count = 1;
   Settlement how{};
-  bool more = false;  // others follow that are settled together with these
+  bool more = false;  // Further requests follow that are settled together with this one.
 };
 struct CallRequest {
   Sequence number = 0;
   Payload call;
 };
-// So many bytes of what was delivered to the consumer have reached it.
+// This many delivered bytes have reached the consumer.
 struct CreditRequest {
   ProxyConsumer consumer = 0;
   std::uint64_t bytes = 0;
-  std::uint64_t settled = 0;  // messages of a stream, which are settled in no other way
+  std::uint64_t settled = 0;  // Settled messages of a stream, which uses no SettleRequest.
 };
 
 struct ProxyMessage {
   ProxyId from;
-  RaftTerm term = 0;  // 0: the front wants to know who leads
+  RaftTerm term = 0;  // 0 asks who the leader is.
   std::variant<AttachRequest, PublishRequest, SettleRequest, CallRequest, CreditRequest> what;
 };
 
@@ -69,11 +69,11 @@ struct ProxyMessage {
 struct LeadsNotice {};
 struct PublishedNotice {
   Sequence sequence = 0;
-  bool stored = false;      // else it was refused
-  std::uint64_t count = 1;  // of consecutive ones
+  bool stored = false;      // False if the publishes were refused.
+  std::uint64_t count = 1;  // The number of consecutive publishes.
 };
 struct SettleAnswer {
-  Sequence sequence = 0;  // all up to here are committed
+  Sequence sequence = 0;  // All settlements up to this one are committed.
 };
 struct CallAnswer {
   Sequence number = 0;
@@ -84,20 +84,20 @@ struct DeliveryNotice {
   bool redelivered = false;
   MessageRef message;
   ProxyConsumer consumer = 0;
-  bool kept = true;  // until it is settled
+  bool kept = true;  // The queue keeps the message until it is settled.
   DeliveryCounts counts;
 };
-// The delivery of what this front has published, ahead of the answer: the front still has the
-// message, so it does not travel back.
+// Delivers a message that this proxy has published, ahead of the answer to the publish. The proxy
+// still has the message, so the message is not sent back.
 struct OwnDeliveryNotice {
   Sequence publish = 0;
   DeliveryNotice delivery;  // without the message
 };
-// Another consumer has the message now: what comes for it from here is passed over.
+// Another consumer has the message now, so the leader ignores this proxy's settlement of it.
 struct LostNotice {
   QueuePosition position = 0;
 };
-// What there is to tell of the queue, in its own coding.
+// The queue's statistics, encoded by the queue.
 struct StatisticsNotice {
   Payload statistics;
 };

@@ -4,7 +4,7 @@
 
 namespace coney {
 
-// --- the lead ------------------------------------------------------------------------------------
+// --- leadership ----------------------------------------------------------------------------------
 
 void QueueGroup::begin_turn(const RaftGroup& group, Milliseconds now) {
   if (term_ != 0 && (!group.leads() || group.term() != term_)) stop_leading();
@@ -50,7 +50,8 @@ void QueueGroup::write_down(RaftGroup& group, Milliseconds now) {
     if (!entry_ && !decided_.empty()) entry_ = decided_.take();
     if (!entry_) return;
     const std::optional<RaftIndex> index = group.submit(entry_, now);
-    if (!index) return;  // the lead is being handed over; if that fails, it is taken later
+    // Leadership is being transferred. If that fails, the entry is submitted later.
+    if (!index) return;
     assert(*index > last_entry_);
     last_entry_ = *index;
     entry_ = nullptr;
@@ -66,10 +67,10 @@ QueuePosition QueueGroup::publish(QueueLevel level, PublishOperation publish) {
   return publish.position;
 }
 
-// --- what is committed ---------------------------------------------------------------------------
+// --- committed entries ---------------------------------------------------------------------------
 
 void QueueGroup::apply(RaftIndex index, const RaftEntry& entry) {
-  // A leader that was paused hears of its successor and of that one's entries in the same turn.
+  // A paused leader can learn of its successor and of the successor's entries in the same turn.
   if (leads() && entry.term > term_) stop_leading();
   applied_ = index;
   queue_.enter_term(entry.term);
@@ -86,7 +87,7 @@ void QueueGroup::apply(RaftIndex index, const RaftEntry& entry) {
 
 void QueueGroup::note(const PublishOrigin& origin, std::optional<QueuePosition> stored) {
   using Outcome = PublishSessions::Outcome;
-  if (origin.sequence == 0) return;  // nobody would send it again
+  if (origin.sequence == 0) return;  // The publish has no proxy that would resend it.
   sessions_.note(origin, stored ? Outcome::kStored : Outcome::kRefused);
   noted(origin, stored);
 }

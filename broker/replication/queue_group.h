@@ -1,7 +1,7 @@
 #pragma once
-// What a member does for its replicated queue: the leader's queue decides, and it is written down
-// what came of it; what is committed happens to the queue in the same way on every member. Pure;
-// called by the shard that the queue lives on.
+// Connects a replica's queue to its Raft group. The leader's queue decides, and the outcomes are
+// logged. Every replica applies the committed operations to its queue in the same way. Pure; called
+// by the queue's shard.
 
 #include <map>
 #include <optional>
@@ -14,25 +14,28 @@
 
 namespace coney {
 
-// The queue of a member. Called by its group: may call log() and publish(), and nothing else.
+// The queue of a replica. Its group calls it, and it may call back only log() and publish().
 class GroupedQueue {
  public:
   virtual ~GroupedQueue() = default;
 
-  // On every member: it is committed. May come again, and of a time that the queue is beyond.
+  // Applies a committed operation, on every replica. An operation may be repeated, and may be older
+  // than the queue's state.
   virtual void apply(const QueueOperation& operation) = 0;
-  // Before the operations of each committed entry.
+  // Called before the operations of each committed entry.
   virtual void enter_term(RaftTerm /*term*/) {}
   virtual std::string snapshot() const = 0;
-  virtual void restore(std::string_view image) = 0;  // empty: the queue is what it was
+  // An empty snapshot leaves the queue unchanged.
+  virtual void restore(std::string_view snapshot) = 0;
 
-  // The position that the next message of this level gets. Leaders only, as all that follows.
+  // Returns the position for the next message of this level. This method and the following ones are
+  // called only on the leader.
   virtual QueuePosition end(QueueLevel level) = 0;
-  // From now on it decides. It delivers nothing yet.
+  // The queue makes the decisions from now on, but does not deliver yet.
   virtual void lead() = 0;
-  // May it deliver? Not while another could lead as well.
+  // Sets whether the queue may deliver. It may not while another replica could also be leader.
   virtual void serve(bool may) = 0;
-  // Another leads: consumers are gone, and nothing is decided any more.
+  // Leadership is lost. The consumers are gone, and the queue stops making decisions.
   virtual void follow() = 0;
 };
 
@@ -40,17 +43,17 @@ class QueueGroup : public GroupMachine {
  public:
   explicit QueueGroup(GroupedQueue& queue) : queue_(queue) {}
 
-  // Before anything else in a turn of the shard.
+  // Call it before anything else in a turn of the shard.
   void begin_turn(const RaftGroup& group, Milliseconds now);
-  // After it: takes or leaves the lead, and writes down what was decided.
+  // Call it at the end of the turn. Takes up or gives up leadership, and submits the decisions.
   void end_turn(RaftGroup& group, Milliseconds now);
   bool leads() const { return term_ != 0; }
   bool serves() const { return serves_; }
 
-  // For the queue, while it leads.
-  bool has_decided() const { return !decided_.empty(); }  // in this turn
+  // The leader's queue calls the next three methods.
+  bool has_decided() const { return !decided_.empty(); }  // In this turn.
   void log(const QueueOperation& operation) { decided_.add(operation); }
-  // The message has this position if it is ever committed. Its operation gets one.
+  // Assigns a position and logs the operation. The message has that position if it is committed.
   QueuePosition publish(QueueLevel level, PublishOperation publish);
 
   // GroupMachine
@@ -59,20 +62,20 @@ class QueueGroup : public GroupMachine {
   void restore(const Payload& state) override;
 
  protected:
-  // For who has more to do than the queue.
+  // Hooks for derived classes.
   virtual void began_to_lead(Milliseconds /*now*/) {}
   virtual void stopped_leading() {}
-  // Does the queue know what consumers have? Else it would give that to others.
+  // Whether the queue knows which messages the consumers hold. Otherwise it would redeliver them.
   virtual bool knows_consumers(Milliseconds /*now*/) { return true; }
-  // Before it happens to the queue. Without a position it was refused.
+  // Called before a committed publish is applied. A refused publish has no position.
   virtual void noted(const PublishOrigin& /*origin*/, std::optional<QueuePosition> /*stored*/) {}
 
-  RaftTerm term() const { return term_; }  // 0: it does not lead
+  RaftTerm term() const { return term_; }  // 0 if this replica does not lead.
   RaftIndex applied() const { return applied_; }
-  // All that was decided is in this entry, or in one before it; 0: some is in none yet.
+  // Returns the last entry with decisions; 0 if some decisions are in no entry yet.
   RaftIndex written_in() const { return entry_ || !decided_.empty() ? 0 : last_entry_; }
   PublishSessions& sessions() { return sessions_; }
-  // Submits what was decided.
+  // Submits the pending decisions to the group.
   void write_down(RaftGroup& group, Milliseconds now);
 
  private:
@@ -85,12 +88,12 @@ class QueueGroup : public GroupMachine {
   PublishSessions sessions_;
   RaftIndex applied_ = 0;
 
-  // While it leads.
+  // The remaining fields are used only by the leader.
   RaftTerm term_ = 0;
   bool serves_ = false;
-  std::map<QueueLevel, QueuePosition> next_;  // beyond what is under way
-  OperationWriter decided_;                   // and not in an entry yet
-  Payload entry_;                             // that the group did not take yet
+  std::map<QueueLevel, QueuePosition> next_;  // The next positions, counting uncommitted publishes.
+  OperationWriter decided_;                   // Decisions that are in no entry yet.
+  Payload entry_;                             // An entry that the group has not accepted yet.
   RaftIndex last_entry_ = 0;
 };
 

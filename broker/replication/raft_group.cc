@@ -30,7 +30,7 @@ bool from_leader(const RaftMessage& message) {
   return message.kind == kEngineAppend || message.kind == kEngineInstall;
 }
 
-// Of what the leader says: that it is there.
+// Reduces a leader's message to a heartbeat.
 void hear_only(RaftMessage& message) {
   message.kind = kEngineAppend;
   message.index = message.index_term = message.commit = 0;
@@ -69,7 +69,7 @@ RaftGroup::RaftGroup(MemberId self, const RaftOptions& options, GroupMachine& ma
   apply(now);
 }
 
-// Again when its log is replaced.
+// Also called whenever the log is replaced.
 void RaftGroup::start_engine(RaftTerm term, MemberId vote, const RaftSnapshot& snapshot,
                              Given entries, Milliseconds now) {
   coney_engine_free(engine_);
@@ -88,8 +88,9 @@ void RaftGroup::start_engine(RaftTerm term, MemberId vote, const RaftSnapshot& s
             {}, now);
 }
 
-// The engine would lead the term that it led before. Members without a vote may have got entries of
-// that term which were not synced here, and would take them for those that replace them.
+// Starts a new term for the only voter, because libraft would resume the previous term. Non-voters
+// may have entries of that term that were not synced here, and would mistake them for the entries
+// that replace them.
 void RaftGroup::stand_alone(GroupStart& start) {
   assert(!engine_);
   ++start.term;
@@ -131,7 +132,8 @@ void RaftGroup::receive(RaftMessage message, Milliseconds now) {
   calm_down();
 }
 
-// To the engine somebody asks for it who may: the leader, or nobody while there is none.
+// Starts an election by passing libraft a TimeoutNow message. The sender is the current leader, or
+// 0 if there is none, because libraft accepts no other sender.
 void RaftGroup::stand(Milliseconds now) {
   RaftMessage asked{};
   asked.kind = kEngineElectNow;
@@ -142,8 +144,8 @@ void RaftGroup::stand(Milliseconds now) {
   carry_out(coney_engine_receive(engine_, clock_.at(now), &asked, nullptr), {}, now);
 }
 
-// The engine takes an entry below its log for one that it does not have, and notes the first of a
-// batch as where members changed.
+// Clips and splits the entries. libraft treats an entry before the start of its log as missing, and
+// records a membership change at the index of the first entry of its batch.
 void RaftGroup::receive_entries(RaftMessage message, Milliseconds now) {
   if (keeps(RaftRule::kClip)) clip(message);
   Given rest = message.list;
@@ -171,7 +173,7 @@ void RaftGroup::clip(RaftMessage& message) const {
   if (message.index >= snapshot_.index) return;
   const std::size_t covered =
       std::min<std::size_t>(message.list.size(), snapshot_.index - message.index);
-  // Terms never fall within a log.
+  // Terms never decrease within a log.
   const RaftTerm covered_term = covered == 0 ? message.index_term : message.list[covered - 1].term;
   if (covered_term > snapshot_.term && message.term >= term()) {
     throw RaftContradiction("the leader has newer entries in place of committed ones");
@@ -182,14 +184,16 @@ void RaftGroup::clip(RaftMessage& message) const {
   message.index_term = snapshot_.term;
 }
 
-// The engine would go back to before what it knows to match, and send that member nothing any more.
+// After a stale rejection, libraft would go back before the match index, and send that member
+// nothing any more.
 bool RaftGroup::is_stale(const RaftMessage& message) const {
   return message.kind == kEngineAppendResult && message.rejected != 0 && message.term == term() &&
          message.index < coney_engine_match(engine_, message.peer);
 }
 
-// A member that does not vote by its own log would count on the leader that it had for ever, and
-// refuse to vote for another. To the engine the request then comes with that leader's leave.
+// A member that is a non-voter according to its own log would wait for its old leader forever, and
+// refuse to vote for another. If the leader is silent, a vote request is therefore passed to
+// libraft as if the leader had asked for the election.
 void RaftGroup::hear_leader(RaftMessage& message, Milliseconds now) {
   if (from_leader(message) && message.term >= term()) {
     const bool another = message.term > term() || message.from != leader();
@@ -206,8 +210,8 @@ void RaftGroup::hear_leader(RaftMessage& message, Milliseconds now) {
     message.disrupt = true;
 }
 
-// Before it stopped it may have promised a leader not to elect another.
-// And who has lost the leader may be the only one.
+// Protects the leader's lease. A member that has just started may have promised a leader not to
+// elect another. And a candidate that has lost its link to the leader may be the only such member.
 bool RaftGroup::breaks_promise(const RaftMessage& message, Milliseconds now) const {
   const bool hears_leader = leads() || (hurry_ == 0 && now - heard_ < patience());
   if (message.kind == kEngineVoteRequest && message.rejected != 0 && hears_leader) return true;
@@ -218,7 +222,7 @@ bool RaftGroup::breaks_promise(const RaftMessage& message, Milliseconds now) con
 bool RaftGroup::leads_alone(Milliseconds now) const {
   if (!leads_surely() || is_quiescent()) return false;
   if (!keeps(RaftRule::kLease)) return true;
-  // Whoever was told to take the lead may still do so, unless it lacks an entry by now.
+  // The target of a leadership transfer may still take over, unless it lacks an entry by now.
   if (coney_engine_transferring(engine_) || (handed_over_ != 0 && applied_ <= handed_over_))
     return false;
   return has_live_majority(members_, now);
@@ -295,12 +299,12 @@ RaftTerm RaftGroup::term_of(RaftIndex index) const {
   return index < first_ || index > last() ? 0 : at(index).term;
 }
 
-// --- what the engine wants done ------------------------------------------------------------------
+// --- the engine's output -------------------------------------------------------------------------
 
 void RaftGroup::carry_out(int error, Given given, Milliseconds now) {
   if (error != 0) throw RaftContradiction("the Raft engine failed");
   const unsigned flags = coney_engine_flags(engine_);
-  assert(!(flags & kEngineSnapshot));  // it never gets to see a state
+  assert(!(flags & kEngineSnapshot));  // The engine is never given a snapshot to install.
   if (flags & (kEngineVote | kEngineRole)) {
     clock_.set_slowdown(1, now);
     used_at_ = now;
@@ -322,7 +326,7 @@ void RaftGroup::carry_out(int error, Given given, Milliseconds now) {
   apply(now);
 }
 
-// The engine submits an entry itself only when it knows of some that are not committed.
+// libraft submits a no-op entry itself only if it has uncommitted entries.
 void RaftGroup::begin_to_lead(Milliseconds now) {
   assert(leads() && !promise_);
   if (keeps(RaftRule::kNothing)) submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
@@ -332,11 +336,11 @@ void RaftGroup::log_entries(Given given) {
   const RaftIndex first = coney_engine_first_entry(engine_);
   const unsigned count = coney_engine_entry_count(engine_);
   if (first <= applied_ || first > last() + 1 || count > std::max<std::size_t>(given.size(), 1))
-    throw RaftContradiction("the Raft engine replaces what is committed, or leaves a gap");
+    throw RaftContradiction("the Raft engine replaces committed entries, or leaves a gap");
   entries_.resize(first - first_);
   if (keeps(RaftRule::kPersisted))
     for (Unsynced& unsynced : unsynced_) unsynced.last = std::min(unsynced.last, first - 1);
-  if (given.empty()) {  // the engine's own
+  if (given.empty()) {  // libraft's own no-op entry.
     entries_.push_back({term(), RaftEntry::Kind::kNothing, nullptr});
   } else {
     const Given fresh = given.last(count);
@@ -365,7 +369,7 @@ void RaftGroup::apply(Milliseconds now) {
   if ((snapshot_.index < members_index_ || snapshot_.index == 1) && leads_surely()) {
     return forget_applied(static_cast<unsigned>(applied_ - first_ + 1), now);
   }
-  // With nobody else there to ask for them.
+  // There is no other member that could need the applied entries.
   if (members_.size() == 1 && applied_ >= first_ + kKeptAlone) return forget_applied(0, now);
   if (logged_bytes_ > too_much_forgotten_at_ + options_.kept) forget_too_much(now);
   if (options_.kept_when_shared != 0 &&
@@ -380,7 +384,8 @@ RaftIndex RaftGroup::shared() const {
   return least;
 }
 
-// Nobody will ask for them, whoever leads. The last one stays: the next entry is told by it.
+// Drops the entries that every member has, because no leader will need them. The last of them
+// stays, because sending the next entry requires its term.
 void RaftGroup::forget_shared(Milliseconds now) {
   const RaftIndex last_shared = std::min(shared(), needed_from());
   if (last_shared <= first_) return;
@@ -388,7 +393,7 @@ void RaftGroup::forget_shared(Milliseconds now) {
   forget_applied(static_cast<unsigned>(applied_ - last_shared + 1), now);
 }
 
-// Entries may be as large as what came in a turn.
+// Limits the kept entries by bytes, because one entry can hold all messages of a turn.
 void RaftGroup::forget_too_much(Milliseconds now) {
   too_much_forgotten_at_ = logged_bytes_;
   const RaftIndex needed = needed_from();
@@ -404,8 +409,8 @@ void RaftGroup::forget_too_much(Milliseconds now) {
   if (applied_ >= first_ + trailing) forget_applied(trailing, now);
 }
 
-// The oldest entry to keep for members that are installing a snapshot. It is the last one that they
-// have: without its term the engine would send the snapshot again.
+// Returns the oldest entry to keep for members that are installing a snapshot. It is the last entry
+// that they have; without its term, libraft would send the snapshot again.
 RaftIndex RaftGroup::needed_from() {
   RaftIndex needed = last();
   for (auto copy = copying_.begin(); copy != copying_.end();) {
@@ -441,24 +446,24 @@ void RaftGroup::members_committed(RaftIndex index, const RaftEntry& entry, Milli
 // --- messages ------------------------------------------------------------------------------------
 
 void RaftGroup::send(RaftMessage message, Milliseconds now) {
-  // The engine refuses entries of an earlier term by the index in front of them. Of those from the
-  // beginning that is 0, which says that they were taken, and up to an index that it has not set.
+  // libraft rejects entries from an earlier term with the index that precedes them. At the start of
+  // the log that index is 0, which means success, up to a last index that libraft has not set.
   const bool late = received_ && received_->term < term();
   if (late && message.kind == kEngineAppendResult && message.rejected == 0) return;
   if (late && message.kind == kEngineAppendResult) message.index = 0;
   if (message.kind == kEngineAppendResult && promise_) say_promise(message);
   message.to = MemberId{message.peer};
   message.said = message.kind == kEngineAppendResult ? said_ : now;
-  if (message.kind == kEngineVoteRequest && hurry_ != 0)
-    message.rejected = 1;  // it has no other use
+  // `rejected` marks a hurried election; a vote request does not otherwise use the field.
+  if (message.kind == kEngineVoteRequest && hurry_ != 0) message.rejected = 1;
   const bool is_vote = message.kind == kEngineVoteRequest || message.kind == kEngineVoteResult;
   const bool answers_beat =
       message.kind == kEngineAppendResult && received_ && received_->overtakes;
   message.overtakes = message.overtakes || is_vote || answers_beat;
   fill(message);
   const bool refused = message.kind == kEngineVoteResult && message.pre_vote && !message.granted;
-  // The engine repeats the candidate's term: who has the longest log would never learn a higher
-  // one.
+  // libraft echoes the candidate's term, so the member with the longest log would never learn of a
+  // higher term.
   if (refused && keeps(RaftRule::kPreVoteTerm)) message.term = std::max(message.term, term());
   if (vote_record_ > synced_ && keeps(RaftRule::kVoteFirst))
     held_.push_back({vote_record_, std::move(message)});
@@ -473,7 +478,7 @@ void RaftGroup::fill(RaftMessage& message) {
     if (message.entries == 0) return;
     if (message.index + 1 < first_ || message.index + message.entries > last())
       throw std::runtime_error(
-          fmt::format("the Raft engine sends {} entries behind {}, and {} to {} are there",
+          fmt::format("the Raft engine sends {} entries after {}, but the log has {} to {}",
                       message.entries, message.index, first_, last()));
     leave_out_sent(message);
     const auto from = entries_.begin() + static_cast<std::ptrdiff_t>(message.index + 1 - first_);
@@ -485,9 +490,9 @@ void RaftGroup::fill(RaftMessage& message) {
   }
 }
 
-// The engine repeats unanswered entries with each heartbeat, which would jam a link that needs
-// longer for them. Links keep their order, so the message can begin behind them instead. If they
-// were lost after all, the member refuses it, and gets them with the next heartbeat.
+// libraft repeats unanswered entries with each heartbeat, which would jam a slow link. Links keep
+// their order, so the message can start after those entries instead. If they were lost after all,
+// the member rejects the message, and gets them with the next heartbeat.
 void RaftGroup::leave_out_sent(RaftMessage& message) {
   constexpr std::size_t kCheapToRepeat = std::size_t{64} << 10;
   const RaftIndex end = message.index + message.entries;

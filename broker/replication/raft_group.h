@@ -1,15 +1,15 @@
 #pragma once
-// One member of a Raft group: the library's engine, and the rules without which it loses messages
-// or stays without a leader (raft_rules.h). Pure: events and the time go in, records for the log
-// and messages for other members come out of take_output(). Called by the shard that owns it.
+// One member of a Raft group: libraft's engine, plus the rules without which libraft loses messages
+// or stays without a leader (raft_rules.h). Pure: events and the time go in, and take_output()
+// returns records for the log and messages for other members. Called by the shard that owns it.
 //
-// What the caller owes:
-// - Records are logged in the order in which they came; logged() says how many of all are synced.
-// - When the log fails, the group is destroyed and begun anew from what is on disk: to the others
-//   that is a crash.
-// - Messages may be lost, late, doubled and out of order, but not changed.
-// - Any event may throw std::runtime_error: the log contradicts what is committed. The member must
-//   not go on, nor be started again with the same log.
+// The contract with the caller:
+// - The caller logs the records in order, and reports with logged() how many are synced in total.
+// - If the log fails, the caller destroys the group and restarts it from the disk. The other
+//   members see that as a crash.
+// - Messages may be lost, delayed, duplicated and reordered, but not changed.
+// - Any event may throw std::runtime_error if the log contradicts committed entries. The member
+//   must then stop, and must not be restarted with the same log.
 
 #include <algorithm>
 #include <cstdint>
@@ -29,18 +29,18 @@
 
 namespace coney {
 
-using Milliseconds = std::uint64_t;  // of a clock that never goes back
+using Milliseconds = std::uint64_t;  // From a monotonic clock.
 
-// What is replicated. Called by the group; must not call it.
+// The replicated state machine. The group calls it, and it must not call the group.
 class GroupMachine {
  public:
   virtual ~GroupMachine() = default;
 
-  // Committed, in order, entries of every kind. After a restart or a snapshot some may come that it
-  // has seen.
+  // Applies committed entries of every kind, in order. After a restart or a snapshot, entries may
+  // be repeated.
   virtual void apply(RaftIndex index, const RaftEntry& entry) = 0;
   virtual Payload state() const = 0;
-  // Null: as it was when it was new.
+  // Restores a snapshot. Null stands for the initial state.
   virtual void restore(const Payload& state) = 0;
 };
 
@@ -48,18 +48,20 @@ struct RaftOptions {
   unsigned heartbeat = 250;  // milliseconds
   unsigned election = 1500;
   unsigned install = 10'000;
-  unsigned in_flight = 1024;  // entries that a member is sent before it answers
-  unsigned trailing = 2048;   // applied entries that stay in memory. REQUIRES: more than in_flight
-  std::size_t kept = std::size_t{4} << 20;  // bytes of them, when they are more than in_flight
-  // And while a member gets the state: what comes after that has to be there when it is done.
+  unsigned in_flight = 1024;  // The most unanswered entries that a member is sent.
+  unsigned trailing = 2048;   // Applied entries that stay in memory. REQUIRES: more than in_flight.
+  // Limits their bytes, once there are more than in_flight.
+  std::size_t kept = std::size_t{4} << 20;
+  // The limit while a member installs a snapshot, because it then needs all later entries.
   std::size_t kept_for_copies = std::size_t{256} << 20;
-  // Entries that every member has are forgotten after so many bytes; 0: they are kept like others.
+  // Entries that every member has are dropped after this many bytes; 0 keeps them like the others.
   std::size_t kept_when_shared = 0;
-  // A leader that has had nothing to do for so long lets its group rest; 0: never. That it is gone
-  // the others then learn from lost(), or `slowdown` times later than they would.
+  // A leader that has been idle for this long makes its group quiescent; 0 means never. The
+  // followers then learn of the leader's failure from lost(), or `slowdown` times later than usual.
   unsigned quiesce_after = 0;
   unsigned slowdown = 10;
-  // The same on all members, and another for each group: says who follows a leader that is lost.
+  // Determines the order in which members campaign after the leader is lost. It is the same on all
+  // members of a group, and differs between groups.
   unsigned succession = 0;
   unsigned seed = 1;
   RaftRules rules;
@@ -72,7 +74,7 @@ inline constexpr GroupPromise kBlankPromise{1, 1};
 struct RaftOutput {
   std::vector<GroupRecord> records;
   std::vector<RaftMessage> messages;
-  // A state is to be installed: copy what it lacks, then call installed().
+  // A snapshot has to be installed: copy the missing messages, then call installed().
   bool install = false;
 };
 
@@ -84,7 +86,7 @@ struct RaftContradiction : std::runtime_error {
 
 class RaftGroup {
  public:
-  // Restores the machine, and applies what is known to be committed.
+  // Restores the state machine, and applies the entries that are known to be committed.
   RaftGroup(MemberId self, const RaftOptions& options, GroupMachine& machine, GroupStart start,
             Milliseconds now);
   ~RaftGroup();
@@ -95,59 +97,61 @@ class RaftGroup {
   void receive(RaftMessage message, Milliseconds now);
   void tick(Milliseconds now);
   Milliseconds next_tick() const;
-  // Leader only: there is something to do. A leader that rests does not lead alone.
+  // Leader only: there is work, so the group must not be quiescent. A quiescent leader holds no
+  // lease.
   void stay_awake(Milliseconds now);
   bool is_quiescent() const { return clock_.slowdown() != 1; }
-  // In place of RaftOptions::kept.
+  // Overrides RaftOptions::kept.
   void keep_at_most(std::size_t bytes) { options_.kept = bytes; }
 
-  // The link to a member has ended: a leader that is gone is not waited for, and what is gone has
-  // promised nothing.
+  // The link to a member has ended. If that member was the leader, an election starts without the
+  // timeout. The member no longer counts towards the lease.
   void lost(MemberId member, Milliseconds now);
-  // A new group has no leader to wait for: this member is to be it.
+  // Starts an election at once, for a new group that has no leader to wait for.
   void stand(Milliseconds now);
 
-  // Leader only: the index that the entry has if it is ever committed.
+  // Leader only: returns the index that the entry has if it is ever committed.
   std::optional<RaftIndex> submit(Payload operations, Milliseconds now);
-  // Leader only, after each event: who has an entry learns at once that it is committed, and not
-  // with the next one.
+  // Leader only, after each event: sends the new commit index to the members that have the entries,
+  // without waiting for the next entry.
   void tell_commit(Milliseconds now);
-  // So many records of all that came out are synced.
+  // The first `records` of all records from take_output() are synced.
   void logged(std::uint64_t records, Milliseconds now);
   void installed();
-  // The log wants to give files back: says again all that is needed of what it has been told.
+  // Writes all records that are still needed again, so that the log can delete older files.
   void checkpoint(Milliseconds now);
 
   enum class Step : std::uint8_t { kNotNow, kTaken, kDone };
-  // Leader only: takes the next step, if it is safe now, towards a group in which exactly `wanted`
-  // vote. To be called again until it is done; a leader that is not wanted hands the lead over.
+  // Leader only: takes the next step, if it is safe now, towards a group whose voters are exactly
+  // `wanted`. Call it until it returns kDone. A leader that is not wanted transfers leadership.
   Step change_members(std::span<const MemberId> wanted, Milliseconds now);
-  // Hands the lead over, when `to` has everything; it may refuse, then this member goes on.
+  // Transfers leadership once `to` has all entries. If the transfer fails, this member stays
+  // leader.
   bool transfer(MemberId to, Milliseconds now);
 
   RaftOutput take_output() { return std::exchange(output_, {}); }
 
-  // Its leader is gone, and there is no other yet.
+  // The leader is lost, and no new leader is known yet.
   bool hurries() const { return hurry_ != 0; }
 
   MemberId self() const { return self_; }
   RaftTerm term() const { return coney_engine_term(engine_); }
   MemberId leader() const { return MemberId{coney_engine_leader(engine_)}; }
   bool leads() const { return coney_engine_role(engine_) == kEngineLeader; }
-  // Leads, and has applied all that earlier leaders have committed.
+  // This member leads, and has applied all entries that earlier leaders have committed.
   bool leads_surely() const { return leads() && own_term_applied_; }
-  // And no other member can lead now: a majority has promised to elect nobody for a while. What is
-  // not written down, such as a delivery, may only be done then.
+  // This member also holds the lease: a majority has promised not to elect another leader for a
+  // while. Actions that are not logged, such as deliveries, are allowed only then.
   bool leads_alone(Milliseconds now) const;
-  // When a leader with a majority was last known to be there; 0: not yet, or it is lost.
+  // When a leader with a majority was last known to exist; 0 if never, or if the leader is lost.
   Milliseconds leader_heard_at(Milliseconds now) const;
   RaftIndex applied() const { return applied_; }
   RaftIndex last() const { return first_ + entries_.size() - 1; }
-  RaftTerm term_of(RaftIndex index) const;             // 0: it is not in memory
-  const Members& members() const { return members_; }  // committed ones
-  // Leader only: what a member is known to have.
+  RaftTerm term_of(RaftIndex index) const;             // 0 if the entry is not in memory.
+  const Members& members() const { return members_; }  // The committed membership.
+  // Leader only: the last entry that a member is known to have.
   RaftIndex match(MemberId member) const;
-  // After RaftOutput::install, what is to be installed.
+  // The snapshot to install after RaftOutput::install.
   const Payload& state_to_install() const { return snapshot_.state; }
   RaftIndex state_index() const { return snapshot_.index; }
 
@@ -164,13 +168,13 @@ class RaftGroup {
 
   bool keeps(RaftRule rule) const { return options_.rules.keeps(rule); }
   const RaftEntry& at(RaftIndex index) const { return entries_[index - first_]; }
-  // With a leader that says nothing.
+  // How long a follower waits for a silent leader.
   Milliseconds patience() const { return Milliseconds{options_.election} * clock_.slowdown(); }
   void stand_alone(GroupStart& start);
   void start_engine(RaftTerm term, MemberId vote, const RaftSnapshot& snapshot, Given entries,
                     Milliseconds now);
   void write(GroupRecord record);
-  // After each event of the engine; `given` is what it was given.
+  // Processes the engine's output after each event. `given` are the entries of that event.
   void carry_out(int error, Given given, Milliseconds now);
   bool breaks_promise(const RaftMessage& message, Milliseconds now) const;
   void log_entries(Given given);
@@ -210,12 +214,12 @@ class RaftGroup {
   void finish_install(Milliseconds now);
   void say_promise(RaftMessage& answer) const;
   void hear_promise(const RaftMessage& answer, Milliseconds now);
-  void send_state(MemberId to, Milliseconds now);
+  void send_snapshot(MemberId to, Milliseconds now);
 
   std::vector<coney_engine_entry> for_engine(Given entries);
   int submit_entry(RaftEntry entry, Milliseconds now);
 
-  // Leader only: most of the voters among these have answered within the election timeout.
+  // Leader only: a majority of the voters in `members` has answered within the election timeout.
   bool has_live_majority(const Members& members, Milliseconds now) const;
   bool may_change_members() const;
   MemberId farthest_behind(std::span<const MemberId> wanted) const;
@@ -231,49 +235,52 @@ class RaftGroup {
   EngineClock clock_;
   RaftOutput output_;
 
-  std::deque<RaftEntry> entries_;  // from first_ on
+  std::deque<RaftEntry> entries_;  // Starts at index first_.
   RaftIndex first_ = 1;
   RaftIndex applied_ = 0;
   RaftIndex commit_ = 0;
   bool own_term_applied_ = false;
-  RaftSnapshot snapshot_;  // without its state, but while it is installed
+  RaftSnapshot snapshot_;  // Has its data only while it is being installed.
   Members members_;
   RaftIndex members_index_ = 0;
 
-  std::uint64_t written_ = 0;  // records that came out
+  std::uint64_t written_ = 0;  // The number of records in all output so far.
   std::uint64_t synced_ = 0;
-  std::uint64_t vote_record_ = 0;  // the last with term and vote
+  std::uint64_t vote_record_ = 0;  // The number of the last VoteRecord.
   std::deque<Unsynced> unsynced_;
   Fifo<Held> held_;
 
-  std::uint64_t logged_bytes_ = 0;                                     // of entries, ever
-  std::uint64_t too_much_forgotten_at_ = 0, shared_forgotten_at_ = 0;  // at so many of them
+  std::uint64_t logged_bytes_ = 0;  // The total size of all entries logged so far.
+  std::uint64_t too_much_forgotten_at_ = 0, shared_forgotten_at_ = 0;  // Values of logged_bytes_.
 
-  RaftIndex shared_ = 0;  // as the leader has said
+  RaftIndex shared_ = 0;  // The leader's latest RaftMessage::shared.
 
-  Milliseconds used_at_ = 0;   // while it leads: see stay_awake()
-  Milliseconds looks_at_ = 0;  // the same, of look_at_members()
-  // Of a member that has lost the leader before this one did.
+  Milliseconds used_at_ = 0;   // Leader only: see stay_awake().
+  Milliseconds looks_at_ = 0;  // Leader only: when look_at_members() is due.
+  // A vote request from a member that lost the leader before this member did.
   std::unique_ptr<RaftMessage> early_request_;
   const Milliseconds started_;
-  Milliseconds heard_ = 0;  // when a leader of the present term last said something
-  Milliseconds said_ = 0;   // its clock then
-  std::map<MemberId, Milliseconds> heard_by_;  // while it leads: said_ of the others
-  std::map<MemberId, RaftIndex> told_;         // of the others: up to where all is committed
-  std::map<MemberId, RaftIndex> sent_;     // The last entry that each has, or that is on its way.
-  std::map<MemberId, RaftIndex> copying_;  // who is sent the state, as of this entry
-  RaftIndex handed_over_ = 0;              // the last entry when the lead was to be handed over
-  MemberId successor_{};                   // then, until it has everything
-  // The leader is gone: milliseconds in place of RaftOptions::election; 0: it is not.
+  Milliseconds heard_ = 0;  // When the leader of the current term was last heard.
+  Milliseconds said_ = 0;   // The leader's clock at that time.
+  std::map<MemberId, Milliseconds> heard_by_;  // Leader only: each follower's said_.
+  std::map<MemberId, RaftIndex> told_;         // The commit index last sent to each member.
+  std::map<MemberId, RaftIndex> sent_;         // The last entry that each member has or was sent.
+  std::map<MemberId, RaftIndex> copying_;  // The members that install a snapshot, and its index.
+  RaftIndex handed_over_ = 0;              // The last entry when a leadership transfer began.
+  MemberId successor_{};                   // The target of that transfer, until it has all entries.
+  // The shortened election timeout in milliseconds after the leader is lost; otherwise 0.
   unsigned hurry_ = 0;
-  Milliseconds stands_at_ = UINT64_MAX;    // then, when nobody leads by then
-  const RaftMessage* received_ = nullptr;  // during receive()
-  // It gets a whole state, or waits for one.
+  // When this member then campaigns, if there is still no leader.
+  Milliseconds stands_at_ = UINT64_MAX;
+  const RaftMessage* received_ = nullptr;  // Set during receive().
+  // Set while this member installs a snapshot or waits for one.
   std::optional<GroupPromise> promise_;
-  std::uint64_t promise_record_ = 0;  // until it is synced
+  std::uint64_t promise_record_ = 0;  // The number of the promise's record, until it is synced.
   bool installing_ = false;
-  std::uint64_t install_record_ = 0;                              // once the bodies are there
-  std::vector<std::vector<coney_engine_member>> engine_members_;  // for_engine()'s
+  // The number of the snapshot's record, once the messages are copied.
+  std::uint64_t install_record_ = 0;
+  // Storage for the result of for_engine().
+  std::vector<std::vector<coney_engine_member>> engine_members_;
 };
 
 }  // namespace coney

@@ -1,6 +1,6 @@
-// A member that lacks entries which nobody has any more gets a whole state. Its own log goes first:
-// until the state is there the member votes as if it had it already, never leads, and takes nothing
-// else, also when it has been started again meanwhile.
+// A member that lacks entries which the leader no longer has installs a snapshot. It drops its own
+// log first. Until the snapshot is installed, the member votes as if it already had the snapshot,
+// never leads, and accepts no entries, even across a restart.
 #include <cassert>
 
 #include "broker/replication/raft_group.h"
@@ -8,8 +8,8 @@
 namespace coney {
 
 // A node whose replica was removed comes back under the same id, and has forgotten all that it
-// acknowledged. A member that has missed the removal would take it for the voter that it was, and
-// the two would be a second majority.
+// acknowledged. A member that has missed the removal would mistake the node for the former voter,
+// and the two would form a second majority.
 bool RaftGroup::counts_on_blank_member(const RaftMessage& message, Milliseconds now) {
   if (message.kind == kEngineVoteRequest) return promise_ && promise_->index == kBlankPromise.index;
   const bool is_from_blank_member =
@@ -24,7 +24,8 @@ bool RaftGroup::lacks(const RaftMessage& state) const {
   return state.index > snapshot_.index && term_of(state.index) != state.index_term;
 }
 
-// What it had beyond that state was never committed, and the rest others have.
+// Dropping the log is safe: entries beyond the snapshot were never committed, and other members
+// have the rest.
 void RaftGroup::begin_install(const RaftMessage& state, Milliseconds now) {
   if (!promise_) drop_log({state.index_term, state.index}, now);
   if (installing_ || state.index < promise_->index) return;
@@ -56,13 +57,13 @@ void RaftGroup::write_promise() {
   install_record_ = written_;
 }
 
-// To the engine it has the state, and no vote of its own: so it never stands.
+// libraft is told that this member has the snapshot and is a non-voter, so it never campaigns.
 void RaftGroup::vote_by_promise(RaftTerm term, MemberId vote, Milliseconds now) {
   const RaftSnapshot promised{promise_->index, promise_->term, 1, {{self_, false}}, nullptr};
   start_engine(term, vote, promised, {}, now);
 }
 
-// What it had may be gone as soon as the promise is on disk.
+// The member's old data may be discarded as soon as the promise is synced.
 void RaftGroup::go_on_installing(Milliseconds now) {
   if (promise_record_ != 0 && promise_record_ <= synced_) {
     promise_record_ = 0;
@@ -95,16 +96,16 @@ void RaftGroup::finish_install(Milliseconds now) {
   heard.index = snapshot_.index;
   heard.index_term = snapshot_.term;
   start_engine(term(), MemberId{coney_engine_vote(engine_)}, snapshot_, {}, now);
-  // The leader is told, as if it had asked.
+  // A simulated heartbeat makes libraft report the new log position to the leader.
   if (heard.peer != 0)
     carry_out(coney_engine_receive(engine_, clock_.at(now), &heard, nullptr), {}, now);
 }
 
-// What it was promised is committed, although who leads now may not know that yet, and could not
-// find out without this member.
+// Reports the promised entry, which is committed. The current leader may not know that yet, and may
+// be unable to find out without this member.
 void RaftGroup::say_promise(RaftMessage& answer) const {
   assert(promise_);
-  answer.granted = !installing_;  // it asks for a state
+  answer.granted = !installing_;  // True requests a snapshot.
   answer.commit = installing_ ? snapshot_.index : promise_->index;
   answer.index_term = installing_ ? snapshot_.term : promise_->term;
 }
@@ -117,11 +118,11 @@ void RaftGroup::hear_promise(const RaftMessage& answer, Milliseconds now) {
     copying_.try_emplace(answer.from, answer.commit);
   } else if (applied_ >= answer.commit) {
     copying_.erase(answer.from);
-    send_state(answer.from, now);
+    send_snapshot(answer.from, now);
   }
 }
 
-void RaftGroup::send_state(MemberId to, Milliseconds now) {
+void RaftGroup::send_snapshot(MemberId to, Milliseconds now) {
   assert(leads() && to != self_);
   RaftMessage state{};
   state.kind = kEngineInstall;

@@ -1,5 +1,4 @@
-// Changes of members: one at a time, and of the leader itself only after it has handed the lead
-// over.
+// Membership changes, one at a time. A leader transfers its leadership before it is removed.
 #include <algorithm>
 #include <cassert>
 
@@ -28,8 +27,8 @@ bool RaftGroup::may_change_members() const {
   });
 }
 
-// Of those that are not wanted, when it lacks more than is sent at once: it is down, or was for
-// long.
+// Returns the unwanted member that is farthest behind, if it lacks more than `in_flight` entries or
+// the last membership change. Such a member is down, or was down for long.
 MemberId RaftGroup::farthest_behind(std::span<const MemberId> wanted) const {
   MemberId farthest{};
   RaftIndex least =
@@ -45,7 +44,7 @@ MemberId RaftGroup::farthest_behind(std::span<const MemberId> wanted) const {
 
 RaftGroup::Step RaftGroup::change_members(std::span<const MemberId> wanted, Milliseconds now) {
   if (!may_change_members()) return Step::kNotNow;
-  // One that is gone for good goes first: with a new one beside it more votes would be needed.
+  // A dead member is removed first, because adding a member beside it would raise the quorum.
   const MemberId last = farthest_behind(wanted);
   if (last != MemberId{}) return remove(last, wanted, now);
   for (const MemberId id : wanted) {
@@ -68,7 +67,7 @@ RaftGroup::Step RaftGroup::promote(MemberId member, Milliseconds now) {
   if (coney_engine_catching_up(engine_, id)) return Step::kNotNow;
   if (!coney_engine_caught_up(engine_, id)) {
     carry_out(coney_engine_catch_up(engine_, clock_.at(now), id), {}, now);
-    // The engine looks at how far it is when it has got something more.
+    // libraft checks the member's progress only after it has sent another entry.
     submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
     return Step::kTaken;
   }
@@ -89,7 +88,7 @@ RaftGroup::Step RaftGroup::remove(MemberId member, std::span<const MemberId> wan
   }
   Members fewer = members_;
   std::erase_if(fewer, [member](const Member& one) { return one.id == member; });
-  // Another node may have been lost since the change was asked for.
+  // Another node may have been lost since the change was requested.
   if (!has_live_majority(fewer, now)) return Step::kNotNow;
   return submit_members(fewer, now) ? Step::kTaken : Step::kNotNow;
 }
@@ -110,8 +109,9 @@ bool RaftGroup::transfer(MemberId to, Milliseconds now) {
   return true;
 }
 
-// The engine asks it once, with the first answer, and who lacks an entry then does nothing. All
-// would wait until the engine gives up.
+// Sends TimeoutNow once the successor has all entries. libraft sends it only after the first
+// answer, and a successor that still lacks an entry ignores it. The group would then wait until
+// libraft abandons the transfer.
 void RaftGroup::ask_successor(const RaftMessage& answer, Milliseconds now) {
   if (answer.from != successor_ || !leads() || match(successor_) != last()) return;
   successor_ = {};

@@ -1,4 +1,5 @@
-// When members speak unasked: sooner after a leader is lost, and seldom while a group rests.
+// The timing of elections and heartbeats: faster after a leader is lost, and slower while a group
+// is quiescent.
 #include <algorithm>
 #include <cassert>
 
@@ -13,7 +14,8 @@ constexpr Milliseconds kNextInLine = 250;
 
 }  // namespace
 
-// Who waits for its turn to stand does not let the engine do so earlier.
+// While a member waits for its turn to campaign, the engine gets no ticks, so that it cannot
+// campaign earlier.
 Milliseconds RaftGroup::next_tick() const {
   if (stands_at_ != UINT64_MAX) return stands_at_;
   const Milliseconds next = clock_.when(coney_engine_next_timeout(engine_));
@@ -26,9 +28,9 @@ void RaftGroup::tick(Milliseconds now) {
     stands_at_ = UINT64_MAX;
     stand(now);
   }
-  // At each of its ticks the engine takes a member for silent that has said nothing since the last
-  // one, asked or not, and then sends it entries only with heartbeats. So it ticks only when it has
-  // to, and then everybody is asked.
+  // At each tick, libraft treats a member as silent if it has sent nothing since the previous tick,
+  // even if it was not asked, and then sends it entries only with heartbeats. So the engine ticks
+  // only when its timeout is due, and every member then gets a heartbeat.
   if (clock_.at(now) >= coney_engine_next_timeout(engine_)) {
     carry_out(coney_engine_timeout(engine_, clock_.at(now)), {}, now);
     for (const auto& [member, heard] : heard_by_) {
@@ -44,12 +46,12 @@ void RaftGroup::tick(Milliseconds now) {
 
 // --- a leader is lost ----------------------------------------------------------------------------
 
-// The others stand in an order that all know, or they would take each other's votes.
+// The remaining members campaign in an order that all of them know, to avoid split votes.
 void RaftGroup::lost(MemberId member, Milliseconds now) {
   heard_by_.erase(member);
   copying_.erase(member);
   sent_.erase(member);
-  // It was given up before its link was, and that election has found nobody.
+  // The leader timed out before its link ended, and the resulting election has found no leader.
   if (leader() == MemberId{} && heard_ != 0 && now - heard_ >= options_.election) {
     heard_ = 0;
     return hurry(kHurry);
@@ -74,19 +76,20 @@ void RaftGroup::hear_candidate(const RaftMessage& request, Milliseconds now) {
   if (!hurries() && request.rejected != 0 && request.disrupt)
     early_request_ = std::make_unique<RaftMessage>(request);
   if (stands_at_ == UINT64_MAX || request.term <= term()) return;
-  // One that lacks entries cannot win: the next in line need not wait for it.
+  // A candidate that lacks entries cannot win, so the next in line need not wait for it.
   const bool can_win =
       std::pair(request.index_term, request.index) >= std::pair(term_of(last()), last());
   stands_at_ = can_win ? UINT64_MAX : now;
 }
 
-// Less with each attempt: a vote takes as long as disks do.
+// Shortens the election timeout. It doubles with each attempt, because a vote has to wait for
+// disks.
 void RaftGroup::hurry(unsigned election) {
   hurry_ = std::min(election, options_.election);
   coney_engine_set_election(engine_, hurry_);
 }
 
-// Somebody leads, and may be waited for again.
+// Restores the normal election timeout once there is a leader again.
 void RaftGroup::calm_down() {
   if (hurry_ == 0 || (!leads() && heard_ == 0)) return;
   hurry_ = 0;
@@ -94,9 +97,10 @@ void RaftGroup::calm_down() {
   coney_engine_set_election(engine_, options_.election);
 }
 
-// --- heartbeats beside the engine's --------------------------------------------------------------
+// --- heartbeats in addition to the engine's ------------------------------------------------------
 
-// It names what the member is known to have, so that it may overtake entries.
+// The heartbeat refers only to entries that the member is known to have, so it may overtake entries
+// in flight.
 void RaftGroup::beat(MemberId to, Milliseconds now) {
   assert(leads());
   const RaftIndex has = match(to);
@@ -109,7 +113,7 @@ void RaftGroup::beat(MemberId to, Milliseconds now) {
   heartbeat.index_term = term_of(has);
   heartbeat.commit = std::min(has, commit_);
   heartbeat.from = self_;
-  heartbeat.overtakes = !is_quiescent();  // the word to rest has to be the last one
+  heartbeat.overtakes = !is_quiescent();  // The message that announces quiescence must arrive last.
   send(std::move(heartbeat), now);
 }
 
@@ -133,7 +137,7 @@ void RaftGroup::look_at_members(Milliseconds now) {
     clock_.set_slowdown(options_.slowdown, now);
     return beat_all(now);
   }
-  // What a silent member was sent may wait behind a large message.
+  // The heartbeat of a silent member may be stuck behind a large message.
   for (const auto& [member, heard] : heard_by_) {
     if (now > heard + options_.heartbeat * 3 / 2) beat(member, now);
   }

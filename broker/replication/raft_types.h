@@ -1,5 +1,5 @@
 #pragma once
-// What members of a group say to each other. How it is coded is up to the links.
+// The messages between the members of a Raft group. group_coding.h encodes them.
 
 #include <cstdint>
 #include <vector>
@@ -12,14 +12,15 @@ namespace coney {
 struct RaftMessage : coney_engine_message {
   MemberId from{};
   MemberId to{};
-  // When the leader said this or, in an answer, what was last heard of it; by its own clock.
+  // The send time by the leader's clock. An answer echoes the latest such time that it has seen.
   std::uint64_t said = 0;
-  std::vector<RaftEntry> list;  // kEngineAppend: as many as `entries` says
-  Members members;              // kEngineInstall, as is `state`
+  std::vector<RaftEntry> list;  // kEngineAppend: the entries, as many as `entries`.
+  Members members;              // kEngineInstall: the snapshot's members; `state` is its data.
   Payload state;
-  RaftIndex shared = 0;  // kEngineAppend: every member has the entries up to here
-  bool rests = false;    // kEngineAppend: the next heartbeat comes much later
-  // It is small, and is to pass whatever large is on its way to the same node.
+  RaftIndex shared = 0;  // kEngineAppend: every member has the entries up to this index.
+  // kEngineAppend: the group is quiescent, so the next heartbeat comes much later.
+  bool rests = false;
+  // The message is small, and may overtake large messages to the same node.
   bool overtakes = false;
 };
 

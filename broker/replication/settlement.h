@@ -1,5 +1,5 @@
 #pragma once
-// What becomes of a message that a client has.
+// The ways in which a client settles a delivered message.
 
 #include <cstdint>
 
@@ -7,11 +7,11 @@ namespace coney {
 
 enum class Settlement : std::uint8_t {
   kAcknowledge,
-  kReject,    // reject without requeue
-  kDiscard,   // nack without requeue, which does not count as a failed delivery
-  kRequeue,   // the client could not deal with it: reject with requeue, or it has gone
-  kGiveBack,  // the client does not want it now: nack with requeue, recover; or it took too long
-  kReturnUnseen,  // it never reached the client
+  kReject,        // reject without requeue
+  kDiscard,       // nack without requeue, which does not count as a failed delivery
+  kRequeue,       // reject with requeue, or the client has gone: the delivery has failed
+  kGiveBack,      // nack with requeue, recover, or a timeout: the client does not want it now
+  kReturnUnseen,  // the message never reached the client
 };
 
 }  // namespace coney
