@@ -1,6 +1,6 @@
 #pragma once
-// What a member of a Raft group has its log remember. Plain values; persistence/log/log_batch.h
-// writes them.
+// The records that a member of a Raft group writes to its log. They are plain values, which
+// persistence/log/log_batch.h encodes.
 
 #include <cstdint>
 #include <memory>
@@ -15,20 +15,20 @@
 
 namespace coney {
 
-using RaftTerm = std::uint64_t;   // from 1
-using RaftIndex = std::uint64_t;  // of an entry, from 1
+using RaftTerm = std::uint64_t;   // Starts at 1.
+using RaftIndex = std::uint64_t;  // The first entry has index 1.
 
 struct Member {
   MemberId id{};
-  bool votes = false;  // the others only have a copy
+  bool votes = false;  // A non-voter only receives the log.
   friend bool operator==(const Member&, const Member&) = default;
 };
 using Members = std::vector<Member>;
 
 struct RaftEntry {
-  // Copied: no entry, but messages that a member gets from another because it lacks what came
-  // before. What is said of them follows with the state that it then begins with. Without a payload
-  // it is the member's GroupPromise, which comes first.
+  // kCopied is not a Raft entry. It holds messages that a replica copies from another while it
+  // installs a snapshot; the snapshot, which describes them, is logged afterwards. A kCopied record
+  // without a payload is the replica's GroupPromise, which is logged first.
   enum class Kind : std::uint8_t { kOperations = 1, kNothing, kMembers, kCopied };
 
   RaftTerm term = 0;
@@ -37,30 +37,31 @@ struct RaftEntry {
 };
 
 Payload encode_members(const Members& members);
-// Nothing when these are no members.
+// Returns nullopt if the bytes are malformed.
 std::optional<Members> decode_members(std::string_view bytes);
 
-// All up to an entry: the members that were in force, and what the group had come to.
+// The membership and the state of a group as of one entry.
 struct RaftSnapshot {
-  RaftIndex index = 0;  // 0: of a member that has never had anything
+  RaftIndex index = 0;  // 0 if the replica has no snapshot yet.
   RaftTerm term = 0;
   RaftIndex members_index = 0;
   Members members;
-  Payload state;  // of `index` or newer: what follows may be applied to it again
+  Payload state;  // As of `index` or newer; later entries may safely be applied to it again.
 };
 
 struct VoteRecord {
   RaftTerm term = 0;
   MemberId vote{};
 };
-// Replaces an earlier one of the same index, and all behind that, when it is of another term. Of
-// the same term it is the same entry, said again.
+// Replaces an earlier record with the same index and another term, and all entries after that
+// record. With the same term it is the same entry, repeated by a checkpoint.
 struct EntryRecord {
   RaftIndex index = 0;
-  RaftIndex commit = 0;  // the highest that was known to be committed
+  RaftIndex commit = 0;  // The highest index that was known to be committed.
   RaftEntry entry;
 };
-// Replaces the entries up to its index. Those behind it stay when the log had this very entry.
+// Replaces the entries up to its index. Later entries stay if the log had an entry with the
+// snapshot's index and term.
 struct StateRecord {
   RaftSnapshot snapshot;
 };

@@ -30,7 +30,7 @@ void GroupRecovery::take(const EntryRecord& record) {
     return;
   }
   start_.commit = std::max(start_.commit, record.commit);
-  if (record.index > last() + 1) {  // what was in front of it has left the log
+  if (record.index > last() + 1) {  // The preceding entries have been dropped from the log.
     start_.entries.clear();
     start_.snapshot.index = record.index - 1;
     start_.snapshot.term = 0;

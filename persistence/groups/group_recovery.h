@@ -1,5 +1,5 @@
 #pragma once
-// From the records of a group, in the order of the log, what its member begins with. Pure.
+// Rebuilds a replica's initial Raft state from its group's records, in log order. Pure.
 
 #include <deque>
 #include <optional>
@@ -8,8 +8,8 @@
 
 namespace coney {
 
-// The last entry of a state that a member was getting. It is committed, so that the member must not
-// vote for anybody who lacks it.
+// The last entry of a snapshot that a replica was installing. The entry is committed, so the
+// replica must not vote for a candidate that lacks it.
 struct GroupPromise {
   RaftTerm term = 0;
   RaftIndex index = 0;
@@ -19,16 +19,18 @@ struct GroupStart {
   RaftTerm term = 0;
   MemberId vote{};
   RaftSnapshot snapshot;
-  std::deque<RaftEntry> entries;  // those behind the snapshot
-  RaftIndex commit = 0;           // up to here entries are known to be committed
-  // It was getting a whole state, and may have a part of it: it is to begin with nothing.
+  std::deque<RaftEntry> entries;  // The entries after the snapshot.
+  RaftIndex commit = 0;           // Entries up to this index are known to be committed.
+  // Set if the replica was installing a snapshot. It may have a part of the snapshot, and has to
+  // start empty.
   std::optional<GroupPromise> promise{};
 
-  // By the last entry that says so, committed or not.
+  // Returns the members of the latest membership entry, committed or not.
   Members newest_members() const;
 };
 
-// A founding member: all begin with the same first entry. REQUIRES: the same members on each.
+// Returns the initial state of a replica that bootstraps a group. All such replicas start with the
+// same first entry. REQUIRES: `members` is the same on each of them.
 GroupStart bootstrap_group(const Members& members);
 
 class GroupRecovery {
@@ -36,14 +38,15 @@ class GroupRecovery {
   explicit GroupRecovery(GroupStart from = {}) : start_(std::move(from)) {}
 
   void take(const GroupRecord& record);
-  // The next entry up to this index, which is committed: the start is behind it then.
+  // Removes and returns the next entry up to `up_to`, which must be committed, and advances the
+  // snapshot's index to that entry.
   std::optional<RaftEntry> next_committed(RaftIndex up_to);
   RaftIndex last() const { return start_.snapshot.index + start_.entries.size(); }
-  // No other node has a part in it: all that is there is committed.
+  // The group has no other member, so all logged entries are committed.
   bool is_alone() const { return start_.newest_members().size() == 1; }
-  // Whether this entry is there, or a state that covers it.
+  // Whether the log has this entry, or a snapshot that covers it.
   bool has(RaftIndex index, RaftTerm term) const;
-  // Ends it.
+  // Must be the last call.
   GroupStart finish();
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// A group of which most members are lost for good, and which is to go on with the rest. Pure.
+// Lets a group continue with its remaining members after it has permanently lost a majority. Pure.
 
 #include <functional>
 #include <vector>
@@ -8,11 +8,11 @@
 
 namespace coney {
 
-// Takes them out of what member `self` begins with: who is left decides alone, and that is `self`
-// where nobody is. False: none was in it.
+// Removes the lost members from the initial state of `self`, so that the remaining voters decide
+// alone. If no voter remains, `self` becomes the only member. Returns false if no member was lost.
 bool forget_members(GroupStart& start, MemberId self, const std::function<bool(MemberId)>& is_lost);
 
-// What GroupRecovery makes the same start of.
+// Returns records from which GroupRecovery rebuilds `start`.
 std::vector<GroupRecord> records_of(const GroupStart& start);
 
 }  // namespace coney

@@ -21,7 +21,7 @@ using sqlite::Statement;
 constexpr std::int64_t kApplicationId = 0x436f6e63;  // "Conc"
 constexpr std::int64_t kVersion = 2;
 
-// Of version 1.
+// Upgrades a file of version 1.
 constexpr const char* kUpgrade = R"sql(
 BEGIN IMMEDIATE;
 ALTER TABLE node ADD COLUMN since INTEGER NOT NULL DEFAULT 0;
@@ -29,8 +29,8 @@ PRAGMA user_version = 2;
 COMMIT;
 )sql";
 
-// Records are added behind each other, as in the log of messages; GroupRecovery knows what comes of
-// them. Columns that a kind does not have are null.
+// Records are only appended, as in the message log, and GroupRecovery interprets them. Columns that
+// a kind of record does not use are null.
 constexpr const char* kTables = R"sql(
 BEGIN IMMEDIATE;
 PRAGMA application_id = 0x436f6e63;
@@ -56,7 +56,7 @@ CREATE TABLE records (
 COMMIT;
 )sql";
 
-// Files from before have none of these, and older programs pass over them.
+// Older files lack these tables, and older programs ignore them.
 constexpr const char* kLaterTables = R"sql(
 CREATE TABLE IF NOT EXISTS lost (member INTEGER PRIMARY KEY) STRICT;
 CREATE TABLE IF NOT EXISTS cluster_version (only INTEGER PRIMARY KEY, version INTEGER NOT NULL) STRICT;
@@ -130,7 +130,8 @@ std::vector<NodeRecord> decode_nodes(std::string_view bytes) {
   return nodes;
 }
 
-// Of a node that knows of none: more than it can have had, at ten starts a second.
+// An upper bound on the earlier incarnations of a node that remembers none, assuming ten starts a
+// second.
 std::uint64_t earlier_runs() {
   using Tenths = std::chrono::duration<std::int64_t, std::deci>;
   constexpr std::chrono::sys_days kBegin = std::chrono::year{2026} / 1 / 1;
@@ -139,8 +140,9 @@ std::uint64_t earlier_runs() {
       std::max<std::int64_t>(std::chrono::duration_cast<Tenths>(passed).count(), 0));
 }
 
-// The high bits follow the clock, so that a disk from a backup does not repeat the number of a run
-// that came after the backup. The low bits count the runs, because queue ids are made from them.
+// The high bits follow the clock, so that a disk from a backup does not reuse the number of an
+// incarnation that came after the backup. The low bits count the incarnations, because queue ids
+// are derived from them.
 std::uint64_t next_run(std::uint64_t last) {
   constexpr unsigned kCountBits = 10;
   const std::uint64_t counted = last + 1;
@@ -212,12 +214,13 @@ StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesys
   if (code == SQLITE_OK) code = database->run("PRAGMA synchronous = FULL");
   if (code != SQLITE_OK) return database->error(code, "opening");
   if (database->integer("PRAGMA application_id") != kApplicationId) {
-    return wrong("no file of a Coney cluster");
+    return wrong("not a Coney cluster file");
   }
   if (database->integer("PRAGMA user_version") == 1) {
     if ((code = database->run(kUpgrade)) != SQLITE_OK) return database->error(code, "upgrading");
   }
-  if (database->integer("PRAGMA user_version") != kVersion) return wrong("of a newer version");
+  if (database->integer("PRAGMA user_version") != kVersion)
+    return wrong("written by a newer version");
   code = database->run(kLaterTables);
   if (code != SQLITE_OK) return database->error(code, "opening");
 
@@ -274,7 +277,7 @@ DiskMark MemberStore::mark_of(MemberId member) const {
 }
 
 void MemberStore::note_mark(MemberId member, const DiskMark& mark) {
-  // The node's former members have no further use.
+  // The marks of the node's former member ids are obsolete.
   std::erase_if(other_marks_,
                 [member](const auto& each) { return node_of(each.first) == node_of(member); });
   other_marks_[member] = mark;
@@ -344,7 +347,7 @@ StorageResult<void> MemberStore::resign(LogFileNumber since) {
   if (code == SQLITE_OK) code = database.run("COMMIT");
   if (code == SQLITE_OK) {
     identity_ = next;
-    other_marks_.clear();  // They may be of a history that the cluster has given up.
+    other_marks_.clear();  // The marks may belong to a history that the cluster has discarded.
     return {};
   }
   const StorageError error = database.error(code, "writing");

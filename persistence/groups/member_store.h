@@ -1,7 +1,6 @@
 #pragma once
-// What a node remembers of its cluster: who it is there, and its part in the group that agrees on
-// the definitions. One SQLite file; what write() has answered for survives a loss of power. One
-// thread at a time.
+// Stores a node's identity in its cluster, and its log of the metadata group, in one SQLite file. A
+// successful write() survives a power loss. One thread at a time.
 
 #include <cstdint>
 #include <filesystem>
@@ -20,16 +19,16 @@
 namespace coney {
 
 struct NodeIdentity {
-  MemberId member{};          // drawn by lot; in a cluster with the node's number in the last byte
-  std::uint64_t cluster = 0;  // drawn by who founded it; 0: it is in none yet
-  // Grows with each start, also when the node has lost its disk in between, or has the number of
-  // one that was there before: the others know by it what is old.
+  MemberId member{};          // Random. In a cluster, the lowest byte is the node's number.
+  std::uint64_t cluster = 0;  // Chosen at random at bootstrap; 0 if the node is in no cluster yet.
+  // The incarnation number. It grows with each start, even if the node has lost its disk or has the
+  // number of a former node, so the other nodes can use it to recognise stale data.
   std::uint64_t run = 0;
-  // What earlier files of the log say of groups was said by another member.
+  // Group records in earlier log files were written under another member id.
   LogFileNumber since{};
 };
 
-// A moment in the life of a node's disk: a run, and a count that grows during that run.
+// A moment in the life of a node's disk: an incarnation, and a count that grows during it.
 struct DiskMark {
   std::uint64_t run = 0;
   std::uint64_t count = 0;
@@ -38,41 +37,42 @@ struct DiskMark {
 
 class MemberStore {
  public:
-  // Opens or creates the file and begins a run. Errors as DefinitionStore::open().
+  // Opens or creates the file and begins an incarnation. Fails as DefinitionStore::open() does.
   static StorageResult<std::unique_ptr<MemberStore>> open(const std::filesystem::path& path);
   ~MemberStore();
 
   const NodeIdentity& identity() const { return identity_; }
-  // `nodes`: all of them, as who let it in has said; none: it founds the cluster.
+  // `nodes` are all nodes of the cluster, from the answer to the join request. The list is empty if
+  // this node bootstraps the cluster.
   StorageResult<void> join(std::uint64_t cluster, MemberId member, std::vector<NodeRecord> nodes);
-  // What the member has promised may be lost: the node is in no cluster until it joins again, as
-  // another member. nodes() still are those of its cluster.
+  // Gives up the member id, because the node may have forgotten its Raft promises. The node is in
+  // no cluster until it rejoins under a new id. nodes() still returns the nodes of its cluster.
   StorageResult<void> resign(LogFileNumber since);
-  // The nodes of the cluster when it heard of them last.
+  // The last known nodes of the cluster.
   const std::vector<NodeRecord>& nodes() const { return nodes_; }
   StorageResult<void> keep(std::vector<NodeRecord> nodes);
-  // Members of other nodes that this one was made to go on without: for ever, as nobody is ever
-  // given their ids again.
+  // The member ids that an operator has declared lost (broker/cluster/recovering.h). They are kept
+  // forever, because ids are never reused.
   const std::vector<MemberId>& lost() const { return lost_; }
   StorageResult<void> lose(std::span<const MemberId> members);
 
   // The latest mark of this disk. Other nodes may be told of it, because it is synced.
   DiskMark own_mark() const { return {identity_.run, own_marks_.at(identity_.run)}; }
-  // Whether this disk has gone through that moment. If not, it was put back from a copy.
+  // Whether this disk has passed the mark. If not, the disk was restored from a backup.
   bool has_passed(const DiskMark& mark) const;
-  // The latest mark that another member has told; its run is 0 if it has told none.
+  // The latest mark that another member has sent. Its `run` is 0 if the member has sent none.
   DiskMark mark_of(MemberId member) const;
   // The mark is written with the next advance_mark().
   void note_mark(MemberId member, const DiskMark& mark);
   StorageResult<void> advance_mark();
 
-  // What all nodes of the cluster understand (cluster_version.h); 0 if that was never known.
+  // The cluster version (cluster_version.h); 0 if it was never known.
   std::uint64_t cluster_version() const { return cluster_version_; }
   StorageResult<void> set_cluster_version(std::uint64_t version);
 
-  // nullopt: it has never had a part.
+  // Returns nullopt if there are no records.
   StorageResult<std::optional<GroupStart>> load();
-  // On disk when it returns. `anew`: in place of all that was written before.
+  // Returns after the records are synced. With `anew`, they replace all earlier records.
   StorageResult<void> write(std::span<const GroupRecord> records, bool anew);
 
  private:
@@ -85,12 +85,12 @@ class MemberStore {
   NodeIdentity identity_;
   std::vector<NodeRecord> nodes_;
   std::vector<MemberId> lost_;
-  std::map<std::uint64_t, std::uint64_t> own_marks_;  // The last count of each recent run.
+  std::map<std::uint64_t, std::uint64_t> own_marks_;  // The last count of each recent incarnation.
   std::map<MemberId, DiskMark> other_marks_;
   std::uint64_t cluster_version_ = 0;
 };
 
-// One that nobody has. `number`: 0 until the cluster has given one.
+// Returns a new random member id. `number` is 0 until the cluster has assigned a node number.
 MemberId draw_member(NodeNumber number = {});
 
 }  // namespace coney

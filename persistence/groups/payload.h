@@ -1,6 +1,6 @@
 #pragma once
-// Bytes that never change, shared by all who need them: an entry is encoded or received once, for
-// the log, for the links and to be applied. Used as a pointer to a string_view is, on any thread.
+// Immutable shared bytes, so that an entry is encoded or received once and then used for the log,
+// the links and the queue. It behaves like a pointer to a string_view. Any thread.
 
 #include <cstddef>
 #include <memory>
@@ -29,7 +29,7 @@ class Payload {
   const std::string_view* operator->() const { return &bytes_; }
   const std::shared_ptr<const void>& owner() const { return owner_; }
 
-  // Some of its bytes. A small part is copied, or it would keep all the rest alive.
+  // Returns a part of the payload. A small part is copied, so that it does not keep the rest alive.
   Payload part(std::string_view bytes) const {
     return bytes.size() >= bytes_.size() / 4 ? Payload(owner_, bytes) : of(std::string(bytes));
   }

@@ -6,7 +6,7 @@ namespace coney {
 
 void PublishSessions::note(const PublishOrigin& origin, Outcome outcome) {
   Session& session = sessions_[origin.front.node];
-  // The number of a run follows the clock, and may be lower on a machine that replaces another.
+  // An incarnation number follows the clock, and may be lower on a replacement machine.
   if (origin.front.run != session.run) session = {origin.front.run, 0, {}};
   for (; session.answered < origin.answered; ++session.answered)
     if (!session.outcomes.empty()) session.outcomes.pop_front();
@@ -17,14 +17,14 @@ void PublishSessions::note(const PublishOrigin& origin, Outcome outcome) {
   session.outcomes[place] = outcome;
 }
 
-const PublishSessions::Session* PublishSessions::session(const ProxyId& front) const {
-  const auto found = sessions_.find(front.node);
-  return found == sessions_.end() || found->second.run != front.run ? nullptr : &found->second;
+const PublishSessions::Session* PublishSessions::session(const ProxyId& proxy) const {
+  const auto found = sessions_.find(proxy.node);
+  return found == sessions_.end() || found->second.run != proxy.run ? nullptr : &found->second;
 }
 
-std::optional<PublishSessions::Outcome> PublishSessions::find(const ProxyId& front,
+std::optional<PublishSessions::Outcome> PublishSessions::find(const ProxyId& proxy,
                                                               Sequence sequence) const {
-  const Session* const known = session(front);
+  const Session* const known = session(proxy);
   if (!known) return Outcome::kUnknown;
   if (sequence <= known->answered) return std::nullopt;
   const std::size_t place = sequence - known->answered - 1;

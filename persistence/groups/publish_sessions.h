@@ -1,7 +1,7 @@
 #pragma once
-// What became of each publish that its front may not know the answer of. Part of what is
-// replicated: a new leader is sent again what was not answered, and has to store it once and to
-// answer as the one before. Pure.
+// The outcome of each publish whose answer may not have reached its proxy. The outcomes are
+// replicated, because proxies resend unanswered publishes to a new leader, which has to store each
+// message only once and give the same answer as its predecessor. Pure.
 
 #include <cstdint>
 #include <deque>
@@ -17,23 +17,23 @@ class PublishSessions {
  public:
   enum class Outcome : std::uint8_t { kUnknown, kStored, kRefused };
 
-  // Of a committed operation. Another run of a node replaces the one before: a node has one link at
-  // a time, so nothing of a run comes after something of the next.
+  // Records the outcome of a committed operation. A different incarnation of a node replaces the
+  // previous one: a node has one link at a time, so the publishes of two incarnations never mix.
   void note(const PublishOrigin& origin, Outcome outcome);
-  // nullopt: the front had the answer.
-  std::optional<Outcome> find(const ProxyId& front, Sequence sequence) const;
+  // Returns nullopt if the proxy already has the answer.
+  std::optional<Outcome> find(const ProxyId& proxy, Sequence sequence) const;
 
   void append_to(std::string& bytes) const;
-  // What append_to() wrote, at the front of `bytes`.
+  // Reads the output of append_to() from the start of `bytes`.
   static PublishSessions read(encoding::Cursor& bytes);
 
  private:
   struct Session {
     std::uint64_t run = 0;
     Sequence answered = 0;
-    std::deque<Outcome> outcomes;  // of those behind `answered`
+    std::deque<Outcome> outcomes;  // For the publishes after `answered`.
   };
-  const Session* session(const ProxyId& front) const;
+  const Session* session(const ProxyId& proxy) const;
 
   std::map<NodeNumber, Session> sessions_;
 };

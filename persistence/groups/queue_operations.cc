@@ -16,7 +16,7 @@ enum class OperationKind : std::uint8_t {
 
 constexpr std::size_t kLargeEntry = 4096;
 
-// The numbers of an operation.
+// Collects the varints of an operation.
 class Numbers {
  public:
   void put(std::uint64_t number) { end_ = encoding::store_varint(end_, number); }
@@ -116,7 +116,8 @@ DeliveryCounts read_counts(encoding::Cursor& from) {
   return {returned, static_cast<std::uint32_t>(from.varint())};
 }
 
-// In its place: to copy what was just stored field by field takes longer than to read it.
+// Decodes in place, because copying a struct that was just written field by field takes longer than
+// decoding it.
 void read_publish(encoding::Cursor& from, PublishOperation& publish) {
   publish.position = from.varint();
   read_origin(from, publish.origin);
@@ -127,7 +128,7 @@ void read_publish(encoding::Cursor& from, PublishOperation& publish) {
   publish.data = from.bytes(from.left());
 }
 
-// No more than there may be positions.
+// Fails if the range is empty or overflows the positions.
 std::uint64_t read_count(encoding::Cursor& from, QueuePosition first) {
   const std::uint64_t count = from.varint();
   if (count == 0 || first + (count - 1) < first) from.fail();
@@ -165,7 +166,7 @@ HorizonOperation read_horizon(encoding::Cursor& from) {
   return horizon;
 }
 
-// False: a kind that is not known.
+// Returns false if the kind is unknown.
 bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
   switch (kind) {
     case OperationKind::kPublish:
@@ -195,7 +196,7 @@ bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
 
 void OperationWriter::add(const QueueOperation& operation) {
   if (bytes_.size() > kLargeEntry)
-    bytes_.reserve(usual_ + usual_ / 8);  // growing by steps copies all twice
+    bytes_.reserve(usual_ + usual_ / 8);  // Growing in steps would copy everything twice.
   std::visit([this](const auto& one) { append(bytes_, one); }, operation);
 }
 
@@ -211,8 +212,8 @@ const QueueOperation* OperationReader::next() {
   while (cursor_.left() > 0) {
     const auto kind = static_cast<OperationKind>(cursor_.byte());
     const std::string_view bytes = cursor_.bytes(cursor_.varint());
-    __builtin_prefetch(bytes.data() +
-                       bytes.size());  // an entry has left the cache when it is committed
+    // An entry has left the CPU cache by the time that it is committed.
+    __builtin_prefetch(bytes.data() + bytes.size());
     encoding::Cursor rest(bytes);
     if (!cursor_.ok()) return nullptr;
     const bool is_known = read(kind, rest, last_);

@@ -1,11 +1,11 @@
 #pragma once
-// What happened to the messages of a replicated queue, as its members tell each other: decided by
-// the leader, true once it is committed. Positions are given by the leader, never name two
-// messages, and each message leaves once. So an operation may be applied again, also to a newer
-// state.
+// The operations in the Raft log of a replicated queue. The leader decides them, and they take
+// effect when they are committed. The leader assigns positions, a position never identifies two
+// messages, and a message leaves only once. An operation can therefore be applied again, even to a
+// newer state.
 //
-// An entry of the group has the operations of one turn, one behind the other: a byte that says
-// which, the length of the rest, its numbers as varints. Who does not know a kind passes over it.
+// A Raft entry holds the operations of one turn. Each operation consists of a byte for its kind,
+// the length of the rest, and its numbers as varints. A reader skips kinds that it does not know.
 // Pure; views live as long as the entry's payload.
 
 #include <cstdint>
@@ -21,52 +21,52 @@
 
 namespace coney {
 
-// Numbers what a node sends to one queue, from 1, in order.
+// Numbers the requests that a node sends to one queue, starting at 1.
 using Sequence = std::uint64_t;
 
-// What a node's clients see of a queue, from the node's start to its end.
+// Identifies the proxy of a queue on one incarnation of a node.
 struct ProxyId {
   NodeNumber node{};
-  std::uint64_t run = 0;  // grows with each start of the node
+  std::uint64_t run = 0;  // The incarnation, which grows with each start of the node.
   friend auto operator<=>(const ProxyId&, const ProxyId&) = default;
 };
 
-// Who published a message, so that it is stored once and answered for certain.
+// Identifies a publish, so that it is stored only once and always answered.
 struct PublishOrigin {
   ProxyId front;
   Sequence sequence = 0;
-  Sequence answered = 0;  // the front has the answers up to this one
+  Sequence answered = 0;  // The proxy has the answers up to this sequence number.
 };
 
 struct PublishOperation {
-  QueuePosition position = 0;  // with its level in the first byte
+  QueuePosition position = 0;  // The highest byte is the level.
   PublishOrigin origin;
-  MessageFacts facts;  // times are absolute, and the leader's
+  MessageFacts facts;  // Times are absolute, by the leader's clock.
   std::string_view prefix, data;
 };
-// A publish was turned away.
+// A publish was refused.
 struct RefuseOperation {
   PublishOrigin origin;
 };
-// Acked, rejected, expired, dropped: gone.
+// These messages were acknowledged, rejected, expired or dropped.
 struct SettleOperation {
   QueuePosition first = 0;
   std::uint64_t count = 1;
 };
-// Given back by who had it.
+// These messages were requeued.
 struct ReturnOperation {
   QueuePosition first = 0;
   std::uint64_t count = 1;
   DeliveryCounts counts;
-  std::uint64_t ready_at = 0;  // milliseconds since 1970; 0: at once
+  std::uint64_t ready_at = 0;  // Milliseconds since 1970; 0 means at once.
 };
-// Of one level: what lives below `next`, all else is gone.
+// In one level, only the positions in `live` still exist below `next`.
 struct StateOperation {
   QueuePosition next = 0;
   std::vector<PositionRange> live;
 };
-// The leader of this term delivers only what stands in front of these positions, one for each
-// level, and nothing of other levels.
+// The leader of this term delivers only the messages before these positions, one for each level,
+// and no messages of other levels.
 struct HorizonOperation {
   RaftTerm term = 0;
   std::vector<QueuePosition> ends;
@@ -78,19 +78,19 @@ class OperationWriter {
  public:
   void add(const QueueOperation& operation);
   bool empty() const { return bytes_.empty(); }
-  // All that was added; begins anew.
+  // Returns all added operations, and empties the writer.
   Payload take();
 
  private:
   std::string bytes_;
-  std::size_t usual_ = 0;  // of the last entry that was large
+  std::size_t usual_ = 0;  // The size of the last large entry.
 };
 
 class OperationReader {
  public:
   explicit OperationReader(std::string_view payload) : cursor_(payload) {}
-  // Good until the next call. Null at the end, or where the bytes are no operation: then ok() is
-  // false.
+  // The result is valid until the next call. Returns null at the end, or if the bytes are
+  // malformed, in which case ok() is false.
   const QueueOperation* next();
   bool ok() const { return cursor_.ok(); }
 
