@@ -16,7 +16,8 @@ constexpr std::string_view kAuthority = "://";
 constexpr std::array<std::string_view, 4> kNumbers = {"heartbeat", "channel_max", "frame_max",
                                                       "connection_timeout"};
 
-// The part of `text` before the first of `ends`, which is taken off together with that character.
+// Removes and returns the part of `text` before the first of `ends`, and removes that character
+// too.
 std::string_view take_until(std::string_view& text, std::string_view ends) {
   const std::size_t length = std::min(text.find_first_of(ends), text.size());
   const std::string_view part = text.substr(0, length);

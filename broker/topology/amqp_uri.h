@@ -10,7 +10,7 @@
 
 namespace coney {
 
-// What is wrong with it, as RabbitMQ says it but without user and password:
+// Returns the error in the URI in RabbitMQ's words, but without user and password:
 // "\"http://h\" not a valid URI: {{unexpected_uri_scheme,\"http\"},\"http://h\"}".
 std::optional<std::string> amqp_uri_fault(std::string_view uri);
 
@@ -23,11 +23,11 @@ struct AmqpUri {
   std::map<std::string, std::string, std::less<>> options;
   std::string shown;  // without user, password and options
 
-  // Empty: not given.
+  // Returns an empty string if the option is not given.
   std::string option(std::string_view name) const;
   std::optional<std::int64_t> number_option(std::string_view name) const;
 };
-// None: it has a fault. `usual_vhost` is the vhost of a URI that names none.
+// Returns nullopt if the URI is invalid. `usual_vhost` is the vhost of a URI that names none.
 std::optional<AmqpUri> parse_amqp_uri(std::string_view uri, std::string_view usual_vhost = "/");
 
 }  // namespace coney

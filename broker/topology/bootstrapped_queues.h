@@ -1,5 +1,5 @@
 #pragma once
-// The replicated queues of which this node has heard a leader since it started. Their Raft groups
+// The replicated queues whose leader this node has heard from since it started. Their Raft groups
 // are on disk. Shards write to the set, and the topology thread reads it.
 
 #include <mutex>

@@ -11,7 +11,7 @@ class ChangeDescription {
   ChangeDescription(const Catalog& catalog, std::string_view user, std::vector<BrokerEvent>& events)
       : catalog_(catalog), user_(user), events_(events) {}
 
-  // Those that RabbitMQ has no event for.
+  // RabbitMQ has no event for the remaining changes.
   void operator()(const auto& /*change*/) {}
 
   void operator()(const VhostPut& change) {
@@ -169,7 +169,7 @@ class ChangeDescription {
       add_binding("binding.deleted", *each.binding);
     add("exchange.deleted", {{"name", exchange.record->name}, {"vhost", exchange.record->vhost}});
   }
-  // `policy` null: that of this name goes.
+  // A null `policy` means that the policy with this name is removed.
   void add_queue_policies(const std::string& vhost_name, bool is_operator, const std::string& name,
                           const PolicyPtr& policy) {
     const Vhost& vhost = *catalog_.find_vhost(vhost_name);

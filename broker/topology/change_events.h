@@ -8,10 +8,10 @@
 
 namespace coney {
 
-// Null: nothing is bound to it, and no event need be made.
+// Returns null if nothing is bound to the event exchange, so that no events are needed.
 const Exchange* bound_event_exchange(const Catalog& catalog, std::string_view vhost);
 
-// Appends what the change means. REQUIRES: `catalog` does not have it yet.
+// Appends the events for a change. REQUIRES: the change is not applied to `catalog` yet.
 void describe_change(const Catalog& catalog, const Change& change, std::string_view user,
                      std::vector<BrokerEvent>& events);
 

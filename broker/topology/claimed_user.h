@@ -1,6 +1,6 @@
 #pragma once
-// The property user_id of a message (RabbitMQ's validated user id): consumers may trust it, so it
-// has to name the publisher, unless that one has the tag impersonator.
+// Checks a message's user_id property (RabbitMQ's validated user id). Consumers may trust the
+// property, so it has to name the publisher, unless the publisher has the tag impersonator.
 
 #include <optional>
 #include <string_view>
@@ -11,7 +11,7 @@
 
 namespace coney {
 
-// Nothing when `publisher` may send a message with these properties; else what it is told.
+// Returns the error for the client if `publisher` may not send a message with these properties.
 std::optional<ProtocolError> check_claimed_user(const Catalog& catalog, std::string_view publisher,
                                                 const amqp::PropertyList& properties);
 

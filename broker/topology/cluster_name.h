@@ -1,5 +1,5 @@
 #pragma once
-// What the cluster is called at all of its nodes.
+// The name of the cluster, which all of its nodes report.
 
 #include <string>
 
@@ -10,7 +10,8 @@ namespace coney {
 
 inline constexpr const char* kClusterNameParameter = "cluster_name";
 
-// The global parameter of this name, else the configured one, else that of its first node.
+// Returns the global parameter cluster_name, or else the configured name, or else the name of the
+// cluster's first node.
 std::string cluster_name(const Catalog& catalog, const Config& config);
 
 }  // namespace coney

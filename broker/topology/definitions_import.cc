@@ -192,7 +192,8 @@ class Import {
       return std::nullopt;
     }
     if (!has_ends(catalog_, record)) {
-      warnings_.push_back(binding_text(record) + " is left out: one of them is missing");
+      warnings_.push_back(binding_text(record) +
+                          " is left out: its source or destination is missing");
       return std::nullopt;
     }
     const Vhost& vhost = *catalog_.find_vhost(record.vhost);

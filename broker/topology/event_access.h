@@ -1,6 +1,6 @@
 #pragma once
-// Who may read amq.rabbitmq.event. Events tell of all vhosts and users, and RabbitMQ has the
-// exchange only if the operator enables a plugin. Coney always has the exchange, so permissions
+// Decides who may read amq.rabbitmq.event. Events describe all vhosts and users, and RabbitMQ has
+// the exchange only if the operator enables a plugin. Coney always has the exchange, so permissions
 // alone suffice only if the operator has asked for events. Pure.
 
 #include <string>

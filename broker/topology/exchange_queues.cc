@@ -31,7 +31,7 @@ QueueRecord record_for(const ExchangeRecord& exchange, QueuePurpose purpose) {
 
 struct ConcernedExchange {
   std::string vhost, name;
-  bool is_another = false;  // than the one that had this name
+  bool is_another = false;  // The exchange that had this name was replaced or removed.
 };
 
 void provide(TopologyState& state, const ConcernedExchange& concerned) {
@@ -80,7 +80,8 @@ std::vector<QueuePurpose> purposes_of(const ExchangeRecord& exchange) {
 }
 
 void provide_exchange_queues(TopologyState& state, bool for_all) {
-  for (std::size_t n = 0, end = state.changes().size(); n != end; ++n) {  // more are added
+  // provide() appends changes.
+  for (std::size_t n = 0, end = state.changes().size(); n != end; ++n) {
     if (const auto concerned = concerned_by(state.changes()[n])) provide(state, *concerned);
   }
   if (!for_all) return;

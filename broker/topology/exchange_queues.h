@@ -1,6 +1,6 @@
 #pragma once
-// Exchanges get and lose their queues (broker/arguments/queue_purpose.h) in the commit that asks
-// for it.
+// Creates and deletes the internal queues of exchanges (broker/arguments/queue_purpose.h) in the
+// same commit as the change that requires it.
 
 #include <vector>
 
@@ -11,21 +11,22 @@ namespace coney {
 
 class TopologyState;
 
-// Ascending.
+// Returns the purposes of the exchange's internal queues, in ascending order.
 std::vector<QueuePurpose> purposes_of(const ExchangeRecord& exchange);
 
-// For what was applied since the last commit, or for all exchanges. A queue of delayed messages
-// outlives its exchange: it goes by itself once it is empty.
+// Covers the changes since the last commit, and with `for_all` every exchange. A queue of delayed
+// messages outlives its exchange, and deletes itself once it is empty.
 void provide_exchange_queues(TopologyState& state, bool for_all);
 
-// Where a message goes that has waited in such a queue. Pointers hold as those of the catalog.
+// The route of a message that has waited in an internal queue. The pointers are valid as long as
+// other pointers into the catalog.
 struct RelayRoute {
   MessageRef message;
-  std::vector<const CatalogQueue*> queues;  // with those that cannot be reached
+  std::vector<const CatalogQueue*> queues;  // Includes unreachable queues.
 };
 RelayRoute route_after_wait(Catalog& catalog, const Exchange& exchange, QueuePurpose purpose,
                             const Message& waiting);
-// The same of any message.
+// Returns the target queues of any message, including unreachable queues.
 std::vector<const CatalogQueue*> queues_for(Catalog& catalog, const Exchange& exchange,
                                             const Message& message,
                                             QueuePurpose passed = QueuePurpose::kClients);

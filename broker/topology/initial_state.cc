@@ -102,7 +102,7 @@ class Loading {
 
   void load(const BindingRecord& record) {
     if (!has_ends(catalog_, record)) {
-      log::warning(log::Category::kTopology, "{} left out: one of them is missing",
+      log::warning(log::Category::kTopology, "{} left out: its source or destination is missing",
                    binding_text(record));
       return;
     }

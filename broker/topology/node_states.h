@@ -1,6 +1,6 @@
 #pragma once
-// Whether the other nodes of the cluster run and what they understand, as far as this node can
-// tell.
+// This node's view of whether the other nodes run, and of the protocol version that they
+// understand.
 
 #include <cstdint>
 #include <map>
@@ -11,8 +11,8 @@ namespace coney {
 
 enum class NodeState : std::uint8_t {
   kRunning,
-  kSilent,  // There is no link to it.
-  kAway,    // There has been none for three seconds.
+  kSilent,  // There is no link to the node.
+  kAway,    // There has been no link for three seconds.
   kGone,    // Its exclusive and transient queues are to be deleted.
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// The global parameters that a RabbitMQ sets by itself at its start, and that tools expect to find.
-// Any thread.
+// The global parameters that RabbitMQ sets by itself at startup, and that tools expect to find. Any
+// thread.
 
 #include <string_view>
 

@@ -86,7 +86,7 @@ std::string check_delete_after(std::string_view name, const json::value& value, 
                    value);
 }
 
-// RabbitMQ takes an empty list for an object.
+// RabbitMQ accepts an empty list in place of an object.
 const json::object* object_in(const json::value& value) {
   static const json::object empty;
   if (value.is_array() && value.get_array().empty()) return &empty;
@@ -168,7 +168,7 @@ std::string check_value(const ValueKey& key, const json::value& value) {
   return "";
 }
 
-// Texts may hold passwords, such as those of URIs under a key that is misspelt.
+// Strings may contain passwords, for example in a URI under a misspelt key.
 json::value shown(const json::value& value) {
   return value.is_string() || value.is_structured() ? json::value("[redacted]") : value;
 }

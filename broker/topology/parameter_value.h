@@ -1,6 +1,6 @@
 #pragma once
-// The keys that the value of a runtime parameter may have and what may stand there; faults in
-// RabbitMQ's texts and order, a line each.
+// Checks the keys and values in a runtime parameter. Errors have RabbitMQ's texts and order, one
+// per line.
 
 #include <boost/json/fwd.hpp>
 #include <cstdint>
@@ -19,15 +19,15 @@ struct ValueKey {
     kQueueName,
     kBoolean,
     kChoice,              // one of `choices`
-    kUri,                 // of AMQP, or a list of them
+    kUri,                 // an AMQP URI, or a list of them
     kDeleteAfter,         // a number, "never" or "queue-length"
     kDeleteAfterOrNever,  // the same without "queue-length"
     kSeconds,
     kQueueArguments,
-    kProperties,  // of a message
+    kProperties,  // message properties
     kConsumerArguments,
     kOwner,  // the queue or exchange that an internal shovel belongs to
-    kTexts,  // an object of them
+    kTexts,  // an object whose values are strings
   };
   std::string_view name;
   Takes takes = Takes::kAny;
@@ -35,7 +35,7 @@ struct ValueKey {
   std::span<const std::string_view> choices{};
 };
 
-// `name` is that of the parameter, or of the key that the object stands under.
+// `name` is the name of the parameter, or the key that contains the object.
 std::string check_object(const boost::json::object& object, std::span<const ValueKey> keys,
                          std::string_view name);
 

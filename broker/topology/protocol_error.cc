@@ -55,7 +55,7 @@ std::string reply_text(const ProtocolError& error) {
   // Names that clients send need not be UTF-8.
   if (!error.text.empty()) text += " - " + json_text(error.text);
   if (text.size() <= 255) return text;
-  std::size_t end = 252;  // never inside a UTF-8 sequence
+  std::size_t end = 252;  // The cut must not split a UTF-8 sequence.
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
   return text.substr(0, end) + "...";
 }

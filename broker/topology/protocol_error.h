@@ -1,6 +1,6 @@
 #pragma once
-// A fault as the client is told of it: the one place where a broker error becomes reply code, scope
-// and text (spec 1.1, constants; texts as RabbitMQ's).
+// An error as it is reported to a client. This is the one place where a broker error becomes a
+// reply code, a scope and a text (spec 1.1, constants; the texts are RabbitMQ's).
 
 #include <cstdint>
 #include <string>
@@ -34,20 +34,21 @@ enum class ReplyCode : std::uint16_t {
 
 struct ProtocolError {
   ReplyCode code{};
-  std::string text;                // behind "NAME - "; empty: the name alone
-  bool closes_connection = false;  // else the channel
-  amqp::MethodId method;           // that it is about; 0,0 when it is about none
+  std::string text;                // Follows "NAME - ". If it is empty, only the name is sent.
+  bool closes_connection = false;  // Otherwise the error closes the channel.
+  amqp::MethodId method;           // The method that failed; 0,0 if there is none.
 };
 
 // "NOT_FOUND - no queue 'q' in vhost '/'", cut to the 255 bytes of a short string.
 std::string reply_text(const ProtocolError& error);
 
-// "type 8, all octets = <<\"abc\">>"; of a longer payload the first 16 octets.
+// "type 8, all octets = <<\"abc\">>". Only the first 16 octets of a longer payload are shown.
 std::string frame_text(std::uint8_t type, std::string_view payload);
 
 ProtocolError channel_error(ReplyCode code, std::string text);
 ProtocolError connection_error(ReplyCode code, std::string text);
-// The arguments of a method of class connection. They are not quoted: some hold a password.
+// The error for malformed arguments of a method of class connection. It does not quote the
+// arguments, because some contain a password.
 ProtocolError undecodable(amqp::DecodeError error, const amqp::MethodInfo& method);
 ProtocolError from_fault(const ArgumentFault& fault);
 

@@ -18,7 +18,7 @@ const amqp::Value* policy_value(std::string_view key, const PolicyMatch& policie
   return known ? choose_value(*known, nullptr, policies).value : nullptr;
 }
 
-// By an argument, or by a policy of one of these names.
+// Returns the value of a queue argument, or else of a policy key, with one of these names.
 template <std::size_t n>
 const amqp::Value* asked_for(const QueueRecord& queue, const PolicyMatch& policies,
                              const std::array<std::string_view, n>& names) {
@@ -31,13 +31,13 @@ const amqp::Value* asked_for(const QueueRecord& queue, const PolicyMatch& polici
   return nullptr;
 }
 
-// Two cannot outlive one of them: where there are more nodes it is three.
+// Two replicas tolerate no failure, so Coney uses three if the cluster has them.
 std::size_t as_many(std::int64_t wanted) {
   const auto count = static_cast<std::size_t>(std::max<std::int64_t>(wanted, 1));
   return count == 2 ? kUsual : count;
 }
 
-// Those that a policy names, of which there may be none.
+// Returns the nodes that a policy names, which may be none.
 std::vector<MemberId> named(const amqp::Value* names, const std::vector<MemberId>& all,
                             const Catalog& catalog) {
   std::vector<MemberId> chosen;
@@ -52,14 +52,14 @@ std::vector<MemberId> named(const amqp::Value* names, const std::vector<MemberId
   return chosen;
 }
 
-// Another one first for each queue. REQUIRES: there are nodes.
+// Rotates the list, so that different queues start at different nodes. REQUIRES: it is not empty.
 void begin_at(std::vector<MemberId>& nodes, StoredQueueId queue) {
   assert(!nodes.empty());
   const auto first = static_cast<std::uint64_t>(queue) % nodes.size();
   std::rotate(nodes.begin(), nodes.begin() + static_cast<std::ptrdiff_t>(first), nodes.end());
 }
 
-// This node first, then from another one on for each queue.
+// Returns this node, followed by the other nodes in an order that depends on the queue.
 std::vector<MemberId> in_turn(const Catalog& catalog, NodeNumber self, StoredQueueId queue) {
   std::vector<MemberId> others;
   MemberId own{};
@@ -73,7 +73,7 @@ std::vector<MemberId> in_turn(const Catalog& catalog, NodeNumber self, StoredQue
   return others;
 }
 
-// Nodes in maintenance come last: they are about to go, and do not lead.
+// Nodes in maintenance come last, because they are about to stop and do not lead.
 void put_drained_last(std::vector<MemberId>& nodes, const Catalog& catalog) {
   std::stable_partition(nodes.begin(), nodes.end(), [&catalog](MemberId member) {
     const auto node = catalog.nodes().find(node_of(member));
@@ -85,7 +85,7 @@ bool runs(const Catalog& catalog, const NodeStates& states, MemberId member) {
   return catalog.nodes().contains(node_of(member)) && states.runs(node_of(member));
 }
 
-// Nodes in maintenance come behind the others, and nodes that are down come last.
+// Nodes in maintenance come after the other running nodes, and nodes that are down come last.
 void put_best_first(std::vector<MemberId>& nodes, const Catalog& catalog,
                     const NodeStates& states) {
   put_drained_last(nodes, catalog);
@@ -95,10 +95,10 @@ void put_best_first(std::vector<MemberId>& nodes, const Catalog& catalog,
 
 struct Allowed {
   std::vector<MemberId> nodes;
-  std::size_t count = nodes.size();  // of them
+  std::size_t count = nodes.size();  // How many of the nodes should have a replica.
 };
 
-// False: there is none.
+// Returns false if no policy sets ha-mode.
 bool apply_ha_mode(const PolicyMatch& policies, const Catalog& catalog, Allowed& allowed) {
   const amqp::Value* mode = policy_value("ha-mode", policies);
   if (!mode) return false;
@@ -113,7 +113,8 @@ bool apply_ha_mode(const PolicyMatch& policies, const Catalog& catalog, Allowed&
   return true;
 }
 
-// Of queues that always have members: what says how many. Empty: policies do.
+// Returns the key that sets the number of replicas of a queue type that is always replicated. It is
+// empty for classic queues, whose mirrors are set by policies.
 std::string_view size_key_of(QueueType type) {
   switch (type) {
     case QueueType::kQuorum:
@@ -126,14 +127,14 @@ std::string_view size_key_of(QueueType type) {
   return {};
 }
 
-// A node that has lost its disk is another member, and still the same node.
+// Compares node numbers, because a node that has lost its disk has a new member id.
 bool contains(const std::vector<MemberId>& nodes, MemberId member) {
   return std::ranges::any_of(nodes,
                              [member](MemberId id) { return node_of(id) == node_of(member); });
 }
 
-// Those of the present mirrors that may stay, in their order. If they are too many, nodes that are
-// down go first.
+// Returns the current mirrors that may stay, in their order. If there are too many, mirrors on
+// nodes that are down are dropped first.
 std::vector<MemberId> staying_mirrors(const Catalog& catalog, const NodeStates& states,
                                       const CatalogQueue& queue, const Allowed& allowed) {
   std::vector<MemberId> best = queue.members;
@@ -209,7 +210,7 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
   for (const MemberId node : allowed.nodes) {
     if (chosen.size() < allowed.count && !contains(chosen, node)) chosen.push_back(node);
   }
-  // No replica is dropped in favour of nodes that are down. The reconciler comes back to it.
+  // No replica is dropped in favour of nodes that are down. The reconciler tries again later.
   const auto stays = [&](MemberId member) {
     return contains(chosen, member) || !runs(catalog, states, member);
   };
@@ -237,7 +238,7 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
   const auto forgotten =
       static_cast<std::size_t>(std::ranges::count_if(queue.members, is_forgotten));
   if (forgotten == 0 && queue.members.size() >= asked) return queue.members;
-  // Without a majority the group can admit nobody, and new names would only hide that.
+  // Without a majority the group cannot add replicas, and a new list would only hide that.
   if (forgotten != 0 && 2 * forgotten >= queue.members.size()) return queue.members;
 
   std::vector<MemberId> members = queue.members;

@@ -1,5 +1,5 @@
 #pragma once
-// Which nodes of a cluster are to have a queue. Pure.
+// Chooses the nodes that should have a queue's replicas. Pure.
 
 #include <vector>
 
@@ -9,23 +9,25 @@
 
 namespace coney {
 
-// Of a new queue. The first is to lead. Empty: the queue lives on the node that declares it alone.
-// REQUIRES: its settings and its stored id are there.
+// Chooses the replicas of a new queue, with the initial leader first. An empty result means that
+// the queue is unreplicated and lives on the declaring node.
+// REQUIRES: the queue's settings and stored id are set.
 std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, const QueuePut& queue,
                                      bool spreads_leaders = false, const NodeStates& states = {});
 
-// Of a classic queue that is there: what is asked for now. Those that have it keep it where they
-// may, and where it lives alone begins. Empty: it stays there.
+// Chooses the mirrors that the policies now request for an existing classic queue. Current mirrors
+// stay where they are allowed, and an unreplicated queue gets its first replica on its home node.
+// An empty result means that the queue stays unreplicated.
 std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
                                      const CatalogQueue& queue, const NodeStates& states = {});
 
 // How many replicas a quorum queue or stream asks for; 0 for a classic queue.
 std::size_t replicas_asked_for(const Catalog& catalog, const QueueRecord& queue, QueueType type);
 
-// Of a quorum queue or stream that is there. Running nodes take the place of forgotten ones, and
-// the queue grows to the size that it asks for. A queue without founders has lost a replica before,
-// perhaps because an operator wanted that, so it grows only onto `newcomer`: a node that is just
-// joining the cluster, or 0.
+// Chooses the replicas of an existing quorum queue or stream. Running nodes replace forgotten
+// nodes, and the queue grows to its requested size. A queue without `founders` has lost a replica
+// before, perhaps because an operator wanted that, so it grows only onto `newcomer`: a node that is
+// just joining the cluster, or 0.
 std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue& queue,
                                       const NodeStates& states, NodeNumber newcomer = {});
 
@@ -33,7 +35,7 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
 bool has_running_majority(const Catalog& catalog, const NodeStates& states,
                           const std::vector<MemberId>& members);
 
-// So many of the first ones of `members` began with the queue: see QueuePut.
+// Returns how many of the first `members` bootstrapped the queue; see QueuePut::founders.
 std::uint64_t founders_left(const CatalogQueue& queue, const std::vector<MemberId>& members);
 
 }  // namespace coney

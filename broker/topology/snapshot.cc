@@ -51,9 +51,9 @@ void add(const User& user, Changes& all) {
   }
 }
 
-// ---- what is the same, and what takes it away ----
+// ---- the identity of an object, and the change that removes it ----
 
-// Removals come in the order of these.
+// Objects are removed in this order.
 enum class ObjectKind {
   kBinding,
   kQueue,
@@ -72,7 +72,7 @@ enum class ObjectKind {
 struct Object {
   std::tuple<ObjectKind, std::string, std::string, std::string> key;
   std::optional<Change> removal{};
-  bool is_replaced = true;  // by another Put of the same key
+  bool is_replaced = true;  // Another Put with the same key replaces the object without a removal.
 };
 
 Object object_of(const Change& change) {
@@ -136,7 +136,7 @@ Object object_of(const Change& change) {
           [](const TracingPut& put) {
             return Object{{ObjectKind::kTracing, put.vhost, "", ""}, TracingPut{put.vhost, false}};
           },
-          [](const auto&) { return Object{}; },  // not of a snapshot
+          [](const auto&) { return Object{}; },  // Other changes do not occur in a snapshot.
       },
       change);
 }
@@ -146,7 +146,7 @@ std::string content_of(const Change& change) {
   if (!queue) return encode_changes({change});
   QueuePut anywhere = *queue;
   anywhere.id = {};
-  // Other members are no other queue.
+  // A queue with different replicas is still the same queue.
   anywhere.members.clear();
   anywhere.founders = 0;
   return encode_changes({anywhere});
@@ -169,7 +169,7 @@ bool is_binding(const Change& change) {
   return std::holds_alternative<BindingPut>(change);
 }
 
-// Bindings keep their order: behind the first that is not the next one all are made anew.
+// Bindings keep their order, so all bindings from the first difference on are recreated.
 void compare_bindings(const Catalog& left, const Changes& wanted, Changes& changes) {
   Changes present = everything_in(left);
   std::erase_if(present, [](const Change& change) { return !is_binding(change); });

@@ -1,16 +1,16 @@
 #pragma once
-// A whole catalog as changes, for a node that lacks too many of them. Pure.
+// Represents a whole catalog as changes, for a node that is too far behind the log. Pure.
 
 #include "broker/topology/catalog.h"
 #include "broker/topology/change.h"
 
 namespace coney {
 
-// What makes all of it in an empty catalog, one after the other.
+// Returns the changes that rebuild the catalog when they are applied in order to an empty catalog.
 Changes everything_in(const Catalog& catalog);
 
-// What makes a catalog that has `present` the same as one that has `wanted`; both as
-// everything_in() returns them. Where queues are at present is left alone.
+// Returns the changes that turn the catalog `present` into the catalog `wanted`. Both arguments are
+// results of everything_in(). The current queue locations are kept.
 Changes difference(const Changes& present, const Changes& wanted);
 
 }  // namespace coney

@@ -9,7 +9,7 @@
 namespace coney {
 namespace {
 
-// Never given to another change.
+// The number of a kind is never reused.
 constexpr std::uint8_t kFirstNeeded = 128;  // see stored_changes.h
 
 enum class ChangeKind : std::uint8_t {
@@ -39,7 +39,7 @@ enum class ChangeKind : std::uint8_t {
   kQueueMembersPut,
 };
 
-// ---- of what a record consists; new fields come last ----
+// ---- the fields of each record; new fields come last ----
 
 template <typename Record, typename Wanted>
 concept Is = std::is_same_v<std::remove_const_t<Record>, Wanted>;
@@ -154,7 +154,7 @@ void append_change(std::string& to, const Change& change) {
             append_names(to, kGlobalParameterRemoved, gone.name);
           },
           [&](const ExchangePut& put) { append_record(to, kExchangePut, put); },
-          [](const ExchangeAlternatePut&) {},  // follows from policies
+          [](const ExchangeAlternatePut&) {},  // Each node derives it from the policies.
           [&](const ExchangeRemoved& gone) {
             append_names(to, kExchangeRemoved, gone.vhost, gone.name);
           },
@@ -169,7 +169,7 @@ void append_change(std::string& to, const Change& change) {
               fields(put.founders);
             });
           },
-          [](const QueueSettingsPut&) {},  // the same
+          [](const QueueSettingsPut&) {},  // Each node derives it from the policies.
           [&](const QueueMembersPut& put) {
             append(to, kQueueMembersPut, [&put](FieldWriter& fields) {
               fields(put.vhost);
@@ -228,7 +228,7 @@ QueuePut read_queue(FieldReader& fields) {
   return put;
 }
 
-// nullopt: a newer version's.
+// Returns nullopt for a kind of change from a newer version.
 std::optional<Change> read_change(ChangeKind kind, FieldReader& fields) {
   using enum ChangeKind;
   switch (kind) {

@@ -1,9 +1,8 @@
 #pragma once
-// Changes of the topology as bytes, for other nodes and for a log: what was decided, without what
-// each node works out for itself, such as what policies ask for. A change has a number that says
-// what it is and a length; who does not know it passes over it, but for numbers from 128 on,
-// without which a node must not go on. Fields that a newer version has added stand behind the
-// others. Pure.
+// Encodes changes of the topology for other nodes and for the log. The encoding omits data that
+// each node derives itself, such as the effect of policies. Each change has a number for its kind
+// and a length. A node skips a kind that it does not know, unless the number is 128 or higher, in
+// which case the node must stop. Fields that a newer version adds come last. Pure.
 
 #include <optional>
 #include <string>
@@ -14,7 +13,8 @@
 namespace coney {
 
 std::string encode_changes(const Changes& changes);
-// nullopt: these are no changes. The ids of a queue and of its owner are those of the queue's home.
+// Returns nullopt if the bytes are malformed or contain a required kind that is unknown. The ids of
+// a queue and of its owner refer to the queue's home node.
 std::optional<Changes> decode_changes(std::string_view bytes);
 
 }  // namespace coney

@@ -325,8 +325,9 @@ void Topology::Thread::advance(ChangeLog::Outcome outcome) {
   has_timed_out_ = outcome == kNoMajority;
   std::optional<ProtocolError> failure;
   if (outcome == kStale) {
-    failure = connection_error(ReplyCode::kInternalError,
-                               "the change could not be stored: those before it could not");
+    failure =
+        connection_error(ReplyCode::kInternalError,
+                         "the change could not be stored: earlier changes are not stored yet");
   } else if (outcome == kNoMajority) {
     state_.rollback();
     failure = connection_error(ReplyCode::kInternalError, "the metadata store operation timed out");

@@ -13,7 +13,8 @@ Pattern compiled(const std::string& pattern) {
   return made ? *made : Pattern();
 }
 
-// Once: a hash takes time, and the same salt for every vhost gives nothing away.
+// Hashes the password only once, because hashing is slow and sharing the salt between vhosts
+// reveals nothing.
 NewVhostRules::Grant grant_of(const std::string& name, const VhostDefaults::User& user) {
   auto hash = hash_password(user.password, PasswordHashing::kSha256, random_salt());
   return {.user = {.name = name,

@@ -1,6 +1,6 @@
 #pragma once
-// What a new vhost gets without being asked: `default_users`, `default_limits` and
-// `default_policies` of the configuration. One thread at a time.
+// The defaults for a new vhost: `default_users`, `default_limits` and `default_policies` of the
+// configuration. One thread at a time.
 
 #include <string_view>
 #include <vector>
@@ -14,14 +14,14 @@ namespace coney {
 class NewVhostRules {
  public:
   NewVhostRules() = default;
-  // REQUIRES: the patterns are valid; the configuration's loader has looked.
+  // REQUIRES: the patterns are valid, which the configuration loader has checked.
   explicit NewVhostRules(const VhostDefaults& defaults);
 
   // Fills in the limits that the record does not have.
   void limit(VhostRecord& vhost) const;
 
   struct Grant {
-    UserRecord user;  // for one that does not exist
+    UserRecord user;  // Used if the user does not exist yet.
     PermissionRecord permission;
   };
   std::vector<Grant> users_of(std::string_view vhost) const;

@@ -1,5 +1,5 @@
 #pragma once
-// What definitions of RabbitMQ may bring that is kept here, exported again and does nothing.
+// Recognises parameters from RabbitMQ's definitions that Coney stores and exports, but ignores.
 
 #include <optional>
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace coney {
 
-// A sentence that names it and says why; none: it has an effect.
+// Returns a text that names the parameter and says why it has no effect, or nullopt if it has one.
 std::optional<std::string> why_without_effect(const ParameterRecord& parameter);
 
 }  // namespace coney
