@@ -1,8 +1,8 @@
 #pragma once
-// When the messages of a lane arrived, in little memory: one mark per tick (Shard::ticks()) with
-// arrivals. Once there are many, neighbours become one mark that knows the first and the last tick
-// of its messages: these are never further apart than a small part of their age. Positions ascend
-// with time. Pure.
+// When the messages of a lane arrived, in little memory: one mark per tick (QueueHost::ticks())
+// with arrivals. Once there are many, neighbours become one mark that knows the first and the last
+// tick of its messages: these are never further apart than a small part of their age. Positions
+// ascend with time. Pure.
 
 #include <algorithm>
 #include <cassert>

@@ -1,6 +1,6 @@
 #pragma once
-// The values of a header that a queue has seen last, to tell a message that comes again. In memory;
-// each takes about 100 bytes, however long it is. Pure.
+// Detects duplicates by remembering the most recent values of a header. The cache is in memory, and
+// each value takes about 100 bytes regardless of its length. Pure.
 
 #include <deque>
 #include <map>
@@ -19,7 +19,7 @@ class DuplicateCache final : public DuplicateFilter {
  private:
   struct Seen {
     std::uint64_t until = 0;
-    std::uint32_t listed = 0;  // times in order_: again when it had expired
+    std::uint32_t listed = 0;  // Occurrences in order_. An expired value is listed again.
   };
   using Values = std::map<Digest, Seen>;
 

@@ -14,8 +14,8 @@ namespace coney {
 class DuplicateFilter {
  public:
   virtual ~DuplicateFilter() = default;
-  // A message that is no duplicate is remembered. `position` is where it is about to stand, and
-  // `now` is in milliseconds of a clock that nobody sets.
+  // Remembers the message unless it is a duplicate. `position` is the position that the message is
+  // about to get, and `now` is in milliseconds of a monotonic clock.
   virtual bool is_duplicate(const Message& message, QueuePosition position, std::uint64_t now) = 0;
 
  protected:

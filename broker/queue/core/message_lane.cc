@@ -17,7 +17,7 @@ void MessageLane::left(const PositionRun& run) {
   }
 }
 
-// REQUIRES: it was never delivered here, which nothing is while another member decides.
+// REQUIRES: it was never delivered here, which nothing is while another replica decides.
 void MessageLane::take_out(const Entry& entry) {
   assert(entry.state() == State::kFresh);
   --fresh_;
@@ -98,7 +98,7 @@ void MessageLane::clear() {
   next_fresh_ = messages_.end();
 }
 
-// An idle window goes on at the start of a chunk. Not where positions are what members agree on,
+// An idle window goes on at the start of a chunk. Not where positions are what replicas agree on,
 // and not while messages are to come back.
 void MessageLane::compact() {
   departures_.shrink_to_fit();  // a replicated queue takes them at the end of the turn

@@ -68,7 +68,7 @@ class LaneOwner {
 
 class MessageLane {
  public:
-  // Leaving: it is decided, and not for certain yet; see leave_in_two_steps().
+  // Leaving: it is decided, and not committed yet; see leave_in_two_steps().
   enum class State : std::uint8_t { kAbsent, kFresh, kReturned, kUnacked, kLeaving };
 
   // Counts stop growing at 65,535.
@@ -182,7 +182,7 @@ class MessageLane {
   void leave_in_two_steps() { two_steps_ = true; }
   // Also of messages of which nothing was decided here, when they are in memory.
   void left(const PositionRun& run);
-  // Another member decides now: what was delivered, and what was leaving, stands in its place
+  // Another replica decides now: what was delivered, and what was leaving, stands in its place
   // again.
   void start_over();
   // A client says that it has the message already. False: the message is gone, or another client
@@ -191,7 +191,7 @@ class MessageLane {
   // Ends a series of claims. Ready messages in front of the claimed ones come next: those that had
   // a turn keep it, and `turn_of` gives the others one.
   void claimed(const std::function<std::uint64_t(QueuePosition)>& turn_of);
-  // Forgets everything: what is to be there comes from another member.
+  // Forgets everything: what is to be there comes from another replica.
   void clear();
   // The content of a message that is to be erased next.
   MessageRef take_content(Entry& entry) {

@@ -1,4 +1,4 @@
-// What happens to many consecutive messages of a lane alike.
+// Operations on a batch of consecutive messages of a lane.
 
 #include "broker/queue/core/message_lane.h"
 

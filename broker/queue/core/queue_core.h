@@ -199,12 +199,12 @@ class QueueCore final : private LaneOwner {
   // While it is held no ready message leaves but by remove() and purge().
   void hold(bool held);
   bool is_held() const { return held_; }
-  // Of a replicated queue: while another member leads, or may lead, nothing is decided here.
+  // Of a replicated queue: while another replica leads, or may lead, nothing is decided here.
   void lead(bool leads);
   // As lead(true), but waiting consumers are first offered what had not expired at `time`.
   void lead_as_of(std::uint64_t time);
   bool leads() const { return leads_; }
-  // Another member decides now: there are no consumers here any more, and nothing that they have.
+  // Another replica decides now: there are no consumers here any more, and nothing that they have.
   void start_over();
   // A client has this message already; null: it has no consumer. False: the message is gone, or
   // another client has it. REQUIRES: !leads(), until end_claims() has followed.

@@ -1,7 +1,7 @@
 #pragma once
-// The requests that a shard has sent to a queue on another node, and that have no answer yet. Each
-// ends in one of three ways: by its answer, at its deadline, or with the loss of its link. Used on
-// the shard's thread.
+// The requests that a shard has sent to a queue on another node, and that have no answer yet. A
+// request ends with its answer, at its deadline, or with the loss of its link. Used on the shard's
+// thread.
 
 #include <algorithm>
 #include <cstdint>
@@ -16,10 +16,10 @@
 
 namespace coney {
 
-// Who waits for the answer to a call, to a browse, or to a batch of publishes.
+// The party that waits for the answer to a call, a browse, or a batch of publishes.
 using Requester = std::variant<QueueCaller, BrowseThen, QueueHost::ThenPublished>;
 
-// `Detail` is what the owner has to remember of a call.
+// `Detail` is the data that the owner has to remember about a call.
 template <typename Detail>
 class PendingCalls {
  public:
@@ -39,7 +39,7 @@ class PendingCalls {
     next_deadline_ = std::min(next_deadline_, call.deadline);
     calls_.emplace(number, std::move(call));
   }
-  // The answer has come. Returns nullopt if the call is not known.
+  // Removes a call whose answer has arrived. Returns nullopt if the call is not known.
   std::optional<Call> take(std::uint64_t number) {
     auto found = calls_.extract(number);
     return found ? std::optional(std::move(found.mapped())) : std::nullopt;
@@ -47,8 +47,8 @@ class PendingCalls {
 
   // No call has an earlier deadline.
   std::uint64_t next_deadline() const { return next_deadline_; }
-  // Answers the overdue calls with kNoLeader. Before each, `give_up(number, call)` undoes what the
-  // call has begun, and returns whether the call is to be remembered for a late answer.
+  // Answers the overdue calls with kNoLeader. Before each answer, `give_up(number, call)` undoes
+  // the call's effects, and returns whether the call must be remembered for a late answer.
   template <typename GiveUp>
   void time_out(const GiveUp& give_up) {
     if (host_.uptime() < next_deadline_) return;
@@ -61,7 +61,7 @@ class PendingCalls {
       fail(*call, QueueStatus::kNoLeader, {.failed = true});
     }
   }
-  // No late answer can come any more.
+  // To be called when no late answer can arrive any more.
   void forget_timed_out() {
     std::erase_if(calls_, [](const auto& each) { return each.second.has_timed_out; });
   }

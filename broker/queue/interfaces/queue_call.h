@@ -26,7 +26,7 @@ struct SubscribeCall {
   ConsumerKey key;
   ConsumerOptions options;
   std::unique_ptr<const StreamReading> reading;  // of a stream
-  // From a front, which has a key of its own for the consumer: that of its channel.
+  // Set by a proxy, which has its own key for the consumer: the key that the channel uses.
   ConsumerKey client{};
 };
 struct CancelCall {
@@ -64,9 +64,9 @@ struct LetGoCall {
   std::uint64_t hold = 0;  // QueueAnswer::messages of the HoldCall
 };
 
-// How its consumers are, and the members of a replicated queue. It does not count as a use.
+// How its consumers are, and the replicas of a replicated queue. It does not count as a use.
 struct StatusCall {};
-// Another node's member is to lead. kInUse: it cannot now, or is none.
+// Another node's replica is to lead. kInUse: it cannot now, or is none.
 struct TransferCall {
   NodeNumber to{};
 };
@@ -104,7 +104,7 @@ enum class QueueStatus : std::uint8_t {
   kTakenBack,     // The queue has given a message of a FlushCall to another client.
 };
 
-// A member of a replicated queue, as its leader knows it.
+// A replica of a queue, as its leader knows it.
 struct ReplicaStatus {
   NodeNumber node{};
   bool leads = false;

@@ -1,6 +1,6 @@
 #pragma once
-// Who publishes to queues and consumes from them, as queues see it: the connection of a client. On
-// another shard it is told by mail, which has the same content.
+// A client's connection as queues see it: a publisher and consumer. A client on another shard gets
+// the same information by mail.
 
 #include <cstdint>
 
@@ -12,41 +12,41 @@
 
 namespace coney {
 
-// Messages for a consumer, from `position` on. All that is said holds for each.
+// A batch of messages for a consumer, from `position` on. The fields apply to every message.
 struct DeliverMail {
   ConsumerKey consumer;
   QueueId queue;
   QueuePosition position = 0;
   bool redelivered = false;
-  bool limited = false;   // took one of the channel's global prefetch
-  DeliveryCounts counts;  // shown to the client when it was acquired before
+  bool limited = false;   // The delivery counts against the channel's global prefetch limit.
+  DeliveryCounts counts;  // Shown to the client if the message was acquired before.
   MessageRun messages;
 
   DeliverMail one(std::uint32_t n) const {
     return {consumer, queue, position + n, redelivered, limited, counts, messages.all()[n]};
   }
 };
-// What became of messages that the client published.
+// The outcome of messages that the client has published.
 struct ConfirmMail {
   PublishId first;
-  std::uint32_t count = 1;  // consecutive sequences
+  std::uint32_t count = 1;  // The number of consecutive sequences.
   bool accepted = true;     // false: basic.nack
 
-  // True: `next` follows it, and is a part of it now.
+  // Merges `next` into this confirm if it follows directly, and returns whether it did.
   bool join(const ConfirmMail& next) {
     if (first.after(count) != next.first || accepted != next.accepted) return false;
     count += next.count;
     return true;
   }
 };
-// What a queue asks of a publisher.
+// The flow control that a queue imposes on a publisher.
 enum class Pace : std::uint8_t {
   kFree,
-  kYields,    // the queue's consumers cannot keep up: they get more turns
-  kHeld,      // it waits for them (PublisherFlow)...
-  kReleased,  // ...until this comes
+  kYields,    // The queue's consumers cannot keep up, so they get more turns.
+  kHeld,      // The publisher waits for the consumers (see PublisherFlow).
+  kReleased,  // Ends kHeld.
 };
-// So much of what the client mailed to queues has been taken.
+// Queues have taken this many of the bytes that the client has mailed to them.
 struct PublishCreditMail {
   ConnectionId publisher;
   std::uint64_t bytes = 0;
@@ -58,8 +58,8 @@ struct QueueAnswerMail {
   QueueAnswer answer;
 };
 
-// Used on its own shard's thread. Nothing here waits or fails: what the client cannot take goes
-// back to its queue by mail.
+// Used on the thread of the client's shard. No method waits or fails: messages that the client
+// cannot take return to their queue by mail.
 class QueueClient {
  public:
   virtual ~QueueClient() = default;
@@ -69,7 +69,8 @@ class QueueClient {
   virtual void on_confirm(const ConfirmMail& mail) = 0;
   virtual void on_publish_credit(const PublishCreditMail& mail) = 0;
   virtual void on_queue_answer(QueueAnswerMail& mail) = 0;
-  virtual void on_consumer_cancelled(const ConsumerKey& consumer) = 0;  // by the queue
+  // The queue has cancelled the consumer.
+  virtual void on_consumer_cancelled(const ConsumerKey& consumer) = 0;
 };
 
 }  // namespace coney

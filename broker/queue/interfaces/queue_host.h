@@ -1,7 +1,7 @@
 #pragma once
-// What a queue asks of the shard that it lives on. Used on the shard's thread; the host outlives
-// its queues. Nothing here waits or fails. Consumers of the same shard may be given messages, and
-// settle them, before deliver() returns; nothing else calls a queue back at once.
+// The services that a queue needs from its shard. Used on the shard's thread; the host outlives its
+// queues. No method waits or fails. Consumers on the same shard may receive and settle messages
+// before deliver() returns; no other method calls back into a queue synchronously.
 
 #include <cassert>
 #include <chrono>
@@ -17,15 +17,15 @@
 
 namespace coney {
 
-// A message that died in a queue, for another one. Answered through Queue::dead_letter_arrived when
-// `source` is valid: the letter is kept there until then.
+// A dead letter on its way to a target queue. If `source` is valid, the source queue keeps the dead
+// letter until Queue::dead_letter_arrived() answers.
 struct DeadLetterMail {
   QueueId queue;
   MessageRef message;
   MessageFacts facts;
   QueueId source;
   QueuePosition position = 0;
-  bool must_arrive = false;  // if it is refused the source wants to know when there is room
+  bool must_arrive = false;  // After a refusal, the source wants to know when there is room.
 };
 
 class QueueHost {
@@ -38,7 +38,7 @@ class QueueHost {
   QueueHost(const QueueHost&) = delete;
   QueueHost& operator=(const QueueHost&) = delete;
 
-  // Asserts that the caller is on the host's thread, once that runs.
+  // Asserts that the caller is on the host's thread, if that thread is running.
   void check_thread() const {
     assert(thread_ == std::thread::id() || thread_ == std::this_thread::get_id());
   }
@@ -52,52 +52,51 @@ class QueueHost {
   ShardCounters& counters() { return counters_; }
 
   // ---- time ----
-  Clock::time_point now() const { return now_; }  // read once a turn
-  // Of kTickInterval each, since the host was made; as of the last one.
+  Clock::time_point now() const { return now_; }  // The clock is read once per turn.
+  // The number of kTickIntervals from the host's creation to the last tick.
   std::uint32_t ticks() const { return ticks_; }
-  // Milliseconds since 1970, of a clock that may be set at any time.
+  // Milliseconds since 1970. This clock may be set at any time.
   virtual std::uint64_t wall_time() const = 0;
-  // Milliseconds since the host was made, whatever is done to clocks.
+  // Milliseconds since the host's creation. This clock is monotonic.
   virtual std::uint64_t uptime() const = 0;
-  // Queue::on_time() is called then; the time is one of wall_time(), or of uptime().
+  // Schedules Queue::on_time() for a value of wall_time() or of uptime(), respectively.
   virtual void wake_queue_at(QueueId queue, std::uint64_t time) = 0;
   virtual void wake_queue_at_uptime(QueueId queue, std::uint64_t time) = 0;
 
-  // ---- clients, and other queues, wherever they are ----
-  // Of a call to which Queue::call() had no answer yet.
+  // ---- clients and other queues, on any shard or node ----
+  // Answers a call for which Queue::call() has returned no answer.
   virtual void answer(QueueCaller caller, QueueId queue, QueueAnswer answer) = 0;
   // REQUIRES: the consumer's window is open.
   virtual void deliver(DeliverMail&& mail, const ConsumerOptions& consumer) = 0;
   virtual void cancel_consumer(const ConsumerKey& consumer) = 0;
   virtual void send_dead_letter(DeadLetterMail mail) = 0;
-  // `then` is called in a later turn, once what the queue took is as safe as a confirm would say.
+  // `then` is called in a later turn, once the accepted messages are as safe as confirmed ones.
   using ThenPublished = std::function<void(PublishAnswer)>;
   virtual void publish_to(QueueId /*queue*/, std::vector<MessageRef>&& /*messages*/,
                           const ThenPublished& /*then*/) {}
-  // The node stops: what is begun now may not be finished.
+  // The node is shutting down, so work that starts now may not finish.
   virtual bool is_ending() const { return false; }
   // See Queue::take_letter().
   virtual void answer_letter(QueueId /*source*/, QueuePosition /*position*/, QueueId /*by*/,
                              bool /*accepted*/) {}
-  // `source` has been refused a dead letter, for which there is room now.
+  // Tells `source` that there is room now for a dead letter that was refused.
   virtual void tell_of_room(QueueId source) = 0;
 
-  // Its messages go to a queue that another node leads, which may have an alarm of its own.
+  // Notes that the publisher uses a queue whose leader is on `node`, which may have its own alarm.
   virtual void publishes_to(NodeNumber /*node*/, ConnectionId /*publisher*/) {}
-  // To the publisher, wherever it is.
+  // Sends the confirm to the publisher, on any shard or node.
   virtual void confirm(const ConfirmMail& confirm) = 0;
 
   // ---- the queue itself ----
-  // Queue::end_turn() is called before the log is given what this turn has to say.
+  // Requests a call of Queue::end_turn() before this turn's records are handed to the log.
   virtual void end_turn_later(QueueId queue) = 0;
-  // It has something to tell the statistics: Queue::report() is called, once, if anybody wants to
-  // know.
+  // The queue's statistics have changed. Queue::report() is called once if anybody collects them.
   virtual void queue_changed(QueueId queue) = 0;
-  // The queue's state is kServing again: what has had to wait is handled now.
+  // The queue's state is kServing again, so the mail that has waited for it is handled now.
   virtual void queue_serves(QueueId queue) = 0;
-  // Queue::retry_dead_letters() is called, once, when the topology has changed.
+  // Requests one call of Queue::retry_dead_letters() after the next change of the topology.
   virtual void tell_of_changes(QueueId queue) = 0;
-  // Has the topology delete it.
+  // Asks the topology to delete the queue.
   virtual void delete_queue(QueueId queue) = 0;
 
  protected:
@@ -107,7 +106,7 @@ class QueueHost {
   ShardCounters counters_;
   Clock::time_point now_;
   std::uint32_t ticks_ = 0;
-  std::thread::id thread_;  // none: before it runs, and after it
+  std::thread::id thread_;  // Empty before the thread starts and after it ends.
 };
 
 }  // namespace coney

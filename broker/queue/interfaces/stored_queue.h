@@ -1,6 +1,6 @@
 #pragma once
-// A queue as its shard's storage sees it: the disk's answers, and the files that are to go. Used on
-// the queue's shard.
+// A queue as its shard's storage sees it: the queue receives the disk's answers, and moves its data
+// out of files that are to be deleted. Used on the queue's shard.
 
 #include <functional>
 #include <memory>

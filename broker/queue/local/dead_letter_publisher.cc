@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::uint64_t kPause = 20;  // milliseconds
 
-// The queues that the letter goes to, without those that would make it go round for ever.
+// The target queues of a dead letter, without those that would form an endless cycle.
 std::vector<QueueId> destinations(Catalog& catalog, const Vhost& vhost, const Exchange& exchange,
                                   const Message& dead, const Death& death) {
   std::vector<QueueId> queues;
@@ -34,7 +34,7 @@ const Exchange* dead_letter_exchange(const DeadLetterPublisher::Source& from, co
   return vhost && name ? vhost->find_exchange(*name) : nullptr;
 }
 
-// A view into the queue's settings.
+// The result holds views into the queue's settings.
 Death death_of(const DeadLetterPublisher::Source& from, DeathReason reason) {
   const QueueSettings& settings = from.core.settings();
   std::string_view exchange;
@@ -47,7 +47,7 @@ Death death_of(const DeadLetterPublisher::Source& from, DeathReason reason) {
           .honours_publisher = from.host.config().trust_publisher_deaths};
 }
 
-// What a letter brings along.
+// The facts that a dead letter takes along to its target.
 MessageFacts facts_of(const MessageFacts& facts) {
   return {.counts = facts.counts, .redelivered = facts.redelivered};
 }
@@ -100,7 +100,7 @@ void DeadLetterPublisher::arrived(QueueCore& core, QueuePosition position, Queue
 
 // ---- at least once ----
 
-// The disk has it among the pending letters before the queue lets go of it.
+// The message is logged as a pending dead letter before the queue releases it.
 void DeadLetterPublisher::keep(const Source& from, DeadLetter letter) {
   const MessageRef dead = after_death(*letter.message, death_of(from, letter.reason));
   const MessageFacts facts = facts_of(letter.facts);
@@ -137,7 +137,7 @@ void DeadLetterPublisher::send_pending(const Source& from) {
                         true};
     if (must_arrive) {
       queues = pending_->route(letter.place, std::move(queues), from.now, misses_queue);
-    } else {  // the strategy was changed meanwhile
+    } else {  // The strategy has changed meanwhile.
       mail.source = {};
       pending_->give_up(letter.place);
     }
@@ -151,7 +151,7 @@ void DeadLetterPublisher::send_pending(const Source& from) {
   }
 }
 
-// Letters are held up like publishers: what the log has not written yet is in memory.
+// Dead letters are throttled like publishers, because unwritten log records take memory.
 bool DeadLetterPublisher::must_pause(const Source& from) {
   paused_until_ = from.journal.congested() ? from.now + kPause : 0;
   return paused_until_ != 0;
@@ -174,7 +174,7 @@ std::optional<std::uint64_t> DeadLetterPublisher::next_retry() const {
   return pending_ ? pending_->next_retry() : std::nullopt;
 }
 
-// ---- letters of other queues ----
+// ---- dead letters of other queues ----
 
 void DeadLetterPublisher::turn_away(QueueId source) {
   if (std::find(turned_away_.begin(), turned_away_.end(), source) == turned_away_.end()) {

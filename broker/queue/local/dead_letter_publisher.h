@@ -1,8 +1,8 @@
 #pragma once
-// Sends a queue's dead letters on their way: to the queues that the dead letter exchange routes
-// them to, on whatever shard those live. A letter that the disk has stays in its queue until all of
-// them have it in the log, so that a crash loses none; it may then come twice. Letters that must
-// arrive have a place of their own: pending_letters.h. Used on the queue's shard.
+// Sends a queue's dead letters to the queues that the dead letter exchange routes them to, on any
+// shard. A dead letter that is on disk stays in its queue until all targets have logged it, so a
+// crash may duplicate it but cannot lose it. At-least-once dead letters are kept separately; see
+// pending_letters.h. Used on the queue's shard.
 
 #include <cstdint>
 #include <memory>
@@ -24,41 +24,42 @@ class QueueStorage;
 
 class DeadLetterPublisher {
  public:
-  // The queue in which they died.
+  // The queue in which the messages died.
   struct Source {
     QueueHost& host;
     QueueJournal& journal;
     QueueId id;
     const QueueRecord& record;
     QueueCore& core;
-    QueueStorage* letters;  // what the disk has of pending letters; null: they are in memory alone
+    QueueStorage* letters;  // Stores the pending dead letters. Null: they are only in memory.
     QueueGroup* group;      // Null: the queue is not replicated.
-    std::uint64_t now;      // milliseconds of QueueHost::uptime(), here as in all that follows
+    std::uint64_t now;      // Milliseconds of QueueHost::uptime(), like all times in this class.
   };
 
-  // Takes a letter out of the core; send() follows.
+  // Accepts a dead letter from the core. A call of send() follows.
   void take(DeadLetter letter) { letters_.push_back(std::move(letter)); }
-  // Some must arrive, or did not have to once: those are kept.
+  // The at-least-once dead letters, which are kept even after the strategy has changed. May be
+  // null.
   PendingLetters* pending() { return pending_.get(); }
   PendingLetters& make_pending();
 
-  // Sends what was taken, and what is to be sent again.
+  // Sends the dead letters from take(), and those that are due for a retry.
   void send(const Source& from);
-  // There is more to be sent at once.
+  // Whether more dead letters can be sent immediately.
   bool has_more(std::uint64_t now) const {
     return !letters_.empty() || (pending_ && paused_until_ == 0 && pending_->has_next(now));
   }
-  // `by` has answered.
+  // The target queue `by` has answered.
   void arrived(QueueCore& core, QueuePosition position, QueueId by, bool accepted,
                std::uint64_t now);
-  // What did not arrive may do so now.
+  // Retries the dead letters that could not be delivered, because that may be possible now.
   void try_again();
-  // Another replica leads now, and sends what has not left the queue.
+  // Another replica leads now, and sends the dead letters that have not left the queue.
   void start_over();
-  // When something is to be sent again; nullopt: nothing is.
+  // The time of the next retry, or nullopt if there is nothing to retry.
   std::optional<std::uint64_t> next_retry() const;
 
-  // ---- letters of other queues that this one had no room for ----
+  // ---- dead letters of other queues that this queue had no room for ----
   void turn_away(QueueId source);
   bool has_turned_away() const { return !turned_away_.empty(); }
   void tell_of_room(QueueHost& host);
@@ -70,10 +71,11 @@ class DeadLetterPublisher {
   void send_once(const Source& from, DeadLetter letter);
 
   std::vector<DeadLetter> letters_;
-  std::unordered_map<QueuePosition, std::uint32_t> unanswered_;  // answers to come
+  // The number of answers that are missing.
+  std::unordered_map<QueuePosition, std::uint32_t> unanswered_;
   std::unique_ptr<PendingLetters> pending_;
-  bool awaits_changes_ = false;     // of the topology
-  std::uint64_t paused_until_ = 0;  // until the log has caught up; 0: it has
+  bool awaits_changes_ = false;     // Waits for a change of the topology.
+  std::uint64_t paused_until_ = 0;  // The pause lets the log catch up. 0: there is no pause.
   std::vector<QueueId> turned_away_;
 };
 

@@ -19,17 +19,18 @@ std::unique_ptr<DuplicateFilter> MessageQueue::make_duplicate_filter() {
         rules->header, [this](QueuePosition position) { return lanes_.is_queued(position); });
   }
   if (!record_->arguments.find("x-cache-size") && !rules->cache_ttl) {
-    log::warning(log::Category::kQueue,
-                 "queue '{}' in vhost '{}' has x-message-deduplication without x-cache-size or "
-                 "x-cache-ttl: it drops a message that is like one of the last {}, even if that "
-                 "one was consumed. For the behaviour of RabbitMQ's plugin, set "
-                 "queue_deduplication = still_queued",
-                 record_->name, record_->vhost, rules->cache_size);
+    log::warning(
+        log::Category::kQueue,
+        "queue '{}' in vhost '{}' has x-message-deduplication without x-cache-size or "
+        "x-cache-ttl: it drops a message whose header matches any of the last {}, even if that "
+        "message was consumed. For the behaviour of RabbitMQ's plugin, set "
+        "queue_deduplication = still_queued",
+        record_->name, record_->vhost, rules->cache_size);
   }
   return std::make_unique<DuplicateCache>(*rules);
 }
 
-// A message that waits in an exchange's queue for another try has been here before.
+// A message that waits in an exchange's queue for a retry has already passed the filter.
 bool MessageQueue::is_duplicate(const Message& message, QueueLevel level) {
   return duplicates_ && !(relay_ && wait_of(message).queue) &&
          duplicates_->is_duplicate(message, at_level(level, core_.lane(level).end()),

@@ -1,16 +1,16 @@
-// Messages that come to a queue, or leave it, many at once.
+// Publishes and deliveries of whole batches of messages.
 
 #include "broker/queue/local/message_queue.h"
 #include "broker/queue/local/queue_storage.h"
 
 namespace coney {
 
-// How many of the first may be treated alike.
+// Returns how many of the leading messages can be published as one batch.
 std::uint32_t MessageQueue::run_among(std::span<const MessageRef> messages) {
   if (messages.size() == 1 || relay_ || replication_ || duplicates_ || !core_.takes_runs())
     return 0;
   const bool persistent = messages.front()->persistent();
-  // One by one they may leave before they are logged.
+  // If they are published one by one, the messages may be delivered before they are logged.
   if (persistent && logs() && core_.gives_away()) return 0;
   const auto other = std::ranges::find_if(messages, [persistent](const MessageRef& message) {
     return message->persistent() != persistent || has_expiration(*message);

@@ -58,10 +58,10 @@ void MessageRelay::pass_on_due() {
   if (now < paused_until_ && paused_until_ <= now + kUntilBound) return;
   const Exchange* exchange = queue_.own_exchange();
   // An exchange that has been declared again is given time to get its bindings.
-  const bool has_no_way = std::exchange(misses_exchange_, !exchange) || !exchange;
+  const bool awaits_bindings = std::exchange(misses_exchange_, !exchange) || !exchange;
   const std::uint64_t for_disk = queue_.journal().congested() ? kUntilDiskHasRoom : 0;
-  paused_until_ = now + (has_no_way ? kUntilBound : for_disk);
-  if (has_no_way || for_disk != 0) return;
+  paused_until_ = now + (awaits_bindings ? kUntilBound : for_disk);
+  if (awaits_bindings || for_disk != 0) return;
   QueueCore& core = queue_.core();
   std::uint64_t bytes = 0;
   for (std::size_t n = 0; n != kRelayedInTurn && bytes < kMostRelayedBytes && has_room(); ++n) {

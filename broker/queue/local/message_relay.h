@@ -22,7 +22,7 @@ class MessageRelay {
 
   // Puts a message that is published to the exchange into the queue.
   PublishOutcome publish(const Message& message, const PublishId& id);
-  // When pass_on_due() has something to do, in milliseconds since 1970.
+  // The time at which pass_on_due() next has work, in milliseconds since 1970.
   std::optional<std::uint64_t> next_due();
   void pass_on_due();
   // Another replica leads now, and passes on the messages that have not left the queue.
@@ -31,7 +31,7 @@ class MessageRelay {
  private:
   struct Sent {
     QueueDelivery waiting;
-    std::size_t answers = 0;  // That are still to come.
+    std::size_t answers = 0;  // The number of answers that are missing.
   };
 
   void let_wait(const MessageRef& waiting, std::uint64_t since);

@@ -55,7 +55,7 @@ QueueStorage& QueueLanes::storage_of(QueueLevel level) {
   return *storages_.back().storage;
 }
 
-// Paging a lane in may make messages leave lanes that come behind it or in front of it.
+// Paging a lane in may make messages leave other lanes, including those that were already visited.
 void QueueLanes::store_lanes() {
   const std::size_t lanes = core_.lane_count();
   core_.for_each_lane([this, lanes](QueueLevel level, MessageLane& lane) {
@@ -103,7 +103,7 @@ bool QueueLanes::keeps_letters(QueueLevel level) const {
   return level == PendingLetters::kLevel && core_.settings().type == QueueType::kQuorum;
 }
 
-// Paging pending dead letters in may be what the next of them wait for.
+// The loop repeats because store_letters() may page in the next pending dead letters.
 void QueueLanes::send_dead_letters() {
   QueueHost& host = queue_.host();
   QueueGroup* const group = replication_ ? &replication_->group() : nullptr;

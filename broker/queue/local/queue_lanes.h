@@ -1,6 +1,6 @@
 #pragma once
-// All lanes of a message queue with their storage: one for each priority, which the core has, and
-// one for the dead letters that have to arrive. Used on the queue's shard.
+// All lanes of a message queue with their storage: the core's lane for each priority, and one lane
+// for at-least-once dead letters. Used on the queue's shard.
 
 #include <memory>
 #include <vector>
@@ -22,11 +22,12 @@ class QueueLanes {
 
   QueueLanes(Queue& queue, QueueCore& core) : queue_(queue), core_(core) {}
 
-  // From here on decisions are logged in the group, and messages stay until that is committed.
+  // From now on decisions are logged in the Raft group, and a message stays until its removal is
+  // committed.
   void join(QueueReplication& replication);
 
   MessageLane& lane_of(QueueLevel level);
-  // The message waits in the queue, or is held by a client.
+  // Whether the message waits in the queue or is held by a client.
   bool is_queued(QueuePosition position);
 
   // ---- storage, which a lane gets when it first needs the disk ----
@@ -48,8 +49,8 @@ class QueueLanes {
   DeadLetterPublisher& dead_letters();
   PendingLetters* pending_letters() { return dead_letters_ ? dead_letters_->pending() : nullptr; }
   bool keeps_letters(QueueLevel level) const;
-  // Both follow every change. The leader sends dead letters, and a follower only stores them.
-  // REQUIRES: find_dead_letters()
+  // These methods are called after every change. The leader sends dead letters, and a follower only
+  // stores them. REQUIRES: find_dead_letters()
   void send_dead_letters();
   void store_letters();
 

@@ -1,5 +1,5 @@
 #pragma once
-// What a MessageQueue asks of its Raft group when it is replicated. The implementation is
+// The operations that a replicated MessageQueue needs from its Raft group. The implementation is
 // replicated/message_replica.h. Used on the queue's shard.
 
 #include <cstdint>
@@ -37,9 +37,9 @@ class QueueReplication {
                        const MessageRef& message) = 0;
   // The key by which a proxy's consumer is known to its channel.
   virtual ConsumerKey client_of(const ConsumerKey& consumer) const = 0;
-  // An earlier leader may have delivered this message.
+  // Whether an earlier leader may have delivered this message.
   virtual bool was_seen(QueuePosition position) const = 0;
-  // A basic.get has to wait until the delivery horizon has moved.
+  // Whether a basic.get has to wait until the delivery horizon has moved.
   virtual bool get_awaits_horizon() = 0;
   // Answers once all that the queue has decided so far is committed. REQUIRES: group().leads()
   virtual void answer_when_committed(QueueCaller caller, QueueAnswer answer) = 0;

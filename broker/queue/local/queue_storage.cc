@@ -102,7 +102,7 @@ void QueueStorage::placed(QueuePosition position) {
 
 void QueueStorage::left(const PositionRun& run) {
   if (std::erase(removed_, run) != 0) return;
-  std::vector<ReadyMessage> paged;  // that another member has let go
+  std::vector<ReadyMessage> paged;  // that another replica has let go
   for (QueuePosition at = run.first; at != run.end();) {
     const PagedRange* range = lane_.paged_at_or_behind(at);
     const QueuePosition next = range ? std::clamp(range->first, at, run.end()) : run.end();

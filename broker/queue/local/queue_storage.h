@@ -41,15 +41,15 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void will_append(std::span<const MessageRef> messages, BodyId body);
   // As published() in a replicated queue, whose group has the message already.
   void placed(QueuePosition position);
-  // The group has it for certain that these have left.
+  // The group has committed the removal of these messages.
   void left(const PositionRun& run);
   // All that stand elsewhere have left. `live`: ascending.
   void keep_only(const std::vector<PositionRange>& live);
-  // Another member says that these were given back.
+  // Another replica says that these were given back.
   void returned_elsewhere(const PositionRun& run, DeliveryCounts counts);
-  // Its messages come anew, from another member.
+  // Its messages come anew, from another replica.
   void clear();
-  // What the group's new members, and a restart, have to know of the lane.
+  // What the group's new replicas, and a restart, have to know of the lane.
   void describe(OperationWriter& to);
   // Clients have given these back; those that are still there are logged.
   void returned(QueuePosition first, std::uint64_t count);

@@ -2,7 +2,7 @@
 
 namespace coney {
 
-// When a copy could not be written the chunk stays where it is: the file is offered again.
+// If a copy cannot be written, the chunk stays in place, and the file is offered again later.
 bool QueueChunk::written(const StorageResult<ChunkRef>& place) {
   if (move_ == Move::kWriting) {
     move_ = Move::kNone;

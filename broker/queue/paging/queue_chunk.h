@@ -1,7 +1,8 @@
 #pragma once
-// Where a chunk of a queue's messages is: in memory until it is written, then in a segment file,
-// and in another one once that is to go. It says what is to be asked of the disk and takes the
-// answers; the queue does the asking. Used on the queue's shard.
+// Tracks the location of a chunk of a queue's messages: in memory until it is written, then in a
+// segment file, and in another file when the first is compacted. The class decides which disk
+// requests are needed and takes their answers; the queue makes the requests. Used on the queue's
+// shard.
 
 #include <cstdint>
 #include <memory>
@@ -18,54 +19,54 @@ class QueueChunk {
   using Bytes = std::shared_ptr<const Chunk>;
   using File = std::shared_ptr<SegmentFile>;
 
-  // It is being written.
+  // A chunk that is being written.
   explicit QueueChunk(Bytes bytes) : bytes_(std::move(bytes)) {}
-  // A restart has found it there.
+  // A chunk that recovery has found on disk.
   explicit QueueChunk(ChunkRef place) : place_(std::move(place)) {}
 
-  const Bytes& bytes() const { return bytes_; }                   // null once it is written
-  const ChunkRef& place() const { return place_.ref(); }          // none until then
+  const Bytes& bytes() const { return bytes_; }           // Null once the chunk is written.
+  const ChunkRef& place() const { return place_.ref(); }  // Empty until the chunk is written.
   const File& old_file() const { return old_place_.ref().file; }  // see left()
 
-  // The answer to a write. True when it has moved.
+  // Takes the answer to a write. Returns true if the chunk has moved to another file.
   bool written(const StorageResult<ChunkRef>& place);
 
-  // The queue wants to read it. True when the disk has to be asked: it may have been already.
+  // The queue wants to read the chunk. Returns true unless a read is already in progress.
   bool ask() {
     const bool asked = move_ == Move::kReading;
     return !std::exchange(wanted_, true) && !asked;
   }
   bool is_wanted() const { return wanted_; }
-  // What was read is for the queue, for copy(), or for both.
+  // Says whether a finished read is for the queue, for copy(), or for both.
   struct Read {
     bool wanted = false;
     bool moves = false;
   };
   Read read();
 
-  // The disk could not do it: it is tried again after retry(), which says whether there is
-  // something to try.
+  // Notes a failed disk request. retry() clears the failure, and returns whether there is a request
+  // to repeat.
   void fail() { failed_ = true; }
   bool has_failed() const { return failed_; }
   bool retry() { return std::exchange(failed_, false); }
 
-  // ---- to another file ----
-  // True when it lies in the file and the disk has to be asked for it.
+  // ---- moving to another file ----
+  // Starts a move if the chunk is in `file`. Returns true if the caller has to request a read.
   bool leave(const File& file);
   bool is_leaving(const File& file) const { return move_ != Move::kNone && place().file == file; }
-  // The chunk is on its way to another place, or has not released the former one yet.
+  // The chunk is on its way to another place, or has not released its former place yet.
   bool is_moving() const { return move_ != Move::kNone || old_file(); }
-  // Those messages that live, to be written elsewhere; `lives` is asked of each ChunkEntry, and may
-  // change its facts. Null when none does: it stays.
+  // Builds a chunk of the live messages, to be written elsewhere. `lives` is called for each
+  // ChunkEntry, and may change its facts. Returns null if no message is live, and the chunk stays.
   template <typename Lives>
   Bytes copy(const Chunk& chunk, Lives&& lives);
-  // The new place is on disk for certain. True when it has been in the file.
+  // The new place is synced to disk. Returns true if the chunk's former place was in `file`.
   bool left(const File& file);
 
   // ---- space ----
-  // Of the messages that it was written with so many live.
+  // Only `live` of the `written` messages of the chunk remain.
   void shrink(std::uint64_t live, std::uint64_t written);
-  void release();  // none does
+  void release();  // No message remains.
   void add_to(SpaceTally& tally) const {
     tally.add(place_);
     tally.add(old_place_);
@@ -76,7 +77,7 @@ class QueueChunk {
 
   Bytes bytes_;
   LiveChunk place_;
-  LiveChunk old_place_;  // to be released once it has left
+  LiveChunk old_place_;  // Released by left().
   Move move_ = Move::kNone;
   bool wanted_ = false;
   bool failed_ = false;

@@ -1,6 +1,6 @@
 #pragma once
-// In which epoch of the log each entry of a group was written. An entry may be committed many
-// epochs later, and its messages must be moved to segments before that first epoch's files go.
+// Remembers in which log epoch each Raft entry was written. An entry may be committed many epochs
+// later, and its messages must move to segments before the files of its own epoch are deleted.
 
 #include <algorithm>
 #include <vector>
@@ -12,8 +12,7 @@ namespace coney {
 
 class EntryEpochs {
  public:
-  // The entry replaces all entries from its index on. Those up to `applied` are not asked for
-  // again.
+  // The entry replaces all entries from its index on. Entries up to `applied` may be forgotten.
   void note(RaftIndex index, LogEpoch epoch, RaftIndex applied) {
     while (!ranges_.empty() && ranges_.back().first >= index) ranges_.pop_back();
     if (!ranges_.empty() && ranges_.back().epoch == epoch) return;
@@ -21,7 +20,7 @@ class EntryEpochs {
     ranges_.push_back({index, epoch});
   }
 
-  // An entry that was found by a restart counts as one of the first epoch.
+  // An entry that was recovered at startup counts as written in the first epoch.
   LogEpoch of(RaftIndex index) const {
     const auto behind = std::ranges::upper_bound(ranges_, index, {}, &Range::first);
     return behind == ranges_.begin() ? LogEpoch{} : std::prev(behind)->epoch;

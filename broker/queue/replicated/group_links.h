@@ -1,5 +1,6 @@
 #pragma once
-// How the parts of replicated queues reach those on other nodes. Used on the shard's thread.
+// Connects the proxies and replicas of this node with those of other nodes. Used on the shard's
+// thread.
 
 #include <set>
 
@@ -12,23 +13,25 @@ class GroupLinks {
  public:
   virtual ~GroupLinks() = default;
 
-  virtual ProxyId self() const = 0;  // of this run of the node
+  virtual ProxyId self() const = 0;  // Identifies this incarnation of the node.
   virtual MemberId member() const = 0;
-  // That there are links to, and this one.
+  // This node and the nodes that it has links to.
   virtual const std::set<NodeNumber>& nodes() const = 0;
-  // Whoever is the node now: one that has lost its disk is another member. 0: it has been taken out
-  // of the cluster.
+  // The node's current Raft member id, which changes when the node loses its disk. Returns 0 if the
+  // node was removed from the cluster.
   virtual MemberId member_of(NodeNumber node) const = 0;
-  // A member of a time before this node was made to go on without the others (MemberStore::lost).
+  // Lost members date from before this node was forced to continue without the other nodes
+  // (MemberStore::lost).
   virtual bool has_lost() const { return false; }
   virtual bool is_lost(MemberId /*member*/) const { return false; }
-  // In maintenance: its members hand the lead over.
+  // Whether the node is in maintenance, so that its replicas transfer their leadership.
   virtual bool is_drained(NodeNumber /*node*/) const { return false; }
-  // This node has heard a leader of the queue for the first time.
+  // This node has heard from a leader of the queue for the first time.
   virtual void note_bootstrapped(StoredQueueId /*queue*/) {}
-  // On this shard; at least 1.
+  // The number of Raft groups on this shard, and at least 1.
   virtual std::size_t group_count() const { return 1; }
-  // In order, but see RaftMessage::overtakes; lost when there is no link. REQUIRES: another node.
+  // Messages arrive in order, except for RaftMessage::overtakes, and are lost if there is no link.
+  // REQUIRES: `to` is another node.
   virtual void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) = 0;
 };
 

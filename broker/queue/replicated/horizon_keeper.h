@@ -47,9 +47,9 @@ class HorizonKeeper {
   Replica& replica_;
   const LeaderConsumers& consumers_;
   DeliveryHorizon horizon_;
-  // By level: earlier leaders may have delivered the messages in front of this place.
+  // By level: earlier leaders may have delivered the messages before this place.
   std::map<QueueLevel, QueuePosition> seen_;
-  std::uint64_t credit_ = 0;  // Of the clients, when the horizon was planned last.
+  std::uint64_t credit_ = 0;  // The clients' credit at the last plan().
   bool has_getter_ = false;   // A client has used basic.get in this term.
 };
 

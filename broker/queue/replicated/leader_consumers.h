@@ -1,6 +1,6 @@
 #pragma once
-// Consumers of all nodes' fronts at the leader of a replicated queue. To the queue each is one of a
-// connection that the front's node has: there is only one. Used on the queue's shard.
+// The consumers of all nodes' proxies, at the leader of a replicated queue. To the queue, all
+// consumers of a node belong to a single connection of that node. Used on the queue's shard.
 
 #include <map>
 #include <memory>
@@ -18,19 +18,19 @@ class LeaderConsumers {
   }
   static NodeNumber node_of(const ConsumerKey& key) { return coney::node_of(key.connection.shard); }
 
-  // Fills in the consumer's key here, and a gate of its own.
+  // Fills in the consumer's key at the leader, and gives the consumer a gate of its own.
   void add(NodeNumber node, SubscribeCall& call);
   bool contains(const ConsumerKey& key) const { return known_.contains(key); }
-  // For who asks from outside: its key at its channel, with the number of that node.
+  // The key by which the consumer's channel knows it, including the number of the channel's node.
   ConsumerKey client_of(const ConsumerKey& key) const;
   void remove(const ConsumerKey& key);
   void remove_all(NodeNumber node);
   void clear() { *this = {}; }
-  // The sum of the consumers' prefetch counts; nullopt: one of them has no limit.
+  // The sum of the consumers' prefetch counts, or nullopt if any consumer has no limit.
   std::optional<std::uint64_t> prefetch() const {
     return unlimited_ != 0 ? std::nullopt : std::optional(prefetch_);
   }
-  // So much of what it was sent has reached it. True: it waits for more.
+  // The consumer has received `bytes` of deliveries. Returns true if it waits for more.
   bool credit(const ConsumerKey& key, std::uint64_t bytes);
 
  private:

@@ -7,8 +7,8 @@
 namespace coney {
 namespace {
 
-// For so many milliseconds the disk's answers to a former replica could be taken for answers to the
-// next one.
+// For this many milliseconds, the disk's answers to a former replica could be mistaken for answers
+// to its successor.
 constexpr std::uint64_t kUntilAnswered = 10'000;
 
 }  // namespace
@@ -40,7 +40,7 @@ void LocalReplica::bootstrap() {
   if (queue()) queue()->bootstrap();
 }
 
-// A replica that was about to leave goes on until its leader tells it; see change_nodes().
+// A replica that was about to leave continues until its leader drops it; see change_nodes().
 void LocalReplica::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
   is_ready_ = true;
   const auto is_empty = [](const RecoveredLane& lane) { return lane.queue.is_empty(); };

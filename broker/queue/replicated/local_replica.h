@@ -14,8 +14,8 @@ namespace coney {
 
 class LocalReplica final : public StoredQueue {
  public:
-  // `in_use`: the queue that this node has had alone. Without one, a queue is made if `place` names
-  // this node.
+  // `in_use` is the queue that was unreplicated on this node until now. Without it, a new queue is
+  // created if `place` names this node.
   LocalReplica(Queue& proxy, QueueSettingsPtr settings, QueuePlace place, MakeReplicaQueue make,
                ReplicaQueue in_use);
 
@@ -24,17 +24,17 @@ class LocalReplica final : public StoredQueue {
   // Also null until bootstrap() or restore().
   Replica* replica() const { return is_ready_ ? current_.replica : nullptr; }
   bool is_ready() const { return is_ready_; }
-  // The queue's list of nodes names this node.
+  // Whether the queue's list of nodes names this node.
   bool is_wanted() const;
   const QueueSettings& settings() const { return *settings_; }
 
   void bootstrap();
   void restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group);
   void change_settings(QueueSettingsPtr settings);
-  // A replica that is no longer wanted stays until its group has agreed on that, because the others
-  // may be no majority without it.
+  // An unwanted replica stays until its group has committed its removal, because the other replicas
+  // may have no majority without it.
   void change_nodes(std::vector<MemberId> nodes, std::uint64_t founders);
-  // Gives up the replica and its messages. If the node is still to have one, an empty one follows.
+  // Discards the replica and its messages. If this node is still wanted, an empty replica follows.
   void leave();
   void on_time();
   void retire();
@@ -58,9 +58,10 @@ class LocalReplica final : public StoredQueue {
   std::vector<MemberId> nodes_;
   const MakeReplicaQueue make_;
   ReplicaQueue current_;
-  std::unique_ptr<Queue> former_;   // It has left, and the disk may still have answers for it.
+  // A discarded replica, for which the disk may still have answers.
+  std::unique_ptr<Queue> former_;
   std::uint64_t left_at_ = 0;       // Milliseconds of QueueHost::uptime().
-  std::size_t until_resigned_ = 0;  // After so many answers of the log, former_ is retired.
+  std::size_t until_resigned_ = 0;  // former_ is retired after this many answers of the log.
   bool is_ready_;
 };
 

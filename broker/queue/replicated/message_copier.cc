@@ -26,10 +26,11 @@ bool MessageCopier::prepare_for_replicas() {
   });
 }
 
-// A position never names two messages, so what is here of those that live stays. But what a former
-// leader had decided may not have come about.
+// A position never identifies two messages, so the replica keeps its messages that are live in the
+// snapshot. A former leader discards all messages, because its decisions may not have committed.
 void MessageCopier::begin_copy(std::string_view snapshot) {
-  log::info(log::Category::kQueue, "queue '{}' in vhost '{}': this node gets the messages it lacks",
+  log::info(log::Category::kQueue,
+            "queue '{}' in vhost '{}': this replica copies its missing messages from the leader",
             queue_.record().name, queue_.record().vhost);
   if (std::exchange(has_led_, false) || snapshot.empty()) queue_.lanes().clear();
   OperationReader reader(snapshot);
@@ -60,7 +61,7 @@ QueuePosition MessageCopier::lacks_from(std::optional<QueuePosition> next) {
   return at_level(level, std::max(place_of(*next), queue_.lanes().lane_of(level).end()));
 }
 
-// What was published since then comes as an entry of the group.
+// Messages that were published after the snapshot arrive as Raft entries.
 void MessageCopier::copy(const Payload& messages) {
   OperationReader reader(*messages);
   while (const QueueOperation* operation = reader.next()) {
@@ -76,7 +77,8 @@ void MessageCopier::copy(const Payload& messages) {
 
 void MessageCopier::end_copy() {
   queue_.changed();
-  log::info(log::Category::kQueue, "queue '{}' in vhost '{}': {} messages are here",
+  log::info(log::Category::kQueue,
+            "queue '{}' in vhost '{}': the copy is complete, {} messages are here",
             queue_.record().name, queue_.record().vhost, queue_.core().ready_count());
 }
 
@@ -88,7 +90,7 @@ void MessageCopier::read_copy(const CopyRequest& request, CopyThen then) {
       std::clamp<std::uint64_t>(kPartBytes / std::max<std::uint64_t>(usual, 1), 1, call.kMost));
   call.from = MessagePlace{level_of(request.from), place_of(request.from)};
   const auto read = [this, request, then = std::move(then)](const BrowseSlice& slice) {
-    if (slice.gone || slice.failed) return;  // it asks again
+    if (slice.gone || slice.failed) return;  // The replica asks again.
     OperationWriter messages;
     std::uint64_t unreadable = 0;
     const auto& found = slice.chunk ? messages_of(*slice.chunk, unreadable) : slice.messages;

@@ -1,6 +1,6 @@
 #pragma once
-// Copies a message queue from its leader to a replica that lacks more than the leader's log has.
-// Used on the queue's shard.
+// Copies a message queue from its leader to a replica that is too far behind for the leader's Raft
+// log. Used on the queue's shard.
 
 #include <optional>
 #include <string_view>
@@ -17,7 +17,7 @@ class MessageCopier final : public CopiedQueue {
  public:
   MessageCopier(MessageQueue& queue, MessageReplica& replica) : queue_(queue), replica_(replica) {}
 
-  // The replica leads, and may decide things that are never committed.
+  // The replica leads, and may make decisions that are never committed.
   void note_lead() { has_led_ = true; }
 
   bool prepare_for_replicas() override;

@@ -60,9 +60,8 @@ bool MessageLeader::prepare_to_attach(const AttachRequest& request) {
   return std::ranges::all_of(request.held, is_in_memory);
 }
 
-// A node attaches to a new leader, and again after its link was lost. Its consumers keep what they
-// hold unless another client has got it meanwhile, so nothing is delivered before they have
-// claimed.
+// A proxy attaches to a new leader, and again after its link was lost. Its consumers keep their
+// messages unless another client has got them meanwhile, so deliveries pause during the claims.
 void MessageLeader::attach(const ProxyId& proxy, const AttachRequest& request) {
   const bool serves = queue_.core().leads();
   queue_.core().lead(false);
@@ -86,7 +85,7 @@ void MessageLeader::attach(const ProxyId& proxy, const AttachRequest& request) {
     }
   }
   queue_.core().end_claims();
-  // A node that comes late does not take the turn from a single active consumer that is served.
+  // A proxy that attaches late does not displace a single active consumer that is being served.
   if (!serves && request.latest.position >= latest_) {
     latest_ = request.latest.position;
     queue_.core().go_on_with(LeaderConsumers::key_of(proxy.node, request.latest.consumer));
@@ -112,8 +111,8 @@ void MessageLeader::detach(const ProxyId& proxy) {
   give_back(proxy.node, Settlement::kRequeue);
 }
 
-// The node's messages return and its consumers go. Its calls go too, because it repeats them when
-// it attaches again.
+// Requeues the node's messages and cancels its consumers. Its calls are dropped too, because the
+// proxy repeats them when it attaches again.
 void MessageLeader::give_back(NodeNumber node, Settlement how) {
   queue_.drop_calls_from(node);
   for (const ConsumerKey& key : queue_.core().consumers()) {

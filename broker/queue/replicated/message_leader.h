@@ -1,6 +1,6 @@
 #pragma once
-// What the leader of a replicated message queue does for the proxies of all nodes: it judges their
-// publishes, serves their consumers and answers their calls. Used on the queue's shard.
+// The leader of a replicated message queue serves the proxies of all nodes: it accepts or refuses
+// their publishes, serves their consumers and answers their calls. Used on the queue's shard.
 
 #include <cstdint>
 #include <map>
@@ -40,7 +40,7 @@ class MessageLeader final : public LeaderQueue {
   void begin_to_serve();
   void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition position,
                const MessageFacts& facts, const MessageRef& message);
-  // A client of this node holds the message without a consumer.
+  // A client of `node` holds the message without a consumer.
   void note_held(QueuePosition position, NodeNumber node) { got_.emplace(position, node); }
   void stop_leading();
 
@@ -57,7 +57,8 @@ class MessageLeader final : public LeaderQueue {
   UncommittedMessages& uncommitted_;
   LeaderConsumers& consumers_;
   UncommittedMessages::Entry judged_;  // The last publish, which has no position yet.
-  // When the first message came while the leader was still waiting for the other nodes' consumers.
+  // The arrival time of the first message that came while the leader was still waiting for the
+  // other nodes' consumers.
   std::uint64_t unserved_since_ = UINT64_MAX;
   std::map<QueuePosition, NodeNumber> got_;  // Messages that are held without a consumer.
   QueuePosition latest_ = 0;                 // The highest position that was delivered.

@@ -27,7 +27,7 @@ QueueClients clients_of(QueueCore& core) {
 
 }  // namespace
 
-// ---- the beginning ----
+// ---- creation and deletion ----
 
 MessageReplica::MessageReplica(MessageQueue& queue, QueuePlace place)
     : queue_(queue),
@@ -47,7 +47,7 @@ ReplicaQueue MessageReplica::take_over(std::unique_ptr<MessageQueue> queue, Queu
   QueueClients clients = clients_of(core);
   const NodeNumber self = place.links->self().node;
   MessageReplica& replica = attach(*queue, std::move(place));
-  // What clients hold must not be paged out before this node's proxy has attached and claimed it.
+  // Messages that clients hold must not be paged out before this node's proxy has claimed them.
   for (const QueueClients::Held& held : clients.held) {
     core.claim(held.position, nullptr);
     replica.leader_.note_held(held.position, self);
@@ -75,13 +75,13 @@ void MessageReplica::start_with_messages() {
   for (const auto& [level, at] : kept) queue_.lanes().storage_of(level).placed(at);
 }
 
-// In a cluster it is the proxy that makes clients wait for a leader.
+// In a cluster, the proxy makes clients wait for a leader.
 void MessageReplica::bootstrap() {
   if (!is_in_cluster_) queue_.set_state(QueueState::kLeaderless);
   replica_.start();
 }
 
-// A queue that is deleted counts as having taken what was published to it.
+// A deleted queue confirms all outstanding publishes.
 void MessageReplica::retire() {
   uncommitted_.confirm_all();
   for (const ConfirmMail& confirm : uncommitted_.take_confirms()) queue_.host().confirm(confirm);
@@ -194,8 +194,8 @@ void MessageReplica::apply(const QueueOperation& operation) {
 void MessageReplica::place(const PublishOperation& publish) {
   const QueueLevel level = level_of(publish.position);
   MessageLane& lane = queue_.lanes().lane_of(level);
-  if (place_of(publish.position) < lane.end()) return;  // The message is there, or has been.
-  // A snapshot of 0.2.0 may leave out an empty lane, so that its end is not known here.
+  if (place_of(publish.position) < lane.end()) return;  // The message was already appended.
+  // A snapshot of version 0.2.0 may omit an empty lane, so the lane's end may be unknown here.
   if (place_of(publish.position) != lane.end()) lane.skip_to(place_of(publish.position));
   if (keep(publish) && !queue_.lanes().keeps_letters(level)) ++placed_;
 }
@@ -214,7 +214,7 @@ bool MessageReplica::keep(const PublishOperation& publish) {
   if (lanes.keeps_letters(level)) {
     lanes.dead_letters().make_pending().add_committed(std::move(message), publish.facts);
   } else if (queue_.is_duplicate(*message, level) && replica_.leads()) {
-    // All replicas remember the messages that they have seen, for the time when they lead.
+    // Followers call is_duplicate() too, so that their filters are current when they become leader.
     queue_.core().place_and_remove(level, std::move(message), publish.facts);
   } else {
     queue_.core().place(level, std::move(message), publish.facts);
@@ -233,7 +233,7 @@ std::string MessageReplica::snapshot() const {
   return std::string(*operations.take());
 }
 
-// The messages have been copied before. The last positions of a lane may have none.
+// The messages were copied earlier. The last positions of a lane may have no messages.
 void MessageReplica::restore(std::string_view snapshot) {
   horizon_.reset();
   OperationReader reader(snapshot);

@@ -23,15 +23,15 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   // Gives a new queue a replica, which the queue then owns. Without links in `place` the node is in
   // no cluster, and clients use the queue directly.
   static MessageReplica& attach(MessageQueue& queue, QueuePlace place);
-  // The same for a queue that is in use, which begins as its group's only replica.
+  // Like attach(), for a queue that is in use. The queue begins as its group's only replica.
   // REQUIRES: queue->may_be_replicated()
   static ReplicaQueue take_over(std::unique_ptr<MessageQueue> queue, QueuePlace place);
 
   MessageReplica(MessageQueue& queue, QueuePlace place);
 
   Replica& replica() { return replica_; }
-  // Appends a committed message to its lane. False: the message cannot be decoded.
-  // REQUIRES: its position is the lane's next one.
+  // Appends a committed message to its lane. Returns false if the message cannot be decoded.
+  // REQUIRES: its position is the lane's next position.
   bool keep(const PublishOperation& publish);
 
   // ---- GroupedQueue ----
@@ -91,7 +91,7 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   MessageCopier copier_{queue_, *this};
   Replica replica_;
   std::uint64_t placed_ = 0;  // The number of messages that were committed and appended.
-  bool has_news_ = false;     // Something was committed, and those who wait have not been told.
+  bool has_news_ = false;     // An entry was committed, and the waiting clients have not been told.
   std::vector<DueAnswer> due_answers_;
 };
 

@@ -24,7 +24,7 @@ class ProxyCalls {
   void flushed(Sequence number, bool is_whole);
   // Answers the calls whose deadlines have passed.
   void on_time();
-  // The leader or the link to it is gone, so that no late answer can come.
+  // The leader or the link to it is gone, so no late answer can arrive.
   void forget_timed_out() { pending_.forget_timed_out(); }
   // The queue is deleted.
   void fail_all() { pending_.fail_all({.gone = true}); }

@@ -97,7 +97,8 @@ std::optional<ConsumerKey> ProxyConsumers::key_of(ProxyConsumer number) const {
   return consumer == consumers_.end() ? std::nullopt : std::optional(consumer->second.key);
 }
 
-// What has waited for room goes back to the queue if it can, else to the consumer without room.
+// Waiting deliveries return to the queue if possible. Otherwise the consumer gets them although it
+// has no room.
 void ProxyConsumers::remove(ProxyConsumer number) {
   send_gathered();
   const auto removed = consumers_.extract(number);
@@ -111,7 +112,7 @@ void ProxyConsumers::remove(ProxyConsumer number) {
   }
 }
 
-// A consumer that has no answer yet begins with the new leader.
+// A consumer whose subscription is still unanswered starts with the new leader.
 void ProxyConsumers::cancel_on_failover() {
   for (auto next = numbers_.begin(); next != numbers_.end();) {
     const auto [key, number] = *next++;
@@ -153,7 +154,7 @@ void ProxyConsumers::deliver(const DeliveryNotice& delivery) {
   }
 }
 
-// A leader may have been asked for the same twice, and a stream has it for both.
+// A repeated subscription makes a stream deliver the same offsets twice.
 bool ProxyConsumers::Consumer::takes(QueuePosition position) {
   if (!reading) return true;
   StreamStart& start = reading->start;
@@ -194,7 +195,7 @@ void ProxyConsumers::serve(ProxyConsumer number, Consumer& consumer) {
   }
 }
 
-// One message, and those that make a run with it until that has `room` bytes.
+// Takes the next message, and consecutive ones until the batch has `room` bytes.
 DeliverMail ProxyConsumers::next_mail(Consumer& consumer, std::uint64_t room) {
   assert(!consumer.waiting.empty());
   auto& waiting = consumer.waiting;

@@ -1,7 +1,7 @@
 #pragma once
 // The consumers that a replicated queue has on this node. They stay subscribed when the leader
-// changes. Of a stream's consumers the proxy knows the next offset, and applies their prefetch
-// limits. Used on the queue's shard.
+// changes. For a stream's consumers, the proxy tracks the next offset and applies the prefetch
+// limit. Used on the queue's shard.
 
 #include <cstdint>
 #include <deque>
@@ -18,54 +18,55 @@ class ProxyConsumers {
  public:
   ProxyConsumers(Queue& proxy, LeaderSession& session) : proxy_(proxy), session_(session) {}
 
-  // To the leader they are the clients of this proxy, as if they had come from an earlier leader.
+  // Adopts the clients of a queue that was unreplicated. The leader treats them like clients of an
+  // earlier leader.
   void take_over(const QueueClients& clients);
 
   // ---- subscribing and cancelling ----
   ProxyConsumer add(const SubscribeCall& call);
   // The call by which a leader learns of the consumer.
   Payload subscription(ProxyConsumer number) const;
-  // Those of all consumers that a leader has accepted, for the next leader.
+  // The subscriptions of all consumers that a leader has accepted, for the next leader.
   std::vector<Payload> subscriptions() const;
   void subscribed(ProxyConsumer number, const QueueAnswer& answer);
-  // Returns the consumer's number, or 0 if it is not known. remove() follows with the leader's
-  // answer; a consumer without acks gets what is delivered until then.
+  // Returns the consumer's number, or 0 if the consumer is unknown. remove() follows with the
+  // leader's answer; until then an auto-ack consumer still receives its deliveries.
   ProxyConsumer begin_cancel(const ConsumerKey& key);
   std::optional<ConsumerKey> key_of(ProxyConsumer number) const;
   void remove(ProxyConsumer number);
   // Sends basic.cancel to the consumers with x-cancel-on-ha-failover.
   void cancel_on_failover();
   void cancel_all();
-  // Clients of another node may have used the queue here since before it was replicated.
+  // Clients of another node may have subscribed here before the queue was replicated.
   void node_lost(NodeNumber node);
 
   // ---- deliveries ----
   // Deliveries to one consumer are gathered into a batch, until send_gathered().
   void deliver(const DeliveryNotice& delivery);
-  // Has to come before anything else is sent to a client, so that gathering changes no order.
+  // Must be called before anything else is sent to a client, so that batching preserves the order.
   void send_gathered();
   void resume(const ConsumerKey& key);
   void credit(const ConsumerKey& key, std::uint64_t count);
-  // Tells the leader how much has reached the consumers in this turn.
+  // Tells the leader how many bytes have reached the consumers in this turn.
   void give_credit();
 
  private:
   struct Consumer {
     ConsumerKey key;
     ConsumerOptions options;
-    bool is_known = false;                 // A leader has accepted it.
-    bool has_begun = false;                // Its channel has sent consume-ok.
-    std::deque<DeliveryNotice> waiting;    // Until the consumer has room.
-    CreditRequest credit;                  // For the leader; there is none if `consumer` is 0.
-    std::optional<StreamReading> reading;  // Of a stream: where the consumer reads on.
-    std::uint64_t unsettled = 0;           // Of a stream.
+    bool is_known = false;               // A leader has accepted it.
+    bool has_begun = false;              // Its channel has sent consume-ok.
+    std::deque<DeliveryNotice> waiting;  // Deliveries that wait until the consumer has room.
+    CreditRequest credit;  // The credit to send to the leader; none if `consumer` is 0.
+    std::optional<StreamReading> reading;  // Streams only: where the consumer continues.
+    std::uint64_t unsettled = 0;           // Streams only.
 
     bool has_room() const {
       return !reading || options.prefetch == 0 || unsettled < options.prefetch;
     }
-    // The queue has let go of all that it has delivered to the consumer.
+    // The queue has already removed every message that it has delivered to this consumer.
     bool is_owed_all() const { return options.no_ack && has_begun; }
-    // False: the consumer has had this message.
+    // Returns false if the consumer has already had this message.
     bool takes(QueuePosition position);
   };
 
@@ -81,7 +82,7 @@ class ProxyConsumers {
   // Consumers whose connections are on other nodes. Cancelled ones may still hold messages.
   std::multimap<NodeNumber, ProxyConsumer> of_other_nodes_;
   ProxyConsumer last_consumer_ = 0;
-  ProxyConsumer gathers_ = 0;  // Its deliveries wait for more of the same turn.
+  ProxyConsumer gathers_ = 0;  // The consumer whose deliveries are being batched in this turn.
   std::vector<ProxyConsumer> to_credit_;
 };
 

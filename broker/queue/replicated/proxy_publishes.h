@@ -1,6 +1,6 @@
 #pragma once
-// Remembers who has published each message that a proxy has sent to the leader, and tells them the
-// leader's answer. Used on the queue's shard.
+// Remembers the publisher of each message that a proxy has sent to the leader, and passes the
+// leader's answer on to that publisher. Used on the queue's shard.
 
 #include <optional>
 #include <variant>
@@ -25,15 +25,15 @@ class ProxyPublishes {
 
   void send(MessageRef message, const MessageFacts& facts, const Publisher& publisher);
   void answered(Sequence sequence, bool stored);
-  // Confirms are gathered during a turn, and leave with this call.
+  // Sends the confirms that were gathered during the turn.
   void send_confirms();
-  // The queue is deleted, and so counts as having taken all messages.
+  // A deleted queue confirms all outstanding publishes.
   void confirm_all();
 
  private:
   Queue& proxy_;
   LeaderSession& session_;
-  // One for each sequence from the oldest unanswered one on; nullopt: that one has its answer.
+  // One element for each sequence, starting at the oldest unanswered one. Nullopt means answered.
   Fifo<std::optional<Publisher>> publishers_;
   Sequence first_ = 0;
   std::vector<ConfirmMail> confirms_;

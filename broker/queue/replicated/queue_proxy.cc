@@ -9,12 +9,12 @@
 namespace coney {
 namespace {
 
-// Publishers wait while the leader has not answered so many bytes of messages.
+// Publishers wait while this many bytes of messages have no answer from the leader.
 constexpr std::size_t kMostUnanswered = std::size_t{16} << 20;
-// For so many milliseconds an auto-delete queue waits for the consumers of a node that is away.
+// An auto-delete queue waits this many milliseconds for the consumers of an unreachable node.
 constexpr std::uint64_t kUntilAbandoned = 10'000;
 
-// The leader names the node of every client; to that node itself its number is 0.
+// The leader reports each client with its node's number, but a node refers to itself as 0.
 void see_from(NodeNumber self, std::optional<ConsumerKey>& consumer) {
   if (!consumer || node_of(consumer->connection.shard) != self) return;
   ShardId& shard = consumer->connection.shard;
@@ -23,7 +23,7 @@ void see_from(NodeNumber self, std::optional<ConsumerKey>& consumer) {
 
 }  // namespace
 
-// ---- the beginning and the end ----
+// ---- creation and deletion ----
 
 QueueProxy::QueueProxy(QueueHost& host, QueueJournal& journal, QueueId id,
                        std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
@@ -33,7 +33,7 @@ QueueProxy::QueueProxy(QueueHost& host, QueueJournal& journal, QueueId id,
       links_(*place.links),
       local_(*this, std::move(settings), place, std::move(make),
              {std::move(in_use.queue), in_use.replica}),
-      // A single founder may have been a plain queue, which is older than its group.
+      // A single founder may have had the queue unreplicated, before its Raft group existed.
       is_late_(place.founders != place.nodes.size() || place.founders == 1) {
   replicated_ = true;
   set_state(QueueState::kLeaderless);
@@ -116,7 +116,7 @@ void QueueProxy::hear(NodeNumber from, const LeaderMessage& message) {
   if (leads && term_ == 0) links_.note_bootstrapped(stored_id_);
   if (leads && std::exchange(term_, message.term) != 0) consumers_.cancel_on_failover();
   session_.receive(from, message);
-  // The replica reports no further change until report() has asked it, which needs the lead.
+  // The replica reports no further change until report() has asked it, which only a leader does.
   if (leads) touched();
 }
 
@@ -237,7 +237,7 @@ std::optional<QueueAnswer> QueueProxy::call(const QueueCall& call, QueueCaller&&
   return calls_.call(call, std::move(caller));
 }
 
-// The proxy takes its own node for the leader until it hears of another one.
+// The proxy considers its own node the leader until it hears of another leader.
 bool QueueProxy::has_stepped_down() const {
   return leads_here() && local_.replica() && !local_.replica()->leads();
 }
@@ -275,8 +275,8 @@ void QueueProxy::note_consumers() {
   }
 }
 
-// This is repeated until the queue is gone or has a consumer. Every node asks, because the leader
-// may have restarted and never have seen a consumer.
+// The attempt is repeated until the queue is gone or has a consumer. Every node asks, because the
+// leader may have restarted and never have seen a consumer.
 void QueueProxy::delete_if_abandoned() {
   if (host_.uptime() < abandoned_at_) return;
   abandoned_at_ = UINT64_MAX;
@@ -323,7 +323,7 @@ void QueueProxy::change_settings(QueueSettingsPtr settings) {
   wake_replica();
 }
 
-// Something has happened to the queue that no proxy has asked for.
+// Ends the replica's quiescence after an event that did not come from a proxy's request.
 void QueueProxy::wake_replica() {
   if (local_.replica()) local_.replica()->use();
   request_end_turn();

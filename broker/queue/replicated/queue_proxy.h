@@ -1,7 +1,7 @@
 #pragma once
-// A replicated queue as the clients of one node see it, whichever node leads. Their requests go to
-// the leader, and again to the next leader if there is no answer, so that they notice no more than
-// a pause. If this node has a replica, the proxy owns it. Used on the queue's shard.
+// A replicated queue as the clients of one node see it, whichever node leads. The proxy sends their
+// requests to the leader, and repeats unanswered requests to the next leader, so clients notice
+// only a pause. If this node has a replica, the proxy owns it. Used on the queue's shard.
 
 #include <cstdint>
 #include <optional>
@@ -18,8 +18,8 @@ namespace coney {
 
 class QueueProxy final : public Queue, private SessionClients {
  public:
-  // `place`: the nodes that have replicas, this one among them or not. `in_use`: the queue that
-  // this node has had alone, whose clients the proxy takes over.
+  // `place` lists the nodes that have replicas, and need not include this node. `in_use` is the
+  // queue that was unreplicated on this node until now, whose clients the proxy takes over.
   QueueProxy(QueueHost& host, QueueJournal& journal, QueueId id,
              std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
              StoredQueueId stored_id, const QueuePlace& place, MakeReplicaQueue make,
@@ -94,9 +94,9 @@ class QueueProxy final : public Queue, private SessionClients {
   ProxyCalls calls_{*this, session_, consumers_};
   LocalReplica local_;
   const bool is_late_;          // Other nodes may have had the queue before this node knew of it.
-  RaftTerm term_ = 0;           // Of the last leader; 0: there was none.
+  RaftTerm term_ = 0;           // The term of the last leader, or 0 if there was none.
   QueueStatistics statistics_;  // As the leader reports them.
-  bool is_told_ = false;        // This node leads, and the others know these statistics.
+  bool is_told_ = false;        // This node leads, and has sent statistics_ to the other nodes.
   bool has_had_consumers_ = false;
   std::uint64_t abandoned_at_ = UINT64_MAX;  // Milliseconds of QueueHost::uptime().
 };

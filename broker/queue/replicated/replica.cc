@@ -17,14 +17,14 @@ constexpr Milliseconds kNextStep = 50;
 constexpr Milliseconds kAskAgain = 3000;
 constexpr Milliseconds kAwaitOthers = 4000;
 constexpr std::size_t kUnloggedParts = 4;
-constexpr RaftIndex kMuch = 256;  // entries; those on their way to a node are fewer
-// Thousands of groups have something to do several times a second: they do so together.
-constexpr Milliseconds kTogether = 100, kTogetherAtRest = 1000;
-// Bytes of entries that the groups of a shard keep for members that are away.
+constexpr RaftIndex kFarBehind = 256;  // Entries. Fewer than this are ever in flight to a node.
+// Thousands of groups have timers several times a second, so the times are rounded to coincide.
+constexpr Milliseconds kTimerStep = 100, kQuiescentTimerStep = 1000;
+// The bytes of entries that all groups of a shard together keep for absent replicas.
 constexpr std::size_t kKeptByAll = std::size_t{64} << 20;
 
-// Entries whose beginning has left the log: with them a member would pass for one that has the
-// messages. It asks for a whole state instead.
+// Drops entries whose predecessors have left the log, because with them the replica would appear to
+// have the messages. The replica asks for a snapshot instead.
 GroupStart without_entries(const GroupStart& found) {
   const RaftIndex committed = std::min(found.snapshot.index, found.commit);
   const GroupPromise promise{std::max<RaftTerm>(found.snapshot.term, 1),
@@ -49,13 +49,13 @@ MemberId Replica::self() const {
   return place_.links ? place_.links->member() : kAlone;
 }
 
-// No other node has a part in it. The member may be one that this node was before it lost its disk,
-// or what it had promised.
+// Whether `nodes` names only this node. The member id may be a former id of this node, from before
+// it lost its disk or its Raft promises.
 bool Replica::is_only_here(const std::vector<MemberId>& nodes) const {
   return nodes.size() == 1 && node_of(nodes.front()) == node_of(self());
 }
 
-// Whoever is no founder is let in by the leader.
+// A replica that is not a founder waits until the leader adds it to the group.
 GroupStart Replica::bootstrap() const {
   if (!place_.links) return bootstrap_group({{kAlone, true}});
   Members members;
@@ -67,8 +67,8 @@ GroupStart Replica::bootstrap() const {
   return members.size() == 1 ? bootstrap_alone() : bootstrap_group(members);
 }
 
-// There may be messages that no entry has: others have to get the state. To the engine one of the
-// first entry is none.
+// The queue may have messages that are in no entry, so new replicas must get a snapshot. Its index
+// is 2, because libraft ignores a snapshot at index 1.
 GroupStart Replica::bootstrap_alone() const {
   GroupStart start{.term = 1, .vote = {}, .snapshot = {}, .entries = {}, .commit = 2};
   start.snapshot = {
@@ -76,8 +76,8 @@ GroupStart Replica::bootstrap_alone() const {
   return start;
 }
 
-// Other nodes ignore a leader whose term is lower than one that they remember. The number of this
-// node's incarnation follows the clock, and is beyond all terms that a lost disk has known.
+// Other nodes ignore a leader whose term is lower than a term that they remember. This node's
+// incarnation number follows the clock, and so exceeds all terms that a lost disk has known.
 GroupStart Replica::bootstrap_again() const {
   GroupStart start = bootstrap_alone();
   start.term = place_.links->self().run;
@@ -88,12 +88,13 @@ RaftOptions Replica::options() const {
   RaftOptions options;
   if (!place_.links) return options;
   options.heartbeat = 400;
-  options.in_flight = 64;  // an entry has all that came in a turn
-  options.install = 2000;  // then the state is sent again: the member may have been down
+  options.in_flight = 64;  // An entry holds all operations of a turn.
+  // The snapshot is resent after this time, as the replica may have been down.
+  options.install = 2000;
   options.kept_when_shared = 4096;
   options.quiesce_after = 2000;
   options.slowdown = 15;
-  // Mixed: the queues of a shard have ids with the same remainder.
+  // The id is hashed, because the ids of a shard's queues all have the same remainder.
   options.succession =
       static_cast<unsigned>(static_cast<std::uint64_t>(stored_id_) * 0x9E3779B9u >> 16);
   options.seed = static_cast<unsigned>(static_cast<std::uint64_t>(self()) * 0x9E3779B9u ^
@@ -101,9 +102,9 @@ RaftOptions Replica::options() const {
   return options;
 }
 
-// Where no other node is left that could have the queue, it begins with what is here, if only with
-// nothing.
-void Replica::go_on_without_lost(GroupStart& start) const {
+// If no other node is left that could have the queue, the group bootstraps again with the local
+// messages, even if there are none.
+void Replica::drop_lost_members(GroupStart& start) const {
   const GroupLinks& links = *place_.links;
   if (!links.has_lost()) return;
   forget_members(start, self(), [&links](MemberId member) { return links.is_lost(member); });
@@ -116,8 +117,8 @@ void Replica::go_on_without_lost(GroupStart& start) const {
   }
 }
 
-// A queue is moved to another node before that node has logged anything of it. Its list then names
-// this member alone, and has no founder; the messages are still at the former node.
+// A queue can be moved to a node before that node has logged any of it. The list of nodes then
+// names only this replica and has no founder, and the messages are still on the former node.
 void Replica::restart(std::optional<GroupStart> found) {
   const bool is_the_only_one = place_.links && is_only_here(place_.nodes);
   const bool was_moved_here =
@@ -127,8 +128,9 @@ void Replica::restart(std::optional<GroupStart> found) {
   begin(found ? std::move(*found) : bootstrap(), is_new);
 }
 
-// The log is that of this node's former member, and says that it was alone. But the queue has got
-// other nodes since, whose newer messages a leader with a fresh term would overwrite.
+// Whether the log belongs to this node's former member id and says that the replica was alone,
+// although the queue has gained other nodes since. A leader with a fresh term would overwrite their
+// newer messages.
 bool Replica::has_outlived_backup(const GroupStart& start) const {
   const Members members = start.newest_members();
   return place_.links && members.size() == 1 && members.front().id != self() &&
@@ -136,8 +138,8 @@ bool Replica::has_outlived_backup(const GroupStart& start) const {
 }
 
 void Replica::begin(GroupStart start, bool is_new) {
-  if (place_.links) go_on_without_lost(start);
-  // Damage to the log may have taken what said so.
+  if (place_.links) drop_lost_members(start);
+  // Damage to the log may have destroyed the membership record.
   if (!place_.links && start.newest_members().empty()) start.snapshot.members = {{kAlone, true}};
   if (has_outlived_backup(start)) {
     start = resigned();
@@ -148,7 +150,7 @@ void Replica::begin(GroupStart start, bool is_new) {
     if (members.front().id != self()) start.term = std::max(start.term, bootstrap_again().term);
     start.snapshot.members = {{self(), true}};
   }
-  // Of a queue that another member than this one had here something may be missing.
+  // Messages may be missing if the local data was written under another member id.
   if (place_.links && members.empty()) {
     copied_.begin_copy({});
     copied_.end_copy();
@@ -160,7 +162,7 @@ void Replica::begin(GroupStart start, bool is_new) {
   const Milliseconds now = host_.uptime();
   begun_at_ = now;
   raft_ = std::make_unique<RaftGroup>(self(), options(), *this, std::move(start), now);
-  // The log is to know the group from its first record on.
+  // The group's first record in the log must be a checkpoint.
   if (is_new) checkpoint();
   if (place_.links) {
     for (const NodeNumber node : place_.links->nodes()) connected(node);
@@ -174,8 +176,8 @@ void Replica::begin(GroupStart start, bool is_new) {
 
 void Replica::end_turn() {
   ProxiedGroup::end_turn(*raft_, host_.uptime());
-  hand_out();
-  arm();
+  flush_raft_output();
+  arm_timer();
   if (log::enabled(log::Category::kRaft, log::Level::kDebug)) log_change_of_lead();
 }
 
@@ -199,7 +201,7 @@ void Replica::log_change_of_lead() {
              static_cast<int>(node_of(raft_->leader())), raft_->applied(), raft_->last(), replicas);
 }
 
-void Replica::hand_out() {
+void Replica::flush_raft_output() {
   RaftOutput output = raft_->take_output();
   for (const GroupRecord& record : output.records) {
     const auto* entry = std::get_if<EntryRecord>(&record);
@@ -235,7 +237,7 @@ void Replica::logged(bool durable) {
   if (turn.number < checkpoint_turn_) return;
   failed_ = failed_ || !durable;
   if (failed_) {
-    checkpoint_epoch_ = {};  // that may be among what is lost, and the old files all that there is
+    checkpoint_epoch_ = {};  // The checkpoint may be lost too, which leaves only the old log files.
     return journal_.retry_soon();
   }
   raft_->logged(turn.records, host_.uptime());
@@ -251,38 +253,38 @@ void Replica::retry() {
 
 void Replica::checkpoint() {
   raft_->checkpoint(host_.uptime());
-  hand_out();
+  flush_raft_output();
   checkpoint_epoch_ = journal_.epoch();
 }
 
-// What the group has said of messages in chunks goes with the log's old files.
+// The group's records about messages in chunks are deleted with the log's old files.
 void Replica::moved_out(LogEpoch up_to, bool whole) {
   if (whole || checkpoint_epoch_ <= up_to) checkpoint();
 }
 
 // ---- time ----
 
-void Replica::arm() {
+void Replica::arm_timer() {
   if (!place_.links) return;
   Milliseconds next = raft_->next_tick();
   if (leads() && !raft_->is_quiescent())
     next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
   if (copy_) next = std::min(next, ask_again_at_);
-  const Milliseconds step = raft_->is_quiescent() ? kTogetherAtRest : kTogether;
+  const Milliseconds step = raft_->is_quiescent() ? kQuiescentTimerStep : kTimerStep;
   if (!raft_->hurries()) next = (next + step - 1) / step * step;
   if (next >= wakes_at_) return;
   wakes_at_ = next;
   host_.wake_queue_at_uptime(id_, next);
 }
 
-// The queue's only replica was on a disk that this node has lost. Replicas that were about to be
-// dropped may still have the queue, and get some time to speak up.
+// Handles a queue whose only replica was on a disk that this node has lost. Replicas that were
+// about to be dropped may still have the queue, and get some time to make contact.
 void Replica::begin_anew_if_lost(Milliseconds now) {
   const bool was_only_here = is_only_here(place_.nodes) && place_.nodes.front() != self();
   if (!was_only_here || !raft_->members().empty() || raft_->leader_heard_at(now) != 0) return;
   if (now < begun_at_ + kAwaitOthers || copy_ || !turns_.empty()) return;
   log::warning(log::Category::kQueue,
-               "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and begins "
+               "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and starts "
                "again without messages",
                queue_.record().name, queue_.record().vhost);
   records_ = 0;
@@ -306,13 +308,13 @@ void Replica::on_time() {
   host_.end_turn_later(id_);
 }
 
-// A node that has lost its disk has another member now, one that was taken out has none.
+// A node that has lost its disk has a new member id, and a node that was removed has none.
 void Replica::look_after_members() {
   assert(leads() && place_.links);
   const Milliseconds now = host_.uptime();
   members_at_ = now + kLookAfterMembers;
-  if (leaves_lead()) return;
-  look_who_is_behind();
+  if (hand_over_if_drained()) return;
+  find_lagging_node();
   std::vector<MemberId> wanted;
   for (const MemberId node : place_.nodes) {
     const MemberId member = place_.links->member_of(node_of(node));
@@ -337,26 +339,27 @@ void Replica::look_after_members() {
   }
 }
 
-void Replica::look_who_is_behind() {
+void Replica::find_lagging_node() {
   assert(leads());
   NodeNumber found{};
   for (const MemberId wanted : place_.nodes) {
     const NodeNumber node = node_of(wanted);
     if (node == node_of(self()) || !place_.links->nodes().contains(node)) continue;
-    const MemberId present = place_.links->member_of(node);  // not who had lost the disk
+    const MemberId present = place_.links->member_of(node);  // Not the id from before a lost disk.
     const auto is_there = [present](const Member& member) {
       return member.id == present && member.votes;
     };
     const auto member = std::ranges::find_if(raft_->members(), is_there);
     const bool has_most =
-        member != raft_->members().end() && raft_->match(member->id) + kMuch >= raft_->last();
+        member != raft_->members().end() && raft_->match(member->id) + kFarBehind >= raft_->last();
     if (!has_most) found = node;
   }
   if (std::exchange(behind_, found) != found) host_.queue_changed(id_);
 }
 
-// In maintenance: to the one that lacks least. False: it goes on, and tries again when it has to.
-bool Replica::leaves_lead() {
+// In maintenance, transfers the leadership to the most current replica. Returns false if this
+// replica keeps the lead for now; the next look_after_members() tries again.
+bool Replica::hand_over_if_drained() {
   if (!place_.links->is_drained(node_of(self()))) return false;
   NodeNumber best{};
   RaftIndex has = 0;
@@ -396,7 +399,7 @@ GroupStart Replica::resigned() {
   return {.term = kBlankPromise.term, .promise = kBlankPromise};
 }
 
-// Else a restart would find a member that passes for one with all messages.
+// Without this record, a restart would find a replica that appears to have all messages.
 std::size_t Replica::resign() {
   write(
       EntryRecord{kBlankPromise.index, 0, {kBlankPromise.term, RaftEntry::Kind::kCopied, nullptr}});
@@ -407,7 +410,7 @@ GroupStatus Replica::status() const {
   GroupStatus status{raft_->term(), raft_->last(), raft_->applied(), {}};
   for (const Member& member : raft_->members()) {
     const NodeNumber node = node_of(member.id);
-    // Not for a node that has lost its disk: it is to be another member.
+    // A node that has lost its disk does not count as a voter until its new member id has joined.
     const bool votes =
         member.votes && (!place_.links || place_.links->member_of(node) == member.id);
     status.replicas.push_back({node, member.id == self(), votes, raft_->match(member.id)});
@@ -430,7 +433,7 @@ bool Replica::hand_over(NodeNumber to) {
 // ---- other nodes ----
 
 bool Replica::receive(RaftMessage message) {
-  // It was away when it was taken out.
+  // The sender may have been unreachable when it was removed from the group.
   const auto is_sender = [&message](const Member& member) { return member.id == message.from; };
   const bool is_member = std::ranges::any_of(raft_->members(), is_sender);
   if (message.kind == kEngineVoteRequest && !is_member) drop_if_unwanted(node_of(message.from));
@@ -439,7 +442,7 @@ bool Replica::receive(RaftMessage message) {
   } catch (const RaftContradiction& error) {
     log::error(log::Category::kQueue,
                "queue '{}' in vhost '{}': this replica contradicts the leader ({}), as after a "
-               "restore from backups; it gives up its messages and copies the leader's",
+               "restore from backups; it discards its messages and copies the leader's",
                queue_.record().name, queue_.record().vhost, error.what());
     return false;
   }
@@ -461,7 +464,7 @@ void Replica::receive(NodeNumber from, const CopyRequest& request) {
       request, [this, from](const CopyPart& part) { place_.links->send(from, stored_id_, part); });
 }
 
-// No faster than the disk takes it, or the whole queue would wait for that in memory.
+// Requests parts no faster than the disk writes them, or the whole queue would pile up in memory.
 void Replica::ask_for_copy() {
   assert(copy_ && !raft_->leads());
   if (journal_.congested() || turns_.size() > kUnloggedParts) {

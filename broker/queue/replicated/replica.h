@@ -1,6 +1,6 @@
 #pragma once
-// A replicated queue's member on this node. What the queue decides is said to its group, and
-// happens once the group has it for certain: a majority of the nodes has it on disk. Used on the
+// The replica of a queue on this node. The queue proposes its decisions to the Raft group, and they
+// take effect once they are committed, that is, on disk on a majority of the replicas. Used on the
 // queue's shard.
 
 #include <cstdint>
@@ -20,30 +20,31 @@
 
 namespace coney {
 
-// A queue whose messages can be copied to another member.
+// A queue whose messages can be copied to another replica.
 class CopiedQueue {
  public:
   virtual ~CopiedQueue() = default;
 
-  // Whether other nodes may be given the queue. It is asked again until the answer is yes.
+  // Whether the queue is ready to be copied to other nodes. Is called until it returns true.
   virtual bool prepare_for_replicas() { return true; }
-  // Keeps those of its messages that the image says live; the others of these come in parts. Of an
-  // empty image: forgets all.
-  virtual void begin_copy(std::string_view image) = 0;
-  // After that: the first that is not here of those from `next` on, or of all.
+  // Keeps the local messages that are live in the snapshot; the missing messages arrive in parts.
+  // An empty snapshot discards all messages.
+  virtual void begin_copy(std::string_view snapshot) = 0;
+  // After begin_copy(): the first missing position from `next` on, or in the whole queue.
   virtual QueuePosition lacks_from(std::optional<QueuePosition> next) = 0;
   virtual void copy(const Payload& messages) = 0;
   virtual void end_copy() = 0;
-  // Of the leader's: `then` is called when they have been read, and not when they could not.
+  // On the leader: calls `then` when the messages have been read, and never if the read fails.
   using CopyThen = std::function<void(CopyPart)>;
   virtual void read_copy(const CopyRequest& request, CopyThen then) = 0;
 };
 
-// Which nodes have the queue.
+// The nodes that have replicas of the queue.
 struct QueuePlace {
   GroupLinks* links = nullptr;  // null: there is no cluster
   std::vector<MemberId> nodes{};
-  // So many of the first ones begin with it, the first of all leads; others get it from them.
+  // The first `founders` nodes bootstrap the group, and the very first node leads. The other nodes
+  // copy the queue from them.
   std::uint64_t founders = 0;
 };
 
@@ -53,13 +54,14 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, CopiedQueue& copied,
           QueuePlace place);
 
-  // The queue has its group from here on.
+  // Bootstraps the queue's Raft group.
   void start() { begin(bootstrap(), true); }
-  // Instead, with what a restart has found; nullopt: the queue had no group.
+  // Replaces start() after a restart. `found` is the recovered Raft state, or nullopt if the queue
+  // had no group.
   void restart(std::optional<GroupStart> found);
-  // Messages that were here before, and that the log does not have. After start().
+  // Logs messages that the queue already had, and that the log lacks. To be called after start().
   void keep(const Payload& messages) { write(copied(messages)); }
-  // The end of a turn: what was decided goes to the log, and to the other members.
+  // Writes this turn's decisions to the log, and sends them to the other replicas.
   void end_turn();
   // The queue may have logged decisions, which then have to go into an entry in this turn.
   void note_decisions();
@@ -67,30 +69,31 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void on_time();
   // The log has failed, and may work again.
   void retry();
-  // Some of what was decided may be lost, so that nothing more is taken.
+  // Some decisions may be lost, so the queue accepts nothing more.
   bool has_failed() const { return failed_; }
   // The entry that is being applied was logged in this epoch, or in a later one.
   LogEpoch epoch() const { return entry_epochs_.of(applied()); }
-  // There are others: what is here when it takes the lead may have been delivered by them.
+  // If there are other replicas, they may have delivered the messages that a new leader finds.
   bool has_others() const { return raft_->members().size() > 1; }
-  // Other nodes are to have it from here on.
+  // Sets the nodes that should have replicas from now on.
   void set_nodes(std::vector<MemberId> nodes, std::uint64_t founders);
-  // Of the leader's: a node that is not to have the queue is told when the group is without it.
+  // On the leader: a node that should have no replica is notified once it has left the group.
   void drop_if_unwanted(NodeNumber node);
-  // The group is without it, and the log is to say that it has nothing. Returns how many answers of
-  // the log are to come: its messages have to stay until then. Nothing is called after it.
+  // Logs that this replica has left the group and has no data. Returns the number of outstanding
+  // log answers; the messages must stay until those have arrived. No other call may follow.
   std::size_t resign();
-  // What a member begins with after that.
+  // The initial Raft state of a replica after resign().
   static GroupStart resigned();
-  // Of the leader's.
+  // Meaningful on the leader.
   GroupStatus status() const;
-  // A node that can be reached and lacks much of the queue, or all; 0: none does.
+  // A reachable node that lacks much or all of the queue, or 0 if there is none.
   NodeNumber behind() const { return leads() ? behind_ : NodeNumber{}; }
   bool hand_over(NodeNumber to);
 
   // ---- from other nodes ----
   using ProxiedGroup::receive;
-  // False: the leader contradicts this replica, which has to resign() and is not to be used again.
+  // Returns false if the leader contradicts this replica, which must then resign() and not be used
+  // again.
   [[nodiscard]] bool receive(RaftMessage message);
   void receive(NodeNumber from, const CopyRequest& request);
   void receive(const CopyPart& part);
@@ -107,10 +110,10 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   QueueSpace space() const override { return {}; }
 
  private:
-  // Records that the log was given in one turn of the journal.
+  // The records that were handed to the log in one turn of the journal.
   struct Turn {
     std::uint64_t number = 0;
-    std::uint64_t records = 0;  // with all before them
+    std::uint64_t records = 0;  // Includes the records of all earlier turns.
   };
 
   MemberId self() const;
@@ -122,19 +125,19 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   bool has_outlived_backup(const GroupStart& start) const;
   void begin_anew_if_lost(Milliseconds now);
   bool is_only_here(const std::vector<MemberId>& nodes) const;
-  void go_on_without_lost(GroupStart& start) const;
+  void drop_lost_members(GroupStart& start) const;
   RaftOptions options() const;
   void checkpoint();
-  void hand_out();
+  void flush_raft_output();
   static GroupRecord copied(const Payload& messages) {
     return EntryRecord{0, 0, {0, RaftEntry::Kind::kCopied, messages}};
   }
   void write(const GroupRecord& record);
   void log_change_of_lead();
-  void arm();
+  void arm_timer();
   void look_after_members();
-  bool leaves_lead();
-  void look_who_is_behind();
+  bool hand_over_if_drained();
+  void find_lagging_node();
   void ask_for_copy();
 
   Queue& queue_;
@@ -145,20 +148,20 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   const StoredQueueId stored_id_;
   QueuePlace place_;
   std::unique_ptr<RaftGroup> raft_;
-  std::deque<Turn> turns_;  // that are not on disk yet
+  std::deque<Turn> turns_;  // The turns that are not on disk yet.
   std::uint64_t records_ = 0;
   EntryEpochs entry_epochs_;
-  LogEpoch checkpoint_epoch_{};        // all that is needed was said then, or later
-  bool failed_ = false;                // what is not on disk has to be said again
-  std::uint64_t checkpoint_turn_ = 0;  // earlier turns say nothing any more
+  LogEpoch checkpoint_epoch_{};        // All necessary records are in this epoch or in later ones.
+  bool failed_ = false;                // A write has failed, so a checkpoint is needed.
+  std::uint64_t checkpoint_turn_ = 0;  // The log's answers for earlier turns are ignored.
 
   std::tuple<RaftTerm, MemberId, std::size_t> logged_state_;  // see log_change_of_lead()
   Milliseconds begun_at_ = 0;
   Milliseconds wakes_at_ = UINT64_MAX;
-  Milliseconds members_at_ = 0;  // when to look after them again
+  Milliseconds members_at_ = 0;  // The time of the next look_after_members().
   NodeNumber behind_{};
-  std::set<NodeNumber> dropped_;  // who is to be told that it is no member any more
-  // While it copies: what it has asked for, and when it asks again.
+  std::set<NodeNumber> dropped_;  // The nodes that must be told that they have left the group.
+  // During a copy: the outstanding request, and the time at which it is repeated.
   std::optional<CopyRequest> copy_;
   Milliseconds ask_again_at_ = 0;
 };

@@ -24,11 +24,11 @@ struct QueueClients {
 
 struct ReplicaQueue {
   std::unique_ptr<Queue> queue;
-  Replica* replica = nullptr;  // It belongs to `queue`.
-  QueueClients clients{};      // Of a queue that was in use; its proxy takes them over.
+  Replica* replica = nullptr;  // Owned by `queue`.
+  QueueClients clients{};  // The clients of a queue that was in use, which its proxy takes over.
 };
 
-// Makes an empty one.
+// Creates an empty replica.
 using MakeReplicaQueue = std::function<ReplicaQueue(QueueSettingsPtr, QueuePlace)>;
 
 }  // namespace coney

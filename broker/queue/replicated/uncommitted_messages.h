@@ -1,6 +1,6 @@
 #pragma once
-// The messages that a leader has put into its log and that are not committed yet, and the confirms
-// that are due for those that are. Pure.
+// The messages that a leader has logged and that are not committed yet, and the confirms that are
+// due for committed messages. Pure.
 
 #include <cassert>
 #include <cstdint>
@@ -22,7 +22,7 @@ class UncommittedMessages {
   };
 
   std::uint64_t size() const { return entries_.size(); }
-  // Both are of the messages that count towards the queue's length limit.
+  // These totals cover only the messages that count towards the queue's length limit.
   std::uint64_t count() const { return count_; }
   std::uint64_t bytes() const { return bytes_; }
 
@@ -33,7 +33,8 @@ class UncommittedMessages {
     }
     entries_.push_back(std::move(next));
   }
-  // The message at this position is committed. Returns it, or null if another leader has logged it.
+  // Notes that the message at this position is committed. Returns the message, or null if another
+  // leader has logged it.
   MessageRef commit(QueuePosition position) {
     if (entries_.empty() || entries_.front().position != position) return {};
     Entry first = std::move(entries_.front());
@@ -46,12 +47,12 @@ class UncommittedMessages {
     }
     return std::move(first.message);
   }
-  // The queue is deleted, and so counts as having taken all of them.
+  // A deleted queue confirms all outstanding publishes.
   void confirm_all() {
     for (const Entry& each : entries_) confirm(each.id);
   }
   std::vector<ConfirmMail> take_confirms() { return std::exchange(confirms_, {}); }
-  // The lead is lost, and the proxies send these messages to the next leader.
+  // The replica has lost its leadership, and the proxies resend these messages to the next leader.
   void clear() {
     entries_.clear();
     count_ = bytes_ = 0;

@@ -11,7 +11,7 @@ void visit_parts(auto& fields, Part<QueueStatistics> auto& one) {
 
 namespace {
 
-// Nothing in it belongs to this node, whose number would be 0.
+// No node has this number, so decoding never turns an id into a local one (node 0).
 constexpr NodeNumber kNoNode{255};
 
 template <typename... Parts>

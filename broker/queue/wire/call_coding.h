@@ -1,6 +1,6 @@
 #pragma once
-// What the front of a replicated queue asks of the queue, wherever that leads, and what it answers,
-// as bytes. Pure.
+// Encodes the calls that a proxy sends to the leader of a replicated queue, and the leader's
+// answers. Pure.
 
 #include <optional>
 #include <variant>
@@ -15,7 +15,7 @@ namespace coney {
 
 using ProxyCall = std::variant<QueueCall, BrowseCall>;
 
-// Both are read as a ProxyCall.
+// decode_call() reads both kinds as a ProxyCall.
 Payload encode_call(const QueueCall& call);
 Payload encode_call(const BrowseCall& call);
 std::optional<ProxyCall> decode_call(std::string_view bytes);

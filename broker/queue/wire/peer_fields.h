@@ -1,6 +1,6 @@
 #pragma once
-// The parts of mail as bytes for a shard of another node, and back. What belongs to a node has its
-// number on the way; to the node itself that is 0. On the way 0 stands for the id before.
+// Encodes and decodes the fields of mail for a shard on another node. A node refers to itself as
+// node 0, but its ids carry its real number on the wire. On the wire, 0 repeats the previous id.
 
 #include <concepts>
 #include <optional>
@@ -23,7 +23,7 @@ namespace coney {
 template <typename T>
 concept Number = std::integral<T> && !std::same_as<T, bool>;
 
-// The last ids: mail of a turn is mostly for the same queue, from the same client.
+// The previous ids. The mail of a turn is mostly for the same queue, and from the same client.
 using PeerIds = std::tuple<QueueId, ConnectionId>;
 
 class PeerWriter {
@@ -32,13 +32,13 @@ class PeerWriter {
   PeerWriter(const PeerWriter&) = delete;
   PeerWriter& operator=(const PeerWriter&) = delete;
 
-  // One of these stands in front of all that is sent at once.
+  // Writes the header that starts every batch: the indexes of the sending and receiving shards.
   void begin(std::uint8_t from, std::uint8_t to) { bytes_.copy(std::string{char(from), char(to)}); }
   bool empty() const { return size() == 0; }
   static bool at_end() { return false; }  // See PeerReader.
   std::size_t size() const { return bytes_.size(); }
   ParcelWriter& bytes() { return bytes_; }
-  // Both: all that was written; begins anew.
+  // These methods return all written bytes, and reset the writer.
   Parcel take_parcel() {
     last_ = {};
     return bytes_.take();
@@ -67,7 +67,7 @@ class PeerWriter {
     last = id;
     const NodeNumber node = node_of(id.shard);
     (*this)(node == NodeNumber{} ? self_ : node);
-    // A shard without a slot is an id, too.
+    // An id may name only a shard, without a slot.
     (*this)(static_cast<std::uint16_t>(id.shard) % kMaxShards);
     (*this)(id.slot);
     (*this)(id.generation);
@@ -81,7 +81,7 @@ class PeerWriter {
     (*this)(list.size());
     for (const T& each : list) (*this)(each);
   }
-  // What has parts of its own: see peer_mail.cc.
+  // Composite types list their fields in visit_parts(); see peer_parts.h and peer_mail.cc.
   template <typename T>
   requires std::is_class_v<T>
   void operator()(const T& value) { visit_parts(*this, value); }

@@ -1,6 +1,6 @@
 #pragma once
-// What nodes tell each other of queues, as bytes: one list for PeerWriter and PeerReader alike. New
-// fields come last.
+// The wire format of the queue types that nodes exchange. PeerWriter and PeerReader share one list
+// of fields for each type. New fields come last.
 
 #include <algorithm>
 #include <type_traits>
@@ -67,7 +67,8 @@ void visit_parts(auto& fields, Part<GetCall> auto& one) {
   fields(one.no_ack);
   fields(one.even_paused);
 }
-// Whether the consumer has room is known where it is; the queue's side counts what is on its way.
+// The gate is not sent: only the consumer's node knows whether the consumer has room, and the
+// queue's node counts the bytes in flight.
 void visit_parts(auto& fields, Part<SubscribeCall> auto& one) {
   fields(one.key);
   fields(one.options.no_ack);
@@ -110,7 +111,7 @@ void visit_parts(auto& fields, Part<TransferCall> auto& one) {
   fields(one.to);
 }
 
-// In its place: messages are many, and a variant of all kinds of mail is large.
+// Decodes in place, because messages are frequent and a variant of all kinds of mail is large.
 template <typename Variant, std::size_t n>
 void read_alternative(PeerReader& from, Variant& into) {
   from(into.template emplace<n>());
@@ -167,7 +168,7 @@ void visit_parts(auto& fields, Part<QueueAnswer> auto& one) {
   fields(*one.delivery);
 }
 
-// ---- looking at messages ----
+// ---- browsing ----
 
 void visit_optional(auto& fields, auto& value) {
   bool is_there = value.has_value();
@@ -252,14 +253,14 @@ void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   fields(gauges.leader);
   fields(gauges.behind);
   visit_optional(fields, gauges.active_consumer);
-  // Clocks differ: the oldest message has an age on the way.
+  // The nodes' clocks differ, so the wire carries the oldest message's age instead of a time.
   const std::uint64_t now = steady_time(), oldest = gauges.oldest_ready_at;
   std::uint64_t age = oldest == 0 ? 0 : now - std::min(now, oldest) + 1;
   fields(age);
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(gauges)>>) {
     if (age != 0) gauges.oldest_ready_at = now - std::min(now, age - 1);
   }
-  // The gauges come last in each message that has them, and those of 0.2.0 end here.
+  // The gauges come last in each message that has them, and those of version 0.2.0 end here.
   if (fields.at_end()) return;
   fields(gauges.messages_dlx);
   fields(gauges.message_bytes_dlx);
