@@ -1,6 +1,6 @@
 #pragma once
-// With the queues of which shard a connection has nearly all its traffic, and for how long that has
-// been so. Pure.
+// Finds the shard whose queues get nearly all of a connection's traffic, and tracks how long that
+// has been the same shard. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -12,7 +12,7 @@ namespace coney {
 
 class Affinity {
  public:
-  // Each message is a vote, and those for different shards cancel out.
+  // Each message is a vote, and votes for different shards cancel out.
   void note(ShardId shard, std::uint32_t messages) {
     votes_ += messages;
     if (shard == candidate_) {
@@ -34,10 +34,10 @@ class Affinity {
     ticks_ = std::exchange(shard_, now) == now ? ticks_ + 1 : 1;
   }
 
-  // Both of the last tick.
+  // The results of the last tick.
   std::optional<ShardId> shard() const { return shard_; }
   std::uint32_t messages() const { return messages_; }
-  // For which shard() has been the same.
+  // The number of ticks for which shard() has not changed.
   std::uint32_t ticks() const { return ticks_; }
 
  private:

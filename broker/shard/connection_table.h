@@ -1,6 +1,7 @@
 #pragma once
 // The connections of a shard by their ids. A connection that has moved to another shard is a guest
-// there, and keeps its slot at home (shard_moves.cc). Used on the shard's thread, unless said.
+// there, and keeps its slot on its home shard (shard_moves.cc). Used on the shard's thread, unless
+// noted otherwise.
 
 #include <atomic>
 #include <cstdint>
@@ -45,20 +46,21 @@ class ConnectionTable {
     for (const auto& [id, guest] : guests_) visit(*guest);
   }
 
-  // The generations of all slots begin behind `first_generation`.
+  // The generations of all slots start after `first_generation`.
   ConnectionId take_slot(std::uint32_t first_generation);
   ShardClient& put(ConnectionId id, std::unique_ptr<ShardClient> client);
   void destroy(ConnectionId id);
   // Follows destroy(), on the connection's home shard.
   void free_slot(ConnectionId id);
   void destroy_all();
-  // From the connection's home to another shard, or back. REQUIRES: this thread owns both shards.
+  // Moves a connection from its home shard to another shard, or back. REQUIRES: this thread owns
+  // both shards.
   void move_to(ConnectionTable& other, ConnectionId id);
 
  private:
   struct Slot {
     std::uint32_t generation = 0;
-    ShardId host{};  // If it is another shard, that one has the client as its guest.
+    ShardId host{};  // If this is another shard, the client is a guest there.
     std::unique_ptr<ShardClient> client;
   };
 

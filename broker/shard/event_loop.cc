@@ -10,7 +10,7 @@
 
 namespace coney {
 
-// The kernel hears that something is no longer wanted only when it reports it in vain.
+// An event is unregistered lazily, when the kernel reports it although nobody waits for it.
 class EventLoop::Watch final : public SocketWatch {
  public:
   Watch(EventLoop& loop, int fd, SocketHandler& handler)
@@ -50,7 +50,7 @@ class EventLoop::Watch final : public SocketWatch {
   std::uint32_t wanted_ = 0, registered_ = 0;
 };
 
-// Each write to the waker is an edge: it is never read.
+// The waker is edge-triggered, so each write wakes the loop and the waker is never read.
 EventLoop::EventLoop()
     : epoll_(::epoll_create1(EPOLL_CLOEXEC)), waker_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   epoll_event woken{.events = EPOLLIN | EPOLLET, .data = {.fd = waker_.get()}};
@@ -90,7 +90,7 @@ void EventLoop::set_alarm(Clock::time_point time, Task task) {
   alarm_ = std::prev(timers_.upper_bound(time));
 }
 
-// Those that were found before come first, so that none waits for ever.
+// Sockets that were found ready earlier are served first, so that no socket starves.
 void EventLoop::find_ready(int timeout) {
   if (next_ready_ != end_ready_) return;
   const int count =
@@ -112,7 +112,7 @@ void EventLoop::wait(std::unique_lock<std::mutex>& owner) {
   } else {
     find_ready(0);
   }
-  state_.exchange(State::kRuns);  // by reading it sees what was done before wake()
+  state_.exchange(State::kRuns);  // The read makes the writes before wake() visible.
 }
 
 bool EventLoop::poll() {
@@ -134,7 +134,7 @@ void EventLoop::run_tasks(Clock::time_point now) {
   for (const Task& task : due) task();
 }
 
-// The descriptor may be another socket's by now, which then reads or writes in vain.
+// The descriptor may belong to another socket by now, which then gets a harmless spurious event.
 bool EventLoop::serve_socket() {
   if (next_ready_ == end_ready_) return false;
   const epoll_event found = ready_[next_ready_++];

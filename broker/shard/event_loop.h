@@ -1,7 +1,7 @@
 #pragma once
-// What a shard waits for: sockets, times, and tasks. A socket stays registered with the kernel
-// while its handler goes on asking for it, so that a read costs no call beside the read. Used by
-// one thread at a time, unless said.
+// A shard's event loop, which waits for sockets, timers and tasks. A socket stays registered with
+// the kernel while its handler keeps asking for events, so a read needs no extra system call. Used
+// by one thread at a time, unless noted otherwise.
 
 #include <sys/epoll.h>
 
@@ -24,26 +24,26 @@ class EventLoop {
   using Clock = std::chrono::steady_clock;
   using Task = std::function<void()>;
 
-  EventLoop();  // throws std::system_error when there are no descriptors
+  EventLoop();  // Throws std::system_error if no file descriptors are left.
 
   // ---- any thread ----
-  // Ends the present or the next wait(). A call to the system only while one is under way.
+  // Ends the current or the next wait(). Makes a system call only while the loop is sleeping.
   void wake();
   void post(Task task);
   bool sleeps() const { return state_.load(std::memory_order_relaxed) == State::kSleeps; }
 
-  // ---- who has the loop ----
+  // ---- the thread that owns the loop ----
   std::unique_ptr<SocketWatch> watch(int fd, SocketHandler& handler);
   void post_at(Clock::time_point time, Task task);
-  // The same, in place of the one that was set before.
+  // Like post_at(), but replaces the previous alarm.
   void set_alarm(Clock::time_point time, Task task);
-  // Until there may be something to do. Meanwhile `owner` is unlocked, and another thread may have
-  // the loop for what stands above.
+  // Blocks until there may be work. Meanwhile `owner` is unlocked, and another thread may own the
+  // loop and call the methods above.
   void wait(std::unique_lock<std::mutex>& owner);
-  // Without waiting. False: there is nothing to do.
+  // Like wait(), but does not block. Returns false if there is no work.
   bool poll();
   void run_tasks(Clock::time_point now);
-  // Calls the handler of the next socket that was found ready. False: there is none.
+  // Calls the handler of the next ready socket. Returns false if there is none.
   bool serve_socket();
 
  private:

@@ -2,7 +2,7 @@
 
 #include <malloc.h>
 
-// Of mimalloc, which only the broker's program is linked with, and not in every build.
+// A function of mimalloc. Only the broker's executable links mimalloc, and not in every build.
 extern "C" void mi_collect(bool force) noexcept __attribute__((weak));
 
 namespace coney {

@@ -2,8 +2,8 @@
 
 namespace coney {
 
-// Gives the system back what this thread has freed; the allocator would keep it. Takes
-// milliseconds.
+// Returns the memory that this thread has freed to the system, because the allocator would keep it.
+// Takes milliseconds.
 void release_free_memory();
 
 }  // namespace coney

@@ -13,7 +13,7 @@ class HistoryReplay : public std::enable_shared_from_this<HistoryReplay> {
   HistoryReplay(Shard& shard, BindingRecord binding, QueueId history, std::function<void()> then)
       : shard_(shard), binding_(std::move(binding)), history_(history), then_(std::move(then)) {}
 
-  // A count is answered once the queue has what was published before.
+  // The queue answers a count only after it has stored all earlier publishes.
   void start() {
     const auto counted = [self = shared_from_this()](const QueueAnswer& answer) {
       self->left_ = static_cast<std::int64_t>(answer.messages);
@@ -37,7 +37,8 @@ class HistoryReplay : public std::enable_shared_from_this<HistoryReplay> {
     for (const BrowsedMessage& each :
          slice.chunk ? messages_of(*slice.chunk, unreadable) : slice.messages) {
       if (left_-- <= 0) break;
-      const MessageRef message = MessageDraft(*each.message).finish();  // persistent only if it was
+      // The copy is persistent only if the original publish was.
+      const MessageRef message = MessageDraft(*each.message).finish();
       for (const CatalogQueue* queue : destinations(*message)) copies[queue->id].push_back(message);
     }
     next_ = slice.next;

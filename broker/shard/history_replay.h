@@ -1,6 +1,6 @@
 #pragma once
-// Gives what an exchange of type x-recent-history remembers to the destination of a new binding.
-// Used on the shard's thread.
+// Replays the messages that an x-recent-history exchange remembers to the destination of a new
+// binding. Used on the shard's thread.
 
 #include <functional>
 
@@ -10,7 +10,7 @@ namespace coney {
 
 class Shard;
 
-// `then` is called once the destination has it, maybe at once.
+// `then` is called once the destination has the messages, possibly before the function returns.
 void replay_history(Shard& shard, const BindingRecord& binding, std::function<void()> then);
 
 }  // namespace coney

@@ -1,5 +1,6 @@
 #pragma once
-// Publishes that another node has yet to answer, each as often as its queues have got it.
+// The publishes that another node has yet to answer. A publish needs one answer from each of its
+// target queues on that node.
 
 #include <compare>
 #include <cstdint>
@@ -13,11 +14,11 @@ namespace coney {
 
 class OpenPublishes {
  public:
-  // REQUIRES: those of a channel come in their order, or are the last ones again.
+  // REQUIRES: a channel's publishes are added in order, or repeat its most recent publishes.
   void add(const PublishId& first, std::uint32_t count = 1);
-  // Of `count` consecutive ones.
+  // Counts one answer for each of `count` consecutive publishes.
   void answered(const PublishId& first, std::uint32_t count);
-  // All of them, each as often as an answer is missing.
+  // Removes and returns all publishes, each once per missing answer.
   std::vector<PublishId> take();
 
  private:
@@ -28,7 +29,7 @@ class OpenPublishes {
   };
   struct Publish {
     PublishSequence sequence = 0;
-    std::uint32_t answers = 0;  // to come
+    std::uint32_t answers = 0;  // The number of answers that are missing.
   };
 
   std::map<Place, std::deque<Publish>> channels_;

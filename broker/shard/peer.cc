@@ -12,7 +12,7 @@
 namespace coney {
 namespace {
 
-// The other node works on one while the next ones come, and has it in its cache.
+// A batch of this size fits the other node's CPU cache, and is processed while the next arrives.
 constexpr std::size_t kFullBatch = std::size_t{96} << 10;
 
 }  // namespace
@@ -20,7 +20,7 @@ constexpr std::size_t kFullBatch = std::size_t{96} << 10;
 Peer::Peer(Shard& shard, PeerLinks& links, NodeNumber self, NodeNumber node)
     : shard_(shard), links_(links), self_(self), node_(node), calls_(shard) {}
 
-// ---- what leaves ----
+// ---- outgoing mail ----
 
 PeerWriter& Peer::batch_for(Batches& batches, ShardId to) {
   const auto shard = static_cast<std::uint8_t>(static_cast<std::uint16_t>(to));
@@ -72,7 +72,7 @@ struct Peer::Posting {
     const std::uint64_t number =
         nobody_waits ? 0 : peer.add_call(mail.queue, std::move(mail.caller), subscribes);
     peer.write(to, PeerCall{number, mail.queue, std::move(mail.call)});
-    // It has to take turns with others by the time that its client reads consume-ok.
+    // The consumer must be in the queue's rotation by the time that its client reads consume-ok.
     if (turn) peer.write(to, ResumeMail{{*turn}});
   }
   void operator()(PublishRequestMail&& mail) {
@@ -102,7 +102,7 @@ struct Peer::Posting {
     peer.open_parts_ += mail.begin ? 1 : -1;
     peer.write(to, mail);
   }
-  // Its part there has a transaction of its own.
+  // The other node's part of a transaction is a separate transaction, which that node ends.
   void operator()(TransactionEndedMail&&) {}
   void operator()(BrowseMail&& mail) {
     if (!peer.connected_) return mail.then({.failed = true});
@@ -120,7 +120,7 @@ struct Peer::Posting {
     peer.held_credit_.emplace_back(to, mail);
   }
 
-  // What needs nothing more.
+  // All other mail needs no bookkeeping.
   template <typename Other>
   void operator()(Other&& mail) {
     if constexpr (std::is_constructible_v<PeerMail, Other&&>) {
@@ -143,7 +143,7 @@ void Peer::post(ShardId to, DeliverMail&& mail) {
   Posting{*this, to}(std::move(mail));
 }
 
-// Each node has a replicated queue on the shard that its stored id says.
+// On each node, the stored id of a replicated queue determines its shard.
 void Peer::post(StoredQueueId queue, const GroupMessage& message) {
   const ShardId to = shard_of(node_, shard_of_replicated(queue, shards_));
   const auto* raft = std::get_if<RaftMessage>(&message);
@@ -174,8 +174,8 @@ void Peer::end_turn() {
   }
 }
 
-// A client that is slow leaves its deliveries in its connection's buffer: then the queue waits. The
-// connection resumes its consumers when it has room again.
+// A slow client leaves deliveries in its connection's buffer, and the queue then gets no credit.
+// The connection resumes its consumers when it has room again.
 void Peer::give_back_room() {
   for (auto reader = readers_.begin(); reader != readers_.end();) {
     const bool is_gone = !shard_.find(reader->first);
@@ -194,7 +194,7 @@ void Peer::subscribe(ShardId to, const SubscribeCall& call) {
   const auto& [connection, channel, number] = call.key;
   Reader& reader = readers_[connection];
   reader.window = call.options.gate->window;
-  if (call.reading) return;  // a stream has a limit of its own
+  if (call.reading) return;  // A stream has its own limit.
   Prefetch& prefetch = reader.prefetches[channel];
   prefetch.limit = call.options.gate->limit;
   const std::int32_t limit = prefetch.limit->limit();
@@ -230,14 +230,14 @@ void Peer::block(ConnectionId connection) {
   if (ShardClient* client = shard_.find(connection)) client->on_alarm_elsewhere(alarm_);
 }
 
-// ---- what comes ----
+// ---- incoming mail ----
 
 struct Peer::Receiving {
   Peer& peer;
   const ShardId from;
   const Payload& batch;
 
-  // For queues here.
+  // Mail for queues on this node.
   void operator()(PublishMail& mail) { peer.shard_.handle_publish(mail); }
   void operator()(PeerCall& call) { peer.ask(from, std::move(call)); }
   void operator()(PeerRequest& request) {
@@ -281,7 +281,7 @@ struct Peer::Receiving {
     window.received(static_cast<std::int64_t>(credit.bytes));
     if (window.take_starved()) peer.resume(client->second);
   }
-  // Each node has a part of its own, which is whole or not there.
+  // Each node commits its own part of a transaction atomically.
   void operator()(TransactionMail& mail) {
     ShardStorage& storage = peer.shard_.storage();
     if (mail.begin) {
@@ -298,7 +298,7 @@ struct Peer::Receiving {
 
   void operator()(GroupMail& mail) { peer.shard_.groups().receive(peer.node_, mail, batch); }
 
-  // For clients here.
+  // Mail for clients on this node.
   void operator()(PeerAnswer& mail) {
     auto call = peer.calls_.take(mail.number);
     auto* const waiting = call ? std::get_if<QueueCaller>(&call->requester) : nullptr;
@@ -309,7 +309,7 @@ struct Peer::Receiving {
     if (!caller.connection.valid()) {
       return peer.shard_.answer(std::move(caller), queue, std::move(mail.answer));
     }
-    // Not by mail: deliveries that follow it here would overtake it.
+    // The answer is handled directly, because later deliveries would overtake it if it were posted.
     handle(QueueAnswerMail{caller.connection, queue, std::move(mail.answer)});
   }
   void operator()(PeerRequestAnswer& mail) {
@@ -370,7 +370,9 @@ void Peer::receive(const Payload& batch) {
   PeerMail mail;
   while (read_peer_mail(reader, mail)) std::visit(Receiving{*this, from, batch}, mail);
   if (reader.ok()) return;
-  log::error(log::Category::kDefault, "mail of another node cannot be read: run the newer program");
+  log::error(
+      log::Category::kDefault,
+      "cannot decode data from another node, which may run a newer version: upgrade this node");
 }
 
 const std::shared_ptr<ConsumerGate>& Peer::Client::gate(ChannelNumber channel) {
@@ -430,8 +432,8 @@ void Peer::ask(ShardId from, PeerCall call) {
   shard_.handle_call(mail);
 }
 
-// The time is a little longer than that of a replicated queue, whose own answer says more.
-// Publishes wait for as long as the link stands.
+// The timeout is a little longer than that of a replicated queue, whose own answer is more
+// specific. Publishes wait for as long as the link is up.
 std::uint64_t Peer::add_call(QueueId queue, Requester requester,
                              std::optional<ConsumerKey> subscribes) {
   constexpr std::uint64_t kPatience = 57'000;
@@ -448,7 +450,7 @@ void Peer::tick() {
   });
 }
 
-// Who has asked is gone.
+// Undoes an answer whose caller is gone.
 void Peer::discard(QueueId queue, const QueueAnswer& answer) {
   if (answer.delivery) {
     shard_.settle({queue, answer.delivery->position, 1, Settlement::kReturnUnseen});
@@ -456,9 +458,9 @@ void Peer::discard(QueueId queue, const QueueAnswer& answer) {
   if (answer.delete_now) shard_.delete_queue(queue);
 }
 
-// ---- the end of a link ----
+// ---- the loss of a link ----
 
-// What was on its way may have arrived or not: it is not confirmed, and not sent again.
+// Publishes in flight may or may not have arrived. They are nacked, and are not sent again.
 void Peer::lost() {
   connected_ = false;
   ++session_;
@@ -494,7 +496,7 @@ void Peer::end_questions() {
   }
 }
 
-// The node would have told, had its clients only closed their connections.
+// Cleans up as the other node would have done if its clients had closed their connections.
 void Peer::end_clients() {
   for (const auto& [connection, client] : std::exchange(clients_, {})) {
     for (const auto& [queue, consumer] : client.consumers) shard_.tell(queue, CancelCall{consumer});

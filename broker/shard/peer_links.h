@@ -1,5 +1,5 @@
 #pragma once
-// How shards reach those of other nodes.
+// Connects the shards of this node with those of other nodes.
 
 #include <cstdint>
 #include <vector>
@@ -12,14 +12,14 @@ namespace coney {
 class PeerLinks {
  public:
   virtual ~PeerLinks() = default;
-  // Any thread. Batches of one shard for one other arrive in order, or the link is lost. `losses`
-  // says how often the shard has heard that the link to that node was lost: batches that were
-  // written for a former link do not travel over the next one.
+  // Any thread. Batches between two shards arrive in order, or the link is lost. `losses` is the
+  // number of link losses to that node that the shard has heard of, so that batches which were
+  // written for a former link do not travel over the next link.
   virtual void send(NodeNumber to, std::uint64_t losses, std::vector<Parcel> batches) = 0;
-  // A small one that does not wait for those.
+  // Sends a small batch that does not wait behind those of send().
   virtual void overtake(NodeNumber to, std::uint64_t losses, Parcel batch) = 0;
   virtual bool is_connected(NodeNumber node) const = 0;
-  // False: the node is cut off, and may lack queues and bindings that the others have.
+  // Returns false if this node is cut off, and may lack queues and bindings that other nodes have.
   virtual bool has_current_definitions() const { return true; }
 };
 

@@ -12,7 +12,7 @@ void visit_parts(auto& fields, Part<ConsumerTurn> auto& one) {
   fields(one.consumer);
 }
 
-// The first; the others stand at the end of a PeerRun.
+// Writes only the first message. The other messages follow at the end of a PeerRun.
 void visit_parts(PeerWriter& fields, const MessageRun& run) {
   fields(run.front());
 }
@@ -25,11 +25,11 @@ void visit_parts(PeerReader& fields, MessageRun& run) {
 namespace {
 
 bool has_twins(const Message& message) {
-  constexpr std::size_t kLargest = 4096;  // larger ones need not be copied
+  constexpr std::size_t kLargest = 4096;  // Larger messages are sent without being copied.
   return message.size() <= kLargest && !message.has_died() && message.blind_copies().empty();
 }
 
-// Of a twin, which differs from the one before in the bytes of its body alone, only these.
+// A twin differs from the previous message only in the bytes of its body, so only those are sent.
 void write_others(PeerWriter& fields, std::span<const MessageRef> run) {
   fields(run.size() - 1);
   for (std::size_t n = 1; n != run.size(); ++n) {
@@ -64,7 +64,7 @@ void read_others(PeerReader& fields, MessageRun& run) {
 
 }  // namespace
 
-// The log has a message where it was published, which is not where it is read.
+// The body id is not sent, because it refers to the log of the publisher's node.
 void visit_parts(auto& fields, Part<PublishMail> auto& one) {
   fields(one.queue);
   fields(one.messages);
@@ -188,7 +188,7 @@ template <typename Kind>
   read_others(fields, run.mail.messages);
 }
 
-// Its length has a fixed size, because it is filled in afterwards.
+// The length field has a fixed size, because the writer fills it in afterwards.
 void visit_parts(PeerReader& fields, GroupMail& one) {
   fields(one.queue);
   const std::string_view length = fields.take(sizeof(std::uint32_t));

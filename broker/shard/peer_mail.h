@@ -1,6 +1,6 @@
 #pragma once
-// Mail for a shard of another node: the kinds that cross nodes, as bytes. What only makes sense
-// where it is, such as functions and counters that are shared, stays; a number stands for it.
+// The wire format of the mail that crosses nodes. Objects that are meaningful only locally, such as
+// callbacks and shared counters, stay on their node, and a number stands for them.
 
 #include <cstdint>
 #include <string>
@@ -13,7 +13,7 @@
 
 namespace coney {
 
-// A question and its answer have the same number; 0: nobody waits for the answer.
+// A request and its answer have the same number. The number is 0 if nobody waits for the answer.
 struct PeerCall {
   std::uint64_t number = 0;
   QueueId queue;
@@ -41,42 +41,42 @@ struct PeerBrowse {
   QueueId queue;
   BrowseCall call;
 };
-// Messages that wait on disk have been read.
+// The slice holds no chunk: paged-out messages have already been read and decoded.
 struct PeerSlice {
   std::uint64_t number = 0;
   BrowseSlice slice;
 };
-// So many bytes of deliveries have left for the client, or will do so at once.
+// This many bytes of deliveries have been sent to the client, or are about to be.
 struct DeliveryCredit {
   ConnectionId connection;
   std::uint64_t bytes = 0;
 };
-// What a channel there may have of queues here, see ChannelLimit.
+// The global prefetch limit of a channel, for the queues of the receiving node. See ChannelLimit.
 struct PeerPrefetch {
   ConnectionId connection;
   ChannelNumber channel = 0;
   std::uint64_t limit = 0;
-  bool subscribes = false;  // a consumer of it comes next
+  bool subscribes = false;  // A subscription on this channel follows.
 };
-// The other node's part of a transaction is on its disk, or lost.
+// The other node's part of a transaction is on its disk, or was lost.
 struct PeerPartEnded {
   TxId id{};
   bool durable = false;
 };
 
-// About a replicated queue, whose parts have different ids on each node.
+// Mail for a replicated queue. It uses the stored id, because the QueueId differs on each node.
 struct GroupMail {
   StoredQueueId queue{};
-  std::string_view message;  // of group_coding.h, in the batch that it was read from
+  std::string_view message;  // Encoded as in group_coding.h. A view into the received batch.
 };
 
-// How mail with more than one message is read.
+// The decoded form of mail that carries a batch of several messages.
 template <typename Kind>
 struct PeerRun {
   Kind mail;
 };
 
-// The place in this list says on the way what it is: new ones come last.
+// The index in this variant identifies the kind of mail on the wire, so new kinds come last.
 using PeerMail =
     std::variant<PublishMail, SettleMail, StreamCreditMail, ResumeMail, PeerCall, PeerAnswer,
                  DeliverMail, ConfirmMail, PublishCreditMail, ConsumerCancelledMail, DeliveryCredit,
@@ -86,12 +86,13 @@ using PeerMail =
                  PeerRun<DeliverMail>>;
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail);
-// The same for what there is most of, without making a PeerMail of it first.
+// Overloads for the most frequent mail, which avoid constructing a PeerMail.
 void write_peer_mail(PeerWriter& to, const PublishMail& mail);
 void write_peer_mail(PeerWriter& to, const DeliverMail& mail);
-// Is read as a GroupMail.
+// The receiver reads this as a GroupMail.
 void write_peer_mail(PeerWriter& to, StoredQueueId queue, const GroupMessage& message);
-// The next one. False: there is none, or it cannot be read; then the rest cannot either.
+// Reads the next mail. Returns false at the end of the batch, or if the mail cannot be decoded,
+// which makes the rest of the batch unreadable too.
 bool read_peer_mail(PeerReader& from, PeerMail& into);
 
 }  // namespace coney

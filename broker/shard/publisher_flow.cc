@@ -22,7 +22,7 @@ void PublisherFlow::follow(Behind& queue, const Backlog& backlog, Time now) {
   queue.delivered = backlog.delivered;
   queue.done += done;
   if (done != 0) queue.delivered_at = now;
-  // A little less comes in than goes out, so that a queue which has grown gets short again.
+  // Slightly fewer messages enter than leave, so that a queue which has grown shrinks again.
   const std::uint64_t lower =
       queue.is_fast ? queue.mark - std::min(queue.mark, done / 4) : UINT64_MAX;
   queue.mark = std::max(std::min(lower, backlog.work()), Backlog::kBehindFrom);
@@ -31,9 +31,10 @@ void PublisherFlow::follow(Behind& queue, const Backlog& backlog, Time now) {
   const auto rate = static_cast<std::uint64_t>(static_cast<double>(std::exchange(queue.done, 0)) /
                                                passed.count());
   rate_ -= queue.rate;
-  queue.rate = (7 * queue.rate + rate) / 8;  // slow consumers take their messages in bursts, too
+  // The rate is smoothed, because slow consumers also take their messages in bursts.
+  queue.rate = (7 * queue.rate + rate) / 8;
   rate_ += queue.rate;
-  // Not for the sake of other queues that are much faster.
+  // A queue does not count as fast merely because other queues are much faster.
   const std::uint64_t enough = std::max(rate_ / queues_.size() / 4, kFastEach);
   queue.is_fast = rate_ >= kFast && queue.rate >= enough && now < queue.delivered_at + kStopped;
 }

@@ -17,13 +17,13 @@ class QueueFactory {
   QueueFactory(QueueHost& host, ShardStorage& storage, GroupLinks* links)
       : host_(host), storage_(storage), links_(links) {}
 
-  // REQUIRES of the first: the queue has no members. Of the second: it has.
+  // REQUIRES: `put.members` is empty for make_local(), and not empty for make_proxy().
   std::unique_ptr<Queue> make_local(const QueuePut& put);
   std::unique_ptr<QueueProxy> make_proxy(const QueuePut& put);
 
-  // Whether a queue of make_local() can get replicas now. If not, it has to be asked again soon.
+  // Whether a queue from make_local() can get replicas now. If not, the caller must ask again soon.
   static bool may_replicate(Queue& queue, QueueType type);
-  // Puts a proxy in front of it, which takes over its clients. REQUIRES: may_replicate()
+  // Wraps the queue in a proxy, which takes over its clients. REQUIRES: may_replicate()
   std::unique_ptr<QueueProxy> replicate(std::unique_ptr<Queue> queue, const CatalogQueue& known);
 
  private:

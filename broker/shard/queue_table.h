@@ -13,7 +13,7 @@ namespace coney {
 
 class QueueTable {
  public:
-  // The ids of this incarnation of the node have generations behind `first_generation`.
+  // The ids of this incarnation of the node have generations after `first_generation`.
   QueueTable(ShardId shard, std::uint32_t first_generation)
       : shard_(shard), first_generation_(first_generation) {}
 
@@ -28,7 +28,7 @@ class QueueTable {
   }
   // Another shard or node may learn of a new queue before its own shard does.
   bool is_to_come(QueueId id) const;
-  // This incarnation has had the id. If not, the queue may well be here under another one.
+  // Whether this incarnation has used the id. If not, the queue may be here under another id.
   bool has_had(QueueId id) const;
   template <typename Visit>
   void for_each(Visit visit) {
@@ -41,7 +41,7 @@ class QueueTable {
   Queue& put(std::unique_ptr<Queue> queue);
   std::unique_ptr<Queue> take(QueueId id) { return std::move(slots_[id.slot].queue); }
   void clear() { slots_.clear(); }
-  // Is called with each tick, and has a few queues give back their unused memory.
+  // Is called on each tick, and makes a few queues release their unused memory.
   void compact_some();
 
  private:

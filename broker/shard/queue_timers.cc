@@ -16,7 +16,7 @@ void QueueTimers::wake_at_uptime(QueueId queue, std::uint64_t time) {
   if (time < next_wake_) start_timer();
 }
 
-// Long times are split, because the clock may be set meanwhile.
+// Long waits are split, because the wall clock may be set meanwhile.
 void QueueTimers::start_timer() {
   constexpr std::uint64_t kLongestWait = 60'000;  // Milliseconds.
   const std::uint64_t now = host_.uptime();

@@ -42,7 +42,7 @@ class QueueTimers {
   EventLoop& loop_;
   const QueueTable& queues_;
   Wakes wakes_, uptime_wakes_;
-  std::uint64_t next_wake_ = UINT64_MAX;  // The uptime for which the timer runs.
+  std::uint64_t next_wake_ = UINT64_MAX;  // The uptime at which the timer fires.
 };
 
 }  // namespace coney

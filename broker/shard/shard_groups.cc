@@ -78,7 +78,7 @@ void ShardGroups::receive(NodeNumber from, const GroupMail& mail, const Payload&
   if (const auto shard = elsewhere_.find(mail.queue); shard != elsewhere_.end()) {
     return shard_.post(shard->second, GroupForwardMail{from, mail.queue, batch.part(mail.message)});
   }
-  if (mail.queue <= last_) return;  // it is gone
+  if (mail.queue <= last_) return;  // The queue was deleted.
   early_.hold(mail.queue, {from, mail.queue, batch.part(mail.message)});
 }
 
@@ -86,7 +86,9 @@ void ShardGroups::hand_on(QueueProxy& proxy, NodeNumber from, std::string_view b
                           const Payload& batch) {
   auto message = decode_group_message(bytes, batch);
   if (message) return proxy.receive(from, std::move(*message));
-  log::error(log::Category::kDefault, "another node speaks of a queue in a newer way");
+  log::error(
+      log::Category::kDefault,
+      "cannot decode a replication message from another node, which may run a newer version");
 }
 
 void ShardGroups::nodes_changed() {

@@ -1,6 +1,6 @@
 #pragma once
-// The replicated queues of a shard, as other nodes know them, and the way to their parts there.
-// Used on the shard's thread.
+// A shard's replicated queues by their stored ids, which other nodes use, and the links to their
+// proxies and replicas on those nodes. Used on the shard's thread.
 
 #include <set>
 #include <unordered_map>
@@ -20,11 +20,11 @@ class ShardGroups final : public GroupLinks {
  public:
   explicit ShardGroups(Shard& shard);
 
-  // remove() has to come before the proxy is destroyed. It passes over other queues.
+  // remove() must be called before the proxy is destroyed. It ignores queues that are not proxies.
   void put(QueueProxy& proxy);
   void remove(const Queue& queue);
   QueueProxy* find(StoredQueueId stored) const;
-  // It lives on another shard of this node.
+  // Notes that the queue lives on another shard of this node.
   void put_elsewhere(StoredQueueId stored, ShardId shard) { elsewhere_[stored] = shard; }
   void forget_elsewhere(StoredQueueId stored) { elsewhere_.erase(stored); }
   void receive(NodeNumber from, const GroupMail& mail, const Payload& batch);
@@ -53,8 +53,8 @@ class ShardGroups final : public GroupLinks {
   std::set<NodeNumber> nodes_;
   std::unordered_map<StoredQueueId, QueueProxy*> queues_;
   std::unordered_map<StoredQueueId, ShardId> elsewhere_;
-  StoredQueueId last_{};  // that it has known; newer ones have higher ids
-  // For queues that this node does not know yet: it may be behind the others.
+  StoredQueueId last_{};  // The highest id that this shard has known. Newer queues have higher ids.
+  // Mail for queues that this node does not know yet, because its definitions may lag behind.
   EarlyMail<StoredQueueId, GroupForwardMail> early_{kMostEarly};
 };
 

@@ -1,5 +1,6 @@
 #pragma once
-// How busy a shard's thread is, in cores, and whether it has time for another shard's work. Pure.
+// Measures how busy a shard's thread is, in cores, and whether it has time for another shard's
+// work. Pure.
 
 #include <atomic>
 #include <chrono>
@@ -14,18 +15,18 @@ class ShardLoad {
   static constexpr double kFull = 0.9;
   static constexpr std::uint32_t kTicksFull = 20;
 
-  // Each tick, on its thread: the time, and how much of it the thread has used so far.
+  // Is called on each tick, on the shard's thread, with the time and the thread's total CPU time.
   void measure(Seconds now, Seconds used) {
     own_ = (used - std::exchange(used_, used)) / (now - std::exchange(now_, now));
     promised_.store(own_, std::memory_order_relaxed);
     ticks_full_ = own_ < kFull ? 0 : ticks_full_ + 1;
   }
   double cores() const { return own_; }
-  // Two threads may get more done.
+  // The thread has been saturated for a while, so two threads may get more done.
   bool stays_full() const { return ticks_full_ >= kTicksFull; }
 
-  // Any thread. True: there is room for what takes so many cores elsewhere, and it is kept until
-  // the next tick.
+  // Any thread. Reserves capacity until the next tick for work that takes `cores` on another shard.
+  // Returns false if there is no room.
   bool promise(double cores) {
     const double here = cores * kWithoutMail;
     if (promised_.fetch_add(here, std::memory_order_relaxed) + here < kFull) return true;
@@ -34,7 +35,8 @@ class ShardLoad {
   }
 
  private:
-  static constexpr double kWithoutMail = 0.6;  // of the work is left beside its queue
+  // The share of the work that remains once a connection is on its queue's shard.
+  static constexpr double kWithoutMail = 0.6;
 
   Seconds now_{}, used_{};
   double own_ = 0;

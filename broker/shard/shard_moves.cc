@@ -1,9 +1,9 @@
-// A connection moves to the shard whose queues it keeps busy, so that its messages cross no more.
-// It is a guest there and keeps its id: its home passes on the mail that others send.
+// A connection moves to the shard whose queues it keeps busy, so that its messages no longer cross
+// shards. It is a guest there and keeps its id, and its home shard forwards mail from others.
 //
-// One thread does the move as the owner of both shards, when no mail is on its way between them. So
-// nothing that goes the new way overtakes what went the old one. In a cluster connections stay:
-// what other nodes owe one is known to the Peers of its home.
+// One thread does the move while it owns both shards and no mail is in flight between them, so mail
+// on the new route cannot overtake mail on the old route. Connections do not move in a cluster,
+// because the Peers of the home shard track the answers that other nodes owe them.
 
 #include <ctime>
 
@@ -52,7 +52,7 @@ void Shard::plan_moves() {
   });
 }
 
-// Between two turns. False: it may do after the next one.
+// Is called between two turns. Returns false if the move should be tried after the next turn.
 bool Shard::try_move(const Move& move) {
   const auto may_move = [&] {
     const ShardClient* client = find(move.connection);
@@ -65,7 +65,8 @@ bool Shard::try_move(const Move& move) {
   });
 }
 
-// What concerns all connections must have reached both or neither, or one would miss it.
+// Mail for all connections must have reached both shards or neither, or the moving connection could
+// miss it.
 bool Shard::comes_to_rest_with(Shard& other) {
   for (int round = 0; has_mail() || other.has_mail(); ++round) {
     if (round == kRoundsToRest) return false;
@@ -83,7 +84,8 @@ void Shard::hand_to(Shard& to, ConnectionId id) {
   ShardClient& client = *find(id);
   if (stats_) stats_->tell_all_of(client);
   connections_.move_to(to.connections_, id);
-  to.ticks_ = std::max(to.ticks_, ticks_);  // the ages of its deliveries are counted in them
+  // The ages of the client's deliveries are counted in ticks.
+  to.ticks_ = std::max(to.ticks_, ticks_);
   ++counters_.connections_moved;
   client.affinity() = {};
   client.move_to(to);

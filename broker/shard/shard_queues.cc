@@ -1,4 +1,4 @@
-// The queues of a shard: made, replicated and retired as the topology says.
+// Creates, replicates and retires the queues of a shard as the topology changes.
 
 #include <chrono>
 
@@ -69,8 +69,8 @@ void Shard::put_queue(const QueuePut& put) {
   if (proxy) groups_->put(*proxy);
 }
 
-// Other nodes look for a replicated queue where its stored id says. One that lived elsewhere here
-// before it was replicated stays there until the next start.
+// Other nodes address a replicated queue on the shard that its stored id determines. A queue that
+// lived on another shard before it was replicated stays there until the next start.
 void Shard::put_members(const QueueMembersPut& change) {
   const Vhost* vhost = catalog_.find_vhost(change.vhost);
   const CatalogQueue* queue = vhost ? vhost->find_queue(change.name) : nullptr;
@@ -89,7 +89,7 @@ void Shard::put_members(const QueueMembersPut& change) {
   }
 }
 
-// Of a queue in use: what is under way ends first.
+// Replicates a queue that is in use, after its operations in progress have ended.
 void Shard::replicate(QueueId id) {
   Queue* queue = find(id);
   const Vhost* vhost = queue ? catalog_.find_vhost(queue->record().vhost) : nullptr;

@@ -1,4 +1,4 @@
-// Where something is done: on this shard at once, or on another by mail.
+// Routes operations: they run at once if their target is on this shard, and go by mail otherwise.
 
 #include <cassert>
 
@@ -54,7 +54,7 @@ void Shard::cancel_consumer(const ConsumerKey& consumer) {
   post(way_to(consumer.connection), ConsumerCancelledMail{consumer});
 }
 
-// By mail here, too: the queue that it goes to may be the one that sends it.
+// Uses mail even within this shard, because the target may be the queue that sends the dead letter.
 void Shard::send_dead_letter(DeadLetterMail mail) {
   const ShardId to = mail.queue.shard;
   post(to, std::move(mail));
@@ -74,12 +74,12 @@ void Shard::answer_letter(QueueId source, QueuePosition position, QueueId by, bo
   post(source.shard, DeadLetterArrivedMail{source, position, by, accepted});
 }
 
-// Without anybody to tell the queue stays listed, and costs nothing more.
+// Without a statistics collector, the queue stays marked as changed and causes no further calls.
 void Shard::queue_changed(QueueId queue) {
   if (stats_) stats_->queue_changed(queue);
 }
 
-// Has the topology delete a queue because of an answer that nobody waits for (any more).
+// Asks the topology to delete a queue, because of an answer that nobody waits for (any more).
 void Shard::delete_queue(QueueId id) {
   Queue* queue = find(id);
   if (!queue) return;
@@ -124,7 +124,8 @@ void Shard::visit_queues(const std::function<void(StoredQueue&)>& visit) {
 void Shard::publishes_to(NodeNumber node, ConnectionId publisher) {
   if (node == NodeNumber{} || !publisher.valid() || !peer(node).has_alarm()) [[likely]]
     return;
-  if (node_of(publisher.shard) != NodeNumber{}) return;  // its own node looks after it
+  // The publisher's own node handles the alarm.
+  if (node_of(publisher.shard) != NodeNumber{}) return;
   Shard* const its = server_.shards[index_of(publisher.shard)];
   post(publisher.shard, TaskMail{[its, node, publisher] {
          if (its->peer(node).has_alarm()) its->peer(node).block(publisher);
@@ -155,16 +156,17 @@ void Shard::storage_news() {
 
 // ---- for clients ----
 
-// Mail also reaches a queue of this shard that makes its users wait.
+// A queue on this shard is also reached by mail while it does not serve.
 bool Shard::goes_by_mail(QueueId id) {
   if (id.shard != id_) return true;
   const Queue* queue = find(id);
   return queue && !queue->serves();
 }
 
-// REQUIRES: it is behind.
+// REQUIRES: queue.behind()
 Pace Shard::pace_of(Queue& queue, ConnectionId publisher, std::uint32_t published) {
-  constexpr std::uint64_t kLooksAt = 17;  // one of so many; a prime, so that each publisher is met
+  // Only one publish in this many is checked. The number is prime, so that every publisher is hit.
+  constexpr std::uint64_t kLooksAt = 17;
   if (queue.counters().publish % kLooksAt >= published) return Pace::kYields;
   const std::optional<Backlog> backlog = queue.backlog();
   return backlog && publisher.valid() && flow_.holds(queue.id(), *backlog, publisher, now_)
@@ -184,8 +186,8 @@ void Shard::release_publishers() {
   run_after(PublisherFlow::kInterval, [this] { looks_at_flow_ = false; });
 }
 
-// A message for several queues is logged once, in front of all that they log of it. 0: each queue
-// logs what it gets.
+// A message for several queues is logged once, before the queues' records that refer to it. Returns
+// 0 if each queue logs its own copy.
 BodyId Shard::log_once(const MessageRun& messages, std::span<const QueueId> queues) {
   if (!messages.front()->persistent() || !storage_->attached()) return {};
   std::size_t logging = 0;
@@ -196,7 +198,7 @@ BodyId Shard::log_once(const MessageRun& messages, std::span<const QueueId> queu
   return logging < 2 ? BodyId{} : storage_->log_bodies(messages);
 }
 
-// Calls answer(ConfirmMail) for those that the queue will not answer later.
+// Calls answer(ConfirmMail) for the messages that the queue will not confirm later.
 template <typename Answer>
 Pace Shard::publish_here(Queue& queue, MessageRun& messages, const PublishId& id, BodyId body,
                          Answer answer) {
@@ -225,7 +227,7 @@ void Shard::handle_publish(PublishMail& mail) {
     pace = publish_here(*queue, mail.messages, mail.id, mail.body,
                         [this](const ConfirmMail& confirm) { post_confirm(confirm); });
   } else if (mail.id.sequence != 0) {
-    // A queue that is gone has taken them as well as one that was deleted right after.
+    // A deleted queue confirms the messages, as if it had been deleted just after taking them.
     post_confirm({mail.id, mail.messages.size(), was_deleted(id)});
   }
   if (mail.id.connection.valid()) add_credit(mail.id.connection, mail.messages.bytes(), pace);
@@ -237,7 +239,7 @@ PublishProgress Shard::publish(std::span<const QueueId> queues, MessageRun&& mes
   const std::uint32_t count = messages.size();
   const BodyId body = queues.size() == 1 ? BodyId{} : log_once(messages, queues);
   PublishProgress progress;
-  if (body != BodyId{} && id.sequence != 0) {  // the queues' records are worth nothing without it
+  if (body != BodyId{} && id.sequence != 0) {  // The queues' records are useless without the body.
     const Durability durability = config().durability_of(vhost);
     if (durability != Durability::kNone) {
       storage_->confirm_when(durability, {id, count});

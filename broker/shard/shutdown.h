@@ -1,7 +1,7 @@
 #pragma once
-// How far a shard has come in ending. First its clients get time to close their connections. Then
-// all shards go through a few rounds together, so that what one does for another reaches its end,
-// such as a dead letter on its way there and the confirmation on its way back. Pure.
+// Tracks the progress of a shard's shutdown. First its clients get time to close their connections.
+// Then all shards go through a few rounds together, so that work between shards completes, such as
+// a dead letter on its way to a target and the confirmation on its way back. Pure.
 
 #include <array>
 #include <chrono>
@@ -13,7 +13,7 @@ namespace coney {
 class Shutdown {
  public:
   using Time = std::chrono::steady_clock::time_point;
-  // The rounds may take so long after the clients' time is over.
+  // The rounds may take this long after the clients' time is over.
   static constexpr std::chrono::milliseconds kGraceOfRounds{300};
 
   bool has_begun() const { return has_begun_; }

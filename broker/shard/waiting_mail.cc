@@ -29,8 +29,8 @@ void WaitingMail::hold(QueueId queue, Mail mail) {
   shard_.run_after(std::chrono::milliseconds(*patience), [this, queue] { time_out(queue); });
 }
 
-// The queue never comes if its node has given the declaration up, and the others have committed it
-// all the same.
+// The queue never appears if its node has abandoned the declaration although the other nodes have
+// committed it.
 void WaitingMail::hold_for_new_queue(QueueId queue, Mail mail) {
   if (!for_new_.hold(queue, std::move(mail))) return;
   shard_.run_after(kLongestToCome, [this, queue] {
@@ -65,7 +65,7 @@ void WaitingMail::time_out(QueueId queue) {
       continue;
     }
     auto& call = std::get<QueueCallMail>(each.mail);
-    // The consumer has to go whether a leader hears of it or not.
+    // The consumer must be removed whether or not a leader hears of it.
     if (std::holds_alternative<CancelCall>(call.call)) queues_.find(queue)->call(call.call);
     shard_.answer(std::move(call.caller), queue, {.status = QueueStatus::kNoLeader});
   }

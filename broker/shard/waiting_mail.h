@@ -1,7 +1,7 @@
 #pragma once
-// Mail for those of a shard's queues that cannot take it yet, because they are not known here or do
-// not serve. Publishes wait for as long as it takes; calls and browses have a deadline. Used on the
-// shard's thread.
+// Mail for queues of this shard that cannot take it yet, because they are not known here or do not
+// serve. Publishes wait without a limit; calls and browses have a deadline. Used on the shard's
+// thread.
 
 #include <cstdint>
 #include <vector>
@@ -18,7 +18,7 @@ class WaitingMail {
  public:
   WaitingMail(Shard& shard, const QueueTable& queues) : shard_(shard), queues_(queues) {}
 
-  // `queue` is the one with this id, or null.
+  // `queue` is the queue with this id, or null.
   bool must_wait(const Queue* queue, QueueId id) const {
     return queue ? !queue->serves() : id != given_up_ && queues_.is_to_come(id);
   }
@@ -27,7 +27,7 @@ class WaitingMail {
 
   // The queue serves again: its mail is handled now.
   void release(QueueId queue);
-  // The topology has changed: mail for the queues that have come is handled now.
+  // The topology has changed: mail for the queues that now exist is handled.
   void release_for_new_queues();
   // The queue is deleted: its mail is handled in the next turn, and finds it gone.
   void bounce(QueueId queue);
@@ -45,7 +45,7 @@ class WaitingMail {
   const QueueTable& queues_;
   EarlyMail<QueueId, Held> for_known_;
   EarlyMail<QueueId, Mail> for_new_;
-  QueueId given_up_;  // While the mail that has waited for this queue in vain is handled.
+  QueueId given_up_;  // Set while the mail for a queue that never appeared is being handled.
 };
 
 }  // namespace coney
