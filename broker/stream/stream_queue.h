@@ -2,9 +2,9 @@
 // A stream on its shard: the core, and the way from its effects to the consumers' connections and
 // to the disk. Used on the stream's shard only.
 //
-// Of a replicated stream every member has the same messages under the same offsets, once its group
-// has them for certain. The one that leads gives the offsets, and sends consumers of all nodes what
-// they read. What is too old or too much each drops for itself, as in RabbitMQ.
+// All replicas of a stream have the same committed messages at the same offsets. The leader assigns
+// the offsets, and serves the consumers of all nodes. Each replica applies retention by itself, as
+// in RabbitMQ.
 
 #include <memory>
 
@@ -25,7 +25,7 @@ class StreamQueue final : public Queue,
  public:
   // `stored_id` 0: there is no disk, everything stays in memory.
   // `pages`: of all streams of the shard.
-  // With links in its place it is one of several members, and serves fronts alone.
+  // If `place` has links, the stream is one of several replicas, and serves only proxies.
   StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& pages, QueueId id,
               std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
               StoredQueueId stored_id, QueuePlace place = {});
@@ -67,18 +67,18 @@ class StreamQueue final : public Queue,
   void apply(const QueueOperation& operation) override;
   std::string snapshot() const override;
   // The stream has it already: see MessageReplica::restore().
-  void restore(std::string_view /*image*/) override {}
+  void restore(std::string_view /*snapshot*/) override {}
   QueuePosition end(QueueLevel) override { return core_.end(); }
   void lead() override {}
   void serve(bool) override {}  // what is committed may be read at any time
   void follow() override;
   Judgement judge(const PublishRequest& publish) override;
-  void attach(const ProxyId& front, const AttachRequest& request) override;
-  void detach(const ProxyId& front) override;
+  void attach(const ProxyId& proxy, const AttachRequest& request) override;
+  void detach(const ProxyId& proxy) override;
   void settle(const ProxyId&, const SettleRequest&) override {}
-  void call(const ProxyId& front, const CallRequest& request) override;
-  void credit(const ProxyId& front, const CreditRequest& request) override;
-  void begin_copy(std::string_view image) override;
+  void call(const ProxyId& proxy, const CallRequest& request) override;
+  void credit(const ProxyId& proxy, const CreditRequest& request) override;
+  void begin_copy(std::string_view snapshot) override;
   QueuePosition lacks_from(std::optional<QueuePosition> next) override {
     return std::max(next.value_or(0), core_.end());
   }

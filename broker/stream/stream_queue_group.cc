@@ -5,7 +5,7 @@
 #include "broker/queue/wire/call_coding.h"
 #include "broker/stream/stream_queue.h"
 
-// A replicated stream: what its group has for certain, and what fronts ask of the one that leads.
+// A replicated stream: it applies committed entries, and serves the proxies while it leads.
 
 namespace coney {
 
@@ -21,7 +21,7 @@ void StreamQueue::join_group(QueuePlace place) {
   replica_ = std::make_unique<Replica>(*this, grouped, leader, copied, std::move(place));
 }
 
-// What is under way to the disk ends first. Publishers would always have some there: they wait.
+// Writes in progress must finish first. Publishers are paused, or there would always be new writes.
 bool StreamQueue::may_be_replicated() {
   if (state() == QueueState::kRecovering) return false;
   if (storage_->is_settled()) return true;
@@ -57,9 +57,9 @@ QueueAnswer StreamQueue::answer(const TransferCall& call) {
   return {.status = begins ? QueueStatus::kOk : QueueStatus::kInUse};
 }
 
-// ---- for certain ----
+// ---- committed entries ----
 
-// What comes again is there.
+// A publish that is applied again is ignored, because the stream already has its message.
 void StreamQueue::apply(const QueueOperation& operation) {
   const auto* publish = std::get_if<PublishOperation>(&operation);
   if (!publish || publish->position < core_.end()) return;
@@ -79,7 +79,7 @@ std::string StreamQueue::snapshot() const {
   return std::string(*operations.take());
 }
 
-// ---- the lead ----
+// ---- leadership ----
 
 StreamQueue::Judgement StreamQueue::judge(const PublishRequest&) {
   count_publish();
@@ -87,38 +87,38 @@ StreamQueue::Judgement StreamQueue::judge(const PublishRequest&) {
   return {.facts = {.time = last_time_}};
 }
 
-// Fronts come again, to the one that leads.
+// The proxies subscribe their consumers again at the next leader.
 void StreamQueue::follow() {
   for (const ConsumerKey& key : core_.consumers()) core_.cancel(key);
   consumers_.clear();
 }
 
-void StreamQueue::attach(const ProxyId& front, const AttachRequest& request) {
-  detach(front);
+void StreamQueue::attach(const ProxyId& proxy, const AttachRequest& request) {
+  detach(proxy);
   for (const Payload& consumer : request.consumers) {
     auto decoded = decode_call(*consumer);
     auto* call = decoded ? std::get_if<QueueCall>(&*decoded) : nullptr;
     auto* wanted = call ? std::get_if<SubscribeCall>(call) : nullptr;
     if (!wanted) continue;
-    consumers_.add(front.node, *wanted);
+    consumers_.add(proxy.node, *wanted);
     answer(*wanted);
     core_.resume(wanted->key);
   }
 }
 
-void StreamQueue::detach(const ProxyId& front) {
+void StreamQueue::detach(const ProxyId& proxy) {
   for (const ConsumerKey& key : core_.consumers()) {
-    if (LeaderConsumers::node_of(key) == front.node) core_.cancel(key);
+    if (LeaderConsumers::node_of(key) == proxy.node) core_.cancel(key);
   }
-  consumers_.remove_all(front.node);
+  consumers_.remove_all(proxy.node);
   touched();
 }
 
-void StreamQueue::call(const ProxyId& front, const CallRequest& request) {
+void StreamQueue::call(const ProxyId& proxy, const CallRequest& request) {
   auto decoded = decode_call(*request.call);
   if (!decoded) return;
-  const auto then = [this, front, number = request.number](Payload answer) {
-    replica_->send(front, CallAnswer{number, std::move(answer)});
+  const auto then = [this, proxy, number = request.number](Payload answer) {
+    replica_->send(proxy, CallAnswer{number, std::move(answer)});
     host_.end_turn_later(id_);
   };
   if (const auto* wanted = std::get_if<BrowseCall>(&*decoded)) {
@@ -128,17 +128,17 @@ void StreamQueue::call(const ProxyId& front, const CallRequest& request) {
   }
   QueueCall& call = std::get<QueueCall>(*decoded);
   auto* subscribe = std::get_if<SubscribeCall>(&call);
-  if (subscribe) consumers_.add(front.node, *subscribe);
+  if (subscribe) consumers_.add(proxy.node, *subscribe);
   if (auto* cancel = std::get_if<CancelCall>(&call)) {
-    cancel->key = LeaderConsumers::key_of(front.node, cancel->key.number);
+    cancel->key = LeaderConsumers::key_of(proxy.node, cancel->key.number);
     consumers_.remove(cancel->key);
   }
   then(encode_answer(*this->call(call, {})));
   if (subscribe) core_.resume(subscribe->key);
 }
 
-void StreamQueue::credit(const ProxyId& front, const CreditRequest& request) {
-  const ConsumerKey key = LeaderConsumers::key_of(front.node, request.consumer);
+void StreamQueue::credit(const ProxyId& proxy, const CreditRequest& request) {
+  const ConsumerKey key = LeaderConsumers::key_of(proxy.node, request.consumer);
   credit(key, request.settled);
   if (consumers_.credit(key, request.bytes)) core_.resume(key);
 }
@@ -156,13 +156,14 @@ void StreamQueue::deliver_to_proxy(const ConsumerKey& key, const ConsumerOptions
   host_.end_turn_later(id_);
 }
 
-// ---- members that lack much ----
+// ---- copying to replicas that are far behind ----
 
-// What is here the others have under the same offsets: it stays, unless they have dropped what
-// comes behind it. An empty image is one of nothing: messages may be missing in between.
-void StreamQueue::begin_copy(std::string_view image) {
+// All replicas have the same messages at the same offsets, so the local messages stay, unless the
+// leader's retention has deleted the messages that follow them. An empty snapshot discards all
+// messages, because there may be gaps between them.
+void StreamQueue::begin_copy(std::string_view snapshot) {
   QueuePosition begin = 0;
-  OperationReader reader(image);
+  OperationReader reader(snapshot);
   const QueueOperation* operation = reader.next();
   if (const auto* state = operation ? std::get_if<StateOperation>(operation) : nullptr) {
     begin = state->live.empty() ? state->next : state->live.front().first;
@@ -179,7 +180,8 @@ void StreamQueue::copy(const Payload& messages) {
 
 void StreamQueue::end_copy() {
   if (core_.count() == 0) return;
-  log::info(log::Category::kQueue, "stream '{}' in vhost '{}': this node has it up to offset {}",
+  log::info(log::Category::kQueue,
+            "stream '{}' in vhost '{}': this replica has the messages up to offset {}",
             record_->name, record_->vhost, core_.end() - 1);
 }
 
@@ -188,7 +190,8 @@ void StreamQueue::read_copy(const CopyRequest& request, CopyThen then) {
   const auto chunk = core_.chunk_at_or_behind(from);
   const auto read = [this, chunk, copy = request.copy, then = std::move(then)](BrowseSlice slice) {
     if (slice.gone) return;
-    if (slice.failed && !chunk->lost) return void(storage_->page(chunk->number));  // is it damaged?
+    // Paging the chunk in finds out whether it is damaged.
+    if (slice.failed && !chunk->lost) return void(storage_->page(chunk->number));
     CopyPart part{.copy = copy, .messages = {}, .is_last = !slice.next};
     if (slice.next) part.next = slice.next->position;
     std::uint64_t unreadable = 0;

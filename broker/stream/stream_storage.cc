@@ -10,14 +10,14 @@
 
 namespace coney {
 StreamStorage::StreamStorage(QueueJournal& journal, PageCache& pages, StreamCore& core, QueueId id,
-                             StoredQueueId stored_id, Durability durability, const Replica* member)
+                             StoredQueueId stored_id, Durability durability, const Replica* replica)
     : journal_(journal),
       pages_(pages),
       core_(core),
       id_(id),
       stored_id_(stored_id),
       durability_(durability),
-      replica_(member) {}
+      replica_(replica) {}
 
 StreamStorage::Stored* StreamStorage::find(ChunkNumber number) {
   const std::uint64_t index = static_cast<std::uint64_t>(number) - first_number_;
@@ -134,8 +134,8 @@ void StreamStorage::add(ChunkNumber number, QueueChunk::Bytes chunk) {
   journal_.write(lane(), number, std::move(chunk));
 }
 
-// Members of a group drop what is theirs. After a restart some of it may be there again, to be
-// dropped once more.
+// Each replica applies retention by itself. After a restart some dropped messages may be back, and
+// are dropped once more.
 void StreamStorage::dropped(const StreamCore::Dropped& dropped) {
   const auto [first, last] = dropped.positions;
   if (!replica_) journal_.log().settle(stored_id_, first, last - first + 1);

@@ -26,9 +26,9 @@ namespace coney {
 
 class StreamStorage final : public DiskTenant {
  public:
-  // `member`: of the stream's group; null: it is not replicated.
+  // `replica` is null if the stream is not replicated.
   StreamStorage(QueueJournal& journal, PageCache& pages, StreamCore& core, QueueId id,
-                StoredQueueId stored_id, Durability durability, const Replica* member);
+                StoredQueueId stored_id, Durability durability, const Replica* replica);
 
   Durability durability() const { return durability_; }
   std::size_t chunk_bytes() const { return chunk_bytes_; }
@@ -39,7 +39,7 @@ class StreamStorage final : public DiskTenant {
     return turns_.empty() && open_transactions_.empty() && !log_has_failed_;
   }
   // The stream is replicated from here on. REQUIRES: is_settled().
-  void join(const Replica& member) { replica_ = &member; }
+  void join(const Replica& replica) { replica_ = &replica; }
 
   // ---- what happens to the stream ----
   // The last message of the tail was published. `body` 0: it is logged here.
