@@ -28,11 +28,10 @@ void report(const Recovery& recovery) {
   std::uint64_t lost = 0;
   for (const auto& [id, queue] : recovery.lost) lost += queue.count();
   if (lost != 0) {
-    log::error(
-        kCategory,
-        "the definitions are older than the messages: {} messages of queues that they do not "
-        "know are in quarantine/ now",
-        lost);
+    log::error(kCategory,
+               "the definitions are older than the messages: {} messages of unknown queues "
+               "are in quarantine/ now",
+               lost);
   }
 }
 

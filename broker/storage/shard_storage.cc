@@ -126,7 +126,7 @@ void ShardStorage::write_marks() {
   const auto written = marks_.write(node_->delivery_map());
   if (!std::exchange(marks_fail_, !written) && !written) {
     log::error(log::Category::kStorage,
-               "messages may come again without the redelivered flag after a restart: {}",
+               "messages may be delivered again without the redelivered flag after a restart: {}",
                written.error().message);
   }
 }

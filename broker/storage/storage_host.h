@@ -1,5 +1,6 @@
 #pragma once
-// What a shard's storage asks of its shard. Used on the shard's thread but for mail().
+// The services that a shard's storage needs from its shard. Used on the shard's thread, except for
+// mail().
 
 #include <functional>
 
@@ -16,19 +17,19 @@ class StorageHost {
  public:
   virtual ~StorageHost() = default;
 
-  // Any thread. ShardStorage::handle() is called with it in a later turn; the lanes of a restart go
-  // to their queue.
+  // Any thread. The mail is passed to ShardStorage::handle() in a later turn, except that recovered
+  // lanes go to their queue.
   virtual void mail(StorageMail mail) = 0;
 
-  virtual StoredQueue* find_stored(QueueId id) = 0;  // null: it is gone
+  virtual StoredQueue* find_stored(QueueId id) = 0;  // Null if the queue is gone.
   virtual void visit_queues(const std::function<void(StoredQueue&)>& visit) = 0;
-  // Some queue waits for what a restart brings.
+  // Whether any queue still waits for its recovered messages.
   virtual bool restoring() const = 0;
-  // To the publisher, wherever it is.
+  // Sends the confirm to the publisher, on any shard or node.
   virtual void confirm(const ConfirmMail& confirm) = 0;
-  // ShardStorage::transaction_ended() is called there.
+  // Has ShardStorage::transaction_ended() called on `shard`.
   virtual void end_transaction(ShardId shard, TxId id) = 0;
-  // The disk has done something: connections may have waited for it.
+  // The disk has made progress, which connections may have waited for.
   virtual void storage_news() = 0;
 };
 

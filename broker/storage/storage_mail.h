@@ -1,5 +1,5 @@
 #pragma once
-// What the log, the segment store and recovery have to say to a shard, on whatever thread they are.
+// The mail that the log, the segment store and recovery send to a shard from their own threads.
 
 #include <cstdint>
 #include <memory>
@@ -31,11 +31,11 @@ struct SegmentsSyncedMail {
   SegmentCookie cookie = 0;
   bool ok = false;
 };
-// Move what lives in a segment elsewhere.
+// Asks the shard to move its live chunks out of a segment.
 struct CompactMail {
   std::shared_ptr<Compaction> compaction;
 };
-// Ends the time in which the queue makes its users wait.
+// Hands a queue its recovered data, which ends QueueState::kRecovering.
 struct RestoreQueueMail {
   QueueId queue;
   std::vector<RecoveredLane> lanes;
