@@ -106,7 +106,7 @@ void OtherNodes::share(std::span<const StatsEvent> events) {
   for (const NodeNumber node : listening_) send(node, Kind::kNews, news);
 }
 
-// A node's news come before its answer.
+// A node sends its latest events before its answer.
 void OtherNodes::refresh(const std::function<void()>& then) {
   if (listening_.empty()) return then();
   const auto left = std::make_shared<std::size_t>(listening_.size());
@@ -169,10 +169,10 @@ void OtherNodes::take_answer(std::string_view bytes) {
   if (const auto question = questions_.extract(number)) question.mapped().then(std::move(given));
 }
 
-void OtherNodes::give_up(const std::function<bool(const Question&)>& is_vain) {
+void OtherNodes::give_up(const std::function<bool(const Question&)>& should_fail) {
   std::vector<std::uint64_t> numbers;
   for (const auto& [number, question] : questions_) {
-    if (is_vain(question)) numbers.push_back(number);
+    if (should_fail(question)) numbers.push_back(number);
   }
   for (const std::uint64_t number : numbers) questions_.extract(number).mapped().then(std::nullopt);
 }

@@ -1,7 +1,7 @@
 #pragma once
-// What the managements of a cluster say to each other: their statistics, and requests that only one
-// of them can answer. A node is sent nothing before it has said that it listens. Used by the
-// management's thread.
+// The protocol between the management services of a cluster's nodes. It carries statistics, and
+// requests that only one node can answer. A node is sent nothing until it has announced that it
+// listens. Used by the management's thread.
 
 #include <functional>
 #include <map>
@@ -15,32 +15,32 @@ namespace coney::management {
 
 class OtherNodes {
  public:
-  // Of ticks that an answer is waited for: pages go on without a node that stands still.
+  // The ticks to wait for an answer, so that a paused node does not block the dashboard.
   static constexpr unsigned kPatienceToRead = 2, kPatienceToChange = 30;
 
   struct Ports {
     std::function<void(NodeNumber, const std::string&)> send;
     std::function<void(NodeRequest, Respond)> answer;
-    // Calls back when share() has got all that this node's shards have counted.
+    // Calls back once share() has received all statistics that this node's shards have counted.
     std::function<void(std::function<void()>)> refresh;
   };
-  // `statistics` and `catalog` outlive it.
+  // `statistics` and `catalog` must outlive this object.
   OtherNodes(NodeNumber self, Statistics& statistics, const Catalog& catalog, Ports ports)
       : shared_(self, statistics, catalog), ports_(std::move(ports)) {}
 
   void link_changed(NodeNumber node, bool is_linked);
   void receive(NodeNumber from, std::string_view message);
   void share(std::span<const StatsEvent> events);
-  // Once a second.
+  // Is called once a second.
   void tick();
 
-  // `then` is called once, maybe at once; below, too.
+  // Here and in refresh(), `then` is called exactly once, possibly before the method returns.
   void ask(NodeNumber node, const NodeRequest& request, ThenNode then);
-  // The statistics have what has happened on the others until now.
+  // Calls `then` once the statistics include all that has happened on the other nodes until now.
   void refresh(const std::function<void()>& then);
 
  private:
-  // The first byte of a message. Kinds that a node does not know it passes over.
+  // The first byte of a message. A node ignores kinds that it does not know.
   enum class Kind : char {
     kListens = 1,
     kBegins,
@@ -53,7 +53,7 @@ class OtherNodes {
   };
   struct Question {
     NodeNumber node{};
-    std::uint64_t until = 0;  // a tick
+    std::uint64_t until = 0;  // The deadline, in ticks.
     ThenNode then;
   };
 
@@ -62,13 +62,15 @@ class OtherNodes {
   void welcome(NodeNumber node);
   void answer(NodeNumber from, Kind kind, std::string_view bytes);
   void take_answer(std::string_view bytes);
-  void give_up(const std::function<bool(const Question&)>& is_vain);
+  void give_up(const std::function<bool(const Question&)>& should_fail);
 
   SharedStatistics shared_;
   const Ports ports_;
   std::set<NodeNumber> listening_;
-  std::set<NodeNumber> telling_;  // whose state has begun to come on the present link
-  std::map<NodeNumber, std::uint64_t> changes_;  // of each link: an answer is for one of them
+  // The nodes whose snapshot has begun to arrive on the current link.
+  std::set<NodeNumber> telling_;
+  // Counts the changes of each link, so that an answer is sent only on the link of its request.
+  std::map<NodeNumber, std::uint64_t> changes_;
   std::map<std::uint64_t, Question> questions_;
   std::uint64_t last_question_ = 0, ticks_ = 0;
 };

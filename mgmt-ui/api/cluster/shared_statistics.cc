@@ -25,7 +25,7 @@ struct SharedStatistics::Keeping {
   }
   void operator()(const ConsumerOpened& event) { open(event.key); }
   void operator()(const ConsumerClosed& event) { in.clients_.erase(event.key); }
-  // What has happened since the last time is no state.
+  // The other events describe activity since the last report, and are not part of a snapshot.
   void operator()(const auto&) {}
 
   void open(const ConsumerKey& key) {
@@ -48,7 +48,7 @@ std::string SharedStatistics::news_of(std::span<const StatsEvent> events) {
   return news;
 }
 
-// Every node hears of a replicated queue from its own shards.
+// Replicated queues are not shared, because every node gets their statistics from its own shards.
 std::string SharedStatistics::news_of(const StatsEvent& event) {
   const auto* update = std::get_if<QueueUpdate>(&event);
   if (update && update->replicated != StoredQueueId{}) {
@@ -104,7 +104,8 @@ void SharedStatistics::take_sums(NodeNumber node, std::string_view bytes) {
     if (columns == 0) return;
     Totals& totals = sums[vhost];
     for (std::uint64_t column = 0, total = 0; column != columns && fields.ok(); ++column) {
-      if (fields.left() == 0) return;  // the reader takes that for a field of a newer version
+      // FieldReader would treat a missing field as an optional one, and not fail.
+      if (fields.left() == 0) return;
       fields(total);
       if (column < kVhostColumns) totals[column] = total;
     }
@@ -112,7 +113,7 @@ void SharedStatistics::take_sums(NodeNumber node, std::string_view bytes) {
   if (fields.ok()) statistics_.tables().catch_up(node, sums);
 }
 
-// A consumer may be told of before its queue is.
+// The event for a consumer may arrive before the event for its queue.
 std::vector<StatsEvent> SharedStatistics::decode(std::string_view bytes) const {
   std::vector<StatsEvent> events = decode_events(bytes, self_, replicated_);
   for (StatsEvent& event : events) {

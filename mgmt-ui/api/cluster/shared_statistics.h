@@ -1,6 +1,6 @@
 #pragma once
-// What this node's shards count, as other nodes are told of it; and what they tell. So each node
-// answers for all from tables of its own. Used by the management's thread.
+// Encodes this node's statistics for the other nodes, and applies theirs, so that each node can
+// answer for the whole cluster from its own tables. Used by the management's thread.
 
 #include <map>
 #include <span>
@@ -14,29 +14,29 @@ namespace coney::management {
 
 class SharedStatistics {
  public:
-  // Both outlive it.
+  // `statistics` and `catalog` must outlive this object.
   SharedStatistics(NodeNumber self, Statistics& statistics, const Catalog& catalog)
       : self_(self), statistics_(statistics), catalog_(catalog) {}
 
-  // ---- of this node ----
-  // What others are to hear of these events.
+  // ---- this node's statistics ----
+  // Encodes those of the events that other nodes need.
   std::string news_of(std::span<const StatsEvent> events);
-  // All that there is now, in parts, for a node that has not heard the news.
+  // A snapshot of the current objects, in parts, for a node that has missed the earlier events.
   std::vector<std::string> state() const;
-  // And what clients have done until now, those that are gone included.
+  // The totals of all clients' activity so far, including that of closed connections.
   std::string sums() const;
 
-  // ---- of others ----
+  // ---- other nodes' statistics ----
   void take_news(std::string_view bytes);
   void take_state(std::string_view part);
   void take_sums(NodeNumber node, std::string_view bytes);
   void forget(NodeNumber node) { statistics_.tables().forget(node); }
-  // Once a second.
+  // Is called once a second.
   void tick();
 
  private:
   struct Keeping;
-  // As they were told last.
+  // The encoded events that were sent last.
   struct Told {
     std::string opened, update;
   };
@@ -51,7 +51,8 @@ class SharedStatistics {
   bool has_new_replicated_ = false;
   std::map<QueueId, std::string> queues_;
   std::map<ShardId, std::string> shards_;
-  // A connection is its channel 0 and a channel its consumer 0: each comes before what it has.
+  // A connection has the key of its channel 0, and a channel that of its consumer 0, so each parent
+  // sorts before its children.
   std::map<ConsumerKey, Told> clients_;
 };
 

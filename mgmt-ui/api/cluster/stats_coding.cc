@@ -7,7 +7,7 @@
 namespace coney::management {
 namespace {
 
-// ---- one list for both directions ----
+// ---- one list of fields for both encoding and decoding ----
 
 auto parts_of(Part<QueueRecord> auto& one) {
   return std::tie(one.vhost, one.name, one.type);

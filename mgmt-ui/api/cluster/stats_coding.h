@@ -1,6 +1,6 @@
 #pragma once
-// What shards have counted, as bytes for another node. Each event has its length in front, so that
-// a newer version may say more. Pure.
+// The wire format of statistics events. Each event is prefixed with its length, so that a newer
+// version can append fields. Pure.
 
 #include <map>
 #include <string>
@@ -12,15 +12,15 @@
 
 namespace coney::management {
 
-// A replicated queue has another id on each node: on the way it goes by its stored one.
+// A replicated queue has a different QueueId on each node, so the wire carries its stored id.
 struct ReplicatedIds {
   std::map<QueueId, StoredQueueId> stored;
   std::unordered_map<StoredQueueId, QueueId> local;
 };
 
-// Empty: it is of no use to others.
+// Returns an empty string if other nodes have no use for the event.
 std::string encode_event(const StatsEvent& event, NodeNumber self, const ReplicatedIds& ids);
-// Of any number of them back to back. What cannot be read is left out.
+// Decodes any number of concatenated events, and skips those that cannot be decoded.
 std::vector<StatsEvent> decode_events(std::string_view bytes, NodeNumber self,
                                       const ReplicatedIds& ids);
 
