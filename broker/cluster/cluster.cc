@@ -45,7 +45,7 @@ std::optional<std::string> Cluster::open(const Config& config, const DataDirecto
   return std::nullopt;
 }
 
-Cluster::Cluster(const Config& config, LinkPlace place, std::unique_ptr<MemberStore> store)
+Cluster::Cluster(const Config& config, LinkSettings place, std::unique_ptr<MemberStore> store)
     : config_(config), place_(std::move(place)), store_(std::move(store)), nodes_(store_->nodes()) {
   mesh_ = std::make_unique<Mesh>(store_->identity(), place_, *this);
   mesh_->set_nodes(nodes_);
@@ -112,7 +112,7 @@ void Cluster::tell_shards(const Told& mail) {
 
 void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
   tell_shards(
-      {node, true, static_cast<unsigned>(peer.shards), peer.version >= LinkGreeting::kWithRuns});
+      {node, true, static_cast<unsigned>(peer.shards), peer.version >= LinkGreeting::kWithBatches});
   metadata_->connected(node, peer);
   if (listener_) listener_->link_changed(node, true);
   std::lock_guard lock(mutex_);

@@ -42,7 +42,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   MemberId member() const { return store_->identity().member; }
   // See MemberStore.
   const std::vector<MemberId>& lost() const { return store_->lost(); }
-  std::uint64_t run() const { return store_->identity().run; }
+  std::uint64_t incarnation() const { return store_->identity().incarnation; }
   // The log file from which on the node has had its current member id.
   LogFileNumber since() const { return store_->identity().since; }
   // The node's disk is older than its Raft promises, so the node has to resign(). Any thread, after
@@ -54,7 +54,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   StorageResult<bool> resign(LogFileNumber since);
   // Differs for each of 1,024 consecutive incarnations.
   std::uint32_t first_generation() const {
-    return static_cast<std::uint32_t>(store_->identity().run) << 22;
+    return static_cast<std::uint32_t>(store_->identity().incarnation) << 22;
   }
 
   // Call it before start(). The listener must outlive the links.
@@ -97,7 +97,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   void set_nodes(std::vector<NodeRecord> nodes) override;
 
  private:
-  Cluster(const Config& config, LinkPlace place, std::unique_ptr<MemberStore> store);
+  Cluster(const Config& config, LinkSettings place, std::unique_ptr<MemberStore> store);
   void tell_shards(const PeerLinkMail& link);
   void hand_to_shard(NodeNumber from, Payload batch);
   void tell_all(const std::string& message);  // REQUIRES: mutex_ is held
@@ -108,7 +108,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   void handle_leave(const JoinRequest& request, std::function<void(std::string)> answer);
 
   const Config config_;
-  const LinkPlace place_;
+  const LinkSettings place_;
   const std::unique_ptr<MemberStore> store_;        // Owned by the topology thread once that runs.
   std::array<std::atomic<bool>, 256> connected_{};  // Indexed by node number.
   std::vector<Shard*> shards_;

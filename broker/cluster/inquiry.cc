@@ -22,7 +22,7 @@ constexpr auto kLongestDial = 1s;  // A host that is down does not even refuse t
 
 class Inquiry::Impl final : public LinkOwner {
  public:
-  Impl(const LinkPlace& place, const JoinRequest& request)
+  Impl(const LinkSettings& place, const JoinRequest& request)
       : place_(place), request_(encode(request)) {
     tick();
   }
@@ -151,7 +151,7 @@ class Inquiry::Impl final : public LinkOwner {
     });
   }
 
-  const LinkPlace place_;
+  const LinkSettings place_;
   const std::string request_;
   boost::asio::io_context context_{1};
   std::map<std::string, Asked> asked_;
@@ -162,7 +162,7 @@ class Inquiry::Impl final : public LinkOwner {
   boost::asio::steady_timer timer_{context_};
 };
 
-Inquiry::Inquiry(const LinkPlace& place, const JoinRequest& request)
+Inquiry::Inquiry(const LinkSettings& place, const JoinRequest& request)
     : impl_(std::make_unique<Impl>(place, request)) {}
 Inquiry::~Inquiry() = default;
 

@@ -16,7 +16,7 @@ namespace coney {
 
 class Inquiry {
  public:
-  Inquiry(const LinkPlace& place, const JoinRequest& request);
+  Inquiry(const LinkSettings& place, const JoinRequest& request);
   ~Inquiry();
 
   // Adds nodes to ask, by name (rabbit@host). Names that were added before are ignored.

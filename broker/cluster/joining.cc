@@ -111,9 +111,9 @@ std::optional<std::string> ask(Inquiry& inquiry, JoinAnswer& answer) {
 
 }  // namespace
 
-SetupResult<LinkPlace> place_of(const Config& config) {
+SetupResult<LinkSettings> place_of(const Config& config) {
   const ClusterConfig& cluster = config.cluster;
-  LinkPlace place{cluster.secret, cluster.port, cluster.ip};
+  LinkSettings place{cluster.secret, cluster.port, cluster.ip};
   if (cluster.tls.certificate_file.empty()) {
     place.shared_key = std::make_shared<SharedKeyContext>(cluster.secret);
     return place;
@@ -210,7 +210,7 @@ std::optional<std::string> leave_cluster(const Config& config, const DataDirecto
          ". 'coneyctl force_reset' resets the node without them";
 }
 
-Standing ask_standing(const Config& config, const LinkPlace& place, const NodeIdentity& identity,
+Standing ask_standing(const Config& config, const LinkSettings& place, const NodeIdentity& identity,
                       const std::vector<NodeRecord>& nodes) {
   const std::vector<std::string> others = others_in(nodes, config.node_name);
   Inquiry inquiry(place, {Request::kVerify, config.node_name, identity.member});

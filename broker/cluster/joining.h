@@ -14,7 +14,7 @@
 namespace coney {
 
 // Builds the address and the credentials of the links from the configuration.
-SetupResult<LinkPlace> place_of(const Config& config);
+SetupResult<LinkSettings> place_of(const Config& config);
 
 // Joins or bootstraps a cluster, and blocks until that is done or `stopping` returns true.
 // - A node that had to resign looks for the nodes of its former cluster.
@@ -39,7 +39,7 @@ enum class Standing : std::uint8_t {
   kOtherCluster,  // They have lost their data, and bootstrapped a new cluster.
 };
 // `nodes` are the nodes of this node's cluster. Takes half a second.
-Standing ask_standing(const Config& config, const LinkPlace& place, const NodeIdentity& identity,
+Standing ask_standing(const Config& config, const LinkSettings& place, const NodeIdentity& identity,
                       const std::vector<NodeRecord>& nodes);
 
 }  // namespace coney

@@ -28,7 +28,7 @@ constexpr const char* kNoNode = "the peer does not speak as a node does";
 
 }  // namespace
 
-Link::Link(boost::asio::ip::tcp::socket socket, LinkOwner& owner, const LinkPlace& place,
+Link::Link(boost::asio::ip::tcp::socket socket, LinkOwner& owner, const LinkSettings& place,
            const LinkGreeting& greeting, bool dials)
     : socket_(std::move(socket)),
       owner_(owner),

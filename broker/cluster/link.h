@@ -26,7 +26,7 @@ constexpr std::uint64_t kJoinLane = 2;
 class Link;
 
 // The address and the credentials of the links between nodes.
-struct LinkPlace {
+struct LinkSettings {
   std::string secret;
   std::uint16_t port = 0;
   std::string listen_host;  // empty: all addresses
@@ -52,7 +52,7 @@ class Link final : public std::enable_shared_from_this<Link> {
  public:
   // `owner` and `place` outlive the loop's last handler. `dials`: this side has opened the
   // connection.
-  Link(boost::asio::ip::tcp::socket socket, LinkOwner& owner, const LinkPlace& place,
+  Link(boost::asio::ip::tcp::socket socket, LinkOwner& owner, const LinkSettings& place,
        const LinkGreeting& greeting, bool dials);
 
   void start();
@@ -109,7 +109,7 @@ class Link final : public std::enable_shared_from_this<Link> {
   unsigned connection_ = 0;
   std::optional<LinkTls> tls_;
   LinkOwner& owner_;
-  const LinkPlace& place_;
+  const LinkSettings& place_;
   std::string secret_;  // With TLS it includes the session key, so that proofs cannot be relayed.
   const LinkGreeting greeting_;
   const bool dials_;

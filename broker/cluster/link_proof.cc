@@ -19,7 +19,7 @@ void visit_greeting(auto& fields, auto& greeting) {
   fields(greeting.version);
   fields(greeting.lane);
   fields(greeting.member);
-  fields(greeting.run);
+  fields(greeting.incarnation);
   fields(greeting.session);
   fields(greeting.shards);
 }

@@ -15,13 +15,13 @@ namespace coney {
 struct LinkGreeting {
   // Versions of the link protocol. Version 1 was never released, and is not supported.
   static constexpr std::uint64_t kOldestVersion = 2;
-  static constexpr std::uint64_t kWithRuns = 3;  // One mail may carry a batch of messages.
+  static constexpr std::uint64_t kWithBatches = 3;  // One mail may carry a batch of messages.
   static constexpr std::uint64_t kWithTunnels = 4;
   static constexpr std::uint64_t kEncrypted = 4;  // Links use TLS even without certificates.
   std::uint64_t version = 4;
   std::uint64_t lane = 0;
   MemberId member{};
-  std::uint64_t run = 0;
+  std::uint64_t incarnation = 0;
   std::uint64_t session = 0;  // Shared by all connections of one link.
   std::uint64_t shards = 0;   // The number of shards of the node.
 };

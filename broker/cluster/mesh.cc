@@ -36,7 +36,7 @@ constexpr std::size_t kNumbers = 256;
 
 class Mesh::Impl final : public LinkOwner {
  public:
-  Impl(const NodeIdentity& self, LinkPlace place, MeshEvents& events)
+  Impl(const NodeIdentity& self, LinkSettings place, MeshEvents& events)
       : identity_(self), place_(std::move(place)), events_(events), peers_(kNumbers) {}
 
   void set_nodes(std::vector<NodeRecord> nodes);
@@ -86,13 +86,13 @@ class Mesh::Impl final : public LinkOwner {
   LinkGreeting greeting(Lane lane, std::uint64_t session) const {
     return {.lane = static_cast<std::uint64_t>(lane),
             .member = identity_.member,
-            .run = identity_.run,
+            .incarnation = identity_.incarnation,
             .session = session,
             .shards = shards_};
   }
 
   const NodeIdentity identity_;
-  const LinkPlace place_;
+  const LinkSettings place_;
   MeshEvents& events_;
   unsigned shards_ = 0;
   asio::io_context context_{1};
@@ -382,7 +382,7 @@ void Mesh::Impl::hand_out() {
 
 // --- Mesh ----------------------------------------------------------------------------------------
 
-Mesh::Mesh(const NodeIdentity& self, LinkPlace place, MeshEvents& events)
+Mesh::Mesh(const NodeIdentity& self, LinkSettings place, MeshEvents& events)
     : impl_(std::make_shared<Impl>(self, std::move(place), events)) {}
 
 Mesh::~Mesh() {

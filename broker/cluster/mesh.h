@@ -22,7 +22,7 @@ namespace coney {
 
 class Mesh {
  public:
-  Mesh(const NodeIdentity& self, LinkPlace place, MeshEvents& events);
+  Mesh(const NodeIdentity& self, LinkSettings place, MeshEvents& events);
   ~Mesh();  // Calls stop().
 
   // Closes the links to nodes that are not in the list. Any thread.

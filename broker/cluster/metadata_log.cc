@@ -32,7 +32,7 @@ const Payload kSnapshotPlaceholder = std::make_shared<const std::string>();
 
 void visit_origin(auto& fields, auto& origin) {
   fields(origin.node);
-  fields(origin.run);
+  fields(origin.incarnation);
   fields(origin.number);
 }
 
@@ -114,7 +114,7 @@ void MetadataLog::note_leader() {
   if (current_until_.load(std::memory_order_relaxed) == Time::max()) {
     current_until_.store(Clock::now() + kStaleAfter, std::memory_order_relaxed);
   }
-  if (group_->leads_alone(milliseconds())) hear({Clock::now(), applied_});
+  if (group_->holds_lease(milliseconds())) hear({Clock::now(), applied_});
   const RaftIndex in_catalog = committed_.empty() ? applied_ : committed_.front().index - 1;
   if (!heard_ || heard_->commit > in_catalog) return;
   const Time until = current_until_.load(std::memory_order_relaxed);
@@ -145,7 +145,7 @@ void MetadataLog::handle(Event& event) {
   nodes_.connected(event.node);
   guard_.connected(event.node, event.greeting.member);
   peers_lack_nodes_ = true;
-  locations_.connected(event.node, event.greeting.run);
+  locations_.connected(event.node, event.greeting.incarnation);
   version_.connected(event.node, event.greeting.version);
   tell_version(event.node);
 }
@@ -466,7 +466,7 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes, const Terms& term
     return Outcome::kCommitted;
   }
   if (!committed_.empty()) return Outcome::kStale;
-  Proposal proposal{.origin = {self(), store_.identity().run, ++proposals_},
+  Proposal proposal{.origin = {self(), store_.identity().incarnation, ++proposals_},
                     .give_up_at = Clock::now() + (terms.may_wait ? kPatience : 0s)};
   std::string entry;
   FieldWriter fields(entry);
@@ -545,7 +545,7 @@ void MetadataLog::propose() {
 // A rejected node gets no answer. It notices the rejection when another entry is committed first.
 void MetadataLog::accept(const Origin& origin, RaftIndex based_on, Payload entry) {
   assert(entry);
-  if (!group_ || !group_->leads_surely()) return;
+  if (!group_ || !group_->is_established_leader()) return;
   Origin& taken = last_taken_[origin.node];
   if (taken == origin) return;  // The proposal was sent twice.
   if (!has_turn(origin.node) || based_on != group_->last()) return ask_for_turn(origin.node);
@@ -597,7 +597,7 @@ std::optional<ChangeLog::News> MetadataLog::next() {
                   "a change in the metadata log cannot be decoded: run the newer program");
     std::abort();
   }
-  const auto incarnation = last_.is_snapshot ? std::nullopt : std::optional(origin.run);
+  const auto incarnation = last_.is_snapshot ? std::nullopt : std::optional(origin.incarnation);
   for (Change& change : *changes) {
     if (auto* put = std::get_if<QueuePut>(&change)) locations_.locate(*put, incarnation);
   }

@@ -68,7 +68,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   bool knows_all_locations() const override { return locations_.knows_all(); }
   NodeStates node_states() const override;
   bool leads() const override {
-    return up_to_date_ && group_ && group_->leads_alone(milliseconds());
+    return up_to_date_ && group_ && group_->holds_lease(milliseconds());
   }
   void work() override;
   std::optional<Time> next_call() const override;
@@ -84,7 +84,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   // Identifies a proposal.
   struct Origin {
     NodeNumber node{};
-    std::uint64_t run = 0;
+    std::uint64_t incarnation = 0;
     std::uint64_t number = 0;
     friend bool operator==(const Origin&, const Origin&) = default;
   };

@@ -19,7 +19,7 @@ namespace coney {
 
 class OldNodes final : private LinkOwner {
  public:
-  OldNodes(boost::asio::io_context& context, const LinkPlace& place)
+  OldNodes(boost::asio::io_context& context, const LinkSettings& place)
       : context_(context), place_(place) {}
 
   // Records the version of an authenticated greeting.
@@ -39,7 +39,7 @@ class OldNodes final : private LinkOwner {
   void link_received(Link&, Payload) override {}
 
   boost::asio::io_context& context_;
-  const LinkPlace& place_;
+  const LinkSettings& place_;
   boost::asio::ip::tcp::resolver resolver_{context_};
   std::set<NodeNumber> old_;
   std::map<NodeNumber, std::chrono::steady_clock::time_point> next_probe_;

@@ -25,7 +25,7 @@ void RestoreGuard::send(NodeNumber to, Kind kind, const DiskMark& mark) {
   std::string message;
   FieldWriter fields(message);
   fields(kind);
-  fields(mark.run);
+  fields(mark.incarnation);
   fields(mark.count);
   send_(to, message);
 }
@@ -35,7 +35,7 @@ void RestoreGuard::receive(NodeNumber node, std::string_view message, Time now) 
   DiskMark mark;
   FieldReader fields(message);
   fields(kind);
-  fields(mark.run);
+  fields(mark.incarnation);
   fields(mark.count);
   const auto found = peers_.find(node);
   if (!fields.ok() || found == peers_.end()) return;
@@ -45,7 +45,7 @@ void RestoreGuard::receive(NodeNumber node, std::string_view message, Time now) 
       return check(node, mark, now);
     case Kind::kMark:
       // The first mark of an incarnation is synced at once, in case the whole cluster stops now.
-      if (store_.mark_of(peer.member).run != mark.run) marks_at_ = now;
+      if (store_.mark_of(peer.member).incarnation != mark.incarnation) marks_at_ = now;
       store_.note_mark(peer.member, mark);
       peer.has_answered = true;
       peer.is_outdated = false;

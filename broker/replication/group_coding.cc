@@ -132,12 +132,12 @@ void visit_parts(auto& fields, Is<RaftMessage> auto& one) {
   fields(one.members_index);
   fields(one.from);
   fields(one.to);
-  fields(one.said);
+  fields(one.leader_time);
   fields(one.list);
   fields(one.members);
   fields(one.state);
   fields(one.shared);
-  fields(one.rests);
+  fields(one.quiescent);
   fields(one.overtakes);
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(one)>>) {
     one.entries = static_cast<unsigned>(one.list.size());
@@ -155,7 +155,7 @@ void visit_parts(auto& fields, Is<MessageFacts> auto& one) {
 }
 void visit_parts(auto& fields, Is<ProxyId> auto& one) {
   fields(one.node);
-  fields(one.run);
+  fields(one.incarnation);
 }
 void visit_parts(auto& fields, Is<HeldMessage> auto& one) {
   fields(one.position);
@@ -238,7 +238,7 @@ void visit_parts(auto& fields, Is<CopyRequest> auto& one) {
   fields(one.copy);
   fields(one.from);
   fields(one.state);
-  if (!fields.at_end()) fields(one.letters_first);
+  if (!fields.at_end()) fields(one.dead_letters_first);
 }
 void visit_parts(auto& fields, Is<CopyPart> auto& one) {
   fields(one.copy);

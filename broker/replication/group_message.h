@@ -14,7 +14,7 @@ struct CopyRequest {
   QueuePosition from = 0;
   RaftIndex state = 0;  // Only a replica that has applied this entry may answer.
   // The copy starts with the lane of dead letters. A node of 0.2.0 expects these in the last part.
-  bool letters_first = false;
+  bool dead_letters_first = false;
 };
 struct CopyPart {
   std::uint64_t copy = 0;

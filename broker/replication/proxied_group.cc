@@ -61,7 +61,7 @@ void ProxiedGroup::end_turn(RaftGroup& group, Milliseconds now) {
   if (!preparing_.empty()) attach_prepared(now);
   if (leads() && (std::exchange(is_used_, false) || !queue_.is_idle())) group.stay_awake(now);
   QueueGroup::end_turn(group, now);
-  was_quiescent_ = leads() && (group.is_quiescent() || (was_quiescent_ && !group.leads_alone(now)));
+  was_quiescent_ = leads() && (group.is_quiescent() || (was_quiescent_ && !group.holds_lease(now)));
   if (!was_quiescent_ && !while_waking_.empty()) {
     for (const ProxyMessage& message : std::exchange(while_waking_, {})) receive(message);
     QueueGroup::end_turn(group, now);
@@ -203,8 +203,8 @@ void ProxiedGroup::tell_all(const StatisticsNotice& statistics) {
 }
 
 void ProxiedGroup::noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) {
-  if (!leads() || !is_attached(origin.front)) return;
-  const NodeNumber node = origin.front.node;
+  if (!leads() || !is_attached(origin.proxy)) return;
+  const NodeNumber node = origin.proxy.node;
   if (stored) last_stored_ = {node, origin.sequence, *stored};
   if (!answers_.empty() && answers_.back().to == node && answers_.back().message.term == term()) {
     auto& run = std::get<PublishedNotice>(answers_.back().message.what);

@@ -8,15 +8,15 @@ namespace coney {
 
 void QueueGroup::begin_turn(const RaftGroup& group, Milliseconds now) {
   if (term_ != 0 && (!group.leads() || group.term() != term_)) stop_leading();
-  if (!group.leads_alone(now)) serve(false);
+  if (!group.holds_lease(now)) serve(false);
 }
 
 void QueueGroup::end_turn(RaftGroup& group, Milliseconds now) {
   begin_turn(group, now);
-  if (term_ == 0 && group.leads_surely()) begin_to_lead(group.term(), now);
+  if (term_ == 0 && group.is_established_leader()) begin_to_lead(group.term(), now);
   if (term_ == 0) return;
-  if (knows_consumers(now) && group.leads_alone(now)) serve(true);
-  write_down(group, now);
+  if (knows_consumers(now) && group.holds_lease(now)) serve(true);
+  propose_pending(group, now);
 }
 
 void QueueGroup::serve(bool may) {
@@ -44,7 +44,7 @@ void QueueGroup::stop_leading() {
   queue_.follow();
 }
 
-void QueueGroup::write_down(RaftGroup& group, Milliseconds now) {
+void QueueGroup::propose_pending(RaftGroup& group, Milliseconds now) {
   assert(leads());
   for (;;) {
     if (!entry_ && !decided_.empty()) entry_ = decided_.take();

@@ -76,7 +76,7 @@ class QueueGroup : public GroupMachine {
   RaftIndex written_in() const { return entry_ || !decided_.empty() ? 0 : last_entry_; }
   PublishSessions& sessions() { return sessions_; }
   // Submits the pending decisions to the group.
-  void write_down(RaftGroup& group, Milliseconds now);
+  void propose_pending(RaftGroup& group, Milliseconds now);
 
  private:
   void begin_to_lead(RaftTerm term, Milliseconds now);

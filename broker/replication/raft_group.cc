@@ -129,12 +129,12 @@ void RaftGroup::receive(RaftMessage message, Milliseconds now) {
   received_ = nullptr;
   if (message.kind == kEngineAppendResult) ask_successor(message, now);
   if (message.kind == kEngineAppendResult && message.commit != 0) hear_promise(message, now);
-  calm_down();
+  end_fast_election();
 }
 
 // Starts an election by passing libraft a TimeoutNow message. The sender is the current leader, or
 // 0 if there is none, because libraft accepts no other sender.
-void RaftGroup::stand(Milliseconds now) {
+void RaftGroup::campaign(Milliseconds now) {
   RaftMessage asked{};
   asked.kind = kEngineElectNow;
   asked.term = term();
@@ -197,14 +197,14 @@ bool RaftGroup::is_stale(const RaftMessage& message) const {
 void RaftGroup::hear_leader(RaftMessage& message, Milliseconds now) {
   if (from_leader(message) && message.term >= term()) {
     const bool another = message.term > term() || message.from != leader();
-    said_ = another ? message.said : std::max(said_, message.said);
+    leader_time_ = another ? message.leader_time : std::max(leader_time_, message.leader_time);
     heard_ = now;
     early_request_.reset();
     shared_ = message.shared;
-    clock_.set_slowdown(message.rests ? options_.slowdown : 1, now);
+    clock_.set_slowdown(message.quiescent ? options_.slowdown : 1, now);
   }
   if (message.kind == kEngineAppendResult && message.term == term() && leads())
-    heard_by_[message.from] = std::max(heard_by_[message.from], message.said);
+    heard_by_[message.from] = std::max(heard_by_[message.from], message.leader_time);
   const bool silent = !leads() && now - heard_ >= patience();
   if (message.kind == kEngineVoteRequest && silent && keeps(RaftRule::kAskedVotes))
     message.disrupt = true;
@@ -219,8 +219,8 @@ bool RaftGroup::breaks_promise(const RaftMessage& message, Milliseconds now) con
          now - started_ < options_.election;
 }
 
-bool RaftGroup::leads_alone(Milliseconds now) const {
-  if (!leads_surely() || is_quiescent()) return false;
+bool RaftGroup::holds_lease(Milliseconds now) const {
+  if (!is_established_leader() || is_quiescent()) return false;
   if (!keeps(RaftRule::kLease)) return true;
   // The target of a leadership transfer may still take over, unless it lacks an entry by now.
   if (coney_engine_transferring(engine_) || (handed_over_ != 0 && applied_ <= handed_over_))
@@ -229,7 +229,7 @@ bool RaftGroup::leads_alone(Milliseconds now) const {
 }
 
 Milliseconds RaftGroup::leader_heard_at(Milliseconds now) const {
-  return leads_alone(now) ? now : heard_;
+  return holds_lease(now) ? now : heard_;
 }
 
 bool RaftGroup::has_live_majority(const Members& members, Milliseconds now) const {
@@ -285,7 +285,7 @@ void RaftGroup::checkpoint(Milliseconds now) {
       static_cast<unsigned>(std::max<RaftIndex>(options_.trailing, applied_ - needed + 1));
   if (applied_ > snapshot_.index) forget_applied(trailing, now);
   RaftSnapshot snapshot{applied_, snapshot_.term, members_index_, members_, machine_.state()};
-  if (applied_ > 0) write(StateRecord{std::move(snapshot)});
+  if (applied_ > 0) write(SnapshotRecord{std::move(snapshot)});
   for (RaftIndex index = applied_ + 1; index <= last(); ++index)
     write(EntryRecord{index, commit_, at(index)});
 }
@@ -317,7 +317,7 @@ void RaftGroup::carry_out(int error, Given given, Milliseconds now) {
     told_.clear();
     sent_.clear();
     handed_over_ = 0;
-    if (hurry_ != 0) hurry(2 * hurry_);
+    if (hurry_ != 0) begin_fast_election(2 * hurry_);
   }
   if (flags & kEngineEntries) log_entries(given);
   for (unsigned i = 0; i < coney_engine_message_count(engine_); ++i)
@@ -366,7 +366,7 @@ void RaftGroup::apply(Milliseconds now) {
   }
   // The snapshot that libraft sends to a new member must not name the members of an earlier time.
   // A restart may also leave a snapshot at index 1, which libraft would never send.
-  if ((snapshot_.index < members_index_ || snapshot_.index == 1) && leads_surely()) {
+  if ((snapshot_.index < members_index_ || snapshot_.index == 1) && is_established_leader()) {
     return forget_applied(static_cast<unsigned>(applied_ - first_ + 1), now);
   }
   // There is no other member that could need the applied entries.
@@ -451,9 +451,9 @@ void RaftGroup::send(RaftMessage message, Milliseconds now) {
   const bool late = received_ && received_->term < term();
   if (late && message.kind == kEngineAppendResult && message.rejected == 0) return;
   if (late && message.kind == kEngineAppendResult) message.index = 0;
-  if (message.kind == kEngineAppendResult && promise_) say_promise(message);
+  if (message.kind == kEngineAppendResult && promise_) add_promise(message);
   message.to = MemberId{message.peer};
-  message.said = message.kind == kEngineAppendResult ? said_ : now;
+  message.leader_time = message.kind == kEngineAppendResult ? leader_time_ : now;
   // `rejected` marks a hurried election; a vote request does not otherwise use the field.
   if (message.kind == kEngineVoteRequest && hurry_ != 0) message.rejected = 1;
   const bool is_vote = message.kind == kEngineVoteRequest || message.kind == kEngineVoteResult;
@@ -474,7 +474,7 @@ void RaftGroup::send(RaftMessage message, Milliseconds now) {
 void RaftGroup::fill(RaftMessage& message) {
   if (message.kind == kEngineAppend) {
     message.shared = shared();
-    message.rests = is_quiescent();
+    message.quiescent = is_quiescent();
     if (message.entries == 0) return;
     if (message.index + 1 < first_ || message.index + message.entries > last())
       throw std::runtime_error(

@@ -108,7 +108,7 @@ class RaftGroup {
   // timeout. The member no longer counts towards the lease.
   void lost(MemberId member, Milliseconds now);
   // Starts an election at once, for a new group that has no leader to wait for.
-  void stand(Milliseconds now);
+  void campaign(Milliseconds now);
 
   // Leader only: returns the index that the entry has if it is ever committed.
   std::optional<RaftIndex> submit(Payload operations, Milliseconds now);
@@ -139,10 +139,10 @@ class RaftGroup {
   MemberId leader() const { return MemberId{coney_engine_leader(engine_)}; }
   bool leads() const { return coney_engine_role(engine_) == kEngineLeader; }
   // This member leads, and has applied all entries that earlier leaders have committed.
-  bool leads_surely() const { return leads() && own_term_applied_; }
+  bool is_established_leader() const { return leads() && own_term_applied_; }
   // This member also holds the lease: a majority has promised not to elect another leader for a
   // while. Actions that are not logged, such as deliveries, are allowed only then.
-  bool leads_alone(Milliseconds now) const;
+  bool holds_lease(Milliseconds now) const;
   // When a leader with a majority was last known to exist; 0 if never, or if the leader is lost.
   Milliseconds leader_heard_at(Milliseconds now) const;
   RaftIndex applied() const { return applied_; }
@@ -196,8 +196,8 @@ class RaftGroup {
   void hear_leader(RaftMessage& message, Milliseconds now);
 
   // raft_timing.cc
-  void hurry(unsigned election);
-  void calm_down();
+  void begin_fast_election(unsigned election);
+  void end_fast_election();
   void hear_candidate(const RaftMessage& request, Milliseconds now);
   void look_at_members(Milliseconds now);
   void beat(MemberId to, Milliseconds now);
@@ -212,7 +212,7 @@ class RaftGroup {
   void vote_by_promise(RaftTerm term, MemberId vote, Milliseconds now);
   void go_on_installing(Milliseconds now);
   void finish_install(Milliseconds now);
-  void say_promise(RaftMessage& answer) const;
+  void add_promise(RaftMessage& answer) const;
   void hear_promise(const RaftMessage& answer, Milliseconds now);
   void send_snapshot(MemberId to, Milliseconds now);
 
@@ -260,9 +260,9 @@ class RaftGroup {
   // A vote request from a member that lost the leader before this member did.
   std::unique_ptr<RaftMessage> early_request_;
   const Milliseconds started_;
-  Milliseconds heard_ = 0;  // When the leader of the current term was last heard.
-  Milliseconds said_ = 0;   // The leader's clock at that time.
-  std::map<MemberId, Milliseconds> heard_by_;  // Leader only: each follower's said_.
+  Milliseconds heard_ = 0;        // When the leader of the current term was last heard.
+  Milliseconds leader_time_ = 0;  // The leader's clock at that time.
+  std::map<MemberId, Milliseconds> heard_by_;  // Leader only: each follower's leader_time_.
   std::map<MemberId, RaftIndex> told_;         // The commit index last sent to each member.
   std::map<MemberId, RaftIndex> sent_;         // The last entry that each member has or was sent.
   std::map<MemberId, RaftIndex> copying_;  // The members that install a snapshot, and its index.

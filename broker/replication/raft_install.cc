@@ -53,7 +53,7 @@ void RaftGroup::write_promise() {
       EntryRecord{promise_->index, applied_, {promise_->term, RaftEntry::Kind::kCopied, nullptr}});
   if (!installing_ || promise_record_ != 0) promise_record_ = written_;
   if (install_record_ == 0) return;
-  write(StateRecord{snapshot_});
+  write(SnapshotRecord{snapshot_});
   install_record_ = written_;
 }
 
@@ -74,7 +74,7 @@ void RaftGroup::go_on_installing(Milliseconds now) {
 
 void RaftGroup::installed() {
   if (!installing_ || install_record_ != 0) return;
-  write(StateRecord{snapshot_});
+  write(SnapshotRecord{snapshot_});
   install_record_ = written_;
 }
 
@@ -103,7 +103,7 @@ void RaftGroup::finish_install(Milliseconds now) {
 
 // Reports the promised entry, which is committed. The current leader may not know that yet, and may
 // be unable to find out without this member.
-void RaftGroup::say_promise(RaftMessage& answer) const {
+void RaftGroup::add_promise(RaftMessage& answer) const {
   assert(promise_);
   answer.granted = !installing_;  // True requests a snapshot.
   answer.commit = installing_ ? snapshot_.index : promise_->index;

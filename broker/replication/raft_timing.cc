@@ -26,7 +26,7 @@ void RaftGroup::tick(Milliseconds now) {
   if (stands_at_ != UINT64_MAX) {
     if (now < stands_at_) return;
     stands_at_ = UINT64_MAX;
-    stand(now);
+    campaign(now);
   }
   // At each tick, libraft treats a member as silent if it has sent nothing since the previous tick,
   // even if it was not asked, and then sends it entries only with heartbeats. So the engine ticks
@@ -41,7 +41,7 @@ void RaftGroup::tick(Milliseconds now) {
   if (leads() && !coney_engine_transferring(engine_) && handed_over_ == last())
     submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
   if (leads() && !is_quiescent()) look_at_members(now);
-  calm_down();
+  end_fast_election();
 }
 
 // --- a leader is lost ----------------------------------------------------------------------------
@@ -54,7 +54,7 @@ void RaftGroup::lost(MemberId member, Milliseconds now) {
   // The leader timed out before its link ended, and the resulting election has found no leader.
   if (leader() == MemberId{} && heard_ != 0 && now - heard_ >= options_.election) {
     heard_ = 0;
-    return hurry(kHurry);
+    return begin_fast_election(kHurry);
   }
   if (leads() || leader() != member || member == MemberId{}) return;
   std::uint64_t left = 1, before = 0;
@@ -66,7 +66,7 @@ void RaftGroup::lost(MemberId member, Milliseconds now) {
   heard_ = 0;
   clock_.set_slowdown(1, now);
   stands_at_ = now + (before + options_.succession) % left * kNextInLine;
-  hurry(kHurry);
+  begin_fast_election(kHurry);
   if (const auto request = std::move(early_request_)) receive(std::move(*request), now);
 }
 
@@ -84,13 +84,13 @@ void RaftGroup::hear_candidate(const RaftMessage& request, Milliseconds now) {
 
 // Shortens the election timeout. It doubles with each attempt, because a vote has to wait for
 // disks.
-void RaftGroup::hurry(unsigned election) {
+void RaftGroup::begin_fast_election(unsigned election) {
   hurry_ = std::min(election, options_.election);
   coney_engine_set_election(engine_, hurry_);
 }
 
 // Restores the normal election timeout once there is a leader again.
-void RaftGroup::calm_down() {
+void RaftGroup::end_fast_election() {
   if (hurry_ == 0 || (!leads() && heard_ == 0)) return;
   hurry_ = 0;
   stands_at_ = UINT64_MAX;
@@ -133,7 +133,7 @@ void RaftGroup::look_at_members(Milliseconds now) {
   assert(leads() && !is_quiescent());
   looks_at_ = now + options_.heartbeat;
   const bool is_unused = options_.quiesce_after != 0 && now >= used_at_ + options_.quiesce_after;
-  if (is_unused && shared() == last() && leads_alone(now)) {
+  if (is_unused && shared() == last() && holds_lease(now)) {
     clock_.set_slowdown(options_.slowdown, now);
     return beat_all(now);
   }

@@ -13,13 +13,13 @@ struct RaftMessage : coney_engine_message {
   MemberId from{};
   MemberId to{};
   // The send time by the leader's clock. An answer echoes the latest such time that it has seen.
-  std::uint64_t said = 0;
+  std::uint64_t leader_time = 0;
   std::vector<RaftEntry> list;  // kEngineAppend: the entries, as many as `entries`.
   Members members;              // kEngineInstall: the snapshot's members; `state` is its data.
   Payload state;
   RaftIndex shared = 0;  // kEngineAppend: every member has the entries up to this index.
   // kEngineAppend: the group is quiescent, so the next heartbeat comes much later.
-  bool rests = false;
+  bool quiescent = false;
   // The message is small, and may overtake large messages to the same node.
   bool overtakes = false;
 };

@@ -306,7 +306,7 @@ Server::Failure Server::open_cluster() {
   }
   Failure failure = Cluster::open(context_.config, *data_directory_, has_to_end, cluster_);
   if (failure) return failure;
-  context_.cluster = {cluster_->self(), cluster_->member(),           cluster_->run(),
+  context_.cluster = {cluster_->self(), cluster_->member(),           cluster_->incarnation(),
                       cluster_.get(),   cluster_->first_generation(), cluster_->lost()};
   cluster_->share(limits_);
   for (const auto& extension : extensions_) {

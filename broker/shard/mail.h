@@ -188,7 +188,7 @@ struct PeerLinkMail {
   NodeNumber node{};
   bool connected = false;
   unsigned shards = 0;  // of that node
-  bool reads_runs = false;
+  bool reads_batches = false;
 };
 struct PeerBatchMail {
   NodeNumber node{};

@@ -39,7 +39,7 @@ void Peer::write(ShardId to, What&&... what) {
 
 template <typename Kind>
 void Peer::write_run(ShardId to, const Kind& mail) {
-  if (reads_runs_) return write(to, mail);
+  if (reads_batches_) return write(to, mail);
   for (std::uint32_t n = 0; n != mail.messages.size(); ++n) write(to, mail.one(n));
 }
 

@@ -32,8 +32,8 @@ class Peer {
 
   bool is_connected() const { return connected_; }
   // `shards`: so many the other node has.
-  void connected(unsigned shards, bool reads_runs) {
-    reads_runs_ = reads_runs;
+  void connected(unsigned shards, bool reads_batches) {
+    reads_batches_ = reads_batches;
     connected_ = true;
     shards_ = std::max(shards, 1u);
   }
@@ -115,7 +115,7 @@ class Peer {
   PeerLinks& links_;
   const NodeNumber self_, node_;
   bool connected_ = false;
-  bool reads_runs_ = false;
+  bool reads_batches_ = false;
   unsigned shards_ = 1;
   std::uint64_t session_ = 0;  // grows when the node is lost
   Batches outgoing_, overtaking_;

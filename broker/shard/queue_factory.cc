@@ -10,7 +10,7 @@ namespace coney {
 namespace {
 
 template <typename Kind>
-ReplicaQueue take_over(std::unique_ptr<Queue> queue, auto make, const QueuePlace& place) {
+ReplicaQueue take_over(std::unique_ptr<Queue> queue, auto make, const ReplicaPlacement& place) {
   return make(std::unique_ptr<Kind>(static_cast<Kind*>(queue.release())), place);
 }
 
@@ -36,14 +36,15 @@ std::unique_ptr<Queue> QueueFactory::make_local(const QueuePut& put) {
 std::unique_ptr<QueueProxy> QueueFactory::make_proxy(const QueuePut& put) {
   assert(links_ && !put.members.empty());
   return std::make_unique<QueueProxy>(host_, storage_, put.id, put.record, put.settings,
-                                      put.stored_id, QueuePlace{links_, put.members, put.founders},
+                                      put.stored_id,
+                                      ReplicaPlacement{links_, put.members, put.founders},
                                       replica_maker(put.id, put.record, put.stored_id));
 }
 
 MakeReplicaQueue QueueFactory::replica_maker(QueueId id, std::shared_ptr<const QueueRecord> record,
                                              StoredQueueId stored) {
   return [&host = host_, &storage = storage_, id, record = std::move(record), stored](
-             QueueSettingsPtr settings, QueuePlace place) -> ReplicaQueue {
+             QueueSettingsPtr settings, ReplicaPlacement place) -> ReplicaQueue {
     if (settings->type == QueueType::kStream) {
       auto stream = std::make_unique<StreamQueue>(host, storage, storage.stream_pages(), id, record,
                                                   std::move(settings), stored, std::move(place));
@@ -65,7 +66,7 @@ bool QueueFactory::may_replicate(Queue& queue, QueueType type) {
 
 std::unique_ptr<QueueProxy> QueueFactory::replicate(std::unique_ptr<Queue> queue,
                                                     const CatalogQueue& known) {
-  const QueuePlace place{links_, known.members, known.founders};
+  const ReplicaPlacement place{links_, known.members, known.founders};
   ReplicaQueue in_use =
       known.settings->type == QueueType::kStream
           ? take_over<StreamQueue>(std::move(queue), StreamQueue::take_over, place)

@@ -42,7 +42,7 @@ class PeerLinks;
 struct ClusterContext {
   NodeNumber self{};  // 0: there is no cluster
   MemberId member{};
-  std::uint64_t run = 0;
+  std::uint64_t incarnation = 0;
   PeerLinks* links = nullptr;
   // Of slots, minus one: other nodes know ids of earlier runs, which must name nothing.
   std::uint32_t first_generation = 0;

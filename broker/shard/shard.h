@@ -166,7 +166,8 @@ class Shard final : public QueueHost, private StorageHost {
                   const ThenPublished& then) override;
   bool is_ending() const override { return shutdown_.has_begun(); }
   void tell_of_room(QueueId source) override;
-  void answer_letter(QueueId source, QueuePosition position, QueueId by, bool accepted) override;
+  void answer_dead_letter(QueueId source, QueuePosition position, QueueId by,
+                          bool accepted) override;
   void publishes_to(NodeNumber node, ConnectionId publisher) override;
   void confirm(const ConfirmMail& confirm) override;
   void end_turn_later(QueueId queue) override { ending_turns_.push_back(queue); }

@@ -17,7 +17,7 @@ ShardGroups::ShardGroups(Shard& shard) : shard_(shard), nodes_{shard.server().cl
 
 ProxyId ShardGroups::self() const {
   const ClusterContext& cluster = shard_.server().cluster;
-  return {cluster.self, cluster.run};
+  return {cluster.self, cluster.incarnation};
 }
 
 MemberId ShardGroups::member() const {

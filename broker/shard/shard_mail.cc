@@ -172,7 +172,7 @@ struct Shard::MailHandler {
   }
   void operator()(PeerLinkMail& mail) {
     Peer& peer = shard.peer(mail.node);
-    mail.connected ? peer.connected(mail.shards, mail.reads_runs) : peer.lost();
+    mail.connected ? peer.connected(mail.shards, mail.reads_batches) : peer.lost();
     shard.groups().link_changed(mail.node, mail.connected);
     if (mail.connected) return;
     shard.connections_.for_each([&mail](ShardClient& client) { client.on_node_lost(mail.node); });
@@ -240,7 +240,7 @@ void Shard::handle_letter(DeadLetterMail& mail) {
   Queue* queue = find(mail.queue);
   if (waiting_mail_.must_wait(queue, mail.queue))
     return waiting_mail_.hold(mail.queue, std::move(mail));
-  if (queue && queue->take_letter(mail)) return;
+  if (queue && queue->take_dead_letter(mail)) return;
   const bool awaits_disk = mail.must_arrive && mail.source.valid() && groups_;
   const PublishId id{.sequence = awaits_disk ? ++last_request_ : 0};
   const PublishOutcome outcome = queue ? queue->publish(std::move(mail.message), id, {}, mail.facts)
@@ -250,11 +250,12 @@ void Shard::handle_letter(DeadLetterMail& mail) {
   }
   if (!mail.source.valid()) return;
   if (outcome != PublishOutcome::kLater) {
-    return answer_letter(mail.source, mail.position, mail.queue, outcome == PublishOutcome::kTaken);
+    return answer_dead_letter(mail.source, mail.position, mail.queue,
+                              outcome == PublishOutcome::kTaken);
   }
   const auto then = [this, source = mail.source, position = mail.position,
                      target = mail.queue](PublishAnswer stored) {
-    answer_letter(source, position, target, stored.taken != 0);
+    answer_dead_letter(source, position, target, stored.taken != 0);
   };
   requests_.emplace(id.sequence, OpenRequest{.answer = {.taken = 1}, .open = 1, .then = then});
 }

@@ -70,7 +70,7 @@ void Shard::tell_of_room(QueueId source) {
   post(source.shard, DeadLetterRoomMail{source});
 }
 
-void Shard::answer_letter(QueueId source, QueuePosition position, QueueId by, bool accepted) {
+void Shard::answer_dead_letter(QueueId source, QueuePosition position, QueueId by, bool accepted) {
   post(source.shard, DeadLetterArrivedMail{source, position, by, accepted});
 }
 

@@ -13,7 +13,7 @@ constexpr std::uint64_t kShortestWait = 1000, kLongestWait = 60'000;
 
 StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& pages, QueueId id,
                          std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
-                         StoredQueueId stored_id, QueuePlace place)
+                         StoredQueueId stored_id, ReplicaPlacement place)
     : Queue(host, journal, id, std::move(record), stored_id), core_(*this) {
   if (place.links) join_group(std::move(place));
   if (logs()) {

@@ -28,7 +28,7 @@ class StreamQueue final : public Queue,
   // If `place` has links, the stream is one of several replicas, and serves only proxies.
   StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& pages, QueueId id,
               std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
-              StoredQueueId stored_id, QueuePlace place = {});
+              StoredQueueId stored_id, ReplicaPlacement place = {});
 
   void change_settings(QueueSettingsPtr settings) override;
   PublishOutcome publish(MessageRef message, const PublishId& id, BodyId body,
@@ -61,7 +61,7 @@ class StreamQueue final : public Queue,
   // False: writes are under way, and publishers wait until it is asked again.
   bool may_be_replicated();
   // Makes a stream that is in use the only replica of a new group. REQUIRES: may_be_replicated()
-  static ReplicaQueue take_over(std::unique_ptr<StreamQueue> stream, QueuePlace place);
+  static ReplicaQueue take_over(std::unique_ptr<StreamQueue> stream, ReplicaPlacement place);
 
  private:
   void apply(const QueueOperation& operation) override;
@@ -113,7 +113,7 @@ class StreamQueue final : public Queue,
   QueueAnswer answer(const TransferCall& call);
   QueueAnswer answer(const FlushCall&) { return counts(); }
 
-  void join_group(QueuePlace place);
+  void join_group(ReplicaPlacement place);
   void browse_tail(const BrowseCall& call, QueuePosition from, BrowseSlice& slice) const;
   void deliver_to_proxy(const ConsumerKey& key, const ConsumerOptions& consumer,
                         QueuePosition offset, const MessageRef& message);

@@ -13,7 +13,7 @@ void StreamQueue::bootstrap() {
   if (replica_) replica_->start();
 }
 
-void StreamQueue::join_group(QueuePlace place) {
+void StreamQueue::join_group(ReplicaPlacement place) {
   replicated_ = true;
   GroupedQueue& grouped = *this;
   LeaderQueue& leader = *this;
@@ -30,7 +30,7 @@ bool StreamQueue::may_be_replicated() {
 }
 
 // The mail that has waited for the stream waits on for its proxy.
-ReplicaQueue StreamQueue::take_over(std::unique_ptr<StreamQueue> stream, QueuePlace place) {
+ReplicaQueue StreamQueue::take_over(std::unique_ptr<StreamQueue> stream, ReplicaPlacement place) {
   QueueClients clients{stream->core_.subscriptions(), {}};
   stream->follow();
   stream->set_state(QueueState::kServing);

@@ -62,9 +62,9 @@ struct EntryRecord {
 };
 // Replaces the entries up to its index. Later entries stay if the log had an entry with the
 // snapshot's index and term.
-struct StateRecord {
+struct SnapshotRecord {
   RaftSnapshot snapshot;
 };
-using GroupRecord = std::variant<VoteRecord, EntryRecord, StateRecord>;
+using GroupRecord = std::variant<VoteRecord, EntryRecord, SnapshotRecord>;
 
 }  // namespace coney

@@ -42,7 +42,7 @@ void GroupRecovery::take(const EntryRecord& record) {
   start_.entries.push_back(record.entry);
 }
 
-void GroupRecovery::take(const StateRecord& record) {
+void GroupRecovery::take(const SnapshotRecord& record) {
   const RaftSnapshot& snapshot = record.snapshot;
   if (term_of(snapshot.index) == snapshot.term) {
     const auto covered = static_cast<std::ptrdiff_t>(snapshot.index - start_.snapshot.index);

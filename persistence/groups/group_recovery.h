@@ -53,7 +53,7 @@ class GroupRecovery {
   RaftTerm term_of(RaftIndex index) const;
   void take(const VoteRecord& record);
   void take(const EntryRecord& record);
-  void take(const StateRecord& record);
+  void take(const SnapshotRecord& record);
 
   GroupStart start_;
 };

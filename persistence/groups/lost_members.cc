@@ -31,7 +31,7 @@ bool forget_members(GroupStart& start, MemberId self,
 std::vector<GroupRecord> records_of(const GroupStart& start) {
   std::vector<GroupRecord> records;
   RaftIndex index = start.snapshot.index;
-  if (index != 0) records.emplace_back(StateRecord{start.snapshot});
+  if (index != 0) records.emplace_back(SnapshotRecord{start.snapshot});
   for (const RaftEntry& entry : start.entries) {
     records.emplace_back(EntryRecord{++index, start.commit, entry});
   }

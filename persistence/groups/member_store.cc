@@ -99,8 +99,8 @@ std::optional<GroupRecord> read_record(const Statement& row) {
     case 2: {
       auto members = decode_members(row.blob(kMembers));
       if (!members) return std::nullopt;
-      return StateRecord{{number(row, kIndex), number(row, kTerm), number(row, kOther),
-                          std::move(*members), payload(row.blob(kPayload))}};
+      return SnapshotRecord{{number(row, kIndex), number(row, kTerm), number(row, kOther),
+                             std::move(*members), payload(row.blob(kPayload))}};
     }
     default:
       return std::nullopt;
@@ -166,7 +166,7 @@ class MemberStore::Session {
                     static_cast<std::int64_t>(entry.entry.kind), blob(entry.entry.payload));
     return put_entry_.run();
   }
-  int put(const StateRecord& state) {
+  int put(const SnapshotRecord& state) {
     const RaftSnapshot& snapshot = state.snapshot;
     const Payload members = encode_members(snapshot.members);
     put_state_.bind(column(snapshot.term), column(snapshot.index), column(snapshot.members_index),
@@ -176,7 +176,7 @@ class MemberStore::Session {
   int put(const NodeIdentity& identity, const std::vector<NodeRecord>& nodes) {
     const std::string encoded = encode_nodes(nodes);
     put_node_.bind(column(static_cast<std::uint64_t>(identity.member)), column(identity.cluster),
-                   column(identity.run), Blob{encoded},
+                   column(identity.incarnation), Blob{encoded},
                    column(static_cast<std::uint64_t>(identity.since)));
     return put_node_.run();
   }
@@ -245,7 +245,7 @@ StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesys
     if (row.next() == SQLITE_ROW) store->cluster_version_ = coney::number(row, 0);
   }
   if (identity.member == MemberId{}) identity = {draw_member(), 0, earlier_runs(), {}};
-  identity.run = next_run(identity.run);
+  identity.incarnation = next_run(identity.incarnation);
   if (auto written = store->write_node(); !written) return written.error();
   store->read_marks();
   if (auto written = store->advance_mark(); !written) return written.error();
@@ -255,7 +255,7 @@ StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesys
 void MemberStore::read_marks() {
   Statement own(session_->database(), "SELECT run, count FROM own_marks");
   while (own.next() == SQLITE_ROW) own_marks_[coney::number(own, 0)] = coney::number(own, 1);
-  own_marks_.try_emplace(identity_.run, 0);
+  own_marks_.try_emplace(identity_.incarnation, 0);
   while (own_marks_.size() > kMostOwnMarks) own_marks_.erase(own_marks_.begin());
   Statement other(session_->database(), "SELECT member, run, count FROM other_marks");
   while (other.next() == SQLITE_ROW) {
@@ -266,9 +266,10 @@ void MemberStore::read_marks() {
 
 bool MemberStore::has_passed(const DiskMark& mark) const {
   const bool is_forgotten =
-      own_marks_.size() == kMostOwnMarks && mark.run < own_marks_.begin()->first;
-  const auto run = own_marks_.find(mark.run);
-  return mark.run == 0 || is_forgotten || (run != own_marks_.end() && run->second >= mark.count);
+      own_marks_.size() == kMostOwnMarks && mark.incarnation < own_marks_.begin()->first;
+  const auto run = own_marks_.find(mark.incarnation);
+  return mark.incarnation == 0 || is_forgotten ||
+         (run != own_marks_.end() && run->second >= mark.count);
 }
 
 DiskMark MemberStore::mark_of(MemberId member) const {
@@ -289,19 +290,20 @@ StorageResult<void> MemberStore::advance_mark() {
   Statement own(database, "INSERT OR REPLACE INTO own_marks VALUES (?, ?)");
   Statement forget(database, "DELETE FROM own_marks WHERE run < ?");
   Statement other(database, "INSERT INTO other_marks VALUES (?, ?, ?)");
-  own.bind(column(identity_.run), column(count));
+  own.bind(column(identity_.incarnation), column(count));
   forget.bind(column(own_marks_.begin()->first));
   int code = database.run("BEGIN IMMEDIATE; DELETE FROM other_marks");
   if (code == SQLITE_OK) code = own.run();
   if (code == SQLITE_OK) code = forget.run();
   for (const auto& [member, mark] : other_marks_) {
     if (code != SQLITE_OK) break;
-    other.bind(column(static_cast<std::uint64_t>(member)), column(mark.run), column(mark.count));
+    other.bind(column(static_cast<std::uint64_t>(member)), column(mark.incarnation),
+               column(mark.count));
     code = other.run();
   }
   if (code == SQLITE_OK) code = database.run("COMMIT");
   if (code == SQLITE_OK) {
-    own_marks_[identity_.run] = count;
+    own_marks_[identity_.incarnation] = count;
     return {};
   }
   const StorageError error = database.error(code, "writing");

@@ -23,14 +23,14 @@ struct NodeIdentity {
   std::uint64_t cluster = 0;  // Chosen at random at bootstrap; 0 if the node is in no cluster yet.
   // The incarnation number. It grows with each start, even if the node has lost its disk or has the
   // number of a former node, so the other nodes can use it to recognise stale data.
-  std::uint64_t run = 0;
+  std::uint64_t incarnation = 0;
   // Group records in earlier log files were written under another member id.
   LogFileNumber since{};
 };
 
 // A moment in the life of a node's disk: an incarnation, and a count that grows during it.
 struct DiskMark {
-  std::uint64_t run = 0;
+  std::uint64_t incarnation = 0;
   std::uint64_t count = 0;
   bool operator==(const DiskMark&) const = default;
 };
@@ -57,7 +57,9 @@ class MemberStore {
   StorageResult<void> lose(std::span<const MemberId> members);
 
   // The latest mark of this disk. Other nodes may be told of it, because it is synced.
-  DiskMark own_mark() const { return {identity_.run, own_marks_.at(identity_.run)}; }
+  DiskMark own_mark() const {
+    return {identity_.incarnation, own_marks_.at(identity_.incarnation)};
+  }
   // Whether this disk has passed the mark. If not, the disk was restored from a backup.
   bool has_passed(const DiskMark& mark) const;
   // The latest mark that another member has sent. Its `run` is 0 if the member has sent none.

@@ -5,9 +5,9 @@
 namespace coney {
 
 void PublishSessions::note(const PublishOrigin& origin, Outcome outcome) {
-  Session& session = sessions_[origin.front.node];
+  Session& session = sessions_[origin.proxy.node];
   // An incarnation number follows the clock, and may be lower on a replacement machine.
-  if (origin.front.run != session.run) session = {origin.front.run, 0, {}};
+  if (origin.proxy.incarnation != session.incarnation) session = {origin.proxy.incarnation, 0, {}};
   for (; session.answered < origin.answered; ++session.answered)
     if (!session.outcomes.empty()) session.outcomes.pop_front();
   if (origin.sequence <= session.answered) return;
@@ -19,7 +19,9 @@ void PublishSessions::note(const PublishOrigin& origin, Outcome outcome) {
 
 const PublishSessions::Session* PublishSessions::session(const ProxyId& proxy) const {
   const auto found = sessions_.find(proxy.node);
-  return found == sessions_.end() || found->second.run != proxy.run ? nullptr : &found->second;
+  return found == sessions_.end() || found->second.incarnation != proxy.incarnation
+             ? nullptr
+             : &found->second;
 }
 
 std::optional<PublishSessions::Outcome> PublishSessions::find(const ProxyId& proxy,
@@ -39,7 +41,7 @@ void PublishSessions::append_to(std::string& bytes) const {
   put(sessions_.size());
   for (const auto& [node, session] : sessions_) {
     put(static_cast<std::uint64_t>(node));
-    put(session.run);
+    put(session.incarnation);
     put(session.answered);
     put(session.outcomes.size());
     for (const Outcome outcome : session.outcomes) put(static_cast<std::uint64_t>(outcome));
@@ -50,7 +52,7 @@ PublishSessions PublishSessions::read(encoding::Cursor& bytes) {
   PublishSessions read;
   for (std::uint64_t left = bytes.varint(); left > 0 && bytes.ok(); --left) {
     Session& session = read.sessions_[static_cast<NodeNumber>(bytes.varint())];
-    session.run = bytes.varint();
+    session.incarnation = bytes.varint();
     session.answered = bytes.varint();
     for (std::uint64_t count = bytes.varint(); count > 0 && bytes.ok(); --count)
       session.outcomes.push_back(static_cast<Outcome>(std::min<std::uint64_t>(bytes.varint(), 2)));

@@ -29,7 +29,7 @@ class PublishSessions {
 
  private:
   struct Session {
-    std::uint64_t run = 0;
+    std::uint64_t incarnation = 0;
     Sequence answered = 0;
     std::deque<Outcome> outcomes;  // For the publishes after `answered`.
   };

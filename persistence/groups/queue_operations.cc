@@ -21,8 +21,8 @@ class Numbers {
  public:
   void put(std::uint64_t number) { end_ = encoding::store_varint(end_, number); }
   void put(const PublishOrigin& origin) {
-    put(static_cast<std::uint64_t>(origin.front.node));
-    put(origin.front.run);
+    put(static_cast<std::uint64_t>(origin.proxy.node));
+    put(origin.proxy.incarnation);
     put(origin.sequence);
     put(origin.answered);
   }
@@ -105,8 +105,8 @@ void append(std::string& to, const HorizonOperation& horizon) {
 }
 
 void read_origin(encoding::Cursor& from, PublishOrigin& origin) {
-  origin.front.node = static_cast<NodeNumber>(from.varint());
-  origin.front.run = from.varint();
+  origin.proxy.node = static_cast<NodeNumber>(from.varint());
+  origin.proxy.incarnation = from.varint();
   origin.sequence = from.varint();
   origin.answered = from.varint();
 }

@@ -27,13 +27,13 @@ using Sequence = std::uint64_t;
 // Identifies the proxy of a queue on one incarnation of a node.
 struct ProxyId {
   NodeNumber node{};
-  std::uint64_t run = 0;  // The incarnation, which grows with each start of the node.
+  std::uint64_t incarnation = 0;  // The incarnation, which grows with each start of the node.
   friend auto operator<=>(const ProxyId&, const ProxyId&) = default;
 };
 
 // Identifies a publish, so that it is stored only once and always answered.
 struct PublishOrigin {
-  ProxyId front;
+  ProxyId proxy;
   Sequence sequence = 0;
   Sequence answered = 0;  // The proxy has the answers up to this sequence number.
 };

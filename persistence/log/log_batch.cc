@@ -181,7 +181,7 @@ void LogBatch::put(StoredQueueId group, const EntryRecord& record) {
   by_reference(payload) ? put_reference(to, payload) : put_payload(to, payload);
 }
 
-void LogBatch::put(StoredQueueId group, const StateRecord& record) {
+void LogBatch::put(StoredQueueId group, const SnapshotRecord& record) {
   const RaftSnapshot& snapshot = record.snapshot;
   const Payload members = encode_members(snapshot.members);
   const Payload& state = snapshot.state;

@@ -135,7 +135,7 @@ class LogBatch {
   char* start_group(log_format::RecordKind record, StoredQueueId group, const LogPayload& payload);
   void put(StoredQueueId group, const VoteRecord& vote);
   void put(StoredQueueId group, const EntryRecord& entry);
-  void put(StoredQueueId group, const StateRecord& state);
+  void put(StoredQueueId group, const SnapshotRecord& state);
 
   // The last record when it is a settle: where it starts and what it says.
   struct LastSettle {

@@ -133,7 +133,7 @@ void LogRecord::read_state(Cursor& cursor) {
   if (!members) return cursor.fail();
   snapshot.members = *members;
   snapshot.state = keep(data);
-  group = StateRecord{std::move(snapshot)};
+  group = SnapshotRecord{std::move(snapshot)};
 }
 
 void LogRecord::read_live(Cursor& cursor) {

@@ -29,7 +29,7 @@ void GroupMerge::take(StoredQueueId id, GroupRecord record) {
     group.recovery.take(record);
     return commit(id, group, entry->commit);
   }
-  const auto* state = std::get_if<StateRecord>(&record);
+  const auto* state = std::get_if<SnapshotRecord>(&record);
   if (state) commit(id, group, state->snapshot.index);
   group.recovery.take(record);
   if (!state || !state->snapshot.state) return;

@@ -11,7 +11,7 @@ void History::leads(RaftTerm term, MemberId member) {
                                 static_cast<int>(member), term));
 }
 
-void History::leads_alone(RaftTerm term) const {
+void History::holds_lease(RaftTerm term) const {
   if (leaders_.upper_bound(term) == leaders_.end()) return;
   throw Violation(fmt::format("the leader of term {} does not know of its successor", term));
 }

@@ -13,7 +13,7 @@ class History {
  public:
   // Each throws a Violation.
   void leads(RaftTerm term, MemberId member);
-  void leads_alone(RaftTerm term) const;
+  void holds_lease(RaftTerm term) const;
   void committed(RaftIndex index, const RaftEntry& entry);
 
   RaftIndex last_committed() const { return entries_.size(); }

@@ -73,7 +73,7 @@ void Node::guarded(Action action) {
 }
 
 void Node::finish_turn() {
-  if (group_->leads_alone(world_.now())) world_.history.leads_alone(group_->term());
+  if (group_->holds_lease(world_.now())) world_.history.holds_lease(group_->term());
   RaftOutput output = group_->take_output();
   if (!output.records.empty()) disks_.back()->write(std::move(output.records));
   for (RaftMessage& message : output.messages) {

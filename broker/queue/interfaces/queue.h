@@ -84,8 +84,8 @@ class Queue {
   virtual void browse(const BrowseCall& call, BrowseThen then) = 0;
   // Clients of another node are gone with it: what they have comes back.
   virtual void node_lost(NodeNumber /*node*/) {}
-  // True: it answers by QueueHost::answer_letter() when the letter has arrived for certain.
-  virtual bool take_letter(const DeadLetterMail& /*letter*/) { return false; }
+  // True: it answers by QueueHost::answer_dead_letter() when the letter has arrived for certain.
+  virtual bool take_dead_letter(const DeadLetterMail& /*letter*/) { return false; }
   // A dead letter has reached `by`, one of the queues that it was sent to, or was refused there.
   virtual void dead_letter_arrived(QueuePosition /*position*/, QueueId /*by*/, bool /*accepted*/) {}
   // Dead letters that did not arrive may do so now.

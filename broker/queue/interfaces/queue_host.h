@@ -76,9 +76,9 @@ class QueueHost {
                           const ThenPublished& /*then*/) {}
   // The node is shutting down, so work that starts now may not finish.
   virtual bool is_ending() const { return false; }
-  // See Queue::take_letter().
-  virtual void answer_letter(QueueId /*source*/, QueuePosition /*position*/, QueueId /*by*/,
-                             bool /*accepted*/) {}
+  // See Queue::take_dead_letter().
+  virtual void answer_dead_letter(QueueId /*source*/, QueuePosition /*position*/, QueueId /*by*/,
+                                  bool /*accepted*/) {}
   // Tells `source` that there is room now for a dead letter that was refused.
   virtual void tell_of_room(QueueId source) = 0;
 

@@ -13,7 +13,7 @@ constexpr std::uint64_t kUntilAnswered = 10'000;
 
 }  // namespace
 
-LocalReplica::LocalReplica(Queue& proxy, QueueSettingsPtr settings, QueuePlace place,
+LocalReplica::LocalReplica(Queue& proxy, QueueSettingsPtr settings, ReplicaPlacement place,
                            MakeReplicaQueue make, ReplicaQueue in_use)
     : proxy_(proxy),
       links_(*place.links),

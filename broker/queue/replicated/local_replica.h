@@ -16,8 +16,8 @@ class LocalReplica final : public StoredQueue {
  public:
   // `in_use` is the queue that was unreplicated on this node until now. Without it, a new queue is
   // created if `place` names this node.
-  LocalReplica(Queue& proxy, QueueSettingsPtr settings, QueuePlace place, MakeReplicaQueue make,
-               ReplicaQueue in_use);
+  LocalReplica(Queue& proxy, QueueSettingsPtr settings, ReplicaPlacement place,
+               MakeReplicaQueue make, ReplicaQueue in_use);
 
   // Null if this node has no replica.
   Queue* queue() const { return current_.queue.get(); }

@@ -100,7 +100,7 @@ void MessageCopier::read_copy(const CopyRequest& request, CopyThen then) {
     CopyPart part{.copy = request.copy, .messages = {}, .is_last = !slice.next};
     if (slice.next) part.next = at_level(slice.next->level, slice.next->position);
     PendingLetters* letters = queue_.lanes().pending_letters();
-    if (part.is_last && letters && !request.letters_first) {
+    if (part.is_last && letters && !request.dead_letters_first) {
       letters->lane().visit(0, [&messages](const ResidentMessage& each) {
         add(messages, PendingLetters::kLevel, each.position, each.facts, *each.message);
         return true;

@@ -29,19 +29,20 @@ QueueClients clients_of(QueueCore& core) {
 
 // ---- creation and deletion ----
 
-MessageReplica::MessageReplica(MessageQueue& queue, QueuePlace place)
+MessageReplica::MessageReplica(MessageQueue& queue, ReplicaPlacement place)
     : queue_(queue),
       is_in_cluster_(place.links != nullptr),
       replica_(queue, *this, leader_, copier_, std::move(place)) {}
 
-MessageReplica& MessageReplica::attach(MessageQueue& queue, QueuePlace place) {
+MessageReplica& MessageReplica::attach(MessageQueue& queue, ReplicaPlacement place) {
   auto made = std::make_unique<MessageReplica>(queue, std::move(place));
   MessageReplica& replica = *made;
   queue.join(std::move(made), replica.is_in_cluster_);
   return replica;
 }
 
-ReplicaQueue MessageReplica::take_over(std::unique_ptr<MessageQueue> queue, QueuePlace place) {
+ReplicaQueue MessageReplica::take_over(std::unique_ptr<MessageQueue> queue,
+                                       ReplicaPlacement place) {
   assert(queue->may_be_replicated() && place.links);
   QueueCore& core = queue->core();
   QueueClients clients = clients_of(core);

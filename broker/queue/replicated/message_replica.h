@@ -22,12 +22,12 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
  public:
   // Gives a new queue a replica, which the queue then owns. Without links in `place` the node is in
   // no cluster, and clients use the queue directly.
-  static MessageReplica& attach(MessageQueue& queue, QueuePlace place);
+  static MessageReplica& attach(MessageQueue& queue, ReplicaPlacement place);
   // Like attach(), for a queue that is in use. The queue begins as its group's only replica.
   // REQUIRES: queue->may_be_replicated()
-  static ReplicaQueue take_over(std::unique_ptr<MessageQueue> queue, QueuePlace place);
+  static ReplicaQueue take_over(std::unique_ptr<MessageQueue> queue, ReplicaPlacement place);
 
-  MessageReplica(MessageQueue& queue, QueuePlace place);
+  MessageReplica(MessageQueue& queue, ReplicaPlacement place);
 
   Replica& replica() { return replica_; }
   // Appends a committed message to its lane. Returns false if the message cannot be decoded.

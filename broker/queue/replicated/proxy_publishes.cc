@@ -22,7 +22,7 @@ void ProxyPublishes::answered(Sequence sequence, bool stored) {
   for (; !publishers_.empty() && !publishers_.front(); ++first_) publishers_.pop_front();
   if (const auto* letter = std::get_if<DeadLetter>(&publisher)) {
     if (!letter->source.valid()) return;
-    return proxy_.host().answer_letter(letter->source, letter->position, proxy_.id(), stored);
+    return proxy_.host().answer_dead_letter(letter->source, letter->position, proxy_.id(), stored);
   }
   const ConfirmMail next{.first = std::get<PublishId>(publisher), .accepted = stored};
   if (next.first.sequence == 0) return;

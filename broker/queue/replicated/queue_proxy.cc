@@ -27,8 +27,8 @@ void see_from(NodeNumber self, std::optional<ConsumerKey>& consumer) {
 
 QueueProxy::QueueProxy(QueueHost& host, QueueJournal& journal, QueueId id,
                        std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
-                       StoredQueueId stored_id, const QueuePlace& place, MakeReplicaQueue make,
-                       ReplicaQueue in_use)
+                       StoredQueueId stored_id, const ReplicaPlacement& place,
+                       MakeReplicaQueue make, ReplicaQueue in_use)
     : Queue(host, journal, id, std::move(record), stored_id),
       links_(*place.links),
       local_(*this, std::move(settings), place, std::move(make),
@@ -211,7 +211,7 @@ PublishOutcome QueueProxy::publish(MessageRef message, const PublishId& id, Body
   return id.sequence == 0 ? PublishOutcome::kTaken : PublishOutcome::kLater;
 }
 
-bool QueueProxy::take_letter(const DeadLetterMail& letter) {
+bool QueueProxy::take_dead_letter(const DeadLetterMail& letter) {
   if (is_being_deleted_) return false;
   pass_on(letter.message, letter.facts, ProxyPublishes::DeadLetter{letter.source, letter.position});
   return true;

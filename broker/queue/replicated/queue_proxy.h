@@ -22,11 +22,11 @@ class QueueProxy final : public Queue, private SessionClients {
   // queue that was unreplicated on this node until now, whose clients the proxy takes over.
   QueueProxy(QueueHost& host, QueueJournal& journal, QueueId id,
              std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
-             StoredQueueId stored_id, const QueuePlace& place, MakeReplicaQueue make,
+             StoredQueueId stored_id, const ReplicaPlacement& place, MakeReplicaQueue make,
              ReplicaQueue in_use = {});
 
   // ---- the cluster ----
-  // The nodes that are to have replicas; see QueuePlace.
+  // The nodes that are to have replicas; see ReplicaPlacement.
   void change_nodes(std::vector<MemberId> nodes, std::uint64_t founders);
   void receive(NodeNumber from, GroupMessage message);
   void link_changed(NodeNumber node, bool is_linked);
@@ -37,7 +37,7 @@ class QueueProxy final : public Queue, private SessionClients {
   void change_settings(QueueSettingsPtr settings) override;
   PublishOutcome publish(MessageRef message, const PublishId& id, BodyId body,
                          const MessageFacts& facts) override;
-  bool take_letter(const DeadLetterMail& letter) override;
+  bool take_dead_letter(const DeadLetterMail& letter) override;
   bool behind() const override;
   std::optional<Backlog> backlog() const override {
     return leads_here() ? local_.queue()->backlog() : std::nullopt;

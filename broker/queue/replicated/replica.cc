@@ -35,7 +35,7 @@ GroupStart without_entries(const GroupStart& found) {
 }  // namespace
 
 Replica::Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, CopiedQueue& copied,
-                 QueuePlace place)
+                 ReplicaPlacement place)
     : ProxiedGroup(grouped, leader),
       queue_(queue),
       copied_(copied),
@@ -80,7 +80,7 @@ GroupStart Replica::bootstrap_alone() const {
 // incarnation number follows the clock, and so exceeds all terms that a lost disk has known.
 GroupStart Replica::bootstrap_again() const {
   GroupStart start = bootstrap_alone();
-  start.term = place_.links->self().run;
+  start.term = place_.links->self().incarnation;
   return start;
 }
 
@@ -167,7 +167,7 @@ void Replica::begin(GroupStart start, bool is_new) {
   if (place_.links) {
     for (const NodeNumber node : place_.links->nodes()) connected(node);
     const bool is_first = place_.founders != 0 && place_.nodes.front() == self();
-    if (is_new && is_first && !raft_->leads()) raft_->stand(now);
+    if (is_new && is_first && !raft_->leads()) raft_->campaign(now);
   }
   host_.end_turn_later(id_);
 }
@@ -326,7 +326,7 @@ void Replica::look_after_members() {
   };
   if (std::ranges::all_of(wanted, is_other_voter)) {  // Only the handover is left to do.
     prepare_handover();
-    write_down(*raft_, now);
+    propose_pending(*raft_, now);
   }
   if (!copied_.prepare_for_replicas() ||
       raft_->change_members(wanted, now) != RaftGroup::Step::kDone) {
@@ -424,7 +424,7 @@ bool Replica::hand_over(NodeNumber to) {
     if (node_of(member.id) != to || !member.votes) continue;
     host_.end_turn_later(id_);
     prepare_handover();
-    write_down(*raft_, host_.uptime());
+    propose_pending(*raft_, host_.uptime());
     return raft_->transfer(member.id, host_.uptime());
   }
   return false;

@@ -40,7 +40,7 @@ class CopiedQueue {
 };
 
 // The nodes that have replicas of the queue.
-struct QueuePlace {
+struct ReplicaPlacement {
   GroupLinks* links = nullptr;  // null: there is no cluster
   std::vector<MemberId> nodes{};
   // The first `founders` nodes bootstrap the group, and the very first node leads. The other nodes
@@ -52,7 +52,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
  public:
   // The three roles are parts of `queue`, which outlives the replica.
   Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, CopiedQueue& copied,
-          QueuePlace place);
+          ReplicaPlacement place);
 
   // Bootstraps the queue's Raft group.
   void start() { begin(bootstrap(), true); }
@@ -146,7 +146,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   QueueJournal& journal_;
   const QueueId id_;
   const StoredQueueId stored_id_;
-  QueuePlace place_;
+  ReplicaPlacement place_;
   std::unique_ptr<RaftGroup> raft_;
   std::deque<Turn> turns_;  // The turns that are not on disk yet.
   std::uint64_t records_ = 0;

@@ -29,6 +29,6 @@ struct ReplicaQueue {
 };
 
 // Creates an empty replica.
-using MakeReplicaQueue = std::function<ReplicaQueue(QueueSettingsPtr, QueuePlace)>;
+using MakeReplicaQueue = std::function<ReplicaQueue(QueueSettingsPtr, ReplicaPlacement)>;
 
 }  // namespace coney

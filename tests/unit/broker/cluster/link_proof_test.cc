@@ -5,14 +5,15 @@
 namespace coney {
 namespace {
 
-const LinkGreeting kGreeting{.lane = 1, .member = MemberId{0x1203}, .run = 4, .session = 99};
+const LinkGreeting kGreeting{
+    .lane = 1, .member = MemberId{0x1203}, .incarnation = 4, .session = 99};
 
 TEST(LinkProof, GreetingIsReadAsItWasWritten) {
   const auto read = decode_greeting(encode_greeting(kGreeting));
   ASSERT_TRUE(read);
   EXPECT_EQ(read->lane, 1U);
   EXPECT_EQ(read->member, MemberId{0x1203});
-  EXPECT_EQ(read->run, 4U);
+  EXPECT_EQ(read->incarnation, 4U);
   EXPECT_EQ(read->session, 99U);
   EXPECT_FALSE(decode_greeting("GET / HTTP/1.1"));
   EXPECT_FALSE(decode_greeting(encode_greeting(kGreeting).substr(0, 30)));

@@ -140,8 +140,9 @@ class Network {
     EXPECT_TRUE(store->join(1, member, nodes));
   }
   static void greet(Node& node, const Node& other, std::size_t number) {
-    node.log().connected(static_cast<NodeNumber>(number),
-                         {.member = other.identity().member, .run = other.identity().run});
+    node.log().connected(
+        static_cast<NodeNumber>(number),
+        {.member = other.identity().member, .incarnation = other.identity().incarnation});
   }
 
   std::vector<std::unique_ptr<TemporaryDirectory>> directories_ = [] {

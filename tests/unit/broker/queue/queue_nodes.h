@@ -75,7 +75,7 @@ class Node {
                                          kStored, place, std::bind_front(&Node::make_replica, this),
                                          std::move(in_use));
   }
-  ReplicaQueue make_replica(QueueSettingsPtr its, QueuePlace where) {
+  ReplicaQueue make_replica(QueueSettingsPtr its, ReplicaPlacement where) {
     if (its->type == QueueType::kStream) {
       auto stream = std::make_unique<StreamQueue>(host, journal, pages, kQueue, queue_record("q"),
                                                   std::move(its), kStored, std::move(where));
@@ -95,7 +95,7 @@ class Node {
   FakeJournal journal{true};
   PageCache pages;
   Links links;
-  QueuePlace place;
+  ReplicaPlacement place;
   std::shared_ptr<QueueSettings> settings = std::make_shared<QueueSettings>();
   std::unique_ptr<QueueProxy> queue;
   bool is_up = true;

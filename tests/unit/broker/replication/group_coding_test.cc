@@ -43,7 +43,7 @@ TEST(GroupCoding, MessageIsReadAsItWasWritten) {
   message.commit = 7;
   message.from = MemberId{0x105};
   message.to = MemberId{0x206};
-  message.said = 12'345;
+  message.leader_time = 12'345;
   message.entries = 2;
   message.list = {{300, RaftEntry::Kind::kNothing, nullptr},
                   {301, RaftEntry::Kind::kOperations, std::make_shared<const std::string>("x")}};

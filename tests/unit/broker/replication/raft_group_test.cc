@@ -48,9 +48,9 @@ class GroupOfOne : public ::testing::Test {
 
 TEST_F(GroupOfOne, LeadsAtOnceAndSurelyWhenItsFirstEntryIsSynced) {
   EXPECT_TRUE(group_->leads());
-  EXPECT_FALSE(group_->leads_surely());
+  EXPECT_FALSE(group_->is_established_leader());
   sync();
-  EXPECT_TRUE(group_->leads_surely());
+  EXPECT_TRUE(group_->is_established_leader());
 }
 
 TEST_F(GroupOfOne, AppliesWhatIsSyncedAndNotBefore) {
@@ -107,7 +107,7 @@ class GroupOfThree : public ::testing::Test {
           MemberId{n + 1}, options, nodes_[n].words,
           bootstrap_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}}), now_);
     }
-    member(1).stand(now_);
+    member(1).campaign(now_);
     pass(10'000);
   }
 
@@ -184,10 +184,10 @@ TEST_F(GroupOfThree, LeaderThatHasRestedAsksBeforeItLeadsAlone) {
   cut_off(1);
   pass(2000);
   member(1).stay_awake(now_);
-  EXPECT_FALSE(member(1).leads_alone(now_));
+  EXPECT_FALSE(member(1).holds_lease(now_));
   cut_off(3);
   pass(3);
-  EXPECT_TRUE(member(1).leads_alone(now_));
+  EXPECT_TRUE(member(1).holds_lease(now_));
 }
 
 TEST_F(GroupOfThree, ElectsAtOnceAlsoWhenOneHearsOfTheLossLater) {
@@ -196,7 +196,7 @@ TEST_F(GroupOfThree, ElectsAtOnceAlsoWhenOneHearsOfTheLossLater) {
   pass(20);
   member(3).lost(MemberId{1}, now_);
   pass(10);
-  EXPECT_TRUE(member(2).leads_surely());
+  EXPECT_TRUE(member(2).is_established_leader());
 }
 
 TEST_F(GroupOfThree, AnElectionThatFoundNobodyIsRepeatedSoonWhenTheLinkEnds) {
@@ -225,7 +225,7 @@ TEST_F(GroupOfThree, KeepsItsLeaderWhileEntriesAreLongOnTheirWay) {
   is_held_ = [](const RaftMessage& each) { return !each.overtakes; };
   member(1).submit(word("large"), now_);
   pass(20'000);
-  EXPECT_TRUE(member(1).leads_alone(now_));
+  EXPECT_TRUE(member(1).holds_lease(now_));
   EXPECT_EQ(member(1).term(), term);
 }
 

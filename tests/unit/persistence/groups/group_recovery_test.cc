@@ -9,7 +9,7 @@ EntryRecord entry(RaftIndex index, RaftTerm term, RaftIndex commit = 0) {
   return {index, commit, {term, RaftEntry::Kind::kNothing, nullptr}};
 }
 
-StateRecord state(RaftIndex index, RaftTerm term) {
+SnapshotRecord state(RaftIndex index, RaftTerm term) {
   return {{index, term, 1, {{MemberId{1}, true}}, std::make_shared<const std::string>("state")}};
 }
 

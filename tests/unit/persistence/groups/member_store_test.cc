@@ -38,18 +38,18 @@ TEST_F(MemberStoreTest, NodeStaysWhoItIsAndCountsItsStarts) {
   const auto second = open();
   EXPECT_EQ(second->identity().member, member);
   EXPECT_EQ(second->identity().cluster, 77U);
-  EXPECT_GT(second->identity().run, first->identity().run);
-  EXPECT_EQ(second->identity().run % 1024, (first->identity().run + 1) % 1024);
+  EXPECT_GT(second->identity().incarnation, first->identity().incarnation);
+  EXPECT_EQ(second->identity().incarnation % 1024, (first->identity().incarnation + 1) % 1024);
   EXPECT_EQ(second->nodes(), nodes);
 }
 
 // Else the others would take what it says for what they had before.
 TEST_F(MemberStoreTest, RunsGoOnWhenTheDiskWasLost) {
-  const std::uint64_t before = open()->identity().run;
+  const std::uint64_t before = open()->identity().incarnation;
   std::uint64_t after = 0;
   for (int tries = 0; after <= before && tries != 1000; ++tries) {
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    after = (*MemberStore::open(directory_ / std::to_string(tries)))->identity().run;
+    after = (*MemberStore::open(directory_ / std::to_string(tries)))->identity().incarnation;
   }
   EXPECT_GT(after, before);
 }
@@ -76,9 +76,9 @@ TEST_F(MemberStoreTest, WhoResignsForgetsTheMarksOfOtherNodes) {
   store->note_mark(other, {5, 6});
   EXPECT_TRUE(store->advance_mark());
   EXPECT_TRUE(store->resign(LogFileNumber{9}));
-  EXPECT_EQ(store->mark_of(other).run, 0U);
+  EXPECT_EQ(store->mark_of(other).incarnation, 0U);
   store = open();
-  EXPECT_EQ(store->mark_of(other).run, 0U);
+  EXPECT_EQ(store->mark_of(other).incarnation, 0U);
 }
 
 TEST_F(MemberStoreTest, PartInTheGroupIsThereAfterARestart) {
@@ -86,7 +86,7 @@ TEST_F(MemberStoreTest, PartInTheGroupIsThereAfterARestart) {
   EXPECT_EQ(store->load()->has_value(), false);
   const Members members{{MemberId{5}, true}, {MemberId{6}, false}};
   const RaftSnapshot snapshot{4, 2, 3, members, std::make_shared<const std::string>("all")};
-  const std::vector<GroupRecord> records = {VoteRecord{3, MemberId{5}}, StateRecord{snapshot},
+  const std::vector<GroupRecord> records = {VoteRecord{3, MemberId{5}}, SnapshotRecord{snapshot},
                                             entry(5, 2, "lost"), entry(5, 3, "kept"),
                                             entry(6, 3, "last")};
   EXPECT_TRUE(store->write(records, false));

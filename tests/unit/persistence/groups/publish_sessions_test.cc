@@ -29,7 +29,7 @@ TEST(PublishSessions, ForgetWhatTheProxyHasTheAnswerOf) {
 }
 
 TEST(PublishSessions, TheNextRunReplacesTheOneBeforeEvenWithALowerNumber) {
-  for (const std::uint64_t run : {kProxy.run + 1, kProxy.run - 1}) {
+  for (const std::uint64_t run : {kProxy.incarnation + 1, kProxy.incarnation - 1}) {
     PublishSessions sessions;
     const ProxyId next{kProxy.node, run};
     sessions.note({kProxy, 5, 4}, Outcome::kStored);

@@ -31,7 +31,7 @@ TEST(QueueOperations, ComeBackAsTheyWere) {
   ASSERT_EQ(list.size(), 5U);
   const auto& publish = std::get<PublishOperation>(list[0]);
   EXPECT_EQ(publish.position, 1ULL << 56 | 5);
-  EXPECT_EQ(publish.origin.front, kOrigin.front);
+  EXPECT_EQ(publish.origin.proxy, kOrigin.proxy);
   EXPECT_EQ(publish.origin.sequence, 70U);
   EXPECT_EQ(publish.origin.answered, 69U);
   EXPECT_EQ(publish.facts, (MessageFacts{1234, {2, 3}, true}));

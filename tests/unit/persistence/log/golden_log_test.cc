@@ -56,11 +56,11 @@ void write_golden(const fs::path& directory) {
   all.queue_state(kGoldenQueue, 70'001,
                   std::vector<PositionRange>{{0, 0}, {301, 302}, {70'000, 70'000}});
   all.group(kGoldenQueue, VoteRecord{7, MemberId{1}});
-  all.group(kGoldenQueue, StateRecord{{300,
-                                       6,
-                                       2,
-                                       {{MemberId{1}, true}, {MemberId{300}, false}},
-                                       std::make_shared<const std::string>("state")}});
+  all.group(kGoldenQueue, SnapshotRecord{{300,
+                                          6,
+                                          2,
+                                          {{MemberId{1}, true}, {MemberId{300}, false}},
+                                          std::make_shared<const std::string>("state")}});
   all.group(kGoldenQueue, EntryRecord{301,
                                       300,
                                       {7, RaftEntry::Kind::kOperations,

@@ -78,7 +78,7 @@ class RecordList : public LogVisitor {
            " of kind " + number(record.entry.kind) + ", " + std::to_string(record.commit) +
            " committed: " + text(record.entry.payload) + " of";
   }
-  static std::string text(const StateRecord& record) {
+  static std::string text(const SnapshotRecord& record) {
     const RaftSnapshot& snapshot = record.snapshot;
     return "state at " + std::to_string(snapshot.index) + " in " + std::to_string(snapshot.term) +
            ", " + std::to_string(snapshot.members.size()) + " members since " +

@@ -38,7 +38,7 @@ GroupRecord state(RaftIndex index, const Members& members,
                   std::initializer_list<QueueOperation> image) {
   std::string bytes;
   PublishSessions().append_to(bytes);
-  return StateRecord{
+  return SnapshotRecord{
       {index, 1, 1, members, std::make_shared<const std::string>(bytes.append(*bytes_of(image)))}};
 }
 
