@@ -11,7 +11,7 @@ namespace coney {
 void RestoreGuard::connected(NodeNumber node, MemberId member) {
   peers_[node] = {.member = member};
   send(node, Kind::kKnows, store_.mark_of(member));
-  if (outdated_at_) send(node, Kind::kOutdated);
+  if (is_outdated_) send(node, Kind::kOutdated);
 }
 
 bool RestoreGuard::trusts(NodeNumber node) const {
@@ -71,8 +71,10 @@ void RestoreGuard::check(NodeNumber node, const DiskMark& known, Time now) {
     return;
   }
   if (caught_up_at_ && now >= *caught_up_at_ + kEstablishedAfter) return send(node, Kind::kForked);
-  if (outdated_at_) return;
-  outdated_at_ = now;
+  if (is_outdated_) return;
+  is_outdated_ = true;
+  ticked_at_ = now;
+  waited_ = {};
   log::warning(log::Category::kDefault,
                "this node's data directory is older than what the cluster knows of it; it was "
                "probably restored from a backup");
@@ -81,13 +83,22 @@ void RestoreGuard::check(NodeNumber node, const DiskMark& known, Time now) {
 
 void RestoreGuard::heard_leader(Time now) {
   constexpr std::chrono::seconds kLongestGap{1};
-  if (!outdated_at_) return;
+  if (!is_outdated_) return;
+  waited_ = {};
   if (now - std::exchange(leader_heard_at_, now) > kLongestGap) leader_since_ = now;
   if (now - leader_since_ >= kLeaderProvenAfter) must_rejoin_ = true;
 }
 
+// Time says nothing about the other nodes while this one is paused, or cut off from a majority.
+bool RestoreGuard::has_waited_for_leader(Time now) {
+  constexpr Time::duration kLongestStep = std::chrono::seconds(1);
+  const Time::duration step = std::min(now - std::exchange(ticked_at_, now), kLongestStep);
+  if (2 * (1 + peers_.size()) > store_.nodes().size()) waited_ += step;
+  return waited_ >= kGoOnAfter;
+}
+
 void RestoreGuard::tick(Time now) {
-  if (outdated_at_ && !must_rejoin() && now >= *outdated_at_ + kGoOnAfter) go_on();
+  if (is_outdated_ && !must_rejoin() && has_waited_for_leader(now)) go_on();
   if (now < marks_at_ || peers_.empty() || is_outdated()) return;
   marks_at_ = now + kMarkEvery;
   if (!store_.advance_mark()) return;  // The others keep the last mark, which is still true.
@@ -108,7 +119,7 @@ void RestoreGuard::go_on() {
   };
   const auto ahead = static_cast<std::size_t>(std::ranges::count_if(peers_, is_ahead));
   const bool does_without = 2 * (1 + peers_.size() - ahead) > store_.nodes().size();
-  outdated_at_.reset();
+  is_outdated_ = false;
   for (auto& each : peers_) {
     auto& [node, peer] = each;
     if (does_without && is_ahead(each)) {

@@ -51,7 +51,7 @@ class RestoreGuard {
   // The Raft group has found that this node's log contradicts the leader's.
   void contradicted() { must_rejoin_ = true; }
 
-  bool is_outdated() const { return outdated_at_.has_value() || must_rejoin(); }
+  bool is_outdated() const { return is_outdated_ || must_rejoin(); }
   // Raft messages may be exchanged with the node.
   bool trusts(NodeNumber node) const;
   bool must_rejoin() const { return must_rejoin_.load(); }
@@ -73,13 +73,17 @@ class RestoreGuard {
 
   void send(NodeNumber to, Kind kind, const DiskMark& mark = {});
   void check(NodeNumber node, const DiskMark& known, Time now);
+  bool has_waited_for_leader(Time now);
   void go_on();
 
   MemberStore& store_;
   const Send send_;
   std::map<NodeNumber, Peer> peers_;
   Time marks_at_{};
-  std::optional<Time> caught_up_at_, outdated_at_;
+  std::optional<Time> caught_up_at_;
+  bool is_outdated_ = false;
+  Time ticked_at_{};
+  Time::duration waited_{};  // While outdated: in touch with a majority that has no leader.
   Time leader_since_{}, leader_heard_at_{};
   std::atomic<bool> must_rejoin_{false};
 };

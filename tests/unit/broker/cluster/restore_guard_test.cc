@@ -106,6 +106,19 @@ TEST_F(RestoredNodes, ARestoredNodeStaysOutAndRejoinsWhenTheOthersHaveALeader) {
   EXPECT_TRUE(trust_each_other(1, 2));
 }
 
+TEST_F(RestoredNodes, ARestoredNodeThatIsPausedOrCutOffDoesNotGoOnFromItsCopy) {
+  back_up(3);
+  wait(5s);
+  restore(3);
+  start(3);
+  now_ += 2 * RestoreGuard::kGoOnAfter;
+  wait(1s);
+  EXPECT_TRUE(guards_[3]->is_outdated());
+  for (const int other : {1, 2}) stop(other);
+  wait(2 * RestoreGuard::kGoOnAfter);
+  EXPECT_TRUE(guards_[3]->is_outdated());
+}
+
 TEST_F(RestoredNodes, ACopyOfARunningNodeIsFoundOutToo) {
   std::filesystem::copy(folder(3), folder(13));
   wait(RestoreGuard::kMarkEvery * 2);
