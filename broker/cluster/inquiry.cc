@@ -106,8 +106,10 @@ class Inquiry::Impl final : public LinkOwner {
   }
 
   void accept() {
+    is_accepting_ = true;
     acceptor_.async_accept([this](const auto& error, tcp::socket socket) {
-      if (error) return;
+      is_accepting_ = false;
+      if (error) return;  // tick() tries again.
       askers_.push_back(make_link(std::move(socket), false));
       accept();
     });
@@ -137,6 +139,7 @@ class Inquiry::Impl final : public LinkOwner {
   }
 
   void tick() {
+    if (acceptor_.is_open() && !is_accepting_) accept();
     for (auto& [name, node] : asked_) {
       if (!node.link && !node.dialling) dial(name, node);
       if (const auto link = node.link) {
@@ -157,6 +160,7 @@ class Inquiry::Impl final : public LinkOwner {
   std::map<std::string, Asked> asked_;
   std::vector<std::shared_ptr<Link>> askers_;
   std::string trouble_;
+  bool is_accepting_ = false;
   tcp::resolver resolver_{context_};
   tcp::acceptor acceptor_{context_};
   boost::asio::steady_timer timer_{context_};

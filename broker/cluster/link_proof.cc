@@ -6,6 +6,7 @@
 #include <openssl/rand.h>
 
 #include <array>
+#include <stdexcept>
 
 #include "persistence/fields.h"
 
@@ -28,7 +29,11 @@ void visit_greeting(auto& fields, auto& greeting) {
 
 std::string encode_greeting(const LinkGreeting& greeting) {
   std::string random(kRandomPart, '\0');
-  RAND_bytes(reinterpret_cast<unsigned char*>(random.data()), static_cast<int>(random.size()));
+  // With a nonce that can be guessed, a recorded proof could be used again.
+  if (RAND_bytes(reinterpret_cast<unsigned char*>(random.data()),
+                 static_cast<int>(random.size())) != 1) {
+    throw std::runtime_error("OpenSSL has no random bytes for a link between nodes");
+  }
   std::string bytes(kMagic);
   FieldWriter fields(bytes);
   fields(random);

@@ -131,7 +131,8 @@ std::string percent_decoded(std::string_view text) {
 
 std::optional<std::string> amqp_uri_fault(std::string_view uri) {
   const auto parts = split(uri);
-  if (!parts) return text(uri, "{unable_to_parse_uri,no_scheme}");
+  // What stands in front of an @ may be a password.
+  if (!parts) return text(uri.substr(uri.rfind('@') + 1), "{unable_to_parse_uri,no_scheme}");
   const auto fault = fault_of(*parts);
   if (!fault) return std::nullopt;
   return text(shown_of(*parts), *fault);

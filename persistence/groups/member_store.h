@@ -62,7 +62,8 @@ class MemberStore {
   }
   // Whether this disk has passed the mark. If not, the disk was restored from a backup.
   bool has_passed(const DiskMark& mark) const;
-  // The latest mark that another member has sent. Its `run` is 0 if the member has sent none.
+  // The latest mark that another member has sent. Its `incarnation` is 0 if the member has sent
+  // none.
   DiskMark mark_of(MemberId member) const;
   // The mark is written with the next advance_mark().
   void note_mark(MemberId member, const DiskMark& mark);

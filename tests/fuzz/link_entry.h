@@ -88,7 +88,9 @@ inline void mail(std::string_view input) {
 }
 
 inline void calls(std::string_view input) {
-  round_trip(input, decode_call, encode_call);
+  round_trip(input, decode_call, [](const ProxyCall& call) {
+    return std::visit([](const auto& each) { return encode_call(each); }, call);
+  });
   read_again(input, decode_answer, encode_answer);
   read_again(input, decode_slice, encode_slice);
   read_again(input, decode_statistics, encode_statistics);

@@ -87,6 +87,7 @@ TEST(ParameterComponent, FaultsOfUris) {
   const std::pair<const char*, const char*> cases[] = {
       {"http://h", R"("http://h" not a valid URI: {{unexpected_uri_scheme,"http"},"http://h"})"},
       {"nonsense", R"("nonsense" not a valid URI: {{unable_to_parse_uri,no_scheme},"nonsense"})"},
+      {"amqp:/u:secret@h", R"("h" not a valid URI: {{unable_to_parse_uri,no_scheme},"h"})"},
       {"amqp://u:secret@h:99999",
        R"("amqp://h:99999" not a valid URI: {{port_out_of_range,99999},"amqp://h:99999"})"},
       {"amqp://h/a/b", R"("amqp://h/a/b" not a valid URI: {{invalid_vhost,"a/b"},"amqp://h/a/b"})"},
