@@ -31,7 +31,6 @@ QueueSettingsPtr limited() {
 class Member {
  public:
   Member() {
-    MessageReplica::attach(queue_, {});
     queue_.bootstrap();
     while (!queue_.serves()) turn();
   }
@@ -44,19 +43,17 @@ class Member {
     return records;
   }
   void apply(const std::vector<GroupRecord>& records) {
-    GroupedQueue& queue = queue_;
     for (const GroupRecord& record : records) {
       const RaftEntry& entry = std::get<EntryRecord>(record).entry;
       if (entry.kind != RaftEntry::Kind::kOperations) continue;
       OperationReader reader(*entry.payload);
-      while (const QueueOperation* operation = reader.next()) queue.apply(*operation);
+      while (const QueueOperation* operation = reader.next()) replica_.apply(*operation);
     }
   }
-  void follow() { queue_.follow(); }
+  void follow() { replica_.follow(); }
   void lead() {
-    GroupedQueue& queue = queue_;
-    queue.lead();
-    queue.serve(true);
+    replica_.lead();
+    replica_.serve(true);
   }
 
   void publish(const std::string& body) { queue_.publish(queue_message(body), {}, {}, {}); }
@@ -96,6 +93,7 @@ class Member {
   FakeJournal journal_{true};
   MessageQueue queue_{host_,     journal_,        QueueId{ShardId{0}, 0, 1}, queue_record("q"),
                       limited(), StoredQueueId{7}};
+  MessageReplica& replica_ = MessageReplica::attach(queue_, {});
 };
 
 class Work {
