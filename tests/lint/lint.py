@@ -31,7 +31,11 @@ def lines(*command: str) -> list[str]:
 def new_files() -> list[str]:
     added = lines("git", "diff", "--name-only", "--diff-filter=A", "--find-renames", FIRST)
     added += lines("git", "ls-files", "--others", "--exclude-standard")
-    return sorted({name for name in added if (ROOT / name).is_file()})
+    # Git does not recognise a file that has changed much and has then moved into a subfolder.
+    old = set(lines("git", "ls-tree", "-r", "--name-only", FIRST))
+    moved = {name for name in added if name.endswith((".h", ".cc"))
+             and re.sub(r"/[^/]+(/[^/]+)$", r"\1", name) in old - {name}}
+    return sorted({name for name in added if (ROOT / name).is_file()} - moved)
 
 
 def changed_since(commit: str) -> set[str]:

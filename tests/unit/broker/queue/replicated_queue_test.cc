@@ -145,7 +145,7 @@ TEST_F(ReplicatedQueueTest, MessageThatNeedsNoAckIsGivenAwayOnceItHasLeft) {
   EXPECT_FALSE(queue_.call(GetCall{.no_ack = true}, {.then = note}));
   EXPECT_FALSE(got);
   EXPECT_EQ(count(), 0U);
-  turn();
+  settle_down();
   ASSERT_TRUE(got && got->delivery);
   EXPECT_EQ(got->delivery->message->body(), "a");
   EXPECT_TRUE(queue_.call(GetCall{.no_ack = true}, {.then = note})) << "there is none to wait for";
