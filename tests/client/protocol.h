@@ -36,7 +36,7 @@ struct Close {
 class Handler {
  public:
   virtual ~Handler() = default;
-  virtual void on_message(Message /*message*/) {}
+  virtual void on_message(Message message) = 0;
   virtual void on_confirm(std::uint64_t /*number*/, bool /*multiple*/, bool /*is_ack*/) {}
   virtual void on_cancel(std::string_view /*consumer*/) {}
   // The reason of connection.blocked; nullopt for connection.unblocked.

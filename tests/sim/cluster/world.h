@@ -74,6 +74,7 @@ struct World {
 
   Condition disturbed;
   Condition removing_members;
+  Condition flooded;  // A large backlog is being published, which can fill links and logs.
   unsigned disturbances = 0;
   bool has_restarted = false;
   bool has_restored_most_disks = false;

@@ -75,6 +75,8 @@ void publish_backlog(World& world, Dice& dice) {
   const Style style(dice);
   std::uint64_t left = pick(dice, {100U, 500U, 2000U});
   note("publishes {} messages to '{}' '{}'", left, route.exchange, route.key);
+  std::optional<Holding> flooding;
+  if (left > 500) flooding.emplace(world.flooded);
   const auto goes_on = [&] { return left != 0 && now() < world.busy_until; };
   run_sessions(world, dice, nullptr, goes_on, [&](Client& client) {
     Publisher publisher(world, client);

@@ -323,7 +323,7 @@ class QueueOnOneNode : public QueueNodes {
     wait(3000);
   }
   // Its definitions on disk name the first nodes, and the cluster's name the second ones.
-  void restart(std::size_t n, std::vector<MemberId> stored, std::vector<MemberId> current,
+  void restart(std::size_t n, std::vector<MemberId> stored, const std::vector<MemberId>& current,
                std::optional<GroupStart> group) {
     lose(n);
     nodes_[n] = std::make_unique<Node>(n, wire_);
