@@ -30,7 +30,11 @@ void GroupRecovery::take(const EntryRecord& record) {
     return;
   }
   start_.commit = std::max(start_.commit, record.commit);
-  if (record.index > last() + 1) {  // The preceding entries have been dropped from the log.
+  // The start of the log may have been dropped. Its first remaining entry then need not be the
+  // lowest: a new leader may have replaced that entry, and uncommitted ones before it.
+  const bool follows_gap = record.index > last() + 1;
+  const bool replaces_first = start_.snapshot.term == 0 && record.index <= start_.snapshot.index;
+  if (follows_gap || replaces_first) {
     start_.entries.clear();
     start_.snapshot.index = record.index - 1;
     start_.snapshot.term = 0;

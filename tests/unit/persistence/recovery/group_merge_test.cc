@@ -110,6 +110,17 @@ TEST_F(GroupMergeTest, EntriesCountWhenThoseInFrontHaveLeftTheLog) {
   EXPECT_EQ(queues_.lines.size(), 3U);
 }
 
+TEST_F(GroupMergeTest, NewLeaderReplacesEntriesFromBeforeTheStartOfTheLog) {
+  const auto of_term_two = [](RaftIndex index, const QueueOperation& operation) {
+    return EntryRecord{index, index - 1, {2, RaftEntry::Kind::kOperations, bytes_of({operation})}};
+  };
+  take({entry(12, 9, {publish(2, "never committed")}), of_term_two(10, publish(0, "a")),
+        of_term_two(11, publish(1, "b")), of_term_two(12, publish(2, "c"))});
+  EXPECT_THAT(queues_.lines,
+              ElementsAre("publish " + lane_ + "/0 |a", "publish " + lane_ + "/1 |b"));
+  EXPECT_EQ(finish().snapshot.index, 11U);
+}
+
 TEST_F(GroupMergeTest, QueueThatSpeaksForItselfHasLeftItsGroup) {
   take({state(1, kAlone, {}), entry(2, 1, {publish(0, "a")})});
   merge_.leave(stored_lane(kGroup, kLevel));
