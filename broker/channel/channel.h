@@ -40,9 +40,9 @@ class Channel {
   void on_method(std::string_view payload);
   void on_header(std::string_view payload);
   void on_body(std::string_view payload);
-  // See Publisher::take_run().
-  std::size_t take_run(std::string_view bytes, std::uint32_t max_payload) {
-    const std::size_t taken = publisher_.take_run(bytes, max_payload);
+  // See Publisher::take_batch().
+  std::size_t take_batch(std::string_view bytes, std::uint32_t max_payload) {
+    const std::size_t taken = publisher_.take_batch(bytes, max_payload);
     if (taken != 0) confirm_later();
     return taken;
   }

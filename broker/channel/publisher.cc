@@ -15,30 +15,30 @@ namespace coney {
 
 namespace {
 
-// `bytes`: of one message for all its queues. A run stays in the processor's cache, and does not go
-// far beyond the connection's credit: for queues of other nodes it is copied.
-std::size_t longest_run(std::size_t bytes) {
+// `bytes`: of one message for all its queues. A batch stays in the processor's cache, and does not
+// go far beyond the connection's credit: for queues of other nodes it is copied.
+std::size_t longest_batch(std::size_t bytes) {
   constexpr std::size_t kMessages = 256, kBytes = std::size_t{1} << 20;
   return bytes * kMessages <= kBytes ? kMessages : kBytes / bytes + 1;
 }
 
 // Frames that are the same as `frames`, the last message's, but for the bytes of the body need no
 // second look. Adds such messages from the beginning of `bytes`, and drops them there.
-void take_twins(std::string_view frames, std::string_view& bytes, MessageRun& run,
+void take_twins(std::string_view frames, std::string_view& bytes, MessageBatch& batch,
                 std::size_t most) {
-  const Message& last = *run.all().back();
+  const Message& last = *batch.all().back();
   const std::size_t size = last.body().size();
   const std::string_view front = frames.substr(0, frames.size() - size - 1);
-  while (run.size() < most && bytes.size() >= frames.size() &&
+  while (batch.size() < most && bytes.size() >= frames.size() &&
          bytes[frames.size() - 1] == frames.back() && bytes.starts_with(front)) {
-    run.add(MessageBuilder::like(last, {bytes.data() + front.size(), size}));
+    batch.add(MessageBuilder::like(last, {bytes.data() + front.size(), size}));
     bytes.remove_prefix(frames.size());
   }
 }
 
 }  // namespace
 
-std::size_t Publisher::take_run(std::string_view bytes, std::uint32_t max_payload) {
+std::size_t Publisher::take_batch(std::string_view bytes, std::uint32_t max_payload) {
   const IncomingMessage::Rules rules{client_.shard().config().max_message_size,
                                      direct_replies_.address()};
   std::string_view left = bytes;
@@ -53,7 +53,7 @@ std::size_t Publisher::take_run(std::string_view bytes, std::uint32_t max_payloa
     return read.frame.payload;
   };
   std::size_t taken = 0;
-  MessageRun run;
+  MessageBatch batch;
   while (!client_.closing() && client_.connection().takes_messages()) {
     const std::string_view method = next(amqp::FrameType::kMethod);
     if (method.empty()) break;
@@ -61,21 +61,21 @@ std::size_t Publisher::take_run(std::string_view bytes, std::uint32_t max_payloa
     if (!incoming_.take_whole(method, header, next(amqp::FrameType::kBody), rules)) break;
     const std::string_view frames = bytes.substr(taken, bytes.size() - left.size() - taken);
     if (goes_the_same_way() && !route_.queues.empty() && !uncommitted_.transactional) {
-      if (!run.empty() && run.front()->persistent() != incoming_.persistent()) end_run(run);
-      const std::size_t before = run.size(),
-                        most = longest_run(frames.size() * route_.queues.size());
-      if (before == 0) run.reserve(std::min(most, 1 + left.size() / frames.size()));
-      run.add(incoming_.take());
-      take_twins(frames, left, run, most);
-      client_.shard().counters().count_messages(incoming_.body_size(), run.size() - before);
-      if (run.size() >= most) end_run(run);
+      if (!batch.empty() && batch.front()->persistent() != incoming_.persistent()) end_batch(batch);
+      const std::size_t before = batch.size(),
+                        most = longest_batch(frames.size() * route_.queues.size());
+      if (before == 0) batch.reserve(std::min(most, 1 + left.size() / frames.size()));
+      batch.add(incoming_.take());
+      take_twins(frames, left, batch, most);
+      client_.shard().counters().count_messages(incoming_.body_size(), batch.size() - before);
+      if (batch.size() >= most) end_batch(batch);
     } else {
-      end_run(run);
+      end_batch(batch);
       take_message();
     }
     taken = bytes.size() - left.size();
   }
-  end_run(run);
+  end_batch(batch);
   return taken;
 }
 
@@ -203,7 +203,7 @@ void Publisher::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
 // ---- on its way ----
 
 // The connection reads more slowly when queues or the disk cannot keep up.
-void Publisher::send(MessageRun&& messages, const std::vector<QueueId>& queues) {
+void Publisher::send(MessageBatch&& messages, const std::vector<QueueId>& queues) {
   ChannelHost& connection = client_.connection();
   Shard& shard = connection.shard();
   const std::uint32_t count = messages.size();
@@ -222,10 +222,10 @@ void Publisher::send(MessageRun&& messages, const std::vector<QueueId>& queues) 
   for (const ConfirmMail& confirm : progress.at_once) settle(confirm);
 }
 
-void Publisher::end_run(MessageRun& run) {
-  if (run.empty()) return;
-  stats_.published(route_.exchange, route_.queues.size(), run.size());
-  send(std::exchange(run, {}), route_.queues);
+void Publisher::end_batch(MessageBatch& batch) {
+  if (batch.empty()) return;
+  stats_.published(route_.exchange, route_.queues.size(), batch.size());
+  send(std::exchange(batch, {}), route_.queues);
 }
 
 void Publisher::dispatch(MessageRef&& message, Requesters requesters) {

@@ -50,7 +50,7 @@ class Publisher {
   void on_body(std::string_view payload) { take_frame(incoming_.on_body(payload)); }
   // Takes the messages that `bytes` begin with, as long as each is three frames of this channel and
   // repeats the last basic.publish; returns their size. Those that go the same way do so together.
-  std::size_t take_run(std::string_view bytes, std::uint32_t max_payload);
+  std::size_t take_batch(std::string_view bytes, std::uint32_t max_payload);
   void forget_content() { incoming_.reset(); }
   // The counters of an exchange are those of one shard.
   void forget_route() {
@@ -106,7 +106,7 @@ class Publisher {
            !incoming_.oversized();
   }
   void take_message();
-  void end_run(MessageRun& run);
+  void end_batch(MessageBatch& batch);
   void check_and_route();
   Exchange* find_exchange();
   bool check_properties(const amqp::PropertyList& list, std::vector<std::string_view>& keys);
@@ -115,7 +115,7 @@ class Publisher {
   void route(Exchange& exchange);
   void take_route(const std::shared_ptr<ExchangeCounters>& exchange);
   void dispatch(MessageRef&& message, Requesters requesters);
-  void send(MessageRun&& messages, const std::vector<QueueId>& queues);
+  void send(MessageBatch&& messages, const std::vector<QueueId>& queues);
   bool wants_answers() const { return confirm_mode_ || uncommitted_.transactional; }
   void await_confirms(std::uint32_t answers, std::uint32_t count);
   void send_to_no_queue(const MessageRef& message, Requesters requesters, bool mandatory);

@@ -222,7 +222,7 @@ struct Config {
   std::string default_queue_type = "classic";  // classic, quorum, stream
   std::optional<std::chrono::milliseconds> consumer_timeout{1'800'000};  // unset: no limit
 
-  // Quorum queues and mirrored ones run through a group of nodes, which so far is this node.
+  // A node outside a cluster runs quorum and mirrored queues through a Raft group of one replica.
   bool replicates_queues = false;
 
   // Node

@@ -204,7 +204,7 @@ void Connection::parse(std::string_view bytes) {
   if (stashed) held.swap(unparsed_);
   std::string_view left = stashed ? std::string_view(held) : bytes;
   while (!left.empty() && may_parse()) {
-    std::size_t consumed = last_channel_ ? last_channel_->take_run(left, max_payload()) : 0;
+    std::size_t consumed = last_channel_ ? last_channel_->take_batch(left, max_payload()) : 0;
     if (consumed == 0) consumed = parse_one(left);
     if (consumed == 0) break;
     left.remove_prefix(consumed);

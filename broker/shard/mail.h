@@ -28,7 +28,7 @@ namespace coney {
 // Id and body are those of the first message.
 struct PublishMail {
   QueueId queue;
-  MessageRun messages;
+  MessageBatch messages;
   PublishId id;   // answered by ConfirmMail when it has a sequence
   BodyId body{};  // in the log already, when not 0
 

@@ -38,7 +38,7 @@ void Peer::write(ShardId to, What&&... what) {
 }
 
 template <typename Kind>
-void Peer::write_run(ShardId to, const Kind& mail) {
+void Peer::write_batch(ShardId to, const Kind& mail) {
   if (reads_batches_) return write(to, mail);
   for (std::uint32_t n = 0; n != mail.messages.size(); ++n) write(to, mail.one(n));
 }
@@ -53,7 +53,7 @@ struct Peer::Posting {
     if (!peer.connected_) return peer.end_publishes();
     if (!peer.alarm_.empty()) [[unlikely]]
       peer.block(mail.id.connection);
-    peer.write_run(to, mail);
+    peer.write_batch(to, mail);
   }
   void operator()(QueueCallMail&& mail) {
     const bool nobody_waits = mail.caller.is_nobody();
@@ -113,7 +113,7 @@ struct Peer::Posting {
   void operator()(DeliverMail&& mail) {
     if (std::exchange(mail.limited, false)) [[unlikely]]
       peer.limit(mail);
-    peer.write_run(to, mail);
+    peer.write_batch(to, mail);
   }
   void operator()(PublishCreditMail&& mail) {
     if (peer.shard_.alarm_.empty()) return peer.write(to, mail);
@@ -345,8 +345,8 @@ struct Peer::Receiving {
   }
 
   template <typename Kind>
-  void operator()(PeerRun<Kind>& run) {
-    (*this)(run.mail);
+  void operator()(PeerBatch<Kind>& mailed) {
+    (*this)(mailed.mail);
   }
   template <typename Other>
   void operator()(Other& mail) {

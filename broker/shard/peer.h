@@ -98,7 +98,7 @@ class Peer {
   template <typename... What>
   void write(ShardId to, What&&... what);
   template <typename Kind>
-  void write_run(ShardId to, const Kind& mail);
+  void write_batch(ShardId to, const Kind& mail);
   void limit(const DeliverMail& mail);
   void give_back_room();
   void subscribe(ShardId to, const SubscribeCall& call);

@@ -12,14 +12,14 @@ void visit_parts(auto& fields, Part<ConsumerTurn> auto& one) {
   fields(one.consumer);
 }
 
-// Writes only the first message. The other messages follow at the end of a PeerRun.
-void visit_parts(PeerWriter& fields, const MessageRun& run) {
-  fields(run.front());
+// Writes only the first message. The other messages follow at the end of a PeerBatch.
+void visit_parts(PeerWriter& fields, const MessageBatch& batch) {
+  fields(batch.front());
 }
-void visit_parts(PeerReader& fields, MessageRun& run) {
+void visit_parts(PeerReader& fields, MessageBatch& batch) {
   MessageRef first;
   fields(first);
-  if (first) run = std::move(first);
+  if (first) batch = std::move(first);
 }
 
 namespace {
@@ -30,25 +30,25 @@ bool has_twins(const Message& message) {
 }
 
 // A twin differs from the previous message only in the bytes of its body, so only those are sent.
-void write_others(PeerWriter& fields, std::span<const MessageRef> run) {
-  fields(run.size() - 1);
-  for (std::size_t n = 1; n != run.size(); ++n) {
-    const Message &before = *run[n - 1], &next = *run[n];
+void write_others(PeerWriter& fields, std::span<const MessageRef> batch) {
+  fields(batch.size() - 1);
+  for (std::size_t n = 1; n != batch.size(); ++n) {
+    const Message &before = *batch[n - 1], &next = *batch[n];
     const bool is_twin = has_twins(before) && has_twins(next) &&
                          before.persistent() == next.persistent() &&
                          before.envelope() == next.envelope();
     fields(is_twin);
-    is_twin ? fields.bytes().copy(next.body()) : fields(run[n]);
+    is_twin ? fields.bytes().copy(next.body()) : fields(batch[n]);
   }
 }
 
-void read_others(PeerReader& fields, MessageRun& run) {
+void read_others(PeerReader& fields, MessageBatch& batch) {
   std::uint16_t count = 0;
   fields(count);
   if (count == 0) return fields.fail();
-  run.reserve(count + 1u);
+  batch.reserve(count + 1u);
   for (; count != 0 && fields.ok(); --count) {
-    const Message& before = *run.all().back();
+    const Message& before = *batch.all().back();
     bool is_twin = false;
     fields(is_twin);
     MessageRef next;
@@ -58,7 +58,7 @@ void read_others(PeerReader& fields, MessageRun& run) {
                fields.ok() && has_twins(before)) {
       next = MessageBuilder::like(before, body);
     }
-    next ? run.add(std::move(next)) : fields.fail();
+    next ? batch.add(std::move(next)) : fields.fail();
   }
 }
 
@@ -183,9 +183,9 @@ void visit_parts(auto& fields, Part<PeerSlice> auto& one) {
 }
 
 template <typename Kind>
-[[gnu::flatten]] void visit_parts(PeerReader& fields, PeerRun<Kind>& run) {
-  fields(run.mail);
-  read_others(fields, run.mail.messages);
+[[gnu::flatten]] void visit_parts(PeerReader& fields, PeerBatch<Kind>& batch) {
+  fields(batch.mail);
+  read_others(fields, batch.mail.messages);
 }
 
 // The length field has a fixed size, because the writer fills it in afterwards.
@@ -210,10 +210,10 @@ void write_peer_mail(PeerWriter& to, StoredQueueId queue, const GroupMessage& me
 template <typename Kind>
 void write_with_messages(PeerWriter& to, const Kind& mail) {
   assert(mail.messages.size() <= UINT16_MAX);
-  const bool is_run = mail.messages.size() > 1;
-  to(is_run ? kPlaceOf<PeerRun<Kind>> : kPlaceOf<Kind>);
+  const bool is_batch = mail.messages.size() > 1;
+  to(is_batch ? kPlaceOf<PeerBatch<Kind>> : kPlaceOf<Kind>);
   to(mail);
-  if (is_run) write_others(to, mail.messages.all());
+  if (is_batch) write_others(to, mail.messages.all());
 }
 
 [[gnu::flatten]] void write_peer_mail(PeerWriter& to, const PublishMail& mail) {

@@ -72,7 +72,7 @@ struct GroupMail {
 
 // The decoded form of mail that carries a batch of several messages.
 template <typename Kind>
-struct PeerRun {
+struct PeerBatch {
   Kind mail;
 };
 
@@ -82,8 +82,8 @@ using PeerMail =
                  DeliverMail, ConfirmMail, PublishCreditMail, ConsumerCancelledMail, DeliveryCredit,
                  DeadLetterMail, DeadLetterArrivedMail, DeadLetterRoomMail, DirectReplyMail,
                  PeerReplyQuery, TransactionMail, PeerPartEnded, PeerRequest, PeerRequestAnswer,
-                 PeerBrowse, PeerSlice, PeerPrefetch, GroupMail, PeerRun<PublishMail>,
-                 PeerRun<DeliverMail>>;
+                 PeerBrowse, PeerSlice, PeerPrefetch, GroupMail, PeerBatch<PublishMail>,
+                 PeerBatch<DeliverMail>>;
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail);
 // Overloads for the most frequent mail, which avoid constructing a PeerMail.

@@ -37,7 +37,7 @@ std::unique_ptr<QueueProxy> QueueFactory::make_proxy(const QueuePut& put) {
   assert(links_ && !put.members.empty());
   return std::make_unique<QueueProxy>(host_, storage_, put.id, put.record, put.settings,
                                       put.stored_id,
-                                      ReplicaPlacement{links_, put.members, put.founders},
+                                      ReplicaPlacement{links_, put.members, put.bootstrap_count},
                                       replica_maker(put.id, put.record, put.stored_id));
 }
 
@@ -66,7 +66,7 @@ bool QueueFactory::may_replicate(Queue& queue, QueueType type) {
 
 std::unique_ptr<QueueProxy> QueueFactory::replicate(std::unique_ptr<Queue> queue,
                                                     const CatalogQueue& known) {
-  const ReplicaPlacement place{links_, known.members, known.founders};
+  const ReplicaPlacement place{links_, known.members, known.bootstrap_count};
   ReplicaQueue in_use =
       known.settings->type == QueueType::kStream
           ? take_over<StreamQueue>(std::move(queue), StreamQueue::take_over, place)

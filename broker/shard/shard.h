@@ -133,7 +133,7 @@ class Shard final : public QueueHost, private StorageHost {
   // A queue that is gone hears nothing. An id that is not valid stands for a queue that cannot be
   // reached, and refuses the messages.
   // REQUIRES: there are queues; all messages are persistent, or none. `vhost`: theirs.
-  PublishProgress publish(std::span<const QueueId> queues, MessageRun&& messages,
+  PublishProgress publish(std::span<const QueueId> queues, MessageBatch&& messages,
                           const PublishId& id, const std::string& vhost);
   void settle(const SettleMail& settled);
   void give_credit(const StreamCreditMail& credit);
@@ -235,12 +235,12 @@ class Shard final : public QueueHost, private StorageHost {
   void confirm_requests(const ConfirmMail& confirm);
   bool goes_by_mail(QueueId id);
   template <typename Answer>
-  Pace publish_here(Queue& queue, MessageRun& messages, const PublishId& id, BodyId body,
+  Pace publish_here(Queue& queue, MessageBatch& messages, const PublishId& id, BodyId body,
                     Answer answer);
   Pace pace_of(Queue& queue, ConnectionId publisher, std::uint32_t published);
   void release_publishers();
   void handle_publish(PublishMail& mail);
-  BodyId log_once(const MessageRun& messages, std::span<const QueueId> queues);
+  BodyId log_once(const MessageBatch& messages, std::span<const QueueId> queues);
   void end_transaction(ShardId shard, TxId id) override;
   void storage_news() override;
 

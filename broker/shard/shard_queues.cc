@@ -49,7 +49,7 @@ void Shard::apply(const Changes& changes) {
 void Shard::put_queue(const QueuePut& put) {
   if (find(put.id)) {
     QueueProxy* const proxy = groups_ ? groups_->find(put.stored_id) : nullptr;
-    return proxy ? proxy->change_nodes(put.members, put.founders) : replicate(put.id);
+    return proxy ? proxy->change_nodes(put.members, put.bootstrap_count) : replicate(put.id);
   }
   if (const Queue* former = queues_.occupant(put.id)) retire_queue(former->id());
   QueueFactory factory(*this, *storage_, groups_.get());
@@ -83,7 +83,7 @@ void Shard::put_members(const QueueMembersPut& change) {
                .home = queue->home,
                .has_moved = true,
                .members = queue->members,
-               .founders = queue->founders});
+               .bootstrap_count = queue->bootstrap_count});
   } else if (shard_of_replicated(queue->stored_id, server_.shards.size()) == index_of(id_)) {
     groups_->put_elsewhere(queue->stored_id, queue->id.shard);
   }

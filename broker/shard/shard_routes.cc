@@ -188,7 +188,7 @@ void Shard::release_publishers() {
 
 // A message for several queues is logged once, before the queues' records that refer to it. Returns
 // 0 if each queue logs its own copy.
-BodyId Shard::log_once(const MessageRun& messages, std::span<const QueueId> queues) {
+BodyId Shard::log_once(const MessageBatch& messages, std::span<const QueueId> queues) {
   if (!messages.front()->persistent() || !storage_->attached()) return {};
   std::size_t logging = 0;
   for (QueueId id : queues) {
@@ -200,7 +200,7 @@ BodyId Shard::log_once(const MessageRun& messages, std::span<const QueueId> queu
 
 // Calls answer(ConfirmMail) for the messages that the queue will not confirm later.
 template <typename Answer>
-Pace Shard::publish_here(Queue& queue, MessageRun& messages, const PublishId& id, BodyId body,
+Pace Shard::publish_here(Queue& queue, MessageBatch& messages, const PublishId& id, BodyId body,
                          Answer answer) {
   const std::uint32_t count = messages.size();
   queue.count_publish(count);
@@ -233,7 +233,7 @@ void Shard::handle_publish(PublishMail& mail) {
   if (mail.id.connection.valid()) add_credit(mail.id.connection, mail.messages.bytes(), pace);
 }
 
-PublishProgress Shard::publish(std::span<const QueueId> queues, MessageRun&& messages,
+PublishProgress Shard::publish(std::span<const QueueId> queues, MessageBatch&& messages,
                                const PublishId& id, const std::string& vhost) {
   assert(!queues.empty() && !messages.empty());
   const std::uint32_t count = messages.size();
@@ -250,20 +250,20 @@ PublishProgress Shard::publish(std::span<const QueueId> queues, MessageRun&& mes
     if (confirm.accepted && confirm.count == count) return void(--progress.answers);
     progress.at_once.push_back(confirm);
   };
-  const auto send = [&](const QueueId& to, MessageRun&& run) {
+  const auto send = [&](const QueueId& to, MessageBatch&& batch) {
     if (!to.valid()) [[unlikely]] {
       ++progress.answers;
       if (id.sequence != 0) answer({id, count, false});
     } else if (goes_by_mail(to)) {
       ++progress.answers;
-      progress.mailed += run.bytes();
-      post_in_place(to.shard, PublishMail{to, std::move(run), id, body});
+      progress.mailed += batch.bytes();
+      post_in_place(to.shard, PublishMail{to, std::move(batch), id, body});
     } else if (Queue* queue = find(to)) {
       ++progress.answers;
-      progress.pace = std::max(progress.pace, publish_here(*queue, run, id, body, answer));
+      progress.pace = std::max(progress.pace, publish_here(*queue, batch, id, body, answer));
     }
   };
-  for (QueueId to : queues.first(queues.size() - 1)) send(to, MessageRun(messages));
+  for (QueueId to : queues.first(queues.size() - 1)) send(to, MessageBatch(messages));
   send(queues.back(), std::move(messages));
   return progress;
 }

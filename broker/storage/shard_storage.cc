@@ -35,7 +35,7 @@ std::uint64_t ShardStorage::new_id() {
 
 // ---- what the turn has to say ----
 
-BodyId ShardStorage::log_bodies(const MessageRun& messages) {
+BodyId ShardStorage::log_bodies(const MessageBatch& messages) {
   const BodyId first{last_id_ + 1};
   for (const MessageRef& message : messages.all()) {
     const StoredMessage stored(*message);

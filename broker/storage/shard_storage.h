@@ -62,7 +62,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
 
   // ---- for channels ----
   // Logs the message for the queues that will name it; see LogBatch.
-  BodyId log_bodies(const MessageRun& messages);  // the id of the first
+  BodyId log_bodies(const MessageBatch& messages);  // the id of the first
   TxId new_transaction() { return TxId{new_id()}; }
   // What is logged in between belongs to the transaction; end says whether there is anything.
   void begin_part(TxId id);

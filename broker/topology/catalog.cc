@@ -300,7 +300,7 @@ void Catalog::put(const QueuePut& change) {
   queue->from_disk = change.from_disk;
   queue->home = change.home;
   queue->members = change.members;
-  queue->founders = change.founders;
+  queue->bootstrap_count = change.bootstrap_count;
   queue->settings = change.settings;
 }
 
@@ -316,7 +316,7 @@ void Catalog::put(const QueueMembersPut& change) {
   if (!queue) return;
   queue->id = change.id;
   queue->members = change.members;
-  queue->founders = change.founders;
+  queue->bootstrap_count = change.bootstrap_count;
 }
 
 void Catalog::put(const QueueRemoved& change) {

@@ -74,7 +74,7 @@ struct CatalogQueue {
   StoredQueueId stored_id{};  // for good, and the same on all nodes
   NodeNumber home{};          // see QueuePut
   std::vector<MemberId> members{};
-  std::uint64_t founders = 0;
+  std::uint64_t bootstrap_count = 0;
   bool from_disk = false;  // it was there before this start
   QueueSettingsPtr settings;
   DestinationIndex destination = 0;

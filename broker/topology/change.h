@@ -89,9 +89,9 @@ struct QueuePut {
   bool has_moved = false;     // it was there: where it can be reached is all that is new
   // Of a replicated queue: the nodes that have it. Each node has a place of its own for it, `id`.
   std::vector<MemberId> members{};
-  // So many of the first ones began with it, the first leader first. Whoever has nothing of it gets
-  // it from the others, but for these.
-  std::uint64_t founders = 0;
+  // This many of the first members bootstrap the queue's Raft group, and the very first one leads.
+  // Any other member that has no data gets a snapshot from the leader.
+  std::uint64_t bootstrap_count = 0;
 };
 // What is asked of a queue that exists has changed.
 struct QueueSettingsPut {
@@ -104,7 +104,7 @@ struct QueueMembersPut {
   std::string vhost, name;
   QueueId id;  // filled in
   std::vector<MemberId> members;
-  std::uint64_t founders = 0;
+  std::uint64_t bootstrap_count = 0;
 };
 struct QueueRemoved {
   std::string vhost, name;

@@ -18,10 +18,10 @@ std::string owner_column(const ConnectionId& owner) {
 }
 
 // Empty: the queue is not replicated.
-std::string members_column(const std::vector<MemberId>& members, std::uint64_t founders) {
+std::string members_column(const std::vector<MemberId>& members, std::uint64_t bootstrap_count) {
   std::string bytes;
   FieldWriter fields(bytes);
-  if (!members.empty()) fields(founders);
+  if (!members.empty()) fields(bootstrap_count);
   for (const MemberId member : members) fields(member);
   return bytes;
 }
@@ -31,9 +31,9 @@ std::string members_column(const std::vector<MemberId>& members, std::uint64_t f
 void read_members(const QueueHome& home, QueuePut& queue) {
   if (home.members.empty()) return;
   FieldReader fields(home.members);
-  fields(queue.founders);
+  fields(queue.bootstrap_count);
   while (fields.left() != 0) fields(queue.members.emplace_back());
-  queue.founders = std::min<std::uint64_t>(queue.founders, queue.members.size());
+  queue.bootstrap_count = std::min<std::uint64_t>(queue.bootstrap_count, queue.members.size());
 }
 
 ConnectionId owner_of(const QueueHome& home, NodeNumber self) {
@@ -149,9 +149,9 @@ void ChangeStore::put(const Change& change) {
           [&](const QueuePut& one) {
             if (!is_stored(*one.record)) return;
             write([&](DefinitionStore& store) {
-              return store.put(
-                  *one.record, one.stored_id,
-                  {one.home, owner_column(one.owner), members_column(one.members, one.founders)});
+              return store.put(*one.record, one.stored_id,
+                               {one.home, owner_column(one.owner),
+                                members_column(one.members, one.bootstrap_count)});
             });
           },
           [](const QueueSettingsPut&) {},  // follows from what is stored
@@ -160,7 +160,7 @@ void ChangeStore::put(const Change& change) {
             write([&](DefinitionStore& store) {
               return store.put(*queue.record, queue.stored_id,
                                {queue.home, owner_column(queue.owner),
-                                members_column(one.members, one.founders)});
+                                members_column(one.members, one.bootstrap_count)});
             });
           },
           [&](const QueueRemoved& one) {

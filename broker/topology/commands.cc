@@ -281,7 +281,7 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
     members.push_back(node->second->member);
   } else if (members.size() == 1) {
     return refused(Refusal::Kind::kInvalid, "last_node");
-  } else if (!command.force && state_.needs_its_founder(*queue)) {
+  } else if (!command.force && state_.needs_bootstrap_node(*queue)) {
     return refused(Refusal::Kind::kInvalid,
                    "the queue has no leader, and its first node may have the only copy; try again "
                    "when it has a leader, or use force");
@@ -293,10 +293,12 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
                      "those that are down first, or use force");
     }
   }
-  // Without founders the reconciler does not give the queue back the replica that it loses here.
-  const bool keeps_founders = command.add || state_.needs_its_founder(*queue);
-  const std::uint64_t founders = keeps_founders ? founders_left(*queue, members) : 0;
-  state_.apply(QueueMembersPut{command.vhost, command.queue, {}, std::move(members), founders});
+  // A bootstrap count of 0 keeps the reconciler from giving back the replica that is removed here.
+  const bool keeps_bootstrap_count = command.add || state_.needs_bootstrap_node(*queue);
+  const std::uint64_t bootstrap_count =
+      keeps_bootstrap_count ? remaining_bootstrap_count(*queue, members) : 0;
+  state_.apply(
+      QueueMembersPut{command.vhost, command.queue, {}, std::move(members), bootstrap_count});
   return {};
 }
 

@@ -251,7 +251,7 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
   std::vector<MemberId> placeholders = members;
   std::erase_if(placeholders, std::not_fn(is_forgotten));
   std::erase_if(members, is_forgotten);
-  const bool grows_freely = queue.members.empty() || queue.founders != 0;
+  const bool grows_freely = queue.members.empty() || queue.bootstrap_count != 0;
   for (const MemberId node : in_turn(catalog, {}, queue.stored_id)) {
     if (members.size() >= asked) break;
     const bool is_available = states.runs(node_of(node)) && !contains(members, node) &&
@@ -271,12 +271,13 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
   return is_same ? queue.members : members;
 }
 
-std::uint64_t founders_left(const CatalogQueue& queue, const std::vector<MemberId>& members) {
+std::uint64_t remaining_bootstrap_count(const CatalogQueue& queue,
+                                        const std::vector<MemberId>& members) {
   if (queue.members.empty()) return 1;
-  const auto founders = std::span(queue.members).first(queue.founders);
-  const bool are_there = members.size() >= founders.size() &&
-                         std::equal(founders.begin(), founders.end(), members.begin());
-  return are_there ? queue.founders : 0;
+  const auto first_nodes = std::span(queue.members).first(queue.bootstrap_count);
+  const bool are_there = members.size() >= first_nodes.size() &&
+                         std::equal(first_nodes.begin(), first_nodes.end(), members.begin());
+  return are_there ? queue.bootstrap_count : 0;
 }
 
 }  // namespace coney

@@ -25,9 +25,9 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
 std::size_t replicas_asked_for(const Catalog& catalog, const QueueRecord& queue, QueueType type);
 
 // Chooses the replicas of an existing quorum queue or stream. Running nodes replace forgotten
-// nodes, and the queue grows to its requested size. A queue without `founders` has lost a replica
-// before, perhaps because an operator wanted that, so it grows only onto `newcomer`: a node that is
-// just joining the cluster, or 0.
+// nodes, and the queue grows to its requested size. A `bootstrap_count` of 0 means that the queue
+// has lost a replica before, perhaps because an operator wanted that, so it grows only onto
+// `newcomer`: a node that is just joining the cluster, or 0.
 std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue& queue,
                                       const NodeStates& states, NodeNumber newcomer = {});
 
@@ -35,7 +35,8 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
 bool has_running_majority(const Catalog& catalog, const NodeStates& states,
                           const std::vector<MemberId>& members);
 
-// Returns how many of the first `members` bootstrapped the queue; see QueuePut::founders.
-std::uint64_t founders_left(const CatalogQueue& queue, const std::vector<MemberId>& members);
+// Returns how many of the first `members` bootstrapped the queue; see QueuePut::bootstrap_count.
+std::uint64_t remaining_bootstrap_count(const CatalogQueue& queue,
+                                        const std::vector<MemberId>& members);
 
 }  // namespace coney

@@ -37,7 +37,7 @@ void add(const Vhost& vhost, Changes& all) {
                            .stored_id = queue->stored_id,
                            .home = queue->home,
                            .members = queue->members,
-                           .founders = queue->founders});
+                           .bootstrap_count = queue->bootstrap_count});
   }
 }
 
@@ -148,7 +148,7 @@ std::string content_of(const Change& change) {
   anywhere.id = {};
   // A queue with different replicas is still the same queue.
   anywhere.members.clear();
-  anywhere.founders = 0;
+  anywhere.bootstrap_count = 0;
   return encode_changes({anywhere});
 }
 
@@ -233,7 +233,7 @@ Changes difference(const Changes& present, const Changes& wanted) {
     const CatalogQueue* known = queue ? find(left, *queue->record) : nullptr;
     if (known && known->members != queue->members) {
       apply(QueueMembersPut{queue->record->vhost, queue->record->name, known->id, queue->members,
-                            queue->founders});
+                            queue->bootstrap_count});
     }
   }
   compare_bindings(left, wanted, changes);

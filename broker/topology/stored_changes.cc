@@ -166,7 +166,7 @@ void append_change(std::string& to, const Change& change) {
               write_slot(fields, put.owner);
               write_slot(fields, put.members.empty() ? put.id : QueueId{});
               write_members(fields, put.members);
-              fields(put.founders);
+              fields(put.bootstrap_count);
             });
           },
           [](const QueueSettingsPut&) {},  // Each node derives it from the policies.
@@ -175,7 +175,7 @@ void append_change(std::string& to, const Change& change) {
               fields(put.vhost);
               fields(put.name);
               write_members(fields, put.members);
-              fields(put.founders);
+              fields(put.bootstrap_count);
             });
           },
           [&](const QueueRemoved& gone) { append_names(to, kQueueRemoved, gone.vhost, gone.name); },
@@ -212,9 +212,9 @@ void read_members(FieldReader& fields, std::vector<MemberId>& members) {
   for (MemberId& member : members) fields(member);
 }
 
-void read_founders(FieldReader& fields, auto& put) {
-  fields(put.founders);
-  if (put.founders > put.members.size()) fields.fail();
+void read_bootstrap_count(FieldReader& fields, auto& put) {
+  fields(put.bootstrap_count);
+  if (put.bootstrap_count > put.members.size()) fields.fail();
 }
 
 QueuePut read_queue(FieldReader& fields) {
@@ -224,7 +224,7 @@ QueuePut read_queue(FieldReader& fields) {
   read_slot(fields, put.home, put.owner);
   read_slot(fields, put.home, put.id);
   read_members(fields, put.members);
-  read_founders(fields, put);
+  read_bootstrap_count(fields, put);
   return put;
 }
 
@@ -272,7 +272,7 @@ std::optional<Change> read_change(ChangeKind kind, FieldReader& fields) {
     case kQueueMembersPut: {
       auto put = read_names(fields, &QueueMembersPut::vhost, &QueueMembersPut::name);
       read_members(fields, put.members);
-      read_founders(fields, put);
+      read_bootstrap_count(fields, put);
       return put;
     }
     case kQueueRemoved:

@@ -119,7 +119,7 @@ void TopologyState::settle_down(QueuePut& queue) {
   queue.home = self_;
   if (!queue.from_disk) {
     queue.members = choose_members(catalog_, self_, queue, spreads_leaders_, node_states_);
-    queue.founders = queue.members.size();
+    queue.bootstrap_count = queue.members.size();
   }
   if (queue.members.empty() || !queue.id.valid()) return;
   slots_.release(queue.id);
@@ -174,8 +174,8 @@ void TopologyState::provide_event_exchange() {
                                          .internal = true})});
 }
 
-bool TopologyState::needs_its_founder(const CatalogQueue& queue) const {
-  return queue.founders == 1 && catalog_.nodes().contains(node_of(queue.members.front())) &&
+bool TopologyState::needs_bootstrap_node(const CatalogQueue& queue) const {
+  return queue.bootstrap_count == 1 && catalog_.nodes().contains(node_of(queue.members.front())) &&
          !bootstrapped_queues_.contains(queue.stored_id);
 }
 
@@ -213,12 +213,12 @@ void TopologyState::place_replicas(const Vhost& vhost, const std::vector<Compile
                                         ? choose_mirrors(catalog_, self_, *queue, node_states_)
                                         : choose_replicas(catalog_, *queue, node_states_, newcomer);
     if (members == queue->members) continue;
-    const std::uint64_t founders = founders_left(*queue, members);
-    if (founders == 0 && needs_its_founder(*queue)) {
+    const std::uint64_t bootstrap_count = remaining_bootstrap_count(*queue, members);
+    if (bootstrap_count == 0 && needs_bootstrap_node(*queue)) {
       has_put_off_replicas_ = true;
       continue;
     }
-    apply(QueueMembersPut{vhost.record->name, name, {}, std::move(members), founders});
+    apply(QueueMembersPut{vhost.record->name, name, {}, std::move(members), bootstrap_count});
   }
 }
 

@@ -46,9 +46,9 @@ class TopologyState {
   const NodeStates& node_states() const { return node_states_; }
   void set_node_states(NodeStates states) { node_states_ = std::move(states); }
   BootstrappedQueues& bootstrapped_queues() { return bootstrapped_queues_; }
-  // The queue's only copy may still be a plain queue. Its node founds the Raft group only while the
-  // definitions name it as the founder, so they have to go on doing that.
-  bool needs_its_founder(const CatalogQueue& queue) const;
+  // The queue's only copy may still be a plain queue. Its node bootstraps the Raft group only while
+  // the definitions tell it to, so they have to go on doing that.
+  bool needs_bootstrap_node(const CatalogQueue& queue) const;
 
   // Of the cluster's log of changes, when the definitions were loaded.
   std::uint64_t last_entry() const { return last_entry_; }

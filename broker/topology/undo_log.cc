@@ -115,7 +115,7 @@ void UndoLog::remember(const Change& change) {
             remember_bindings(queue.incoming);
             changes_.push_back(QueuePut{queue.record, queue.id, queue.owner, queue.stored_id,
                                         queue.from_disk, queue.settings, queue.home, false,
-                                        queue.members, queue.founders});
+                                        queue.members, queue.bootstrap_count});
           },
           [&](const QueueSettingsPut& put) {
             const CatalogQueue& queue = *catalog_.find_vhost(put.vhost)->find_queue(put.name);
@@ -123,8 +123,8 @@ void UndoLog::remember(const Change& change) {
           },
           [&](const QueueMembersPut& put) {
             const CatalogQueue& queue = *catalog_.find_vhost(put.vhost)->find_queue(put.name);
-            changes_.push_back(
-                QueueMembersPut{put.vhost, put.name, queue.id, queue.members, queue.founders});
+            changes_.push_back(QueueMembersPut{put.vhost, put.name, queue.id, queue.members,
+                                               queue.bootstrap_count});
           },
           [&](const BindingPut& put) { changes_.push_back(BindingRemoved{put.record}); },
           [&](const BindingRemoved& removed) {
@@ -177,7 +177,7 @@ void UndoLog::remember(const VhostRemoved& removed) {
   for (const auto& [name, queue] : vhost.queues) {
     changes_.push_back(QueuePut{queue->record, queue->id, queue->owner, queue->stored_id,
                                 queue->from_disk, queue->settings, queue->home, false,
-                                queue->members, queue->founders});
+                                queue->members, queue->bootstrap_count});
   }
   for (const auto& [name, exchange] : vhost.exchanges) {
     changes_.push_back(ExchangePut{exchange->record, exchange->alternate});

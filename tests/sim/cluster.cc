@@ -8,13 +8,14 @@ Cluster::Cluster(World& world, int members, const Node::MakeMachine& make) : wor
   nodes_.reserve(kNodes);
   const auto send = [this](int from, const RaftMessage& message) { deliver(from, message); };
   for (int number = 1; number <= kNodes; ++number) nodes_.emplace_back(world, number, send, make);
-  Members founders;
+  Members first_members;
   for (int number = 1; number <= members; ++number) {
     wanted_.push_back(MemberId{++members_ever_});
-    founders.push_back({wanted_.back(), true});
+    first_members.push_back({wanted_.back(), true});
   }
   for (int number = 1; number <= members; ++number)
-    node(number).join(wanted_[static_cast<std::size_t>(number - 1)], bootstrap_group(founders));
+    node(number).join(wanted_[static_cast<std::size_t>(number - 1)],
+                      bootstrap_group(first_members));
 }
 
 Node* Cluster::leader() {

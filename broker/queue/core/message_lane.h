@@ -17,7 +17,7 @@
 
 #include "broker/fifo.h"
 #include "broker/message/message.h"
-#include "broker/message/message_run.h"
+#include "broker/message/message_batch.h"
 #include "broker/queue/core/arrival_times.h"
 #include "broker/queue/core/sparse_window.h"
 #include "persistence/message_facts.h"
@@ -200,18 +200,19 @@ class MessageLane {
   // Gives back memory that an idle lane does not need.
   void compact();
 
-  // ---- many at once: message_lane_runs.cc ----
+  // ---- many at once: message_lane_batches.cc ----
 
   // Messages without facts, which it takes out of `messages`; the position of the first.
   QueuePosition append(std::span<MessageRef> messages, bool tracked);
-  // Several are next that take_run() may take. REQUIRES: as peek().
-  bool has_run() {
+  // Several are next that take_batch() may take. REQUIRES: as peek().
+  bool has_batch() {
     return fresh_ > 1 && returned_.empty() && !timed_ && !two_steps_ && find(next_fresh_)->is_new();
   }
   // Consecutive ones from peek() on that nobody has had: at least one, and no further one beyond
   // `most` or `bytes`. They are unacked and the holder's; without one they leave. REQUIRES:
-  // has_run()
-  MessageRun take_run(std::uint64_t most, std::uint64_t bytes, std::optional<std::uint32_t> holder);
+  // has_batch()
+  MessageBatch take_batch(std::uint64_t most, std::uint64_t bytes,
+                          std::optional<std::uint32_t> holder);
   // Those at the beginning of `run` that the holder has leave; says how many.
   std::uint64_t acknowledge(const PositionRun& run, std::uint32_t holder);
 

@@ -168,8 +168,8 @@ QueuePosition QueueCore::publish(MessageRef message, bool tracked, MessageFacts 
   return append(*to, level, std::move(message), tracked, facts);
 }
 
-QueuePosition QueueCore::publish_run(std::span<MessageRef> messages, bool tracked) {
-  assert(takes_runs());
+QueuePosition QueueCore::publish_batch(std::span<MessageRef> messages, bool tracked) {
+  assert(takes_batches());
   const QueuePosition first = lane_.append(messages, tracked);
   if (consumer_count_ != 0) dispatch();
   return first;
@@ -290,21 +290,21 @@ void QueueCore::dispatch() {
 }
 
 // To a consumer that takes turns with no other.
-[[gnu::noinline]] void QueueCore::deliver_run(MessageLane& lane, std::uint32_t index,
-                                              std::uint64_t bytes) {
+[[gnu::noinline]] void QueueCore::deliver_batch(MessageLane& lane, std::uint32_t index,
+                                                std::uint64_t bytes) {
   constexpr std::uint32_t kLongest = 256;  // they stay in the processor's cache
   Consumer& consumer = consumers_[index];
   const ConsumerOptions& options = consumer.options;
   const QueuePosition first = at_level(lane_level(lane), lane.peek());
   if (options.no_ack) {
-    return sink_.deliver_run(consumer.key, options, first,
-                             lane.take_run(kLongest, bytes, std::nullopt));
+    return sink_.deliver_batch(consumer.key, options, first,
+                               lane.take_batch(kLongest, bytes, std::nullopt));
   }
   const std::uint32_t room = options.prefetch == 0 ? kLongest : options.prefetch - consumer.unacked;
-  MessageRun run = lane.take_run(std::min(room, kLongest), bytes, index);
-  consumer.unacked += run.size();
+  MessageBatch batch = lane.take_batch(std::min(room, kLongest), bytes, index);
+  consumer.unacked += batch.size();
   if (!consumer.has_room()) unlist(index);
-  sink_.deliver_run(consumer.key, options, first, std::move(run));
+  sink_.deliver_batch(consumer.key, options, first, std::move(batch));
 }
 
 // Something to the consumer whose turn it is, or the consumer out of the list.
@@ -317,9 +317,9 @@ void QueueCore::dispatch() {
     consumer.listed = false;
     return remove_turn(turns, index);
   }
-  if (consumer.next_turn == index && lane.has_run()) {
-    if (const std::uint64_t bytes = sink_.room_for_run(consumer.options))
-      return deliver_run(lane, index, bytes);
+  if (consumer.next_turn == index && lane.has_batch()) {
+    if (const std::uint64_t bytes = sink_.room_for_batch(consumer.options))
+      return deliver_batch(lane, index, bytes);
   }
   QueuePosition place;
   Entry& entry = lane.take(place);

@@ -67,11 +67,11 @@ class QueueSink {
   virtual bool admit(const ConsumerOptions& consumer) = 0;
   virtual void deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
                        QueuePosition position, const MessageFacts& facts, MessageRef message) = 0;
-  // After admit(): bytes up to which it may be sent a run in place of one message; 0: none.
-  virtual std::uint64_t room_for_run(const ConsumerOptions& /*consumer*/) { return 0; }
+  // After admit(): bytes up to which it may be sent a batch in place of one message; 0: none.
+  virtual std::uint64_t room_for_batch(const ConsumerOptions& /*consumer*/) { return 0; }
   // Consecutive messages that nobody has had before.
-  virtual void deliver_run(const ConsumerKey& /*key*/, const ConsumerOptions& /*consumer*/,
-                           QueuePosition /*first*/, MessageRun&& /*messages*/) {}
+  virtual void deliver_batch(const ConsumerKey& /*key*/, const ConsumerOptions& /*consumer*/,
+                             QueuePosition /*first*/, MessageBatch&& /*messages*/) {}
   // Only while the settings name a dead letter exchange.
   virtual void dead_letter(DeadLetter letter) = 0;
 };
@@ -131,9 +131,9 @@ class QueueCore final : private LaneOwner {
   // what it brings along from another queue; its time is set here.
   QueuePosition publish(MessageRef message, bool tracked = false, MessageFacts facts = {});
   // Nothing is to be decided about a message that has no time to live of its own.
-  bool takes_runs() const { return plain_ && !limited_ && !is_timed(); }
-  // As publish() for each of them. REQUIRES: takes_runs(), and none has one.
-  QueuePosition publish_run(std::span<MessageRef> messages, bool tracked);
+  bool takes_batches() const { return plain_ && !limited_ && !is_timed(); }
+  // As publish() for each of them. REQUIRES: takes_batches(), and none has one.
+  QueuePosition publish_batch(std::span<MessageRef> messages, bool tracked);
   // A consumer that does not acknowledge waits for the next message.
   bool gives_away();
   // publish() in two steps, tracked: which level it belongs to and when it expires, which goes into
@@ -342,7 +342,7 @@ class QueueCore final : private LaneOwner {
   // Consumers
   Turns* next_turns();
   void deliver_next(MessageLane& lane, Turns& turns);
-  void deliver_run(MessageLane& lane, std::uint32_t index, std::uint64_t bytes);
+  void deliver_batch(MessageLane& lane, std::uint32_t index, std::uint64_t bytes);
   void push_turn(Turns& turns, std::uint32_t index);
   void remove_turn(Turns& turns, std::uint32_t index);
   void list(std::uint32_t index);

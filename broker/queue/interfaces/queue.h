@@ -26,7 +26,7 @@ enum class PublishOutcome : std::uint8_t {
   kLater,    // the publisher is sent a ConfirmMail
 };
 
-// So many of a run, which have all had the same outcome.
+// So many of a batch, which have all had the same outcome.
 struct Published {
   std::uint32_t count = 0;
   PublishOutcome outcome{};

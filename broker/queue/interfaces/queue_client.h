@@ -6,7 +6,7 @@
 
 #include "broker/ids.h"
 #include "broker/message/message.h"
-#include "broker/message/message_run.h"
+#include "broker/message/message_batch.h"
 #include "broker/queue/interfaces/queue_call.h"
 #include "persistence/message_facts.h"
 
@@ -20,7 +20,7 @@ struct DeliverMail {
   bool redelivered = false;
   bool limited = false;   // The delivery counts against the channel's global prefetch limit.
   DeliveryCounts counts;  // Shown to the client if the message was acquired before.
-  MessageRun messages;
+  MessageBatch messages;
 
   DeliverMail one(std::uint32_t n) const {
     return {consumer, queue, position + n, redelivered, limited, counts, messages.all()[n]};

@@ -112,9 +112,9 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   bool admit(const ConsumerOptions& consumer) override;
   void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition position,
                const MessageFacts& facts, MessageRef message) override;
-  std::uint64_t room_for_run(const ConsumerOptions& consumer) override;
-  void deliver_run(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition first,
-                   MessageRun&& messages) override;
+  std::uint64_t room_for_batch(const ConsumerOptions& consumer) override;
+  void deliver_batch(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition first,
+                     MessageBatch&& messages) override;
   void dead_letter(DeadLetter letter) override;
   void measure(QueueGauges& gauges) override;
   void measure_lanes(QueueGauges& gauges);
@@ -124,7 +124,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void tell_of_changes();
   void requeue(QueuePosition first, std::uint64_t count, Return how, bool more);
   bool keeps(const Message& message) const;
-  std::uint32_t run_among(std::span<const MessageRef> messages);
+  std::uint32_t batchable_count(std::span<const MessageRef> messages);
   std::unique_ptr<DuplicateFilter> make_duplicate_filter();
   void arm_timer();
   std::uint64_t next_uptime_event() const;

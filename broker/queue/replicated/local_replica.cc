@@ -22,7 +22,7 @@ LocalReplica::LocalReplica(Queue& proxy, QueueSettingsPtr settings, ReplicaPlace
       make_(std::move(make)),
       current_(std::move(in_use)),
       is_ready_(current_.queue != nullptr) {
-  if (!is_ready_ && is_wanted()) this->make(place.founders);
+  if (!is_ready_ && is_wanted()) this->make(place.bootstrap_count);
 }
 
 bool LocalReplica::is_wanted() const {
@@ -30,9 +30,9 @@ bool LocalReplica::is_wanted() const {
   return std::ranges::any_of(nodes_, [self](MemberId id) { return node_of(id) == self; });
 }
 
-void LocalReplica::make(std::uint64_t founders) {
+void LocalReplica::make(std::uint64_t bootstrap_count) {
   assert(!queue());
-  current_ = make_(settings_, {&links_, nodes_, founders});
+  current_ = make_(settings_, {&links_, nodes_, bootstrap_count});
 }
 
 void LocalReplica::bootstrap() {
@@ -53,9 +53,9 @@ void LocalReplica::change_settings(QueueSettingsPtr settings) {
   if (queue()) queue()->change_settings(std::move(settings));
 }
 
-void LocalReplica::change_nodes(std::vector<MemberId> nodes, std::uint64_t founders) {
+void LocalReplica::change_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count) {
   nodes_ = std::move(nodes);
-  queue() ? current_.replica->set_nodes(nodes_, founders) : join_if_wanted();
+  queue() ? current_.replica->set_nodes(nodes_, bootstrap_count) : join_if_wanted();
 }
 
 void LocalReplica::join_if_wanted() {

@@ -33,7 +33,7 @@ class LocalReplica final : public StoredQueue {
   void change_settings(QueueSettingsPtr settings);
   // An unwanted replica stays until its group has committed its removal, because the other replicas
   // may have no majority without it.
-  void change_nodes(std::vector<MemberId> nodes, std::uint64_t founders);
+  void change_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count);
   // Discards the replica and its messages. If this node is still wanted, an empty replica follows.
   void leave();
   void on_time();
@@ -49,7 +49,7 @@ class LocalReplica final : public StoredQueue {
   void retry_disk() override;
 
  private:
-  void make(std::uint64_t founders);
+  void make(std::uint64_t bootstrap_count);
   void join_if_wanted();
 
   Queue& proxy_;

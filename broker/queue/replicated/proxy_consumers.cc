@@ -9,9 +9,9 @@
 namespace coney {
 namespace {
 
-bool follows(const DeliveryNotice& next, const DeliverMail& run) {
-  return next.position == run.position + run.messages.size() &&
-         next.redelivered == run.redelivered && next.counts == run.counts;
+bool follows(const DeliveryNotice& next, const DeliverMail& batch) {
+  return next.position == batch.position + batch.messages.size() &&
+         next.redelivered == batch.redelivered && next.counts == batch.counts;
 }
 
 }  // namespace

@@ -33,8 +33,8 @@ QueueProxy::QueueProxy(QueueHost& host, QueueJournal& journal, QueueId id,
       links_(*place.links),
       local_(*this, std::move(settings), place, std::move(make),
              {std::move(in_use.queue), in_use.replica}),
-      // A single founder may have had the queue unreplicated, before its Raft group existed.
-      is_late_(place.founders != place.nodes.size() || place.founders == 1) {
+      // A node that bootstraps alone may have had the queue before its Raft group existed.
+      is_late_(place.bootstrap_count != place.nodes.size() || place.bootstrap_count == 1) {
   replicated_ = true;
   set_state(QueueState::kLeaderless);
   if (!local_.is_ready()) return;
@@ -142,8 +142,8 @@ void QueueProxy::on_time() {
 
 // ---- the cluster ----
 
-void QueueProxy::change_nodes(std::vector<MemberId> nodes, std::uint64_t founders) {
-  local_.change_nodes(std::move(nodes), founders);
+void QueueProxy::change_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count) {
+  local_.change_nodes(std::move(nodes), bootstrap_count);
   request_end_turn();
 }
 

@@ -27,7 +27,7 @@ class QueueProxy final : public Queue, private SessionClients {
 
   // ---- the cluster ----
   // The nodes that are to have replicas; see ReplicaPlacement.
-  void change_nodes(std::vector<MemberId> nodes, std::uint64_t founders);
+  void change_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count);
   void receive(NodeNumber from, GroupMessage message);
   void link_changed(NodeNumber node, bool is_linked);
   // A node has joined or left the cluster, or its maintenance begins or ends.

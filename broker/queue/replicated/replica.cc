@@ -55,11 +55,11 @@ bool Replica::is_only_here(const std::vector<MemberId>& nodes) const {
   return nodes.size() == 1 && node_of(nodes.front()) == node_of(self());
 }
 
-// A replica that is not a founder waits until the leader adds it to the group.
+// A replica that does not bootstrap waits until the leader adds it to the group.
 GroupStart Replica::bootstrap() const {
   if (!place_.links) return bootstrap_group({{kAlone, true}});
   Members members;
-  for (const MemberId node : std::span(place_.nodes).first(place_.founders)) {
+  for (const MemberId node : std::span(place_.nodes).first(place_.bootstrap_count)) {
     members.push_back({node, true});
   }
   const auto is_self = [this](const Member& member) { return member.id == self(); };
@@ -118,11 +118,11 @@ void Replica::drop_lost_members(GroupStart& start) const {
 }
 
 // A queue can be moved to a node before that node has logged any of it. The list of nodes then
-// names only this replica and has no founder, and the messages are still on the former node.
+// names only this replica and no node bootstraps, and the messages are still on the former node.
 void Replica::restart(std::optional<GroupStart> found) {
   const bool is_the_only_one = place_.links && is_only_here(place_.nodes);
   const bool was_moved_here =
-      is_the_only_one && place_.founders == 0 && place_.nodes.front() == self();
+      is_the_only_one && place_.bootstrap_count == 0 && place_.nodes.front() == self();
   if (!found && is_the_only_one && !was_moved_here) return begin(bootstrap_again(), true);
   const bool is_new = !found;
   begin(found ? std::move(*found) : bootstrap(), is_new);
@@ -166,7 +166,7 @@ void Replica::begin(GroupStart start, bool is_new) {
   if (is_new) checkpoint();
   if (place_.links) {
     for (const NodeNumber node : place_.links->nodes()) connected(node);
-    const bool is_first = place_.founders != 0 && place_.nodes.front() == self();
+    const bool is_first = place_.bootstrap_count != 0 && place_.nodes.front() == self();
     if (is_new && is_first && !raft_->leads()) raft_->campaign(now);
   }
   host_.end_turn_later(id_);
@@ -374,8 +374,8 @@ bool Replica::hand_over_if_drained() {
   return best != NodeNumber{} && hand_over(best);
 }
 
-void Replica::set_nodes(std::vector<MemberId> nodes, std::uint64_t founders) {
-  place_.founders = std::min(place_.founders, founders);
+void Replica::set_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count) {
+  place_.bootstrap_count = std::min(place_.bootstrap_count, bootstrap_count);
   if (nodes == place_.nodes) return;
   for (const MemberId before : place_.nodes) dropped_.insert(node_of(before));
   place_.nodes = std::move(nodes);

@@ -43,9 +43,9 @@ class CopiedQueue {
 struct ReplicaPlacement {
   GroupLinks* links = nullptr;  // null: there is no cluster
   std::vector<MemberId> nodes{};
-  // The first `founders` nodes bootstrap the group, and the very first node leads. The other nodes
-  // copy the queue from them.
-  std::uint64_t founders = 0;
+  // The first `bootstrap_count` nodes bootstrap the group, and the very first node leads. The other
+  // nodes copy the queue from them.
+  std::uint64_t bootstrap_count = 0;
 };
 
 class Replica final : public ProxiedGroup, public DiskTenant {
@@ -76,7 +76,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // If there are other replicas, they may have delivered the messages that a new leader finds.
   bool has_others() const { return raft_->members().size() > 1; }
   // Sets the nodes that should have replicas from now on.
-  void set_nodes(std::vector<MemberId> nodes, std::uint64_t founders);
+  void set_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count);
   // On the leader: a node that should have no replica is notified once it has left the group.
   void drop_if_unwanted(NodeNumber node);
   // Logs that this replica has left the group and has no data. Returns the number of outstanding

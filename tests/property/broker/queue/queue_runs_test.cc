@@ -52,10 +52,10 @@ class QueueWithRuns final : public QueueSink {
 
   void publish() {
     const bool tracked = below(2) == 0;
-    MessageRun run;
+    MessageBatch run;
     for (auto n = 1 + below(300); n != 0; --n)
       run.add(test::queue_message(std::to_string(below(2000))));
-    if (room_ != 0) return void(core_.publish_run(run.all(), tracked));
+    if (room_ != 0) return void(core_.publish_batch(run.all(), tracked));
     for (const MessageRef& message : run.all()) core_.publish(message, tracked);
   }
 
@@ -65,9 +65,9 @@ class QueueWithRuns final : public QueueSink {
                const MessageFacts& facts, MessageRef message) override {
     got_.emplace_back(key.number, position, facts.redelivered, message->body());
   }
-  std::uint64_t room_for_run(const ConsumerOptions&) override { return room_; }
-  void deliver_run(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition first,
-                   MessageRun&& messages) override {
+  std::uint64_t room_for_batch(const ConsumerOptions&) override { return room_; }
+  void deliver_batch(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition first,
+                     MessageBatch&& messages) override {
     EXPECT_LT(messages.bytes() - messages.all().back()->size(), room_);
     for (const MessageRef& message : messages.all()) deliver(key, consumer, first++, {}, message);
     ++runs_;

@@ -58,9 +58,9 @@ class Links final : public GroupLinks {
 
 class Node {
  public:
-  Node(std::size_t node, std::deque<OnItsWay>& wire, std::uint64_t founders = kNodes,
+  Node(std::size_t node, std::deque<OnItsWay>& wire, std::uint64_t bootstrap_count = kNodes,
        bool single_active = false, QueueType type = QueueType::kQuorum)
-      : links(node, wire), place{&links, {member(1), member(2), member(3)}, founders} {
+      : links(node, wire), place{&links, {member(1), member(2), member(3)}, bootstrap_count} {
     settings->type = type;
     settings->single_active_consumer = single_active;
     settings->dead_letter_exchange = "";

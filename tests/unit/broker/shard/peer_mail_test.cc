@@ -128,7 +128,7 @@ TEST(PeerMail, RunComesWholeOrNotAtAll) {
     PeerReader reader(std::string_view(bytes).substr(0, size), kThere);
     ASSERT_EQ(read_peer_mail(reader, read), size == bytes.size());
   }
-  const DeliverMail& there = std::get<PeerRun<DeliverMail>>(read).mail;
+  const DeliverMail& there = std::get<PeerBatch<DeliverMail>>(read).mail;
   EXPECT_EQ(there.position, 9U);
   const auto content = [](const MessageRef& message) {
     return std::pair(message->bytes(), message->persistent());

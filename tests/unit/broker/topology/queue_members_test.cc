@@ -57,14 +57,14 @@ class QueueMembersTest : public testing::Test {
   }
 
   // The nodes that a quorum queue on these nodes is to have.
-  std::vector<int> replicas(const std::vector<int>& nodes, std::uint64_t founders,
+  std::vector<int> replicas(const std::vector<int>& nodes, std::uint64_t bootstrap_count,
                             int newcomer = 0) {
     CatalogQueue queue;
     queue.record = share(QueueRecord{.vhost = "/", .name = "q", .type = "quorum", .durable = true});
     queue.settings =
         std::make_shared<const QueueSettings>(QueueSettings{.type = QueueType::kQuorum});
     queue.home = NodeNumber{1};
-    queue.founders = founders;
+    queue.bootstrap_count = bootstrap_count;
     for (const int node : nodes) queue.members.push_back(MemberId(256 + node));
     std::vector<int> numbers;
     for (const MemberId member : choose_replicas(catalog_, queue, states_, NodeNumber(newcomer))) {
@@ -138,18 +138,18 @@ TEST_F(QueueMembersTest, MirrorsComeToAQueueThatIsThereAndBeginWithItsHome) {
   const std::vector<int> chosen = mirrors(queue);
   EXPECT_EQ(chosen.size(), 3U);
   EXPECT_EQ(chosen.front(), 4);
-  EXPECT_EQ(founders_left(queue, choose_mirrors(catalog_, NodeNumber{2}, queue)), 1U);
+  EXPECT_EQ(remaining_bootstrap_count(queue, choose_mirrors(catalog_, NodeNumber{2}, queue)), 1U);
 }
 
 TEST_F(QueueMembersTest, MirrorsStayWhereTheyMay) {
   CatalogQueue queue = classic_queue(NodeNumber{4});
   queue.members = {MemberId(256 + 5), MemberId(256 + 1), MemberId(256 + 3)};
-  queue.founders = 3;
+  queue.bootstrap_count = 3;
   set_policy({{"ha-mode", amqp::Value::text("all")}});
   EXPECT_EQ(mirrors(queue), (std::vector{5, 1, 3, 2, 4}));
   catalog_.apply(NodeRemoved{NodeNumber{1}});
   EXPECT_EQ(mirrors(queue), (std::vector{5, 3, 2, 4}));
-  EXPECT_EQ(founders_left(queue, choose_mirrors(catalog_, NodeNumber{2}, queue)), 0U);
+  EXPECT_EQ(remaining_bootstrap_count(queue, choose_mirrors(catalog_, NodeNumber{2}, queue)), 0U);
   catalog_.apply(PolicyRemoved{"/", false, "p"});
   EXPECT_EQ(mirrors(queue), std::vector{5});
 }

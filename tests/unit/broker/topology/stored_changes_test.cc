@@ -117,15 +117,15 @@ TEST(StoredChanges, EachNodeHasAPlaceOfItsOwnForAReplicatedQueue) {
                      .id = {ShardId{1}, 2, 3},
                      .stored_id = StoredQueueId{9},
                      .members = members,
-                     .founders = 2};
+                     .bootstrap_count = 2};
   const auto read =
       decode_changes(encode_changes({put, QueueMembersPut{"v", "q", {}, members, 1}}));
   ASSERT_TRUE(read && read->size() == 2);
   EXPECT_EQ(std::get<QueuePut>(read->at(0)).members, members);
   EXPECT_FALSE(std::get<QueuePut>(read->at(0)).id.valid());
   EXPECT_EQ(std::get<QueueMembersPut>(read->at(1)).members, members);
-  EXPECT_EQ(std::get<QueuePut>(read->at(0)).founders, 2U);
-  EXPECT_EQ(std::get<QueueMembersPut>(read->at(1)).founders, 1U);
+  EXPECT_EQ(std::get<QueuePut>(read->at(0)).bootstrap_count, 2U);
+  EXPECT_EQ(std::get<QueueMembersPut>(read->at(1)).bootstrap_count, 1U);
 }
 
 TEST(StoredChanges, WhatFollowsFromOthersIsLeftOut) {

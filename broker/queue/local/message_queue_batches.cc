@@ -6,8 +6,8 @@
 namespace coney {
 
 // Returns how many of the leading messages can be published as one batch.
-std::uint32_t MessageQueue::run_among(std::span<const MessageRef> messages) {
-  if (messages.size() == 1 || relay_ || replication_ || duplicates_ || !core_.takes_runs())
+std::uint32_t MessageQueue::batchable_count(std::span<const MessageRef> messages) {
+  if (messages.size() == 1 || relay_ || replication_ || duplicates_ || !core_.takes_batches())
     return 0;
   const bool persistent = messages.front()->persistent();
   // If they are published one by one, the messages may be delivered before they are logged.
@@ -21,11 +21,11 @@ std::uint32_t MessageQueue::run_among(std::span<const MessageRef> messages) {
 Published MessageQueue::publish_some(std::span<MessageRef> messages, const PublishId& id,
                                      BodyId body) {
   host_.check_thread();
-  const std::uint32_t count = run_among(messages);
+  const std::uint32_t count = batchable_count(messages);
   if (count == 0) return {1, publish(std::move(messages.front()), id, body, {})};
   QueueStorage* storage = logs() && keeps(*messages.front()) ? &lanes_.storage_of(0) : nullptr;
   if (storage) storage->will_append(messages.first(count), body);
-  const QueuePosition first = core_.publish_run(messages.first(count), storage != nullptr);
+  const QueuePosition first = core_.publish_batch(messages.first(count), storage != nullptr);
   for (auto at = first; at < first + count; at += kWatchedOf - at % kWatchedOf) note_arrival(at);
   changed();
   if (!storage || id.sequence == 0 || storage->durability() == Durability::kNone)
@@ -34,12 +34,12 @@ Published MessageQueue::publish_some(std::span<MessageRef> messages, const Publi
   return {count, PublishOutcome::kLater};
 }
 
-std::uint64_t MessageQueue::room_for_run(const ConsumerOptions& consumer) {
+std::uint64_t MessageQueue::room_for_batch(const ConsumerOptions& consumer) {
   return has_proxies_ ? 0 : room_of(consumer);
 }
 
-void MessageQueue::deliver_run(const ConsumerKey& key, const ConsumerOptions& consumer,
-                               QueuePosition first, MessageRun&& messages) {
+void MessageQueue::deliver_batch(const ConsumerKey& key, const ConsumerOptions& consumer,
+                                 QueuePosition first, MessageBatch&& messages) {
   if (watched_ - first < messages.size()) watched_left();
   send({.consumer = key, .position = first, .messages = std::move(messages)}, consumer);
 }

@@ -1,6 +1,6 @@
 #pragma once
-// Messages that go the same way, one after the other. What there is to look up, count and mail is
-// done once for all of them.
+// Consecutive messages with the same destination. Look-ups, counting and mail are done once for
+// the whole batch.
 
 #include <boost/container/small_vector.hpp>
 #include <cstdint>
@@ -11,11 +11,11 @@
 
 namespace coney {
 
-// One message alone takes no memory for it.
-class MessageRun {
+// A batch of one message does not allocate.
+class MessageBatch {
  public:
-  MessageRun() = default;
-  MessageRun(MessageRef only) { add(std::move(only)); }  // NOLINT(google-explicit-constructor)
+  MessageBatch() = default;
+  MessageBatch(MessageRef only) { add(std::move(only)); }  // NOLINT(google-explicit-constructor)
 
   void reserve(std::size_t count) { messages_.reserve(count); }
   void add(MessageRef message) {
@@ -25,7 +25,7 @@ class MessageRun {
 
   bool empty() const { return messages_.empty(); }
   std::uint32_t size() const { return static_cast<std::uint32_t>(messages_.size()); }
-  // Message::size() of all, as they were added.
+  // The sum of Message::size(), taken when each message was added.
   std::uint64_t bytes() const { return bytes_; }
 
   const MessageRef& front() const { return messages_.front(); }
@@ -37,7 +37,7 @@ class MessageRun {
   std::uint64_t bytes_ = 0;
 };
 
-// The bodies of a run have consecutive ids in the log, or none.
+// The bodies of a batch have consecutive ids in the log, or none.
 inline BodyId body_after(BodyId first, std::uint64_t count) {
   return first == BodyId{} ? first : BodyId{static_cast<std::uint64_t>(first) + count};
 }

@@ -14,16 +14,16 @@ namespace coney {
   });
 }
 
-[[gnu::flatten]] MessageRun MessageLane::take_run(std::uint64_t most, std::uint64_t bytes,
-                                                  std::optional<std::uint32_t> holder) {
-  assert(has_run() && most != 0 && bytes != 0);
+[[gnu::flatten]] MessageBatch MessageLane::take_batch(std::uint64_t most, std::uint64_t bytes,
+                                                      std::optional<std::uint32_t> holder) {
+  assert(has_batch() && most != 0 && bytes != 0);
   const QueuePosition limit =
       std::min(next_fresh_ + most, is_paged() ? first_paged().first : end());
-  MessageRun run;
-  run.reserve(limit - next_fresh_);
+  MessageBatch batch;
+  batch.reserve(limit - next_fresh_);
   std::uint64_t body_bytes = 0;
   const auto takes = [&](const Entry& entry) {
-    if (run.bytes() >= bytes || !entry.is_new()) return false;
+    if (batch.bytes() >= bytes || !entry.is_new()) return false;
     body_bytes += entry.message->body().size();
     return true;
   };
@@ -31,22 +31,22 @@ namespace coney {
     messages_.visit_while(next_fresh_, limit, [&](Entry& entry) {
       if (!takes(entry)) return false;
       set_unacked(entry, *holder);
-      run.add(entry.message);
+      batch.add(entry.message);
       return true;
     });
   } else {
     messages_.erase_while(next_fresh_, limit, [&](Entry& entry) {
       if (!takes(entry)) return false;
-      note_departure(next_fresh_ + run.size(), entry);
-      run.add(std::move(entry.message));
+      note_departure(next_fresh_ + batch.size(), entry);
+      batch.add(std::move(entry.message));
       return true;
     });
   }
-  next_fresh_ += run.size();
-  fresh_ -= run.size();
-  resident_bytes_ -= run.bytes();
+  next_fresh_ += batch.size();
+  fresh_ -= batch.size();
+  resident_bytes_ -= batch.bytes();
   ready_bytes_ -= body_bytes;
-  return run;
+  return batch;
 }
 
 [[gnu::flatten]] std::uint64_t MessageLane::acknowledge(const PositionRun& run,
