@@ -107,8 +107,9 @@ void probe_after_restarts(World& world, Dice& dice) {
     await_start(node);
     if (node.has_used_detour())
       sleep(3s);  // The change to the direct link nacks what is under way.
+    // A queue with two replicas has lost its majority in an earlier restart, and may still elect.
     const auto is_elsewhere = [&](const QueueRow& row) {
-      return !row.members.contains(node.name());
+      return !row.members.contains(node.name()) && row.members.size() != 2;
     };
     probe_through(world, node, queues_where(world, listing, is_elsewhere));
     delay = usual;
