@@ -154,7 +154,9 @@ void ShardStorage::after_mail() {
   congested_ = congested();
   if (std::exchange(epoch_is_new_, false)) node_->log().seen_epoch(log_shard(), epoch_);
   if (std::exchange(retirement_.finished, false)) {
-    node_->log().moved(log_shard(), retirement_.up_to);
+    std::uint64_t checkpoint_bytes = 0;
+    for (const auto& [epoch, bytes] : retirement_.checkpoint_bytes) checkpoint_bytes += bytes;
+    node_->log().moved(log_shard(), retirement_.up_to, checkpoint_bytes);
     start_retirement();  // of a newer one that was asked for meanwhile
   }
 }
@@ -244,7 +246,11 @@ void ShardStorage::end_retirement(bool synced) {
     return;
   }
   const bool whole = retirement_.doubtful && *retirement_.doubtful <= retirement_.up_to;
+  const std::size_t bytes_before = batch_.bytes();
   for_each_logging_tenant([&](DiskTenant& tenant) { tenant.moved_out(retirement_.up_to, whole); });
+  auto& checkpoints = retirement_.checkpoint_bytes;
+  checkpoints.erase(checkpoints.begin(), checkpoints.upper_bound(retirement_.up_to));
+  checkpoints[epoch_] += batch_.bytes() - bytes_before;
   if (whole) retirement_.doubtful.reset();
   retirement_.finished = true;
 }

@@ -130,6 +130,8 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
     std::optional<LogEpoch> doubtful;
     bool running = false;   // the segments are being synced
     bool finished = false;  // to be told to the log once the batch is handed over
+    // The bytes that retirements have logged again, such as uncommitted Raft entries, by epoch.
+    std::map<LogEpoch, std::uint64_t> checkpoint_bytes;
   };
 
   // LogSink, on the log's thread

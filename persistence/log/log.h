@@ -86,7 +86,8 @@ class Log {
 
   // See LogSink::epoch and LogSink::retire.
   virtual void seen_epoch(LogShard shard, LogEpoch epoch) = 0;
-  virtual void moved(LogShard shard, LogEpoch up_to) = 0;
+  // `checkpoint_bytes` is how much of the log the shard has written again instead of moving it.
+  virtual void moved(LogShard shard, LogEpoch up_to, std::uint64_t checkpoint_bytes) = 0;
 
   // Bytes submitted and not yet written: who submits more than the disk takes should wait.
   virtual std::uint64_t pending_bytes() const = 0;

@@ -53,9 +53,9 @@ void LogCommitter::seen_epoch(LogShard shard, LogEpoch epoch) {
   wake(lock);
 }
 
-void LogCommitter::moved(LogShard shard, LogEpoch up_to) {
+void LogCommitter::moved(LogShard shard, LogEpoch up_to, std::uint64_t checkpoint_bytes) {
   std::unique_lock lock(mutex_);
-  answers_.push_back({shard, up_to, true, submitted_[shard]});
+  answers_.push_back({shard, up_to, true, submitted_[shard], checkpoint_bytes});
   wake(lock);
 }
 
@@ -242,6 +242,8 @@ void LogCommitter::tell_synced() {
 
 void LogCommitter::hear(const Answer& answer) {
   if (!answer.moved) return retention_.seen(answer.shard, answer.epoch);
+  const auto file_bytes = static_cast<double>(options_.file_bytes);
+  retention_.checkpointed(answer.shard, static_cast<double>(answer.checkpoint_bytes) / file_bytes);
   Progress& progress = progress_[answer.shard];
   if (answer.sequence <= progress.synced) return retention_.moved(answer.shard, answer.epoch);
   progress.moved = answer;

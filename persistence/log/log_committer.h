@@ -28,7 +28,7 @@ class LogCommitter : public Log {
 
   LogSequence submit(LogShard shard, LogBatch&& batch, LogWish wish) override;
   void seen_epoch(LogShard shard, LogEpoch epoch) override;
-  void moved(LogShard shard, LogEpoch up_to) override;
+  void moved(LogShard shard, LogEpoch up_to, std::uint64_t checkpoint_bytes) override;
   std::uint64_t pending_bytes() const override { return pending_bytes_; }
   LogStatus status() const override;
   StorageResult<void> close() override;
@@ -48,6 +48,7 @@ class LogCommitter : public Log {
     LogEpoch epoch{};
     bool moved = false;     // else seen
     Sequence sequence = 0;  // of the last batch submitted before
+    std::uint64_t checkpoint_bytes = 0;
   };
   struct Work {
     std::vector<Submission> batches;

@@ -38,7 +38,7 @@ std::optional<LogEpoch> LogRetention::next_epoch() {
 std::optional<LogEpoch> LogRetention::next_retire() {
   if (!too_many() || epoch_ < trusted_) return std::nullopt;
   // The newest of those that are too many, or one before it whose epochs have begun.
-  for (std::size_t surplus = files_.size() - closed_files_; surplus > 0; --surplus) {
+  for (std::size_t surplus = files_.size() - allowed_files(); surplus > 0; --surplus) {
     const ClosedFile& file = files_[surplus - 1];
     if (file.needs_seen > epoch_) continue;
     if (file.needs_unmoved <= asked_) return std::nullopt;
@@ -77,6 +77,13 @@ std::vector<LogShard> LogRetention::waiting_for() const {
 
 bool LogRetention::held_by_transaction() const {
   return too_many() && transaction_holds(files_.front().number);
+}
+
+// Checkpoints count twice, because large records may leave half of each file unused.
+std::size_t LogRetention::allowed_files() const {
+  double checkpoint_files = 0;
+  for (const Shard& shard : shards_) checkpoint_files += shard.checkpoint_files;
+  return closed_files_ + static_cast<std::size_t>(2 * checkpoint_files);
 }
 
 bool LogRetention::transaction_holds(LogFileNumber file) const {

@@ -33,6 +33,9 @@ class LogRetention {
   void seen(LogShard shard, LogEpoch epoch);
   // Only counts when the shard has seen the epoch that began after the last failed().
   void moved(LogShard shard, LogEpoch up_to);
+  // The shard's checkpoints fill this many files. These do not count as too many: retiring them
+  // would only make the shard write them again, without end.
+  void checkpointed(LogShard shard, double files) { shards_[shard].checkpoint_files = files; }
   // Something that was logged is lost. What shards say to have moved may be among it until they
   // have heard of that, which is when they have seen a new epoch; then all are asked again. As a
   // lost body may have enqueues with a label of the next epoch, it takes two.
@@ -64,9 +67,11 @@ class LogRetention {
   struct Shard {
     Label seen = 1;
     Label unmoved = 0;  // everything below this is moved
+    double checkpoint_files = 0;
   };
 
-  bool too_many() const { return files_.size() > closed_files_; }
+  std::size_t allowed_files() const;
+  bool too_many() const { return files_.size() > allowed_files(); }
   bool transaction_holds(LogFileNumber file) const;
 
   std::size_t closed_files_;

@@ -72,7 +72,7 @@ class WaitingSink : public LogSink {
   void answer(Log& log, LogShard shard) {
     std::lock_guard lock(mutex_);
     if (epoch_ != LogEpoch{}) log.seen_epoch(shard, std::exchange(epoch_, LogEpoch{}));
-    if (retire_ != LogEpoch{}) log.moved(shard, std::exchange(retire_, LogEpoch{}));
+    if (retire_ != LogEpoch{}) log.moved(shard, std::exchange(retire_, LogEpoch{}), 0);
   }
 
  private:

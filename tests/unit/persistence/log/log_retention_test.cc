@@ -83,6 +83,18 @@ TEST(LogRetention, AsksOnlyForWhatIsTooMuch) {
   EXPECT_EQ(retention.next_file(), std::nullopt);
 }
 
+TEST(LogRetention, CheckpointsDoNotCauseTheNextRetirement) {
+  LogRetention retention(2, 2);
+  retention.checkpointed(0, 0.75);
+  retention.checkpointed(1, 0.75);
+  for (std::uint64_t number = 1; number <= 5; ++number) retention.closed(file(number));
+  settle_epochs(retention, 2);
+  EXPECT_EQ(retention.next_retire(), std::nullopt);
+  EXPECT_THAT(retention.waiting_for(), ElementsAre());
+  retention.checkpointed(1, 0);
+  EXPECT_EQ(retention.next_retire(), epoch(2));
+}
+
 TEST(LogRetention, ShardsMayMoveUnasked) {
   LogRetention retention(1, 8);
   retention.closed(file(1));

@@ -379,7 +379,7 @@ TEST_F(RunningLog, TheLogStaysSmallWhenShardsMoveWhatTheyAreAskedFor) {
       for (LogShard shard = 0; shard < kShards; ++shard) {
         auto heard = sinks_[shard]->heard();
         if (heard.epoch > done[shard].epoch) log_->seen_epoch(shard, heard.epoch);
-        if (heard.retire > done[shard].retire) log_->moved(shard, heard.retire);
+        if (heard.retire > done[shard].retire) log_->moved(shard, heard.retire, 0);
         done[shard] = heard;
       }
       std::this_thread::yield();
@@ -404,12 +404,12 @@ TEST_F(RunningLog, FilesStayUntilEveryShardHasMoved) {
   see_epochs(LogEpoch{3});
   auto heard = sinks_[0]->wait([](const auto& told) { return told.retires > 0; });
   wait_crowded();
-  log_->moved(0, heard.retire);
+  log_->moved(0, heard.retire, 0);
   sinks_[0]->wait_synced(publish(0, 5000));
   wait_status(
       [](const LogStatus& status) { return status.waiting_for == std::vector{LogShard{1}}; });
   EXPECT_TRUE(has_first_file());
-  log_->moved(1, heard.retire);
+  log_->moved(1, heard.retire, 0);
   wait_first_file_gone();
 }
 
@@ -420,9 +420,9 @@ TEST_F(RunningLog, WhatWasSubmittedBeforeMovedIsSyncedBeforeAFileGoes) {
   see_epochs(LogEpoch{3});
   LogEpoch asked = sinks_[0]->wait([](const auto& told) { return told.retires > 0; }).retire;
   wait_crowded();
-  log_->moved(1, asked);
+  log_->moved(1, asked, 0);
   publish(0, 6000, LogWish::kNothing);
-  log_->moved(0, asked);
+  log_->moved(0, asked, 0);
   for (int turn = 0; turn < 2; ++turn) {  // behind the one in which moved() is heard
     LogSequence behind = log_->submit(1, LogBatch(), LogWish::kWritten);
     sinks_[1]->wait([&](const auto& heard) { return heard.written >= behind; });
@@ -442,13 +442,13 @@ TEST_F(RunningLog, WhatWasMovedIntoAFailureIsAskedForAgain) {
   see_epochs(LogEpoch{3});
   LogEpoch asked = sinks_[0]->wait([](const auto& told) { return told.retires > 0; }).retire;
   wait_crowded();
-  log_->moved(1, asked);
+  log_->moved(1, asked, 0);
   sinks_[1]->wait_synced(publish(1, 1));
   int retires = sinks_[0]->heard().retires;
   hold_syncs();
   disk_.fail_syncs();
   publish(0, 6000);
-  log_->moved(0, asked);
+  log_->moved(0, asked, 0);
   disk_.wait_for_held_sync();
   disk_.release_syncs();
   sinks_[0]->wait([](const auto& told) { return told.failures > 0; });
@@ -463,7 +463,7 @@ TEST_F(RunningLog, WhatWasMovedIntoAFailureIsAskedForAgain) {
   EXPECT_TRUE(has_first_file());
   see_newest();
   publish(0, 6001);
-  log_->moved(0, asked);
+  log_->moved(0, asked, 0);
   wait_first_file_gone();
   power_fails(0);
   EXPECT_THAT(lines(), Contains("publish 0/6001 |d"));
@@ -504,7 +504,7 @@ TEST_F(RunningLog, RestoredFilesAreGivenBack) {
   for (LogShard shard = 0; shard < kShards; ++shard) {
     EXPECT_EQ(sinks_[shard]->wait([](const auto& told) { return told.retires > 0; }).retire,
               LogEpoch{0});
-    log_->moved(shard, LogEpoch{0});
+    log_->moved(shard, LogEpoch{0}, 0);
   }
   wait_status([](const LogStatus& status) { return status.files == 1; });
   ASSERT_TRUE(log_->close());
@@ -557,7 +557,7 @@ TEST_F(RunningLog, AnOpenTransactionKeepsItsFile) {
   fill_files(4);
   see_epochs(LogEpoch{3});
   LogEpoch asked = sinks_[0]->wait([](const auto& told) { return told.retires > 0; }).retire;
-  for (LogShard shard = 0; shard < kShards; ++shard) log_->moved(shard, asked);
+  for (LogShard shard = 0; shard < kShards; ++shard) log_->moved(shard, asked, 0);
   wait_status([](const LogStatus& status) { return status.held_by_transaction; });
   log_->submit(0, commit(TxId{1}), LogWish::kSynced);
   wait_status([](const LogStatus& status) { return !status.held_by_transaction; });
