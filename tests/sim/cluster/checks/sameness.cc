@@ -100,7 +100,13 @@ std::string Witness::publish(Dice& dice, int number) {
   const std::string headers =
       encoded({{"x-deduplication-header", amqp::Value::text(pick(dice, {"a", "b", "c"}))}});
   if (dice.one_in(2)) properties.headers = headers;
-  const int count = pick(dice, {1, 1, 1, 2, 4});
+  int count = pick(dice, {1, 1, 1, 2, 4});
+  // A message that expires at once counts towards the limit until its dead letter is confirmed,
+  // which may be before or after the next message arrives.
+  const bool expires = properties.expiration == "0" || queue_.settings.number("message-ttl") == 0;
+  const bool is_limited =
+      queue_.settings.has("max-length") || queue_.settings.has("max-length-bytes");
+  if (expires && is_limited && queue_.settings.keeps_dead_letters()) count = 1;
   for (int n = 0; n != count; ++n) {
     const amqp::BasicPublish method{.routing_key = queue_.name, .mandatory = true};
     confirms_[client().publish(method, properties, fmt::format("m{:02}.{}", number, n))];
