@@ -89,7 +89,7 @@ struct Peer::Posting {
   }
   void operator()(DeadLetterMail&& mail) {
     if (mail.source.valid() && peer.connected_) {
-      peer.letters_.insert({mail.source, mail.position, mail.queue});
+      peer.dead_letters_.insert({mail.source, mail.position, mail.queue});
     } else if (mail.source.valid()) {
       return peer.shard_.post(mail.source.shard,
                               DeadLetterArrivedMail{mail.source, mail.position, mail.queue, false});
@@ -98,7 +98,7 @@ struct Peer::Posting {
   }
   void operator()(TransactionMail&& mail) {
     if (!mail.begin) peer.parts_.insert(mail.id);
-    if (!peer.connected_) return peer.end_questions();
+    if (!peer.connected_) return peer.end_calls();
     peer.open_parts_ += mail.begin ? 1 : -1;
     peer.write(to, mail);
   }
@@ -117,7 +117,8 @@ struct Peer::Posting {
   }
   void operator()(PublishCreditMail&& mail) {
     if (peer.shard_.alarm_.empty()) return peer.write(to, mail);
-    peer.held_credit_.emplace_back(to, mail);
+    PublishCreditMail& held = peer.owed_to_publishers_.of({mail.publisher, to});
+    held = {mail.publisher, held.bytes + mail.bytes, std::max(held.pace, mail.pace)};
   }
 
   // All other mail needs no bookkeeping.
@@ -162,8 +163,9 @@ void Peer::limit(const DeliverMail& mail) {
 void Peer::end_turn() {
   open_parts_ = 0;
   if (!readers_.empty()) give_back_room();
-  if (!held_credit_.empty() && shard_.alarm_.empty()) {
-    for (const auto& [to, credit] : std::exchange(held_credit_, {})) write(to, credit);
+  if (shard_.alarm_.empty()) {
+    owed_to_publishers_.give_back(
+        [this](const Account& to, const PublishCreditMail& credit) { write(to.second, credit); });
   }
   for (auto& [shard, batch] : outgoing_) {
     if (!batch.empty()) full_.push_back(batch.take_parcel());
@@ -177,17 +179,15 @@ void Peer::end_turn() {
 // A slow client leaves deliveries in its connection's buffer, and the queue then gets no credit.
 // The connection resumes its consumers when it has room again.
 void Peer::give_back_room() {
-  for (auto reader = readers_.begin(); reader != readers_.end();) {
-    const bool is_gone = !shard_.find(reader->first);
-    if (!is_gone) tell_prefetches(reader->first, reader->second);
-    auto& received = reader->second.received;
-    if (!received.empty() && (is_gone || reader->second.window->open())) {
-      for (const auto& [shard, bytes] : std::exchange(received, {})) {
-        write(shard, DeliveryCredit{reader->first, bytes});
-      }
-    }
-    reader = is_gone ? readers_.erase(reader) : std::next(reader);
-  }
+  std::erase_if(readers_, [this](const auto& each) { return !shard_.find(each.first); });
+  for (auto& [connection, reader] : readers_) tell_prefetches(connection, reader);
+  const auto has_room = [this](const Account& account) {
+    const auto reader = readers_.find(account.first);
+    return reader == readers_.end() || reader->second.window->open();
+  };
+  owed_to_queues_.give_back_if(has_room, [this](const Account& to, std::uint64_t bytes) {
+    write(to.second, DeliveryCredit{to.first, bytes});
+  });
 }
 
 void Peer::subscribe(ShardId to, const SubscribeCall& call) {
@@ -322,8 +322,9 @@ struct Peer::Receiving {
   }
   void operator()(DeliverMail& mail) {
     const ConnectionId connection = mail.consumer.connection;
-    const auto reader = peer.readers_.find(connection);
-    if (reader != peer.readers_.end()) reader->second.received[from] += mail.messages.bytes();
+    if (peer.readers_.contains(connection)) {
+      peer.owed_to_queues_.of({connection, from}) += mail.messages.bytes();
+    }
     if (ShardClient* client = peer.shard_.find(connection)) return client->deliver(mail);
     peer.write(from, unseen(mail));
   }
@@ -340,7 +341,7 @@ struct Peer::Receiving {
     handle(mail);
   }
   void operator()(DeadLetterArrivedMail& mail) {
-    peer.letters_.erase({mail.source, mail.position, mail.by});
+    peer.dead_letters_.erase({mail.source, mail.position, mail.by});
     handle(mail);
   }
 
@@ -469,9 +470,10 @@ void Peer::lost() {
   outgoing_.clear();
   overtaking_.clear();
   full_.clear();
-  held_credit_.clear();
+  owed_to_publishers_.forget_all();
+  owed_to_queues_.forget_all();
   end_publishes();
-  end_questions();
+  end_calls();
   readers_.clear();
   end_clients();
 }
@@ -485,12 +487,12 @@ void Peer::end_publishes() {
   }
 }
 
-void Peer::end_questions() {
+void Peer::end_calls() {
   calls_.fail_all({.failed = true});
   for (const TxId id : std::exchange(parts_, {})) {
     shard_.post(shard_.id(), TransactionPartMail{.id = id, .lost = true});
   }
-  for (const Letter& letter : std::exchange(letters_, {})) {
+  for (const DeadLetter& letter : std::exchange(dead_letters_, {})) {
     shard_.post(letter.source.shard,
                 DeadLetterArrivedMail{letter.source, letter.position, letter.to, false});
   }

@@ -1,8 +1,7 @@
 #pragma once
-// What a shard and the shards of one other node have to do with each other. Mail crosses as between
-// the shards of a node; here is what that needs beside the bytes: who waits for which answer, how
-// much is on its way to a client there, and that all of it comes to an end when the node is lost.
-// Used on the shard's thread.
+// A shard's dealings with the shards of one other node. Mail crosses the link as it crosses between
+// the shards of a node. This class tracks the calls that wait for an answer and the credit on both
+// sides, and ends them all when the link is lost. Used on the shard's thread.
 
 #include <algorithm>
 #include <compare>
@@ -15,6 +14,7 @@
 #include <tuple>
 #include <vector>
 
+#include "broker/owed_credit.h"
 #include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/queue/interfaces/pending_calls.h"
 #include "broker/shard/mail.h"
@@ -31,7 +31,7 @@ class Peer {
   Peer(Shard& shard, PeerLinks& links, NodeNumber self, NodeNumber node);
 
   bool is_connected() const { return connected_; }
-  // `shards`: so many the other node has.
+  // `shards` is the other node's number of shards.
   void connected(unsigned shards, bool reads_batches) {
     reads_batches_ = reads_batches;
     connected_ = true;
@@ -41,7 +41,8 @@ class Peer {
   // Fails the calls that the node has not answered in time. A node that waits for a majority at its
   // start has links, and answers nothing.
   void tick();
-  // There, of memory or disk; empty: it is over. Who publishes to its queues is told.
+  // The other node has a memory or disk alarm, or none if `reason` is empty. Clients that publish
+  // to its queues are told.
   void set_alarm(std::string reason);
   bool has_alarm() const { return !alarm_.empty(); }
   void block(ConnectionId connection);
@@ -50,24 +51,24 @@ class Peer {
   void post(ShardId to, PublishMail&& mail);
   void post(ShardId to, DeliverMail&& mail);
   void post(StoredQueueId queue, const GroupMessage& message);
-  // The end of a turn: what was posted leaves.
+  // Sends the mail that was posted in this turn.
   void end_turn();
-  // What one of its shards has sent at once.
+  // Handles a batch of mail from one of the other node's shards.
   void receive(const Payload& batch);
 
  private:
-  struct Posting;    // one function per kind of mail that leaves
-  struct Receiving;  // and that comes
+  struct Posting;    // One function for each kind of outgoing mail.
+  struct Receiving;  // One function for each kind of incoming mail.
 
   // The detail of a call is the consumer that it adds.
   using Calls = PendingCalls<std::optional<ConsumerKey>>;
-  struct Letter {
+  struct DeadLetter {
     QueueId source;
     QueuePosition position = 0;
     QueueId to;
-    friend auto operator<=>(const Letter&, const Letter&) = default;
+    friend auto operator<=>(const DeadLetter&, const DeadLetter&) = default;
   };
-  // A client there that consumes from queues here.
+  // A client of the other node that consumes from queues of this shard.
   struct Client {
     std::shared_ptr<DeliveryWindow> window = std::make_shared<DeliveryWindow>();
     std::map<ChannelNumber, std::shared_ptr<ConsumerGate>> gates;
@@ -78,19 +79,20 @@ class Peer {
     ConnectionId connection;
     std::shared_ptr<ChannelLimit> limit;
   };
-  // Of a channel here, and what the shards there know of it.
+  // A channel's global prefetch limit, and the value that each remote shard last heard.
   struct Prefetch {
     std::shared_ptr<ChannelLimit> limit;
     std::map<ShardId, std::int32_t> told{};
   };
-  // A client here that consumes from queues there.
+  // A client of this shard that consumes from queues of the other node.
   struct Reader {
     std::shared_ptr<DeliveryWindow> window;
-    std::map<ShardId, std::uint64_t> received{};  // bytes that were not given back
     std::map<ChannelNumber, Prefetch> prefetches{};
   };
 
-  using Batches = std::map<std::uint8_t, PeerWriter>;  // by its shard
+  using Batches = std::map<std::uint8_t, PeerWriter>;  // The key is the index of the remote shard.
+  // A connection, and the remote shard that gets the credit.
+  using Account = std::pair<ConnectionId, ShardId>;
 
   std::uint64_t add_call(QueueId queue, Requester requester,
                          std::optional<ConsumerKey> subscribes = {});
@@ -108,7 +110,7 @@ class Peer {
   void ask(ShardId from, PeerCall call);
   void discard(QueueId queue, const QueueAnswer& answer);
   void end_publishes();
-  void end_questions();
+  void end_calls();
   void end_clients();
 
   Shard& shard_;
@@ -117,31 +119,32 @@ class Peer {
   bool connected_ = false;
   bool reads_batches_ = false;
   unsigned shards_ = 1;
-  std::uint64_t session_ = 0;  // grows when the node is lost
+  std::uint64_t session_ = 0;  // Increases when the link is lost.
   Batches outgoing_, overtaking_;
-  std::vector<Parcel> full_;  // batches of this turn
+  std::vector<Parcel> full_;  // The finished batches of this turn.
 
-  // ---- of clients here ----
+  // ---- for clients of this shard ----
   OpenPublishes publishes_;
-  std::map<ConnectionId, std::uint64_t> publish_credit_;  // bytes to be taken
+  std::map<ConnectionId, std::uint64_t> publish_credit_;  // Bytes that the other node owes.
   std::string alarm_;
-  std::set<ConnectionId> blocked_;  // by it
+  std::set<ConnectionId> blocked_;  // Blocked by the other node's alarm.
   std::map<ConnectionId, Reader> readers_;
+  OwedCredit<Account, std::uint64_t> owed_to_queues_;
   std::uint64_t last_number_ = 0;
   Calls calls_;
-  std::multiset<TxId> parts_;  // once for each shard there that has a part
-  std::set<Letter> letters_;
+  std::multiset<TxId> parts_;  // One element for each remote shard that has a part.
+  std::set<DeadLetter> dead_letters_;
 
-  // ---- of queues here ----
+  // ---- for queues of this shard ----
   std::map<ConnectionId, Client> clients_;
-  std::set<QueueId> used_;  // somebody there may have messages of them
+  std::set<QueueId> used_;  // The other node's clients may hold messages of these queues.
   std::set<std::pair<QueueId, QueuePosition>> gets_;
   // Deliveries that count against a channel's global prefetch.
   std::map<std::pair<QueueId, QueuePosition>, Limited> limited_;
-  TxId part_{};         // that is being received
-  int open_parts_ = 0;  // that are being sent, each in one batch
-  // Of publishers there, until there is memory or disk for more.
-  std::vector<std::pair<ShardId, PublishCreditMail>> held_credit_;
+  TxId part_{};         // The part of a transaction that is being received.
+  int open_parts_ = 0;  // Parts that are being sent; each stays in one batch.
+  // Held back while this node has a memory or disk alarm.
+  OwedCredit<Account, PublishCreditMail> owed_to_publishers_;
 };
 
 }  // namespace coney

@@ -79,6 +79,7 @@ void ProxyConsumers::subscribed(ProxyConsumer number, const QueueAnswer& answer)
     reading->start = {StreamStart::Kind::kOffset, answer.messages};
   }
   if (consumer->second.is_known) return;
+  owed_.forget(number);
   numbers_.erase(consumer->second.key);
   consumers_.erase(consumer);
 }
@@ -103,6 +104,7 @@ void ProxyConsumers::remove(ProxyConsumer number) {
   send_gathered();
   const auto removed = consumers_.extract(number);
   if (!removed) return;
+  owed_.forget(number);
   Consumer& consumer = removed.mapped();
   while (consumer.is_owed_all() && !consumer.waiting.empty()) {
     proxy_.send(next_mail(consumer, 0), consumer.options);
@@ -150,7 +152,7 @@ void ProxyConsumers::deliver(const DeliveryNotice& delivery) {
     gathers_ = delivery.consumer;
     consumer->second.waiting.push_back(delivery);
   } else {
-    credit_of(consumer->first, consumer->second).bytes += delivery.message->size();
+    credit_of(consumer->first).bytes += delivery.message->size();
   }
 }
 
@@ -181,7 +183,7 @@ void ProxyConsumers::credit(const ConsumerKey& key, std::uint64_t count) {
   if (number == numbers_.end()) return;
   Consumer& consumer = consumers_.at(number->second);
   consumer.unsettled -= std::min(count, consumer.unsettled);
-  credit_of(number->second, consumer).settled += count;
+  credit_of(number->second).settled += count;
   serve(number->second, consumer);
 }
 
@@ -189,7 +191,7 @@ void ProxyConsumers::serve(ProxyConsumer number, Consumer& consumer) {
   while (consumer.has_begun && !consumer.waiting.empty() && consumer.has_room() &&
          proxy_.admits(consumer.options)) {
     DeliverMail mail = next_mail(consumer, consumer.reading ? 0 : proxy_.room_of(consumer.options));
-    credit_of(number, consumer).bytes += mail.messages.bytes();
+    credit_of(number).bytes += mail.messages.bytes();
     ++consumer.unsettled;
     proxy_.send(std::move(mail), consumer.options);
   }
@@ -214,21 +216,15 @@ DeliverMail ProxyConsumers::next_mail(Consumer& consumer, std::uint64_t room) {
   return mail;
 }
 
-CreditRequest& ProxyConsumers::credit_of(ProxyConsumer number, Consumer& consumer) {
-  if (consumer.credit.consumer == 0) {
-    consumer.credit.consumer = number;
-    to_credit_.push_back(number);
-    proxy_.request_end_turn();
-  }
-  return consumer.credit;
+CreditRequest& ProxyConsumers::credit_of(ProxyConsumer number) {
+  if (owed_.empty()) proxy_.request_end_turn();
+  return owed_.of(number);
 }
 
 void ProxyConsumers::give_credit() {
-  for (const ProxyConsumer number : std::exchange(to_credit_, {})) {
-    const auto consumer = consumers_.find(number);
-    if (consumer == consumers_.end()) continue;
-    session_.give_credit(std::exchange(consumer->second.credit, {}));
-  }
+  owed_.give_back([this](ProxyConsumer number, const CreditRequest& credit) {
+    session_.give_credit({number, credit.bytes, credit.settled});
+  });
 }
 
 }  // namespace coney

@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "broker/owed_credit.h"
 #include "broker/queue/replicated/replica_queue.h"
 #include "broker/replication/leader_session.h"
 
@@ -54,10 +55,9 @@ class ProxyConsumers {
   struct Consumer {
     ConsumerKey key;
     ConsumerOptions options;
-    bool is_known = false;               // A leader has accepted it.
-    bool has_begun = false;              // Its channel has sent consume-ok.
-    std::deque<DeliveryNotice> waiting;  // Deliveries that wait until the consumer has room.
-    CreditRequest credit;  // The credit to send to the leader; none if `consumer` is 0.
+    bool is_known = false;                 // A leader has accepted it.
+    bool has_begun = false;                // Its channel has sent consume-ok.
+    std::deque<DeliveryNotice> waiting;    // Deliveries that wait until the consumer has room.
     std::optional<StreamReading> reading;  // Streams only: where the consumer continues.
     std::uint64_t unsettled = 0;           // Streams only.
 
@@ -73,7 +73,7 @@ class ProxyConsumers {
   void note_node(ProxyConsumer number, const ConsumerKey& key);
   void serve(ProxyConsumer number, Consumer& consumer);
   static DeliverMail next_mail(Consumer& consumer, std::uint64_t room);
-  CreditRequest& credit_of(ProxyConsumer number, Consumer& consumer);
+  CreditRequest& credit_of(ProxyConsumer number);
 
   Queue& proxy_;
   LeaderSession& session_;
@@ -83,7 +83,7 @@ class ProxyConsumers {
   std::multimap<NodeNumber, ProxyConsumer> of_other_nodes_;
   ProxyConsumer last_consumer_ = 0;
   ProxyConsumer gathers_ = 0;  // The consumer whose deliveries are being batched in this turn.
-  std::vector<ProxyConsumer> to_credit_;
+  OwedCredit<ProxyConsumer, CreditRequest> owed_;
 };
 
 }  // namespace coney
