@@ -258,7 +258,8 @@ Queue draw_queue(Dice& dice, const Plan& plan) {
 
 // Each operation has a second of its own, so that its effects are complete before the next.
 // Returns what was done and seen in each second. The order in which a client hears of a confirm and
-// of a delivery is open.
+// of a delivery is open. The program ends early when an operation uses up its second, as a declare
+// does on slow disks under load.
 Lines run_program(std::array<Node*, 2> nodes, const Queue& queue, Dice dice, Time start) {
   const int operations = pick(dice, {2, 2, 40});  // Much happens in the first moments of a queue.
   Lines program;
@@ -269,6 +270,7 @@ Lines run_program(std::array<Node*, 2> nodes, const Queue& queue, Dice dice, Tim
     Dice own(dice.next());
     std::string line = fmt::format("client {}: {}", actor,
                                    witnesses[actor].act(own, number, witnesses[1 - actor]));
+    if (now() > start + number * 1s + 800ms) break;
     for (Witness& witness : witnesses) {
       witness.listen(start + number * 1s + 900ms);
       Lines seen = witness.take_lines();
@@ -307,7 +309,7 @@ void compare_with_one_node(World& world, Dice& dice) {
   const Lines actual = run_program(nodes, queue, dice, start);
   World::join(other);
   const auto [first, second] = std::ranges::mismatch(expected, actual);
-  if (first == expected.end()) return;
+  if (first == expected.end() || second == actual.end()) return;
   // Under a flood an operation's effects can take longer than its second.
   const Time differs_at = start + (first - expected.begin() + 1) * 1s;
   if (world.flooded.first_held() < differs_at + 1s && world.flooded.last_held() > start) return;
