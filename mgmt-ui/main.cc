@@ -4,6 +4,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cerrno>
+#include <cstring>
 #include <iostream>
 
 #include "broker/config/command_line.h"
@@ -76,6 +78,10 @@ int main(int argc, char** argv) {
       coney::parse_command_line(argc, argv, coney::read_environment(environ));
   print(command);
   if (command.check) return check_config(command.loaded);
+  if (command.run && command.detached && ::daemon(1, 0) != 0) {
+    std::cerr << "coney: cannot run in the background: " << std::strerror(errno) << '\n';
+    return 1;
+  }
   if (command.run) return run_broker(command.loaded);
   if (command.exported) return export_definitions(*command.exported, command.loaded.config);
   if (command.checked) return check_data(*command.checked);

@@ -199,8 +199,12 @@ std::optional<std::string> check_static_shovels(const Config& config) {
           "percent-encoded",
           name, end);
     }
+    amqp::Table dynamic;
+    for (const auto& [key, value] : definition) {
+      if (!key.ends_with("-declarations")) dynamic.append(key, value);
+    }
     const auto fault =
-        check_parameter({"", "shovel", name, boost::json::serialize(table_to_json(definition))});
+        check_parameter({"", "shovel", name, boost::json::serialize(table_to_json(dynamic))});
     if (fault) return name + ": " + fault->substr(0, fault->find('\n'));
   }
   return std::nullopt;

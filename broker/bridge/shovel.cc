@@ -1,5 +1,6 @@
 #include "broker/bridge/shovel.h"
 
+#include "broker/bridge/declarations.h"
 #include "broker/message/message_draft.h"
 #include "broker/topology/parameter_component.h"
 
@@ -77,6 +78,7 @@ class Shovel final : public Bridge {
 
  private:
   void prepare_source(ClientSession& source) override {
+    run_declarations(plan_.definition.find("src-declarations"), source);
     const auto declared = [this, &source](std::string_view answer) {
       const auto queue = amqp::decode_arguments<amqp::QueueDeclareOk>(answer);
       if (!queue) return source.fail("cannot decode queue.declare-ok");
@@ -103,6 +105,7 @@ class Shovel final : public Bridge {
   void check_source(ClientSession& source) override { bind_to_exchange(source); }
 
   void prepare_destination(ClientSession& destination) override {
+    run_declarations(plan_.definition.find("dest-declarations"), destination);
     if (route_.mandatory) return declare(destination, "dest-", {});
     if (route_.exchange && !route_.exchange->empty())
       destination.call(amqp::ExchangeDeclare{.exchange = *route_.exchange, .passive = true});

@@ -99,6 +99,16 @@ std::shared_ptr<const ConsumerFacts> facts_of(ChannelClient& client, const Consu
 
 }  // namespace
 
+Consumers::Consumers(ChannelClient& client, DirectReplyConsumer& direct_replies)
+    : client_(client), direct_replies_(direct_replies) {
+  const Config& config = client.shard().config();
+  if (config.default_prefetch_is_global) {
+    limit_->set(config.default_prefetch);
+  } else {
+    prefetch_ = config.default_prefetch;
+  }
+}
+
 void Consumers::on(const amqp::BasicConsume& consume) {
   auto name = queue_name(client_, consume.queue);
   if (!name || !check_new(consume.consumer_tag)) return;

@@ -54,8 +54,7 @@ struct Consumer {
 class Consumers {
  public:
   // Both outlive it.
-  Consumers(ChannelClient& client, DirectReplyConsumer& direct_replies)
-      : client_(client), direct_replies_(direct_replies) {}
+  Consumers(ChannelClient& client, DirectReplyConsumer& direct_replies);
 
   void on(const amqp::BasicConsume& consume);
   void on(const amqp::BasicCancel& cancel);

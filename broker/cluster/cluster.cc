@@ -6,6 +6,7 @@
 #include "broker/cluster/connection_counts.h"
 #include "broker/cluster/joining.h"
 #include "broker/cluster/link_messages.h"
+#include "broker/config/peer_discovery.h"
 #include "broker/log/log.h"
 #include "broker/shard/shard.h"
 #include "broker/topology/topology.h"
@@ -24,18 +25,26 @@ std::string refusal(const TopologyAnswer& answer) {
 }  // namespace
 
 std::optional<std::string> Cluster::open(const Config& config, const DataDirectoryPaths& data,
-                                         const std::function<bool()>& stopping,
+                                         const WaitObserver& observer,
                                          std::unique_ptr<Cluster>& cluster) {
   auto opened = MemberStore::open(data.cluster_path());
   if (!opened) return opened.error().message;
   MemberStore& store = **opened;
+  const bool is_new = !std::filesystem::exists(data.definitions_path());
   if (store.identity().cluster == 0) {
-    const bool is_new = !std::filesystem::exists(data.definitions_path());
-    if (auto failure = find_cluster(config, is_new, store, stopping)) return failure;
+    if (auto failure = find_cluster(config, is_new, store, observer)) return failure;
   }
+  const bool is_alone = store.nodes().size() < 2;
+  if (is_alone && !is_new && seeks_other_nodes(config.cluster, config.node_name)) {
+    log::warning(log::Category::kDefault,
+                 "THIS NODE IS ALONE, although it is configured for a cluster. It has data, so it "
+                 "does not look for other nodes. Nodes without data can join it; for nodes with "
+                 "data, see 'coneyctl help join_cluster'");
+  }
+  // Other nodes reach this node by its name, so only a lone node may change it.
   const MemberId member = store.identity().member;
   const auto own = std::ranges::find(store.nodes(), member, &NodeRecord::member);
-  if (own != store.nodes().end() && own->name != config.node_name) {
+  if (!is_alone && own != store.nodes().end() && own->name != config.node_name) {
     return "the node is " + own->name + " in its cluster, and cannot be renamed to " +
            config.node_name;
   }
@@ -79,7 +88,7 @@ StorageResult<bool> Cluster::resign(LogFileNumber since) {
   return true;
 }
 
-Standing Cluster::ask_standing() {
+StandingReport Cluster::ask_standing() {
   std::unique_lock lock(mutex_);
   const std::vector<NodeRecord> nodes = nodes_;
   lock.unlock();

@@ -31,10 +31,11 @@ struct PeerLinkMail;
 
 class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks {
  public:
-  // Joins or bootstraps a cluster if the node is in none yet. That may take long, and `stopping`
-  // aborts it. Returns an error text on failure. REQUIRES: the configuration has a cluster.
+  // Joins or bootstraps a cluster if the node is in none yet. That may take long, and the
+  // observer can stop it. Returns an error text on failure. REQUIRES: the configuration has a
+  // cluster.
   static std::optional<std::string> open(const Config& config, const DataDirectoryPaths& data,
-                                         const std::function<bool()>& stopping,
+                                         const WaitObserver& observer,
                                          std::unique_ptr<Cluster>& cluster);
   ~Cluster() override;
 
@@ -75,7 +76,9 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   void tell_alarm(const std::string& reason);
   // Asks the other nodes whether this node is still a member, for use when it has waited for them
   // in vain. Takes half a second.
-  Standing ask_standing();
+  StandingReport ask_standing();
+  // Null if the links use no certificates. Any thread.
+  const TlsCredentials* certificates() const { return place_.certificates.get(); }
 
   // PeerLinks
   void send(NodeNumber to, std::uint64_t losses, std::vector<Parcel> batches) override;

@@ -6,6 +6,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "broker/cluster/listen.h"
+#include "broker/cluster/name_lookups.h"
 
 namespace coney {
 namespace {
@@ -17,6 +18,8 @@ using Clock = std::chrono::steady_clock;
 
 constexpr auto kBeat = 250ms;
 constexpr auto kLongestDial = 1s;  // A host that is down does not even refuse the connection.
+constexpr auto kLongestLookup = 3s;
+constexpr auto kDialAnew = 5s;  // The host may have come up, or may have another address by now.
 
 }  // namespace
 
@@ -50,11 +53,24 @@ class Inquiry::Impl final : public LinkOwner {
   bool expects_answer() const {
     return std::ranges::any_of(asked_, [now = Clock::now()](const auto& each) {
       const Asked& node = each.second;
-      if (!node.was_looked_up) return true;
+      if (!node.was_looked_up) return now < node.added_at + kLongestLookup;
       return node.link ? !node.answer : node.dialling && now < node.dialled_at + kLongestDial;
     });
   }
-  std::string trouble() const { return trouble_; }
+  bool suspects_cluster() const {
+    return std::ranges::any_of(asked_, [](const auto& each) {
+      const Asked& node = each.second;
+      return node.accepts && !(node.answer && node.answer->kind == JoinAnswer::Kind::kUndecided);
+    });
+  }
+  std::set<std::string> take_callers() { return std::exchange(callers_, {}); }
+  std::vector<AwaitedNode> nodes() const {
+    std::vector<AwaitedNode> nodes;
+    for (const auto& [name, node] : asked_) {
+      nodes.push_back({name, node.is_reachable(), node.state()});
+    }
+    return nodes;
+  }
 
   bool admits_old_handshake(const LinkGreeting&) override {
     return std::ranges::any_of(asked_, [](const auto& each) {
@@ -72,11 +88,15 @@ class Inquiry::Impl final : public LinkOwner {
     if (!node) return;
     node->link.reset();
     node->answer.reset();
-    trouble_ = reason;
+    node->trouble = reason;
   }
   void link_received(Link& link, Payload message) override {
     Asked* node = node_of(link);
-    if (!node) return link.send(encode(JoinAnswer{JoinAnswer::Kind::kUndecided}));
+    if (!node) {
+      const auto request = decode_join_request(*message);
+      if (request && request->kind == JoinRequest::Kind::kJoin) callers_.insert(request->name);
+      return link.send(encode(JoinAnswer{JoinAnswer::Kind::kUndecided}));
+    }
     node->answer = decode_join_answer(*message);
     node->ask_again = true;
   }
@@ -87,8 +107,23 @@ class Inquiry::Impl final : public LinkOwner {
     std::optional<JoinAnswer> answer;
     bool was_looked_up = false;  // The name server has answered at least once.
     bool dialling = false;
-    Clock::time_point dialled_at;
+    Clock::time_point added_at = Clock::now(), dialled_at;
+    std::weak_ptr<tcp::socket> call;  // The connection attempt that is under way.
+    bool accepts = false;             // The latest finished attempt has succeeded.
     bool ask_again = false;
+    std::string trouble;  // Why the latest attempt or link has failed.
+
+    bool is_reachable() const { return link && link->is_open(); }
+    std::string state() const {
+      if (!is_reachable()) {
+        if (!trouble.empty()) return trouble;
+        return was_looked_up ? "the host does not answer" : "the name server does not answer";
+      }
+      if (!answer) return "it runs, but has not answered yet";
+      if (answer->kind == JoinAnswer::Kind::kUndecided) return "it is in no cluster yet";
+      if (answer->kind == JoinAnswer::Kind::kDone) return "it runs";
+      return "it refuses this node" + (answer->reason.empty() ? "" : ": " + answer->reason);
+    }
   };
 
   Asked* node_of(const Link& link) {
@@ -117,31 +152,37 @@ class Inquiry::Impl final : public LinkOwner {
 
   void dial(const std::string& name, Asked& node) {
     node.dialling = true;
-    resolver_.async_resolve(host_of(name), std::to_string(place_.port),
-                            [this, &node, name](const auto& error, const auto& addresses) {
-                              node.was_looked_up = true;
-                              if (!error) return connect(name, node, addresses);
-                              node.dialling = false;
-                              trouble_ = host_of(name) + ": " + error.message();
-                            });
+    lookups_.resolve(host_of(name), place_.port, [this, &node](const NameLookups::Found& found) {
+      node.was_looked_up = true;
+      found.error ? end_dial(node, found.error) : connect(node, found.endpoints);
+    });
   }
 
-  void connect(const std::string& name, Asked& node, const tcp::resolver::results_type& places) {
+  void connect(Asked& node, const std::vector<tcp::endpoint>& places) {
     node.dialled_at = Clock::now();
     auto socket = std::make_shared<tcp::socket>(context_);
-    boost::asio::async_connect(*socket, places,
-                               [this, &node, name, socket](const auto& failed, const auto&) {
-                                 node.dialling = false;
-                                 if (failed)
-                                   return void(trouble_ = host_of(name) + ": " + failed.message());
-                                 node.link = make_link(std::move(*socket), true);
-                               });
+    node.call = socket;
+    boost::asio::async_connect(*socket, places, [this, &node, socket](auto error, const auto&) {
+      if (!socket->is_open()) error = boost::asio::error::timed_out;  // tick() has given up.
+      end_dial(node, error);
+      if (!error) node.link = make_link(std::move(*socket), true);
+    });
+  }
+
+  static void end_dial(Asked& node, const boost::system::error_code& error) {
+    node.dialling = false;
+    node.accepts = !error;
+    if (error) node.trouble = error.message();
   }
 
   void tick() {
     if (acceptor_.is_open() && !is_accepting_) accept();
     for (auto& [name, node] : asked_) {
       if (!node.link && !node.dialling) dial(name, node);
+      if (const auto call = node.call.lock(); call && Clock::now() > node.dialled_at + kDialAnew) {
+        boost::system::error_code ignored;
+        call->close(ignored);
+      }
       if (const auto link = node.link) {
         if (std::exchange(node.ask_again, false)) link->send(request_);
         link->tick();
@@ -159,9 +200,9 @@ class Inquiry::Impl final : public LinkOwner {
   boost::asio::io_context context_{1};
   std::map<std::string, Asked> asked_;
   std::vector<std::shared_ptr<Link>> askers_;
-  std::string trouble_;
+  std::set<std::string> callers_;
   bool is_accepting_ = false;
-  tcp::resolver resolver_{context_};
+  NameLookups lookups_{context_};
   tcp::acceptor acceptor_{context_};
   boost::asio::steady_timer timer_{context_};
 };
@@ -186,8 +227,14 @@ std::map<std::string, JoinAnswer> Inquiry::answers() const {
 bool Inquiry::expects_answer() const {
   return impl_->expects_answer();
 }
-std::string Inquiry::trouble() const {
-  return impl_->trouble();
+bool Inquiry::suspects_cluster() const {
+  return impl_->suspects_cluster();
+}
+std::set<std::string> Inquiry::take_callers() {
+  return impl_->take_callers();
+}
+std::vector<AwaitedNode> Inquiry::nodes() const {
+  return impl_->nodes();
 }
 
 }  // namespace coney

@@ -6,9 +6,11 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "broker/cluster/cluster_wait.h"
 #include "broker/cluster/join_messages.h"
 #include "broker/cluster/link.h"
 
@@ -31,8 +33,12 @@ class Inquiry {
   std::map<std::string, JoinAnswer> answers() const;
   // A node has accepted the connection and has not answered yet, or was dialled just now.
   bool expects_answer() const;
-  // The reason of the latest failure to reach a node.
-  std::string trouble() const;
+  // Something accepts connections at a node's address, but does not say that it is in no cluster.
+  bool suspects_cluster() const;
+  // The nodes that have asked this node to let them join since the last call.
+  std::set<std::string> take_callers();
+  // What is known of each node.
+  std::vector<AwaitedNode> nodes() const;
 
  private:
   class Impl;

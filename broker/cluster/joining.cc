@@ -1,13 +1,12 @@
 #include "broker/cluster/joining.h"
 
-#include <fmt/ranges.h>
-
 #include <algorithm>
-#include <boost/asio/io_context.hpp>
 #include <filesystem>
-#include <set>
 
+#include "broker/cluster/bootstrap_rule.h"
+#include "broker/cluster/dns_discovery.h"
 #include "broker/cluster/inquiry.h"
+#include "broker/config/peer_discovery.h"
 #include "broker/config/tls_options.h"
 #include "broker/log/log.h"
 
@@ -28,37 +27,6 @@ std::vector<std::string> others_in(const std::vector<NodeRecord>& all, const std
     if (node.name != name) nodes.push_back(node.name);
   }
   return nodes;
-}
-
-// Resolves the configured host name, and derives node names from reverse lookups of its addresses.
-std::vector<std::string> nodes_by_dns(const Config& config) {
-  boost::asio::io_context context;
-  boost::asio::ip::tcp::resolver resolver(context);
-  boost::system::error_code error;
-  std::set<std::string> nodes;
-  const std::string prefix = config.node_name.substr(0, config.node_name.find('@') + 1);
-  for (const auto& place : resolver.resolve(config.cluster.dns_host, "", error)) {
-    const auto names = resolver.resolve(place.endpoint(), error);
-    if (!names.empty()) nodes.insert(prefix + names.begin()->host_name());
-  }
-  return {nodes.begin(), nodes.end()};
-}
-
-struct Nodes {
-  std::vector<std::string> others;
-  bool may_bootstrap = false;  // This node may bootstrap if the others are in no cluster.
-};
-
-Nodes known_nodes(const Config& config) {
-  constexpr std::size_t kLeast = 2;
-  const ClusterConfig& cluster = config.cluster;
-  const bool by_dns = !cluster.dns_host.empty();
-  std::vector<std::string> all = by_dns ? nodes_by_dns(config) : cluster.nodes;
-  const std::size_t wanted = by_dns ? std::max(cluster.size_hint, kLeast) : kLeast;
-  const bool may_bootstrap =
-      all.size() >= wanted && *std::ranges::min_element(all) == config.node_name;
-  std::erase(all, config.node_name);
-  return {std::move(all), may_bootstrap};
 }
 
 std::optional<std::string> failure_of(const StorageResult<void>& done) {
@@ -105,17 +73,114 @@ std::optional<std::string> ask(Inquiry& inquiry, JoinAnswer& answer) {
     return std::nullopt;
   }
   if (!inquiry.answers().empty()) return "the other node is in no cluster itself";
-  const std::string trouble = inquiry.trouble();
-  return trouble.empty() ? "the other node does not answer" : trouble;
+  return inquiry.nodes().front().state;
+}
+
+// Asks the other nodes to let this node join, until one does or this node has to bootstrap.
+class Search {
+ public:
+  // `former` are the other nodes of the cluster from which this node has resigned, if it has.
+  Search(const Config& config, const LinkSettings& place, MemberStore& store,
+         std::vector<std::string> former)
+      : name_(config.node_name),
+        store_(store),
+        inquiry_(place, {Request::kJoin, name_, store.identity().member}),
+        listed_(former.empty() ? config.cluster.nodes : former),
+        dns_host_(config.cluster.dns_host) {
+    if (!former.empty()) return;
+    rule_.emplace(config.cluster, name_, std::chrono::steady_clock::now());
+    if (!dns_host_.empty()) dns_.emplace(dns_host_, name_);
+  }
+
+  std::optional<std::string> run(const WaitObserver& observer) {
+    constexpr unsigned kTriesPerLookup = 3, kTriesPerReport = 10;
+    if (auto failure = inquiry_.listen()) return failure;
+    for (unsigned tries = 0; !observer.should_stop(); ++tries) {
+      if (tries % kTriesPerLookup == 0) ask_listed_nodes();
+      if (tries != 0 && tries % kTriesPerReport == 0) observer.report(wait());
+      inquiry_.run(kPause);
+      const auto answers = inquiry_.answers();
+      const JoinAnswer* decided = decision(answers);
+      if (decided && decided->kind == Answer::kDone) return enter(*decided, name_, store_);
+      if (rule_ && should_bootstrap(answers)) return bootstrap(store_);
+    }
+    return "stopped while looking for the cluster";
+  }
+
+ private:
+  void ask_listed_nodes() {
+    if (dns_) listed_ = dns_->nodes();
+    std::vector<std::string> others = listed_;
+    std::erase(others, name_);
+    inquiry_.ask(others);
+  }
+
+  ClusterWait wait() const {
+    ClusterWait wait{"looking for its cluster", inquiry_.nodes()};
+    if (dns_ && !dns_->trouble().empty())
+      wait.goal += " (" + dns_host_ + ": " + dns_->trouble() + ")";
+    return wait;
+  }
+
+  bool should_bootstrap(const std::map<std::string, JoinAnswer>& answers) {
+    BootstrapRule::View view{.listed = listed_,
+                             .callers = inquiry_.take_callers(),
+                             .expects_answer = inquiry_.expects_answer(),
+                             .is_refused = decision(answers) != nullptr,
+                             .suspects_cluster = inquiry_.suspects_cluster()};
+    for (const auto& [name, answer] : answers) {
+      if (answer.kind == Answer::kUndecided) view.undecided.insert(name);
+    }
+    const auto verdict = rule_->judge(view, std::chrono::steady_clock::now());
+    if (verdict == BootstrapRule::Verdict::kAlone) {
+      log::warning(
+          Category::kDefault,
+          "the node gives up {}. It starts a new cluster, which nodes without data can join",
+          to_string(wait()));
+    }
+    return verdict != BootstrapRule::Verdict::kLookOn;
+  }
+
+  const std::string& name_;
+  MemberStore& store_;
+  Inquiry inquiry_;
+  std::vector<std::string> listed_;
+  const std::string& dns_host_;
+  std::optional<BootstrapRule> rule_;  // A node that has resigned never bootstraps.
+  std::optional<DnsDiscovery> dns_;
+};
+
+Standing standing_of(const std::map<std::string, JoinAnswer>& answers, std::size_t asked,
+                     const NodeIdentity& identity) {
+  if (answers.size() <= asked / 2) return Standing::kMember;
+  Standing standing = Standing::kForgotten;
+  for (const auto& [name, answer] : answers) {
+    if (answer.kind != Answer::kRefused) return Standing::kMember;
+    // A node of 0.2.0 does not name its cluster.
+    if (answer.cluster != 0 && answer.cluster != identity.cluster)
+      standing = Standing::kOtherCluster;
+  }
+  return standing;
+}
+
+// `store` knows other nodes. Returns an error text unless `node` is one of them, and agrees.
+std::optional<std::string> check_membership(const Config& config, const LinkSettings& place,
+                                            const MemberStore& store, const std::string& node) {
+  const auto known = std::ranges::find(store.nodes(), node, &NodeRecord::name);
+  if (known != store.nodes().end() &&
+      ask_standing(config, place, store.identity(), {*known}).standing == Standing::kMember) {
+    return std::nullopt;
+  }
+  return "the node is part of a cluster already: take it out of it with 'coneyctl reset'";
 }
 
 }  // namespace
 
 SetupResult<LinkSettings> place_of(const Config& config) {
   const ClusterConfig& cluster = config.cluster;
-  LinkSettings place{cluster.secret, cluster.port, cluster.ip};
+  LinkSettings place{cluster.secret, cluster.port, cluster.ip, cluster.accepted_secret};
   if (cluster.tls.certificate_file.empty()) {
-    place.shared_key = std::make_shared<SharedKeyContext>(cluster.secret);
+    place.shared_key = std::make_shared<SharedKeyContext>(cluster.secret, cluster.accepted_secret);
     return place;
   }
   auto credentials = TlsCredentials::open(tls_options(cluster.tls));
@@ -124,49 +189,23 @@ SetupResult<LinkSettings> place_of(const Config& config) {
   return place;
 }
 
+std::optional<std::string> check_discovery(const Config& config, const DataDirectoryPaths& data) {
+  std::error_code error;
+  const bool has_data = std::filesystem::exists(data.definitions_path(), error) ||
+                        std::filesystem::exists(data.cluster_path(), error);
+  if (config.cluster.discovery_fault.empty() || has_data) return std::nullopt;
+  return "the node is configured for a cluster, but would serve alone: " +
+         config.cluster.discovery_fault;
+}
+
 std::optional<std::string> find_cluster(const Config& config, bool is_new, MemberStore& store,
-                                        const std::function<bool()>& stopping) {
-  const std::string& name = config.node_name;
-  const std::vector<std::string> former = others_in(store.nodes(), name);
-  const bool looks =
-      !former.empty() || config.cluster.nodes.size() > 1 || !config.cluster.dns_host.empty();
-  if (!looks) return bootstrap(store);
-  if (!is_new && former.empty()) {
-    log::notice(Category::kDefault,
-                "the node already has definitions, so it does not look for a cluster: see "
-                "'coneyctl join_cluster'");
-    return bootstrap(store);
-  }
+                                        const WaitObserver& observer) {
+  std::vector<std::string> former = others_in(store.nodes(), config.node_name);
+  const bool discovers = is_new && seeks_other_nodes(config.cluster, config.node_name);
+  if (former.empty() && !discovers) return bootstrap(store);
   auto place = place_of(config);
   if (!place) return place.error().reason;
-  Inquiry inquiry(*place, {Request::kJoin, name, store.identity().member});
-  if (auto failure = inquiry.listen()) return failure;
-  std::string refused;
-  Nodes nodes;
-  for (unsigned tries = 0; !stopping(); ++tries) {
-    constexpr unsigned kLong = 20;
-    if (tries % kLong == 0) {
-      nodes = former.empty() ? known_nodes(config) : Nodes{former, false};
-      inquiry.ask(nodes.others);
-    }
-    if (tries == kLong) {
-      log::info(Category::kDefault, "looking for the cluster of {}{}{}",
-                fmt::join(nodes.others, ", "), inquiry.trouble().empty() ? "" : "; ",
-                inquiry.trouble());
-    }
-    const auto answers = inquiry.answers();
-    const JoinAnswer* decided = decision(answers);
-    if (decided && decided->kind == Answer::kDone) return enter(*decided, name, store);
-    if (decided && std::exchange(refused, decided->reason) != decided->reason) {
-      log::warning(Category::kDefault, "the cluster refuses to add this node: {}", refused);
-    }
-    const bool is_majority = answers.size() + 1 > (nodes.others.size() + 1) / 2;
-    // A node that is in a cluster answers later than the others, because it has to commit the join.
-    if (nodes.may_bootstrap && !decided && is_majority && !inquiry.expects_answer())
-      return bootstrap(store);
-    inquiry.run(kPause);
-  }
-  return "stopped while looking for the cluster";
+  return Search(config, *place, store, std::move(former)).run(observer);
 }
 
 std::optional<std::string> join_cluster(const Config& config, DataDirectory& data,
@@ -174,15 +213,14 @@ std::optional<std::string> join_cluster(const Config& config, DataDirectory& dat
   const std::string& name = config.node_name;
   if (config.cluster.secret.empty()) return "cluster.secret is not set";
   if (node == name) return "a node cannot join itself";
+  auto place = place_of(config);
+  if (!place) return place.error().reason;
   if (std::filesystem::exists(data.cluster_path())) {
     auto store = MemberStore::open(data.cluster_path());
     if (!store) return store.error().message;
-    if (!others_in((*store)->nodes(), name).empty()) {
-      return "the node is part of a cluster already: take it out of it with 'coneyctl reset'";
-    }
+    const bool is_alone = (*store)->nodes().size() < 2;
+    if (!is_alone) return check_membership(config, *place, **store, node);
   }
-  auto place = place_of(config);
-  if (!place) return place.error().reason;
   Inquiry inquiry(*place, {Request::kJoin, name, draw_member()});
   inquiry.ask({node});
   JoinAnswer answer;
@@ -210,22 +248,13 @@ std::optional<std::string> leave_cluster(const Config& config, const DataDirecto
          ". 'coneyctl force_reset' resets the node without them";
 }
 
-Standing ask_standing(const Config& config, const LinkSettings& place, const NodeIdentity& identity,
-                      const std::vector<NodeRecord>& nodes) {
+StandingReport ask_standing(const Config& config, const LinkSettings& place,
+                            const NodeIdentity& identity, const std::vector<NodeRecord>& nodes) {
   const std::vector<std::string> others = others_in(nodes, config.node_name);
   Inquiry inquiry(place, {Request::kVerify, config.node_name, identity.member});
   inquiry.ask(others);
   inquiry.run(500ms);
-  const auto answers = inquiry.answers();
-  if (answers.size() <= others.size() / 2) return Standing::kMember;
-  Standing standing = Standing::kForgotten;
-  for (const auto& [name, answer] : answers) {
-    if (answer.kind != Answer::kRefused) return Standing::kMember;
-    // A node of 0.2.0 does not name its cluster.
-    if (answer.cluster != 0 && answer.cluster != identity.cluster)
-      standing = Standing::kOtherCluster;
-  }
-  return standing;
+  return {standing_of(inquiry.answers(), others.size(), identity), inquiry.nodes()};
 }
 
 }  // namespace coney

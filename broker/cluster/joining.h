@@ -2,10 +2,10 @@
 // Joins and leaves a cluster. Called on the main thread, before the node has links or while it
 // serves no clients. Errors are returned as text.
 
-#include <functional>
 #include <optional>
 #include <string>
 
+#include "broker/cluster/cluster_wait.h"
 #include "broker/cluster/link.h"
 #include "broker/config/config.h"
 #include "persistence/data_directory.h"
@@ -16,15 +16,19 @@ namespace coney {
 // Builds the address and the credentials of the links from the configuration.
 SetupResult<LinkSettings> place_of(const Config& config);
 
-// Joins or bootstraps a cluster, and blocks until that is done or `stopping` returns true.
+// Refuses the first start of a node whose peer discovery cannot work, because it would serve as a
+// broker of its own. A node with data may start, as it could with earlier releases.
+std::optional<std::string> check_discovery(const Config& config, const DataDirectoryPaths& data);
+
+// Joins or bootstraps a cluster, and blocks until that is done or the observer stops it.
 // - A node that had to resign looks for the nodes of its former cluster.
-// - A node with an empty disk (`is_new`) looks for the configured nodes. The first of them by name
-//   bootstraps the cluster if a majority of them is in no cluster either.
+// - A node with an empty disk (`is_new`) looks for the configured nodes (bootstrap_rule.h).
 // - A node that already has data bootstraps a cluster of its own.
 std::optional<std::string> find_cluster(const Config& config, bool is_new, MemberStore& store,
-                                        const std::function<bool()>& stopping);
+                                        const WaitObserver& observer);
 
-// Joins the cluster of `node` and erases the data directory.
+// Joins the cluster of `node` and erases the data directory. Does nothing if this node is in that
+// cluster already.
 // REQUIRES: no file in the directory is open.
 std::optional<std::string> join_cluster(const Config& config, DataDirectory& data,
                                         const std::string& node);
@@ -38,8 +42,12 @@ enum class Standing : std::uint8_t {
   kForgotten,
   kOtherCluster,  // They have lost their data, and bootstrapped a new cluster.
 };
+struct StandingReport {
+  Standing standing = Standing::kMember;
+  std::vector<AwaitedNode> nodes;
+};
 // `nodes` are the nodes of this node's cluster. Takes half a second.
-Standing ask_standing(const Config& config, const LinkSettings& place, const NodeIdentity& identity,
-                      const std::vector<NodeRecord>& nodes);
+StandingReport ask_standing(const Config& config, const LinkSettings& place,
+                            const NodeIdentity& identity, const std::vector<NodeRecord>& nodes);
 
 }  // namespace coney

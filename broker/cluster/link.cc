@@ -33,7 +33,6 @@ Link::Link(boost::asio::ip::tcp::socket socket, LinkOwner& owner, const LinkSett
     : socket_(std::move(socket)),
       owner_(owner),
       place_(place),
-      secret_(place.secret),
       greeting_(greeting),
       dials_(dials),
       buffer_(kHead + kLongestGreeting),
@@ -71,7 +70,7 @@ void Link::shake_hands() {
   if (result != Handshake::kDone) return close("TLS handshake failed: " + tls_->failure());
   const auto key = tls_->session_key();
   if (!key) return close("the TLS session key cannot be exported");
-  secret_ += *key;
+  session_key_ = *key;
   begin();
 }
 
@@ -104,16 +103,29 @@ void Link::begin() {
 
 // --- authentication ------------------------------------------------------------------------------
 
+std::string Link::own_proof() const {
+  const std::string secret = place_.secret + session_key_;
+  return dials_ ? link_proof(secret, LinkSide::kDials, ours_, theirs_)
+                : link_proof(secret, LinkSide::kAccepts, theirs_, ours_);
+}
+
+bool Link::is_peers_proof(std::string_view proof) const {
+  const auto proves = [&](const std::string& secret) {
+    const std::string key = secret + session_key_;
+    return dials_ ? is_link_proof(proof, key, LinkSide::kAccepts, ours_, theirs_)
+                  : is_link_proof(proof, key, LinkSide::kDials, theirs_, ours_);
+  };
+  return proves(place_.secret) ||
+         (!place_.accepted_secret.empty() && proves(place_.accepted_secret));
+}
+
 void Link::take_greeting(std::string_view message) {
   if (dials_) {
     // The message is a greeting followed by the proof.
     constexpr std::size_t kProof = 32;
     if (message.size() < kProof) return close(kNoNode);
     theirs_ = message.substr(0, message.size() - kProof);
-    if (!is_link_proof(message.substr(theirs_.size()), secret_, LinkSide::kAccepts, ours_,
-                       theirs_)) {
-      return close(kWrongSecret);
-    }
+    if (!is_peers_proof(message.substr(theirs_.size()))) return close(kWrongSecret);
   } else {
     theirs_ = message;
   }
@@ -125,7 +137,7 @@ void Link::take_greeting(std::string_view message) {
     return close("the peer's version requires TLS, but the peer did not use it");
   peer_ = *greeting;
   if (dials_) {
-    send(link_proof(secret_, LinkSide::kDials, ours_, theirs_));
+    send(own_proof());
     return open();
   }
   state_ = State::kAdmission;
@@ -139,14 +151,12 @@ void Link::answer_greeting() {
   answer.lane = peer_.lane;
   answer.session = peer_.session;
   ours_ = encode_greeting(answer);
-  send(ours_ + link_proof(secret_, LinkSide::kAccepts, theirs_, ours_));
+  send(ours_ + own_proof());
   state_ = State::kProof;
 }
 
 void Link::take_proof(std::string_view message) {
-  if (!is_link_proof(message, secret_, LinkSide::kDials, theirs_, ours_)) {
-    return close(kWrongSecret);
-  }
+  if (!is_peers_proof(message)) return close(kWrongSecret);
   open();
 }
 

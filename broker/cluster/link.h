@@ -30,6 +30,8 @@ struct LinkSettings {
   std::string secret;
   std::uint16_t port = 0;
   std::string listen_host;  // empty: all addresses
+  // This node proves `secret`, and accepts a proof of either. Empty outside a rotation.
+  std::string accepted_secret{};
   // Exactly one of these is set.
   std::shared_ptr<TlsCredentials> certificates{};
   std::shared_ptr<const SharedKeyContext> shared_key{};
@@ -95,6 +97,8 @@ class Link final : public std::enable_shared_from_this<Link> {
   std::array<boost::asio::mutable_buffer, 2> room();
   void take(std::size_t count);
   void end_message();
+  std::string own_proof() const;
+  bool is_peers_proof(std::string_view proof) const;
   void take_greeting(std::string_view message);
   void answer_greeting();
   void take_proof(std::string_view message);
@@ -110,7 +114,7 @@ class Link final : public std::enable_shared_from_this<Link> {
   std::optional<LinkTls> tls_;
   LinkOwner& owner_;
   const LinkSettings& place_;
-  std::string secret_;  // With TLS it includes the session key, so that proofs cannot be relayed.
+  std::string session_key_;  // With TLS, proofs cover this key, so that they cannot be relayed.
   const LinkGreeting greeting_;
   const bool dials_;
   State state_ = State::kConnecting;

@@ -1,7 +1,9 @@
 #include "broker/cluster/link_tls.h"
 
+#include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
+#include <openssl/sha.h>
 #include <openssl/ssl.h>
 
 #include <algorithm>
@@ -22,12 +24,28 @@ constexpr int kRecordsAtOnce = 16;
 
 }  // namespace
 
-SharedKeyContext::SharedKeyContext(std::string_view secret) : context_(SSL_CTX_new(TLS_method())) {
+// The identity reveals no more than the handshake does: both only allow guesses at the derived key.
+SharedKeyContext::Key::Key(std::string_view secret) {
   const int derived =
       PKCS5_PBKDF2_HMAC(secret.data(), static_cast<int>(secret.size()),
                         reinterpret_cast<const unsigned char*>(kSalt.data()), kSalt.size(), kRounds,
-                        EVP_sha256(), static_cast<int>(key_.size()), key_.data());
-  if (context_ == nullptr || derived != 1) throw std::bad_alloc();
+                        EVP_sha256(), static_cast<int>(bytes.size()), bytes.data());
+  if (derived != 1) throw std::bad_alloc();
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  SHA256(bytes.data(), bytes.size(), digest.data());
+  identity = fmt::format("{} {:02x}", kIdentity, fmt::join(digest.begin(), digest.begin() + 8, ""));
+}
+
+unsigned SharedKeyContext::Key::copy(unsigned char* to, unsigned room) const {
+  if (room < bytes.size()) return 0;
+  std::ranges::copy(bytes, to);
+  return static_cast<unsigned>(bytes.size());
+}
+
+SharedKeyContext::SharedKeyContext(std::string_view secret, std::string_view accepted_secret)
+    : key_(secret), context_(SSL_CTX_new(TLS_method())) {
+  if (context_ == nullptr) throw std::bad_alloc();
+  if (!accepted_secret.empty()) accepted_key_.emplace(accepted_secret);
   SSL_CTX_set_app_data(context_, this);
   SSL_CTX_set_min_proto_version(context_, TLS1_3_VERSION);
   SSL_CTX_set_ciphersuites(context_, "TLS_AES_128_GCM_SHA256");
@@ -36,12 +54,16 @@ SharedKeyContext::SharedKeyContext(std::string_view secret) : context_(SSL_CTX_n
   // follow the handshake are bound to the session.
   SSL_CTX_set_psk_client_callback(context_, [](SSL* session, const char*, char* identity, unsigned,
                                                unsigned char* key, unsigned room) {
-    identity[kIdentity.copy(identity, kIdentity.size())] = '\0';
-    return copy_key(session, key, room);
+    const Key& own = of(session).key_;
+    identity[own.identity.copy(identity, own.identity.size())] = '\0';
+    return own.copy(key, room);
   });
+  // An unknown identity gets this node's own key, so that both sides see a wrong key.
   SSL_CTX_set_psk_server_callback(
       context_, [](SSL* session, const char* identity, unsigned char* key, unsigned room) {
-        return identity == kIdentity ? copy_key(session, key, room) : 0U;
+        const std::optional<Key>& accepted = of(session).accepted_key_;
+        const bool is_accepted = accepted && accepted->identity == identity;
+        return (is_accepted ? *accepted : of(session).key_).copy(key, room);
       });
 }
 
@@ -49,12 +71,8 @@ SharedKeyContext::~SharedKeyContext() {
   SSL_CTX_free(context_);
 }
 
-unsigned SharedKeyContext::copy_key(SSL* session, unsigned char* to, unsigned room) {
-  const auto& key =
-      static_cast<const SharedKeyContext*>(SSL_CTX_get_app_data(SSL_get_SSL_CTX(session)))->key_;
-  if (room < key.size()) return 0;
-  std::ranges::copy(key, to);
-  return static_cast<unsigned>(key.size());
+const SharedKeyContext& SharedKeyContext::of(SSL* session) {
+  return *static_cast<const SharedKeyContext*>(SSL_CTX_get_app_data(SSL_get_SSL_CTX(session)));
 }
 
 LinkTls::LinkTls(SSL_CTX* context, bool dials) : session_(SSL_new(context), SSL_free) {

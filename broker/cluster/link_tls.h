@@ -23,7 +23,8 @@ namespace coney {
 class SharedKeyContext {
  public:
   // The derivation is slow on purpose, to slow down whoever guesses at a recorded handshake.
-  explicit SharedKeyContext(std::string_view secret);
+  // A caller may also use the key of `accepted_secret`, unless that is empty.
+  explicit SharedKeyContext(std::string_view secret, std::string_view accepted_secret = {});
   ~SharedKeyContext();
   SharedKeyContext(const SharedKeyContext&) = delete;
   SharedKeyContext& operator=(const SharedKeyContext&) = delete;
@@ -31,9 +32,17 @@ class SharedKeyContext {
   SSL_CTX* native() const { return context_; }
 
  private:
-  static unsigned copy_key(SSL* session, unsigned char* to, unsigned room);
+  struct Key {
+    explicit Key(std::string_view secret);
+    unsigned copy(unsigned char* to, unsigned room) const;
 
-  std::array<unsigned char, 32> key_{};
+    std::array<unsigned char, 32> bytes{};
+    std::string identity;  // Tells the node that accepts which of its keys the caller uses.
+  };
+  static const SharedKeyContext& of(SSL* session);
+
+  const Key key_;
+  std::optional<Key> accepted_key_;
   SSL_CTX* const context_;
 };
 

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "broker/cluster/listen.h"
+#include "broker/cluster/name_lookups.h"
 #include "broker/cluster/old_nodes.h"
 #include "broker/cluster/tunnels.h"
 #include "broker/early_mail.h"
@@ -74,7 +75,7 @@ class Mesh::Impl final : public LinkOwner {
   Peer& peer(NodeNumber node) { return peers_[static_cast<std::size_t>(node)]; }
   void accept();
   void dial(NodeNumber node);
-  void dial(NodeNumber node, const tcp::resolver::results_type& places, Lane lane);
+  void dial(NodeNumber node, const std::vector<tcp::endpoint>& places, Lane lane);
   void answered(NodeNumber node, tcp::socket socket, Lane lane);
   static void hang_up(Peer& other, std::size_t kept);
   void trouble(NodeNumber node, const std::string& what);
@@ -98,9 +99,9 @@ class Mesh::Impl final : public LinkOwner {
   asio::io_context context_{1};
   tcp::acceptor acceptor_{context_};
   bool accepts_ = false;
-  tcp::resolver resolver_{context_};
+  NameLookups lookups_{context_};
   asio::steady_timer timer_{context_};
-  OldNodes old_nodes_{context_, place_};
+  OldNodes old_nodes_{context_, lookups_, place_};
   std::vector<Peer> peers_;  // Indexed by node number.
   // Links that are not authenticated yet, or carry a JoinRequest.
   std::vector<std::shared_ptr<Link>> strangers_;
@@ -159,16 +160,15 @@ void Mesh::Impl::dial(NodeNumber node) {
   assert(node > self() && !peer(node).connected);
   drop(node, "not all connections of the link were opened in time");
   if (std::exchange(peer(node).resolves, true)) return;
-  resolver_.async_resolve(host_of(name(node)), std::to_string(place_.port),
-                          [this, node](const auto& error, const auto& places) {
-                            peer(node).resolves = false;
-                            if (error) return trouble(node, error.message());
-                            if (peer(node).session == 0) dial(node, places, Lane::kAgreement);
-                          });
+  lookups_.resolve(host_of(name(node)), place_.port, [this, node](const NameLookups::Found& found) {
+    peer(node).resolves = false;
+    if (found.error) return trouble(node, found.error.message());
+    if (peer(node).session == 0) dial(node, found.endpoints, Lane::kAgreement);
+  });
 }
 
 // The first attempt that succeeds cancels the others, and then the second lane is dialled.
-void Mesh::Impl::dial(NodeNumber node, const tcp::resolver::results_type& places, Lane lane) {
+void Mesh::Impl::dial(NodeNumber node, const std::vector<tcp::endpoint>& places, Lane lane) {
   hang_up(peer(node), kMostCalls - 1);
   const auto socket = peer(node).calls.emplace_back(std::make_shared<tcp::socket>(context_));
   asio::async_connect(*socket, places, [=, this](const auto& error, const auto&) {

@@ -36,10 +36,9 @@ void OldNodes::probe(const NodeRecord& node) {
     probes_.insert(link);
     link->start();
   };
-  resolver_.async_resolve(host_of(node.name), std::to_string(place_.port),
-                          [socket, connected](const auto& error, const auto& places) {
-                            if (!error) boost::asio::async_connect(*socket, places, connected);
-                          });
+  lookups_.resolve(host_of(node.name), place_.port, [socket, connected](const auto& found) {
+    if (!found.error) boost::asio::async_connect(*socket, found.endpoints, connected);
+  });
 }
 
 void OldNodes::tick() {

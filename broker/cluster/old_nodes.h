@@ -13,14 +13,15 @@
 #include <string>
 
 #include "broker/cluster/link.h"
+#include "broker/cluster/name_lookups.h"
 #include "persistence/definitions/records.h"
 
 namespace coney {
 
 class OldNodes final : private LinkOwner {
  public:
-  OldNodes(boost::asio::io_context& context, const LinkSettings& place)
-      : context_(context), place_(place) {}
+  OldNodes(boost::asio::io_context& context, NameLookups& lookups, const LinkSettings& place)
+      : context_(context), lookups_(lookups), place_(place) {}
 
   // Records the version of an authenticated greeting.
   void linked(const LinkGreeting& greeting);
@@ -39,8 +40,8 @@ class OldNodes final : private LinkOwner {
   void link_received(Link&, Payload) override {}
 
   boost::asio::io_context& context_;
+  NameLookups& lookups_;
   const LinkSettings& place_;
-  boost::asio::ip::tcp::resolver resolver_{context_};
   std::set<NodeNumber> old_;
   std::map<NodeNumber, std::chrono::steady_clock::time_point> next_probe_;
   std::set<std::shared_ptr<Link>> probes_;

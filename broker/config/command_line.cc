@@ -19,6 +19,7 @@ struct Flags {
   std::optional<std::string> fsck;
   bool check_config = false;
   bool config_reference = false;
+  bool detached = false;
 };
 
 void describe(CLI::App& app, Flags& flags) {
@@ -33,6 +34,8 @@ void describe(CLI::App& app, Flags& flags) {
   app.add_option("--set", flags.settings, "Set one key of the configuration; may be repeated")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
+  app.add_flag("--detached", flags.detached,
+               "Run in the background and log to a file; -detached is accepted, too");
   app.add_flag("--check-config", flags.check_config,
                "Check the configuration, print any errors and warnings, and exit");
   app.add_option("--export-definitions", flags.export_definitions,
@@ -70,8 +73,13 @@ CommandLine load(Flags& flags, const Environment& environment) {
   if (!flags.data_dir.empty()) flags.sources.overrides.push_back("data_dir=" + flags.data_dir);
 
   LoadedConfig loaded = load_config(flags.sources);
+  if (flags.detached && loaded.ok() && loaded.config.log.file.empty()) {
+    flags.sources.overrides.emplace_back("log.file=coney.log");
+    loaded = load_config(flags.sources);
+  }
   if (!loaded.ok()) return report_of(loaded);
   CommandLine result;
+  result.detached = flags.detached;
   result.loaded = std::move(loaded);
   result.check = flags.check_config;
   result.exported = std::move(flags.export_definitions);
@@ -91,8 +99,12 @@ CommandLine parse_command_line(int argc, const char* const* argv, const Environm
   CLI::App app("Coney, an AMQP 0-9-1 broker that replaces RabbitMQ", "coney");
   Flags flags;
   describe(app, flags);
+  std::vector<const char*> words(argv, argv + argc);
+  for (const char*& word : words) {
+    if (std::string_view(word) == "-detached") word = "--detached";  // as rabbitmq-server has it
+  }
   try {
-    app.parse(argc, argv);
+    app.parse(argc, words.data());
   } catch (const CLI::CallForVersion& version) {
     return print(std::string(version.what()) + "\n", 0);
   } catch (const CLI::CallForHelp&) {

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "amqp/table.h"
+
 namespace coney {
 
 // Something to tell the user. `where` is "file:line", a variable's or a flag's name, or empty.
@@ -28,6 +30,7 @@ struct Setting {
   enum class Kind : unsigned char {
     kPlain,
     kQuoted,
+    kLiteral,  // `$(...)` in the value is not substituted.
     kInclude,  // no setting: `value` says which files belong here
   };
   std::string where;
@@ -41,6 +44,7 @@ struct ConfFile {
   std::vector<Setting> settings;   // in the order of the lines
   std::vector<Diagnostic> warnings;
   std::vector<Diagnostic> errors;
+  std::map<std::string, amqp::Table> shovels;  // From advanced.config; see Config::static_shovels.
 };
 
 // `name` is for messages only.

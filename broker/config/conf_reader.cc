@@ -11,8 +11,8 @@
 #include <fstream>
 #include <memory>
 
+#include "broker/config/advanced/advanced_config.h"
 #include "broker/config/plain_text.h"
-#include "broker/config/text_encoding.h"
 
 namespace coney {
 namespace {
@@ -28,21 +28,15 @@ std::vector<std::string> files_of(const std::string& pattern) {
   return {found.gl_pathv, found.gl_pathv + found.gl_pathc};
 }
 
-bool has_settings(std::string_view text, char comment) {
+bool has_settings(std::string_view text) {
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
     const std::string_view line = trimmed(text.substr(0, end));
-    if (!line.empty() && line.front() != comment && line != "[]." && line != "[" && line != "].") {
-      return true;
-    }
+    if (!line.empty() && line.front() != '#') return true;
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   return false;
 }
-
-// Terms that say who gets in or what is encrypted.
-constexpr std::array<std::string_view, 4> kWeightyTerms = {"auth_backends", "auth_mechanisms",
-                                                           "ssl_listeners", "ssl_options"};
 
 }  // namespace
 
@@ -134,35 +128,23 @@ void ConfReader::look_beside(const std::string& directory) {
     read_directory(more.string());
   }
   if (const fs::path terms = place / "advanced.config"; fs::exists(terms, error)) {
-    note_terms(terms.string());
+    use_terms(terms.string());
   }
   const std::string variables = (place / "rabbitmq-env.conf").string();
-  if (fs::exists(variables, error) && has_settings(read_text_file(variables).text, '#')) {
+  if (fs::exists(variables, error) && has_settings(read_text_file(variables).text)) {
     warn(variables, "this file is not read; set the variables in the broker's own environment");
   }
 }
 
-void ConfReader::note_terms(const std::string& path) {
-  const FileText read = read_text_file(path);
-  if (!read.error.empty()) return fail(path, read.error);
-  std::string buffer;
-  std::string_view text = without_mark(read.text, buffer);
-  if (!has_settings(text, '%')) return;
-  for (std::size_t number = 1; !text.empty(); ++number) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = text.substr(0, std::min(end, text.find('%')));
-    for (const std::string_view term : kWeightyTerms) {
-      if (line.find(term) == line.npos) continue;
-      fail(fmt::format("{}:{}", path, number),
-           fmt::format("{} has no effect in this file, which holds Erlang terms; set it in the "
-                       "configuration file",
-                       term));
-    }
-    text.remove_prefix(std::min(end + 1, text.size()));
+ConfFile ConfReader::take() {
+  if (terms_.empty()) return std::move(all_);
+  const FileText read = read_text_file(terms_);
+  if (read.error.empty()) {
+    add_advanced_config(read.text, terms_, all_);
+  } else {
+    fail(terms_, read.error);
   }
-  warn(path,
-       "this file is not read because it contains Erlang terms; write its settings as key = value "
-       "in the configuration file");
+  return std::move(all_);
 }
 
 }  // namespace coney

@@ -20,10 +20,11 @@ class ConfReader {
   void read_all(const std::string& pattern);
   // As if the file `name` held the text.
   void add_text(std::string_view text, const std::string& name);
-  // Settings in Erlang terms, which are not read: warns, and refuses those that say who gets in.
-  void note_terms(const std::string& path);
+  // Names advanced.config, in place of the one that lies beside the files.
+  void use_terms(std::string path) { terms_ = std::move(path); }
 
-  ConfFile take() { return std::move(all_); }
+  // Reads advanced.config last, because it takes precedence.
+  ConfFile take();
 
  private:
   void read_file(const std::string& path);
@@ -38,6 +39,7 @@ class ConfReader {
   }
 
   std::set<std::string> seen_;  // files are read once, whoever names them
+  std::string terms_;           // The path of advanced.config; empty if there is none.
   ConfFile all_;
 };
 

@@ -21,6 +21,7 @@ class Expansion {
 
   ExpandedValue expand(const Setting& setting) {
     const std::string_view text = setting.value;
+    if (setting.kind == Setting::Kind::kLiteral) return {setting.value, {}};
     if (text.starts_with(kFile) && text.ends_with(')')) {
       return of_file(setting, trimmed(text.substr(kFile.size(), text.size() - kFile.size() - 1)));
     }

@@ -128,10 +128,17 @@ struct ResourceLimit {
 // The other nodes, and how they know each other.
 struct ClusterConfig {
   std::string secret;              // empty: there is no cluster
-  std::vector<std::string> nodes;  // to look for at the first start: rabbit@host, this one too
+  std::string accepted_secret;     // Other nodes may use this one instead, during a rotation.
+  std::vector<std::string> nodes;  // to look for at the first start: rabbit@host, maybe this one
   std::string dns_host;            // whose addresses are those of the nodes, in place of `nodes`
+  std::string seed_node;           // If it is set, no other node may bootstrap the cluster.
   std::size_t size_hint = 0;       // how many nodes there are to be
-  std::string ip;                  // of the links; empty: all addresses
+  // A new node that finds no other node bootstraps alone after so many intervals; unset: never.
+  std::optional<std::uint32_t> discovery_retries = 30;
+  std::chrono::milliseconds discovery_interval{1'000};
+  // Why the peer discovery that the configuration asks for cannot work; empty if it can.
+  std::string discovery_fault;
+  std::string ip;  // of the links; empty: all addresses
   std::uint16_t port = 25672;
   // A silent node keeps its exclusive and transient queues for this long.
   std::chrono::seconds net_ticktime{60};
@@ -199,7 +206,10 @@ struct Config {
   std::optional<uint64_t> connection_max;                  // unset: no limit
   uint32_t max_message_size = 134'217'728;                 // bytes of body; RabbitMQ: 16 MiB
   std::optional<uint32_t> consumer_max_per_channel;        // unset: no limit
-  bool trust_publisher_deaths = false;                     // x-death headers of clients count
+  // A new channel begins as if it had received basic.qos with these values.
+  uint16_t default_prefetch = 0;
+  bool default_prefetch_is_global = false;
+  bool trust_publisher_deaths = false;  // x-death headers of clients count
 
   // Access
   std::vector<std::string> auth_mechanisms = {"PLAIN", "AMQPLAIN"};  // in the order to offer
@@ -241,7 +251,9 @@ struct Config {
   std::optional<QueueDeduplication> queue_deduplication;  // See queue_deduplication_of().
 
   // Shovels and events
-  std::map<std::string, amqp::Table> static_shovels;  // with the keys of a dynamic one
+  // With the keys of a dynamic one, and `src-declarations` and `dest-declarations`: arrays of
+  // tables, each with the name of an AMQP `method` and that method's fields.
+  std::map<std::string, amqp::Table> static_shovels;
   bool shovels_are_predeclared = false;
   // `amqp_client.ssl_options.*`, for options that an amqps:// URI leaves out.
   TlsConfig client_tls{.verify = TlsConfig::Verify::kPeer};

@@ -47,8 +47,11 @@ encryption, in which case it is [refused](#not-supported-and-refused). `coney --
 reads certificates and definitions, and reports anything that would keep the broker from starting.
 Settings take effect when the broker starts.
 
-Coney does not read `advanced.config`, which holds Erlang terms. If that file exists next to the
-configuration file, the log says so.
+Coney also reads `advanced.config`, next to the configuration file or where
+`RABBITMQ_ADVANCED_CONFIG_FILE` names it. Its Erlang terms stand for the keys below, and for
+[static shovels](shovels.md). As in RabbitMQ, they take precedence over the configuration file. The
+log names each term that has no effect. The broker refuses to start if such a term concerns access
+or encryption, as `verify_fun` does, or if the file has a syntax error or a `fun`.
 
 Keys marked *Coney* do not exist in RabbitMQ.
 )";

@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 
+#include "broker/config/erlang_cookie.h"
+#include "broker/config/peer_discovery.h"
 #include "broker/transport/tls_ciphers.h"
+#include "persistence/data_directory.h"
 
 namespace coney {
 namespace {
@@ -65,6 +67,7 @@ class Finish {
     finish_management();
     finish_metrics();
     finish_client_tls();
+    finish_shovels();
     loaded_.config = std::move(config_);
   }
 
@@ -174,18 +177,26 @@ class Finish {
     config_.log.file = (log_dir / config_.log.file).string();
   }
 
-  // Without a secret the nodes stay on their own, as before there were clusters.
   void finish_cluster() {
     ClusterConfig& cluster = config_.cluster;
-    const std::string& finder = draft_.node_finder;
-    const bool by_name = finder.empty() || finder.ends_with("classic_config");
-    if (!finder.ends_with("dns")) cluster.dns_host.clear();
-    if (by_name) cluster.nodes = values_of(std::move(draft_.cluster_nodes));
-    if (cluster.secret.empty()) cluster.secret = erlang_cookie();
+    cluster.nodes = values_of(std::move(draft_.cluster_nodes));
+    choose_peer_discovery(draft_.node_finder, config_.node_name, draft_.first_ordinal, cluster);
+    const bool seeks_others = seeks_other_nodes(cluster, config_.node_name);
     if (cluster.secret.empty()) {
-      const bool looks = cluster.nodes.size() > 1 || !cluster.dns_host.empty();
-      cluster = {};
-      if (looks) warn(kFormation, "clustering is disabled because cluster.secret is not set");
+      cluster.secret =
+          find_erlang_cookie(config_.data_dir, environment_, seeks_others || may_be_joined());
+    }
+    if (cluster.secret.empty() && seeks_others) {
+      cluster.discovery_fault =
+          "cluster.secret is not set, and there is no readable Erlang cookie in the data "
+          "directory, "
+          "$HOME, /var/lib/rabbitmq or RABBITMQ_ERLANG_COOKIE";
+    }
+    if (!cluster.discovery_fault.empty()) {
+      warn(kFormation, "peer discovery is disabled: " + cluster.discovery_fault);
+    }
+    if (cluster.secret.empty()) {
+      cluster = {.size_hint = cluster.size_hint, .discovery_fault = cluster.discovery_fault};
       return;
     }
     check_cluster_nodes();
@@ -196,24 +207,29 @@ class Finish {
     check_tls(cluster.tls, kLinks, kLinks);
   }
 
-  void check_cluster_nodes() {
-    const std::vector<std::string>& nodes = config_.cluster.nodes;
-    for (const std::string& node : nodes) {
-      const std::size_t at = node.find('@');
-      if (at != 0 && at != node.npos && at + 1 != node.size()) continue;
-      fail(kNodes, "'" + node + "' is not a valid node name; expected the form rabbit@host");
-    }
-    if (nodes.empty() || std::ranges::find(nodes, config_.node_name) != nodes.end()) return;
-    fail(kNodes, "the name of this node, " + config_.node_name + ", is not in the list");
+  // In a container, scripts join nodes that have nothing but a cookie.
+  bool may_be_joined() const {
+    std::error_code error;
+    return environment_.contains("CONEY_VOLUME") ||
+           fs::exists(DataDirectoryPaths(config_.data_dir).cluster_path(), error);
   }
 
-  // What RabbitMQ's nodes know each other by; a line end behind it is none of it.
-  std::string erlang_cookie() const {
-    std::ifstream file(fs::path(config_.data_dir) / ".erlang.cookie");
-    std::string cookie;
-    std::getline(file, cookie);
-    while (cookie.ends_with('\r') || cookie.ends_with(' ')) cookie.pop_back();
-    return cookie;
+  void check_cluster_nodes() {
+    for (const std::string& node : config_.cluster.nodes) {
+      const std::size_t at = node.find('@');
+      if (at != 0 && at != node.npos && at + 1 != node.size()) continue;
+      fail(has(kNodes) ? kNodes : kFormation,
+           "'" + node + "' is not a valid node name; expected the form rabbit@host");
+    }
+  }
+
+  // The keys take precedence, because they were the only way to define a shovel in 0.2.0.
+  void finish_shovels() {
+    config_.static_shovels.merge(draft_.advanced_shovels);
+    for (const auto& [name, definition] : draft_.advanced_shovels) {
+      warn("shovel.static.",
+           fmt::format("these keys replace the shovel '{}' of advanced.config", name));
+    }
   }
 
   // ---- HTTP ----
@@ -263,28 +279,41 @@ class Finish {
     }
   }
 
-  // With TLS it has the certificate of the broker unless it has options of its own, and then asks
-  // no client for one.
+  // With TLS it has its own options, or else those of `management.ssl`, or else the certificate of
+  // the broker, and then asks no client for one.
   void finish_tls_listener() {
     ManagementConfig& management = config_.management;
-    if (management.tls_listener) {
-      fail(kEither, "management.listener with TLS and management.ssl cannot both be set");
-      return;
+    const WebDraft& secure = draft_.management_ssl;
+    if (management.tls_listener && has(kEitherTls)) {
+      return fail(kEither, "management.listener.ssl_opts and management.ssl cannot both be set");
     }
-    const bool own = has(kEitherTls);
-    const std::string_view prefix = own ? kEitherTls : kBroker;
-    management.tls = finish_tls(std::move(draft_.management_listener_tls), kEitherTls);
-    if (!own) {
-      management.tls = config_.tls;
-      management.tls.verify = TlsConfig::Verify::kNone;
-      management.tls.fail_if_no_peer_certificate = false;
+    if (!management.tls_listener) finish_options_of_tls_listener();
+    WebDraft& listener = draft_.management_listener;
+    if (secure.port && listener.port && secure.port != listener.port) {
+      return fail(kEither,
+                  "management.listener.port and management.ssl.port differ, but the HTTP "
+                  "API has only one listener with TLS");
     }
-    check_tls(management.tls, "management.listener.ssl", prefix);
+    if (!listener.port) listener.port = secure.port;
+    if (!listener.ip) listener.ip = secure.ip;
+    if (listener.limits == HttpLimits()) listener.limits = secure.limits;
     management.https = draft_.management_listener.limits;
     management.tls_listener =
         web_listener(kManagement.tls_name, draft_.management_listener, kManagement.plain_port);
     const WebDraft& plain = draft_.management_tcp;
     if (!plain.ip && !plain.port) management.tcp.reset();
+  }
+
+  void finish_options_of_tls_listener() {
+    TlsConfig& tls = config_.management.tls;
+    const bool own = has(kEitherTls);
+    tls = finish_tls(std::move(draft_.management_listener_tls), kEitherTls);
+    if (!own) {
+      tls = config_.tls;
+      tls.verify = TlsConfig::Verify::kNone;
+      tls.fail_if_no_peer_certificate = false;
+    }
+    check_tls(tls, "management.listener.ssl", own ? kEitherTls : kBroker);
   }
 
   void finish_metrics() {

@@ -93,7 +93,9 @@ struct ConfigDraft {
   Numbered<std::string> cors_origins;
   Numbered<std::string> cluster_nodes;
   std::string node_finder;  // classic_config when not set
+  std::uint32_t first_ordinal = 0;
   TlsDraft cluster_tls;
+  std::map<std::string, amqp::Table> advanced_shovels;
   Numbered<std::string> client_tls_versions;
 };
 

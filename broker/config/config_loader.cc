@@ -19,8 +19,9 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kPrefix = "CONEY_";
-// Variables of ours that are no settings: the file itself, and what tests and tools are told.
-constexpr std::string_view kNoSettings[] = {"CONFIG", "BINARY", "URI"};
+// Variables of ours that are no settings: the file itself, the image's volume, and what tests and
+// tools are told.
+constexpr std::string_view kNoSettings[] = {"CONFIG", "VOLUME", "BINARY", "URI"};
 
 class ConfigLoader {
  public:
@@ -29,6 +30,7 @@ class ConfigLoader {
   // Of files, the settings of all before any is looked at: they may refer to each other.
   void add_files(ConfFile files) {
     draft_.config.files = std::move(files.paths);
+    draft_.advanced_shovels = std::move(files.shovels);
     append(result_.warnings, std::move(files.warnings));
     append(result_.errors, std::move(files.errors));
     for (const Setting& setting : files.settings) {
@@ -45,6 +47,7 @@ class ConfigLoader {
     const bool has_listener = std::ranges::any_of(result_.settings, [](const auto& setting) {
       return std::string_view(setting.key).starts_with("listeners.tcp");
     });
+    keep_earlier_volume();
     ConfFile variables = rabbitmq_variables(environment_, has_listener);
     append(result_.warnings, std::move(variables.warnings));
     append(result_.errors, std::move(variables.errors));
@@ -84,6 +87,21 @@ class ConfigLoader {
   }
   void warn(std::string where, std::string message) {
     result_.warnings.push_back({std::move(where), std::move(message)});
+  }
+
+  // The image of 0.2.0 kept its data at the top of the volume, whatever the files said.
+  void keep_earlier_volume() {
+    const auto volume = environment_.find("CONEY_VOLUME");
+    if (volume == environment_.end() || volume->second.empty()) return;
+    const std::string earlier = volume->second + "/coney";
+    std::error_code error;
+    // A directory that cannot be searched may have data, too. The start then fails with the reason.
+    if (!fs::exists(earlier + "/format", error) && !error) return;
+    const std::string& configured = draft_.config.data_dir;
+    if (!configured.empty() && configured != earlier) {
+      warn(volume->first, fmt::format("data_dir is ignored while {} contains data", earlier));
+    }
+    add_setting({volume->first, "data_dir", earlier});
   }
 
   void add_setting(const Setting& setting) {
@@ -158,7 +176,7 @@ ConfFile read_files(const ConfigSources& sources) {
   ConfReader reader;
   if (const std::string file = config_file(sources, files); !file.empty()) reader.read(file);
   if (!files.more.empty()) reader.read_all(files.more);
-  if (!files.terms.empty()) reader.note_terms(files.terms);
+  if (!files.terms.empty()) reader.use_terms(files.terms);
   return reader.take();
 }
 
@@ -187,6 +205,11 @@ LoadedConfig load_config_text(std::string_view text, const ConfigSources& source
 
 std::string default_data_dir(const Environment& environment) {
   constexpr const char* kSystemDir = "/var/lib/coney";
+  // The cluster operator keeps only `mnesia` on the persistent volume.
+  const auto volume = environment.find("CONEY_VOLUME");
+  if (volume != environment.end() && !volume->second.empty()) {
+    return volume->second + "/mnesia/coney";
+  }
   if (geteuid() == 0 || access(kSystemDir, W_OK) == 0) return kSystemDir;
   const auto data_home = environment.find("XDG_DATA_HOME");
   if (data_home != environment.end() && !data_home->second.empty()) {

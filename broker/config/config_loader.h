@@ -48,7 +48,8 @@ LoadedConfig load_config(const ConfigSources& sources);
 // The same with the file's text given; `sources.file` is its name in messages.
 LoadedConfig load_config_text(std::string_view text, const ConfigSources& sources);
 
-// /var/lib/coney when this process may write there or make it, else coney in the user's data home.
+// In the container image, a directory on its volume. Elsewhere /var/lib/coney when this process may
+// write there or make it, else coney in the user's data home.
 std::string default_data_dir(const Environment& environment);
 
 // The variables of a null-terminated array such as `environ`.

@@ -248,7 +248,8 @@ std::string describe_type(const ValueRules& rules) {
 std::optional<Value> parse_value(const ValueRules& rules, std::string_view text) {
   Value value;
   value.text = text;
-  value.infinite = rules.infinity && text == "infinity";
+  value.infinite =
+      (rules.infinity && text == "infinity") || (rules.unlimited && text == "unlimited");
   const bool none = rules.none && text == "none";
   if (value.infinite || none || parse_typed(rules, text, value)) return value;
   return std::nullopt;
@@ -257,7 +258,7 @@ std::optional<Value> parse_value(const ValueRules& rules, std::string_view text)
 std::string accepted_values(const ValueRules& rules) {
   std::string text = describe_type(rules);
   if (rules.zero) text = "0 or " + text;
-  if (rules.infinity) text += ", or infinity";
+  if (rules.infinity) text += rules.unlimited ? ", or unlimited" : ", or infinity";
   if (rules.none) text += ", or none";
   return text;
 }

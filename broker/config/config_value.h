@@ -37,6 +37,7 @@ struct ValueRules {
   int64_t maximum = INT64_MAX;
   bool zero = false;              // 0 is allowed below the minimum
   bool infinity = false;          // "infinity" is allowed
+  bool unlimited = false;         // With `infinity`: "unlimited" means the same.
   bool none = false;              // "none" is allowed, of which only the text is set
   std::string_view choices = {};  // "a|b|c"
 };

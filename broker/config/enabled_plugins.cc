@@ -23,14 +23,14 @@ void add_plugin_names(const std::string& text, Config& config) {
   }
 }
 
+}  // namespace
+
 std::filesystem::path plugins_file(const Environment& environment, const Config& config) {
   const auto named = environment.find("RABBITMQ_ENABLED_PLUGINS_FILE");
   if (named != environment.end() && !named->second.empty()) return named->second;
   if (config.files.empty()) return {};
   return std::filesystem::path(config.files.front()).replace_filename("enabled_plugins");
 }
-
-}  // namespace
 
 void read_enabled_plugins(const Environment& environment, LoadedConfig& loaded) {
   const auto listed = environment.find("RABBITMQ_ENABLED_PLUGINS");

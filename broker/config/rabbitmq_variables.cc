@@ -7,6 +7,7 @@
 #include <array>
 #include <iterator>
 
+#include "broker/config/erlang_cookie.h"
 #include "broker/log/log_config.h"
 
 namespace coney {
@@ -59,15 +60,19 @@ class Variables {
  private:
   void take(std::string_view name, const std::string& value) {
     constexpr std::array kElsewhere = {
-        "CONFIG_FILE",     "CONFIG_FILES", "ADVANCED_CONFIG_FILE", "NODE_PORT",
-        "NODE_IP_ADDRESS", "USE_LONGNAME", "ENABLED_PLUGINS",      "ENABLED_PLUGINS_FILE"};
+        "CONFIG_FILE",     "CONFIG_FILES",         "ADVANCED_CONFIG_FILE",
+        "NODE_PORT",       "NODE_IP_ADDRESS",      "USE_LONGNAME",
+        "ENABLED_PLUGINS", "ENABLED_PLUGINS_FILE", "ERLANG_COOKIE"};
     if (is_of_a_service(name) || std::ranges::count(kElsewhere, name)) return;
     const auto setting = std::ranges::find(kSettings, name, &Variable::name);
     if (setting != kSettings.end()) return set(setting->key, value);
     if (name == "NODENAME") return set("nodename", node_name(value));
     if (name == "LOGS") return set_log(value);
     if (name == "LOG") return set_levels(value);
-    if (turns_on_tls(name)) {
+    if (holds_erlang_arguments(name) && value.find("-setcookie") != value.npos) {
+      const bool has_more = std::ranges::count(value, ' ') > 1;
+      if (has_more) warn("only -setcookie in this variable has an effect in Coney");
+    } else if (turns_on_tls(name)) {
       result_.errors.push_back(
           {variable_,
            "this variable is not supported; set the corresponding key in the configuration file"});

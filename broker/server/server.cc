@@ -263,7 +263,7 @@ std::optional<std::string> Server::start() {
         return start();
       }
       std::string text = std::string(step.name) + ": " + *failure;
-      log::critical(Category::kDefault, "cannot start: {}", text);
+      if (!is_paused()) log::critical(Category::kDefault, "cannot start: {}", text);
       step.stop();
       stop();
       return text;
@@ -293,6 +293,12 @@ Server::Failure Server::open_data_directory() {
 }
 
 Server::Failure Server::open_cluster() {
+  if (Failure failure = check_discovery(context_.config, *data_directory_)) return failure;
+  if (const std::string& fault = context_.config.cluster.discovery_fault; !fault.empty()) {
+    log::warning(Category::kDefault,
+                 "THIS NODE CANNOT FIND OTHER NODES, and starts only because it has data: {}",
+                 fault);
+  }
   if (context_.config.cluster.secret.empty()) {
     if (!std::filesystem::exists(data_directory_->cluster_path())) return std::nullopt;
     return "the node belongs to a cluster, but cluster.secret is not set";
@@ -304,7 +310,9 @@ Server::Failure Server::open_cluster() {
                  "between nodes may be able to guess it",
                  kShortestSafeSecret);
   }
-  Failure failure = Cluster::open(context_.config, *data_directory_, has_to_end, cluster_);
+  const WaitObserver observer{std::bind_front(&Server::should_stop_waiting, this),
+                              std::bind_front(&Server::report_wait, this)};
+  Failure failure = Cluster::open(context_.config, *data_directory_, observer, cluster_);
   if (failure) return failure;
   context_.cluster = {cluster_->self(), cluster_->member(),           cluster_->incarnation(),
                       cluster_.get(),   cluster_->first_generation(), cluster_->lost()};
@@ -326,16 +334,13 @@ Server::Failure Server::join_cluster() {
       cluster_->stop();
       return rejoin(storage_->first_file(), "this node's data is older than the cluster's");
     }
-    if (tries == kLong) {
-      log::info(Category::kDefault, "waiting for a majority of the cluster's nodes");
-    }
-    if (Failure forgotten = tries % kLong == 0 ? check_standing() : std::nullopt) {
+    if (Failure forgotten = tries % kLong == 0 ? report_missing_majority() : std::nullopt) {
       if (topology_->last_entry() != 0) return forgotten;
       // An earlier request of this node was carried out late. The node has nothing to lose yet.
       cluster_->stop();
       return rejoin(storage_->first_file(), "the cluster has withdrawn this node's admission");
     }
-    if (has_to_end())
+    if (should_stop_waiting())
       return "the node was stopped while waiting for a majority of the cluster's nodes";
   }
   await_other_nodes();
@@ -343,9 +348,26 @@ Server::Failure Server::join_cluster() {
   return std::nullopt;
 }
 
+bool Server::should_stop_waiting() const {
+  return has_to_end() || is_paused();
+}
+
+void Server::report_wait(const ClusterWait& wait) {
+  if (std::exchange(logged_wait_, wait) != wait) {
+    log::info(Category::kDefault, "the node is {}", to_string(wait));
+  }
+  if (wait_listener_) wait_listener_(wait);
+}
+
+Server::Failure Server::report_missing_majority() {
+  const StandingReport report = cluster_->ask_standing();
+  report_wait({"waiting for a majority of the cluster's nodes", report.nodes});
+  return check_standing(report);
+}
+
 // Of a node that has no majority.
-Server::Failure Server::check_standing() {
-  const Standing standing = cluster_->ask_standing();
+Server::Failure Server::check_standing(const StandingReport& report) {
+  const Standing standing = report.standing;
   if (standing == Standing::kForgotten) {
     return "the other nodes have removed this node from the cluster. Its data directory still "
            "contains the queues that it hosted; to join again, the node needs an empty one";
@@ -540,6 +562,10 @@ void Server::tell_node(NodeNumber node, const std::string& message) {
   cluster_->tell_listener(node, message);
 }
 
+const TlsCredentials* Server::link_certificates() const {
+  return cluster_ ? cluster_->certificates() : nullptr;
+}
+
 // Who was accepted before the listeners have gone lies in a shard's inbox before the word to close
 // the connections.
 void Server::turn_clients_away(const std::string& reason) {
@@ -620,7 +646,7 @@ void Server::watch_cluster(unsigned checks) {
     return pause();
   }
   if (checks % kChecksPerStandingCheck != 0 || cluster_->has_current_definitions()) return;
-  if (const Failure failure = check_standing()) {
+  if (const Failure failure = check_standing(cluster_->ask_standing())) {
     log::critical(Category::kDefault, "no longer serving clients: {}", *failure);
     pause();
   }

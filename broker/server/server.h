@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/cluster/cluster_wait.h"
 #include "broker/config/live_settings.h"
 #include "broker/config/tls_options.h"
 #include "broker/connection/connection_limits.h"
@@ -51,6 +52,7 @@ class Cluster;
 class NodeStorage;
 class Shard;
 class Topology;
+struct StandingReport;
 
 class Server {
  public:
@@ -63,6 +65,11 @@ class Server {
   void extend(std::unique_ptr<ServerExtension> extension);
   // Has the shards tell what they count. REQUIRES: not started; `receiver` lives until stop().
   void tell_stats_to(StatsReceiver& receiver) { context_.stats = &receiver; }
+  // start() calls `listener` about once a second while it waits for other nodes. The node has
+  // locked its data directory by then. REQUIRES: before start().
+  void tell_waits_to(std::function<void(const ClusterWait&)> listener) {
+    wait_listener_ = std::move(listener);
+  }
 
   // Error: a sentence that says which step failed and why; everything is undone then.
   std::optional<std::string> start();
@@ -73,8 +80,10 @@ class Server {
   // called.
   enum class End : std::uint8_t { kStopped, kPaused, kStartAgain };
   End run();
-  // Any thread. Ends run() within a quarter of a second; the process is to go on without a server.
+  // Any thread. Ends run() within a quarter of a second, and makes a start() that waits for other
+  // nodes fail; the process is to go on without a server.
   void pause() { paused_.store(true, std::memory_order_relaxed); }
+  bool is_paused() const { return paused_.load(std::memory_order_relaxed); }
   // Closes every connection and writes what is to be kept. Takes less than a second.
   void stop();
 
@@ -105,6 +114,8 @@ class Server {
   void close_connection(ConnectionId id, std::string reason);
   // Any thread. See NodeListener. REQUIRES: started and not stopped, in a cluster.
   void tell_node(NodeNumber node, const std::string& message);
+  // Any thread. Null unless the links between nodes use certificates.
+  const TlsCredentials* link_certificates() const;
   // Maintenance: closes what listens for clients, and their connections with 320 CONNECTION_FORCED.
   // Any thread but a shard's, one at a time, as below. REQUIRES: started and not stopped.
   void turn_clients_away(const std::string& reason);
@@ -130,7 +141,10 @@ class Server {
   Failure open_data_directory();
   Failure open_cluster();
   Failure join_cluster();
-  Failure check_standing();
+  Failure check_standing(const StandingReport& report);
+  Failure report_missing_majority();
+  bool should_stop_waiting() const;
+  void report_wait(const ClusterWait& wait);
   void await_other_nodes();
   void forget_lost_nodes();
   Failure make_shards();
@@ -176,6 +190,8 @@ class Server {
   SharedResourceStatus resource_status_;
   bool disk_unknown_ = false;  // and said so
   bool told_of_other_cluster_ = false;
+  std::function<void(const ClusterWait&)> wait_listener_;
+  ClusterWait logged_wait_;
   std::atomic<bool> paused_{false};
   bool starts_again_ = false;  // a step has found that the first ones have to be done anew
   std::atomic<bool> lets_clients_in_{true};

@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "broker/bridge/bridge_plan.h"
+#include "broker/cluster/joining.h"
 #include "broker/config/conf_reader.h"
 #include "broker/definitions/definitions_file.h"
 #include "broker/server/server.h"
@@ -40,6 +41,11 @@ class StartCheck {
     const ManagementConfig& management = config_.management;
     check_data_directory();
     check_definitions();
+    if (const auto fault = check_discovery(config_, DataDirectoryPaths(config_.data_dir))) {
+      fail("cluster_formation", *fault);
+    }
+    if (!config_.cluster.tls.certificate_file.empty())
+      check_tls("cluster.ssl_options", config_.cluster.tls);
     if (const auto fault = check_static_shovels(config_)) fail("shovel.static", *fault);
     if (!config_.tls_listeners.empty()) check_tls("ssl_options", config_.tls);
     if (management.tls_listener) check_tls("management", management.tls);

@@ -205,7 +205,9 @@ TopologyAnswer Execution::operator()(const AddNode& command) {
   constexpr std::size_t kMostNodes = 255;
   const Catalog::Nodes& nodes = catalog_.nodes();
   const auto has_name = [&command](const auto& each) { return each.second->name == command.name; };
-  const auto known = std::ranges::find_if(nodes, has_name);
+  const auto is_renamed = [&](const auto& each) { return each.second->member == command.member; };
+  auto known = std::ranges::find_if(nodes, has_name);
+  if (known == nodes.end()) known = std::ranges::find_if(nodes, is_renamed);
   std::size_t number = 1;
   while (nodes.contains(static_cast<NodeNumber>(number)) && number < kMostNodes) ++number;
   if (known != nodes.end()) number = static_cast<std::size_t>(known->first);
@@ -214,7 +216,7 @@ TopologyAnswer Execution::operator()(const AddNode& command) {
     return {.refused = Refusal{Refusal::Kind::kInvalid, "a cluster has 255 nodes at most"}};
   }
   const MemberId member{static_cast<std::uint64_t>(command.member) >> 8 << 8 | number};
-  const bool is_same = known != nodes.end() && known->second->member == member;
+  const bool is_same = known != nodes.end() && known->second->member == member && has_name(*known);
   if (is_same && !known->second->drained) return {.existed = true};
   state_.apply(NodePut{share(NodeRecord{free, command.name, member})});
   return {};

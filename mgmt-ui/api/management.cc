@@ -125,6 +125,9 @@ class Management final : public ServerExtension, private Services, private NodeL
   void ask_node(NodeNumber node, const NodeRequest& request, ThenNode then) override {
     others_ ? others_->ask(node, request, std::move(then)) : then(std::nullopt);
   }
+  void share_logins(const std::string& news, const std::function<void()>& then) override {
+    others_ ? others_->share_logins(news, then) : then();
+  }
   unsigned shards() const override {
     return static_cast<unsigned>(server_->context().shards.size());
   }
@@ -247,9 +250,13 @@ std::optional<std::string> Management::start(Server& server) {
 
 void Management::meet_other_nodes(NodeNumber self) {
   statistics_.join_cluster(self);
-  OtherNodes::Ports ports{.send = std::bind_front(&Server::tell_node, server_),
-                          .answer = std::bind_front(&Api::answer_node, &api_),
-                          .refresh = std::bind_front(&Management::refresh_own_statistics, this)};
+  OtherNodes::Ports ports{
+      .send = std::bind_front(&Server::tell_node, server_),
+      .answer = std::bind_front(&Api::answer_node, &api_),
+      .refresh = std::bind_front(&Management::refresh_own_statistics, this),
+      .all_logins = [this] { return api_.logins().encode_all(Gate::Clock::now()); },
+      .merge_logins =
+          [this](std::string_view bytes) { api_.logins().merge(bytes, Gate::Clock::now()); }};
   others_ = std::make_unique<OtherNodes>(self, statistics_, directory_.catalog(), std::move(ports));
 }
 
@@ -539,6 +546,11 @@ std::vector<ActiveListener> Management::listeners() const {
     const auto credentials = tls_.find(listener.protocol);
     if (credentials == tls_.end()) continue;
     listener.certificate_expiry = credentials->second->current()->certificate_expiry();
+  }
+  if (const TlsCredentials* links = server_->link_certificates()) {
+    const ClusterConfig& cluster = config_.cluster;
+    listeners.push_back({"clustering", cluster.ip.empty() ? "::" : cluster.ip, cluster.port,
+                         links->current()->certificate_expiry()});
   }
   return listeners;
 }

@@ -4,6 +4,7 @@
 #include "mgmt-ui/api/local/local_address.h"
 #include "mgmt-ui/api/local/local_door.h"
 #include "mgmt-ui/api/local/stopped_node.h"
+#include "mgmt-ui/api/local/waiting_node.h"
 #include "mgmt-ui/api/management.h"
 
 namespace coney::management {
@@ -15,11 +16,26 @@ struct Served {
   std::optional<std::string> failure{};
 };
 
+// The door stays closed during a start that need not wait, so that an answer to `ping` means what
+// it has always meant there: the node serves clients.
+std::optional<std::string> start_server(Server& server, const Config& config, LocalDoor& door) {
+  std::optional<WaitingNode> waiting;
+  server.tell_waits_to([&](const ClusterWait& wait) {
+    waiting ? waiting->update(wait) : void(waiting.emplace(config, server, door, wait));
+  });
+  auto failure = server.start();
+  server.tell_waits_to({});
+  if (failure) door.release();  // Otherwise the management has taken the door over.
+  return failure;
+}
+
 Served serve(const LoadedConfig& loaded, const StorageOptions& storage, LocalDoor& door) {
   for (;;) {
     Server server(loaded.config, system_resources(), storage);
     server.extend(make_management(loaded, &door));
-    if (auto failure = server.start()) return {.failure = std::move(failure)};
+    if (auto failure = start_server(server, loaded.config, door)) {
+      return server.is_paused() ? Served{} : Served{.failure = std::move(failure)};
+    }
     const Server::End end = server.run();
     if (end != Server::End::kStartAgain) return {.end = end};
   }

@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "mgmt-ui/cli/command/command_table.h"
+#include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/usage.h"
 #include "mgmt-ui/cli/node/http_link.h"
 #include "mgmt-ui/cli/node/node_place.h"
@@ -44,7 +45,7 @@ class Run {
     auto node = connect(command, arguments);
     if (!node) return fail(node.error());
     if (!command.waits_for_node) {
-      if (auto wrong = check_node(*node, arguments)) return fail(*wrong);
+      if (auto wrong = check_node(*node, command, arguments)) return fail(*wrong);
     }
     return go(command, arguments, *node);
   }
@@ -57,7 +58,8 @@ class Run {
                     .progress = world_.errors,
                     .interactive = world_.interactive && !arguments.quiet(),
                     .program = program_,
-                    .data_directory = data_directory_};
+                    .data_directory = data_directory_,
+                    .environment = world_.environment};
     if (command.announce && !arguments.quiet() && style_.is_for_people()) {
       const std::string text = command.announce(context);
       if (!text.empty()) world_.output << text << '\n' << std::flush;
@@ -92,14 +94,33 @@ class Run {
     return std::chrono::duration<double>(to_number(text).value_or(kDay));
   }
 
-  // Before anything is said or done: a node answers, and it is the one that -n names.
-  static std::optional<Failure> check_node(Node& node, const Arguments& arguments) {
+  // Before anything is said or done: a node answers, and it is the one that -n names. If -n
+  // names another node of its cluster, it relays the requests.
+  static std::optional<Failure> check_node(Node& node, const Command& command,
+                                           const Arguments& arguments) {
     if (!node.has_link()) return std::nullopt;
     auto name = node.name();
     if (!name) return name.error();
     const auto wanted = arguments.text("node");
     if (!wanted || is_meant(*wanted, *name)) return std::nullopt;
-    return another_node(*wanted, *name);
+    const auto member = command.needs_own_connection ? std::nullopt : find_member(node, *wanted);
+    if (!member) return another_node(*wanted, *name);
+    node.relay_to(*member);
+    name = node.name();
+    if (!name) return name.error();
+    if (*name != *member) return another_node(*wanted, *name);  // A node of 0.2.0 does not relay.
+    return std::nullopt;
+  }
+
+  static std::optional<std::string> find_member(Node& node, const std::string& wanted) {
+    const auto members = node.list("/api/nodes?columns=name");
+    if (!members) return std::nullopt;
+    std::optional<std::string> found;
+    for (const auto& member : *members) {
+      const std::string name = text_at(member, "name");
+      if (name == wanted || (!found && is_meant(wanted, name))) found = name;
+    }
+    return found;
   }
 
   ExitCode say(std::string_view text) {

@@ -33,7 +33,7 @@ FLOORS = {
         ["message", "policy"],
         ["arguments", "auth", "stats"],
         ["config"],
-        [".", "log", "pattern", "transport"],
+        [".", "erlang", "log", "pattern", "transport"],
     ],
     "broker/queue": [
         ["replicated"],

@@ -10,25 +10,54 @@ constexpr ConfigKey kClusterKeys[] = {
     {.key = "cluster_formation.peer_discovery_backend",
      .section = Section::kCluster,
      .fallback = "classic_config",
-     .help = "How a new node discovers its peers: `classic_config` or `dns` (or their long names, "
-             "`rabbit_peer_discovery_...`). Other backends have no effect: the node runs alone "
-             "until it joins a cluster with `coneyctl join_cluster`.",
+     .help = "How a new node discovers its peers: `classic_config`, `dns` or `k8s` (or their long "
+             "names, `rabbit_peer_discovery_...`). With another backend, a node without data "
+             "refuses to start.",
      .set = [](Draft& d, const Name&, const Value& v) { d.node_finder = v.text; }},
     {.key = "cluster_formation.classic_config.nodes.$number",
      .section = Section::kCluster,
-     .help = "A node of the cluster, as `rabbit@host`. Give every node the same list, including "
-             "the node itself. The list has no effect without `cluster.secret`.",
+     .help = "A node of the cluster, as `rabbit@host`. Give every node the same list; a node may "
+             "leave itself out. Without a secret, a node without data refuses to start.",
      .set = [](Draft& d, const Name& n, const Value& v) { d.cluster_nodes[n] = v.text; }},
     {.key = "cluster_formation.dns.hostname",
      .section = Section::kCluster,
      .help = "With `dns`: a host name that resolves to the addresses of all nodes. A reverse "
-             "lookup of each address must return the part of that node's name after the `@`.",
+             "lookup of each address must return the host of that node's name, which may be "
+             "followed by more of the domain.",
      .set = [](Draft& d, const Name&, const Value& v) { d.config.cluster.dns_host = v.text; }},
+    {.key = "cluster_formation.k8s.seed_node",
+     .section = Section::kCluster,
+     .help = "With `k8s`: the node that bootstraps the cluster. When not set, it is the pod with "
+             "the first ordinal.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.cluster.seed_node = v.text; }},
+    {.key = "cluster_formation.k8s.ordinal_start",
+     .section = Section::kCluster,
+     .value = {.type = Type::kInteger, .maximum = kInt32Max},
+     .fallback = "0",
+     .help = "With `k8s`: the first ordinal of the StatefulSet.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.first_ordinal = static_cast<uint32_t>(v.integer); }},
+    {.key = "cluster_formation.discovery_retry_limit",
+     .section = Section::kCluster,
+     .value = {.type = Type::kInteger, .maximum = kInt32Max, .infinity = true, .unlimited = true},
+     .fallback = "30",
+     .help = "For how many intervals a node without data looks for its peers before it bootstraps "
+             "a cluster alone. With `unlimited`, it waits for a majority of them.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.cluster.discovery_retries = limit<uint32_t>(v); }},
+    {.key = "cluster_formation.discovery_retry_interval",
+     .section = Section::kCluster,
+     .value = {.type = Type::kInteger, .maximum = kInt32Max},
+     .fallback = "1000",
+     .help = "Length of such an interval in milliseconds.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.cluster.discovery_interval = milliseconds(v.integer); }},
     {.key = "cluster_formation.target_cluster_size_hint",
      .section = Section::kCluster,
      .value = {.type = Type::kInteger, .minimum = 1, .maximum = 255},
-     .help = "With `dns`: how many nodes must be discovered before they bootstrap a cluster; 2 "
-             "when not set.",
+     .help = "How many nodes the cluster is to have. The health check "
+             "`reached-target-cluster-size` fails until so many have joined, and discovery takes "
+             "this as the size of the cluster.",
      .set =
          [](Draft& d, const Name&, const Value& v) {
            d.config.cluster.size_hint = static_cast<std::size_t>(v.integer);
@@ -46,12 +75,19 @@ constexpr ConfigKey kClusterKeys[] = {
     {.key = "cluster.secret",
      .section = Section::kCluster,
      .help = "Secret that all nodes of the cluster share. It is never sent over the network. When "
-             "not set, it is read from the file `.erlang.cookie` in the data directory. A node "
-             "with a secret is always part of a cluster, if only a one-node cluster that other "
-             "nodes can join.",
+             "not set, it is [RabbitMQ's cookie](clusters.md#the-secret). A node with a secret is "
+             "always part of a cluster, if only a one-node cluster that other nodes can join.",
      .secret = true,
      .coneys_own = true,
      .set = [](Draft& d, const Name&, const Value& v) { d.config.cluster.secret = v.text; }},
+    {.key = "cluster.accepted_secret",
+     .section = Section::kCluster,
+     .help = "A second secret that this node accepts from other nodes, for a "
+             "[rotation](clusters.md#rotating-the-secret-and-the-certificates).",
+     .secret = true,
+     .coneys_own = true,
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.cluster.accepted_secret = v.text; }},
     {.key = "cluster.port",
      .section = Section::kCluster,
      .value = {.type = Type::kInteger, .minimum = 1, .maximum = 65'535},

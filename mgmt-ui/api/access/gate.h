@@ -40,6 +40,7 @@ class Gate {
   std::string open_session(const std::string& user, bool secure, Clock::time_point now);
   // The same, for a browser to forget.
   std::string close_session(const Request& request);
+  LoginSessions& sessions() { return sessions_; }
 
   // Over HTTP, since the start or the last reset.
   struct Attempts {

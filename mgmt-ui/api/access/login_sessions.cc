@@ -1,9 +1,13 @@
 #include "mgmt-ui/api/access/login_sessions.h"
 
 #include <openssl/rand.h>
+#include <openssl/sha.h>
 
 #include <array>
 #include <stdexcept>
+#include <utility>
+
+#include "persistence/fields.h"
 
 namespace coney::management {
 namespace {
@@ -20,30 +24,87 @@ std::string random_token() {
   return token;
 }
 
+std::string digest_of(const std::string& token) {
+  std::string digest(SHA256_DIGEST_LENGTH, '\0');
+  SHA256(reinterpret_cast<const unsigned char*>(token.data()), token.size(),
+         reinterpret_cast<unsigned char*>(digest.data()));
+  return digest;
+}
+
+// The nodes' clocks differ, so a session travels with the time that it has left.
+void write_session(std::string& bytes, const std::string& digest,
+                   const LoginSessions::Session& session, LoginSessions::Clock::time_point now) {
+  if (session.until <= now) return;
+  FieldWriter fields(bytes);
+  fields(digest);
+  fields(session.user);
+  fields(session.password_hash);
+  fields(static_cast<std::uint64_t>((session.until - now) / std::chrono::milliseconds(1)));
+  fields(session.is_closed);
+}
+
 }  // namespace
 
 std::string LoginSessions::open(std::string user, std::string password_hash,
                                 Clock::time_point until) {
-  if (sessions_.size() == kMaxSessions) close(std::string(sessions_.back().first));
   std::string token = random_token();
-  sessions_.emplace_front(token, Session{std::move(user), std::move(password_hash), until});
-  by_token_.emplace(token, sessions_.begin());
+  add(*changed_.insert(digest_of(token)).first, {std::move(user), std::move(password_hash), until});
   return token;
 }
 
-const LoginSessions::Session* LoginSessions::find(const std::string& token, Clock::time_point now) {
-  auto found = by_token_.find(token);
-  if (found == by_token_.end()) return nullptr;
-  if (now < found->second->second.until) return &found->second->second;
-  close(token);
-  return nullptr;
+void LoginSessions::add(const std::string& digest, Session session) {
+  const bool is_closed = session.is_closed;
+  const auto [known, is_new] = sessions_.try_emplace(digest, std::move(session));
+  known->second.is_closed |= is_closed;
+  if (is_new) by_expiry_.emplace(known->second.until, digest);
+  if (sessions_.size() <= kMaxSessions) return;
+  sessions_.erase(by_expiry_.begin()->second);
+  by_expiry_.erase(by_expiry_.begin());
+}
+
+const LoginSessions::Session* LoginSessions::find(const std::string& token,
+                                                  Clock::time_point now) const {
+  const auto found = sessions_.find(digest_of(token));
+  const bool is_open = found != sessions_.end() && !found->second.is_closed;
+  return is_open && now < found->second.until ? &found->second : nullptr;
 }
 
 void LoginSessions::close(const std::string& token) {
-  auto found = by_token_.find(token);
-  if (found == by_token_.end()) return;
-  sessions_.erase(found->second);
-  by_token_.erase(found);
+  const auto found = sessions_.find(digest_of(token));
+  if (found == sessions_.end() || std::exchange(found->second.is_closed, true)) return;
+  changed_.insert(found->first);
+}
+
+std::string LoginSessions::encode_all(Clock::time_point now) const {
+  std::string bytes;
+  for (const auto& [digest, session] : sessions_) write_session(bytes, digest, session, now);
+  return bytes;
+}
+
+std::string LoginSessions::take_news(Clock::time_point now) {
+  std::string bytes;
+  for (const std::string& digest : std::exchange(changed_, {})) {
+    const auto found = sessions_.find(digest);
+    if (found != sessions_.end()) write_session(bytes, digest, found->second, now);
+  }
+  return bytes;
+}
+
+void LoginSessions::merge(std::string_view bytes, Clock::time_point now) {
+  constexpr std::uint64_t kLongest = std::uint64_t{1} << 40;  // The clock must not overflow.
+  for (FieldReader fields(bytes); fields.left() != 0;) {
+    std::string digest;
+    Session session;
+    std::uint64_t left = 0;
+    fields(digest);
+    fields(session.user);
+    fields(session.password_hash);
+    fields(left);
+    fields(session.is_closed);
+    if (!fields.ok()) return;
+    session.until = now + std::chrono::milliseconds(std::min(left, kLongest));
+    add(digest, std::move(session));
+  }
 }
 
 }  // namespace coney::management

@@ -1,20 +1,20 @@
 #pragma once
-// Logins by cookie: a random token stands for a user until it expires. Kept in memory alone;
-// bounded; used by one thread.
+// Logins by cookie: a random token stands for a user until it expires or is closed. The sessions
+// are kept in memory, and the nodes of a cluster merge theirs. A closed session is remembered until
+// it would have expired, so that a merge cannot bring it back. Bounded; used by one thread.
 
 #include <chrono>
-#include <list>
-#include <optional>
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 namespace coney::management {
 
 class LoginSessions {
  public:
   using Clock = std::chrono::steady_clock;
-  static constexpr std::size_t kMaxSessions = 10'000;  // the oldest goes
+  static constexpr std::size_t kMaxSessions = 10'000;  // The one that expires first goes.
 
   // `password_hash`: the session ends when the user's is another.
   std::string open(std::string user, std::string password_hash, Clock::time_point until);
@@ -22,14 +22,25 @@ class LoginSessions {
     std::string user;
     std::string password_hash;
     Clock::time_point until;
+    bool is_closed = false;
   };
   // Null: there is none, or not any more.
-  const Session* find(const std::string& token, Clock::time_point now);
+  const Session* find(const std::string& token, Clock::time_point now) const;
   void close(const std::string& token);
 
+  // These encode all sessions, and those that were opened or closed here since the last call. The
+  // bytes hold digests of the tokens, with which nobody can log in.
+  std::string encode_all(Clock::time_point now) const;
+  std::string take_news(Clock::time_point now);
+  // Takes what another node has encoded. Ignores everything from the first malformed session on.
+  void merge(std::string_view bytes, Clock::time_point now);
+
  private:
-  std::list<std::pair<std::string, Session>> sessions_;  // the newest in front
-  std::unordered_map<std::string, std::list<std::pair<std::string, Session>>::iterator> by_token_;
+  void add(const std::string& digest, Session session);
+
+  std::map<std::string, Session> sessions_;  // By the digest of the token.
+  std::set<std::pair<Clock::time_point, std::string>> by_expiry_;
+  std::set<std::string> changed_;
 };
 
 }  // namespace coney::management

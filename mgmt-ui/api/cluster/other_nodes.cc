@@ -82,6 +82,8 @@ void OtherNodes::receive(NodeNumber from, std::string_view message) {
       return answer(from, kind, message);
     case Kind::kAnswer:
       return take_answer(message);
+    case Kind::kLogins:
+      return ports_.merge_logins(message);
   }
 }
 
@@ -95,6 +97,7 @@ void OtherNodes::tick() {
 
 void OtherNodes::welcome(NodeNumber node) {
   listening_.insert(node);
+  send(node, Kind::kLogins, ports_.all_logins());
   send(node, Kind::kBegins);
   for (const std::string& part : shared_.state()) send(node, Kind::kState, part);
   send(node, Kind::kSums, shared_.sums());
@@ -117,6 +120,12 @@ void OtherNodes::refresh(const std::function<void()>& then) {
   }
 }
 
+// Messages arrive in order, so the answer to a refresh shows that the logins have arrived.
+void OtherNodes::share_logins(const std::string& news, const std::function<void()>& then) {
+  for (const NodeNumber node : listening_) send(node, Kind::kLogins, news);
+  refresh(then);
+}
+
 // ---- requests ----
 
 void OtherNodes::ask(NodeNumber node, const NodeRequest& request, ThenNode then) {
@@ -125,8 +134,9 @@ void OtherNodes::ask(NodeNumber node, const NodeRequest& request, ThenNode then)
 }
 
 void OtherNodes::ask(NodeNumber node, Kind kind, const NodeRequest& request, ThenNode then) {
-  const unsigned patience =
-      request.request.method == Method::kGet ? kPatienceToRead : kPatienceToChange;
+  const bool is_quick =
+      request.request.method == Method::kGet && request.request.header(kNodeHeader).empty();
+  const unsigned patience = is_quick ? kPatienceToRead : kPatienceToChange;
   questions_.emplace(++last_question_, Question{node, ticks_ + patience, std::move(then)});
   std::string bytes;
   FieldWriter fields(bytes);

@@ -1,6 +1,6 @@
 #pragma once
-// The protocol between the management services of a cluster's nodes. It carries statistics, and
-// requests that only one node can answer. A node is sent nothing until it has announced that it
+// The protocol between the management services of a cluster's nodes. It carries statistics, logins,
+// and requests that only one node can answer. A node is sent nothing until it has announced that it
 // listens. Used by the management's thread.
 
 #include <functional>
@@ -23,6 +23,9 @@ class OtherNodes {
     std::function<void(NodeRequest, Respond)> answer;
     // Calls back once share() has received all statistics that this node's shards have counted.
     std::function<void(std::function<void()>)> refresh;
+    // These give all logins that this node knows, and take those of another node.
+    std::function<std::string()> all_logins;
+    std::function<void(std::string_view)> merge_logins;
   };
   // `statistics` and `catalog` must outlive this object.
   OtherNodes(NodeNumber self, Statistics& statistics, const Catalog& catalog, Ports ports)
@@ -38,6 +41,8 @@ class OtherNodes {
   void ask(NodeNumber node, const NodeRequest& request, ThenNode then);
   // Calls `then` once the statistics include all that has happened on the other nodes until now.
   void refresh(const std::function<void()>& then);
+  // Calls `then` once the other nodes have the logins, or have not answered in time.
+  void share_logins(const std::string& news, const std::function<void()>& then);
 
  private:
   // The first byte of a message. A node ignores kinds that it does not know.
@@ -49,7 +54,8 @@ class OtherNodes {
     kRefresh,
     kRequest,
     kAnswer,
-    kSums
+    kSums,
+    kLogins,
   };
   struct Question {
     NodeNumber node{};

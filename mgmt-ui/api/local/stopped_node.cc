@@ -3,15 +3,12 @@
 #include <signal.h>
 
 #include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
 
 #include "broker/cluster/joining.h"
 #include "broker/log/log.h"
 #include "broker/server/server.h"
+#include "mgmt-ui/api/local/idle_api.h"
 #include "mgmt-ui/api/local/local_door.h"
-#include "mgmt-ui/api/resources/resources.h"
-#include "mgmt-ui/api/server/http_server.h"
 #include "persistence/data_directory.h"
 
 namespace coney::management {
@@ -22,24 +19,12 @@ using log::Category;
 
 constexpr std::chrono::milliseconds kSignalCheck{100};
 
-RouteTable routes() {
-  RouteTable table;
-  add_coney_node(table);
-  add_node_life(table);
-  return table;
-}
-
 }  // namespace
 
 class StoppedNode::State final : private Services {
  public:
   State(const Config& config, LocalDoor& door, std::string start_failure)
-      : config_(config),
-        door_(door),
-        start_failure_(std::move(start_failure)),
-        io_(std::make_unique<asio::io_context>(1)),
-        api_(directory_, *this, routes()),
-        http_(*io_, api_) {
+      : config_(config), door_(door), start_failure_(std::move(start_failure)) {
     auto data = DataDirectory::open(config.data_dir);
     if (data) {
       data_.emplace(std::move(*data));
@@ -47,48 +32,36 @@ class StoppedNode::State final : private Services {
       log::error(Category::kStorage, "{}", data.error().message);
     }
   }
-  ~State() override {
-    door_.release();
-    io_.reset();  // what runs on it refers to the rest
-  }
+  ~State() override { door_.release(); }
 
   Next wait() {
-    if (auto failure = open_door()) log::error(Category::kDefault, "{}", *failure);
-    const auto work = asio::make_work_guard(*io_);
+    api_.serve(door_);
+    const auto work = asio::make_work_guard(api_.loop());
     while (!starting_ && !ending_) {
-      io_->restart();
-      io_->run_for(kSignalCheck);
+      api_.loop().restart();
+      api_.loop().run_for(kSignalCheck);
       const int signal = wait_for_signal(std::chrono::milliseconds(0));
       if (signal == SIGTERM || signal == SIGINT) return Next::kEnd;
       if (signal == SIGHUP) log::reopen();
     }
-    io_->restart();
-    io_->poll();  // the answer goes out
+    api_.loop().restart();
+    api_.loop().poll();  // the answer goes out
     return ending_ ? Next::kEnd : Next::kStart;
   }
 
  private:
-  std::optional<std::string> open_door() {
-    return door_.open([this](FileDescriptor socket, Peer peer) {
-      auto held = std::make_shared<FileDescriptor>(std::move(socket));
-      asio::post(*io_, [this, held, peer = std::move(peer)] {
-        http_.serve(std::move(*held), peer, nullptr);
-      });
-    });
-  }
-
   const Config& config() const override { return config_; }
   void submit(TopologyCommand, Then) override {}  // none of the paths does
   App app() const override { return starting_ ? App::kStarting : App::kStopped; }
   std::string start_failure() const override { return start_failure_; }
   void stop_node() override {
     ending_ = true;
-    io_->stop();
+    api_.loop().stop();
   }
   void start_app() override {
     start_failure_.clear();
     starting_ = true;
-    io_->stop();
+    api_.loop().stop();
   }
   std::optional<std::string> join_cluster(const std::string& node) override {
     if (!data_) return "the node could not open its data directory";
@@ -117,10 +90,7 @@ class StoppedNode::State final : private Services {
   std::string start_failure_;
   bool starting_ = false, ending_ = false;
   std::optional<DataDirectory> data_;
-  std::unique_ptr<asio::io_context> io_;
-  Directory directory_;
-  Api api_;
-  HttpServer http_;
+  IdleApi api_{*this};
 };
 
 StoppedNode::StoppedNode(const Config& config, LocalDoor& door, std::string start_failure)

@@ -7,6 +7,7 @@
 #include "broker/log/log_level.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/resources/limit_json.h"
+#include "mgmt-ui/api/resources/node_facts.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
@@ -26,6 +27,16 @@ Services::App state_of(const Services& services) {
   return counting ? Services::App::kStarting : services.app();
 }
 
+json::value wait_to_json(const std::optional<ClusterWait>& wait) {
+  if (!wait) return nullptr;
+  json::array nodes;
+  for (const AwaitedNode& node : wait->nodes) {
+    nodes.push_back(
+        json::object{{"name", node.name}, {"reachable", node.is_reachable}, {"state", node.state}});
+  }
+  return json::object{{"goal", wait->goal}, {"nodes", std::move(nodes)}};
+}
+
 Reply show_node(Call& call) {
   const Config& config = call.config();
   const AlarmState alarms = call.services.alarms();
@@ -33,6 +44,8 @@ Reply show_node(Call& call) {
       json::object{{"name", config.node_name},
                    {"state", kStates[static_cast<std::size_t>(state_of(call.services))]},
                    {"start_failure", call.services.start_failure()},
+                   {"waiting", wait_to_json(call.services.cluster_wait())},
+                   {"reached_target_cluster_size", has_target_cluster_size(call)},
                    {"stalled", call.services.is_stalled()},
                    {"mem_alarm", alarms.memory},
                    {"disk_free_alarm", alarms.disk},

@@ -5,6 +5,7 @@
 #include "broker/arguments/resource_text.h"
 #include "broker/pattern/pattern.h"
 #include "broker/transport/tls_context.h"
+#include "mgmt-ui/api/resources/node_facts.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
 #include "mgmt-ui/api/routing/forwarding.h"
@@ -214,6 +215,12 @@ Reply check_ready(Call& call) {
   return unhealthy({}, "There is no listener for clients");
 }
 
+Reply check_cluster_size(Call& call) {
+  if (has_target_cluster_size(call)) return healthy();
+  return unhealthy({{"target_cluster_size", call.config().cluster.size_hint}},
+                   "The cluster has not reached its target size");
+}
+
 // The definitions have come from the disk before the API is there.
 Reply check_store(Call&) {
   return healthy();
@@ -267,6 +274,8 @@ void add_health(RouteTable& table) {
       {"/api/health/checks/below-node-connection-limit", unless_stalled<check_connection_limit>,
        Need::kNothing},
       {"/api/health/checks/ready-to-serve-clients", unless_stalled<check_ready>, Need::kNothing},
+      {"/api/health/checks/reached-target-cluster-size", unless_stalled<check_cluster_size>,
+       Need::kNothing},
       {"/api/health/checks/metadata-store/initialized", unless_stalled<check_store>},
       {"/api/health/checks/metadata-store/initialized/with-data",
        unless_stalled<check_store_with_data>},

@@ -40,6 +40,16 @@ boost::system::result<Credentials, Answer> credentials_of(const Request& request
   return Credentials{std::string(*user), std::string(*password)};
 }
 
+// Behind a load balancer the next request may go to another node, so the answer waits for the
+// others.
+Reply answer_when_shared(Call& call, Answer answer) {
+  std::string news = call.gate.sessions().take_news(Gate::Clock::now());
+  if (news.empty()) return answer;
+  return Later([&call, news = std::move(news), answer = std::move(answer)](const Respond& respond) {
+    call.services.share_logins(news, [answer, respond] { respond(answer); });
+  });
+}
+
 Reply log_in(Call& call) {
   auto given = credentials_of(call.request);
   if (!given) return given.error();
@@ -52,13 +62,13 @@ Reply log_in(Call& call) {
       {"token", {{"type", "basic"}, {"value", base64(given->user + ":" + given->password)}}}});
   const bool secure = call.request.header("x-forwarded-proto") == "https";
   answer.headers.emplace_back("set-cookie", call.gate.open_session(caller.name, secure, now));
-  return answer;
+  return answer_when_shared(call, std::move(answer));
 }
 
 Reply log_out(Call& call) {
   Answer answer = no_content();
   answer.headers.emplace_back("set-cookie", call.gate.close_session(call.request));
-  return answer;
+  return answer_when_shared(call, std::move(answer));
 }
 
 }  // namespace

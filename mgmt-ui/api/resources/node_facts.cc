@@ -46,7 +46,7 @@ std::string_view description_of_mechanism(std::string_view name) {
 }
 
 json::value socket_options(const Config& config, const ActiveListener& listener) {
-  if (listener.protocol.starts_with("http")) return json::object{{"port", listener.port}};
+  if (!listener.protocol.starts_with("amqp")) return json::object{{"port", listener.port}};
   return json::object{{"backlog", config.tcp_listen.backlog},
                       {"nodelay", config.tcp_listen.nodelay},
                       {"linger", json::array{true, 0}},
@@ -84,7 +84,8 @@ json::array listeners(const Call& call) {
                      {"ip_address", each.address},
                      {"port", each.port},
                      {"socket_opts", socket_options(call.config(), each)},
-                     {"tls", each.protocol == "https" || each.protocol == "amqp/ssl"}};
+                     {"tls", each.protocol == "https" || each.protocol == "amqp/ssl" ||
+                                 each.protocol == "clustering"}};
     if (each.certificate_expiry) {
       const auto since = each.certificate_expiry->time_since_epoch();
       row["certificate_expires_at"] =

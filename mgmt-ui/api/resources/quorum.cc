@@ -201,29 +201,44 @@ Reply shrink(Call& call) {
 }
 
 // Each node is to lead as many queues as the others. Who is asked to may still refuse.
-Reply rebalance(Call& call) {
+void spread_leaders(Call& call, const std::vector<const CatalogQueue*>& queues) {
   std::map<NodeNumber, std::size_t> leads;
   for (const auto& [number, node] : call.catalog().nodes()) {
     if (is_online(call, number) && !node->drained) leads[number] = 0;
   }
-  const QueueChoice all{*Pattern::compile(""), *Pattern::compile(""), false};
-  for_each_replicated(call, all, [&](const CatalogQueue& queue) {
-    const auto leader = leads.find(leader_of(call, queue));
+  for (const CatalogQueue* queue : queues) {
+    const auto leader = leads.find(leader_of(call, *queue));
     if (leader != leads.end()) ++leader->second;
-  });
-  for_each_replicated(call, all, [&](const CatalogQueue& queue) {
-    const auto from = leads.find(leader_of(call, queue));
-    if (from == leads.end()) return;
+  }
+  for (const CatalogQueue* queue : queues) {
+    const auto from = leads.find(leader_of(call, *queue));
+    if (from == leads.end()) continue;
     auto to = from;
-    for (const MemberId member : queue.members) {
+    for (const MemberId member : queue->members) {
       const auto other = leads.find(node_of(member));
       if (other != leads.end() && other->second < to->second) to = other;
     }
-    if (from->second <= to->second + 1) return;
+    if (from->second <= to->second + 1) continue;
     --from->second;
     ++to->second;
-    call.services.ask(queue.id, TransferCall{to->first}, [](const QueueAnswer&) {});
+    call.services.ask(queue->id, TransferCall{to->first}, [](const QueueAnswer&) {});
+  }
+}
+
+Reply rebalance(Call& call) {
+  const std::string_view type = call.request.parameter("type").value_or("all");
+  const auto vhosts = Pattern::compile(call.request.parameter("vhost_pattern").value_or(""));
+  const auto queues = Pattern::compile(call.request.parameter("queue_pattern").value_or(""));
+  if (!vhosts) return bad_request(json::string(vhosts.error().message));
+  if (!queues) return bad_request(json::string(queues.error().message));
+  if (type != "all" && type != "classic" && type != "quorum" && type != "stream") {
+    return bad_request("type must be all, classic, quorum or stream");
+  }
+  std::vector<const CatalogQueue*> chosen;
+  for_each_replicated(call, {*vhosts, *queues}, [&](const CatalogQueue& queue) {
+    if (type == "all" || type == queue.record->type) chosen.push_back(&queue);
   });
+  spread_leaders(call, chosen);
   return no_content();
 }
 

@@ -63,6 +63,16 @@ bool hides_vhost(const Operation& operation, const Call& call) {
   return false;
 }
 
+bool is_for_another_node(const Request& request, const Config& config) {
+  const std::string_view node = request.header(kNodeHeader);
+  return !node.empty() && node != config.node_name;
+}
+
+bool needs_current_statistics(const Operation& operation, const Request& request) {
+  const bool is_wanted = request.header("cache-control") == "no-cache";
+  return operation.is_current || (is_wanted && is_safe(request.method));
+}
+
 // Connections are no definitions, and can be closed without a majority.
 bool deletes_from_cluster(const Call& call) {
   return call.request.method == Method::kDelete && call.catalog().nodes().size() > 1 &&
@@ -113,6 +123,12 @@ bool Api::strip_prefix(Request& request) const {
 
 // Neither an endpoint nor below one. While the node is stopped there are few.
 Answer Api::outside(const Request& request) const {
+  if (const auto wait = services_.cluster_wait()) {
+    const std::string reason =
+        "this command requires the 'rabbit' app to be running on the target node. The node is " +
+        to_string(*wait);
+    return error_answer(503, "wrong_state", boost::json::string(reason));
+  }
   if (services_.app() != Services::App::kRunning) {
     return error_answer(503, "wrong_state",
                         "this command requires the 'rabbit' app to be running on the target node. "
@@ -143,11 +159,13 @@ std::variant<Answer, Api::Admitted> Api::admit_to(const Route& route, Request& r
     return error_answer(403, "forbidden", "Cross-site requests are not allowed.");
   }
   Caller caller;
-  if (operation.need != Need::kNothing) {
+  const Need need =
+      is_for_another_node(request, services_.config()) ? Need::kAdministrator : operation.need;
+  if (need != Need::kNothing) {
     auto checked = gate_.check(request, now_());
     if (auto* answer = std::get_if<Answer>(&checked)) return std::move(*answer);
     caller = std::get<Caller>(std::move(checked));
-    if (!caller.meets(operation.need)) return not_authorised(refusal_text(operation.need));
+    if (!caller.meets(need)) return not_authorised(refusal_text(need));
   }
   if (is_safe(request.method) && !accepts_json(request) && !operation.any_type) {
     return empty_answer(406);
@@ -158,22 +176,24 @@ std::variant<Answer, Api::Admitted> Api::admit_to(const Route& route, Request& r
   bind_names(route, *call);
   if (operation.need != Need::kNothing && hides_vhost(operation, *call))
     return not_found("Not Found");
-  const bool wants_current = request.header("cache-control") == "no-cache";
-  call->is_current = operation.is_current || (wants_current && is_safe(request.method));
+  call->is_current = needs_current_statistics(operation, request);
   return Admitted{std::move(call), &operation, operation.max_body, route.allow()};
 }
 
 void Api::answer_node(NodeRequest asked, Respond respond) {
   const Route* route = routes_.find(asked.request.path);
   const Operation* operation = route ? route->find(asked.request.method) : nullptr;
-  if (!operation) return respond(no_such_object());
+  if (!operation || is_for_another_node(asked.request, services_.config())) {
+    return respond(no_such_object());
+  }
   auto call = std::make_shared<Call>(
       make_call(std::move(asked.request), directory_, services_, gate_, snapshots_));
   call->caller = {std::move(asked.user), std::move(asked.tags),
                   call->request.peer.local_user.has_value()};
   if (!call->caller.meets(operation->need))
     return respond(not_authorised(refusal_text(operation->need)));
-  call->is_passed_on = true;
+  call->is_passed_on = call->request.header(kNodeHeader).empty();
+  call->is_current = !call->is_passed_on && needs_current_statistics(*operation, call->request);
   bind_names(*route, *call);
   carry_out({std::move(call), operation, operation->max_body, {}}, std::move(respond));
 }
@@ -186,6 +206,9 @@ void Api::carry_out(Admitted admitted, Respond respond) {
     if (answer.rest) answer.owner = call;
     respond(std::move(answer));
   };
+  if (is_for_another_node(admitted.call->request, services_.config())) {
+    return relay(*admitted.call, finish);
+  }
   if (deletes_from_cluster(*admitted.call)) {
     finish = retry_if_not_found(*admitted.operation, admitted.call, std::move(finish));
   }

@@ -42,6 +42,7 @@ class Api {
   // Lets go of requests that wait for something of its own. REQUIRES: none comes any more.
   void stop() { snapshots_.forget(); }
 
+  LoginSessions& logins() { return gate_.sessions(); }
   const RouteTable& routes() const { return routes_; }
 
  private:

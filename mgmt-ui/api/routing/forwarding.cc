@@ -15,14 +15,18 @@ void respond_by(Handler handler, Call& call, const Respond& respond) {
   std::get<Later>(reply)(respond);
 }
 
+Answer node_is_down(const std::string& name) {
+  return error_answer(503, "node_down", json::string("Node " + name + " does not answer"));
+}
+
 void ask_one_node(const Operation& operation, Call& call, NodeNumber node, const Respond& respond) {
-  call.services.ask_node(
-      node, same_request(call), [&, node, respond](std::optional<Answer> answer) {
-        if (answer) return respond(std::move(*answer));
-        if (operation.if_node_is_down) return respond_by(operation.if_node_is_down, call, respond);
-        const std::string name(call.catalog().node_name(node));
-        respond(error_answer(503, "node_down", json::string("Node " + name + " does not answer")));
-      });
+  call.services.ask_node(node, same_request(call),
+                         [&, node, respond](std::optional<Answer> answer) {
+                           if (answer) return respond(std::move(*answer));
+                           if (operation.if_node_is_down)
+                             return respond_by(operation.if_node_is_down, call, respond);
+                           respond(node_is_down(std::string(call.catalog().node_name(node))));
+                         });
 }
 
 void ask_all_nodes(const Operation& operation, Call& call, const std::vector<NodeNumber>& nodes,
@@ -103,6 +107,18 @@ Reply dispatch(const Operation& operation, Call& call) {
   }
   if (nodes.empty()) return operation.handler(call);
   return Later([&, nodes](const Respond& then) { ask_all_nodes(operation, call, nodes, then); });
+}
+
+void relay(Call& call, const Respond& respond) {
+  const std::string name(call.request.header(kNodeHeader));
+  const auto node = other_node(call, name);
+  if (!node) return respond(bad_request(json::string("The cluster has no node " + name)));
+  NodeRequest request = same_request(call);
+  request.request.headers.emplace_back(kNodeHeader, name);
+  request.request.headers.emplace_back("cache-control", call.request.header("cache-control"));
+  call.services.ask_node(*node, request, [name, respond](std::optional<Answer> answer) {
+    respond(answer ? std::move(*answer) : node_is_down(name));
+  });
 }
 
 std::vector<json::object> rows_in(const NodeAnswers& answers, std::string_view field) {

@@ -34,6 +34,10 @@ Operation at_all_nodes(Operation operation, MakeNodeRequest request = same_reque
 // For the router: runs the operation's handler, or has other nodes answer as the operation says.
 Reply dispatch(const Operation& operation, Call& call);
 
+// For the router: has the node that kNodeHeader names answer the call. REQUIRES: it is not this
+// node.
+void relay(Call& call, const Respond& respond);
+
 // The elements of the lists that the answers are, or have in this field.
 std::vector<boost::json::object> rows_in(const NodeAnswers& answers, std::string_view field = {});
 

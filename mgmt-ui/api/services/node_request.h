@@ -5,12 +5,17 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "mgmt-ui/api/http/answer.h"
 #include "mgmt-ui/api/http/request.h"
 
 namespace coney::management {
+
+// With this header an administrator has the named node answer a request as if it had been sent
+// there.
+inline constexpr std::string_view kNodeHeader = "x-coney-node";
 
 struct NodeRequest {
   Request request;  // with path and query, without target and the path's prefix

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/bridge/bridge_status.h"
+#include "broker/cluster/cluster_wait.h"
 #include "broker/cluster/recovering.h"
 #include "broker/config/config.h"
 #include "broker/config/config_loader.h"
@@ -69,6 +70,11 @@ class Services {
   virtual bool has_current_definitions() const { return true; }
   // `then` is called on the management's thread.
   virtual void ask_node(NodeNumber, const NodeRequest&, ThenNode then) { then(std::nullopt); }
+  // Sends LoginSessions::take_news() to the other nodes. `then` is called on the management's
+  // thread, once the nodes that answer have the news.
+  virtual void share_logins(const std::string& /*news*/, const std::function<void()>& then) {
+    then();
+  }
 
   // ---- queues and their shards ----
   virtual unsigned shards() const { return 1; }
@@ -120,6 +126,8 @@ class Services {
   // While it does not serve clients (see stop_app()): why nothing but the node itself is answered.
   enum class App : std::uint8_t { kRunning, kStopped, kStarting };
   virtual App app() const { return App::kRunning; }
+  // Is set while the start waits for other nodes.
+  virtual std::optional<ClusterWait> cluster_wait() const { return std::nullopt; }
   // Why the last start failed; empty: it did not.
   virtual std::string start_failure() const { return {}; }
   // Listeners and connections go; the process stays and answers through the local socket.

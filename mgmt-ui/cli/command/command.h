@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/config/conf_file.h"
 #include "mgmt-ui/cli/arguments/arguments.h"
 #include "mgmt-ui/cli/node/node.h"
 #include "mgmt-ui/cli/output/outcome.h"
@@ -26,6 +27,7 @@ struct Context {
   std::string_view program;
   // Of a node on this machine, for what can be done when it has ended; empty: it is elsewhere.
   std::string data_directory{};
+  Environment environment{};
 
   // REQUIRES: there is one (min_arguments).
   const std::string& argument(std::size_t index) const {
@@ -56,6 +58,9 @@ struct Command {
   bool needs_node = true;
   int timeout = 60;             // seconds, when none is given
   bool waits_for_node = false;  // it need not answer yet
+  // -n cannot reach another node with this command: a stopped node has no links, and they carry no
+  // streams.
+  bool needs_own_connection = false;
 };
 
 }  // namespace coney::cli

@@ -28,7 +28,9 @@ std::vector<bool> matched(std::string_view one, std::string_view other, std::str
 
 std::vector<CommandGroup> command_groups(std::string_view program) {
   if (program == kPluginsProgram) {
-    return {{"Help", help_commands()}, {"Plugins", plugin_commands()}};
+    return {{"Help", help_commands()},
+            {"Plugins", plugin_commands()},
+            {"Changing plugins", plugin_change_commands()}};
   }
   return {
       {"Help", help_commands()},

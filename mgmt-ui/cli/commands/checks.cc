@@ -6,6 +6,7 @@
 
 #include "mgmt-ui/api/http/request.h"
 #include "mgmt-ui/cli/command/node_report.h"
+#include "mgmt-ui/cli/command/wait_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 namespace coney::cli::checks {
@@ -20,7 +21,7 @@ constexpr Option kQuorumOptions[] = {{"across-all-vhosts", 0, Option::Kind::kFla
 
 // ---- running ----
 
-Outcome check_running(Context& context) {
+Outcome is_running(Context& context) {
   auto self = context.node.get("/api/coney/node");
   if (!self) return self.error();
   const std::string name = node_name(context);
@@ -35,6 +36,13 @@ Outcome check_running(Context& context) {
                fmt::format("RabbitMQ on node {} is not running or has not fully booted yet (check "
                            "with is_booting)",
                            name));
+}
+
+// Orchestrators use check_running as a liveness probe, and may start the next node only when it has
+// passed. So a node that waits for other nodes passes, although it serves no clients yet.
+Outcome check_running(Context& context) {
+  const auto wait = get_wait(context);
+  return wait ? Outcome(Message{wait_text(*wait)}) : is_running(context);
 }
 
 Outcome is_booting(Context& context) {
@@ -343,7 +351,8 @@ constexpr Command kCommands[] = {
      .help = "Fails when a listener does not accept a TCP connection",
      .run = check_port_connectivity,
      .announce = announce_connectivity,
-     .options = kAddressOption},
+     .options = kAddressOption,
+     .needs_own_connection = true},
     {.name = "check_port_listener",
      .usage = "<port> [--timeout <timeout>]",
      .help = "Fails when the node has no listener on the port",
@@ -376,7 +385,7 @@ constexpr Command kCommands[] = {
     {.name = "is_running",
      .usage = "[--timeout <timeout>]",
      .help = "Tells whether the node is running",
-     .run = check_running,
+     .run = is_running,
      .announce = announce_is_running},
     {.name = "listeners",
      .usage = "[--timeout <timeout>]",

@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 
+#include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
+#include "mgmt-ui/cli/commands/stopping.h"
 
 // Who belongs to the cluster.
 
@@ -12,13 +14,43 @@ namespace {
 
 constexpr Option kJoinOptions[] = {{"disc", 0, Option::Kind::kFlag}};  // all nodes are that
 
-Outcome join(Context& context) {
+Outcome join_stopped_node(Context& context) {
   auto name = context.node.name();
   if (!name) return name.error();
   auto done = context.node.post("/api/coney/join-cluster",
                                 json::object{{"node", *name}, {"member", context.argument(0)}});
   if (!done) return done.error();
   return Done{};
+}
+
+// A node that runs is stopped first and started afterwards, also if it could not join.
+Outcome join(Context& context) {
+  auto self = context.node.get("/api/coney/node");
+  if (!self) return self.error();
+  if (text_at(self->as_object(), "state") == "stopped") return join_stopped_node(context);
+  if (context.argument(0) == node_name(context)) {
+    return error(ExitCode::kUnavailable, "a node cannot join itself");
+  }
+  if (const auto members = context.node.list("/api/nodes?columns=name")) {
+    const auto is_it = [&](const auto& node) {
+      return text_at(node, "name") == context.argument(0);
+    };
+    if (std::ranges::any_of(*members, is_it))
+      return Message{"The node is already a member of this cluster"};
+    if (members->size() > 1) {
+      return error(ExitCode::kUnavailable, "the node is part of another cluster; see 'reset'");
+    }
+  }
+  // A node that is stopped answers only at its local socket, and could not be started again.
+  if (context.data_directory.empty()) return join_stopped_node(context);
+  if (Outcome stopped = stopping::stop_app(context); std::holds_alternative<Failure>(stopped)) {
+    return stopped;
+  }
+  Outcome joined = join_stopped_node(context);
+  if (!std::holds_alternative<Failure>(joined)) return stopping::start_app(context);
+  // The node may go back to looking for its cluster, so its start is not awaited.
+  context.node.post("/api/coney/start-app", json::object{{"node", node_name(context)}});
+  return joined;
 }
 
 Outcome forget(Context& context) {
@@ -45,12 +77,14 @@ constexpr Command kCommands[] = {
      .announce = announce_forget},
     {.name = "join_cluster",
      .usage = "[--disc] <existing_cluster_member>",
-     .help = "Joins another node's cluster and deletes this node's data; run stop_app first",
+     .help =
+         "Joins another node's cluster and deletes this node's data, unless it is a member already",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = join,
      .announce = announce_join,
-     .options = kJoinOptions},
+     .options = kJoinOptions,
+     .needs_own_connection = true},
 };
 
 }  // namespace

@@ -22,6 +22,7 @@ std::span<const Command> status_commands();
 std::span<const Command> fact_commands();
 std::span<const Command> feature_flag_commands();
 std::span<const Command> plugin_commands();
+std::span<const Command> plugin_change_commands();
 std::span<const Command> check_commands();
 std::span<const Command> user_commands();
 std::span<const Command> permission_commands();

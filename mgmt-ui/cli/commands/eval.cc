@@ -124,6 +124,13 @@ Result<Term> node(Context& context, const std::vector<Term>&) {
   return atom(node_name(context));
 }
 
+// The startup probe of RabbitMQ's cluster operator.
+Result<Term> reached_target_size(Context& context, const std::vector<Term>&) {
+  auto self = context.node.get("/api/coney/node");
+  if (!self) return self.error();
+  return atom(self->as_object()["reached_target_cluster_size"] == true ? "true" : "false");
+}
+
 // ---- what is done with a value ----
 
 Result<Term> length(Context&, const std::vector<Term>& arguments) {
@@ -157,6 +164,7 @@ constexpr Function kFunctions[] = {
     {"rabbit_alarm", "set_alarm", 1, 1, set_alarm},
     {"rabbit_alarm", "clear_alarm", 1, 1, clear_alarm},
     {"rabbit_alarm", "get_alarms", 0, 0, get_alarms},
+    {"rabbit_nodes", "reached_target_cluster_size", 0, 0, reached_target_size},
 };
 
 // Null: there is no such function.
@@ -258,7 +266,8 @@ Outcome eval(Context& context) {
       return refused(
           fmt::format("{} is not supported: Coney is not written in Erlang, and eval supports only "
                       "application:set_env and get_env of {}, rabbit_alarm:set_alarm, clear_alarm "
-                      "and get_alarms, node(), length, element and lists:member. Nothing was "
+                      "and get_alarms, rabbit_nodes:reached_target_cluster_size, node(), length, "
+                      "element and lists:member. Nothing was "
                       "evaluated. See '{} help' for an equivalent command.",
                       to_text(*unknown), known_keys(), context.program));
     }

@@ -131,14 +131,16 @@ constexpr Command kCommands[] = {
      .run = log_tail,
      .announce = announce_tail,
      .options = kTailOptions,
-     .check = check_number},
+     .check = check_number,
+     .needs_own_connection = true},
     {.name = "log_tail_stream",
      .usage = "[--duration|-d <seconds>]",
      .help = "Prints the log as it is written",
      .run = log_tail_stream,
      .announce = announce_stream,
      .options = kStreamOptions,
-     .check = check_duration},
+     .check = check_duration,
+     .needs_own_connection = true},
 };
 
 }  // namespace

@@ -3,8 +3,7 @@
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
-// rabbitmq-plugins: what RabbitMQ has as plugins and Coney has built in. Nothing can be enabled or
-// disabled, and scripts that only make sure of what they need go on.
+// rabbitmq-plugins: what RabbitMQ has as plugins and Coney has built in.
 
 namespace coney::cli::plugins {
 
@@ -116,51 +115,16 @@ Outcome is_enabled(Context& context) {
   return Message{text};
 }
 
-// What is built in is enabled already; of the rest it is said that there is no such thing.
-Outcome enable(Context& context) {
-  const auto plugins = known_plugins(context);
-  if (!plugins) return plugins.error();
-  for (const std::string& name : context.arguments.positional()) {
-    const Plugin* plugin = find(*plugins, name);
-    if (plugin && plugin->built_in) continue;
-    return error(
-        ExitCode::kUnavailable,
-        fmt::format("Coney has no plugins, and the functionality of {} is not built in", name));
-  }
-  return Message{"Plugin configuration unchanged."};
-}
-
-Outcome disable(Context& context) {
-  const auto plugins = known_plugins(context);
-  if (!plugins) return plugins.error();
-  for (const std::string& name : context.arguments.positional()) {
-    const Plugin* plugin = find(*plugins, name);
-    if (!plugin || !plugin->built_in) continue;
-    return error(ExitCode::kUnavailable,
-                 fmt::format("{} is built in and cannot be disabled", name));
-  }
-  return Message{"Plugin configuration unchanged."};
-}
-
 Outcome directories(Context&) {
   return Message{"Coney has no plugin directories: it loads no external code"};
 }
 
-std::string names_of(const Context& context) {
-  return fmt::format("{}", fmt::join(context.arguments.positional(), "\n"));
-}
 std::string announce_list(const Context& context) {
   return fmt::format("Listing plugins with pattern \"{}\" ...", pattern_of(context));
 }
 std::string announce_is_enabled(const Context& context) {
   return fmt::format("Asking node {} if plugin {} is enabled...", node_name(context),
                      fmt::join(context.arguments.positional(), ", "));
-}
-std::string announce_enable(const Context& context) {
-  return fmt::format("Enabling plugins on node {}:\n{}", node_name(context), names_of(context));
-}
-std::string announce_disable(const Context& context) {
-  return fmt::format("Disabling plugins on node {}:\n{}", node_name(context), names_of(context));
 }
 std::string announce_directories(const Context& context) {
   return fmt::format("Listing plugin directories used by node {}", node_name(context));
@@ -172,20 +136,6 @@ constexpr Command kCommands[] = {
      .help = "Reports that Coney has no plugin directories",
      .run = directories,
      .announce = announce_directories,
-     .options = kChangeOptions},
-    {.name = "disable",
-     .usage = "<plugin1> [ <plugin2>] | --all [--offline] [--online]",
-     .help = "Changes nothing; fails for a plugin that is built in",
-     .max_arguments = kAnyNumber,
-     .run = disable,
-     .announce = announce_disable,
-     .options = kChangeOptions},
-    {.name = "enable",
-     .usage = "<plugin1> [ <plugin2>] | --all [--offline] [--online]",
-     .help = "Changes nothing; fails for a plugin that is not built in",
-     .max_arguments = kAnyNumber,
-     .run = enable,
-     .announce = announce_enable,
      .options = kChangeOptions},
     {.name = "is_enabled",
      .usage = "<plugin1> [ <plugin2>] [--offline] [--online]",

@@ -169,7 +169,15 @@ Outcome shrink(Context& context) {
 }
 
 Outcome rebalance(Context& context) {
-  auto done = context.node.post("/api/rebalance/queues", json::object());
+  const auto pattern = [&context](std::string_view option) {
+    return management::percent_encode(context.arguments.text_or(option, ".*"));
+  };
+  const std::string type = context.count() == 0 ? "all" : context.argument(0);
+  auto done = context.node.post(
+      fmt::format("/api/rebalance/queues?type={}&vhost_pattern={}&queue_pattern={}",
+                  management::percent_encode(type), pattern("vhost-pattern"),
+                  pattern("queue-pattern")),
+      json::object());
   if (!done) return done.error();
   return Done{};
 }
@@ -246,6 +254,9 @@ constexpr Command kCommands[] = {
      .run = grow,
      .announce = announce_grow,
      .options = kPatterns},
+    {.name = "post_upgrade",
+     .help = "Spreads queue leaders evenly across the nodes after an upgrade",
+     .run = rebalance},
     {.name = "quorum_status",
      .usage = "[--vhost <vhost>] <queue>",
      .help = "Shows the replicas of a quorum queue",
@@ -254,12 +265,14 @@ constexpr Command kCommands[] = {
      .run = quorum_status,
      .announce = announce_quorum},
     {.name = "rebalance",
-     .usage = "< all | quorum | stream >",
+     .usage = "< all | classic | quorum | stream > [--vhost-pattern <pattern>] [--queue-pattern "
+              "<pattern>]",
      .help = "Spreads queue leaders evenly across the nodes",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = rebalance,
-     .announce = announce_rebalance},
+     .announce = announce_rebalance,
+     .options = kPatterns},
     {.name = "shrink",
      .usage = "<node>",
      .help = "Removes the replicas of all queues from a node",

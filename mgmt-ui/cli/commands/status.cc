@@ -4,6 +4,7 @@
 
 #include "mgmt-ui/cli/command/columns.h"
 #include "mgmt-ui/cli/command/node_report.h"
+#include "mgmt-ui/cli/command/wait_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 namespace coney::cli::status {
@@ -193,6 +194,7 @@ json::object status_json(const Facts& facts) {
 }
 
 Outcome status(Context& context) {
+  if (const auto wait = get_wait(context)) return waiting_status(*wait);
   auto facts = get_facts(context);
   if (!facts) return facts.error();
   return Document{status_json(*facts), status_text(context, *facts)};
@@ -329,6 +331,7 @@ json::object cluster_json(const Cluster& cluster) {
 }
 
 Outcome cluster_status(Context& context) {
+  if (const auto wait = get_wait(context)) return waiting_cluster_status(*wait);
   auto cluster = get_cluster(context);
   if (!cluster) return cluster.error();
   return Document{cluster_json(*cluster), cluster_text(*cluster)};

@@ -1,3 +1,5 @@
+#include "mgmt-ui/cli/commands/stopping.h"
+
 #include <fmt/format.h>
 
 #include <chrono>
@@ -72,6 +74,8 @@ Outcome stop(Context& context) {
   return Done{};
 }
 
+}  // namespace
+
 // ---- the app ----
 
 // Over a URL a stopped node does not answer any more; over the local socket it does.
@@ -109,6 +113,8 @@ Outcome start_app(Context& context) {
   }
 }
 
+namespace {
+
 Outcome reset(Context& context) {
   auto done = ask(context, "/api/coney/reset");
   if (!done) return done.error();
@@ -141,11 +147,13 @@ constexpr Command kCommands[] = {
     {.name = "force_reset",
      .help = "Like reset, but does not notify the other nodes of the cluster",
      .run = force_reset,
-     .announce = announce_force_reset},
+     .announce = announce_force_reset,
+     .needs_own_connection = true},
     {.name = "reset",
      .help = "Leaves the cluster and deletes the node's data; run stop_app first",
      .run = reset,
-     .announce = announce_reset},
+     .announce = announce_reset,
+     .needs_own_connection = true},
     {.name = "shutdown",
      .usage = "[--wait] [--timeout <timeout>]",
      .help = "Stops the node and waits for its process to exit",
@@ -157,7 +165,8 @@ constexpr Command kCommands[] = {
      .usage = "[--timeout <timeout>]",
      .help = "Makes the node serve clients again after stop_app",
      .run = start_app,
-     .announce = announce_start_app},
+     .announce = announce_start_app,
+     .needs_own_connection = true},
     {.name = "stop",
      .usage = "[--idempotent] [<pidfile>]",
      .help = "Stops the node and waits for its process to exit",
@@ -169,7 +178,8 @@ constexpr Command kCommands[] = {
     {.name = "stop_app",
      .help = "Closes listeners and connections, but keeps the node's process running",
      .run = stop_app,
-     .announce = announce_stop_app},
+     .announce = announce_stop_app,
+     .needs_own_connection = true},
 };
 
 }  // namespace

@@ -34,6 +34,15 @@ std::string joined(const std::vector<Term>& elements) {
   return text;
 }
 
+std::string map_text(const Term& map) {
+  std::string text;
+  for (const Term& pair : map.elements) {
+    if (!text.empty()) text += ',';
+    text.append(to_text(pair.elements[0])).append(" => ").append(to_text(pair.elements[1]));
+  }
+  return "#{" + text + "}";
+}
+
 std::string real_text(double value) {
   std::string text = fmt::format("{}", value);
   if (text.find_first_of(".en") == text.npos) text += ".0";
@@ -41,26 +50,6 @@ std::string real_text(double value) {
 }
 
 }  // namespace
-
-Term atom(std::string_view text) {
-  return {.kind = Term::Kind::kAtom, .text = std::string(text)};
-}
-Term integer(std::int64_t value) {
-  return {.kind = Term::Kind::kInteger, .text = {}, .module = {}, .integer = value};
-}
-Term binary(std::string_view text) {
-  return {.kind = Term::Kind::kBinary, .text = std::string(text)};
-}
-Term list(std::vector<Term> elements) {
-  Term term{.kind = Term::Kind::kList};
-  term.elements = std::move(elements);
-  return term;
-}
-Term tuple(std::vector<Term> elements) {
-  Term term{.kind = Term::Kind::kTuple};
-  term.elements = std::move(elements);
-  return term;
-}
 
 std::string to_text(const Term& term) {
   switch (term.kind) {
@@ -78,6 +67,8 @@ std::string to_text(const Term& term) {
       return "[" + joined(term.elements) + "]";
     case Term::Kind::kTuple:
       return "{" + joined(term.elements) + "}";
+    case Term::Kind::kMap:
+      return map_text(term);
     case Term::Kind::kCall:
       return (term.module.empty() ? "" : atom_text(term.module) + ":") + atom_text(term.text) +
              "(" + joined(term.elements) + ")";

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/api/services/node_request.h"
 
 namespace coney::cli {
 
@@ -77,6 +78,22 @@ std::string reason_text(const NodeReply& reply) {
   }
   return invalid_expression(*reason).value_or(json::serialize(*reason));
 }
+
+class RelayLink final : public NodeLink {
+ public:
+  RelayLink(std::unique_ptr<NodeLink> link, std::string name)
+      : link_(std::move(link)), name_(std::move(name)) {}
+
+  Result<NodeReply> send(const NodeRequest& request) override {
+    NodeRequest relayed = request;
+    relayed.headers.emplace_back(management::kNodeHeader, name_);
+    return link_->send(relayed);
+  }
+
+ private:
+  const std::unique_ptr<NodeLink> link_;
+  const std::string name_;
+};
 
 }  // namespace
 
@@ -165,6 +182,11 @@ Result<void> Node::follow(const std::string& path, std::optional<std::chrono::mi
   if (!reply) return reply.error();
   if (is_refused(*reply)) return refusal(*reply);
   return {};
+}
+
+void Node::relay_to(const std::string& name) {
+  link_ = std::make_unique<RelayLink>(std::move(link_), name);
+  name_.reset();
 }
 
 Result<std::string> Node::name() {

@@ -63,6 +63,8 @@ class Node {
 
   // False: of a command that needs no node.
   bool has_link() const { return link_ != nullptr; }
+  // From now on, the node at the other end has this node of its cluster answer.
+  void relay_to(const std::string& name);
   // The name of the node at the other end.
   Result<std::string> name();
 

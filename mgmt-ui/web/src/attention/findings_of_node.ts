@@ -128,13 +128,14 @@ export function certificateFindings(listeners: Listener[], now: number): Finding
     if (at === undefined || at - now > kExpiring) return [];
     const name = ports.map((one) => `${one.protocol} on port ${one.port}`).join(' and ');
     const isUrgent = at - now < kUrgent;
+    const who = ports.some((one) => one.protocol === 'clustering') ? 'other nodes and clients' : 'clients';
     return [
       {
         id,
         tone: isUrgent ? 'bad' : 'warn',
         weight: at < now ? 870 : isUrgent ? 750 : 500,
         title: at < now ? `The certificate of ${name} has expired` : `The certificate of ${name} expires in ${duration(at - now)}`,
-        reason: at < now ? `Since ${time(at)}, clients that verify the certificate cannot connect.` : `After ${time(at)}, clients that verify the certificate will not be able to connect.`,
+        reason: at < now ? `Since ${time(at)}, ${who} that verify the certificate cannot connect.` : `After ${time(at)}, ${who} that verify the certificate will not be able to connect.`,
         fix: 'Replace the certificate and key files. The server reloads them automatically.',
         href: link(['nodes', listener.node]),
       } satisfies Finding,

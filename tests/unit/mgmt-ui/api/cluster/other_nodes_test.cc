@@ -20,7 +20,8 @@ struct Node {
                 [this](NodeRequest request, Respond respond) {
                   asked.emplace_back(std::move(request), std::move(respond));
                 },
-                [](const std::function<void()>& then) { then(); }}) {
+                [](const std::function<void()>& then) { then(); }, [this] { return logins; },
+                [this](std::string_view bytes) { logins_of_others += bytes; }}) {
     statistics.join_cluster(self);
   }
   void count(const StatsEvent& event) {
@@ -32,6 +33,7 @@ struct Node {
   Statistics statistics;
   Catalog catalog;
   std::vector<std::pair<NodeRequest, Respond>> asked;
+  std::string logins, logins_of_others;
   OtherNodes others;
 };
 
@@ -66,6 +68,14 @@ class OtherNodesTest : public testing::Test {
   Node one_{kOne, &two_}, two_{kTwo, &one_};
   std::vector<unsigned> statuses_;  // 0: no answer
 };
+
+TEST_F(OtherNodesTest, LoginsArriveWithANewLinkAndBeforeALoginIsAnswered) {
+  one_.logins = "earlier ";
+  link(true);
+  std::string when_answered;
+  one_.others.share_logins("new", [&] { when_answered = two_.logins_of_others; });
+  EXPECT_EQ(when_answered, "earlier new");
+}
 
 TEST_F(OtherNodesTest, QueuesCountEverywhereWhileTheirNodeIsThere) {
   one_.count(holding(9));

@@ -1,14 +1,15 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <optional>
 
-#include "mgmt-ui/cli/erlang/term.h"
+#include "broker/erlang/term.h"
 
-// Recursive descent over one line of Erlang. Every function leaves the position behind what it has
+// Recursive descent over Erlang text. Every function leaves the position behind what it has
 // read; the first fault ends the reading.
 
-namespace coney::cli {
+namespace coney::erlang {
 namespace {
 
 constexpr int kMaxDepth = 64;
@@ -24,6 +25,12 @@ bool is_upper(char c) {
 }
 bool is_name(char c) {
   return is_lower(c) || is_upper(c) || is_digit(c) || c == '@';
+}
+
+char unescaped(char letter) {
+  constexpr std::string_view kLetters = "bdefnrstv", kCharacters = "\b\177\033\f\n\r \t\v";
+  const std::size_t found = kLetters.find(letter);
+  return found == kLetters.npos ? letter : kCharacters[found];
 }
 
 class Parser {
@@ -49,7 +56,11 @@ class Parser {
     return std::nullopt;
   }
   void skip_spaces() {
-    while (at_ < text_.size() && std::string_view(" \t\r\n").find(text_[at_]) != text_.npos) ++at_;
+    while (true) {
+      at_ = std::min(text_.find_first_not_of(" \t\r\n", at_), text_.size());
+      if (next() != '%') return;
+      at_ = std::min(text_.find('\n', at_), text_.size());
+    }
   }
   bool sees(std::string_view token) {
     skip_spaces();
@@ -76,6 +87,7 @@ class Parser {
   // Left to right; one kind of operator for all: a product binds no closer here, so it may not
   // stand beside a sum.
   std::optional<Term> sum() {
+    const int outer_depth = depth_;
     if (++depth_ > kMaxDepth) return fault("the expression is nested too deeply");
     auto left = operand();
     while (left) {
@@ -84,6 +96,7 @@ class Parser {
       if (left->kind == Term::Kind::kSum && (left->text == "*") != (sign == "*")) {
         return fault("sums and products cannot be mixed in one expression");
       }
+      if (++depth_ > kMaxDepth) return fault("the expression is nested too deeply");
       take(sign);
       auto right = operand();
       if (!right) return right;
@@ -91,15 +104,23 @@ class Parser {
       both.elements = {std::move(*left), std::move(*right)};
       left = std::move(both);
     }
-    --depth_;
+    depth_ = outer_depth;
     return left;
   }
 
   std::optional<Term> operand() {
     skip_spaces();
+    const std::size_t start = at_;
+    auto term = unplaced_operand();
+    if (term) term->position = start;
+    return term;
+  }
+
+  std::optional<Term> unplaced_operand() {
     const char c = next();
     if (take("<<")) return binary_literal();
-    if (c == '"') return quoted(Term::Kind::kString);
+    if (take("#{")) return map_literal();
+    if (c == '"') return strings(Term::Kind::kString);
     if (c == '\'') return name_or_call();
     if (is_lower(c)) return name_or_call();
     if (is_upper(c)) return Term{.kind = Term::Kind::kVariable, .text = std::string(word())};
@@ -125,8 +146,38 @@ class Parser {
     if (take(">>")) return binary("");
     skip_spaces();
     if (next() != '"') return fault("only binaries of the form <<\"text\">> are supported");
-    auto term = quoted(Term::Kind::kBinary);
+    auto term = strings(Term::Kind::kBinary);
+    if (term) take("/utf8");
     if (term && !take(">>")) return fault("expected '>>'");
+    return term;
+  }
+
+  std::optional<Term> map_literal() {
+    Term map{.kind = Term::Kind::kMap};
+    if (take("}")) return map;
+    do {
+      auto key = sum();
+      if (!key) return key;
+      if (!take("=>")) return fault("expected '=>'");
+      auto value = sum();
+      if (!value) return value;
+      Term& pair = map.elements.emplace_back(tuple({}));
+      pair.position = key->position;
+      pair.elements.push_back(std::move(*key));
+      pair.elements.push_back(std::move(*value));
+    } while (take(","));
+    if (!take("}")) return fault("expected '}' or ','");
+    return map;
+  }
+
+  // Adjacent string literals are one string.
+  std::optional<Term> strings(Term::Kind kind) {
+    auto term = quoted(kind);
+    while (term && sees("\"")) {
+      auto more = quoted(kind);
+      if (!more) return more;
+      term->text += more->text;
+    }
     return term;
   }
 
@@ -140,7 +191,11 @@ class Parser {
         ++at_;
         return term;
       }
-      if (c == '\\' && ++at_ < text_.size()) c = text_[at_];
+      if (c == '\\' && ++at_ < text_.size()) {
+        c = text_[at_];
+        if (is_digit(c) || c == 'x' || c == '^') return fault("numeric escapes are not supported");
+        c = unescaped(c);
+      }
       term.text += c;
     }
     return fault("a quote is not closed");
@@ -180,15 +235,17 @@ class Parser {
 
   std::optional<Term> number() {
     std::size_t end = at_ + 1;
-    while (end < text_.size() && is_digit(text_[end])) ++end;
+    while (end < text_.size() && (is_digit(text_[end]) || text_[end] == '_')) ++end;
     bool real = false;
     if (end + 1 < text_.size() && text_[end] == '.' && is_digit(text_[end + 1])) {
       real = true;
       for (++end; end < text_.size() && is_digit(text_[end]);) ++end;
     }
     Term term{.kind = real ? Term::Kind::kFloat : Term::Kind::kInteger};
-    const char* const from = text_.data() + at_;
-    const char* const to = text_.data() + end;
+    std::string digits(text_.substr(at_, end - at_));
+    std::erase(digits, '_');
+    const char* const from = digits.data();
+    const char* const to = from + digits.size();
     const auto result =
         real ? std::from_chars(from, to, term.real) : std::from_chars(from, to, term.integer);
     if (result.ec != std::errc() || result.ptr != to) return fault("invalid number");
@@ -208,4 +265,4 @@ std::variant<std::vector<Term>, SyntaxFault> parse_expressions(std::string_view 
   return Parser(text).parse();
 }
 
-}  // namespace coney::cli
+}  // namespace coney::erlang
