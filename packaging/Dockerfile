@@ -10,8 +10,10 @@ RUN --mount=type=bind,target=/source \
 # RabbitMQ's places: /etc/rabbitmq/rabbitmq.conf, conf.d/*.conf beside it, and the volume.
 ENV RABBITMQ_CONFIG_FILE=/etc/rabbitmq \
     RABBITMQ_CONFIG_FILES=/etc/rabbitmq/conf.d \
-    RABBITMQ_MNESIA_BASE=/var/lib/rabbitmq/coney
+    RABBITMQ_ENABLED_PLUGINS_FILE=/etc/rabbitmq/enabled_plugins \
+    CONEY_VOLUME=/var/lib/rabbitmq \
+    HOME=/var/lib/rabbitmq
 VOLUME /var/lib/rabbitmq
-EXPOSE 5671 5672 15671 15672 15691 15692
-USER coney
-CMD ["coney"]
+EXPOSE 5671 5672 15671 15672 15691 15692 25672
+ENTRYPOINT ["docker-entrypoint.sh"]
+CMD ["rabbitmq-server"]

@@ -32,6 +32,7 @@ further_phases=(
   "nodes           the multi-node suites"
   "sameness-long   the wire suite, the recordings and more random programs on three nodes"
   "upgrade         a cluster of the last release is upgraded under load, and taken back"
+  "pods            the container image under the operator's layout, the Helm chart and Compose"
   "asan            unit and integration tests under AddressSanitizer and UBSan"
   "nodes-asan      the multi-node suites under AddressSanitizer and UBSan"
   "simulator-asan  simulated clusters under AddressSanitizer and UBSan"
@@ -245,6 +246,14 @@ phase_sameness-long() {
 
 phase_upgrade() {
   upgrade $last_release
+}
+
+phase_pods() {
+  need debootstrap iproute2
+  need_helm
+  rm -f build/release/coney_*.deb
+  package
+  with_client_of_nodes conformance/pods/check.py build/release/coney_*.deb
 }
 
 phase_asan() {

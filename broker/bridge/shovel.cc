@@ -86,6 +86,8 @@ class Shovel final : public Bridge {
       if (!limit_ && plan_.text("src-delete-after") == "queue-length")
         limit_to(queue->message_count);
     };
+    // The empty name stands for the queue that the declarations have declared last.
+    if (plan_.find("src-declarations") && plan_.text("src-queue") == "") return;
     if (!plan_.text("src-exchange")) return declare(source, "src-", declared);
     source.call(amqp::QueueDeclare{.exclusive = true},
                 [this, &source, declared](std::string_view answer) {

@@ -75,11 +75,30 @@ std::optional<std::string> Cluster::start(Topology& topology, const std::vector<
       *store_, topology.catalog(), *this, topology.last_entry(), [&topology] { topology.wake(); },
       config_.cluster.net_ticktime);
   topology.set_change_log(*metadata_);
+  handover_.emplace(self(), *metadata_, shards);
   return mesh_->start(static_cast<unsigned>(shards.size()));
 }
 
 void Cluster::stop() {
   if (mesh_) mesh_->stop();
+}
+
+void Cluster::hand_over_votes() {
+  std::unique_lock lock(mutex_);
+  if (nodes_.size() != 2) return;
+  const NodeRecord other = nodes_[nodes_[0].number == self() ? 1 : 0];
+  if (!is_connected(other.number) || versions_[other.number] < LinkGreeting::kWithHandover) return;
+  lock.unlock();
+  handover_->announce_stop(self());
+  send_metadata(other.number, link_message(LinkMessage::kStopping));
+  if (handover_->await_end()) {
+    log::info(log::Category::kDefault, "node {} continues with this node's votes", other.name);
+  } else {
+    log::notice(log::Category::kDefault,
+                "node {} has not taken over all of this node's votes, and needs this node for a "
+                "majority",
+                other.name);
+  }
 }
 
 StorageResult<bool> Cluster::resign(LogFileNumber since) {
@@ -125,6 +144,7 @@ void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
   metadata_->connected(node, peer);
   if (listener_) listener_->link_changed(node, true);
   std::lock_guard lock(mutex_);
+  versions_[node] = peer.version;
   if (!alarm_.empty()) send_metadata(node, link_message(LinkMessage::kAlarm, alarm_));
   if (!counts_.empty()) send_metadata(node, link_message(LinkMessage::kConnectionCounts, counts_));
 }
@@ -132,6 +152,7 @@ void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
 void Cluster::disconnected(NodeNumber node) {
   tell_shards({node, false});
   metadata_->disconnected(node);
+  handover_->link_lost();
   limits_->set_elsewhere(node, {});
   if (listener_) listener_->link_changed(node, false);
 }
@@ -171,6 +192,8 @@ void Cluster::received(NodeNumber node, Lane lane, Payload message) {
   switch (kind_of(*message)) {
     case LinkMessage::kAlarm:
       return tell_shards(AlarmMail{std::string(rest), node});
+    case LinkMessage::kStopping:
+      return handover_->announce_stop(node);
     case LinkMessage::kOvertakingBatch:
       return hand_to_shard(node, message.part(rest));
     case LinkMessage::kConnectionCounts:

@@ -6,6 +6,7 @@
 #include <array>
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -17,6 +18,7 @@
 #include "broker/cluster/mesh.h"
 #include "broker/cluster/metadata_log.h"
 #include "broker/cluster/node_listener.h"
+#include "broker/cluster/vote_handover.h"
 #include "broker/config/config.h"
 #include "broker/connection/connection_limits.h"
 #include "broker/shard/peer_links.h"
@@ -67,6 +69,8 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   // the shards must outlive the links.
   std::optional<std::string> start(Topology& topology, const std::vector<Shard*>& shards);
   void stop();
+  // Call it before an orderly stop, while everything still runs. Blocks; see vote_handover.h.
+  void hand_over_votes();
   // Makes `limits` count the connections of all nodes. Call it before start().
   void share(ConnectionLimits& limits) { limits_ = &limits; }
   // Sends this node's connection counts to the other nodes if they have changed. Call it regularly.
@@ -120,11 +124,13 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   std::unique_ptr<Mesh> mesh_;
   NodeListener* listener_ = nullptr;
   std::unique_ptr<MetadataLog> metadata_;
+  std::optional<VoteHandover> handover_;  // From start() on.
 
   std::mutex mutex_;
-  std::vector<NodeRecord> nodes_;  // guarded by mutex_
-  std::string alarm_;              // guarded by mutex_
-  std::string counts_;             // The connection counts last sent; guarded by mutex_.
+  std::vector<NodeRecord> nodes_;                 // guarded by mutex_
+  std::map<NodeNumber, std::uint64_t> versions_;  // Of each latest link; guarded by mutex_.
+  std::string alarm_;                             // guarded by mutex_
+  std::string counts_;  // The connection counts last sent; guarded by mutex_.
 };
 
 }  // namespace coney

@@ -25,6 +25,7 @@ enum class LinkMessage : std::uint8_t {
   kClusterVersion = 8,
   kNodeList = 9,
 
+  kStopping = 0x7D,         // The sender is about to stop; see vote_handover.h.
   kOvertakingBatch = 0x7E,  // Mail for a shard that must not wait behind other mail.
   kConnectionCounts = 0x7F,
   kTunnel = 0xFF,  // See tunnels.h. No shard of a cluster's node has this number.

@@ -17,7 +17,8 @@ struct LinkGreeting {
   static constexpr std::uint64_t kOldestVersion = 2;
   static constexpr std::uint64_t kWithBatches = 3;  // One mail may carry a batch of messages.
   static constexpr std::uint64_t kWithTunnels = 4;
-  static constexpr std::uint64_t kEncrypted = 4;  // Links use TLS even without certificates.
+  static constexpr std::uint64_t kWithHandover = 4;  // See vote_handover.h.
+  static constexpr std::uint64_t kEncrypted = 4;     // Links use TLS even without certificates.
   std::uint64_t version = 4;
   std::uint64_t lane = 0;
   MemberId member{};

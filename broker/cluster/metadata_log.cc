@@ -77,6 +77,11 @@ void MetadataLog::receive(NodeNumber node, std::string message) {
   push({Event::Kind::kMessage, node, {}, std::move(message)});
 }
 
+void MetadataLog::set_stopping_node(NodeNumber node) {
+  stopping_node_ = node;
+  wake_();
+}
+
 void MetadataLog::push(Event event) {
   event.came_at = Clock::now();
   {
@@ -103,6 +108,7 @@ void MetadataLog::process() {
   look_after_members();
   carry_out();
   note_leader();
+  has_vote_to_hand_over_ = group_ && group_->has_vote_to_hand_over();
 }
 
 void MetadataLog::note_leader() {
@@ -344,13 +350,28 @@ void MetadataLog::send(RaftMessage message) {
 
 void MetadataLog::look_after_members() {
   assert(group_);
-  if (!group_->leads()) return;
-  std::vector<MemberId> members;
+  if (!group_->leads() || relieve_stopping_node()) return;
+  std::vector<MemberId> members, absent;
   const std::vector<MemberId>& lost = store_.lost();
   for (const auto& [number, node] : told_nodes_) {
     if (std::ranges::find(lost, node->member) == lost.end()) members.push_back(node->member);
+    if (number != self() && !nodes_.is_connected(number)) absent.push_back(node->member);
   }
-  if (!members.empty()) group_->change_members(members, milliseconds());
+  if (!members.empty()) group_->change_members(members, milliseconds(), absent);
+}
+
+// Returns false if the node that stays has no vote yet, which change_members() then gives it.
+bool MetadataLog::relieve_stopping_node() {
+  const NodeNumber stopping = stopping_node_;
+  if (stopping == NodeNumber{}) return false;
+  const MemberId other = group_->other_voter();
+  if (other == MemberId{}) return stopping != self();
+  if (stopping == self()) {
+    group_->transfer(other, milliseconds());
+  } else if (node_of(other) == stopping) {
+    group_->demote(other, milliseconds());
+  }
+  return true;
 }
 
 void MetadataLog::tell_nodes() {

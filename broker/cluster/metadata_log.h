@@ -56,6 +56,9 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   bool is_current() const { return Clock::now() < current_until_.load(std::memory_order_relaxed); }
   // Any thread. The node has to join its cluster as a new member; see restore_guard.h.
   bool must_rejoin() const { return guard_.must_rejoin(); }
+  // Any thread; see vote_handover.h. 0 means that no node hands over its vote.
+  void set_stopping_node(NodeNumber node);
+  bool has_vote_to_hand_over() const { return has_vote_to_hand_over_.load(); }
 
   // ---- ChangeLog ----
   Outcome commit(const Changes& changes, const Terms& terms) override;
@@ -143,6 +146,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void write_records();
   void send(RaftMessage message);
   void look_after_members();
+  bool relieve_stopping_node();
   void send_snapshots();
   void compact();
   Time next_tick() const;
@@ -170,6 +174,8 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::mutex mutex_;
   std::vector<Event> events_;  // guarded by mutex_
   std::atomic<Time> current_until_{};
+  std::atomic<NodeNumber> stopping_node_{};
+  std::atomic<bool> has_vote_to_hand_over_{false};
   std::optional<Heard> heard_;  // Makes this node current once the catalog has those entries.
 
   FailureDetector nodes_;

@@ -37,6 +37,12 @@ void hear_only(RaftMessage& message) {
   message.entries = 0;
 }
 
+bool leaves_one_voter(const RaftEntry& entry) {
+  if (entry.kind != RaftEntry::Kind::kMembers) return false;
+  const Members members = decode_members(*entry.payload).value_or(Members{});
+  return std::ranges::count_if(members, &Member::votes) == 1;
+}
+
 bool votes_alone(MemberId self, const GroupStart& start) {
   Members members = start.newest_members();
   std::erase_if(members, [](const Member& member) { return !member.votes; });
@@ -349,6 +355,9 @@ void RaftGroup::log_entries(Given given) {
   for (RaftIndex index = first; index <= last(); ++index) {
     write(EntryRecord{index, commit_, at(index)});
     logged_bytes_ += at(index).payload->size();
+    // A member that has this entry cannot campaign any more, and would not vote for this member if
+    // this member lost the entry in a crash. So the entry is synced here before it is sent.
+    if (leads() && leaves_one_voter(at(index))) vote_record_ = written_;
   }
   unsynced_.push_back({written_, last()});
 }

@@ -16,6 +16,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <stdexcept>
 #include <utility>
@@ -124,7 +125,15 @@ class RaftGroup {
   enum class Step : std::uint8_t { kNotNow, kTaken, kDone };
   // Leader only: takes the next step, if it is safe now, towards a group whose voters are exactly
   // `wanted`. Call it until it returns kDone. A leader that is not wanted transfers leadership.
-  Step change_members(std::span<const MemberId> wanted, Milliseconds now);
+  // The only voter does not wait for wanted members that are `absent`, unless it has to remove one.
+  Step change_members(std::span<const MemberId> wanted, Milliseconds now,
+                      std::span<const MemberId> absent = {});
+  // Leader only: takes away another member's vote, so that the group can do without that member. It
+  // keeps its log, and change_members() gives the vote back once it has caught up.
+  Step demote(MemberId member, Milliseconds now);
+  MemberId other_voter() const;  // Any voter but this member; 0 if there is none.
+  // Whether this member votes, and another member could do so in its place.
+  bool has_vote_to_hand_over() const;
   // Transfers leadership once `to` has all entries. If the transfer fails, this member stays
   // leader.
   bool transfer(MemberId to, Milliseconds now);
@@ -246,7 +255,8 @@ class RaftGroup {
 
   std::uint64_t written_ = 0;  // The number of records in all output so far.
   std::uint64_t synced_ = 0;
-  std::uint64_t vote_record_ = 0;  // The number of the last VoteRecord.
+  // Messages wait until this record is synced: the last vote, or a change to a single voter.
+  std::uint64_t vote_record_ = 0;
   std::deque<Unsynced> unsynced_;
   Fifo<Held> held_;
 
@@ -266,6 +276,7 @@ class RaftGroup {
   std::map<MemberId, RaftIndex> told_;         // The commit index last sent to each member.
   std::map<MemberId, RaftIndex> sent_;         // The last entry that each member has or was sent.
   std::map<MemberId, RaftIndex> copying_;  // The members that install a snapshot, and its index.
+  std::set<MemberId> demoted_;             // libraft still takes them for caught up.
   RaftIndex handed_over_ = 0;              // The last entry when a leadership transfer began.
   MemberId successor_{};                   // The target of that transfer, until it has all entries.
   // The shortened election timeout in milliseconds after the leader is lost; otherwise 0.

@@ -42,11 +42,15 @@ MemberId RaftGroup::farthest_behind(std::span<const MemberId> wanted) const {
   return farthest;
 }
 
-RaftGroup::Step RaftGroup::change_members(std::span<const MemberId> wanted, Milliseconds now) {
+RaftGroup::Step RaftGroup::change_members(std::span<const MemberId> wanted, Milliseconds now,
+                                          std::span<const MemberId> absent) {
   if (!may_change_members()) return Step::kNotNow;
   // A dead member is removed first, because adding a member beside it would raise the quorum.
   const MemberId last = farthest_behind(wanted);
   if (last != MemberId{}) return remove(last, wanted, now);
+  const auto is_wanted = [wanted](const Member& member) { return contains(wanted, member.id); };
+  const bool skips_absent = std::ranges::count_if(members_, &Member::votes) == 1 &&
+                            std::ranges::all_of(members_, is_wanted);
   for (const MemberId id : wanted) {
     const auto member = find(members_, id);
     if (member == members_.end()) {
@@ -54,7 +58,7 @@ RaftGroup::Step RaftGroup::change_members(std::span<const MemberId> wanted, Mill
       more.push_back({id, false});
       return submit_members(more, now) ? Step::kTaken : Step::kNotNow;
     }
-    if (!member->votes) return promote(id, now);
+    if (!member->votes && !(skips_absent && contains(absent, id))) return promote(id, now);
   }
   for (const Member& member : members_)
     if (!contains(wanted, member.id)) return remove(member.id, wanted, now);
@@ -65,7 +69,7 @@ RaftGroup::Step RaftGroup::promote(MemberId member, Milliseconds now) {
   assert(may_change_members() && find(members_, member) != members_.end());
   const auto id = static_cast<std::uint64_t>(member);
   if (coney_engine_catching_up(engine_, id)) return Step::kNotNow;
-  if (!coney_engine_caught_up(engine_, id)) {
+  if (demoted_.erase(member) != 0 || !coney_engine_caught_up(engine_, id)) {
     carry_out(coney_engine_catch_up(engine_, clock_.at(now), id), {}, now);
     // libraft checks the member's progress only after it has sent another entry.
     submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
@@ -75,6 +79,29 @@ RaftGroup::Step RaftGroup::promote(MemberId member, Milliseconds now) {
   for (Member& one : promoted)
     if (one.id == member) one.votes = true;
   return submit_members(promoted, now) ? Step::kTaken : Step::kNotNow;
+}
+
+RaftGroup::Step RaftGroup::demote(MemberId member, Milliseconds now) {
+  assert(member != self_);
+  if (!may_change_members()) return Step::kNotNow;
+  Members demoted = members_;
+  const auto voter = std::ranges::find(demoted, Member{member, true});
+  if (voter == demoted.end()) return Step::kDone;
+  voter->votes = false;
+  // If the member does not answer, this member may have lost the lead already.
+  if (!has_live_majority(members_, now) || !submit_members(demoted, now)) return Step::kNotNow;
+  demoted_.insert(member);
+  return Step::kTaken;
+}
+
+MemberId RaftGroup::other_voter() const {
+  const auto other = std::ranges::find_if(
+      members_, [this](const Member& member) { return member.votes && member.id != self_; });
+  return other == members_.end() ? MemberId{} : other->id;
+}
+
+bool RaftGroup::has_vote_to_hand_over() const {
+  return members_.size() > 1 && std::ranges::count(members_, Member{self_, true}) != 0;
 }
 
 RaftGroup::Step RaftGroup::remove(MemberId member, std::span<const MemberId> wanted,

@@ -612,6 +612,8 @@ Server::End Server::run() {
     log::stop();
     std::_Exit(EXIT_FAILURE);
   }
+  if (cluster_ && cluster_->has_current_definitions() && !starts_again_)
+    cluster_->hand_over_votes();
   stop();
   if (paused && starts_again_) return End::kStartAgain;
   log::info(Category::kDefault, "stopped{}",

@@ -95,6 +95,16 @@ void ShardGroups::nodes_changed() {
   for (const auto& [stored, proxy] : queues_) proxy->nodes_changed();
 }
 
+void ShardGroups::set_stopping_node(NodeNumber node) {
+  stopping_node_ = node;
+  nodes_changed();
+}
+
+bool ShardGroups::has_votes_to_hand_over() const {
+  return std::ranges::any_of(queues_,
+                             [](const auto& each) { return each.second->has_vote_to_hand_over(); });
+}
+
 void ShardGroups::link_changed(NodeNumber node, bool is_linked) {
   is_linked ? void(nodes_.insert(node)) : void(nodes_.erase(node));
   if (!is_linked) early_.drop_if([node](const auto& each) { return each.from == node; });

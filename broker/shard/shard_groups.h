@@ -30,6 +30,8 @@ class ShardGroups final : public GroupLinks {
   void receive(NodeNumber from, const GroupMail& mail, const Payload& batch);
   void link_changed(NodeNumber node, bool is_linked);
   void nodes_changed();
+  void set_stopping_node(NodeNumber node);
+  bool has_votes_to_hand_over() const;
 
   // ---- GroupLinks ----
   ProxyId self() const override;
@@ -37,6 +39,7 @@ class ShardGroups final : public GroupLinks {
   const std::set<NodeNumber>& nodes() const override { return nodes_; }
   MemberId member_of(NodeNumber node) const override;
   bool is_drained(NodeNumber node) const override;
+  NodeNumber stopping_node() const override { return stopping_node_; }
   std::size_t group_count() const override { return std::max<std::size_t>(queues_.size(), 1); }
   void note_bootstrapped(StoredQueueId queue) override;
   bool has_lost() const override;
@@ -51,6 +54,7 @@ class ShardGroups final : public GroupLinks {
 
   Shard& shard_;
   std::set<NodeNumber> nodes_;
+  NodeNumber stopping_node_{};
   std::unordered_map<StoredQueueId, QueueProxy*> queues_;
   std::unordered_map<StoredQueueId, ShardId> elsewhere_;
   StoredQueueId last_{};  // The highest id that this shard has known. Newer queues have higher ids.

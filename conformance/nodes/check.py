@@ -12,7 +12,6 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from checks import check, expect, run_all
 from nodes.scene import (
-    PATIENCE,
     PERSISTENT,
     SIZE,
     channel_at,
@@ -24,6 +23,8 @@ from nodes.scene import (
     until,
     without,
 )
+
+from conformance.waiting import PATIENCE
 
 
 @check("a queue is there for the clients of all nodes, with the answer to its declaration")

@@ -21,7 +21,8 @@ import pika
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import SEED, check, expect, run_all
-from conformance.nodes.scene import PATIENCE, PERSISTENT, SIZE, channel_at, cluster, coneyctl, run, until, without
+from conformance.nodes.scene import PERSISTENT, SIZE, channel_at, cluster, coneyctl, run, until, without
+from conformance.waiting import PATIENCE
 
 KINDS = {
     "plain": {},

@@ -19,7 +19,6 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from checks import check, expect, run_all
 from nodes.scene import (
     EVERY_NODE,
-    PATIENCE,
     PERSISTENT,
     await_view,
     channel_at,
@@ -32,6 +31,8 @@ from nodes.scene import (
     until,
     without,
 )
+
+from conformance.waiting import PATIENCE
 
 QUORUM = {"x-queue-type": "quorum"}
 

@@ -24,9 +24,10 @@ class Node(Broker):
         if not is_alone:
             self.allow_links()
 
-    def run(self, *words):
+    def run(self, *words, tool="coneyctl"):
         """Exit code, and all that it says."""
-        done = subprocess.run([*self.tool(), "-q", *words], capture_output=True, text=True, timeout=60, check=False)
+        done = subprocess.run([*self.tool(tool), "-q", *words], capture_output=True, text=True, timeout=60,
+                              check=False)
         return done.returncode, done.stdout + done.stderr
 
     def does(self, *words):

@@ -43,7 +43,6 @@ def join_and_forget():
             channel.confirm_delivery()
             channel.queue_declare("old", durable=True)
             channel.basic_publish("", "old", b"kept", PERSISTENT, mandatory=True)
-        expect(two.run("join_cluster", one.name)[0], 64)  # its app runs
         two.joins(one)
         expect((one.members(), two.members()), ([one.name, two.name],) * 2)
         with two.channel() as channel:

@@ -14,7 +14,6 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from checks import check, expect, run_all
 from nodes.scene import (
-    PATIENCE,
     PERSISTENT,
     SIZE,
     channel_at,
@@ -28,6 +27,8 @@ from nodes.scene import (
     until,
     without,
 )
+
+from conformance.waiting import PATIENCE
 
 QUORUM = {"x-queue-type": "quorum"}
 

@@ -6,40 +6,33 @@ import pathlib
 import signal
 import subprocess
 import sys
-import time
 
 import pika
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-from conformance.broker import SLOWDOWN
 from conformance.cluster import SIZE, Cluster
 from conformance.network import Network
+from conformance.waiting import until
 
-PATIENCE = 20.0 * SLOWDOWN
 EVERY_NODE = frozenset(range(SIZE))
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
 cluster = Cluster(network=Network.make(SIZE))
 
 
+def places():
+    return [pika.ConnectionParameters(node.host, node.port) for node in cluster.nodes]
+
+
 @contextlib.contextmanager
 def channel_at(number):
-    connection = pika.BlockingConnection(pika.ConnectionParameters(
-        cluster.nodes[number].host, cluster.nodes[number].port))
+    connection = pika.BlockingConnection(places()[number])
     try:
         yield connection.channel()
     finally:
         if connection.is_open:
             connection.close()
-
-
-def until(what, condition, pause=0.02):
-    deadline = time.monotonic() + PATIENCE
-    while not condition():
-        if time.monotonic() > deadline:
-            raise AssertionError(f"waited in vain for {what}")
-        time.sleep(pause)
 
 
 def succeeds(action):

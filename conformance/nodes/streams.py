@@ -15,7 +15,6 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from checks import check, expect, run_all
 from nodes.scene import (
-    PATIENCE,
     PERSISTENT,
     SIZE,
     channel_at,
@@ -25,6 +24,8 @@ from nodes.scene import (
     until,
     without,
 )
+
+from conformance.waiting import PATIENCE
 
 STREAM = {"x-queue-type": "stream"}
 

@@ -7,14 +7,15 @@ import time
 
 import pika
 
-from conformance.nodes.scene import PATIENCE, PERSISTENT, SIZE, cluster, until
+from conformance.nodes.joining import PERSISTENT
+from conformance.waiting import PATIENCE, until
 
 
 @contextlib.contextmanager
-def channel_from(first):
-    """At the first node that answers, from this one on."""
-    nodes = [cluster.nodes[(first + number) % SIZE] for number in range(SIZE)]
-    connection = pika.BlockingConnection([pika.ConnectionParameters(node.host, node.port) for node in nodes])
+def channel_from(places, first):
+    """At the first of the places that answers, from this one on."""
+    first %= len(places)
+    connection = pika.BlockingConnection(places[first:] + places[:first])
     try:
         yield connection.channel()
     finally:
@@ -25,15 +26,16 @@ def channel_from(first):
 class Traffic:
     """Numbers in one queue: a publisher awaits the confirm of each, a consumer wants all in their order.
 
-    `longest`: seconds without a confirm.
+    `places` returns the nodes' pika.ConnectionParameters. `longest`: seconds without a confirm.
     """
 
-    def __init__(self, queue, arguments, number):
+    def __init__(self, places, queue, arguments, number):
+        self.places = places
         self.queue, self.is_stream = queue, arguments.get("x-queue-type") == "stream"
         self.confirmed, self.seen, self.offset = 0, 0, 0    # how many, and where a stream is read on
         self.repeated, self.failures = set(), []
         self.longest, self.since, self.ended = 0.0, time.monotonic(), threading.Event()
-        with channel_from(number) as channel:
+        with channel_from(places(), number) as channel:
             channel.queue_declare(queue, durable=True, arguments=arguments)
         self.publisher = self._start(self._publish, number, self.ended.is_set)
         self.consumer = self._start(self._consume, number + 1, self._has_all)
@@ -46,7 +48,8 @@ class Traffic:
     def _go_on(self, part, first, done):
         try:
             for number in itertools.count(first):
-                with contextlib.suppress(pika.exceptions.AMQPError, OSError), channel_from(number) as channel:
+                with (contextlib.suppress(pika.exceptions.AMQPError, OSError),
+                      channel_from(self.places(), number) as channel):
                     part(channel)
                 if done() or self.failures:
                     return

@@ -19,7 +19,18 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import SLOWDOWN, binary
 from conformance.checks import check, expect, run_all
-from conformance.nodes.scene import PERSISTENT, SIZE, channel_at, cluster, coneyctl, refusal, run, until, without
+from conformance.nodes.scene import (
+    PERSISTENT,
+    SIZE,
+    channel_at,
+    cluster,
+    coneyctl,
+    places,
+    refusal,
+    run,
+    until,
+    without,
+)
 from conformance.nodes.traffic import Traffic
 
 QUORUM, STREAM = {"x-queue-type": "quorum"}, {"x-queue-type": "stream"}
@@ -167,7 +178,7 @@ def begin():
             for body in PLAIN:
                 channel.basic_publish("", f"plain.{number}", body, PERSISTENT)
     for number, (queue, arguments) in enumerate((("quorum", QUORUM), ("mirrored", {}), ("stream", STREAM))):
-        clients.append(Traffic(queue, arguments, number))
+        clients.append(Traffic(places, queue, arguments, number))
 
 
 def step(number, program, name):

@@ -99,6 +99,8 @@ CLI::App* add_cluster_command(CLI::App& app, coney::sim::cluster::RunnerOptions&
   command->add_option("--from", options.from, "The first seed of --seeds")->capture_default_str();
   command->add_option("--seconds", options.seconds, "Start no further seed after this time")
       ->check(CLI::PositiveNumber);
+  command->add_option("--nodes", options.nodes, "Run only seeds with so many nodes")
+      ->check(CLI::Range(1, 5));
   command->add_option("--jobs", options.jobs, "Runs at once; by default one for each processor");
   command->add_option("--list", options.list, "Run the seeds of this file")
       ->check(CLI::ExistingFile);

@@ -26,6 +26,8 @@ class GroupLinks {
   virtual bool is_lost(MemberId /*member*/) const { return false; }
   // Whether the node is in maintenance, so that its replicas transfer their leadership.
   virtual bool is_drained(NodeNumber /*node*/) const { return false; }
+  // The node of a pair that is about to stop and hands over its votes; 0 if there is none.
+  virtual NodeNumber stopping_node() const { return {}; }
   // This node has heard from a leader of the queue for the first time.
   virtual void note_bootstrapped(StoredQueueId /*queue*/) {}
   // The number of Raft groups on this shard, and at least 1.

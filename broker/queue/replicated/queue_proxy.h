@@ -30,8 +30,11 @@ class QueueProxy final : public Queue, private SessionClients {
   void change_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count);
   void receive(NodeNumber from, GroupMessage message);
   void link_changed(NodeNumber node, bool is_linked);
-  // A node has joined or left the cluster, or its maintenance begins or ends.
-  void nodes_changed() { wake_replica(); }
+  // A node has joined or left the cluster, its maintenance begins or ends, or it is about to stop.
+  void nodes_changed();
+  bool has_vote_to_hand_over() const {
+    return local_.replica() && local_.replica()->has_vote_to_hand_over();
+  }
 
   // ---- Queue ----
   void change_settings(QueueSettingsPtr settings) override;

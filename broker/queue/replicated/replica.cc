@@ -313,7 +313,7 @@ void Replica::look_after_members() {
   assert(leads() && place_.links);
   const Milliseconds now = host_.uptime();
   members_at_ = now + kLookAfterMembers;
-  if (hand_over_if_drained()) return;
+  if (relieve_stopping_node(now) || hand_over_if_drained()) return;
   find_lagging_node();
   std::vector<MemberId> wanted;
   for (const MemberId node : place_.nodes) {
@@ -329,7 +329,7 @@ void Replica::look_after_members() {
     propose_pending(*raft_, now);
   }
   if (!copied_.prepare_for_replicas() ||
-      raft_->change_members(wanted, now) != RaftGroup::Step::kDone) {
+      raft_->change_members(wanted, now, absent_members()) != RaftGroup::Step::kDone) {
     members_at_ = now + kNextStep;
     use();
     return;
@@ -337,6 +337,43 @@ void Replica::look_after_members() {
   for (const NodeNumber node : std::exchange(dropped_, {})) {
     place_.links->send(node, stored_id_, DroppedNotice{});
   }
+}
+
+std::vector<MemberId> Replica::absent_members() const {
+  std::vector<MemberId> absent;
+  for (const Member& member : raft_->members()) {
+    if (!place_.links->nodes().contains(node_of(member.id))) absent.push_back(member.id);
+  }
+  return absent;
+}
+
+// The replica that stays becomes the leader, and then the only voter. Returns false if that replica
+// has no vote yet, which the usual changes of members then give it.
+bool Replica::relieve_stopping_node(Milliseconds now) {
+  const NodeNumber stopping = place_.links->stopping_node();
+  if (stopping == NodeNumber{}) return false;
+  const MemberId other = raft_->other_voter();
+  if (other == MemberId{}) return stopping != node_of(self());
+  if (stopping == node_of(self())) {
+    hand_over(node_of(other));
+  } else if (node_of(other) == stopping) {
+    raft_->demote(other, now);
+  }
+  members_at_ = now + kNextStep;
+  use();
+  return true;
+}
+
+bool Replica::awaits_promotion_of(NodeNumber node) const {
+  return std::ranges::any_of(raft_->members(), [node](const Member& member) {
+    return !member.votes && node_of(member.id) == node;
+  });
+}
+
+void Replica::review_members() {
+  members_at_ = 0;
+  use();
+  host_.end_turn_later(id_);
 }
 
 void Replica::find_lagging_node() {
@@ -380,9 +417,7 @@ void Replica::set_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_cou
   for (const MemberId before : place_.nodes) dropped_.insert(node_of(before));
   place_.nodes = std::move(nodes);
   std::erase_if(dropped_, [this](NodeNumber node) { return is_wanted(node); });
-  members_at_ = 0;
-  use();
-  host_.end_turn_later(id_);
+  review_members();
 }
 
 bool Replica::is_wanted(NodeNumber node) const {

@@ -89,6 +89,10 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // A reachable node that lacks much or all of the queue, or 0 if there is none.
   NodeNumber behind() const { return leads() ? behind_ : NodeNumber{}; }
   bool hand_over(NodeNumber to);
+  bool has_vote_to_hand_over() const { return raft_->has_vote_to_hand_over(); }
+  bool awaits_promotion_of(NodeNumber node) const;
+  // A node has come, gone or changed its state, so a leader compares its members with the nodes.
+  void review_members();
 
   // ---- from other nodes ----
   using ProxiedGroup::receive;
@@ -137,7 +141,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void arm_timer();
   void look_after_members();
   bool hand_over_if_drained();
+  bool relieve_stopping_node(Milliseconds now);
   void find_lagging_node();
+  std::vector<MemberId> absent_members() const;
   void ask_for_copy();
 
   Queue& queue_;

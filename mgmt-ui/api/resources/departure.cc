@@ -20,15 +20,7 @@ struct Departure {
 
 void judge_replicated(const Call& call, const CatalogQueue& queue, NodeNumber node,
                       Departure& departure) {
-  std::size_t others = 0;
-  bool is_there = false;
-  for (const MemberId member : queue.members) {
-    const bool is_it = node_of(member) == node;
-    is_there = is_there || is_it;
-    others += !is_it && has_replica(call, queue, node_of(member)) ? 1 : 0;
-  }
-  if (!is_there) return;
-  if (others <= replica_count(call, queue) / 2) {
+  if (needs_node(call, queue, node)) {
     departure.without_majority.add(*queue.record);
   } else if (leader_of(call, queue) == node) {
     departure.other_leader.add(*queue.record);

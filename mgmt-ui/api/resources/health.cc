@@ -175,14 +175,9 @@ Reply check_quorum(Call& call) {
     return json_answer(json::object{{"status", "ok"}, {"reason", "single node cluster"}});
   }
   json::array critical = replicated_queues(call, [&call](const CatalogQueue& queue) {
-    std::size_t others = 0;
-    bool is_here = false;
-    for (const MemberId member : queue.members) {
-      const bool is_this = call.catalog().node_name(node_of(member)) == call.config().node_name;
-      is_here = is_here || is_this;
-      others += !is_this && has_replica(call, queue, node_of(member)) ? 1 : 0;
-    }
-    return is_here && others <= replica_count(call, queue) / 2;
+    return std::ranges::any_of(call.catalog().nodes(), [&](const auto& node) {
+      return node.second->name == call.config().node_name && needs_node(call, queue, node.first);
+    });
   });
   if (critical.empty()) return healthy();
   return unhealthy({{"queues", std::move(critical)}},

@@ -118,14 +118,31 @@ std::string_view queue_state(const Call& call, const CatalogQueue& queue) {
   for (const MemberId member : queue.members) {
     online += is_online(call, node_of(member)) ? 1 : 0;
   }
+  // After a handover, one node of a pair is a majority. Otherwise its leaders step down.
+  const NodeNumber leader = leader_of(call, queue);
+  if (call.catalog().nodes().size() == 2 && leader != NodeNumber{} && is_online(call, leader)) {
+    return "running";
+  }
   // The Raft group counts a forgotten node until a leader has removed it.
-  const std::size_t voters = leader_of(call, queue) != NodeNumber{} ? known : queue.members.size();
+  const std::size_t voters = leader != NodeNumber{} ? known : queue.members.size();
   return queue.members.empty() || 2 * online > voters ? "running" : "minority";
 }
 
 bool has_replica(const Call& call, const CatalogQueue& queue, NodeNumber node) {
   const QueueStats* stats = call.services.statistics().tables().find(queue.id);
   return is_online(call, node) && (!stats || stats->gauges.behind != node);
+}
+
+bool needs_node(const Call& call, const CatalogQueue& queue, NodeNumber node) {
+  std::size_t others = 0;
+  bool is_there = false;
+  for (const MemberId member : queue.members) {
+    const bool is_it = node_of(member) == node;
+    is_there = is_there || is_it;
+    others += !is_it && has_replica(call, queue, node_of(member)) ? 1 : 0;
+  }
+  const bool hands_over = call.catalog().nodes().size() == 2;
+  return is_there && others <= (hands_over ? 0 : replica_count(call, queue) / 2);
 }
 
 json::object queue_row(const Call& call, const QueueEntry& entry, const Columns& columns) {

@@ -73,7 +73,9 @@ int run_one(const RunnerOptions& options) {
 class Seeds {
  public:
   explicit Seeds(const RunnerOptions& options)
-      : next_(options.from), left_(options.seeds.value_or(options.seconds ? UINT64_MAX : 100)) {
+      : nodes_(options.nodes),
+        next_(options.from),
+        left_(options.seeds.value_or(options.seconds ? UINT64_MAX : 100)) {
     if (options.seconds) {
       end_ = Clock::now() + std::chrono::milliseconds(std::llround(*options.seconds * 1000));
     }
@@ -94,12 +96,14 @@ class Seeds {
     if (taken_ != listed_.size()) return listed_[taken_++];
     if (left_ == 0 || Clock::now() >= end_) return std::nullopt;
     --left_;
+    while (nodes_ != 0 && Plan(next_).nodes != nodes_) ++next_;
     return next_++;
   }
 
  private:
   std::vector<std::uint64_t> listed_;
   std::size_t taken_ = 0;
+  std::size_t nodes_;
   std::uint64_t next_, left_;
   Clock::time_point end_ = Clock::time_point::max();
 };

@@ -15,12 +15,37 @@ constexpr std::string_view kFirstDefinitions = R"({
   "queues": [{"name": "q.loaded", "vhost": "/", "durable": true, "auto_delete": false,
               "arguments": {"x-queue-type": "quorum"}}]})";
 
+// A node that has lost its disk must not give up on its cluster, however long it is cut off.
 std::string configuration(const Plan& plan) {
-  std::string text = plan.configuration + "cluster.secret = of this simulated cluster\n";
+  std::string text = plan.configuration +
+                     "cluster.secret = of this simulated cluster\n"
+                     "cluster_formation.discovery_retry_limit = unlimited\n";
   for (std::size_t n = 1; n <= plan.nodes; ++n) {
     text += fmt::format("cluster_formation.classic_config.nodes.{0} = rabbit@node{0}\n", n);
   }
   return text;
+}
+
+// As an installer does it: any node comes first, and has to serve before the others are started.
+void start_one_node_first(World& world, Dice dice, const std::string& text) {
+  Node& first = world.any_node(dice);
+  first.configure(text + "cluster_formation.discovery_retry_limit = 2\n");
+  first.start();
+  if (!becomes_true(30s, [&] { return first.is_up(); })) {
+    violate(9, "{} does not serve alone after its discovery retries", first.name());
+  }
+  first.configure(text);
+}
+
+// The nodes are in the middle of a rotation: each proves one of two secrets, and accepts both.
+void mix_secrets(World& world, Dice dice, const std::string& text) {
+  for (Node& node : world.nodes) {
+    const bool is_new = dice.one_in(2);
+    node.configure(text + fmt::format("cluster.{} = the next secret of the cluster\n"
+                                      "cluster.{} = of this simulated cluster\n",
+                                      is_new ? "secret" : "accepted_secret",
+                                      is_new ? "accepted_secret" : "secret"));
+  }
 }
 
 void add_node(World& world, Dice& dice, const std::string& text, bool has_skew) {
@@ -77,6 +102,10 @@ void form_cluster(World& world, Dice& dice) {
   const bool has_skew = dice.one_in(3);
   if (loads_definitions) text += "load_definitions = /definitions.json\n";
   while (world.nodes.size() != world.plan.nodes) add_node(world, dice, text, has_skew);
+  Dice variation(world.plan.setup_seed + 1);
+  const std::uint64_t way = variation.below(10);
+  if (way == 0) start_one_node_first(world, variation, text);
+  if (way == 1) mix_secrets(world, variation, text);
   start_nodes(world, dice);
   if (!loads_definitions) return;
   sleep(10s);  // The queue has one replica until the other nodes have joined.

@@ -61,6 +61,16 @@ TEST_F(LinkTlsTest, TheOtherEndLearnsThatTheLinkWasGivenUpOnPurpose) {
   EXPECT_EQ(acceptor_.failure(), "it has given up the link");
 }
 
+TEST_F(LinkTlsTest, ACallerMayUseTheAcceptedSecretAndNoOther) {
+  const SharedKeyContext rotating("the next secret", "the secret of the cluster");
+  acceptor_ = LinkTls(rotating.native(), false);
+  ASSERT_NO_FATAL_FAILURE(connect());
+  LinkTls caller(rotating.native(), true), unprepared(context().native(), false);
+  caller.shake_hands();
+  pass(caller, unprepared);
+  EXPECT_EQ(unprepared.shake_hands(), Handshake::kWrongKey);
+}
+
 TEST_F(LinkTlsTest, AnAlteredByteIsAnError) {
   ASSERT_NO_FATAL_FAILURE(connect());
   std::string bytes = encrypted({Payload::of("DELETE /api/vhosts/a")});

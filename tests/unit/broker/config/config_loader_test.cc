@@ -193,18 +193,58 @@ TEST(ConfigLoader, UnknownKeyIsAnErrorWithASuggestion) {
   EXPECT_EQ(only_error("zzz.yyy = 1"), "coney.conf:1: unknown key 'zzz.yyy'");
 }
 
-TEST(ConfigLoader, ClusterNeedsASecretAndThisNodeAmongItsNodes) {
+TEST(ConfigLoader, ListOfNodesNeedsASecretAndMayLeaveOutThisNode) {
   const std::string nodes =
       "cluster_formation.classic_config.nodes.2 = rabbit@b\n"
-      "cluster_formation.classic_config.nodes.1 = rabbit@a\n";
+      "cluster_formation.classic_config.nodes.1 = rabbit@a\nnodename = rabbit@c\n";
+  const ClusterConfig cluster = valid(nodes + "cluster.secret = x").cluster;
+  EXPECT_THAT(cluster.nodes, ElementsAre("rabbit@a", "rabbit@b"));
+  EXPECT_EQ(cluster.discovery_fault, "");
+  if (std::filesystem::exists("/var/lib/rabbitmq/.erlang.cookie")) GTEST_SKIP();
   EXPECT_THAT(only_warning(nodes), HasSubstr("cluster.secret is not set"));
-  EXPECT_EQ(load(nodes).config.cluster, ClusterConfig());
-  const std::string joined = nodes + "cluster.secret = x\n";
-  EXPECT_THAT(load(joined + "nodename = rabbit@b").config.cluster.nodes,
-              testing::ElementsAre("rabbit@a", "rabbit@b"));
-  const auto stranger = load(joined + "nodename = rabbit@c");
-  ASSERT_THAT(stranger.errors, SizeIs(1));
-  EXPECT_THAT(to_string(stranger.errors[0]), HasSubstr("rabbit@c, is not in the list"));
+  EXPECT_THAT(load(nodes).config.cluster.discovery_fault, HasSubstr("cluster.secret is not set"));
+}
+
+TEST(ConfigLoader, DiscoveryThatCannotWorkIsNeverPassedOver) {
+  for (const std::string backend : {"consul", "rabbit_peer_discovery_aws", "dns", "k8s"}) {
+    const LoadedConfig loaded = load(
+        "cluster.secret = x\nnodename = rabbit@host\n"
+        "cluster_formation.peer_discovery_backend = " +
+        backend);
+    EXPECT_THAT(loaded.config.cluster.discovery_fault, HasSubstr(backend));
+    EXPECT_THAT(loaded.warnings, SizeIs(1));
+  }
+}
+
+TEST(ConfigLoader, PodsFindTheSeedAndEachOtherByTheirOwnName) {
+  const std::string lines =
+      "cluster.secret = x\ncluster_formation.peer_discovery_backend = rabbit_peer_discovery_k8s\n"
+      "nodename = rabbit@mq-2-server-11.mq-2-nodes.shop-1\n";
+  EXPECT_EQ(valid(lines).cluster.seed_node, "rabbit@mq-2-server-0.mq-2-nodes.shop-1");
+  const ClusterConfig later = valid(lines +
+                                    "cluster_formation.k8s.ordinal_start = 10\n"
+                                    "cluster_formation.target_cluster_size_hint = 2")
+                                  .cluster;
+  EXPECT_THAT(later.nodes, ElementsAre(later.seed_node, "rabbit@mq-2-server-11.mq-2-nodes.shop-1"));
+  EXPECT_EQ(later.seed_node, "rabbit@mq-2-server-10.mq-2-nodes.shop-1");
+  const ClusterConfig named = valid(lines + "cluster_formation.k8s.seed_node = rabbit@a").cluster;
+  EXPECT_EQ(named.seed_node, "rabbit@a");
+  EXPECT_THAT(named.nodes, testing::Contains("rabbit@a"));
+}
+
+TEST(ConfigLoader, DiscoveryRetriesMayBeUnlimited) {
+  EXPECT_EQ(valid("cluster.secret = x\ncluster_formation.discovery_retry_limit = unlimited")
+                .cluster.discovery_retries,
+            std::nullopt);
+}
+
+TEST(ConfigLoader, CookieComesFromVariablesAndIsNeverRepeated) {
+  Environment environment{{"RABBITMQ_ERLANG_COOKIE", "first"}};
+  EXPECT_EQ(valid("data_dir = /absent", environment).cluster.secret, "first");
+  environment["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "+S 2 -setcookie 'second' +A 4";
+  EXPECT_EQ(valid("data_dir = /absent", environment).cluster.secret, "second");
+  EXPECT_THAT(only_warning("", environment), testing::Not(HasSubstr("second")));
+  EXPECT_EQ(valid("cluster.secret = own", environment).cluster.secret, "own");
 }
 
 TEST(ConfigLoader, LinksListenOnTheDistributionInterfaceUnlessTheyHaveTheirOwnAddress) {
@@ -413,6 +453,17 @@ TEST(ConfigLoader, ManagementListenerHasTlsOptionsOfItsOwn) {
   EXPECT_THAT(management.tls.versions, ElementsAre("tlsv1.3"));
   EXPECT_EQ(management.tls_listener->port, 15672);
   EXPECT_EQ(management.tcp, (Listener{"http", "", 15672}));
+}
+
+TEST(ConfigLoader, ManagementListenerTakesTheOptionsOfManagementSsl) {
+  const std::string lines =
+      "management.listener.ssl = true\nmanagement.listener.port = 443\n"
+      "management.ssl.certfile = /api\n";
+  const ManagementConfig management = valid(std::string(kCertificate) + lines).management;
+  EXPECT_EQ(management.tls_listener, (Listener{"https", "", 443}));
+  EXPECT_EQ(management.tls.certificate_file, "/api");
+  EXPECT_EQ(management.tcp, std::nullopt);
+  EXPECT_THAT(only_error(lines + "management.ssl.port = 15671"), HasSubstr("differ"));
 }
 
 TEST(ConfigLoader, ManagementListenerWithoutTlsIsTheOrdinaryOne) {
@@ -669,11 +720,34 @@ TEST_F(ConfigFiles, ErlangTermsBesideItAreNamed) {
   const LoadedConfig loaded = load_config({file, {}, {}});
   EXPECT_TRUE(loaded.ok());
   ASSERT_THAT(loaded.warnings, SizeIs(1));
-  EXPECT_EQ(loaded.warnings[0].where, directory_ + "/advanced.config");
+  EXPECT_EQ(loaded.warnings[0].where, directory_ + "/advanced.config:1");
   write("advanced.config", "[{rabbit,\n [{auth_backends, [rabbit_auth_backend_ldap]}]}].\n");
   const LoadedConfig refused = load_config({file, {}, {}});
   ASSERT_THAT(refused.errors, SizeIs(1));
   EXPECT_EQ(refused.errors[0].where, directory_ + "/advanced.config:2");
+}
+
+TEST_F(ConfigFiles, CookieInTheHomeCountsOnlyWhereAClusterIsExpected) {
+  write(".erlang.cookie", "COOKIE\r\n");
+  const std::string data = "data_dir = " + directory_ + "/data\n";
+  EXPECT_EQ(valid(data, {{"HOME", directory_}}).cluster.secret, "");
+  EXPECT_EQ(valid(data + "cluster_formation.classic_config.nodes.1 = a@b", {{"HOME", directory_}})
+                .cluster.secret,
+            "COOKIE");
+  EXPECT_EQ(valid("", {{"HOME", directory_}, {"CONEY_VOLUME", directory_}}).cluster.secret,
+            "COOKIE");
+}
+
+TEST_F(ConfigFiles, ImageKeepsNewDataBelowMnesiaAndFindsEarlierData) {
+  const Environment image{{"CONEY_VOLUME", directory_}};
+  EXPECT_EQ(valid("", image).data_dir, directory_ + "/mnesia/coney");
+  EXPECT_EQ(valid("data_dir = /own", image).data_dir, "/own");
+  std::filesystem::create_directory(directory_ + "/coney");
+  write("coney/format", "coney-data 2\n");
+  EXPECT_EQ(valid("", image).data_dir, directory_ + "/coney");
+  EXPECT_EQ(valid("data_dir = /own", image).data_dir, directory_ + "/coney");
+  EXPECT_THAT(only_warning("data_dir = /own", image), HasSubstr("data_dir is ignored"));
+  EXPECT_EQ(valid("", image, {"data_dir=/flag"}).data_dir, "/flag");
 }
 
 TEST_F(ConfigFiles, RabbitMqsVariablesNameFiles) {

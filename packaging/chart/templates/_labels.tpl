@@ -1,0 +1,4 @@
+{{- define "coney.labels" -}}
+app.kubernetes.io/name: coney
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}

@@ -1,0 +1,27 @@
+# The image that packaging/Dockerfile builds, in a registry that the cluster can reach.
+image: coney
+
+# Use an odd number. Before you lower it, see "Replacing or removing a node" in docs/kubernetes.md.
+replicas: 3
+
+# An existing Secret with the keys `username` and `password` for the first user, and `cookie`, a long
+# random string that the nodes share.
+secretName: coney
+
+# Further lines of rabbitmq.conf.
+config: ""
+
+storage:
+  size: 20Gi
+  className: ""
+
+# The memory alarm follows the memory limit.
+resources:
+  requests:
+    cpu: "1"
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+# How long a stopping pod waits until its queues can do without it.
+drainSeconds: 600

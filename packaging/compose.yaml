@@ -1,0 +1,41 @@
+# Three nodes that form one cluster. See docs/kubernetes.md.
+#
+#   COOKIE=$(openssl rand -hex 20) PASSWORD=... docker compose -f packaging/compose.yaml up
+x-node: &node
+  image: coney
+  read_only: true
+  restart: unless-stopped
+  stop_grace_period: 1m
+  environment:
+    RABBITMQ_ERLANG_COOKIE: ${COOKIE:?set COOKIE to a long random string, and keep it}
+    RABBITMQ_DEFAULT_USER: admin
+    RABBITMQ_DEFAULT_PASS: ${PASSWORD:?set PASSWORD for the user admin}
+    CONEY_CLUSTER_FORMATION_CLASSIC_CONFIG_NODES_1: rabbit@one
+    CONEY_CLUSTER_FORMATION_CLASSIC_CONFIG_NODES_2: rabbit@two
+    CONEY_CLUSTER_FORMATION_CLASSIC_CONFIG_NODES_3: rabbit@three
+    CONEY_CLUSTER_FORMATION_DISCOVERY_RETRY_LIMIT: unlimited
+  healthcheck:
+    test: [CMD, rabbitmq-diagnostics, -q, is_running]
+    interval: 5s
+
+services:
+  one:
+    <<: *node
+    hostname: one
+    volumes: ["one:/var/lib/rabbitmq"]
+    ports: ["5672:5672", "15672:15672"]
+  two:
+    <<: *node
+    hostname: two
+    volumes: ["two:/var/lib/rabbitmq"]
+    ports: ["5673:5672", "15673:15672"]
+  three:
+    <<: *node
+    hostname: three
+    volumes: ["three:/var/lib/rabbitmq"]
+    ports: ["5674:5672", "15674:15672"]
+
+volumes:
+  one:
+  two:
+  three:
