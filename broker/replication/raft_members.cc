@@ -68,7 +68,11 @@ RaftGroup::Step RaftGroup::change_members(std::span<const MemberId> wanted, Mill
 RaftGroup::Step RaftGroup::promote(MemberId member, Milliseconds now) {
   assert(may_change_members() && find(members_, member) != members_.end());
   const auto id = static_cast<std::uint64_t>(member);
-  if (coney_engine_catching_up(engine_, id)) return Step::kNotNow;
+  // libraft follows one catch-up at a time. If a second began, the first would never end.
+  const auto is_catching_up = [this](const Member& one) {
+    return coney_engine_catching_up(engine_, static_cast<std::uint64_t>(one.id));
+  };
+  if (std::ranges::any_of(members_, is_catching_up)) return Step::kNotNow;
   if (demoted_.erase(member) != 0 || !coney_engine_caught_up(engine_, id)) {
     carry_out(coney_engine_catch_up(engine_, clock_.at(now), id), {}, now);
     // libraft checks the member's progress only after it has sent another entry.
