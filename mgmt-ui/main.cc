@@ -11,6 +11,7 @@
 #include "broker/config/command_line.h"
 #include "broker/definitions/offline_export.h"
 #include "broker/log/log.h"
+#include "broker/server/restore.h"
 #include "broker/server/server.h"
 #include "broker/server/start_check.h"
 #include "mgmt-ui/api/node_process.h"
@@ -51,6 +52,17 @@ int check_data(const std::string& directory) {
   return report->sound && std::cout ? 0 : 1;
 }
 
+bool restore(const std::string& backup, const coney::Config& config) {
+  ::umask(077);
+  const auto report = coney::restore_backup(backup, config);
+  if (report) {
+    std::cout << *report << std::flush;
+  } else {
+    std::cerr << "coney: cannot restore: " << report.error().message << '\n';
+  }
+  return bool(report);
+}
+
 int run_broker(const coney::LoadedConfig& loaded) {
   using coney::log::Category;
   ::umask(027);  // password hashes and messages are not for everyone
@@ -74,8 +86,12 @@ int run_broker(const coney::LoadedConfig& loaded) {
 int main(int argc, char** argv) {
   // A shovel's thread may still be loading certificates when the process exits.
   OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
-  const coney::CommandLine command =
-      coney::parse_command_line(argc, argv, coney::read_environment(environ));
+  const coney::Environment environment = coney::read_environment(environ);
+  coney::CommandLine command = coney::parse_command_line(argc, argv, environment);
+  if (command.restored) {
+    if (!restore(*command.restored, command.loaded.config)) return 1;
+    command = coney::parse_command_line(argc, argv, environment);  // There may be a new cookie.
+  }
   print(command);
   if (command.check) return check_config(command.loaded);
   if (command.run && command.detached && ::daemon(1, 0) != 0) {

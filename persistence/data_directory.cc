@@ -217,6 +217,7 @@ StorageResult<void> DataDirectory::clear() {
     if (!cleared) break;
     cleared = remove_all({database + "-wal", database + "-shm", database + "-journal", database});
   }
+  if (cleared) cleared = remove_all({restored_path()});
   if (!cleared) return cleared;
   return create_folders(real_file_system(), *this);
 }

@@ -9,6 +9,7 @@
 //   quarantine/          what could not be read, kept for a person to look at
 //   deliveries.map       how far each queue has delivered
 //   cluster.sqlite       in a cluster: see persistence/groups/member_store.h
+//   restored             after `coney --restore`: the manifest of that backup
 // Version 1 had no more than the first three. A directory of any older version is taken as it is
 // and becomes one of the present version when it is opened. A folder `log` beside these is the
 // default place of the text log and no part of the layout.
@@ -33,6 +34,7 @@ class DataDirectoryPaths {
   std::filesystem::path spill_path() const { return path_ / "spill"; }
   std::filesystem::path quarantine_path() const { return path_ / "quarantine"; }
   std::filesystem::path cluster_path() const { return path_ / "cluster.sqlite"; }
+  std::filesystem::path restored_path() const { return path_ / "restored"; }
   std::filesystem::path deliveries_path() const { return path_ / "deliveries.map"; }
 
  private:

@@ -152,10 +152,11 @@ class Inquiry::Impl final : public LinkOwner {
 
   void dial(const std::string& name, Asked& node) {
     node.dialling = true;
-    lookups_.resolve(host_of(name), place_.port, [this, &node](const NameLookups::Found& found) {
-      node.was_looked_up = true;
-      found.error ? end_dial(node, found.error) : connect(node, found.endpoints);
-    });
+    lookups_.resolve(host_of(name), place_.port_of(name),
+                     [this, &node](const NameLookups::Found& found) {
+                       node.was_looked_up = true;
+                       found.error ? end_dial(node, found.error) : connect(node, found.endpoints);
+                     });
   }
 
   void connect(Asked& node, const std::vector<tcp::endpoint>& places) {

@@ -178,7 +178,8 @@ std::optional<std::string> check_membership(const Config& config, const LinkSett
 
 SetupResult<LinkSettings> place_of(const Config& config) {
   const ClusterConfig& cluster = config.cluster;
-  LinkSettings place{cluster.secret, cluster.port, cluster.ip, cluster.accepted_secret};
+  LinkSettings place{cluster.secret, cluster.port_of(config.node_name), cluster.ip,
+                     cluster.accepted_secret, std::bind_front(&ClusterConfig::port_of, cluster)};
   if (cluster.tls.certificate_file.empty()) {
     place.shared_key = std::make_shared<SharedKeyContext>(cluster.secret, cluster.accepted_secret);
     return place;

@@ -28,10 +28,11 @@ class Link;
 // The address and the credentials of the links between nodes.
 struct LinkSettings {
   std::string secret;
-  std::uint16_t port = 0;
+  std::uint16_t port = 0;   // This node listens here.
   std::string listen_host;  // empty: all addresses
   // This node proves `secret`, and accepts a proof of either. Empty outside a rotation.
   std::string accepted_secret{};
+  std::function<std::uint16_t(const std::string& node)> port_of{};
   // Exactly one of these is set.
   std::shared_ptr<TlsCredentials> certificates{};
   std::shared_ptr<const SharedKeyContext> shared_key{};

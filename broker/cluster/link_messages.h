@@ -24,6 +24,7 @@ enum class LinkMessage : std::uint8_t {
   kRestoreGuard = 7,
   kClusterVersion = 8,
   kNodeList = 9,
+  kDeclaration = 10,  // See broker/topology/remote_declarations.h.
 
   kStopping = 0x7D,         // The sender is about to stop; see vote_handover.h.
   kOvertakingBatch = 0x7E,  // Mail for a shard that must not wait behind other mail.

@@ -23,7 +23,10 @@ std::optional<std::string> listen_for_links(tcp::acceptor& acceptor, const std::
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
   if (!error) return std::nullopt;
   return "cannot listen for links between nodes on " + (host.empty() ? "port" : host) + " " +
-         std::to_string(port) + ": " + error.message();
+         std::to_string(port) + ": " + error.message() +
+         (error == boost::asio::error::address_in_use
+              ? "; nodes that share an address need cluster.node_port"
+              : "");
 }
 
 }  // namespace coney

@@ -160,11 +160,12 @@ void Mesh::Impl::dial(NodeNumber node) {
   assert(node > self() && !peer(node).connected);
   drop(node, "not all connections of the link were opened in time");
   if (std::exchange(peer(node).resolves, true)) return;
-  lookups_.resolve(host_of(name(node)), place_.port, [this, node](const NameLookups::Found& found) {
-    peer(node).resolves = false;
-    if (found.error) return trouble(node, found.error.message());
-    if (peer(node).session == 0) dial(node, found.endpoints, Lane::kAgreement);
-  });
+  lookups_.resolve(host_of(name(node)), place_.port_of(name(node)),
+                   [this, node](const NameLookups::Found& found) {
+                     peer(node).resolves = false;
+                     if (found.error) return trouble(node, found.error.message());
+                     if (peer(node).session == 0) dial(node, found.endpoints, Lane::kAgreement);
+                   });
 }
 
 // The first attempt that succeeds cancels the others, and then the second lane is dialled.

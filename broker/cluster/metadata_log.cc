@@ -216,6 +216,9 @@ void MetadataLog::handle_message(const Event& event) {
     case LinkMessage::kLocations:
       locations_.receive(node, message.substr(1));
       break;
+    case LinkMessage::kDeclaration:
+      if (up_to_date_) declarations_.emplace_back(node, message.substr(1));
+      break;
     case LinkMessage::kAskLocations:
       locations_.asked_by(node);
       break;
@@ -667,6 +670,10 @@ std::optional<ChangeLog::Time> MetadataLog::next_call() const {
   if (proposal_) return std::min({tick, proposal_->again_at, proposal_->give_up_at});
   const Time next = std::min(tick, locations_.next_work().value_or(tick));
   return is_everywhere() ? next : std::min(next, committed_at_ + kWaitForOthers);
+}
+
+void MetadataLog::send_declaration(NodeNumber to, const std::string& message) {
+  links_.send_metadata(to, link_message(LinkMessage::kDeclaration, message));
 }
 
 void MetadataLog::tell_all(const std::string& message) {

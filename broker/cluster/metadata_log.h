@@ -69,6 +69,11 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void published() override;
   bool is_everywhere() const override;
   bool knows_all_locations() const override { return locations_.knows_all(); }
+  std::uint64_t position() const override { return in_shards_; }
+  void send_declaration(NodeNumber to, const std::string& message) override;
+  std::vector<std::pair<NodeNumber, std::string>> take_declarations() override {
+    return std::exchange(declarations_, {});
+  }
   NodeStates node_states() const override;
   bool leads() const override {
     return up_to_date_ && group_ && group_->holds_lease(milliseconds());
@@ -197,6 +202,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::deque<Committed> committed_;
   Committed last_;  // The last entry that next() or commit() has returned.
 
+  std::vector<std::pair<NodeNumber, std::string>> declarations_;
   std::optional<Proposal> proposal_;
   std::uint64_t proposals_ = 0;
   bool up_to_date_ = false;  // This incarnation has committed an entry.

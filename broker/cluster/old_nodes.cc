@@ -36,9 +36,11 @@ void OldNodes::probe(const NodeRecord& node) {
     probes_.insert(link);
     link->start();
   };
-  lookups_.resolve(host_of(node.name), place_.port, [socket, connected](const auto& found) {
-    if (!found.error) boost::asio::async_connect(*socket, found.endpoints, connected);
-  });
+  lookups_.resolve(host_of(node.name), place_.port_of(node.name),
+                   [socket, connected](const auto& found) {
+                     if (!found.error)
+                       boost::asio::async_connect(*socket, found.endpoints, connected);
+                   });
 }
 
 void OldNodes::tick() {

@@ -56,38 +56,59 @@ std::unordered_map<StoredQueueId, std::uint64_t> message_counts(const Recovery& 
   return counts;
 }
 
+// Outside a cluster, `identity` is empty, and so is the home of every queue.
+std::variant<std::vector<MajorityLoss::Queue>, std::string> stored_queues(
+    const DataDirectoryPaths& data, const NodeIdentity& identity, bool with_exclusive) {
+  auto stored = DefinitionStore::read(data.definitions_path());
+  if (!stored) return stored.error().message;
+  const KnownQueues known{stored->queue_ids, stored->next_queue_id, identity.since};
+  const auto recovery = recover(real_file_system(), data, known, nullptr, false);
+  if (!recovery) return recovery.error().message;
+  auto counts = message_counts(*recovery);
+
+  const NodeNumber self = node_of(identity.member);
+  const auto is_self = [self](MemberId member) { return node_of(member) == self; };
+  std::vector<MajorityLoss::Queue> found;
+  const auto& queues = stored->definitions.queues;
+  for (std::size_t at = 0; at != queues.size(); ++at) {
+    if (queues[at].exclusive && !with_exclusive) continue;
+    const QueueHome& home = stored->queue_homes[at];
+    QueuePut placed;
+    read_members(home, placed);
+    const std::vector<MemberId>& members = placed.members;
+    const bool is_here = members.empty() ? home.node == self || home.node == NodeNumber{}
+                                         : std::ranges::any_of(members, is_self);
+    found.push_back({queues[at].vhost, queues[at].name, is_here,
+                     is_here ? counts[stored->queue_ids[at]] : 0, members.size() > 1});
+  }
+  return found;
+}
+
 }  // namespace
 
 std::variant<MajorityLoss, std::string> look_at_majority(const DataDirectoryPaths& data) {
   const auto [store, failure] = open_store(data);
   if (!failure.empty()) return failure;
-  auto stored = DefinitionStore::read(data.definitions_path());
-  if (!stored) return stored.error().message;
-  const KnownQueues known{stored->queue_ids, stored->next_queue_id, store->identity().since};
-  const auto recovery = recover(real_file_system(), data, known, nullptr, false);
-  if (!recovery) return recovery.error().message;
-  auto counts = message_counts(*recovery);
-
-  const MemberId own = store->identity().member;
-  MajorityLoss loss;
+  auto queues = stored_queues(data, store->identity(), true);
+  if (auto* unreadable = std::get_if<std::string>(&queues)) return std::move(*unreadable);
+  MajorityLoss loss{.queues = std::get<0>(std::move(queues))};
+  std::erase_if(loss.queues, [](const auto& queue) { return queue.is_here && !queue.had_others; });
   for (const NodeRecord& node : store->nodes()) {
-    if (node.member != own) loss.nodes.push_back(node.name);
-  }
-  const auto& queues = stored->definitions.queues;
-  for (std::size_t at = 0; at != queues.size(); ++at) {
-    const QueueHome& home = stored->queue_homes[at];
-    QueuePut placed;
-    read_members(home, placed);
-    const std::vector<MemberId>& members = placed.members;
-    const bool is_here = members.empty() ? home.node == node_of(own)
-                                         : std::ranges::any_of(members, [own](MemberId member) {
-                                             return node_of(member) == node_of(own);
-                                           });
-    if (is_here && members.size() < 2) continue;
-    loss.queues.push_back({queues[at].vhost, queues[at].name, is_here,
-                           is_here ? counts[stored->queue_ids[at]] : 0, members.size() > 1});
+    if (node.member != store->identity().member) loss.nodes.push_back(node.name);
   }
   return loss;
+}
+
+std::variant<std::vector<MajorityLoss::Queue>, std::string> list_stored_queues(
+    const DataDirectoryPaths& data) {
+  const auto [store, failure] = open_store(data);
+  if (!store && failure != kAlone) return failure;
+  return stored_queues(data, store ? store->identity() : NodeIdentity{}, false);
+}
+
+std::optional<std::string> start_new_cluster(const DataDirectoryPaths& data) {
+  const auto failure = recover_majority(data);
+  return failure == kAlone ? std::nullopt : failure;
 }
 
 // The node's identity is replaced last, so that an interrupted recovery can be repeated. With the

@@ -17,6 +17,7 @@ struct Flags {
   std::vector<std::string> settings;
   std::optional<std::string> export_definitions;
   std::optional<std::string> fsck;
+  std::optional<std::string> restore;
   bool check_config = false;
   bool config_reference = false;
   bool detached = false;
@@ -48,6 +49,13 @@ void describe(CLI::App& app, Flags& flags) {
       ->type_name("DIR")
       ->excludes("--check-config")
       ->excludes("--export-definitions");
+  app.add_option("--restore", flags.restore,
+                 "Verify a backup from 'coneyctl backup', fill the empty data directory from it, "
+                 "and start the broker")
+      ->type_name("DIR")
+      ->excludes("--check-config")
+      ->excludes("--export-definitions")
+      ->excludes("--fsck");
   app.add_flag("--config-reference", flags.config_reference,
                "Print all keys of the configuration as a Markdown document and exit");
 }
@@ -80,6 +88,7 @@ CommandLine load(Flags& flags, const Environment& environment) {
   if (!loaded.ok()) return report_of(loaded);
   CommandLine result;
   result.detached = flags.detached;
+  result.restored = std::move(flags.restore);
   result.loaded = std::move(loaded);
   result.check = flags.check_config;
   result.exported = std::move(flags.export_definitions);

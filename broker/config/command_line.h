@@ -13,6 +13,7 @@ namespace coney {
 struct CommandLine {
   bool run = false;       // start a broker with loaded.config; loaded.warnings belong into its log
   bool detached = false;  // With `run`: the broker goes into the background.
+  std::optional<std::string> restored;  // With `run`: restore this backup first.
   std::optional<std::string> exported;  // print the definitions of this data directory
   std::optional<std::string> checked;   // read this data directory and tell what is in it
   bool check = false;   // see whether a broker starts with loaded.config, then print report_of()

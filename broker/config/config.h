@@ -140,10 +140,15 @@ struct ClusterConfig {
   std::string discovery_fault;
   std::string ip;  // of the links; empty: all addresses
   std::uint16_t port = 25672;
+  std::map<std::string, std::uint16_t> node_ports;  // Exceptions, by the name before the @.
   // A silent node keeps its exclusive and transient queues for this long.
   std::chrono::seconds net_ticktime{60};
   TlsConfig tls;  // without a certificate: the links are plain
 
+  std::uint16_t port_of(const std::string& node) const {
+    const auto found = node_ports.find(node.substr(0, node.find('@')));
+    return found == node_ports.end() ? port : found->second;
+  }
   bool operator==(const ClusterConfig&) const = default;
 };
 

@@ -432,7 +432,7 @@ Server::Failure Server::load_topology() {
                                          *mailer_);
   if (cluster_) {
     topology_->join_cluster(cluster_->member(), context_.node_name,
-                            cluster_->first_generation() + 1);
+                            cluster_->first_generation() + 1, cluster_->is_alone());
   }
   topology_->set_vhost_defaults(context_.config.vhost_defaults);
   topology_->set_event_vhost(context_.config.event_vhost());

@@ -41,7 +41,7 @@ class NodeStorage final : private CompactionSink {
   // Everything that was handed over is written and synced.
   ~NodeStorage() override;
 
-  Log& log() { return *log_; }
+  Log& log() const { return *log_; }
   SegmentStore& segments() { return *segments_; }
   DeliveryMap& delivery_map() { return *delivery_map_; }
   // The highest that was on disk when it was opened.

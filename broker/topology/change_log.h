@@ -6,6 +6,9 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <utility>
+#include <vector>
 
 #include "broker/topology/change.h"
 #include "broker/topology/node_states.h"
@@ -57,6 +60,12 @@ class ChangeLog {
 
   // next() has returned the queue locations of all other running nodes.
   virtual bool knows_all_locations() const { return true; }
+
+  // The index of the last entry in the catalog.
+  virtual std::uint64_t position() const { return 0; }
+  // Messages between the nodes' RemoteDeclarations. They are lost if there is no link.
+  virtual void send_declaration(NodeNumber /*to*/, const std::string& /*message*/) {}
+  virtual std::vector<std::pair<NodeNumber, std::string>> take_declarations() { return {}; }
 
   virtual NodeStates node_states() const { return {}; }
   // This node is the one that reconciles the desired state of the cluster with the actual state.

@@ -205,9 +205,14 @@ TopologyAnswer Execution::operator()(const AddNode& command) {
   constexpr std::size_t kMostNodes = 255;
   const Catalog::Nodes& nodes = catalog_.nodes();
   const auto has_name = [&command](const auto& each) { return each.second->name == command.name; };
-  const auto is_renamed = [&](const auto& each) { return each.second->member == command.member; };
   auto known = std::ranges::find_if(nodes, has_name);
-  if (known == nodes.end()) known = std::ranges::find_if(nodes, is_renamed);
+  if (const auto own = nodes.find(node_of(command.member));
+      command.is_alone && own != nodes.end()) {
+    // A node that was restored from a backup may have taken the name of a lost node.
+    if (known != nodes.end() && known != own)
+      (*this)(RemoveNode{command.name, known->second->member});
+    known = nodes.find(node_of(command.member));
+  }
   std::size_t number = 1;
   while (nodes.contains(static_cast<NodeNumber>(number)) && number < kMostNodes) ++number;
   if (known != nodes.end()) number = static_cast<std::size_t>(known->first);

@@ -31,6 +31,13 @@ const amqp::Value* asked_for(const QueueRecord& queue, const PolicyMatch& polici
   return nullptr;
 }
 
+bool is_balanced(const QueueRecord& queue, const PolicyMatch& policies, bool by_default) {
+  constexpr std::array<std::string_view, 2> kLocators = {"queue-leader-locator",
+                                                         "queue-master-locator"};
+  const amqp::Value* locator = asked_for(queue, policies, kLocators);
+  return locator && locator->as_string() ? *locator->as_string() != "client-local" : by_default;
+}
+
 // Two replicas tolerate no failure, so Coney uses three if the cluster has them.
 std::size_t as_many(std::int64_t wanted) {
   const auto count = static_cast<std::size_t>(std::max<std::int64_t>(wanted, 1));
@@ -179,16 +186,27 @@ std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, co
   all.resize(std::min(all.size(), allowed.count));
   // A queue that could not elect a leader begins with fewer replicas, and grows later.
   while (!all.empty() && !has_running_majority(catalog, states, all)) all.pop_back();
-  constexpr std::array<std::string_view, 2> kLocators = {"queue-leader-locator",
-                                                         "queue-master-locator"};
-  const amqp::Value* locator = asked_for(record, policies, kLocators);
-  const bool is_local =
-      locator && locator->as_string() ? *locator->as_string() == "client-local" : !spreads_leaders;
-  if (!is_local && !all.empty()) {
+  if (is_balanced(record, policies, spreads_leaders) && !all.empty()) {
     begin_at(all, queue.stored_id);
     put_best_first(all, catalog, states);
   }
   return all;
+}
+
+NodeNumber choose_home(const Catalog& catalog, NodeNumber self, const QueueRecord& queue,
+                       bool spreads_leaders, const NodeStates& states, std::size_t turn) {
+  const Vhost* vhost = catalog.find_vhost(queue.vhost);
+  const bool is_plain = queue.type == "classic" && queue.durable && !queue.exclusive;
+  if (catalog.nodes().size() < 2 || !is_plain || !vhost || vhost->find_queue(queue.name))
+    return self;
+  const PolicyMatch policies = vhost->policies.match_queue(queue.name, QueueType::kClassic);
+  if (policy_value("ha-mode", policies) || !is_balanced(queue, policies, spreads_leaders))
+    return self;
+  std::vector<NodeNumber> candidates;
+  for (const auto& [number, node] : catalog.nodes()) {
+    if (states.runs(number) && !node->drained) candidates.push_back(number);
+  }
+  return candidates.empty() ? self : candidates[turn % candidates.size()];
 }
 
 std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,

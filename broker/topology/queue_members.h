@@ -15,6 +15,11 @@ namespace coney {
 std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, const QueuePut& queue,
                                      bool spreads_leaders = false, const NodeStates& states = {});
 
+// Chooses the home of a new durable classic queue without mirrors: each running node in turn, if
+// the queue's locator asks for that. Otherwise, and for all other queues, it is `self`.
+NodeNumber choose_home(const Catalog& catalog, NodeNumber self, const QueueRecord& queue,
+                       bool spreads_leaders, const NodeStates& states, std::size_t turn);
+
 // Chooses the mirrors that the policies now request for an existing classic queue. Current mirrors
 // stay where they are allowed, and an unreplicated queue gets its first replica on its home node.
 // An empty result means that the queue stays unreplicated.

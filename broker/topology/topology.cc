@@ -13,6 +13,7 @@
 #include "broker/topology/commands.h"
 #include "broker/topology/definitions_import.h"
 #include "broker/topology/initial_state.h"
+#include "broker/topology/remote_declarations.h"
 #include "broker/topology/topology_state.h"
 
 namespace coney {
@@ -27,7 +28,7 @@ constexpr std::chrono::seconds kReconcileAgain{5};
 class Topology::Thread {
  public:
   Thread(std::unique_ptr<DefinitionStore> store, unsigned shards, TopologySink& sink)
-      : state_(std::move(store), shards), sink_(sink) {}
+      : state_(std::move(store), shards), sink_(sink), remote_(state_, shards) {}
   ~Thread() { stop(); }
 
   TopologyState& state() { return state_; }
@@ -44,6 +45,10 @@ class Topology::Thread {
     std::string user;
     bool is_alone = false;  // Its batch has failed, and it gets a transaction of its own.
     bool may_wait = true;   // False: its batch has waited for a majority in vain.
+    // See RemoteDeclarations: it has chosen a home for this command's queue, or has sent the
+    // command.
+    bool is_placed = false;
+    std::optional<std::uint64_t> valid_until{};
   };
   void submit(Submitted submitted);
   void wake();
@@ -70,6 +75,9 @@ class Topology::Thread {
 
   void run();
   bool step();
+  void take_remote_requests();
+  bool needs_home(const Submitted& one) const;
+  bool awaits_home();
   bool wait();
   void wait_until(std::unique_lock<std::mutex>& lock, std::optional<ChangeLog::Time> until,
                   const std::function<bool()>& has_work);
@@ -98,6 +106,7 @@ class Topology::Thread {
 
   TopologyState state_;  // of the thread while it runs
   TopologySink& sink_;
+  RemoteDeclarations remote_;
   AddNode node_;                // this one, in a cluster
   bool has_caught_up_ = false;  // Until then the owners of queues are those of an earlier run.
   LocalChangeLog alone_;
@@ -231,22 +240,53 @@ bool Topology::Thread::step() {
   if (ChangeLog::Clock::now() >= try_again_at_) {
     std::ranges::move(std::exchange(postponed_, {}), std::back_inserter(waiting_));
   }
-  if (waiting_.empty()) return false;
+  take_remote_requests();
+  if (waiting_.empty() || awaits_home()) return false;
   begin_batch();
   return !open_;
+}
+
+// They go first, because the other node may be the home that this node is waiting for.
+void Topology::Thread::take_remote_requests() {
+  for (RemoteDeclarations::Request& request : remote_.work(*log_)) {
+    waiting_.push_front({.command = std::move(request.command),
+                         .then = std::move(request.then),
+                         .user = std::move(request.user),
+                         .is_alone = true,
+                         .is_placed = true,
+                         .valid_until = request.valid_until});
+  }
+}
+
+bool Topology::Thread::needs_home(const Submitted& one) const {
+  return !one.is_placed && !(one.chain && one.chain->failed) && remote_.concerns(one.command);
+}
+
+// The commands behind the declaration wait too, because they may refer to its queue.
+bool Topology::Thread::awaits_home() {
+  Submitted& next = waiting_.front();
+  if (next.valid_until) return false;
+  if (remote_.deadline()) return true;
+  state_.set_node_states(log_->node_states());
+  if (!needs_home(next)) return false;
+  next.is_placed = true;
+  return remote_.ask(*log_, std::get<DeclareQueue>(next.command), next.user);
 }
 
 // This is the only place where the thread sleeps. False: stop() was called and all is done.
 bool Topology::Thread::wait() {
   const bool is_busy = open_ || batch_;
   std::optional<ChangeLog::Time> until = log_->next_call();
+  if (const auto due = remote_.deadline(); due && !is_busy)
+    until = std::min(until.value_or(*due), *due);
   if (!is_busy && !postponed_.empty())
     until = std::min(until.value_or(try_again_at_), try_again_at_);
   // The time for the other nodes may have run out since step() has looked.
   if (batch_ && !open_ && log_->is_everywhere()) until = ChangeLog::Clock::now();
+  const auto may_stop = [this] { return stopping_ && !remote_.deadline(); };
   std::unique_lock lock(mutex_);
   wait_until(lock, until,
-             [&] { return woken_ || (!is_busy && (stopping_ || !submitted_.empty())); });
+             [&] { return woken_ || (!is_busy && (may_stop() || !submitted_.empty())); });
   std::ranges::move(std::exchange(submitted_, {}), std::back_inserter(waiting_));
   return !stopping_ || is_busy || !waiting_.empty();
 }
@@ -384,7 +424,8 @@ void Topology::Thread::begin_batch() {
   do {
     commands.push_back(std::move(waiting_.front()));
     waiting_.pop_front();
-  } while (!stands_alone(commands.front()) && !waiting_.empty() && !stands_alone(waiting_.front()));
+  } while (!stands_alone(commands.front()) && !waiting_.empty() &&
+           !stands_alone(waiting_.front()) && !needs_home(waiting_.front()));
   failed_chains_.clear();
   const auto execute_all = [this] {
     batch_->answers.clear();
@@ -444,8 +485,10 @@ ProtocolError Topology::Thread::about(const TopologyCommand& command, ProtocolEr
 
 TopologyAnswer Topology::Thread::execute_one(const Submitted& one) {
   if (one.chain && one.chain->failed) return {.skipped = true};
+  if (one.valid_until && log_->position() > *one.valid_until) return {.skipped = true};
   state_.act_for(one.user);
   TopologyAnswer answer = execute(state_, one.command);
+  if (one.is_placed && !one.valid_until && remote_.has_created()) answer.existed = false;
   if (answer.error) fail_chain(one.chain.get());
   return answer;
 }
@@ -492,9 +535,10 @@ Topology::Topology(std::unique_ptr<DefinitionStore> store, unsigned shards, Topo
 
 Topology::~Topology() = default;
 
-void Topology::join_cluster(MemberId self, std::string name, std::uint32_t first_generation) {
+void Topology::join_cluster(MemberId self, std::string name, std::uint32_t first_generation,
+                            bool is_alone) {
   thread_->state().join_cluster(node_of(self), first_generation);
-  thread_->set_node({std::move(name), self});
+  thread_->set_node({std::move(name), self, is_alone});
 }
 
 void Topology::wake() {

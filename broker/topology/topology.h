@@ -73,6 +73,8 @@ struct EndRun {
 struct AddNode {
   std::string name;
   MemberId member{};
+  // The node has no other nodes left, and announces itself. It keeps its number under any name.
+  bool is_alone = false;
 };
 // It is gone for good, and so are the queues that lived there. Ignored when it is not known, or is
 // another member.
@@ -147,7 +149,8 @@ class Topology {
   ~Topology();
 
   // In a cluster. `first_generation`: of queues' ids. Before load().
-  void join_cluster(MemberId self, std::string name, std::uint32_t first_generation);
+  void join_cluster(MemberId self, std::string name, std::uint32_t first_generation,
+                    bool is_alone = false);
   // In place of a LocalChangeLog; it outlives the topology's thread. Before start().
   void set_change_log(ChangeLog& log);
   // Any thread: the log has something to do.

@@ -35,6 +35,7 @@ class TopologyState {
   DefinitionStore* store() { return store_.store(); }
   NewVhostRules& new_vhosts() { return new_vhosts_; }
   void spread_leaders() { spreads_leaders_ = true; }
+  bool spreads_leaders() const { return spreads_leaders_; }
 
   // This node is one of several. Before anything is applied.
   void join_cluster(NodeNumber self, std::uint32_t first_generation) {

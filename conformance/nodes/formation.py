@@ -1,7 +1,6 @@
 """Clusters as orchestrators and scripts start, ask, restart and reconfigure them."""
 
 import concurrent.futures
-import contextlib
 import json
 import os
 import pathlib
@@ -19,45 +18,22 @@ from checks import check, expect, run_all
 
 from conformance.broker import BrokerFailed, free_port, start_together
 from conformance.certificates import certificate
-from conformance.nodes.joining import PERSISTENT, Node, nodes
+from conformance.nodes.joining import (
+    SECRET,
+    Node,
+    cluster_of,
+    configure,
+    drain,
+    listing,
+    nodes,
+    publish,
+    restart,
+    unstarted,
+)
 from conformance.waiting import until
 
-SECRET = "cluster.secret = conformance"
+GUEST = {"Authorization": "Basic Z3Vlc3Q6Z3Vlc3Q=", "Content-Type": "application/json"}
 QUORUM = {"x-queue-type": "quorum"}
-
-
-def listing(*numbers):
-    return [f"cluster_formation.classic_config.nodes.{number} = rabbit@127.0.0.{number}" for number in numbers]
-
-
-@contextlib.contextmanager
-def unstarted(*made):
-    """Yields a pool for starts that wait, and the nodes."""
-    with concurrent.futures.ThreadPoolExecutor(len(made)) as pool:
-        try:
-            yield pool, made
-        finally:
-            for node in made:
-                node.kill()
-
-
-@contextlib.contextmanager
-def cluster_of(size, settings=(SECRET,)):
-    links, numbers = free_port(), range(1, size + 1)
-    with unstarted(*(Node(number, links, [*settings, *listing(*numbers)]) for number in numbers)) as (_, made):
-        start_together(made)
-        made[0].does("await_online_nodes", str(size))
-        yield made
-
-
-def configure(node, *lines):
-    with node.config.open("a") as config:
-        config.writelines(f"{line}\n" for line in lines)
-
-
-def restart(node):
-    expect(node.terminate(), [])
-    node.restart()
 
 
 def http(node, path, method="GET", data=None, headers=None):
@@ -67,18 +43,6 @@ def http(node, path, method="GET", data=None, headers=None):
         return urllib.request.urlopen(request, timeout=60)
     except urllib.error.HTTPError as error:
         return error
-
-
-def publish(node, queue, *bodies):
-    with node.channel() as channel:
-        channel.confirm_delivery()
-        for body in bodies:
-            channel.basic_publish("", queue, body, PERSISTENT, mandatory=True)
-
-
-def drain(node, queue):
-    with node.channel() as channel:
-        return list(iter(lambda: channel.basic_get(queue, auto_ack=True)[2], None))
 
 
 @check("a node whose discovery cannot work refuses its first start, and starts with a warning if it has data")
@@ -168,6 +132,37 @@ def join_again():
         expect(drain(two, "here"), [b"kept"])
 
 
+@check("nodes with ports of their own share one address")
+def one_address():
+    ports = {name: free_port() for name in ("a", "b", "c")}
+    shared = [SECRET, *(f"cluster.node_port.{name} = {port}" for name, port in ports.items()),
+              *(f"cluster_formation.classic_config.nodes.{name} = {name}@127.0.0.1" for name in ports)]
+    made = [Node(1, free_port(), [*shared, f"nodename = {name}@127.0.0.1"]) for name in ports]
+    with unstarted(*made):
+        start_together(made)
+        restart(made[0])
+        made[0].does("await_online_nodes", "3", "-t", "20")
+
+
+@check("a balanced classic queue goes to each running node in turn, and works at once through every node")
+def balanced():
+    def homes():
+        rows = json.load(http(made[0], "queues?columns=node", headers=GUEST))
+        return [[row["node"] for row in rows].count(node.name) for node in made]
+
+    with cluster_of(3, [SECRET, "queue_master_locator = min-masters"]) as made:
+        with made[0].channel() as channel:
+            for number in range(6):
+                channel.queue_declare(f"q{number}", durable=True)
+                publish(made[number // 2], f"q{number}", b"x")
+            channel.queue_declare("local", durable=True, arguments={"x-queue-leader-locator": "client-local"})
+        expect(homes(), [3, 2, 2])
+        made[2].does("drain")
+        expect([http(made[0], f"queues/%2F/{name}", "PUT", b'{"durable": true}', GUEST).status for name in "aabcd"],
+               [201, 204, 201, 201, 201])
+        expect(homes(), [5, 4, 2])
+
+
 @check("-n has another node answer, for administrators only, and never stops that node")
 def other_node():
     with cluster_of(3) as (one, two, three):
@@ -193,7 +188,8 @@ def rebalance():
                 channel.queue_declare(name, durable=True, arguments=QUORUM)
                 channel.queue_purge(name)  # The leader answers this.
         made[0].does("rebalance", "stream")
-        until("three leaders", lambda: made[0].does("rebalance", "quorum", "--queue-pattern", "^a") or leaders("a") == 3)
+        until("three leaders",
+              lambda: made[0].does("rebalance", "quorum", "--queue-pattern", "^a") or leaders("a") == 3)
         expect(leaders("b"), 1)
         expect(made[0].run("rebalance", "all", "--queue-pattern", "(")[0], 69)
         until("more leaders", lambda: made[0].does("post_upgrade") or (leaders("a"), leaders("b")) != (3, 1))
@@ -232,7 +228,8 @@ def rotate_secret(settings):
         for secret, accepted in (("conformance", "next"), ("next", "conformance"), ("next", None)):
             for node in made:
                 node.config.write_text(re.sub(r"cluster\.(accepted_)?secret = .*\n", "", node.config.read_text()))
-                configure(node, f"cluster.secret = {secret}", f"cluster.accepted_secret = {accepted}" if accepted else "")
+                configure(node, f"cluster.secret = {secret}",
+                          f"cluster.accepted_secret = {accepted}" if accepted else "")
                 restart(node)
                 node.does("await_online_nodes", "3", "-t", "20")
                 publish(node, "q", b"x")

@@ -80,8 +80,9 @@ class StatefulSet:
         if "emptyDir" in spec:
             return self.engine.new_directory(self.user)
         directory = self.engine.new_directory()
-        source = ("Secret", spec["secret"]["secretName"]) if "secret" in spec else ("ConfigMap", spec["configMap"]["name"])
-        for name, text in self._data(*source).items():
+        files = (self._data("Secret", spec["secret"]["secretName"]) if "secret" in spec
+                 else self._data("ConfigMap", spec["configMap"]["name"]))
+        for name, text in files.items():
             (directory / name).write_text(text)
         return directory
 

@@ -160,6 +160,9 @@ class Management final : public ServerExtension, private Services, private NodeL
     const NodeStorage* storage = server_->storage();
     return storage ? storage->space() : StorageSpace{};
   }
+  LogPosition keep_log_files(std::chrono::seconds time) override {
+    return server_->storage()->log().keep_files(time);
+  }
   void stop_node() override { ::kill(::getpid(), SIGTERM); }
   std::vector<ActiveListener> listeners() const override;
   AlarmState alarms() const override {
@@ -549,7 +552,8 @@ std::vector<ActiveListener> Management::listeners() const {
   }
   if (const TlsCredentials* links = server_->link_certificates()) {
     const ClusterConfig& cluster = config_.cluster;
-    listeners.push_back({"clustering", cluster.ip.empty() ? "::" : cluster.ip, cluster.port,
+    listeners.push_back({"clustering", cluster.ip.empty() ? "::" : cluster.ip,
+                         cluster.port_of(config_.node_name),
                          links->current()->certificate_expiry()});
   }
   return listeners;

@@ -127,6 +127,14 @@ Database::~Database() {
   sqlite3_close_v2(handle_);
 }
 
+StorageResult<std::string> Database::serialize() const {
+  sqlite3_int64 size = 0;
+  const std::unique_ptr<unsigned char, void (*)(void*)> bytes(
+      sqlite3_serialize(handle_, "main", &size, 0), sqlite3_free);
+  if (!bytes) return error(SQLITE_NOMEM, "copying");
+  return std::string(reinterpret_cast<const char*>(bytes.get()), static_cast<std::size_t>(size));
+}
+
 int Database::run(const char* sql) {
   return sqlite3_exec(handle_, sql, nullptr, nullptr, nullptr);
 }

@@ -31,6 +31,8 @@ class Database {
   sqlite3* handle() const { return handle_; }
   const std::string& path() const { return path_; }
 
+  // The bytes of a file with this content.
+  StorageResult<std::string> serialize() const;
   // Runs any number of statements and drops what they return.
   int run(const char* sql);
   // First column of the first row; none when there is no row or an error.

@@ -93,6 +93,10 @@ class Log {
   virtual std::uint64_t pending_bytes() const = 0;
   virtual LogStatus status() const = 0;
 
+  // For a backup: gives back no file for this long, whatever an earlier call has asked for. Returns
+  // a position before which the log is synced, and has everything that it has reported as synced.
+  virtual LogPosition keep_files(std::chrono::seconds time) = 0;
+
   // Writes and syncs what was submitted, tells the sinks, and ends the thread; nothing may be
   // submitted any more. The error of the last write when it failed.
   virtual StorageResult<void> close() = 0;

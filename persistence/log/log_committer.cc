@@ -28,7 +28,7 @@ StorageResult<void> LogCommitter::start() {
   if (auto begun = writer_.begin_file(writer_.synced()); !begun) return begun;
   if (auto synced = writer_.mark(); !synced) return synced;
   if (auto synced = writer_.sync(); !synced) return synced;
-  told_synced_ = writer_.synced();
+  note_synced();
   look_after_files();
   publish_status();
   thread_ = std::thread([this] { run(); });
@@ -228,8 +228,20 @@ void LogCommitter::tell_written() {
   }
 }
 
-void LogCommitter::tell_synced() {
+void LogCommitter::note_synced() {
   told_synced_ = writer_.synced();
+  std::lock_guard lock(mutex_);
+  shown_synced_ = told_synced_;
+}
+
+LogPosition LogCommitter::keep_files(std::chrono::seconds time) {
+  preparer_.keep_files_until(Clock::now() + time);
+  std::lock_guard lock(mutex_);
+  return shown_synced_;
+}
+
+void LogCommitter::tell_synced() {
+  note_synced();
   for (LogShard shard = 0; shard < sinks_.size(); ++shard) {
     Progress& progress = progress_[shard];
     progress.tell_written = false;
@@ -310,7 +322,7 @@ void LogCommitter::try_again() {
     has_tried_again_ = true;
     return;
   }
-  told_synced_ = writer_.synced();
+  note_synced();
   failure_.reset();
   retry_at_.reset();
   counts_.failing = false;

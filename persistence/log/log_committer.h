@@ -31,6 +31,7 @@ class LogCommitter : public Log {
   void moved(LogShard shard, LogEpoch up_to, std::uint64_t checkpoint_bytes) override;
   std::uint64_t pending_bytes() const override { return pending_bytes_; }
   LogStatus status() const override;
+  LogPosition keep_files(std::chrono::seconds time) override;
   StorageResult<void> close() override;
 
  private:
@@ -77,6 +78,7 @@ class LogCommitter : public Log {
   void try_again();
   void tell_written();
   void tell_synced();
+  void note_synced();
   void hear(const Answer& answer);
   bool lost_a_part(const LogBatch& batch);
   void note_transactions(const LogBatch& batch, LogFileNumber first_file);
@@ -98,6 +100,7 @@ class LogCommitter : public Log {
   bool stop_ = false;
   std::atomic<std::uint64_t> pending_bytes_{0};
   LogStatus status_;
+  LogPosition shown_synced_;  // As told_synced_.
 
   // --- the thread's own ---
   LogFilePreparer preparer_;

@@ -50,26 +50,39 @@ void LogFilePreparer::put_away(Unneeded file) {
   changed_.notify_all();
 }
 
+void LogFilePreparer::keep_files_until(std::chrono::steady_clock::time_point time) {
+  std::unique_lock lock(mutex_);
+  keeps_until_ = time;
+  changed_.notify_all();
+  changed_.wait(lock, [&] { return !is_tidying_; });
+}
+
 void LogFilePreparer::run() {
   std::unique_lock lock(mutex_);
   while (true) {
-    changed_.wait(lock, [&] { return stop_ || has_to_make() || has_to_tidy(); });
     // What is put away may be what the next file is made of.
     if (has_to_tidy()) {
       tidy(lock);
     } else if (stop_) {
       return;
-    } else {
+    } else if (has_to_make()) {
       make(lock);
+    } else if (tidy_ && !unneeded_.empty()) {
+      changed_.wait_until(lock, std::chrono::steady_clock::time_point(keeps_until_));
+    } else {
+      changed_.wait(lock);
     }
   }
 }
 
 void LogFilePreparer::tidy(std::unique_lock<std::mutex>& lock) {
   Unneeded file = unneeded_.front();
+  is_tidying_ = true;
   lock.unlock();
   auto done = file.may_be_used_again ? files_.retire(file.number) : files_.discard(file.number);
   lock.lock();
+  is_tidying_ = false;
+  changed_.notify_all();
   if (done) {
     unneeded_.pop_front();
   } else {

@@ -32,6 +32,8 @@ class LogFilePreparer : public LogFileSource {
   // In this order. When the disk refuses, it is tried again with the next call.
   void retire(LogFileNumber number) { put_away({number, true}); }
   void discard(LogFileNumber number) { put_away({number, false}); }
+  // Postpones both. Any thread; waits for a file that is being put away.
+  void keep_files_until(std::chrono::steady_clock::time_point time);
 
  private:
   static constexpr std::chrono::milliseconds kRest{1};
@@ -44,7 +46,9 @@ class LogFilePreparer : public LogFileSource {
   void put_away(Unneeded file);
   void run();
   bool has_to_make() const { return wanted_ && !ready_; }
-  bool has_to_tidy() const { return tidy_ && !unneeded_.empty(); }
+  bool has_to_tidy() const {
+    return tidy_ && !unneeded_.empty() && std::chrono::steady_clock::now() >= keeps_until_;
+  }
   void make(std::unique_lock<std::mutex>& lock);
   bool rest();
   void tidy(std::unique_lock<std::mutex>& lock);
@@ -62,6 +66,8 @@ class LogFilePreparer : public LogFileSource {
   std::optional<StorageResult<LogFiles::Created>> ready_;
   std::deque<Unneeded> unneeded_;
   bool tidy_ = true;  // false: the disk refused, do not try the same again for now
+  bool is_tidying_ = false;
+  std::chrono::steady_clock::time_point keeps_until_{};
   bool stop_ = false;
   std::thread thread_;
 };

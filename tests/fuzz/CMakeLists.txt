@@ -12,7 +12,7 @@ foreach(target frame table properties methods)
 endforeach()
 
 # Files of messages.
-foreach(target chunk segment log)
+foreach(target chunk segment log manifest)
   add_executable(fuzz_${target} ${target}.cc)
   target_link_libraries(fuzz_${target} PRIVATE coney_persistence)
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)

@@ -96,6 +96,16 @@ constexpr ConfigKey kClusterKeys[] = {
      .coneys_own = true,
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.cluster.port = static_cast<uint16_t>(v.integer); }},
+    {.key = "cluster.node_port.$name",
+     .section = Section::kCluster,
+     .value = {.type = Type::kInteger, .minimum = 1, .maximum = 65'535},
+     .help = "Replaces `cluster.port` for the nodes `$name@...`, so that several nodes can share "
+             "one address. Give every node the same lines.",
+     .coneys_own = true,
+     .set =
+         [](Draft& d, const Name& n, const Value& v) {
+           d.config.cluster.node_ports[n] = static_cast<uint16_t>(v.integer);
+         }},
     {.key = "cluster.ip",
      .section = Section::kCluster,
      .value = {.type = Type::kAddress},

@@ -74,9 +74,10 @@ constexpr ConfigKey kQueueKeys[] = {
      .section = Section::kQueues,
      .value = {.type = Type::kText},
      .fallback = "client-local",
-     .help = "Which node leads a new replicated queue if neither its arguments nor its policy name "
-             "a locator. `client-local` picks the node on which the queue is declared; `balanced`, "
-             "or any other value, picks each node in turn.",
+     .help =
+         "Which node hosts or leads a new durable queue if neither its arguments nor its policy "
+         "name a locator. `client-local` picks the node on which the queue is declared; "
+         "`balanced`, or any other value, picks each node in turn.",
      .set = set_locator},
     {.key = "queue_master_locator",
      .section = Section::kQueues,

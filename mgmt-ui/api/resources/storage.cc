@@ -2,6 +2,7 @@
 #include <map>
 
 #include "broker/storage/storage_space.h"
+#include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/resources/resources.h"
 
 // GET /api/coney/storage: what the disk is used for, what keeps it from being given back, and what
@@ -76,9 +77,23 @@ Reply show_storage(Call& call) {
                                   {"queues", queues(call.directory.catalog(), space.queues)}});
 }
 
+// For `coneyctl backup`, which reads the files itself; see persistence/backup/backup.h.
+Reply keep_log_files(Call& call) {
+  constexpr std::int64_t kLongest = 600;
+  auto body = JsonBody::parse(call.request);
+  if (!body) return body.error();
+  const std::int64_t seconds = body->integer("seconds");
+  if (body->faults().any()) return bad_request(body->faults());
+  if (seconds < 0 || seconds > kLongest) return bad_request("seconds must be from 0 to 600");
+  const LogPosition synced = call.services.keep_log_files(std::chrono::seconds(seconds));
+  return json_answer(
+      json::object{{"file", static_cast<std::uint64_t>(synced.file)}, {"offset", synced.offset}});
+}
+
 }  // namespace
 
 void add_storage(RouteTable& table) {
+  table.add("/api/coney/storage/keep-log", {post(Need::kAdministrator, keep_log_files)});
   table.add("/api/coney/storage", {get(Need::kMonitoring, show_storage)});
 }
 

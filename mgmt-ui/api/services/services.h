@@ -157,6 +157,8 @@ class Services {
   virtual void hold_alarm(AlarmedResource, bool /*on*/) {}
   // NodeStorage::space()
   virtual StorageSpace storage_space() const { return {}; }
+  // Log::keep_files()
+  virtual LogPosition keep_log_files(std::chrono::seconds) { return {}; }
   // Statistics::reset()
   virtual void reset_statistics() {}
   virtual std::uint64_t connection_count() const { return 0; }

@@ -38,6 +38,7 @@ std::vector<CommandGroup> command_groups(std::string_view program) {
       {"Start and stop", stopping_commands()},
       {"Cluster", clustering_commands()},
       {"Maintenance", maintenance_commands()},
+      {"Backups", backup_commands()},
       {"Disaster recovery", recovery_commands()},
       {"Log", node_log_commands()},
       {"Reading the log", log_tail_commands()},

@@ -48,5 +48,6 @@ std::span<const Command> connection_commands();
 std::span<const Command> channel_commands();
 std::span<const Command> consumer_commands();
 std::span<const Command> definition_commands();
+std::span<const Command> backup_commands();
 
 }  // namespace coney::cli

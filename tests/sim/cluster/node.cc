@@ -12,6 +12,7 @@
 
 #include "broker/config/config_loader.h"
 #include "broker/log/log_redirect.h"
+#include "broker/server/restore.h"
 #include "mgmt-ui/api/node_process.h"
 #include "mgmt-ui/cli/cli.h"
 
@@ -76,6 +77,11 @@ void Node::read_log(std::string_view line) {
 int Node::main() {
   const std::string text = fmt::format("{}nodename = {}\nshards = {}\ndata_dir = /data\n",
                                        configuration_, name_, shards);
+  if (!restores.empty()) {
+    const auto report = restore_backup(restores, load_config_text(text, {}).config);
+    if (!report) violate(4, "a backup cannot be restored: {}", report.error().message);
+    trace(Verbosity::kLogs, "{}", *report);
+  }
   const LoadedConfig loaded = load_config_text(text, {.file = "rabbitmq.conf"});
   if (!loaded.ok()) os::scheduler().stop("the configuration: " + loaded.errors.front().message);
   StorageOptions storage = storage_;

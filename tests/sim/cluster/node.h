@@ -107,6 +107,7 @@ class Node {
                      const boost::json::value& body = nullptr) const;
   HttpAnswer get(const std::string& path) const { return request("GET", path); }
 
+  std::string restores;     // The backup that each start is given with --restore; may be empty.
   unsigned shards = 1;      // of the next start
   bool is_claimed = false;  // by a step that stops it or changes its disk
   bool has_lost_data = false;

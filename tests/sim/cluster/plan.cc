@@ -128,6 +128,7 @@ Plan::Plan(std::uint64_t seed) {
   add_steps(*this, dice, definition_activities(), pick(dice, {0U, 0U, 1U, 4U}), excluded);
   if (!dice.one_in(3)) draw_together(steps, dice);
   configuration = draw_configuration(dice);
+  add_steps(*this, dice, backup_activities(), pick(dice, {0U, 0U, 1U}), excluded);
   std::ranges::stable_sort(steps, {}, &Step::start);
   for (std::size_t n = 0; n != steps.size(); ++n) steps[n].number = n + 1;
 }

@@ -41,6 +41,7 @@ std::span<const Activity> operator_activities();
 std::span<const Activity> message_activities();
 std::span<const Activity> definition_activities();
 std::span<const Activity> fault_activities();
+std::span<const Activity> backup_activities();
 // Only for a plan without faults and operator.
 std::span<const Activity> comparison_activities();
 

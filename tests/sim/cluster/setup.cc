@@ -139,7 +139,10 @@ Queue& add_queue(World& world, Dice& dice, std::string name, Odds odds, Role rol
     queue.is_durable = !dice.one_in(5);
   }
   Node& node = world.any_node(dice);
-  if (!queue.settings.is_replicated()) queue.home = &node;
+  const bool may_be_elsewhere = world.plan.configuration.find("locator") != std::string::npos ||
+                                queue.settings.has("queue-leader-locator") ||
+                                queue.settings.has("queue-master-locator");
+  if (!queue.settings.is_replicated() && !may_be_elsewhere) queue.home = &node;
   note_settings(world, queue);
   note("{} at {}: {}arguments {}, policy {}", queue.name, node.name(),
        queue.is_durable ? "" : "transient, ", to_json(queue.settings.arguments),

@@ -38,13 +38,17 @@ void wait_for_any(std::span<const pollfd> watched, Time deadline) {
   for (const auto& descriptor : descriptors) descriptor->waiters.leave(thread);
 }
 
-// Record locks are always granted: only SQLite takes them, and one process has its files open.
+// Record locks never conflict: only SQLite takes them, and one process writes to its files. As on
+// Linux, a reader gets no write lock, so it does not clear away the writer's log when it closes.
 long control(int fd, int command, void* argument) {
   const auto descriptor = this_process().find(fd);
   if (!descriptor) return -EBADF;
   if (command == F_GETFL) return descriptor->is_blocking ? O_RDWR : O_RDWR | O_NONBLOCK;
   if (command == F_SETFL) {
     descriptor->is_blocking = (reinterpret_cast<std::uintptr_t>(argument) & O_NONBLOCK) == 0;
+  }
+  if (command == F_SETLK && static_cast<struct flock*>(argument)->l_type == F_WRLCK) {
+    return descriptor->is_read_only ? -EBADF : 0;
   }
   if (command == F_GETLK) static_cast<struct flock*>(argument)->l_type = F_UNLCK;
   return 0;

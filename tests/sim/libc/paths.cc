@@ -44,7 +44,9 @@ long open_file(const std::string& path, int flags) {
   if (inode && (flags & O_TRUNC) != 0) {
     if (const long error = disk().resize(*inode, 0)) return error;
   }
-  return this_process().add(std::make_shared<OpenFile>(disk(), path, inode));
+  const auto file = std::make_shared<OpenFile>(disk(), path, inode);
+  file->is_read_only = (flags & O_ACCMODE) == O_RDONLY;
+  return this_process().add(file);
 }
 
 // SQLite keeps one table of open files for all nodes. Since each process sees another device, it

@@ -36,6 +36,7 @@ class Descriptor : public std::enable_shared_from_this<Descriptor> {
   void leave_epolls();
 
   bool is_blocking = true;
+  bool is_read_only = false;
   WaitQueue waiters;
 
  private:

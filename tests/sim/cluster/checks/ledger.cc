@@ -120,9 +120,20 @@ void Ledger::purged(Queue& queue, Time began) {
 }
 
 std::vector<MessageId> Ledger::untouched(const Queue& queue, Time before) const {
-  std::vector<MessageId> ids;
   const bool has_takers = queue.consumer_credit != 0 && !queue.is_stream();
-  if (has_takers || queue.may_drop || queue.moved_to) return ids;
+  return has_takers ? std::vector<MessageId>() : confirmed_for(queue, before);
+}
+
+std::vector<MessageId> Ledger::undelivered(const Queue& queue, Time before) const {
+  std::vector<MessageId> ids = confirmed_for(queue, before);
+  std::erase_if(
+      ids, [&](MessageId id) { return queue.copies.contains(id) || !messages_[id].is_persistent; });
+  return ids;
+}
+
+std::vector<MessageId> Ledger::confirmed_for(const Queue& queue, Time before) const {
+  std::vector<MessageId> ids;
+  if (queue.may_drop || queue.moved_to) return ids;
   for (MessageId id = 0; id != messages_.size(); ++id) {
     const Message& message = messages_[id];
     if (message.confirmed_at >= before || message.expires || message.is_relayed) continue;

@@ -43,6 +43,8 @@ class Ledger {
   MessageId id_of(const Delivery& delivery) const;
   // Those that were confirmed for the queue before this time, and that nothing may have removed.
   std::vector<MessageId> untouched(const Queue& queue, Time before) const;
+  // The persistent ones that no client has got yet, whether the queue has consumers or not.
+  std::vector<MessageId> undelivered(const Queue& queue, Time before) const;
   bool has_expiring_messages() const { return std::ranges::any_of(messages_, &Message::expires); }
   std::size_t confirmed_messages() const { return confirmed_; }
 
@@ -60,6 +62,7 @@ class Ledger {
   bool misses_messages() const;
 
  private:
+  std::vector<MessageId> confirmed_for(const Queue& queue, Time before) const;
   void check_flag(Queue& queue, MessageId id, bool redelivered, Progress& seen) const;
   void check_needless_flags(Queue& queue) const;
   // The queue that should have had the message and did not; null if there is none.

@@ -1,0 +1,107 @@
+"""Backups of running nodes, and brokers that start from them."""
+
+import contextlib
+import pathlib
+import shutil
+import subprocess
+import sys
+
+import pika
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+
+from conformance.broker import free_port
+from conformance.checks import check, expect, run_all
+from conformance.nodes.joining import Node, cluster_of, drain, nodes, publish, restart
+from conformance.nodes.traffic import Traffic
+
+
+class Restored(Node):
+    def __init__(self, backup, *words, **options):
+        super().__init__(*words, **options)
+        self.backup = backup
+
+    def command(self):
+        return [*super().command(), "--restore", self.backup]
+
+    def refusal(self):
+        done = subprocess.run(self.command(), capture_output=True, text=True, timeout=60, check=False)
+        expect(done.returncode, 1)
+        return done.stderr
+
+
+@contextlib.contextmanager
+def backup_of_single_node(bodies):
+    with nodes(Node(1, free_port(), is_alone=True)) as (node,):
+        with node.channel() as channel:
+            channel.queue_declare("q", durable=True)
+        publish(node, "q", *bodies)
+        busy = Traffic(lambda: [pika.ConnectionParameters("127.0.0.1", node.port)], "busy", {}, 0)
+        busy.goes_on()
+        node.does("backup", str(node.directory / "backup"))
+        expect(busy.end(), [])
+        yield node, node.directory / "backup"
+
+
+@check("a backup of a busy node has its backlog from the log and from segments, and is restored only once")
+def single():
+    bodies = [b"%d" % number + bytes(500_000) for number in range(300)]
+    with backup_of_single_node(bodies) as (node, backup):
+        expect(any((backup / "segments").iterdir()), True)
+        expect(node.run("backup", str(backup))[0], 73)
+        node.does("add_vhost", "later")  # The backup has left the broker's own databases intact.
+        node.crash()
+        node.restart()
+        expect("later" in node.does("list_vhosts"), True)
+        with nodes(Restored(backup, 2, free_port(), is_alone=True)) as (restored,):
+            expect("queue 'q' in vhost '/': 300 messages" in restored.log.read_text(), True)
+            expect(drain(restored, "q") == bodies, True)
+            restart(restored)
+            expect((drain(restored, "q"), restored.alarming_lines()), ([], []))
+
+
+@check("a damaged or incomplete backup, or a directory with data, is refused before anything is changed")
+def refusals():
+    def flip(path):
+        content = bytearray(path.read_bytes())
+        content[len(content) // 2] ^= 1
+        path.write_bytes(content)
+
+    with backup_of_single_node([b"x"]) as (node, backup):
+        copy = node.directory / "copy"
+        restored = Restored(copy, 2, free_port(), is_alone=True)
+        try:
+            for name in ("manifest", "definitions.sqlite", f"wal/{next((backup / 'wal').iterdir()).name}"):
+                for harm, word in ((flip, "damaged"), (pathlib.Path.unlink, "complete")):
+                    shutil.copytree(backup, copy, dirs_exist_ok=True)
+                    harm(copy / name)
+                    expect((word in restored.refusal(), (restored.directory / "data").exists()), (True, False))
+            node.terminate()
+            restored.backup = backup
+            shutil.copytree(node.directory / "data", restored.directory / "data")
+            expect("already has data" in restored.refusal(), True)
+        finally:
+            restored.kill()
+
+
+@check("the backup of a cluster's node starts a new cluster under any name, or a single node")
+def from_cluster():
+    with cluster_of(3) as (one, two, _):
+        for node, name, kind in ((one, "far", "classic"), (two, "near", "classic"), (two, "copied", "quorum")):
+            with node.channel() as channel:
+                channel.queue_declare(name, durable=True, arguments={"x-queue-type": kind})
+            publish(node, name, b"a", b"b")
+        backup = two.directory / "backup"
+        two.does("backup", str(backup))
+        links = free_port()
+        with nodes(Restored(backup, 1, links), Node(2, links)) as (first, second):
+            expect("are not restored:\n  queue 'far'" in first.log.read_text(), True)
+            second.does("join_cluster", first.name)
+            expect(second.members(), [first.name, second.name])
+            expect([drain(second, name) for name in ("near", "copied")], [[b"a", b"b"]] * 2)
+        with nodes(Restored(backup, 4, free_port(), ())) as (single,):
+            expect(drain(single, "copied"), [b"a", b"b"])
+        publish(one, "copied", b"The old cluster goes on.")
+
+
+sys.exit(run_all())

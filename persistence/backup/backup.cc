@@ -1,0 +1,168 @@
+#include "persistence/backup/backup.h"
+
+#include <algorithm>
+#include <map>
+
+#include "persistence/backup/file_copy.h"
+#include "persistence/definitions/sqlite.h"
+#include "persistence/file/crc32c.h"
+
+namespace coney {
+namespace {
+
+namespace fs = std::filesystem;
+
+class Backup {
+ public:
+  Backup(const DataDirectoryPaths& source, const fs::path& target, Manifest manifest,
+         const KeepLogFiles& keep_log_files)
+      : source_(source),
+        target_(target),
+        manifest_(std::move(manifest)),
+        keep_log_files_(keep_log_files) {}
+
+  StorageResult<Manifest> run() {
+    auto done = make_directories();
+    if (done) done = copy_what_changes();
+    (void)keep_log_files_(std::chrono::seconds(0));
+    while (done && !segments_.empty()) done = copy_segment(copy_bytes);
+    for (const fs::path& folder : {target_.wal_path(), target_.segments_path()}) {
+      if (done) done = files_.sync_directory(folder);
+    }
+    if (done) done = write_whole(target_.path() / kManifestName, encode_manifest(manifest_));
+    if (done) done = files_.sync_directory(target_.path() / "..");
+    if (!done) return done.error();
+    return std::move(manifest_);
+  }
+
+ private:
+  // A backup that is killed holds up the log for this long at most.
+  static constexpr std::chrono::seconds kLease{60};
+
+  StorageResult<void> make_directories() {
+    std::error_code error;
+    if (fs::exists(target_.path(), error) && !fs::is_empty(target_.path(), error)) {
+      return StorageError{StorageErrorCode::kCannotOpen, target_.path().string() + " is not empty"};
+    }
+    for (const fs::path& folder : {target_.path(), target_.wal_path(), target_.segments_path()}) {
+      if (auto made = files_.make_directory(folder); !made) return made;
+    }
+    return {};
+  }
+
+  StorageResult<void> copy_what_changes() {
+    if (const auto kept = keep_log_files_(kLease); !kept) return kept.error();
+    const auto first_files = files_.list(source_.wal_path());
+    if (!first_files) return first_files.error();
+    if (auto opened = open_segments(); !opened) return opened;
+    const auto end = keep_log_files_(kLease);
+    if (!end) return end.error();
+    auto done = open_segments();
+    if (done && !segments_.empty()) done = copy_segment(copy_growing);
+    if (done) done = copy_small_files();
+    if (done) done = copy_log(*end);
+    return done ? check_log_was_kept(*first_files) : done;
+  }
+
+  // A file that has vanished has passed its messages on to newer files, so the list is read again.
+  StorageResult<void> open_segments() {
+    for (bool is_complete = false; !is_complete;) {
+      const auto names = files_.list(source_.segments_path());
+      if (!names) return names.error();
+      is_complete = true;
+      for (const std::string& name : *names) {
+        if (!name.ends_with(".seg") || segments_.contains(name)) continue;
+        is_complete = false;
+        auto file = files_.open(source_.segments_path() / name, OpenMode::kRead);
+        std::error_code error;
+        if (file) {
+          segments_[name] = std::move(*file);
+        } else if (fs::exists(source_.segments_path() / name, error) || error) {
+          return file.error();
+        }
+      }
+    }
+    return {};
+  }
+
+  // Takes the newest segment, which is the only one that the broker may still be writing.
+  StorageResult<void> copy_segment(decltype(copy_bytes)& copy) {
+    const auto segment = segments_.extract(std::prev(segments_.end()));
+    const auto size = segment.mapped()->size();
+    if (!size) return size.error();
+    const std::string name = "segments/" + segment.key();
+    return note(name, *size, copy(*segment.mapped(), *size, target_.path() / name));
+  }
+
+  StorageResult<void> copy_small_files() {
+    auto done = write("format", read_whole(source_.path() / "format"));
+    for (const fs::path& path : {source_.definitions_path(), source_.cluster_path()}) {
+      std::error_code error;
+      if (!done || (path == source_.cluster_path() && !fs::exists(path, error) && !error)) break;
+      const auto database = sqlite::Database::copy_of(path, nullptr);
+      if (!database) return database.error();
+      done = write(path.filename().string(), database->serialize());
+    }
+    return done;
+  }
+
+  StorageResult<void> copy_log(const LogPosition& end) {
+    const auto names = files_.list(source_.wal_path());
+    if (!names) return names.error();
+    for (const std::string& name : *names) {
+      const auto number = log_format::parse_file_name(name);
+      if (!number || *number > end.file) continue;
+      if (const auto kept = keep_log_files_(kLease); !kept) return kept.error();
+      auto file = files_.open(source_.wal_path() / name, OpenMode::kRead);
+      if (!file) return file.error();
+      const auto size = (*file)->size();
+      if (!size) return size.error();
+      const std::uint64_t length = *number == end.file ? std::min(*size, end.offset) : *size;
+      auto done =
+          note("wal/" + name, length, copy_bytes(**file, length, target_.wal_path() / name));
+      if (!done) return done;
+    }
+    return {};
+  }
+
+  // The lease may have run out, or another backup or a restart may have ended it.
+  StorageResult<void> check_log_was_kept(const std::vector<std::string>& first_files) {
+    const auto names = files_.list(source_.wal_path());
+    if (!names) return names.error();
+    for (const std::string& name : first_files) {
+      if (!log_format::parse_file_name(name) || std::ranges::binary_search(*names, name)) continue;
+      return StorageError{StorageErrorCode::kIo,
+                          "the broker has reused a log file during the backup; try again"};
+    }
+    return {};
+  }
+
+  StorageResult<void> write(const std::string& name, const StorageResult<std::string>& bytes) {
+    if (!bytes) return bytes.error();
+    if (auto written = write_whole(target_.path() / name, *bytes); !written) return written;
+    return note(name, bytes->size(), crc32c(*bytes));
+  }
+
+  StorageResult<void> note(const std::string& name, std::uint64_t size,
+                           const StorageResult<std::uint32_t>& checksum) {
+    if (!checksum) return checksum.error();
+    manifest_.files.push_back({name, size, *checksum});
+    return {};
+  }
+
+  FileSystem& files_ = real_file_system();
+  const DataDirectoryPaths& source_;
+  const DataDirectoryPaths target_;
+  Manifest manifest_;
+  const KeepLogFiles& keep_log_files_;
+  std::map<std::string, std::unique_ptr<File>> segments_;  // Open, and not copied yet.
+};
+
+}  // namespace
+
+StorageResult<Manifest> take_backup(const DataDirectoryPaths& source, const fs::path& target,
+                                    Manifest manifest, const KeepLogFiles& keep_log_files) {
+  return Backup(source, target, std::move(manifest), keep_log_files).run();
+}
+
+}  // namespace coney

@@ -1,0 +1,94 @@
+// An operator backs up a busy node, and starts a spare machine from the backup.
+
+#include "persistence/data_directory.h"
+#include "tests/sim/cluster/activities/claim.h"
+#include "tests/sim/cluster/checks/listing.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+using Expected = std::map<std::string, std::vector<MessageId>>;  // By queue.
+
+// A replica may lag, so it is held only to older messages, and only while all is calm.
+Expected expected_in_backup(World& world, const Node& node, Listing& listing, Time began) {
+  Expected expected;
+  if (world.has_lost_data()) return expected;
+  const bool is_calm = world.is_calm_since(began - 3s) && world.flooded.first_held() > now();
+  for (const Queue& queue : world.queues) {
+    const bool allows_get = !queue.is_stream() && !queue.settings.has("single-active-consumer");
+    if (!allows_get || !queue.is_durable || queue.may_expire || queue.may_vanish) continue;
+    if (queue.home == &node) {
+      expected[queue.name] = world.ledger.undelivered(queue, began);
+    } else if (is_calm && listing[queue.name].members.contains(node.name())) {
+      expected[queue.name] = world.ledger.undelivered(queue, began - 3s);
+    }
+  }
+  return expected;
+}
+
+// The machine gets a copy of the whole disk, which has the backup, and loses the data directory.
+Node& start_spare(const World& world, Dice& dice, const Node& source, const std::string& backup) {
+  const std::string secret = dice.one_in(2) ? "cluster.secret = of the restored cluster\n" : "";
+  // The simulated threads of a node refer to it until the run ends.
+  Node& spare =
+      *new Node(fresh_name(dice, "spare"), world.plan.configuration + secret, world.plan.storage);
+  spare.machine().disk = source.machine().disk.copy();
+  spare.machine().disk.health = os::Disk::Health::kSound;
+  spare.machine().spawn([] { return DataDirectory::open("/data")->clear() ? 0 : 1; }).await_end();
+  spare.restores = backup;
+  spare.shards = pick(dice, {1U, 2U});
+  spare.start();
+  if (dice.one_in(2)) {
+    sleep(os::draw(dice, 0s, pick<Time>(dice, {20ms, 300ms})));
+    spare.cut_power();
+    spare.start();
+  }
+  if (!becomes_true(60s, [&] { return spare.is_up(); }))
+    violate(9, "a restored node does not come up");
+  return spare;
+}
+
+void check_restored(const World& world, Node& spare, const Expected& expected) {
+  Client client(spare);
+  for (const auto& [queue, ids] : expected) {
+    if (ids.empty()) continue;
+    note("looks for {} messages in the restored {}", ids.size(), queue);
+    std::set<MessageId> missing(ids.begin(), ids.end());
+    while (!missing.empty()) {
+      const auto delivery = client.get(queue, true);
+      if (!delivery) violate(1, "the backup lacks message {} of {}", *missing.begin(), queue);
+      missing.erase(world.ledger.id_of(*delivery));
+    }
+  }
+  client.close();
+}
+
+void back_up_and_restore(World& world, Dice& dice) {
+  Node& node = world.any_node(dice);
+  // The shovels of a restored node would take messages from the cluster.
+  if (!node.is_up() || std::ranges::any_of(world.queues, &Queue::shovelled_to)) return;
+  const bool is_calm = world.is_calm_since(now());
+  Listing listing = is_calm ? existing_queues(node) : Listing();
+  const std::string backup = "/" + fresh_name(dice, "backup");
+  const Time began = now();
+  const CommandResult taken = node.control({"backup", backup});
+  if (!taken && world.is_calm_since(began)) violate(6, "a backup fails: {}", taken.errors);
+  if (!taken || node.has_lost_data) return;
+  Node& spare = start_spare(world, dice, node, backup);
+  try {
+    check_restored(world, spare, expected_in_backup(world, node, listing, began));
+  } catch (const Closed& closed) {
+    violate(1, "a restored node refuses a client: {} {}", closed.code, closed.text);
+  }
+  spare.stop();
+}
+
+constexpr Activity kBackups[] = {{"back up and restore", 1, 0, back_up_and_restore}};
+
+}  // namespace
+
+std::span<const Activity> backup_activities() {
+  return kBackups;
+}
+
+}  // namespace coney::sim::cluster
