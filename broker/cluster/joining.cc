@@ -81,7 +81,7 @@ class Search {
  public:
   // `former` are the other nodes of the cluster from which this node has resigned, if it has.
   Search(const Config& config, const LinkSettings& place, MemberStore& store,
-         std::vector<std::string> former)
+         const std::vector<std::string>& former)
       : name_(config.node_name),
         store_(store),
         inquiry_(place, {Request::kJoin, name_, store.identity().member}),
@@ -201,12 +201,12 @@ std::optional<std::string> check_discovery(const Config& config, const DataDirec
 
 std::optional<std::string> find_cluster(const Config& config, bool is_new, MemberStore& store,
                                         const WaitObserver& observer) {
-  std::vector<std::string> former = others_in(store.nodes(), config.node_name);
+  const std::vector<std::string> former = others_in(store.nodes(), config.node_name);
   const bool discovers = is_new && seeks_other_nodes(config.cluster, config.node_name);
   if (former.empty() && !discovers) return bootstrap(store);
   auto place = place_of(config);
   if (!place) return place.error().reason;
-  return Search(config, *place, store, std::move(former)).run(observer);
+  return Search(config, *place, store, former).run(observer);
 }
 
 std::optional<std::string> join_cluster(const Config& config, DataDirectory& data,

@@ -71,8 +71,8 @@ class Container:
         root = engine.new_directory() / "root"
         self.log = root.with_name("log")
         subprocess.run(["cp", "--archive", "--link", image.root, root], check=True)
-        steps = [["hostname", place.name], ["mount", "--bind", root, root],
-                 ["mount", "-t", "proc", "proc", root / "proc"]]
+        steps: list[list[object]] = [["hostname", place.name], ["mount", "--bind", root, root],
+                                     ["mount", "-t", "proc", "proc", root / "proc"]]
         for path, source in sorted({**mounts, "/etc/hosts": engine.hosts}.items()):
             target = root / path.lstrip("/")
             steps += [["mkdir", "-p", target if source.is_dir() else target.parent], ["touch", target],

@@ -1,6 +1,7 @@
 """As much of a kubelet and a StatefulSet controller as it takes to run Kubernetes manifests in containers."""
 
 import contextlib
+import functools
 import pathlib
 import re
 import signal
@@ -69,7 +70,7 @@ class StatefulSet:
         for name in ("startupProbe", "readinessProbe"):
             if probe := self.main.get(name):
                 try:
-                    until(f"the {name} of {pod.place.name}", lambda probe=probe: _passes(pod, probe), 0.2, 3 * PATIENCE)
+                    until(f"the {name} of {pod.place.name}", functools.partial(_passes, pod, probe), 0.2, 3 * PATIENCE)
                 except AssertionError as failure:
                     raise AssertionError(pod.log.read_text()[-2000:]) from failure
 
