@@ -12,8 +12,9 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import free_port
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import Node, cluster_of, drain, nodes, publish, restart
+from conformance.nodes.joining import PATIENCE, Node, cluster_of, drain, nodes, publish, restart
 from conformance.nodes.traffic import Traffic
+from conformance.waiting import until
 
 
 class Restored(Node):
@@ -87,7 +88,8 @@ def refusals():
 @check("the backup of a cluster's node starts a new cluster under any name, or a single node")
 def from_cluster():
     with cluster_of(3) as (one, two, _):
-        for node, name, kind in ((one, "far", "classic"), (two, "near", "classic"), (two, "copied", "quorum")):
+        for node, name, kind in ((one, "far", "classic"), (two, "near", "classic"), (two, "copied", "quorum"),
+                                 (two, "events", "stream")):
             with node.channel() as channel:
                 channel.queue_declare(name, durable=True, arguments={"x-queue-type": kind})
             publish(node, name, b"a", b"b")
@@ -99,6 +101,11 @@ def from_cluster():
             second.does("join_cluster", first.name)
             expect(second.members(), [first.name, second.name])
             expect([drain(second, name) for name in ("near", "copied")], [[b"a", b"b"]] * 2)
+            with second.channel() as channel:
+                channel.basic_qos(prefetch_count=2)
+                events = channel.consume("events", arguments={"x-stream-offset": "first"}, inactivity_timeout=PATIENCE)
+                expect([next(events)[2] for _ in range(2)], [b"a", b"b"])
+            until("a second replica", lambda: second.name in first.does("quorum_status", "copied"))
         with nodes(Restored(backup, 4, free_port(), ())) as (single,):
             expect(drain(single, "copied"), [b"a", b"b"])
         publish(one, "copied", b"The old cluster goes on.")

@@ -221,14 +221,17 @@ def logins():
         until("the deletion to arrive", lambda: statuses(ann) == [401] * 3)
 
 
-def rotate_secret(settings):
+def rotate_secret(settings, changes=((), (), ())):
+    """`changes` has further lines of configuration for each of the three steps."""
     with cluster_of(3, settings) as made:
         with made[0].channel() as channel:
             channel.queue_declare("q", durable=True, arguments=QUORUM)
-        for secret, accepted in (("conformance", "next"), ("next", "conformance"), ("next", None)):
+        secrets = (("conformance", "next"), ("next", "conformance"), ("next", None))
+        for (secret, accepted), lines in zip(secrets, changes, strict=True):
             for node in made:
-                node.config.write_text(re.sub(r"cluster\.(accepted_)?secret = .*\n", "", node.config.read_text()))
-                configure(node, f"cluster.secret = {secret}",
+                kept = re.sub(r"cluster\.(accepted_secret|secret|ssl_options\.\w+) = .*\n", "", node.config.read_text())
+                node.config.write_text(kept)
+                configure(node, *lines, f"cluster.secret = {secret}",
                           f"cluster.accepted_secret = {accepted}" if accepted else "")
                 restart(node)
                 node.does("await_online_nodes", "3", "-t", "20")
@@ -243,15 +246,21 @@ def rotation():
     expect(rotate_secret([SECRET]), 0)
 
 
-@check("the same with certificates, whose expiry the checks report")
+@check("they also replace the certificates and their authority, and the checks report an expiry")
 def rotation_with_certificates():
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
-        certificate(folder, "ca")
-        certificate(folder, "node", "ca")  # It is valid for two days.
-        files = {"cacertfile": "ca.pem", "certfile": "node.pem", "keyfile": "node.key"}
-        expect(rotate_secret([SECRET, *(f"cluster.ssl_options.{key} = {folder / file}"
-                                        for key, file in files.items())]), 69)
+        for age in ("old", "new"):
+            certificate(folder, age)
+            certificate(folder, f"{age}-node", age)  # It is valid for two days.
+        (folder / "both.pem").write_text((folder / "old.pem").read_text() + (folder / "new.pem").read_text())
+
+        def lines(trusted, own):
+            files = {"cacertfile": f"{trusted}.pem", "certfile": f"{own}-node.pem", "keyfile": f"{own}-node.key"}
+            return [f"cluster.ssl_options.{key} = {folder / file}" for key, file in files.items()]
+
+        steps = lines("both", "old"), lines("both", "new"), lines("new", "new")
+        expect(rotate_secret([SECRET, *lines("old", "old")], steps), 69)
 
 
 @check("either node of a pair hands over its votes when it stops, and the other keeps confirming and declaring")
