@@ -602,6 +602,21 @@ TEST_F(DeepStorage, IsReadWithBasicGetToo) {
   EXPECT_EQ(client_->counts("q").messages, std::uint32_t{kDeep - kGot});
 }
 
+TEST_F(DeepStorage, BasicGetFindsAMessageBehindPagedOutMessagesThatHaveExpired) {
+  client_->declare("q", kDurable);
+  store("q", {"first"});
+  amqp::PropertyList expiring = persistent();
+  expiring.expiration = "1";
+  client_->confirm_select();
+  for (int n = 0; n != kDeep; ++n) {
+    client_->publish("", "q", deep_body(n), expiring);
+    if (n % 1000 == 999) client_->wait_for_confirms();
+  }
+  store("q", {"last"});
+  restart();
+  EXPECT_EQ(drain(*client_, "q"), (std::vector<std::string>{"first", "last"}));
+}
+
 TEST_F(DeepStorage, IsEmptyWhenItIsPurged) {
   client_->declare("q", kDurable);
   fill("q", true);

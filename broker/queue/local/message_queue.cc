@@ -479,12 +479,14 @@ bool MessageQueue::must_wait(const WaitingCall& call) {
   if (replication_ && !core_.leads()) return true;
   if (call.behind > replication_progress().committed) return true;
   if (!std::holds_alternative<GetCall>(call.call)) return false;
-  return core_.is_held() || (replication_ && replication_->get_awaits_horizon()) ||
-         core_.is_stalled();
+  if (core_.is_held() || (replication_ && replication_->get_awaits_horizon())) return true;
+  core_.expire();  // The first message that has not expired may be paged out.
+  return core_.is_stalled();
 }
 
 void MessageQueue::serve_calls() {
-  while (!waiting_calls_.empty() && !is_being_deleted_ && !must_wait(waiting_calls_.front())) {
+  while (!waiting_calls_.empty() && !is_being_deleted_) {
+    if (must_wait(waiting_calls_.front())) return changed();  // Messages may have expired.
     WaitingCall waiting = std::move(waiting_calls_.front());
     waiting_calls_.erase(waiting_calls_.begin());
     QueueAnswer answered =

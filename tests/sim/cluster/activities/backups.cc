@@ -56,7 +56,10 @@ void check_restored(const World& world, Node& spare, const Expected& expected) {
     std::set<MessageId> missing(ids.begin(), ids.end());
     while (!missing.empty()) {
       const auto delivery = client.get(queue, true);
-      if (!delivery) violate(1, "the backup lacks message {} of {}", *missing.begin(), queue);
+      if (!delivery) {
+        violate(1, "the backup lacks {} messages of {}, first {}", missing.size(), queue,
+                *missing.begin());
+      }
       missing.erase(world.ledger.id_of(*delivery));
     }
   }
