@@ -564,16 +564,18 @@ void QueueCore::stop_or_go_on() {
 }
 
 void QueueCore::lead_as_of(std::uint64_t time) {
+  if (std::exchange(leads_, true)) return;
+  stop_or_go_on();
   const std::uint64_t now = std::exchange(now_, std::min(now_, time - 1));  // For a TTL of 0.
-  lead(true);
+  dispatch();  // Messages that have arrived meanwhile go to consumers before a length limit counts.
   now_ = now;
+  if (!idle_) serve_again();
 }
 
 void QueueCore::lead(bool leads) {
-  if (std::exchange(leads_, leads) == leads) return;
+  if (leads) return lead_as_of(UINT64_MAX);
+  leads_ = false;
   stop_or_go_on();
-  dispatch();  // Messages that have arrived meanwhile go to consumers before a length limit counts.
-  if (!idle_) serve_again();
 }
 
 void QueueCore::start_over() {
