@@ -34,7 +34,17 @@ DIFFERENCES = (
 )
 
 
+def _sort_cancellations(answers):
+    """No broker promises an order in which it cancels the consumers of a deleted queue."""
+    places = [at for at, answer in enumerate(answers) if answer["name"] == "basic.cancel"]
+    ordered = sorted((answers[at] for at in places),
+                     key=lambda cancel: (cancel["connection"], cancel["channel"], cancel["consumer_tag"]))
+    for at, cancel in zip(places, ordered):
+        answers[at] = cancel
+
+
 def comparable(answers, kinds):
+    _sort_cancellations(answers)
     for those, _, take_out in DIFFERENCES:
         for answer in answers if not those or set(those) & set(kinds) else ():
             take_out(answer)
