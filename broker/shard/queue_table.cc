@@ -13,16 +13,19 @@ bool QueueTable::is_to_come(QueueId id) const {
 }
 
 bool QueueTable::has_had(QueueId id) const {
-  const std::uint32_t known = generation_at(id);
-  return known != 0 && id.generation - first_generation_ - 1 < known - first_generation_;
+  if (generation_at(id) == 0) return false;
+  const Slot& slot = slots_[id.slot];
+  return id.generation - slot.unbroken_from <= slot.generation - slot.unbroken_from;
 }
 
 Queue& QueueTable::put(std::unique_ptr<Queue> queue) {
   const QueueId id = queue->id();
   assert(id.shard == shard_ && !occupant(id));
   if (id.slot >= slots_.size()) slots_.resize(id.slot + 1);
-  slots_[id.slot] = {id.generation, std::move(queue)};
-  return *slots_[id.slot].queue;
+  Slot& slot = slots_[id.slot];
+  const bool follows = slot.generation != 0 && id.generation - slot.generation <= 1;
+  slot = {id.generation, follows ? slot.unbroken_from : id.generation, std::move(queue)};
+  return *slot.queue;
 }
 
 // Each queue is visited every ten seconds, unless there are very many.

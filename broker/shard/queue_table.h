@@ -28,7 +28,9 @@ class QueueTable {
   }
   // Another shard or node may learn of a new queue before its own shard does.
   bool is_to_come(QueueId id) const;
-  // Whether this incarnation has used the id. If not, the queue may be here under another id.
+  // Whether a queue is known to have had this id here. If not, the queue may be here under another
+  // id: an earlier incarnation gave out the id, or this node took back a declaration that the other
+  // nodes committed.
   bool has_had(QueueId id) const;
   template <typename Visit>
   void for_each(Visit visit) {
@@ -47,6 +49,7 @@ class QueueTable {
  private:
   struct Slot {
     std::uint32_t generation = 0;
+    std::uint32_t unbroken_from = 0;  // The slot has had every generation since this one.
     std::unique_ptr<Queue> queue;
   };
 
