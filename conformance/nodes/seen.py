@@ -171,7 +171,8 @@ def flow():
         print("# skipped: a sanitized broker cannot deliver the 200,000 messages a second of a fast consumer")
         return
     node = cluster.nodes[0]
-    load = [binary().parent / "coney-bench", "--uri", f"amqp://{node.host}:{node.port}", "throughput", "--time", "60",
+    load = [binary().parent / "coney-bench", "--uri", f"amqp://{node.host}:{node.port}", "throughput", "--identical",
+            "--time", "60",
             "--prefetch", "1000", "--ack-every", "100", "--max-backlog", "0"]
     with subprocess.Popen(load, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as clients:
         try:

@@ -45,7 +45,8 @@ def back_up(broker: StorageBroker, coneyctl: pathlib.Path) -> int:
 
 def measure(options: argparse.Namespace, broker: StorageBroker) -> None:
     messages = int(options.gigabytes * 1e9 / MESSAGE_SIZE)
-    bench(options, broker, "throughput", "--queue", "backlog", "--consumers", "0", "--persistent", "--confirms", "1000",
+    bench(options, broker, "throughput", "--identical", "--queue", "backlog", "--consumers", "0", "--persistent",
+          "--confirms", "1000",
           "--max-backlog", "0", "--size", str(MESSAGE_SIZE), "--messages", str(messages))
     os.sync()
     figures = Figures()

@@ -1,9 +1,13 @@
-"""The brokers of a comparison. Each has a name, a uri and a pid, and runs from its construction until stop()."""
+"""The brokers of a comparison. Each has a name, a uri and a pid, and runs from its construction until stop().
+
+reached_for() returns the uri and the pids that serve a scenario, or None if the broker cannot serve it.
+"""
 
 import pathlib
 import socket
 import subprocess
 import sys
+import tempfile
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -11,16 +15,51 @@ sys.path.append(str(ROOT))
 
 from conformance import broker
 from conformance.broker import BrokerFailed, free_port  # the benchmarks import these from here
+from conformance.certificates import tls_settings
+from conformance.cluster import Cluster
 from conformance.rabbitmq.server import PlainRabbitMQ
 
 
-class Coney(broker.Coney):
+class PlainNode:
+    """A single node without TLS."""
+
+    def reached_for(self, scenario):
+        return None if scenario.tls or scenario.nodes != 1 else (self.uri, [self.pid])
+
+
+class Coney(PlainNode, broker.Coney):
     name = "coney"
 
     def __init__(self, binary, settings="", within=()):
         """`settings`: more lines of the configuration."""
         super().__init__(binary, settings.splitlines(), within=within)
         self.start()
+
+
+class WholeConey(Coney):
+    """Also listens for TLS, and starts a cluster of the same program for the first scenario that needs one."""
+
+    def __init__(self, binary, name="coney"):
+        self.name, self.cluster, self.tls_port = name, None, free_port()
+        self.certificates = tempfile.TemporaryDirectory()
+        tls = tls_settings(pathlib.Path(self.certificates.name))
+        super().__init__(binary, "\n".join([*tls, f"listeners.ssl.default = {self.tls_port}"]))
+
+    def reached_for(self, scenario):
+        if scenario.tls:
+            return f"amqps://guest:guest@{self.host}:{self.tls_port}/", [self.pid]
+        if scenario.nodes == 1:
+            return super().reached_for(scenario)
+        if not self.cluster:
+            cluster = Cluster()
+            for node in cluster.nodes:
+                node.program = self.program
+            self.cluster = cluster.start()
+        return self.cluster.nodes[0].uri, [node.pid for node in self.cluster.nodes]
+
+    def stop(self, patience=None):
+        self.certificates.cleanup()
+        return (self.cluster.stop() if self.cluster else []) + super().stop(patience)
 
 
 class SplitConey(Coney):
@@ -33,8 +72,8 @@ class SplitConey(Coney):
         super().__init__(binary, "shards = 2\nhandshake_timeout = infinity\n")
         self.words = ["--queue", "split", "--durable"]
         time.sleep(0.2)  # until it has seen the last connection end
-        subprocess.run([bench, "--uri", self.uri, "throughput", *self.words, "--time", "0.1", "--rate", "1000"],
-                       check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([bench, "--uri", self.uri, "throughput", "--identical", *self.words, "--time", "0.1",
+                        "--rate", "1000"], check=True, stdout=subprocess.DEVNULL)
         time.sleep(0.2)
         more = self.SPLITS[split]
         self.idle = []
@@ -46,7 +85,7 @@ class SplitConey(Coney):
             link.close()
 
 
-class Limit(broker.Server):
+class Limit(PlainNode, broker.Server):
     """No broker: one FIFO in memory, which marks what the machine can do."""
 
     def __init__(self, bench, synced=False):
@@ -57,11 +96,12 @@ class Limit(broker.Server):
     def command(self) -> list[str | pathlib.Path]:
         return [self.bench, "--uri", self.uri, "limit", *(["--sync-in", str(self.directory)] if self.synced else [])]
 
-    def takes(self, scenario):
-        return scenario.has_one_queue() and (scenario.is_persistent() or not self.synced)
+    def reached_for(self, scenario):
+        takes = scenario.has_one_queue() and (scenario.is_persistent() or not self.synced)
+        return super().reached_for(scenario) if takes else None
 
 
-class RabbitMQ(PlainRabbitMQ):
+class RabbitMQ(PlainNode, PlainRabbitMQ):
     name = "rabbitmq"
 
     def __init__(self):

@@ -27,7 +27,7 @@ def rates(options, nodes: Nodes, *loads):
     for _ in range(options.runs):
         for (number, *words), results in zip(loads, runs, strict=True):
             before = nodes.cpu()
-            rate = nodes.bench(number, "throughput", "--warm-up", "0", "--time", options.time,
+            rate = nodes.bench(number, "throughput", "--identical", "--warm-up", "0", "--time", options.time,
                                *words)["delivered_per_second"]
             results.append((rate, (nodes.cpu() - before) / (rate * options.time) * 1e6))
             nodes.purge()
@@ -86,7 +86,8 @@ def disk_alone(nodes, size, seconds):
 def replicated(options, figures, nodes):
     """quorum queues of three members, confirms with a window of 1,000"""
     queue = ("--queue", *nodes.declare(0, 1, QUORUM))
-    nodes.bench(0, "throughput", "--messages", 400_000, "--size", 1024, *queue, *CONFIRMED)  # logs make their files
+    # The logs create their files.
+    nodes.bench(0, "throughput", "--identical", "--messages", 400_000, "--size", 1024, *queue, *CONFIRMED)
     twenty = ("--queues", 20, "--publishers", 20, "--consumers", 20)
     for size, goal in ((100, 130_000), (1024, 110_000)):
         figures.add(f"{size} B: the disk alone", disk_alone(nodes, size, options.runs * options.time), "/s")
@@ -97,7 +98,8 @@ def replicated(options, figures, nodes):
             figures.above(f"{size} B, {name}", rate, "/s", goal)
             figures.add(f"{size} B, {name}: CPU of all nodes", cpu, "us")
             if options.peer:
-                theirs = bench(options.peer[number], "throughput", "--time", options.runs * options.time, *load)
+                theirs = bench(options.peer[number], "throughput", "--identical", *load,
+                               "--time", options.runs * options.time)
                 figures.above(f"{size} B, {name}: to the peer", rate / theirs["delivered_per_second"], "x", 15)
 
 
@@ -173,7 +175,7 @@ def silence(options, figures, nodes):
 def mirroring(options, figures, nodes):
     """a policy gives two mirrors to a deep queue that is in use, and takes them away"""
     [queue] = nodes.declare(0, 1, {})
-    nodes.bench(0, "throughput", "--queue", queue, "--consumers", 0, "--size", 10_000, *CONFIRMED,
+    nodes.bench(0, "throughput", "--identical", "--queue", queue, "--consumers", 0, "--size", 10_000, *CONFIRMED,
                 "--messages", int(options.gigabytes * 100_000))
     changes = (("mirrored", 3, "PUT", {"pattern": "", "definition": {"ha-mode": "all"}}), ("back", 1, "DELETE", None))
     with nodes.publisher(0) as channel:

@@ -71,10 +71,6 @@ std::deque<Client> connect(const CommonOptions& common, int count) {
   return clients;
 }
 
-ProcessUsage usage_or_none(int pid) {
-  return pid > 0 ? usage_of(pid) : ProcessUsage{};
-}
-
 double seconds_since(std::uint64_t start) {
   return static_cast<double>(now_ns() - start) / 1e9;
 }
@@ -82,8 +78,8 @@ double seconds_since(std::uint64_t start) {
 // What one declared thing cost.
 void add_costs(Report& report, const CommonOptions& common, const ProcessUsage& before,
                std::string_view what, int count) {
-  if (common.pid <= 0) return;
-  const ProcessUsage after = usage_of(common.pid);
+  if (common.pids.empty()) return;
+  const ProcessUsage after = usage_of(common.pids);
   const double grown = static_cast<double>(after.rss_bytes) - static_cast<double>(before.rss_bytes);
   report.add(fmt::format("broker_bytes_per_{}", what), grown / count, "B");
   report.add(fmt::format("broker_cpu_us_per_{}", what),
@@ -131,7 +127,7 @@ Report run_queues(const CommonOptions& common, const QueuesOptions& options) {
   const std::vector<std::string> names = numbered("many", options.queues);
   Leftovers leftovers{common, options.bind ? name_of("many-x") : "", names, options.keep};
   if (options.bind) declare_exchange(clients[0], leftovers.exchange, "direct", options.durable);
-  const ProcessUsage before = usage_or_none(common.pid);
+  const ProcessUsage before = usage_of(common.pids);
   const std::uint64_t start = now_ns();
   declare_queues(clients, names, options.durable);
   const double declared = seconds_since(start);
@@ -173,7 +169,7 @@ Report run_bindings(const CommonOptions& common, const BindingsOptions& options,
   pipeline<amqp::QueueBindOk>(clients, 1, bind);
   const LoadResult one = publish_through(common, load, leftovers.exchange, queues[0],
                                          {pattern_of(options.pattern, 0).key});
-  const ProcessUsage before = usage_or_none(common.pid);
+  const ProcessUsage before = usage_of(common.pids);
   const std::uint64_t start = now_ns();
   pipeline<amqp::QueueBindOk>(clients, static_cast<std::size_t>(options.bindings), bind);
   const double bound = seconds_since(start);
@@ -190,7 +186,7 @@ Report run_bindings(const CommonOptions& common, const BindingsOptions& options,
   };
   report.add("delivered_per_second_one_binding", one.delivered / one.seconds, "/s");
   report.add("delivered_per_second_all_bindings", all.delivered / all.seconds, "/s");
-  if (common.pid > 0) {
+  if (!common.pids.empty()) {
     report.add("broker_cpu_us_one_binding", cost(one), "us per message");
     report.add("broker_cpu_us_all_bindings", cost(all), "us per message");
     report.add("routing_us", cost(all) - cost(one), "us more per message");

@@ -18,7 +18,7 @@ LOADS = {"one queue, 16 B": [], "one queue, 1 KiB": KIB, "ten queues, 16 B": TEN
 
 def measure(options, figures, broker, load):
     """In pairs, one run right after the other: a shared machine changes its pace within seconds."""
-    words = ["throughput", "--warm-up", "0.75", "--time", str(options.time), *MANUAL, *LOADS[load]]
+    words = ["throughput", "--identical", "--warm-up", "0.75", "--time", str(options.time), *MANUAL, *LOADS[load]]
     pairs = [[bench(options, broker, *words, *how) for how in (NEVER_WAITS, PACED)] for _ in range(options.runs)]
     shares = [free["delivered_per_second"] / paced["delivered_per_second"] for free, paced in pairs]
     figures.add(f"{load}: delivered", statistics.median(free["delivered_per_second"] for free, _ in pairs), "/s")

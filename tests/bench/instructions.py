@@ -15,12 +15,12 @@ from pathlib import Path
 from brokers import ROOT, Coney
 
 BIN = ROOT / "build/release/bin"
-STORED = ["--varied", "--persistent", "--confirms", "1000"]
+STORED = ["--persistent", "--confirms", "1000"]
 LOADS = {
-    "transient, identical": [],
-    "transient, varied": ["--varied"],
-    "persistent with confirms, varied": STORED,
-    "quorum queue with confirms, varied": [*STORED, "--queue-type", "quorum"],
+    "identical messages, transient": ["--identical"],
+    "application traffic, transient": [],
+    "application traffic, persistent with confirms": STORED,
+    "application traffic, quorum queue with confirms": [*STORED, "--queue-type", "quorum"],
 }
 
 

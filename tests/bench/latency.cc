@@ -310,7 +310,7 @@ class LatencyRun {
   Report run() {
     connect();
     set_schedule();
-    const ProcessUsage before = common_.pid > 0 ? usage_of(common_.pid) : ProcessUsage{};
+    const ProcessUsage before = usage_of(common_.pids);
     std::thread consumer([&] { guarded([&] { consumer_.run(); }); });
     guarded([&] { publisher_.run(); });
     progress_.stop.store(true);
@@ -373,8 +373,8 @@ class LatencyRun {
       add_quantiles(report, "confirm_since_sent", publisher_.sent_confirm_histogram());
     }
     add_quantiles(report, "send_delay", publisher_.send_histogram());
-    if (common_.pid > 0) {
-      const ProcessUsage after = usage_of(common_.pid);
+    if (!common_.pids.empty()) {
+      const ProcessUsage after = usage_of(common_.pids);
       report.add("broker_cpu_us_per_message",
                  (after.cpu_seconds - before.cpu_seconds) * 1e6 / std::max(published, 1.0), "us");
       report.add("broker_rss_bytes", static_cast<double>(after.rss_bytes), "B");

@@ -180,6 +180,12 @@ class Limit {
         return client.send(1, amqp::QueueDeclareOk{});
       case amqp::QueueDelete::kMethod.id.packed():
         return client.send(1, amqp::QueueDeleteOk{});
+      case amqp::QueueBind::kMethod.id.packed():
+        return client.send(1, amqp::QueueBindOk{});
+      case amqp::ExchangeDeclare::kMethod.id.packed():
+        return client.send(1, amqp::ExchangeDeclareOk{});
+      case amqp::ExchangeDelete::kMethod.id.packed():
+        return client.send(1, amqp::ExchangeDeleteOk{});
       default:
         return client.send(0,
                            amqp::ConnectionClose{540, "NOT_IMPLEMENTED - the limit is one queue"});

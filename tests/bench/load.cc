@@ -17,12 +17,16 @@ namespace {
 // One write carries this much at most.
 constexpr std::size_t kBatchBytes = 256 * 1024;
 
+std::size_t mean_body_size(const LoadOptions& load) {
+  return (load.body_size + std::max(load.body_size, load.largest_body_size)) / 2;
+}
+
 std::int64_t backlog_limit(const LoadOptions& load) {
   if (load.max_backlog >= 0) return load.max_backlog;
   if (load.consumers == 0) return 0;
   constexpr std::int64_t kMessages = 100'000;
   constexpr std::int64_t kBytes = 256 << 20;
-  const auto size = static_cast<std::int64_t>(std::max<std::size_t>(load.body_size, 1));
+  const auto size = static_cast<std::int64_t>(std::max<std::size_t>(mean_body_size(load), 1));
   return std::max<std::int64_t>(std::min(kMessages, kBytes / size), 100);
 }
 
@@ -89,10 +93,10 @@ class LoadRun {
       while (ends.size() != 6 && through * 5 >= ends.size() * static_cast<std::size_t>(count)) {
         ends.push_back(now);
       }
-      if (common_.pid > 0 && now - looked_at > 20'000'000) {
+      if (!common_.pids.empty() && now - looked_at > 20'000'000) {
         looked_at = now;
         result.most_rss =
-            std::max(result.most_rss, static_cast<double>(usage_of(common_.pid).rss_bytes));
+            std::max(result.most_rss, static_cast<double>(usage_of(common_.pids).rss_bytes));
       }
     }
     if (ends.size() != 6) return result;
@@ -112,7 +116,7 @@ class LoadRun {
     for (auto& thread : consumer_threads_) {
       moment.consumer_cpu += cpu_seconds_of(thread.native_handle());
     }
-    if (common_.pid > 0) moment.broker = usage_of(common_.pid);
+    moment.broker = usage_of(common_.pids);
     return moment;
   }
 
@@ -158,7 +162,7 @@ class LoadRun {
 
   void add_publishers(const Route& route) {
     const PublisherLimits limits{load_.confirm_window, load_.rate / std::max(load_.publishers, 1),
-                                 common_.heartbeat};
+                                 common_.heartbeat, load_.per_write};
     for (int i = 0; i < std::min(load_.publisher_threads, load_.publishers); ++i) {
       publisher_loops_.push_back(std::make_unique<PublisherLoop>(shared_, limits));
     }
@@ -179,14 +183,20 @@ class LoadRun {
   // Publishers with the same routing keys share a batch.
   std::shared_ptr<const PublishBatch> batch_for(const Route& route, std::size_t index,
                                                 std::uint32_t frame_max) {
-    const auto publishers = static_cast<std::size_t>(load_.publishers);
-    const auto share = share_of(index, publishers, route.routing_keys.size());
+    const auto groups = static_cast<std::size_t>(load_.to_all_queues ? 1 : load_.publishers);
+    const auto share = share_of(index % groups, groups, route.routing_keys.size());
     auto& batch = batches_[share.front()];
     if (batch == nullptr) {
-      const PublishForm form{route.exchange,    picked(route.routing_keys, share),
-                             load_.body_size,   load_.persistent,
-                             frame_max,         load_.priorities,
-                             load_.expirations, load_.varied};
+      const PublishForm form{route.exchange,
+                             picked(route.routing_keys, share),
+                             load_.body_size,
+                             load_.persistent,
+                             frame_max,
+                             load_.priorities,
+                             load_.expirations,
+                             load_.varied,
+                             load_.as_applications,
+                             load_.largest_body_size};
       batch = std::make_shared<PublishBatch>(form, kBatchBytes);
     }
     return batch;
@@ -287,7 +297,7 @@ Report run_throughput(const CommonOptions& common, const LoadOptions& load) {
   }
   report.add("delivered_per_second", result.delivered / result.seconds, "/s");
   report.add("delivered_bytes_per_second",
-             result.delivered / result.seconds * static_cast<double>(load.body_size), "B/s");
+             result.delivered / result.seconds * static_cast<double>(mean_body_size(load)), "B/s");
   if (load.publishers > 0) report.add("backlog", result.backlog, "messages at the end");
   if (load.messages > 0) {
     report.add("first_fifth_per_second", result.first_fifth, "/s");
@@ -295,7 +305,7 @@ Report run_throughput(const CommonOptions& common, const LoadOptions& load) {
   }
   if (result.returned > 0) report.add("returned", result.returned);
   if (result.blocked) report.add_text("blocked", "the broker sent connection.blocked");
-  if (common.pid > 0) {
+  if (!common.pids.empty()) {
     report.add("broker_cpu_us_per_message", per(result.broker_cpu * 1e6, messages), "us");
     report.add("broker_cpu_cores", result.broker_cpu / result.seconds);
     report.add("broker_rss_bytes", result.broker_rss, "B");

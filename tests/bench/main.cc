@@ -26,6 +26,7 @@ struct CommandLine {
   CommonOptions common;
   std::string sync_in;
   LoadOptions load;
+  bool identical = false;
   LoadOptions latency;
   LoadOptions routing;
   ChurnOptions churn;
@@ -49,7 +50,10 @@ void add_common(CommandLine& line) {
   line.app.add_option("--cacert", line.ca_file,
                       "With amqps: the broker's certificate has to be from the authority in this "
                       "file and for the URI's host; without it any is taken");
-  line.app.add_option("--pid", line.common.pid, "The broker's process, for its CPU and memory");
+  line.app
+      .add_option("--pid", line.common.pids,
+                  "The broker's process, for its CPU and memory; repeat it for a cluster")
+      ->allow_extra_args(false);
   line.app.add_option("--json", line.json_file,
                       "Also write a JSON object to this file, - for stdout");
   line.app.add_option("--heartbeat", line.common.heartbeat, "Seconds, 0 for none");
@@ -67,7 +71,9 @@ void add_load(CLI::App& mode, LoadOptions& load) {
   mode.add_option("--queues", load.queues)->capture_default_str()->check(CLI::PositiveNumber);
   mode.add_option("--queue", load.queue,
                   "Use the queue of this name and leave it; declared when it is not there");
-  mode.add_option("--size", load.body_size, "Bytes of a message's body")->capture_default_str();
+  mode.add_option(
+      "--size", load.body_size,
+      "Bytes of a message's body; by default 300 to 900 in application traffic, else 16");
   mode.add_flag("--persistent", load.persistent, "Persistent messages in durable queues");
   mode.add_flag("--durable", load.durable, "Durable queues");
   mode.add_option("--queue-type", load.queue_type, "x-queue-type: classic, quorum, ...");
@@ -81,8 +87,8 @@ void add_load(CLI::App& mode, LoadOptions& load) {
                   "Unconfirmed publishes at most, 0: no confirms")
       ->capture_default_str();
   mode.add_option("--prefetch", load.prefetch, "0: no limit")->capture_default_str();
-  mode.add_option("--ack-every", load.ack_every, "One ack (multiple) per so many deliveries")
-      ->capture_default_str()
+  mode.add_option("--ack-every", load.ack_every,
+                  "One ack (multiple) per so many deliveries; by default 1, with --identical 100")
       ->check(CLI::PositiveNumber);
   mode.add_flag("--auto-ack", load.auto_ack);
   mode.add_option("--exchange", load.exchange, "default, direct, fanout or topic")
@@ -106,8 +112,14 @@ void add_throughput(CommandLine& line) {
   mode->add_option("--consumer-rate", line.load.consumer_rate,
                    "Deliveries per second that are taken at most: slow consumers")
       ->capture_default_str();
+  mode->add_flag("--identical", line.identical,
+                 "Send the same 16-byte message again and again, instead of application traffic "
+                 "with its own ids, key, size and ack for each message");
   mode->add_flag("--varied", line.load.varied,
-                 "Give each message its own id and headers, as frameworks do");
+                 "As --identical, but neighbouring messages differ in their id and headers");
+  mode->add_flag("--to-all-queues", line.load.to_all_queues,
+                 "Each publisher publishes to every queue in turn");
+  mode->add_option("--per-write", line.load.per_write, "The most messages in one write");
   mode->add_option("--priorities", line.load.priorities,
                    "Publish with priorities 0 to this - 1, mixed");
   mode->add_option("--expirations", line.load.expirations,
@@ -156,6 +168,17 @@ void add_definitions(CommandLine& line) {
       ->capture_default_str();
 }
 
+// Options on the command line take precedence over the habits of applications.
+void act_as_applications(const CLI::App& mode, LoadOptions& load) {
+  load.as_applications = true;
+  if (mode.count("--size") == 0) {
+    load.body_size = 300;
+    load.largest_body_size = 900;
+  }
+  if (mode.count("--ack-every") == 0) load.ack_every = 1;
+  if (mode.count("--exchange") == 0) load.exchange = ExchangeKind::kTopic;
+}
+
 // Options that mean something only together.
 void complete(LoadOptions& load) {
   if (load.fanout > 0) {
@@ -175,6 +198,8 @@ void complete(LoadOptions& load) {
 Report run(CommandLine& line) {
   if (line.app.got_subcommand("limit")) serve_limit(line.common.uri, line.sync_in);
   if (line.app.got_subcommand("throughput")) {
+    if (!line.identical && !line.load.varied)
+      act_as_applications(*line.app.get_subcommand("throughput"), line.load);
     complete(line.load);
     return run_throughput(line.common, line.load);
   }

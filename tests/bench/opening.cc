@@ -184,7 +184,7 @@ void Opening::flush(Connection& connection) {
 
 Report run_churn(const CommonOptions& common, const ChurnOptions& churn) {
   Opening opening(common);
-  const ProcessUsage before = common.pid > 0 ? usage_of(common.pid) : ProcessUsage{};
+  const ProcessUsage before = usage_of(common.pids);
   const std::uint64_t start = now_ns();
   const auto closed = static_cast<double>(opening.churn(churn.parallel, churn.seconds));
   const double seconds = static_cast<double>(now_ns() - start) / 1e9;
@@ -193,8 +193,8 @@ Report run_churn(const CommonOptions& common, const ChurnOptions& churn) {
   report.add("parallel", churn.parallel);
   report.add("open_p50_us", static_cast<double>(opening.histogram().quantile(0.5)) / 1e3, "us");
   report.add("open_p99_us", static_cast<double>(opening.histogram().quantile(0.99)) / 1e3, "us");
-  if (common.pid > 0 && closed > 0) {
-    const double cpu = usage_of(common.pid).cpu_seconds - before.cpu_seconds;
+  if (!common.pids.empty() && closed > 0) {
+    const double cpu = usage_of(common.pids).cpu_seconds - before.cpu_seconds;
     report.add("broker_cpu_us_per_connection", cpu * 1e6 / closed, "us");
   }
   opening.close_all();
@@ -203,19 +203,19 @@ Report run_churn(const CommonOptions& common, const ChurnOptions& churn) {
 
 Report run_idle(const CommonOptions& common, const ChurnOptions& churn) {
   Opening opening(common);
-  const ProcessUsage before = common.pid > 0 ? usage_of(common.pid) : ProcessUsage{};
+  const ProcessUsage before = usage_of(common.pids);
   const std::uint64_t start = now_ns();
   opening.open_and_hold(churn.connections, churn.parallel);
   const double seconds = static_cast<double>(now_ns() - start) / 1e9;
-  const ProcessUsage opened = common.pid > 0 ? usage_of(common.pid) : ProcessUsage{};
+  const ProcessUsage opened = usage_of(common.pids);
   const std::uint64_t held_from = now_ns();
   opening.hold(churn.seconds);
   const double held = static_cast<double>(now_ns() - held_from) / 1e9;
   Report report("idle");
   report.add("connections", churn.connections);
   report.add("open_seconds", seconds, "s");
-  if (common.pid > 0) {
-    const ProcessUsage after = usage_of(common.pid);
+  if (!common.pids.empty()) {
+    const ProcessUsage after = usage_of(common.pids);
     const auto count = static_cast<double>(churn.connections);
     const double grown =
         static_cast<double>(after.rss_bytes) - static_cast<double>(before.rss_bytes);

@@ -11,7 +11,7 @@ namespace bench {
 
 struct CommonOptions {
   Uri uri;
-  int pid = 0;  // of the broker, 0 when it is not to be measured
+  std::vector<int> pids;  // The broker's processes. Without any, the broker is not measured.
   std::uint16_t heartbeat = 0;
   int timeout_seconds = 30;
 };
@@ -34,7 +34,11 @@ struct LoadOptions {
   int priorities = 0;                          // see PublishForm
   std::vector<std::string> expirations;
   bool varied = false;
-  std::uint32_t confirm_window = 0;  // 0: no confirms
+  bool as_applications = false;       // See PublishForm.
+  std::size_t largest_body_size = 0;  // If this is larger than body_size, the sizes are mixed.
+  bool to_all_queues = false;         // Each publisher publishes to every queue in turn.
+  std::size_t per_write = 0;          // The most messages in one write; 0 means no limit.
+  std::uint32_t confirm_window = 0;   // 0: no confirms
   std::uint16_t prefetch = 1000;
   std::uint32_t ack_every = 100;
   bool auto_ack = false;

@@ -10,8 +10,9 @@
 #include "tests/bench/failure.h"
 
 namespace bench {
+namespace {
 
-ProcessUsage usage_of(int pid) {
+ProcessUsage usage_of_process(int pid) {
   std::ifstream file(fmt::format("/proc/{}/stat", pid));
   std::string line;
   if (!std::getline(file, line)) throw Failure("no process {}", pid);
@@ -26,6 +27,18 @@ ProcessUsage usage_of(int pid) {
   }
   return {static_cast<double>(ticks) / static_cast<double>(::sysconf(_SC_CLK_TCK)),
           pages * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE))};
+}
+
+}  // namespace
+
+ProcessUsage usage_of(const std::vector<int>& pids) {
+  ProcessUsage sum;
+  for (const int pid : pids) {
+    const ProcessUsage usage = usage_of_process(pid);
+    sum.cpu_seconds += usage.cpu_seconds;
+    sum.rss_bytes += usage.rss_bytes;
+  }
+  return sum;
 }
 
 double cpu_seconds_of(pthread_t thread) {

@@ -4,6 +4,7 @@
 #include <pthread.h>
 
 #include <cstdint>
+#include <vector>
 
 namespace bench {
 
@@ -13,7 +14,8 @@ struct ProcessUsage {
 };
 
 // Throws Failure when there is no such process.
-ProcessUsage usage_of(int pid);
+// The usage of several processes is their sum.
+ProcessUsage usage_of(const std::vector<int>& pids);
 double cpu_seconds_of(pthread_t thread);
 
 // Nanoseconds of CLOCK_MONOTONIC: the clock of every measurement here.

@@ -32,6 +32,35 @@ std::string headers_with(const std::string& id) {
   return bytes.substr(4);
 }
 
+// renew() overwrites the first group of each id, and the timestamp.
+constexpr std::string_view kId = "xxxxxxxx-5c1e-4f0b-9a37-d2b6e41c08f3", kTimestamp = "@@@@@@@@";
+
+std::string headers_of_task() {
+  amqp::Table table;
+  table.set("lang", amqp::Value::text("py"));
+  table.set("task", amqp::Value::text("shop.orders.confirm"));
+  for (const char* name : {"id", "root_id", "parent_id", "group"})
+    table.set(name, amqp::Value::text(std::string(kId)));
+  std::string bytes;
+  amqp::encode_table(bytes, table);
+  return bytes.substr(4);
+}
+
+void add_properties_of_task(amqp::PropertyList& properties) {
+  static const std::string headers = headers_of_task();
+  properties.content_type = "application/json";
+  properties.headers = headers;
+  properties.correlation_id = kId;
+  properties.message_id = kId;
+  properties.timestamp = amqp::wire::load<std::uint64_t>(kTimestamp.data());
+}
+
+// Eight letters from 'a' to 'p', one for each four bits.
+std::uint64_t letters_of(std::uint32_t number) {
+  constexpr std::uint64_t kLowHalves = 0x0F0F0F0F0F0F0F0F, kLetters = 0x6161616161616161;
+  return ((std::uint64_t{number} << 28 | number) & kLowHalves) + kLetters;
+}
+
 }  // namespace
 
 void append_publish(std::string& out, std::uint16_t channel, std::string_view exchange,
@@ -48,7 +77,8 @@ void append_publish(std::string& out, std::uint16_t channel, std::string_view ex
 }
 
 PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes) {
-  const std::string body(form.body_size, 'x');
+  const std::string longest(std::max(form.body_size, form.largest_body_size), 'x');
+  std::uniform_int_distribution<std::size_t> body_size(form.body_size, longest.size());
   std::minstd_rand random;  // the same batch each time
   offsets_.push_back(0);
   do {
@@ -59,10 +89,48 @@ PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes) {
         properties.message_id = id;
         properties.headers = headers;
       }
-      append_publish(bytes_, 1, form.exchange, key, properties, body, form.frame_max);
+      if (form.as_applications) add_properties_of_task(properties);
+      append_publish(bytes_, 1, form.exchange, key, properties, {longest.data(), body_size(random)},
+                     form.frame_max);
       offsets_.push_back(bytes_.size());
+      if (form.as_applications) places_.push_back(places_in(range(messages() - 1, 1)));
     }
   } while (bytes_.size() + bytes_.size() / messages() * form.routing_keys.size() <= bytes);
+}
+
+PublishBatch::Places PublishBatch::places_in(std::string_view message) {
+  Places places{.key_number = message.find(kKeyNumber)};
+  std::size_t at = 0;
+  for (std::size_t& id : places.ids) {
+    id = message.find(kId, at);
+    at = id + kId.size();
+  }
+  places.timestamp = message.find(kTimestamp, at);
+  return places;
+}
+
+// Multiplying by an odd number maps different serial numbers to different ids.
+void PublishBatch::renew(char* message, const Places& places, std::uint64_t serial) {
+  constexpr std::uint32_t kOdd = 2'654'435'761;
+  constexpr std::uint64_t kFirstTimestamp = 1'700'000'000;
+  auto number = static_cast<std::uint32_t>(serial + 1);
+  for (const std::size_t id : places.ids) {
+    number *= kOdd;
+    amqp::wire::store(message + id, letters_of(number));
+  }
+  amqp::wire::store(message + places.timestamp, kFirstTimestamp + serial);
+  if (places.key_number == std::string_view::npos) return;
+  for (std::size_t at = 0; at != kKeyNumber.size(); ++at, number /= 10)
+    message[places.key_number + at] = static_cast<char>('0' + number % 10);
+}
+
+std::string_view PublishBatch::renewed(std::size_t first, std::size_t count, std::uint64_t serial,
+                                       std::string& buffer) const {
+  if (places_.empty()) return range(first, count);
+  buffer.assign(range(first, count));
+  for (std::size_t n = 0; n != count; ++n)
+    renew(buffer.data() + offsets_[first + n] - offsets_[first], places_[first + n], serial + n);
+  return buffer;
 }
 
 }  // namespace bench

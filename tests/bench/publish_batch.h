@@ -2,6 +2,7 @@
 // Publishes encoded once and sent over and over: basic.publish, header and body frames of many
 // messages one behind the other, so that one write carries thousands of small messages.
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -10,6 +11,9 @@
 #include "amqp/properties.h"
 
 namespace bench {
+
+// Application traffic replaces this ending of a routing key with a new number in each message.
+inline constexpr std::string_view kKeyNumber = "#####";
 
 struct PublishForm {
   std::string exchange;
@@ -20,6 +24,9 @@ struct PublishForm {
   int priorities = 0;                    // 0: none; otherwise each of 0 to this - 1, mixed
   std::vector<std::string> expirations;  // mixed too; an empty one is none
   bool varied = false;                   // each has its own message id and headers
+  // Each message has its own ids, timestamp and six headers, as Celery or Spring send them.
+  bool as_applications = false;
+  std::size_t largest_body_size = 0;  // If this is larger than body_size, the sizes are mixed.
 };
 
 class PublishBatch {
@@ -34,9 +41,24 @@ class PublishBatch {
     return std::string_view(bytes_).substr(offsets_[first],
                                            offsets_[first + count] - offsets_[first]);
   }
+  // The same messages, ready to be sent. Application traffic is copied to `buffer`, and gets the
+  // ids and keys that belong to the numbers from `serial` on.
+  std::string_view renewed(std::size_t first, std::size_t count, std::uint64_t serial,
+                           std::string& buffer) const;
 
  private:
+  // Where the parts that change lie in a message of application traffic.
+  struct Places {
+    std::array<std::size_t, 6> ids{};
+    std::size_t timestamp = 0;
+    std::size_t key_number = std::string_view::npos;
+  };
+
+  static Places places_in(std::string_view message);
+  static void renew(char* message, const Places& places, std::uint64_t serial);
+
   std::string bytes_;
+  std::vector<Places> places_;  // Empty unless the batch is application traffic.
   std::vector<std::size_t> offsets_;
 };
 

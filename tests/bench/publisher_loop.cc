@@ -82,6 +82,7 @@ bool PublisherLoop::pump(Publisher& publisher, std::uint64_t now) {
 
 std::size_t PublisherLoop::allowance(const Publisher& publisher, std::uint64_t now) {
   auto most = static_cast<std::int64_t>(publisher.batch->messages() - publisher.next);
+  if (limits_.per_write > 0) most = std::min(most, static_cast<std::int64_t>(limits_.per_write));
   if (limits_.confirm_window > 0) {
     const auto used = static_cast<std::int64_t>(publisher.window.unconfirmed());
     most = std::min(most, limits_.confirm_window - used);
@@ -96,7 +97,8 @@ std::size_t PublisherLoop::allowance(const Publisher& publisher, std::uint64_t n
 }
 
 void PublisherLoop::choose_pending(Publisher& publisher, std::size_t count) {
-  publisher.pending = publisher.batch->range(publisher.next, count);
+  publisher.pending = publisher.batch->renewed(publisher.next, count, shared_.take_serials(count),
+                                               publisher.buffer);
   publisher.next = (publisher.next + count) % publisher.batch->messages();
   publisher.sent += count;
   if (limits_.confirm_window > 0) publisher.window.publish(count);

@@ -20,6 +20,7 @@ struct PublisherLimits {
   std::uint32_t confirm_window = 0;  // 0: publishes are not confirmed
   double rate = 0;                   // messages per second of each connection, 0: no limit
   std::uint16_t heartbeat = 0;
+  std::size_t per_write = 0;  // The most messages in one write; 0 means no limit.
 };
 
 class PublisherLoop {
@@ -41,6 +42,7 @@ class PublisherLoop {
     std::uint64_t sent = 0;
     ConfirmWindow window;
     bool writable = true;
+    std::string buffer;  // Holds `pending` if the batch gives each message new ids.
   };
   struct Handler;
 

@@ -22,6 +22,8 @@ class Scenario:
     cpu: str = "broker_cpu_us_per_message"
     timed: bool = True  # takes --time
     extra: bool = False  # only with --all
+    tls: bool = False
+    nodes: int = 1
 
     def is_persistent(self):
         return "--persistent" in self.options
@@ -30,11 +32,30 @@ class Scenario:
         return self.mode in ("throughput", "latency") and not {"--queues", "--fanout"} & set(self.options)
 
 
-def throughput(name, *options, **more):
+def application(name, *options, **more):
     return Scenario(name, "throughput", tuple(word for group in options for word in group), **more)
 
 
+def throughput(name, *options):
+    return application(f"identical: {name}", ["--identical"], *options, extra=True)
+
+
+QUORUM = ["--queue-type", "quorum"]
+TWENTY = ["--publishers", "20", "--queues", "20", "--consumers", "20", "--to-all-queues", "--confirms", "100",
+          "--per-write", "4", "--prefetch", "30"]
+WAITING = ["--publishers", "100", "--confirms", "1", "--queues", "20", "--consumers", "100", "--prefetch", "1",
+           "--to-all-queues"]
+REPLICATED_LATENCY = ("--rate", "1000", *PERSISTENT, *CONFIRMS, *QUORUM)
+
 SCENARIOS = [
+    application("A. transient"),
+    application("A. transient, over TLS", tls=True),
+    application("B. persistent, confirms", PERSISTENT, CONFIRMS),
+    application("C. quorum queue, confirms", PERSISTENT, CONFIRMS, QUORUM),
+    application("D. 20 publishers, queues and consumers", PERSISTENT, TWENTY),
+    application("E. 100 publishers await each confirm", PERSISTENT, WAITING, QUORUM),
+    application("F. C on three nodes", PERSISTENT, CONFIRMS, QUORUM, nodes=3),
+    application("G. E on three nodes", PERSISTENT, WAITING, QUORUM, nodes=3),
     throughput("16 B, manual ack", MANUAL, NEVER_WAITS),
     throughput("16 B, own id and headers", MANUAL, NEVER_WAITS, ["--varied"]),
     throughput("16 B, auto-ack", ["--auto-ack"], NEVER_WAITS),
@@ -53,8 +74,9 @@ SCENARIOS = [
              False),
     Scenario("latency at 1,000/s, p99", "latency", ("--rate", "1000"), "delivery_p99_us", "us",
              False),
-    throughput("1 KiB, quorum queue, confirms", MANUAL, CONFIRMS, PERSISTENT, KIB,
-               ["--queue-type", "quorum"], extra=True),
+    Scenario("latency on three nodes, p50", "latency", REPLICATED_LATENCY, "delivery_p50_us", "us", False, nodes=3),
+    Scenario("latency on three nodes, p99", "latency", REPLICATED_LATENCY, "delivery_p99_us", "us", False, nodes=3),
+    throughput("1 KiB, quorum queue, confirms", MANUAL, CONFIRMS, PERSISTENT, KIB, QUORUM),
     Scenario("connections opened and closed", "churn", (), "connections_per_second", "/s", True,
              "broker_cpu_us_per_connection", extra=True),
     Scenario("2,000 idle connections", "idle", ("--connections", "2000"),

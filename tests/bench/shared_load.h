@@ -57,6 +57,11 @@ class SharedLoad {
     if (paused_.load(std::memory_order_relaxed)) wake_when_there_is_room();
   }
 
+  // Returns the first of `count` numbers that no other message of this run has.
+  std::uint64_t take_serials(std::uint64_t count) {
+    return serials_.fetch_add(count, std::memory_order_relaxed);
+  }
+
   // The first failure of any thread stops the run.
   void fail(const std::string& why);
   std::string failure() const;
@@ -70,6 +75,7 @@ class SharedLoad {
   std::vector<std::function<void()>> wakes_;
   std::atomic<bool> stop_{false};
   std::atomic<bool> paused_{false};
+  std::atomic<std::uint64_t> serials_{0};
   mutable std::mutex failure_mutex_;
   std::string failure_;
 };

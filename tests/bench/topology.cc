@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "amqp/table.h"
+#include "tests/bench/publish_batch.h"
 
 namespace bench {
 namespace {
@@ -35,6 +36,15 @@ std::string queue_arguments(const LoadOptions& load) {
   std::vector<std::string> all = load.queue_arguments;
   if (!load.queue_type.empty()) all.push_back("x-queue-type=" + load.queue_type);
   return encoded_arguments(all);
+}
+
+// The routing key that publishers use for the queues of this name, and the key of their bindings.
+std::pair<std::string, std::string> key_and_pattern(const LoadOptions& load,
+                                                    const std::string& name) {
+  const std::string key = fmt::format("bench.{}.key", name);
+  if (load.exchange != ExchangeKind::kTopic) return {key, key};
+  if (!load.as_applications) return {key, fmt::format("bench.{}.#", name == "all" ? "*" : name)};
+  return {fmt::format("q{}.created.{}", name, kKeyNumber), fmt::format("q{}.*.#", name)};
 }
 
 // Deletes go out in batches, so that 100,000 queues do not cost as many round trips.
@@ -121,10 +131,7 @@ void Topology::declare_exchange(const LoadOptions& load) {
   client_.call<amqp::ExchangeDeclareOk>(declare);
   const bool to_all = load.fanout > 0 || load.exchange == ExchangeKind::kFanout;
   for (std::size_t i = 0; i < route_.queues.size(); ++i) {
-    const std::string key = to_all ? "bench.all.key" : fmt::format("bench.{}.key", i);
-    const std::string pattern = load.exchange == ExchangeKind::kTopic
-                                    ? fmt::format("bench.{}.#", to_all ? "*" : std::to_string(i))
-                                    : key;
+    const auto [key, pattern] = key_and_pattern(load, to_all ? "all" : std::to_string(i));
     amqp::QueueBind bind;
     bind.queue = route_.queues[i];
     bind.exchange = route_.exchange;

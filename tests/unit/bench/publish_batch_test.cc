@@ -18,6 +18,8 @@ struct Published {
   bool persistent = false;
   std::optional<std::uint8_t> priority;
   std::string expiration;
+  std::string id;
+  std::string headers;
 };
 
 amqp::Frame take(std::string_view& bytes) {
@@ -40,6 +42,8 @@ std::vector<Published> read_back(std::string_view bytes) {
     message.persistent = properties.delivery_mode == 2;
     message.priority = properties.priority;
     message.expiration = properties.expiration.value_or("");
+    message.id = properties.message_id.value_or("");
+    message.headers = properties.headers.value_or("");
     while (message.body.size() < header.body_size) message.body += take(bytes).payload;
   }
   return messages;
@@ -88,6 +92,29 @@ TEST(PublishBatch, MixesPrioritiesAndExpirations) {
   }
   EXPECT_EQ(kinds, (std::set<std::pair<int, std::string>>{
                        {0, ""}, {1, ""}, {2, ""}, {0, "60000"}, {1, "60000"}, {2, "60000"}}));
+}
+
+TEST(PublishBatch, ApplicationTrafficGetsNewIdsAndKeysEachTimeItIsSent) {
+  PublishForm form{"x", {"q.created." + std::string(kKeyNumber)}, 300};
+  form.as_applications = true;
+  form.largest_body_size = 900;
+  const PublishBatch batch(form, 10'000);
+  std::set<std::string> keys, ids, headers, bodies;
+  std::string buffer;
+  for (const std::uint64_t serial : {0, 5}) {
+    for (const Published& message : read_back(batch.renewed(1, 5, serial, buffer))) {
+      keys.insert(message.key);
+      ids.insert(message.id);
+      headers.insert(message.headers);
+      bodies.insert(message.body);
+      EXPECT_EQ(message.id.size(), 36u);
+      EXPECT_EQ(amqp::decode_table(message.headers)->size(), 6u);
+    }
+  }
+  EXPECT_EQ(keys.size(), 10u);
+  EXPECT_EQ(ids.size(), 10u);
+  EXPECT_EQ(headers.size(), 10u);
+  EXPECT_EQ(bodies.size(), 5u);
 }
 
 TEST(PublishBatch, AnEmptyBodyHasNoBodyFrame) {
