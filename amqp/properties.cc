@@ -4,29 +4,37 @@ namespace amqp {
 
 Result<PropertyList> PropertyList::decode(std::string_view bytes) {
   PropertyList list;
+  if (const auto error = list.read(bytes)) return *error;
+  return list;
+}
+
+[[gnu::flatten]] std::optional<DecodeError> PropertyList::read(std::string_view bytes) {
   Decoder decoder(bytes);
   const std::uint16_t flags = decoder.u16();
   auto has = [flags](Property property) { return has_property(flags, property); };
   auto text = [&](Property property, std::optional<std::string_view>& to) {
-    if (has(property)) to = decoder.short_string();
+    has(property) ? void(to.emplace(decoder.short_string())) : to.reset();
   };
-  text(Property::kContentType, list.content_type);
-  text(Property::kContentEncoding, list.content_encoding);
-  if (has(Property::kHeaders)) list.headers = decoder.long_string();
-  if (has(Property::kDeliveryMode)) list.delivery_mode = decoder.u8();
-  if (has(Property::kPriority)) list.priority = decoder.u8();
-  text(Property::kCorrelationId, list.correlation_id);
-  text(Property::kReplyTo, list.reply_to);
-  text(Property::kExpiration, list.expiration);
-  text(Property::kMessageId, list.message_id);
-  if (has(Property::kTimestamp)) list.timestamp = decoder.u64();
-  text(Property::kType, list.type);
-  text(Property::kUserId, list.user_id);
-  text(Property::kAppId, list.app_id);
-  text(Property::kClusterId, list.cluster_id);
+  auto octet = [&](Property property, std::optional<std::uint8_t>& to) {
+    has(property) ? void(to.emplace(decoder.u8())) : to.reset();
+  };
+  text(Property::kContentType, content_type);
+  text(Property::kContentEncoding, content_encoding);
+  has(Property::kHeaders) ? void(headers.emplace(decoder.long_string())) : headers.reset();
+  octet(Property::kDeliveryMode, delivery_mode);
+  octet(Property::kPriority, priority);
+  text(Property::kCorrelationId, correlation_id);
+  text(Property::kReplyTo, reply_to);
+  text(Property::kExpiration, expiration);
+  text(Property::kMessageId, message_id);
+  has(Property::kTimestamp) ? void(timestamp.emplace(decoder.u64())) : timestamp.reset();
+  text(Property::kType, type);
+  text(Property::kUserId, user_id);
+  text(Property::kAppId, app_id);
+  text(Property::kClusterId, cluster_id);
   if (!decoder.ok()) return DecodeError::kTruncated;
   if (!decoder.at_end() || (flags & 3) != 0) return DecodeError::kTrailingBytes;
-  return list;
+  return std::nullopt;
 }
 
 void PropertyList::encode(std::string& out) const {

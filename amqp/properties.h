@@ -72,6 +72,8 @@ struct PropertyList {
   // `bytes` starts with the flags. Fails when values are missing, bytes are left over or a
   // continuation flag is set (AMQP 0-9-1 has no class that needs one). Does not look into headers.
   static Result<PropertyList> decode(std::string_view bytes);
+  // The same in place, which saves two copies of the list. Replaces every property.
+  std::optional<DecodeError> read(std::string_view bytes);
 
   // Appends flags and values.
   void encode(std::string& out) const;

@@ -371,55 +371,8 @@ void encode_value(std::string& out, const Value& value) {
   }
 }
 
-Result<TableShape> inspect_table(std::string_view bytes) {
-  TableShape shape;
-  Decoder decoder(bytes);
-  std::string_view previous;
-  bool first = true;
-  while (!decoder.at_end()) {
-    std::string_view key = decoder.short_string();
-    if (!decoder.ok()) return DecodeError::kTruncated;
-    if (!first && key <= previous) shape.canonical = false;
-    previous = key;
-    first = false;
-    if (auto error = skip_value(decoder, shape.canonical, 1)) return *error;
-  }
-  return shape;
-}
-
-// Most clients send their headers in any order, and values that may stay as they are.
-std::string canonical_table(std::string_view bytes) {
-  struct Encoded {
-    std::string_view key, entry;
-    bool canonical = true;
-  };
-  constexpr std::size_t kUsual = 24;
-  std::vector<Encoded> entries;
-  entries.reserve(kUsual);
-  for (Decoder decoder(bytes); !decoder.at_end();) {
-    Encoded& each = entries.emplace_back();
-    each.entry = decoder.rest();
-    each.key = decoder.short_string();
-    [[maybe_unused]] const auto error = skip_value(decoder, each.canonical, 1);
-    assert(!error);
-    each.entry.remove_suffix(decoder.remaining());
-  }
-  std::ranges::sort(entries, {},
-                    [](const Encoded& each) { return std::pair(each.key, each.entry.data()); });
-  entries.erase(std::unique(entries.begin(), entries.end(),
-                            [](const Encoded& a, const Encoded& b) { return a.key == b.key; }),
-                entries.end());
-  std::string out;
-  out.reserve(bytes.size());
-  for (const Encoded& each : entries) {
-    if (each.canonical) {
-      out.append(each.entry);
-    } else {
-      Encoder(out).short_string(each.key);
-      encode_value(out, decode_table(each.entry)->begin()->second);
-    }
-  }
-  return out;
+std::optional<DecodeError> skip_value(Decoder& decoder, bool& canonical) {
+  return skip_value(decoder, canonical, 1);
 }
 
 std::string_view find_encoded(std::string_view table_bytes, std::string_view key) {

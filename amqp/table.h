@@ -114,15 +114,9 @@ Result<Value> decode_value(Decoder& decoder);
 void encode_table(std::string& out, const Table& table);
 void encode_value(std::string& out, const Value& value);
 
-// Walks a table without building it: is it well-formed, and does it already have the form in which
-// RabbitMQ forwards it (keys strictly ascending, no 'L', bools 0 or 1)? Message headers go through
-// here.
-struct TableShape {
-  bool canonical = true;
-};
-Result<TableShape> inspect_table(std::string_view bytes);
-// The table in that form, without its length. REQUIRES: it is well-formed.
-std::string canonical_table(std::string_view bytes);
+// Steps over one value of a table without building it. `canonical` becomes false if the value would
+// be encoded differently: an 'L' goes out as 'l', and any true as 1.
+std::optional<DecodeError> skip_value(Decoder& decoder, bool& canonical);
 
 // Finds a top-level entry of an encoded table without building it; the view is the value with its
 // type octet, empty when the key is absent or the bytes are malformed.

@@ -44,8 +44,10 @@ char* store(char* to, T value) {
     std::memcpy(to, from, each);
     std::memcpy(to + size - each, from + size - each, each);
   };
-  if (size > 32) {
+  if (size > 64) {
     std::memcpy(to, from, size);
+  } else if (size > 32) {
+    both_ends(32);
   } else if (size >= 16) {
     both_ends(16);
   } else if (size >= 8) {

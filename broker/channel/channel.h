@@ -40,8 +40,10 @@ class Channel {
   void on_method(std::string_view payload);
   void on_header(std::string_view payload);
   void on_body(std::string_view payload);
-  // See Publisher::take_batch().
+  // See Settlements::take_acks() and Publisher::take_batch().
   std::size_t take_batch(std::string_view bytes, std::uint32_t max_payload) {
+    if (receives_content()) return 0;
+    if (const std::size_t acks = settlements_.take_acks(bytes)) return acks;
     const std::size_t taken = publisher_.take_batch(bytes, max_payload);
     if (taken != 0) confirm_later();
     return taken;

@@ -2,9 +2,6 @@
 
 #include <cassert>
 
-#include "broker/message/cc_header.h"
-#include "broker/message/direct_reply.h"
-
 namespace coney {
 namespace {
 
@@ -30,21 +27,14 @@ ProtocolError no_body_before() {
                        "expected content body, got non content body frame instead");
 }
 
-bool are_plain(const amqp::PropertyList& list) {
-  if (list.user_id || list.expiration || list.reply_to == kDirectReplyQueue) return false;
-  if (!list.headers) return true;
-  const auto copies = read_carbon_copies(*list.headers);
-  return copies && copies->routing_keys.empty() && !copies->has_bcc;
-}
-
 }  // namespace
 
 void IncomingMessage::begin(std::string_view method, const amqp::BasicPublish& publish) {
   assert(!arriving());
   method_.assign(method);
   stage_ = Stage::kHeader;
-  exchange_.assign(publish.exchange);
-  routing_key_.assign(publish.routing_key);
+  exchange_ = {method_.data() + (publish.exchange.data() - method.data()), publish.exchange.size()};
+  routing_key_ = {exchange_.end() + 1, publish.routing_key.size()};
   mandatory_ = publish.mandatory;
   immediate_ = publish.immediate;
 }
@@ -74,42 +64,15 @@ ProtocolError IncomingMessage::header_error(std::string_view payload) const {
 }
 
 // Decides the bytes under which the header is kept and takes memory for the message.
-void IncomingMessage::take_properties(const amqp::ContentHeader& header,
-                                      std::string_view reply_address) {
-  // The same properties as last time (most publishers repeat theirs) need no second look.
-  if (header.properties == properties_ && !header_.empty()) {
-    amqp::wire::store(header_.data() + 4, header.body_size);
-  } else {
-    properties_.assign(header.properties);
-    header_.clear();
-    auto list = amqp::PropertyList::decode(properties_);
-    const auto shape = amqp::inspect_table(list ? list->headers.value_or("") : "");
-    malformed_ = !list || !shape;
-    plain_ = !malformed_ && are_plain(*list);
-    if (malformed_) return;
-    persistent_ = list->delivery_mode == 2;
-    keep_header(*list, *shape, header.body_size, reply_address);
-  }
-  builder_ = MessageBuilder(exchange_, routing_key_, header_, header.body_size, persistent_,
-                            blind_copies_);
-}
-
-// As RabbitMQ forwards it: headers sorted by key, BCC put aside, direct reply-to made an address.
-void IncomingMessage::keep_header(amqp::PropertyList& list, amqp::TableShape shape,
-                                  std::uint64_t body_size, std::string_view reply_address) {
-  std::string headers, without;
-  if (!shape.canonical) {
-    headers = amqp::canonical_table(*list.headers);
-    list.headers = headers;
-  }
-  blind_copies_.clear();
-  if (!plain_ && list.headers && !amqp::find_encoded(*list.headers, "BCC").empty()) {
-    blind_copies_ = find_blind_copies(*list.headers);
-    without = without_bcc(*list.headers);
-    list.headers = without;
-  }
-  if (list.reply_to == kDirectReplyQueue && !reply_address.empty()) list.reply_to = reply_address;
-  amqp::encode_content_header(header_, body_size, list);
+void IncomingMessage::take_properties(std::string_view payload, std::string_view reply_address) {
+  if (!header_) [[unlikely]]
+    header_ = std::make_unique<PublishedHeader>();
+  malformed_ = !header_->take(payload, reply_address);
+  plain_ = !malformed_ && header_->is_plain();
+  if (malformed_) return;
+  persistent_ = header_->properties().delivery_mode == 2;
+  builder_ = MessageBuilder(exchange_, routing_key_, header_->forwarded(), size_, persistent_,
+                            header_->blind_copies());
 }
 
 // ---- content body ----

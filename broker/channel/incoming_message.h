@@ -5,13 +5,14 @@
 
 #include <cassert>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "amqp/methods.h"
 #include "amqp/properties.h"
-#include "amqp/table.h"
+#include "broker/channel/published_header.h"
 #include "broker/message/message.h"
 #include "broker/topology/protocol_error.h"
 
@@ -48,7 +49,7 @@ class IncomingMessage {
     size_ = missing_ = header->body_size;
     stage_ = size_ == 0 ? Stage::kNone : Stage::kBody;
     oversized_ = size_ > rules.max_size;
-    if (!oversized_) take_properties(*header, rules.reply_address);
+    if (!oversized_) take_properties(payload, rules.reply_address);
     return std::nullopt;
   }
   std::optional<ProtocolError> on_body(std::string_view payload) {
@@ -59,32 +60,33 @@ class IncomingMessage {
     if (missing_ == 0) stage_ = Stage::kNone;
     return std::nullopt;
   }
-  // The same for three frames at once. False, and nothing was done: they are not a whole message
-  // with the last one's method.
-  bool take_whole(std::string_view method, std::string_view header, std::string_view body,
-                  const Rules& rules) {
+  // Whether these two payloads are the whole content of a message, without a fault in its frames.
+  static bool is_whole(std::string_view header, std::string_view body, const Rules& rules) {
     const auto content = amqp::decode_content_header(header);
-    if (!content || content->body_size != body.size() || body.empty() ||
-        body.size() > rules.max_size)
-      return false;
-    if (arriving() || method != method_ || !is_proper(*content)) return false;
+    return content && is_proper(*content) && content->body_size == body.size() && !body.empty() &&
+           body.size() <= rules.max_size;
+  }
+  // As on_header() and on_body(). REQUIRES: the message has just begun, and is_whole().
+  void take_whole(std::string_view header, std::string_view body, const Rules& rules) {
+    assert(stage_ == Stage::kHeader);
+    stage_ = Stage::kNone;
     size_ = body.size();
     oversized_ = false;
-    take_properties(*content, rules.reply_address);
+    take_properties(header, rules.reply_address);
     if (builder_.active()) builder_.append(body);
-    return true;
   }
   void reset() { *this = {}; }
 
   // ---- once it has arrived; views hold until the next begins ----
-  const std::string& exchange() const { return exchange_; }
-  const std::string& routing_key() const { return routing_key_; }
+  std::string_view exchange() const { return exchange_; }
+  std::string_view routing_key() const { return routing_key_; }
   bool mandatory() const { return mandatory_; }
   bool immediate() const { return immediate_; }
   std::uint64_t body_size() const { return size_; }
   bool oversized() const { return oversized_; }  // there is no message
   bool malformed() const { return malformed_; }  // its properties are; there is no message
-  std::string_view properties() const { return properties_; }
+  // REQUIRES: neither oversized() nor malformed().
+  const amqp::PropertyList& properties() const { return header_->properties(); }
   // Its properties name no further routing keys, and there is nothing to check about them.
   bool is_plain() const { return plain_; }
   bool persistent() const { return persistent_; }
@@ -109,14 +111,12 @@ class IncomingMessage {
   // Why a frame may not come now.
   ProtocolError header_error(std::string_view payload) const;
   ProtocolError body_error() const;
-  void take_properties(const amqp::ContentHeader& header, std::string_view reply_address);
-  void keep_header(amqp::PropertyList& list, amqp::TableShape shape, std::uint64_t body_size,
-                   std::string_view reply_address);
+  void take_properties(std::string_view payload, std::string_view reply_address);
 
   Stage stage_ = Stage::kNone;
   std::string method_;  // the last basic.publish; what follows up to `immediate` is read from it
-  std::string exchange_;
-  std::string routing_key_;
+  std::string_view exchange_;
+  std::string_view routing_key_;
   bool mandatory_ = false;
   bool immediate_ = false;
   bool oversized_ = false;
@@ -126,9 +126,7 @@ class IncomingMessage {
   MessageBuilder builder_;
   std::uint64_t missing_ = 0;  // body bytes to come
   std::uint64_t size_ = 0;
-  std::string properties_;    // as they came
-  std::string header_;        // the content header as it is kept
-  std::string blind_copies_;  // Message::blind_copies()
+  std::unique_ptr<PublishedHeader> header_;  // Null until the channel has published.
 };
 
 }  // namespace coney

@@ -58,20 +58,27 @@ std::size_t Publisher::take_batch(std::string_view bytes, std::uint32_t max_payl
     const std::string_view method = next(amqp::FrameType::kMethod);
     if (method.empty()) break;
     const std::string_view header = next(amqp::FrameType::kHeader);
-    if (!incoming_.take_whole(method, header, next(amqp::FrameType::kBody), rules)) break;
+    const std::string_view body = next(amqp::FrameType::kBody);
+    if (!IncomingMessage::is_whole(header, body, rules)) break;
+    const bool is_repeated = incoming_.begin_again(method);
+    if (!is_repeated && !begin_another(method)) break;
+    incoming_.take_whole(header, body, rules);
     const std::string_view frames = bytes.substr(taken, bytes.size() - left.size() - taken);
-    if (goes_the_same_way() && !route_.queues.empty() && !uncommitted_.transactional) {
+    const bool is_routed = goes_the_same_way() || route_permitted(batch);
+    if (is_routed && !route_.queues.empty() && !uncommitted_.transactional) {
       if (!batch.empty() && batch.front()->persistent() != incoming_.persistent()) end_batch(batch);
       const std::size_t before = batch.size(),
                         most = longest_batch(frames.size() * route_.queues.size());
-      if (before == 0) batch.reserve(std::min(most, 1 + left.size() / frames.size()));
+      // A batch that stays at one message needs no memory.
+      if (before == (is_repeated ? 0 : 1))
+        batch.reserve(std::min(most, before + 1 + left.size() / frames.size()));
       batch.add(incoming_.take());
-      take_twins(frames, left, batch, most);
+      if (is_repeated && route_.version != 0) take_twins(frames, left, batch, most);
       client_.shard().counters().count_messages(incoming_.body_size(), batch.size() - before);
       if (batch.size() >= most) end_batch(batch);
     } else {
       end_batch(batch);
-      take_message();
+      is_routed ? dispatch(incoming_.take(), {}) : check_and_route();
     }
     taken = bytes.size() - left.size();
   }
@@ -79,11 +86,61 @@ std::size_t Publisher::take_batch(std::string_view bytes, std::uint32_t max_payl
   return taken;
 }
 
+// Returns false, and does nothing, unless the payload is a well-formed basic.publish.
+bool Publisher::begin_another(std::string_view method) {
+  amqp::Decoder decoder(method);
+  if (decoder.u32() != amqp::BasicPublish::kMethod.id.packed()) return false;
+  const auto publish = amqp::decode_arguments<amqp::BasicPublish>(decoder.rest());
+  if (publish) begin(method, *publish);
+  return publish.has_value();
+}
+
 // ---- where it goes ----
 
 void Publisher::take_message() {
-  if (!goes_the_same_way()) return check_and_route();
+  MessageBatch none;
+  if (!goes_the_same_way() && !route_permitted(none)) return check_and_route();
   dispatch(incoming_.take(), {});
+}
+
+// Whether check_and_route() has passed a message that differed from this one only in ways that no
+// check looks at.
+bool Publisher::is_permitted() {
+  if (permitted_.version != client_.catalog().version() || !incoming_.is_plain() ||
+      incoming_.oversized() || incoming_.immediate() ||
+      incoming_.exchange() != permitted_.exchange->record->name)
+    return false;
+  return !permitted_.exchange->is_default() ||
+         !parse_direct_reply_token(incoming_.routing_key(), client_.shard().server().cluster.self);
+}
+
+// Routes a message that needs no checks, and returns false for any other. `batch` holds the
+// messages before it, and is sent first if they go elsewhere.
+bool Publisher::route_permitted(MessageBatch& batch) {
+  if (!is_permitted()) return false;
+  const std::string_view key = incoming_.routing_key();
+  const bool by_keys = find_queues(*permitted_.vhost, *permitted_.exchange, {&key, 1});
+  const std::shared_ptr<ExchangeCounters>& counters = permitted_.exchange->counters;
+  if (counters != route_.exchange || routed_ != route_.queues) {
+    end_batch(batch);
+    take_route(counters);
+  }
+  route_.version = by_keys ? permitted_.version : 0;
+  return true;
+}
+
+// Fills routed_. Returns whether the keys alone have decided.
+bool Publisher::find_queues(const Vhost& vhost, const Exchange& exchange,
+                            std::span<const std::string_view> keys) {
+  const amqp::PropertyList& list = incoming_.properties();
+  Catalog& catalog = client_.catalog();
+  const bool by_keys = catalog.route(
+      vhost, exchange,
+      {.keys = keys, .headers = list.headers.value_or(std::string_view{}), .properties = &list},
+      routed_);
+  // A queue whose node is away refuses the message, which is neither confirmed nor unroutable.
+  if (!catalog.last_missed().empty()) routed_.emplace_back();
+  return by_keys;
 }
 
 void Publisher::check_and_route() {
@@ -103,12 +160,12 @@ void Publisher::check_and_route() {
 
 // Null: failed.
 Exchange* Publisher::find_exchange() {
-  const std::string& name = incoming_.exchange();
+  const std::string_view name = incoming_.exchange();
   if (!check_access(client_, Access::kWrite, "exchange", name)) return nullptr;
   Exchange* exchange = lookup_exchange(client_, name);
   if (!exchange || !exchange->record->internal) return exchange;
   client_.fail(channel_error(ReplyCode::kAccessRefused, "cannot publish to internal exchange '" +
-                                                            name + "' in vhost '" +
+                                                            std::string(name) + "' in vhost '" +
                                                             client_.vhost_name() + "'"));
   return nullptr;
 }
@@ -168,7 +225,7 @@ std::vector<DirectReplyAddress> requesters_among(std::span<const std::string_vie
 
 void Publisher::route(Exchange& exchange) {
   if (incoming_.malformed()) return client_.fail_connection(ReplyCode::kInternalError, "");
-  const amqp::PropertyList list = *amqp::PropertyList::decode(incoming_.properties());
+  const amqp::PropertyList& list = incoming_.properties();
   std::vector<std::string_view> keys{incoming_.routing_key()};
   if (!check_properties(list, keys) || !check_rights(exchange, list, keys)) return;
   std::vector<DirectReplyAddress> requesters;
@@ -176,17 +233,16 @@ void Publisher::route(Exchange& exchange) {
     requesters = requesters_among(keys, client_.shard().server().cluster.self);
   Catalog& catalog = client_.catalog();
   const Vhost& vhost = client_.vhost();
-  const bool by_keys = catalog.route(
-      vhost, exchange,
-      {.keys = keys, .headers = list.headers.value_or(std::string_view{}), .properties = &list},
-      routed_);
-  // A queue whose node is away refuses the message, which is neither confirmed nor unroutable.
-  if (!catalog.last_missed().empty()) routed_.emplace_back();
+  const bool by_keys = find_queues(vhost, exchange, keys);
   take_route(counters_of(exchange));
   // Only what depends on exchange and key alone may be kept.
   const bool tracing = catalog.tracing() && vhost.tracing;
   const bool stays = by_keys && requesters.empty() && incoming_.is_plain() && !tracing;
   route_.version = stays ? catalog.version() : 0;
+  if (!tracing && (permitted_.version != catalog.version() || permitted_.exchange != &exchange) &&
+      !catalog.find_topic_permission(client_.user(), vhost.record->name, exchange.record->name)) {
+    permitted_ = {catalog.version(), &vhost, &exchange};
+  }
   MessageRef message = incoming_.take();
   if (tracing) trace_published(client_, *message, keys);
   dispatch(std::move(message), requesters);

@@ -48,14 +48,16 @@ class Publisher {
     take_frame(incoming_.on_header(payload, rules));
   }
   void on_body(std::string_view payload) { take_frame(incoming_.on_body(payload)); }
-  // Takes the messages that `bytes` begin with, as long as each is three frames of this channel and
-  // repeats the last basic.publish; returns their size. Those that go the same way do so together.
+  // Takes the messages that `bytes` begin with, as long as each is three frames of this channel;
+  // returns their size. Neighbours that go to the same queues do so together.
+  // REQUIRES: !receives_content()
   std::size_t take_batch(std::string_view bytes, std::uint32_t max_payload);
   void forget_content() { incoming_.reset(); }
   // The counters of an exchange are those of one shard.
   void forget_route() {
     count();
     route_ = {};
+    permitted_ = {};
   }
 
   // ---- what was published in a transaction ----
@@ -91,6 +93,12 @@ class Publisher {
     std::vector<QueueId> queues;
     std::shared_ptr<ExchangeCounters> exchange;
   };
+  // In this version of the catalog, a plain message may go to this exchange with any routing key.
+  struct Permitted {
+    std::uint64_t version = 0;
+    const Vhost* vhost = nullptr;
+    Exchange* exchange = nullptr;
+  };
 
   void fail(ProtocolError error) {
     client_.handles(error.method);
@@ -105,6 +113,9 @@ class Publisher {
     return route_.version == client_.catalog().version() && incoming_.is_plain() &&
            !incoming_.oversized();
   }
+  bool begin_another(std::string_view method);
+  bool is_permitted();
+  bool route_permitted(MessageBatch& batch);
   void take_message();
   void end_batch(MessageBatch& batch);
   void check_and_route();
@@ -113,6 +124,8 @@ class Publisher {
   bool check_rights(const Exchange& exchange, const amqp::PropertyList& list,
                     std::span<const std::string_view> keys);
   void route(Exchange& exchange);
+  bool find_queues(const Vhost& vhost, const Exchange& exchange,
+                   std::span<const std::string_view> keys);
   void take_route(const std::shared_ptr<ExchangeCounters>& exchange);
   void dispatch(MessageRef&& message, Requesters requesters);
   void send(MessageBatch&& messages, const std::vector<QueueId>& queues);
@@ -130,6 +143,7 @@ class Publisher {
 
   IncomingMessage incoming_;
   Route route_;
+  Permitted permitted_;
   std::vector<QueueId> routed_;  // scratch
 
   const PublishSequence before_;  // the last sequence of earlier channels

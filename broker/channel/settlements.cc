@@ -2,9 +2,47 @@
 
 #include <algorithm>
 
+#include "amqp/frame.h"
+
 namespace coney {
+namespace {
+
+constexpr std::size_t kAckSize = amqp::kFrameOverhead + 13;
+
+// Returns 0 unless `bytes` begin with this channel's basic.ack without `multiple`.
+DeliveryTag tag_of_single_ack(std::string_view bytes, ChannelNumber channel) {
+  const amqp::FrameRead read = amqp::read_frame(bytes, kAckSize - amqp::kFrameOverhead);
+  if (read.consumed != kAckSize || read.status != amqp::FrameStatus::kFrame ||
+      read.frame.channel != channel ||
+      read.frame.type != static_cast<std::uint8_t>(amqp::FrameType::kMethod))
+    return 0;
+  amqp::Decoder decoder(read.frame.payload);
+  if (decoder.u32() != amqp::BasicAck::kMethod.id.packed()) return 0;
+  const DeliveryTag tag = decoder.u64();
+  return decoder.u8() == 0 ? tag : 0;
+}
+
+}  // namespace
 
 // ---- methods ----
+
+[[gnu::flatten]] std::size_t Settlements::take_acks(std::string_view bytes) {
+  const ChannelNumber channel = client_.channel();
+  DeliveryTag tag = tag_of_single_ack(bytes, channel);
+  if (tag == 0 || uncommitted_.transactional || client_.closing() ||
+      !client_.connection().takes_messages())
+    return 0;
+  UnackedRuns settled = std::move(settled_);
+  settled.runs.clear();
+  std::size_t taken = 0;
+  for (; tag != 0 && unacked_.find(tag); tag = tag_of_single_ack(bytes.substr(taken), channel)) {
+    settled.add(unacked_.take(tag));
+    taken += kAckSize;
+  }
+  tell_queues(settled, Settlement::kAcknowledge);
+  settled_ = std::move(settled);
+  return taken;
+}
 
 void Settlements::settle(DeliveryTag tag, bool multiple, Settlement settlement) {
   const Unacked* named = unacked_.find(tag);

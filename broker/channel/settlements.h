@@ -28,6 +28,9 @@ class Settlements {
   void on(const amqp::BasicAck& ack) {
     settle(ack.delivery_tag, ack.multiple, Settlement::kAcknowledge);
   }
+  // Settles the frames of basic.ack that `bytes` begin with together, as long as each names one
+  // outstanding delivery of this channel. Returns their size.
+  std::size_t take_acks(std::string_view bytes);
   void on(const amqp::BasicReject& reject) {
     settle(reject.delivery_tag, false, reject.requeue ? Settlement::kRequeue : Settlement::kReject);
   }

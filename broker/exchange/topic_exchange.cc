@@ -1,5 +1,6 @@
 #include "broker/exchange/topic_exchange.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -70,27 +71,32 @@ void TopicExchange::remove(std::string_view routing_key, const amqp::Table&,
   }
 }
 
-void TopicExchange::match(std::string_view routing_key, std::string_view,
-                          std::vector<DestinationIndex>& out) const {
+[[gnu::flatten]] void TopicExchange::match(std::string_view routing_key, std::string_view,
+                                           std::vector<DestinationIndex>& out) const {
   if (++match_number_ == 0) {  // wrapped around: no old mark may look like a new one
     for (const Node& node : nodes_) node.entered_in = 0;
     match_number_ = 1;
   }
-  NodeSet current{kRoot};  // nodes that the words so far lead to exactly
-  NodeSet anywhere;        // '#' nodes: once reached they also swallow every further word
-  NodeSet reached;
+  NodeSet one{kRoot}, other;
+  NodeSet* current = &one;  // nodes that the words so far lead to exactly
+  NodeSet* reached = &other;
+  NodeSet anywhere;  // '#' nodes: once reached they also swallow every further word
   enter_hash_children(kRoot, anywhere);
+  const auto has_literals = [this](NodeId node) { return nodes_[node].literal_children != 0; };
   WordReader words(routing_key);
   while (auto text = words.next()) {
-    auto known = words_.find(*text);
+    // Most words of a key meet only wildcards, and need no look-up.
+    const bool matters =
+        std::ranges::any_of(*current, has_literals) || std::ranges::any_of(anywhere, has_literals);
+    const auto known = matters ? words_.find(*text) : words_.end();
     const Word* word = known == words_.end() ? nullptr : &known->second;
     std::size_t reached_before = anywhere.size();
-    reached.clear();
-    for (NodeId node : current) step(node, word, reached, anywhere);
-    for (std::size_t i = 0; i < reached_before; ++i) step(anywhere[i], word, reached, anywhere);
-    current.swap(reached);
+    reached->clear();
+    for (NodeId node : *current) step(node, word, *reached, anywhere);
+    for (std::size_t i = 0; i < reached_before; ++i) step(anywhere[i], word, *reached, anywhere);
+    std::swap(current, reached);
   }
-  for (NodeId node : current) nodes_[node].destinations.append_to(out);
+  for (NodeId node : *current) nodes_[node].destinations.append_to(out);
   for (NodeId node : anywhere) nodes_[node].destinations.append_to(out);
 }
 

@@ -5,6 +5,7 @@
 // Messages that go the same way one after the other are noted together, and a queue that is the
 // last one's again is found without a search: what clients do in a row costs next to nothing.
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -53,7 +54,7 @@ class ChannelTraffic {
            std::uint64_t messages);
   DeliveryCounters& find(QueueId queue);
 
-  std::unordered_map<Way, PublishTraffic, Hash> publishes_;
+  boost::unordered_flat_map<Way, PublishTraffic, Hash> publishes_;
   std::unordered_map<QueueId, DeliveryCounters, Hash> deliveries_;
   QueueId last_queue_;
   DeliveryCounters* last_ = &not_noted_;  // of last_queue_

@@ -4,6 +4,7 @@
 
 #include "amqp/table.h"
 #include "tests/fuzz/check.h"
+#include "tests/support/table_shape.h"
 
 namespace amqp::fuzz {
 

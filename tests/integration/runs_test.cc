@@ -2,8 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
+
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
+#include "tests/integration/users.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney::test {
@@ -109,6 +112,37 @@ TEST_P(Runs, CopyOfOneIsNoCopyOfItsNeighbours) {
   publisher_.wait_for_confirms();
   EXPECT_EQ(bodies_of("a").size(), 7U);
   EXPECT_EQ(bodies_of("b"), (Bodies{"CC", "BCC"}));
+}
+
+TEST_P(Runs, MessagesWithKeysOfTheirOwnReachTheirQueuesInOrder) {
+  for (const std::string queue : {"a", "b"}) {
+    declarer().declare(queue, kDurable);
+    declarer().bind(queue, "amq.topic", queue + ".#");
+  }
+  std::map<std::string, Bodies> expected;
+  for (int n = 0; n != 1000; ++n) {
+    const std::string word = n % 11 == 10 ? "nobody" : n % 7 < 4 ? "a" : "b";
+    expected[word].push_back(word + "." + std::to_string(n));
+    publisher_.publish("amq.topic", expected[word].back(), expected[word].back(), persistent());
+  }
+  publisher_.wait_for_confirms();
+  EXPECT_TRUE(publisher_.take_refused().empty());
+  EXPECT_EQ(bodies_of("a"), expected["a"]);
+  EXPECT_EQ(bodies_of("b"), expected["b"]);
+}
+
+TEST_P(Runs, AcksInFrontOfARepeatedOneCount) {
+  declare_bound("a");
+  for (const char* body : {"1", "2", "3", "4"}) publisher_.publish("", "a", body);
+  publisher_.wait_for_confirms();
+  publisher_.consume("a", "all");
+  for (int n = 0; n != 4; ++n) publisher_.next_delivery();
+  const int code = refusal([this] {
+    for (const std::uint64_t tag : {3, 1, 3, 4}) publisher_.ack(tag);
+    publisher_.flush();
+  });
+  EXPECT_EQ(code, 406);
+  EXPECT_EQ(bodies_of("a"), (Bodies{"2", "4"}));
 }
 
 INSTANTIATE_TEST_SUITE_P(OnEitherShard, Runs, testing::Bool());

@@ -63,6 +63,31 @@ TEST_F(TopicPermissions, PublishNeedsTheRoutingKeyOfTheClient) {
   EXPECT_EQ(publish(sensor(".*"), "sensor.kitchen.heat"), 403);
 }
 
+TEST_F(TopicPermissions, EveryKeyOfAChannelIsChecked) {
+  Client client = sensor("kitchen");
+  EXPECT_EQ(refusal([&] {
+              client.publish("amq.direct", "free", "m");
+              client.publish("amq.topic", "sensor.kitchen.heat", "m");
+              client.publish("amq.topic", "sensor.cellar.heat", "m");
+              client.flush();
+            }),
+            403);
+}
+
+TEST_F(TopicPermissions, AFirstRestrictionHoldsForAChannelThatHasPublished) {
+  Client client(broker_.port());
+  client.publish("amq.topic", "one", "m");
+  client.flush();
+  const SetTopicPermissions first{{"guest", "/", "amq.topic", "^one$", ".*"}};
+  EXPECT_FALSE(run(broker_.server(), first).refused);
+  EXPECT_EQ(refusal([&] {
+              client.publish("amq.topic", "one", "m");
+              client.publish("amq.topic", "two", "m");
+              client.flush();
+            }),
+            403);
+}
+
 TEST_F(TopicPermissions, CarbonCopiesNeedItToo) {
   const amqp::Table table{{"CC", amqp::Value::array({amqp::Value::text("other.key")})}};
   std::string headers;

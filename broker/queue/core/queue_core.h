@@ -100,7 +100,12 @@ class QueueCore final : private LaneOwner {
   // The same of a clock that nobody sets, in milliseconds since whenever: for what is delayed.
   void set_steady_time(std::uint64_t now) { steady_now_ = now; }
   // Time matters to messages that are there, or to this one.
-  bool is_timed() const { return lane_.is_timed() || !upper_.empty() || !delayed_.empty(); }
+  bool is_timed() const {
+    for (const UpperLane& upper : upper_) {
+      if (upper.lane->is_timed()) return true;
+    }
+    return lane_.is_timed() || !delayed_.empty();
+  }
   // Time matters to what is given back.
   bool delays_retries() const { return settings_->delayed_retry != DelayedRetry::kDisabled; }
   bool has_ttl(const Message& message) const {

@@ -371,7 +371,7 @@ void MessageQueue::chunk_written(QueueLevel level, ChunkNumber number,
 
 void MessageQueue::chunk_read(QueueLevel level, ChunkNumber number,
                               StorageResult<std::shared_ptr<const Chunk>> chunk) {
-  if (core_.is_timed()) set_time();
+  set_time();  // The chunk may bring the first messages that expire.
   lanes_.find_storage(level)->read(number, std::move(chunk));
   changed();
   serve_calls();

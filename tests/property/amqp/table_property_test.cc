@@ -6,6 +6,7 @@
 
 #include "amqp/table.h"
 #include "tests/property/amqp/generators.h"
+#include "tests/support/table_shape.h"
 
 namespace amqp::testing {
 namespace {
@@ -65,6 +66,24 @@ TEST_F(TableProperty, CanonicalBytesAreWhatCanonicalizeWouldWrite) {
     canonical += unchanged;
   }
   EXPECT_GT(canonical, 100);
+}
+
+TEST_F(TableProperty, AnEarlierTableDoesNotChangeTheCanonicalForm) {
+  CanonicalTable reused;
+  for (int round = 0; round < 5000; ++round) {
+    Table table;
+    for (std::size_t left = random_.chance(50) ? 40 : random_.below(5); left > 0; --left) {
+      const std::string key(random_.below(3), "ab\xE9"[random_.below(3)]);
+      table.append(key, Value::text(std::string(random_.below(80), 'v')));
+    }
+    const std::string bytes = encoded(table);
+    ASSERT_EQ(reused.read(bytes), std::nullopt);
+    std::string written(reused.size(), '\0');
+    reused.write(written.data());
+    table.canonicalize();
+    ASSERT_EQ(written, encoded(table));
+    ASSERT_EQ(reused.is_unchanged(), written == bytes);
+  }
 }
 
 TEST_F(TableProperty, CanonicalizeSortsAndKeepsTheFirstOfEachKey) {

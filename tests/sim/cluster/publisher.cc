@@ -7,8 +7,8 @@ amqp::Table headers_of(MessageId id, const Message& message) {
   amqp::Table headers;
   if (message.is_relayed) headers.set("x-delay", amqp::Value::int64(1310));
   if (!message.has_headers) return headers;
-  headers.set("x-deduplication-header", amqp::Value::text(std::to_string(id)));
   headers.set("x-stream-filter-value", amqp::Value::text(filter_value_of(id)));
+  headers.set("x-deduplication-header", amqp::Value::text(std::to_string(id)));
   return headers;
 }
 
@@ -36,7 +36,8 @@ MessageId Publisher::publish(const Route& route, Message message, bool mandatory
   if (!headers.empty()) properties.headers = headers;
   trace(Verbosity::kMessages, "message {} goes to '{}' '{}' at {}", id, route.exchange, route.key,
         client_.node().name());
-  const amqp::BasicPublish method{0, route.exchange, route.key, mandatory};
+  const std::string key = route.numbers_keys ? fmt::format("{}.{}", route.key, id) : route.key;
+  const amqp::BasicPublish method{0, route.exchange, key, mandatory};
   unanswered_[client_.publish(method, properties, world_.ledger.body_of(id))] = id;
   return id;
 }

@@ -165,8 +165,9 @@ void add_exchange(Client& client, const std::string& name, std::string_view type
 }
 
 void bind_queues(Client& client, const Route& route) {
+  const std::string key = route.numbers_keys ? route.key + ".#" : route.key;
   for (const Queue* queue : route.queues) {
-    client.call<amqp::QueueBindOk>(amqp::QueueBind{0, queue->name, route.exchange, route.key});
+    client.call<amqp::QueueBindOk>(amqp::QueueBind{0, queue->name, route.exchange, key});
   }
 }
 
@@ -183,8 +184,9 @@ void add_dead_letter_queues(World& world, Dice& dice, Client& client, Queue& que
 
 // In some runs the messages reach the route's exchange by way of another one.
 void add_fanout(World& world, Dice& dice, Client& client, Route route) {
-  add_exchange(client, route.exchange,
-               pick(dice, {"fanout", "direct", "topic", "headers", "x-regex"}));
+  const std::string type = pick(dice, {"fanout", "direct", "topic", "headers", "x-regex"});
+  route.numbers_keys = type != "direct" && type != "x-regex";
+  add_exchange(client, route.exchange, type);
   bind_queues(client, route);
   const std::uint64_t way = dice.below(4);
   if (way == 0) {

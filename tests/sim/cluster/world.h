@@ -18,7 +18,8 @@ namespace coney::sim::cluster {
 struct Route {
   std::string exchange, key;
   std::vector<Queue*> queues;
-  bool is_relayed = false;  // See Message.
+  bool is_relayed = false;    // See Message.
+  bool numbers_keys = false;  // Each message adds a word of its own to the key.
 };
 
 struct World {

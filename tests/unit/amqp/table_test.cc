@@ -5,6 +5,8 @@
 #include <cmath>
 #include <limits>
 
+#include "tests/support/table_shape.h"
+
 using namespace std::literals;
 
 namespace amqp::testing {
