@@ -7,6 +7,7 @@
 #include <openssl/ssl.h>
 
 #include <algorithm>
+#include <cassert>
 #include <new>
 
 #include "broker/transport/openssl_error.h"
@@ -20,7 +21,8 @@ constexpr std::string_view kSalt = "Coney link key 1";
 constexpr int kRounds = 200'000;
 
 constexpr std::size_t kRecord = SSL3_RT_MAX_PLAIN_LENGTH;
-constexpr int kRecordsAtOnce = 16;
+constexpr std::size_t kRecordsAtOnce = 16;
+constexpr std::size_t kRecordOverhead = 32;  // A little more than TLS 1.3 adds to a record.
 
 }  // namespace
 
@@ -76,29 +78,25 @@ const SharedKeyContext& SharedKeyContext::of(SSL* session) {
 }
 
 LinkTls::LinkTls(SSL_CTX* context, bool dials) : session_(SSL_new(context), SSL_free) {
-  if (!session_) throw std::bad_alloc();
-  SSL_set_bio(session_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+  BIO* const bio = session_ ? wire_->new_bio() : nullptr;
+  if (bio == nullptr) throw std::bad_alloc();
+  SSL_set_bio(session_.get(), bio, bio);
   dials ? SSL_set_connect_state(session_.get()) : SSL_set_accept_state(session_.get());
 }
 
 void LinkTls::receive(std::string_view bytes) {
-  BIO_write(SSL_get_rbio(session_.get()), bytes.data(), static_cast<int>(bytes.size()));
+  assert(!wire_->has_input());
+  wire_->set_input(bytes);
 }
 
 Payload LinkTls::take_output() {
-  BIO* const output = SSL_get_wbio(session_.get());
-  const std::size_t size = BIO_ctrl_pending(output);
-  if (size == 0) return nullptr;
-  std::shared_ptr<char[]> memory = std::make_unique_for_overwrite<char[]>(size);
-  BIO_read(output, memory.get(), static_cast<int>(size));
-  const std::string_view bytes(memory.get(), size);
-  return {std::move(memory), bytes};
+  return wire_->take_output();
 }
 
 // Call it after an OpenSSL call has failed. Records the reason if more input cannot help.
 bool LinkTls::needs_input(int result) {
   const int error = SSL_get_error(session_.get(), result);
-  if (error == SSL_ERROR_WANT_READ) return true;
+  if (error == SSL_ERROR_WANT_READ && !wire_->has_input()) return true;
   failure_ = error == SSL_ERROR_ZERO_RETURN ? "it has given up the link" : take_openssl_error();
   return false;
 }
@@ -139,21 +137,33 @@ Payload LinkTls::close() {
   return take_output();
 }
 
+// The result is valid until the next call. A large piece is encrypted where it lies.
+std::string_view LinkTls::next_record(std::deque<Payload>& pieces) {
+  const auto take = [&pieces](std::size_t most) {
+    Payload& piece = pieces.front();
+    const std::string_view taken = piece->substr(0, most);
+    piece = {piece.owner(), piece->substr(taken.size())};
+    return taken;
+  };
+  if (pieces.front()->size() > kRecord) return take(kRecord);
+  record_.clear();
+  while (!pieces.empty() && record_.size() != kRecord) {
+    record_.append(take(kRecord - record_.size()));
+    if (pieces.front()->empty()) pieces.pop_front();
+  }
+  return record_;
+}
+
 bool LinkTls::encrypt(std::deque<Payload>& pieces) {
-  for (int records = 0; records != kRecordsAtOnce && !pieces.empty(); ++records) {
-    record_.clear();
-    while (!pieces.empty() && record_.size() != kRecord) {
-      Payload& piece = pieces.front();
-      const std::size_t taken = std::min(piece->size(), kRecord - record_.size());
-      record_.append(piece->substr(0, taken));
-      if (taken == piece->size()) {
-        pieces.pop_front();
-      } else {
-        piece = {piece.owner(), piece->substr(taken)};
-      }
-    }
-    const int size = static_cast<int>(record_.size());
-    if (size != 0 && SSL_write(session_.get(), record_.data(), size) != size) {
+  constexpr std::size_t kMostBytes = kRecordsAtOnce * kRecord;
+  std::size_t bytes = 0;
+  for (auto piece = pieces.begin(); piece != pieces.end() && bytes < kMostBytes; ++piece)
+    bytes = std::min(bytes + (*piece)->size(), kMostBytes);
+  if (bytes != 0) wire_->reserve(bytes + (bytes / kRecord + 1) * kRecordOverhead);
+  for (std::size_t records = 0; records != kRecordsAtOnce && !pieces.empty(); ++records) {
+    const std::string_view record = next_record(pieces);
+    const int size = static_cast<int>(record.size());
+    if (size != 0 && SSL_write(session_.get(), record.data(), size) != size) {
       failure_ = take_openssl_error();
       return false;
     }

@@ -14,6 +14,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/cluster/memory_wire.h"
 #include "persistence/groups/payload.h"
 
 namespace coney {
@@ -54,7 +55,8 @@ class LinkTls {
 
   LinkTls(SSL_CTX* context, bool dials);
 
-  // Takes bytes that came from the network.
+  // Takes bytes that came from the network, without a copy. They must stay where they are until
+  // shake_hands() or decrypt() has asked for more, or has failed.
   void receive(std::string_view bytes);
   // Returns the bytes that have to go to the network; null if there are none.
   Payload take_output();
@@ -74,7 +76,9 @@ class LinkTls {
 
  private:
   bool needs_input(int result);
+  std::string_view next_record(std::deque<Payload>& pieces);
 
+  std::unique_ptr<MemoryWire> wire_ = std::make_unique<MemoryWire>();
   std::unique_ptr<SSL, void (*)(SSL*)> session_;
   std::string record_;  // Small pieces are gathered here.
   std::string failure_;

@@ -83,6 +83,7 @@ void set_behaviour(SSL_CTX* context) {
                                    SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_IGNORE_UNEXPECTED_EOF);
   SSL_CTX_set_dh_auto(context, 1);
   SSL_CTX_set_read_ahead(context, 1);  // one recv for a record's header and body
+  SSL_CTX_set_default_read_buffer_len(context, std::size_t{4} * SSL3_RT_MAX_PLAIN_LENGTH);
 }
 
 }  // namespace

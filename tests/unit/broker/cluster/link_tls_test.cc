@@ -13,8 +13,8 @@ class LinkTlsTest : public testing::Test {
     static const SharedKeyContext context("the secret of the cluster");
     return context;
   }
-  static void pass(LinkTls& from, LinkTls& to) {
-    if (const Payload bytes = from.take_output()) to.receive(*bytes);
+  void pass(LinkTls& from, LinkTls& to) {
+    if (const Payload bytes = from.take_output()) to.receive(*passed_.emplace_back(bytes));
   }
   void connect() {
     for (int round = 0; round != 2; ++round) {
@@ -42,6 +42,7 @@ class LinkTlsTest : public testing::Test {
     return std::nullopt;
   }
 
+  std::vector<Payload> passed_;
   LinkTls dialer_{context().native(), true}, acceptor_{context().native(), false};
 };
 
