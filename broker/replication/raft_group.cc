@@ -219,10 +219,11 @@ void RaftGroup::hear_leader(RaftMessage& message, Milliseconds now) {
 // Protects the leader's lease. A member that has just started may have promised a leader not to
 // elect another. And a candidate that has lost its link to the leader may be the only such member.
 bool RaftGroup::breaks_promise(const RaftMessage& message, Milliseconds now) const {
-  const bool hears_leader = leads() || (hurry_ == 0 && now - heard_ < patience());
+  const bool has_promised = (heard_ != 0 || may_have_promised_) && now - heard_ < patience();
+  const bool hears_leader = leads() || (hurry_ == 0 && has_promised);
   if (message.kind == kEngineVoteRequest && message.rejected != 0 && hears_leader) return true;
   return message.kind == kEngineVoteRequest && !message.disrupt && keeps(RaftRule::kLease) &&
-         now - started_ < options_.election;
+         may_have_promised_ && now - started_ < options_.election;
 }
 
 bool RaftGroup::holds_lease(Milliseconds now) const {

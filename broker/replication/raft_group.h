@@ -108,6 +108,11 @@ class RaftGroup {
   // The link to a member has ended. If that member was the leader, an election starts without the
   // timeout. The member no longer counts towards the lease.
   void lost(MemberId member, Milliseconds now);
+  // A link to a member has come up. A group that has long been without a leader elects one soon.
+  void linked(Milliseconds now);
+  // This incarnation has links to all members, so each of them knows that the previous one has
+  // ended and no longer counts it towards a lease. The member need not wait before it votes.
+  void forget_earlier_promises() { may_have_promised_ = false; }
   // Starts an election at once, for a new group that has no leader to wait for.
   void campaign(Milliseconds now);
 
@@ -270,8 +275,9 @@ class RaftGroup {
   // A vote request from a member that lost the leader before this member did.
   std::unique_ptr<RaftMessage> early_request_;
   const Milliseconds started_;
-  Milliseconds heard_ = 0;        // When the leader of the current term was last heard.
-  Milliseconds leader_time_ = 0;  // The leader's clock at that time.
+  bool may_have_promised_ = true;  // A leader's lease may rely on this member's last incarnation.
+  Milliseconds heard_ = 0;         // When the leader of the current term was last heard.
+  Milliseconds leader_time_ = 0;   // The leader's clock at that time.
   std::map<MemberId, Milliseconds> heard_by_;  // Leader only: each follower's leader_time_.
   std::map<MemberId, RaftIndex> told_;         // The commit index last sent to each member.
   std::map<MemberId, RaftIndex> sent_;         // The last entry that each member has or was sent.

@@ -93,7 +93,9 @@ RaftGroup::Step RaftGroup::demote(MemberId member, Milliseconds now) {
   if (voter == demoted.end()) return Step::kDone;
   voter->votes = false;
   // If the member does not answer, this member may have lost the lead already.
-  if (!has_live_majority(members_, now) || !submit_members(demoted, now)) return Step::kNotNow;
+  if (!has_live_majority(members_, now) || !has_live_majority(demoted, now) ||
+      !submit_members(demoted, now))
+    return Step::kNotNow;
   demoted_.insert(member);
   return Step::kTaken;
 }

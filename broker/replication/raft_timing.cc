@@ -70,6 +70,12 @@ void RaftGroup::lost(MemberId member, Milliseconds now) {
   if (const auto request = std::move(early_request_)) receive(std::move(*request), now);
 }
 
+void RaftGroup::linked(Milliseconds now) {
+  if (leader() != MemberId{} || now - std::max(heard_, started_) < options_.election) return;
+  heard_ = 0;
+  begin_fast_election(kHurry);
+}
+
 void RaftGroup::hear_candidate(const RaftMessage& request, Milliseconds now) {
   if (leads()) return stay_awake(now);
   if (request.from == leader()) clock_.set_slowdown(1, now);

@@ -184,7 +184,7 @@ void QueueProxy::link_changed(NodeNumber node, bool is_linked) {
   }
   if (!is_linked) session_.disconnected(node);
   if (Replica* replica = local_.replica()) {
-    is_linked ? replica->connected(node) : replica->node_lost(node);
+    is_linked ? replica->node_linked(node) : replica->node_lost(node);
     if (is_linked && replica->awaits_promotion_of(node)) replica->review_members();
   }
   request_end_turn();

@@ -166,6 +166,7 @@ void Replica::begin(GroupStart start, bool is_new) {
   if (is_new) checkpoint();
   if (place_.links) {
     for (const NodeNumber node : place_.links->nodes()) connected(node);
+    forget_promises_if_linked();
     const bool is_first = place_.bootstrap_count != 0 && place_.nodes.front() == self();
     if (is_new && is_first && !raft_->leads()) raft_->campaign(now);
   }
@@ -348,10 +349,12 @@ std::vector<MemberId> Replica::absent_members() const {
 }
 
 // The replica that stays becomes the leader, and then the only voter. Returns false if that replica
-// has no vote yet, which the usual changes of members then give it.
+// has no vote yet, or if a node that has left still has one. The usual changes of members see to
+// both.
 bool Replica::relieve_stopping_node(Milliseconds now) {
   const NodeNumber stopping = place_.links->stopping_node();
-  if (stopping == NodeNumber{}) return false;
+  if (stopping == NodeNumber{} || std::ranges::count_if(raft_->members(), &Member::votes) > 2)
+    return false;
   const MemberId other = raft_->other_voter();
   if (other == MemberId{}) return stopping != node_of(self());
   if (stopping == node_of(self())) {
@@ -483,6 +486,23 @@ bool Replica::receive(RaftMessage message) {
   }
   host_.end_turn_later(id_);
   return true;
+}
+
+void Replica::node_linked(NodeNumber node) {
+  connected(node);
+  forget_promises_if_linked();
+  const auto is_there = [node](const Member& member) { return node_of(member.id) == node; };
+  if (std::ranges::any_of(raft_->members(), is_there)) raft_->linked(host_.uptime());
+}
+
+// A replica that has missed a change of members may have followed a node that it does not list.
+void Replica::forget_promises_if_linked() {
+  const auto is_linked = [this](MemberId id) {
+    return place_.links->nodes().contains(node_of(id));
+  };
+  if (std::ranges::all_of(place_.nodes, is_linked) &&
+      std::ranges::all_of(raft_->members(), is_linked, &Member::id))
+    raft_->forget_earlier_promises();
 }
 
 void Replica::node_lost(NodeNumber node) {

@@ -101,6 +101,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   [[nodiscard]] bool receive(RaftMessage message);
   void receive(NodeNumber from, const CopyRequest& request);
   void receive(const CopyPart& part);
+  void node_linked(NodeNumber node);
   void node_lost(NodeNumber node);
 
   // ---- DiskTenant ----
@@ -138,6 +139,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   }
   void write(const GroupRecord& record);
   void log_change_of_lead();
+  void forget_promises_if_linked();
   void arm_timer();
   void look_after_members();
   bool hand_over_if_drained();

@@ -210,6 +210,41 @@ TEST_F(GroupOfThree, AnElectionThatFoundNobodyIsRepeatedSoonWhenTheLinkEnds) {
   EXPECT_TRUE(member(2).leads() || member(3).leads());
 }
 
+TEST_F(GroupOfThree, AGroupWithoutALeaderElectsOneSoonAfterALinkReturns) {
+  is_held_ = [](const RaftMessage&) { return true; };
+  member(2).lost(MemberId{1}, now_);
+  pass(60'000);
+  cut_off(1);
+  member(2).linked(now_);
+  pass(320);
+  EXPECT_TRUE(member(2).leads() || member(3).leads());
+}
+
+TEST_F(GroupOfThree, NoMemberIsDemotedInFavourOfOneThatIsGone) {
+  cut_off(3);
+  member(1).stay_awake(now_);
+  member(1).lost(MemberId{3}, now_);
+  pass(20);
+  EXPECT_EQ(member(1).demote(MemberId{2}, now_), RaftGroup::Step::kNotNow);
+  EXPECT_EQ(member(1).demote(MemberId{3}, now_), RaftGroup::Step::kTaken);
+}
+
+TEST(MemberOfThree, VotesRightAfterItsStartOnlyIfNoLeaseCanRelyOnIt) {
+  Words words;
+  const GroupStart start =
+      bootstrap_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}});
+  RaftGroup candidate(MemberId{2}, {}, words, start, 1), voter(MemberId{3}, {}, words, start, 1);
+  candidate.campaign(2);
+  candidate.logged(candidate.take_output().records.size(), 2);
+  RaftMessage request = candidate.take_output().messages.back();
+  request.rejected = 1;  // The election is a hurried one.
+  voter.receive(request, 3);
+  EXPECT_LT(voter.term(), candidate.term());
+  voter.forget_earlier_promises();
+  voter.receive(request, 4);
+  EXPECT_EQ(voter.term(), candidate.term());
+}
+
 TEST_F(GroupOfThree, NobodyWaitsForASuccessorThatLacksEntries) {
   cut_off(2);
   member(1).submit(word("a"), now_);
