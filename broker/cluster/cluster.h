@@ -44,7 +44,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   NodeNumber self() const { return node_of(store_->identity().member); }
   MemberId member() const { return store_->identity().member; }
   // Call it before start().
-  bool is_alone() const { return store_->nodes().size() < 2; }
+  bool is_alone() const;
   // See MemberStore.
   const std::vector<MemberId>& lost() const { return store_->lost(); }
   std::uint64_t incarnation() const { return store_->identity().incarnation; }

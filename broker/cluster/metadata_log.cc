@@ -301,9 +301,18 @@ void MetadataLog::start_group(GroupStart start, bool is_new) {
   if (!start.snapshot.state) applied_ = std::max(applied_, start.snapshot.index);
   // A new member takes the leader's snapshot, whatever definitions the node had before.
   if (start.snapshot.index == 0) applied_ = 0;
+  const MemberId member = store_.identity().member;
+  // The definitions are ahead of the log if the disk refused entries that were already committed.
+  // A node that has lost the other members since then cannot get these entries again.
+  const Members alone{{member, true}};
+  if (applied_ > start.snapshot.index + start.entries.size() && start.newest_members() == alone) {
+    start.snapshot = {applied_, start.term, applied_, alone, nullptr};
+    start.entries.clear();
+    start.commit = applied_;
+    is_new = compacting_ = true;
+  }
   records_ = 0;
   kept_records_ = start.entries.size();
-  const MemberId member = store_.identity().member;
   RaftOptions options;
   options.seed = static_cast<unsigned>(static_cast<std::uint64_t>(member) >> 8);
   GroupMachine& machine = *this;
@@ -363,10 +372,12 @@ void MetadataLog::look_after_members() {
   if (!members.empty()) group_->change_members(members, milliseconds(), absent);
 }
 
-// Returns false if the node that stays has no vote yet, which change_members() then gives it.
+// Returns false if the node that stays has no vote yet, or if a node that has left still has one.
+// change_members() sees to both.
 bool MetadataLog::relieve_stopping_node() {
   const NodeNumber stopping = stopping_node_;
-  if (stopping == NodeNumber{}) return false;
+  if (stopping == NodeNumber{} || std::ranges::count_if(group_->members(), &Member::votes) > 2)
+    return false;
   const MemberId other = group_->other_voter();
   if (other == MemberId{}) return stopping != self();
   if (stopping == self()) {
@@ -442,6 +453,7 @@ void MetadataLog::send_snapshots() {
   FieldWriter fields(state);
   fields(applied_);
   fields(encode_changes(everything_in(catalog_)));
+  fields(last_queue_);
   const auto payload = std::make_shared<const std::string>(std::move(state));
   for (RaftMessage& message : std::exchange(pending_snapshots_, {})) {
     message.state = payload;
@@ -615,6 +627,8 @@ std::optional<ChangeLog::News> MetadataLog::next() {
     visit_origin(fields, origin);
   }
   fields(bytes);
+  StoredQueueId last_queue{};
+  if (last_.is_snapshot && fields.left() != 0) fields(last_queue);  // Version 0.2.0 omits it.
   auto changes = decode_changes(bytes);
   if (!fields.ok() || !changes) {
     log::critical(Category::kDefault,
@@ -630,7 +644,7 @@ std::optional<ChangeLog::News> MetadataLog::next() {
     locations_.ask_all();
   }
   in_shards_ = last_.index;
-  return News{std::move(*changes), last_.index};
+  return News{std::move(*changes), last_.index, false, last_queue};
 }
 
 void MetadataLog::refused() {
@@ -639,7 +653,8 @@ void MetadataLog::refused() {
   entry_ = 0;
 }
 
-void MetadataLog::published() {
+void MetadataLog::published(StoredQueueId last_queue) {
+  last_queue_ = last_queue;
   tell_nodes();
   if (std::exchange(told_applied_, in_shards_) == in_shards_) return;
   std::string message = link_message(LinkMessage::kApplied);

@@ -66,7 +66,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::uint64_t entry() const override { return entry_; }
   std::optional<News> next() override;
   void refused() override;
-  void published() override;
+  void published(StoredQueueId last_queue) override;
   bool is_everywhere() const override;
   bool knows_all_locations() const override { return locations_.knows_all(); }
   std::uint64_t position() const override { return in_shards_; }
@@ -211,6 +211,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   Time committed_at_{};
   RaftIndex told_applied_ = 0;
   RaftIndex in_shards_ = 0;
+  StoredQueueId last_queue_{};
 
   std::deque<Turn> turns_;  // On the leader: the nodes whose proposals were rejected, in order.
   std::map<NodeNumber, Origin> last_taken_;

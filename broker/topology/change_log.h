@@ -37,6 +37,9 @@ class ChangeLog {
     std::uint64_t entry = 0;  // see ChangeStore::commit()
     // The changes only update queue locations, which each node tracks itself.
     bool is_local = false;
+    // A snapshot lacks the deleted queues, whose ids must not be used again. Their messages may
+    // still be on other nodes' disks.
+    StoredQueueId last_queue{};
   };
 
   virtual ~ChangeLog() = default;
@@ -53,8 +56,9 @@ class ChangeLog {
   // return that entry again.
   virtual void refused() {}
 
-  // Call it when all committed changes are in the inboxes of this node's shards.
-  virtual void published() {}
+  // Call it when all committed changes are in the inboxes of this node's shards. No queue has
+  // had an id above `last_queue`.
+  virtual void published(StoredQueueId /*last_queue*/) {}
   // The other nodes have published the last commit too, or have taken too long.
   virtual bool is_everywhere() const { return true; }
 

@@ -126,14 +126,17 @@ std::optional<std::string> load_stored(TopologyState& state) {
 }
 
 std::optional<std::string> skip_queue_ids(TopologyState& state, StoredQueueId up_to) {
+  if (DefinitionStore* store = state.store()) {
+    auto done = store->begin();
+    if (done) done = store->skip_queue_ids(up_to);
+    if (done) done = store->commit();
+    if (!done) {
+      store->rollback();
+      return done.error().message;
+    }
+  }
   state.skip_queue_ids(up_to);
-  DefinitionStore* store = state.store();
-  if (!store) return std::nullopt;
-  auto done = store->begin();
-  if (done) done = store->skip_queue_ids(up_to);
-  if (done) done = store->commit();
-  if (done) return std::nullopt;
-  return done.error().message;
+  return std::nullopt;
 }
 
 std::optional<std::string> apply_defaults(TopologyState& state,

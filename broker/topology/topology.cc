@@ -22,6 +22,7 @@ namespace {
 
 constexpr std::chrono::seconds kTryAgain{1};
 constexpr std::chrono::seconds kReconcileAgain{5};
+constexpr std::chrono::seconds kLongestInLine{15};
 
 }  // namespace
 
@@ -49,6 +50,7 @@ class Topology::Thread {
     // command.
     bool is_placed = false;
     std::optional<std::uint64_t> valid_until{};
+    ChangeLog::Time since = ChangeLog::Clock::now();
   };
   void submit(Submitted submitted);
   void wake();
@@ -76,6 +78,7 @@ class Topology::Thread {
   void run();
   bool step();
   void take_remote_requests();
+  bool is_overdue(const Submitted& one) const;
   bool needs_home(const Submitted& one) const;
   bool awaits_home();
   bool wait();
@@ -246,20 +249,29 @@ bool Topology::Thread::step() {
   return !open_;
 }
 
-// They go first, because the other node may be the home that this node is waiting for.
+// They go first, because the other node may be the home that this node is waiting for. Without a
+// majority they must not keep this node's own commands waiting.
 void Topology::Thread::take_remote_requests() {
   for (RemoteDeclarations::Request& request : remote_.work(*log_)) {
     waiting_.push_front({.command = std::move(request.command),
                          .then = std::move(request.then),
                          .user = std::move(request.user),
                          .is_alone = true,
+                         .may_wait = !has_timed_out_ || waiting_.empty(),
                          .is_placed = true,
                          .valid_until = request.valid_until});
   }
 }
 
+// The commands in front of it have waited for a majority in vain. If each command waited again, the
+// last one would get no answer for minutes.
+bool Topology::Thread::is_overdue(const Submitted& one) const {
+  return has_timed_out_ && ChangeLog::Clock::now() > one.since + kLongestInLine;
+}
+
 bool Topology::Thread::needs_home(const Submitted& one) const {
-  return !one.is_placed && !(one.chain && one.chain->failed) && remote_.concerns(one.command);
+  return !one.is_placed && !(one.chain && one.chain->failed) && !is_overdue(one) &&
+         remote_.concerns(one.command);
 }
 
 // The commands behind the declaration wait too, because they may refer to its queue.
@@ -335,6 +347,8 @@ bool Topology::Thread::needs_current_definitions(const Submitted& one) {
   if (std::holds_alternative<DeleteExclusiveQueues>(one.command)) return true;
   const bool promises = std::holds_alternative<AdministrationCommand>(one.command) ||
                         std::holds_alternative<CatchUp>(one.command) ||
+                        std::holds_alternative<SetMaintenance>(one.command) ||
+                        std::holds_alternative<ChangeReplica>(one.command) ||
                         std::holds_alternative<DeleteQueue>(one.command) ||
                         std::holds_alternative<DeleteExchange>(one.command) ||
                         std::holds_alternative<Unbind>(one.command);
@@ -393,6 +407,10 @@ bool Topology::Thread::apply_news() {
 }
 
 std::optional<StorageError> Topology::Thread::apply(ChangeLog::News& news) {
+  if (news.last_queue > state_.last_queue_id()) {
+    if (auto failed = coney::skip_queue_ids(state_, news.last_queue))
+      return StorageError{StorageErrorCode::kIo, std::move(*failed)};
+  }
   for (Change& change : news.changes) {
     if (const auto* removed = std::get_if<QueueRemoved>(&change)) tell_owner(*removed);
     news.is_local ? state_.apply_stored(std::move(change)) : state_.apply(std::move(change));
@@ -434,7 +452,7 @@ void Topology::Thread::begin_batch() {
     if (is_import(batch_->commands.front()) && batch_->answers.front().refused) state_.rollback();
   };
   const ChangeLog::Terms terms{std::ranges::any_of(commands, needs_current_definitions),
-                               commands.front().may_wait};
+                               commands.front().may_wait && !is_overdue(commands.front())};
   begin({execute_all, std::bind_front(&Thread::end_batch, this), terms});
 }
 
@@ -508,7 +526,7 @@ void Topology::Thread::forgive_chains() {
 std::vector<QueueId> Topology::Thread::hand_out() {
   std::vector<QueueId> retired = state_.take_retired();
   publish();
-  log_->published();
+  log_->published(state_.last_queue_id());
   return retired;
 }
 

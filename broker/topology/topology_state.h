@@ -82,6 +82,7 @@ class TopologyState {
 
   // Queues to come get ids above this one.
   void skip_queue_ids(StoredQueueId up_to);
+  StoredQueueId last_queue_id() const { return last_queue_id_; }
 
   // What commit() made final, and the queues that are gone with it; taking empties them.
   Changes take_changes() { return std::exchange(changes_, {}); }

@@ -49,12 +49,16 @@ bool keep_majority(World& world, Node& node, const Queue& queue,
   const bool is_first = world.removing_members.holders() == 0;
   const Holding removing(world.removing_members);
   const std::set<std::string> running = running_nodes(node);
+  // The others notice only after some seconds that a node has lost its power.
+  const bool knows_truth = std::ranges::all_of(world.nodes, [&](const Node& each) {
+    return !running.contains(each.name()) || each.up_since() < now();
+  });
   // The metadata leader decides, and may notice a little later that a node is silent.
   if (running.size() != world.nodes.size()) sleep(500ms);
   const QueueRow before = list_queues(node).value_or(Listing{})[queue.name];
   if (!command()) return false;
   const QueueRow after = list_queues(node).value_or(Listing{})[queue.name];
-  if (is_first && before.state == "running" && after.state == "minority" &&
+  if (is_first && knows_truth && before.state == "running" && after.state == "minority" &&
       after.members.size() < before.members.size() && running_nodes(node) == running &&
       count_events() == events) {
     violate(5, "{} has lost its majority by a command without --force", queue.name);

@@ -12,6 +12,7 @@ namespace {
 
 // A queue that can be read now has never been deleted, whatever was tried.
 void drain(World& world, Node& node, Queue& queue) try {
+  trace(Verbosity::kMessages, "drains {} at {}", queue.name, node.name());
   Client client(node);
   Consumer consumer(world, client, queue, {.prefetch = 50});
   queue.may_vanish = false;

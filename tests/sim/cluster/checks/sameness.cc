@@ -151,6 +151,8 @@ std::string Witness::subscribe_and_publish(Dice& dice, int number, Witness& othe
       queue_.settings.has("overflow")) {
     return first;
   }
+  // A slow declare delays the expiry, which may then fall on either side of a delayed retry.
+  if (number == 1 && queue_.settings.has("delayed-retry-type")) return first;
   try {
     return fmt::format("{}, and at once {}", first, publisher.publish(dice, number));
   } catch (const Closed& reason) {

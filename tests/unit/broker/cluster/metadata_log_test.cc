@@ -232,6 +232,37 @@ TEST(MetadataLog, NodeThatHasLostItsDiskGetsAllFromTheOthers) {
   EXPECT_FALSE(network.at(1).run(queue("new")).error);
 }
 
+TEST(MetadataLog, NodeThatJoinsDoesNotUseTheIdOfADeletedQueueAgain) {
+  Network network(2);
+  const auto id_at = [&network](int node, const char* name) {
+    return network.at(node).shard().find_vhost("/")->find_queue(name)->stored_id;
+  };
+  network.at(1).run(queue("deleted"));
+  const StoredQueueId deleted = id_at(1, "deleted");
+  network.at(1).run(DeleteQueue{"/", "deleted", deleted});
+  network.begin(3);
+  network.at(3).start();
+  network.at(3).run(queue("new"));
+  EXPECT_GT(id_at(3, "new"), deleted);
+}
+
+TEST(MetadataLog, WhoIsLeftGoesOnWithDefinitionsThatAreAheadOfItsLog) {
+  Network network;
+  network.end(1);
+  const std::filesystem::path log = network.directory(1) / "cluster.sqlite";
+  std::filesystem::copy(log, log.string() + ".earlier");
+  network.begin(1);
+  network.at(1).start();
+  for (const char* name : {"a", "b", "c", "d"}) network.at(1).run(queue(name));
+  for (const int node : {1, 2, 3}) network.end(node);
+  std::filesystem::rename(log.string() + ".earlier", log);
+  EXPECT_EQ(recover_majority(DataDirectoryPaths(network.directory(1))), std::nullopt);
+  network.begin(1);
+  ASSERT_TRUE(network.at(1).topology().catch_up());
+  network.at(1).start();
+  EXPECT_TRUE(network.at(1).run(queue("d")).existed);
+}
+
 TEST(MetadataLog, NodeThatWasAloneBringsWhatItHad) {
   const TemporaryDirectory directory(memory_directory());
   {
