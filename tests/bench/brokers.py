@@ -97,7 +97,7 @@ class Limit(PlainNode, broker.Server):
         return [self.bench, "--uri", self.uri, "limit", *(["--sync-in", str(self.directory)] if self.synced else [])]
 
     def reached_for(self, scenario):
-        takes = scenario.has_one_queue() and (scenario.is_persistent() or not self.synced)
+        takes = scenario.is_for_limit() and (scenario.is_persistent() or not self.synced)
         return super().reached_for(scenario) if takes else None
 
 

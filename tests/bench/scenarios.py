@@ -28,6 +28,10 @@ class Scenario:
     def is_persistent(self):
         return "--persistent" in self.options
 
+    def is_for_limit(self):
+        """The limit has one queue, which can stand in for several if all publishers publish to all of them."""
+        return self.has_one_queue() or "--to-all-queues" in self.options
+
     def has_one_queue(self):
         return self.mode in ("throughput", "latency") and not {"--queues", "--fanout"} & set(self.options)
 
