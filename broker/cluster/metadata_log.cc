@@ -235,8 +235,9 @@ void MetadataLog::receive_raft(NodeNumber node, RaftMessage message, Time came_a
   }
   if (!group_ || !guard_.trusts(node)) return;
   // A heartbeat that overtakes entries does not carry the leader's full commit index.
-  if (message.kind == kEngineAppend && !message.overtakes && message.term >= group_->term()) {
-    hear({came_at, message.commit});
+  if (message.kind == kEngineAppend && !message.overtakes && message.term == group_->term() &&
+      group_->has_applied_current_term()) {
+    hear({came_at, std::max(message.commit, applied_)});
   }
   try {
     group_->receive(std::move(message), milliseconds());

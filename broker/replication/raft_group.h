@@ -108,6 +108,9 @@ class RaftGroup {
   // The link to a member has ended. If that member was the leader, an election starts without the
   // timeout. The member no longer counts towards the lease.
   void lost(MemberId member, Milliseconds now);
+  // The member then has all entries of earlier leaders. Until a leader has come that far itself,
+  // the commit index that it announces may be much too low.
+  bool has_applied_current_term() const { return term_of(applied_) == term(); }
   // A link to a member has come up. A group that has long been without a leader elects one soon.
   void linked(Milliseconds now);
   // This incarnation has links to all members, so each of them knows that the previous one has

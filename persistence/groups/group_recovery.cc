@@ -27,6 +27,7 @@ void GroupRecovery::take(const EntryRecord& record) {
     start_.snapshot = {};
     start_.entries.clear();
     start_.commit = 0;
+    start_.before_gap.reset();
     return;
   }
   start_.commit = std::max(start_.commit, record.commit);
@@ -34,6 +35,8 @@ void GroupRecovery::take(const EntryRecord& record) {
   // lowest: a new leader may have replaced that entry, and uncommitted ones before it.
   const bool follows_gap = record.index > last() + 1;
   const bool replaces_first = start_.snapshot.term == 0 && record.index <= start_.snapshot.index;
+  if (follows_gap && !start_.before_gap && term_of(last()) != 0)
+    start_.before_gap = GroupPromise{term_of(last()), last()};
   if (follows_gap || replaces_first) {
     start_.entries.clear();
     start_.snapshot.index = record.index - 1;
@@ -48,7 +51,7 @@ void GroupRecovery::take(const EntryRecord& record) {
 
 void GroupRecovery::take(const SnapshotRecord& record) {
   const RaftSnapshot& snapshot = record.snapshot;
-  if (term_of(snapshot.index) == snapshot.term) {
+  if (snapshot.term != 0 && term_of(snapshot.index) == snapshot.term) {
     const auto covered = static_cast<std::ptrdiff_t>(snapshot.index - start_.snapshot.index);
     start_.entries.erase(start_.entries.begin(), start_.entries.begin() + covered);
   } else {
@@ -56,6 +59,7 @@ void GroupRecovery::take(const SnapshotRecord& record) {
   }
   start_.snapshot = snapshot;
   start_.promise.reset();
+  start_.before_gap.reset();
   start_.commit = std::max(start_.commit, snapshot.index);
 }
 

@@ -24,6 +24,9 @@ struct GroupStart {
   // Set if the replica was installing a snapshot. It may have a part of the snapshot, and has to
   // start empty.
   std::optional<GroupPromise> promise{};
+  // Set if entries are missing behind this one, and no snapshot has followed: a write failed, later
+  // writes succeeded, and the node ended before its next checkpoint.
+  std::optional<GroupPromise> before_gap{};
 
   // Returns the members of the latest membership entry, committed or not.
   Members newest_members() const;

@@ -645,7 +645,21 @@ QueueAnswer MessageQueue::answer(const PauseCall& call) {
   return counts();
 }
 
+// A removed message leaves this replica at once. If the replica loses the lead before it has logged
+// that, it gets the call again and must still tell the other replicas.
+void MessageQueue::log_earlier_removals(const RemoveCall& call) {
+  QueueStorage* const storage = lanes_.find_storage(call.level);
+  if (!storage) return;
+  MessageLane& lane = core_.lane(call.level);
+  for (const ReadyMessage& message : call.messages) {
+    const QueuePosition place = message.position;
+    if (place < lane.end() && !lane.find(place) && !storage->is_paged_out(place))
+      replication_->group().log(SettleOperation{at_level(call.level, place), 1});
+  }
+}
+
 QueueAnswer MessageQueue::answer(const RemoveCall& call) {
+  if (replication_ && replication_->group().leads()) log_earlier_removals(call);
   std::uint64_t removed = core_.remove(call.level, call.messages);
   if (QueueStorage* storage = lanes_.find_storage(call.level))
     removed += storage->remove(call.messages);

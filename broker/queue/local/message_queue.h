@@ -146,6 +146,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   QueueAnswer answer(const TransferCall& call);
   QueueAnswer answer(const FlushCall&) { return counts(); }
   void let_go();
+  void log_earlier_removals(const RemoveCall& call);
   static std::optional<MessageCall> message_call(const QueueCall& call);
   bool must_wait(const WaitingCall& call);
   bool is_removal(const MessageCall& call, const QueueAnswer& answer) const;

@@ -32,6 +32,16 @@ GroupStart without_entries(const GroupStart& found) {
   return {.term = std::max(found.term, promise.term), .vote = found.vote, .promise = promise};
 }
 
+// The replica has acknowledged nothing behind the gap. If the group has committed entries there,
+// recovery has applied the later ones, and only a snapshot can bring the missing ones.
+GroupStart up_to_gap(GroupStart found, GroupPromise last) {
+  if (found.commit > last.index) return {.term = found.term, .vote = found.vote, .promise = last};
+  found.snapshot.index = last.index;
+  found.snapshot.term = last.term;
+  found.entries.clear();
+  return found;
+}
+
 }  // namespace
 
 Replica::Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, CopiedQueue& copied,
@@ -141,6 +151,10 @@ void Replica::begin(GroupStart start, bool is_new) {
   if (place_.links) drop_lost_members(start);
   // Damage to the log may have destroyed the membership record.
   if (!place_.links && start.newest_members().empty()) start.snapshot.members = {{kAlone, true}};
+  if (const auto gap = start.before_gap; gap && start.newest_members().size() > 1) {
+    start = up_to_gap(std::move(start), *gap);
+    is_new = true;
+  }
   if (has_outlived_backup(start)) {
     start = resigned();
     is_new = true;

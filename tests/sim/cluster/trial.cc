@@ -27,6 +27,9 @@ void check_recovery(World& world, Dice& dice) {
   check_service(world, dice);
   sleep(5s);
   dice.one_in(3) ? restore_most_disks(world, dice) : lose_most_disks(world, dice);
+  // A replica that contradicts its restored leader rests for ten seconds before it copies the
+  // queue.
+  if (world.has_restored_most_disks) sleep(10s);
   check_service(world, dice);
   check_messages(world, dice);
   check_convergence(world);

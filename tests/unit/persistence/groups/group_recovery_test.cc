@@ -41,6 +41,21 @@ TEST(GroupRecovery, EntrySaidAgainLeavesThoseBehindIt) {
   EXPECT_EQ(terms(recover({entry(1, 1), entry(2, 1), entry(1, 1)})), (std::vector<RaftTerm>{1, 1}));
 }
 
+TEST(GroupRecovery, AGapIsReportedUnlessASnapshotFollowsIt) {
+  const GroupStart start = recover({state(2, 1), entry(3, 2), entry(6, 2), entry(9, 2)});
+  ASSERT_TRUE(start.before_gap);
+  EXPECT_EQ(start.before_gap->index, 3U);
+  EXPECT_EQ(start.before_gap->term, 2U);
+  EXPECT_FALSE(recover({state(2, 1), entry(6, 2), state(5, 2)}).before_gap);
+  EXPECT_FALSE(recover({entry(6, 2)}).before_gap);
+}
+
+TEST(GroupRecovery, ASnapshotWithoutATermReplacesTheEntries) {
+  const GroupStart start = recover({entry(1, 1), state(10, 0)});
+  EXPECT_EQ(start.snapshot.index, 10U);
+  EXPECT_TRUE(start.entries.empty());
+}
+
 TEST(GroupRecovery, StateLeavesWhatFollowsIt) {
   const GroupStart start = recover({entry(1, 1), entry(2, 1), entry(3, 2), state(2, 1)});
   EXPECT_EQ(start.snapshot.index, 2U);
