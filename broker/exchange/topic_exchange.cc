@@ -77,47 +77,46 @@ void TopicExchange::remove(std::string_view routing_key, const amqp::Table&,
     for (const Node& node : nodes_) node.entered_in = 0;
     match_number_ = 1;
   }
-  NodeSet one{kRoot}, other;
-  NodeSet* current = &one;  // nodes that the words so far lead to exactly
-  NodeSet* reached = &other;
-  NodeSet anywhere;  // '#' nodes: once reached they also swallow every further word
-  enter_hash_children(kRoot, anywhere);
+  current_.clear();
+  current_.push_back(kRoot);
+  anywhere_.clear();
+  enter_hash_children(kRoot);
   const auto has_literals = [this](NodeId node) { return nodes_[node].literal_children != 0; };
   WordReader words(routing_key);
   while (auto text = words.next()) {
     // Most words of a key meet only wildcards, and need no look-up.
     const bool matters =
-        std::ranges::any_of(*current, has_literals) || std::ranges::any_of(anywhere, has_literals);
+        std::ranges::any_of(current_, has_literals) || std::ranges::any_of(anywhere_, has_literals);
     const auto known = matters ? words_.find(*text) : words_.end();
     const Word* word = known == words_.end() ? nullptr : &known->second;
-    std::size_t reached_before = anywhere.size();
-    reached->clear();
-    for (NodeId node : *current) step(node, word, *reached, anywhere);
-    for (std::size_t i = 0; i < reached_before; ++i) step(anywhere[i], word, *reached, anywhere);
-    std::swap(current, reached);
+    std::size_t reached_before = anywhere_.size();
+    reached_.clear();
+    for (NodeId node : current_) step(node, word);
+    for (std::size_t i = 0; i < reached_before; ++i) step(anywhere_[i], word);
+    current_.swap(reached_);
   }
-  for (NodeId node : *current) nodes_[node].destinations.append_to(out);
-  for (NodeId node : anywhere) nodes_[node].destinations.append_to(out);
+  for (NodeId node : current_) nodes_[node].destinations.append_to(out);
+  for (NodeId node : anywhere_) nodes_[node].destinations.append_to(out);
 }
 
-void TopicExchange::step(NodeId from, const Word* word, NodeSet& reached, NodeSet& anywhere) const {
+void TopicExchange::step(NodeId from, const Word* word) const {
   const Node& node = nodes_[from];
   if (node.star != kNone) {
-    reached.push_back(node.star);
-    enter_hash_children(node.star, anywhere);
+    reached_.push_back(node.star);
+    enter_hash_children(node.star);
   }
   if (!word || node.literal_children == 0) return;
   if (auto child = edges_.find(edge(from, word->id)); child != edges_.end()) {
-    reached.push_back(child->second);
-    enter_hash_children(child->second, anywhere);
+    reached_.push_back(child->second);
+    enter_hash_children(child->second);
   }
 }
 
-void TopicExchange::enter_hash_children(NodeId node, NodeSet& anywhere) const {
+void TopicExchange::enter_hash_children(NodeId node) const {
   for (NodeId hash = nodes_[node].hash; hash != kNone; hash = nodes_[hash].hash) {
     if (nodes_[hash].entered_in == match_number_) return;
     nodes_[hash].entered_in = match_number_;
-    anywhere.push_back(hash);
+    anywhere_.push_back(hash);
   }
 }
 

@@ -8,7 +8,6 @@
 // set of nodes that the words so far can lead to; each node is entered at most once per word, so no
 // combination of patterns makes it exponential.
 
-#include <boost/container/small_vector.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <memory>
@@ -57,7 +56,7 @@ class TopicExchange final : public BindingIndex {
     WordId id = 0;
     std::uint32_t edges = 0;  // the word is forgotten with the last of them
   };
-  using NodeSet = boost::container::small_vector<NodeId, 64>;
+  using NodeSet = std::vector<NodeId>;
 
   static std::uint64_t edge(NodeId parent, WordId word) {
     return std::uint64_t{parent} << 32 | word;
@@ -70,9 +69,9 @@ class TopicExchange final : public BindingIndex {
   void remove_literal_edge(NodeId parent, std::string_view word);
   NodeId allocate_node();
 
-  // '#' below `node` may stand for nothing: puts it (and '#' below that) into `anywhere`.
-  void enter_hash_children(NodeId node, NodeSet& anywhere) const;
-  void step(NodeId from, const Word* word, NodeSet& reached, NodeSet& anywhere) const;
+  // '#' below `node` may stand for nothing: puts it (and '#' below that) into `anywhere_`.
+  void enter_hash_children(NodeId node) const;
+  void step(NodeId from, const Word* word) const;
 
   std::vector<Node> nodes_;
   std::vector<NodeId> free_nodes_;
@@ -81,6 +80,10 @@ class TopicExchange final : public BindingIndex {
   std::vector<WordId> free_words_;
   WordId next_word_ = 0;
   mutable std::uint32_t match_number_ = 0;
+  // Only match() uses these sets. They are members so that it does not allocate.
+  mutable NodeSet current_;   // The words so far lead exactly to these nodes.
+  mutable NodeSet reached_;   // The next word leads to these.
+  mutable NodeSet anywhere_;  // These are '#' nodes, which also swallow every further word.
 };
 
 }  // namespace coney
