@@ -53,7 +53,8 @@ struct Queue {
   bool has_changed_members = false;
   bool had_auto_ack = false;
   bool is_deleted = false;  // A deletion was answered with success.
-  Time purged_until = -1s;  // Messages that were published before may have been purged.
+  int open_purges = 0;      // They have not been answered, and may happen at any time.
+  Time purged_at = -1s;     // The last purge was answered then.
 
   std::map<MessageId, Copy> copies{};
   Progress progress{};
@@ -72,6 +73,12 @@ struct Queue {
     std::erase(all, nullptr);
     return all;
   }
+  void end_purge() {
+    --open_purges;
+    purged_at = now();
+  }
+  // Messages that were published before this time may have been purged.
+  Time purged_until() const { return open_purges != 0 ? os::kNever : purged_at; }
   // A queue without replicas answers a purge also when its disk has refused the record.
   void note_purge(MessageId id) {
     copies[id].remove(now());

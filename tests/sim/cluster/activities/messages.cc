@@ -71,7 +71,7 @@ void delete_messages(World& world, Dice& dice) {
   Queue* const queue = any_but_stream(world, dice);
   if (!queue) return;
   const Disturbance disturbance(world);
-  queue->purged_until = os::kNever;
+  ++queue->open_purges;
   const Time began = now();
   const HttpAnswer answer =
       world.any_node(dice).request("DELETE", path_of(*queue, "messages?state=ready&body=%20"));

@@ -136,10 +136,10 @@ void purge_queue(World& world, Dice& dice) {
   if (!queue) return;
   const Disturbance disturbance(world);
   const Time began = now();
-  const Time former = std::exchange(queue->purged_until, os::kNever);
+  ++queue->open_purges;
   if (!world.any_node(dice).control({"purge_queue", queue->name})) return;
   world.ledger.purged(*queue, began);
-  if (former != os::kNever && queue->purged_until == os::kNever) queue->purged_until = now();
+  queue->end_purge();
 }
 
 void delete_queue(World& world, Dice& dice) {

@@ -52,12 +52,14 @@ void bind_and_publish(World& world, Dice& dice) {
   if (!is_bound) return;
   for (const Time pause : {0s, 6s}) {
     sleep(pause);
-    const bool is_known = pause != 0s || world.is_calm_since(began);
     for (Node& other : world.nodes) {
       world.attempt(other, [&](Client& client) {
         Publisher publisher(world, client);
         Route route{"amq.direct", queue.name};
-        if (is_known && (pause != 0s || world.is_calm_since(began))) route.queues = {&queue};
+        // A stalled node reads the leader's heartbeats late, and its five seconds begin only then.
+        const bool is_known =
+            world.is_calm_since(began) || (pause != 0s && other.stalled.last_held() < began);
+        if (is_known) route.queues = {&queue};
         publisher.publish(route, {}, false);
         client.serve(now() + 100ms, [&] { return publisher.unanswered() == 0; });
       });

@@ -236,9 +236,9 @@ void work_alone(World& world, Dice& dice, Node& node) {
       } else if (choice == 1) {
         take_one();
       } else {
-        const Time former = std::exchange(queue.purged_until, os::kNever);
+        ++queue.open_purges;
         client.call<amqp::QueuePurgeOk>(amqp::QueuePurge{.queue = queue.name});
-        if (former != os::kNever) queue.purged_until = now();
+        queue.end_purge();
         for (const MessageId id : std::exchange(stored, {})) queue.note_purge(id);
       }
     }

@@ -145,9 +145,9 @@ std::vector<MessageId> Ledger::confirmed_for(const Queue& queue, Time before) co
 }
 
 bool Ledger::is_excused(const Queue& queue, const Message& message) const {
-  if (world_.may_be_gone(queue) || message.published_at <= queue.purged_until) return true;
-  if (message.is_relayed && (world_.has_moved_clocks || queue.purged_until >= 0s)) return true;
-  if (queue.is_target && queue.purged_until >= 0s) return true;
+  if (world_.may_be_gone(queue) || message.published_at <= queue.purged_until()) return true;
+  if (message.is_relayed && (world_.has_moved_clocks || queue.purged_until() >= 0s)) return true;
+  if (queue.is_target && queue.purged_until() >= 0s) return true;
   const bool is_stored = message.is_persistent || queue.settings.type != QueueType::kClassic;
   return queue.had_auto_ack || (!is_stored && world_.disturbances != 0);
 }

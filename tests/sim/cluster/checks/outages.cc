@@ -111,7 +111,9 @@ void probe_after_restarts(World& world, Dice& dice) {
     const auto is_elsewhere = [&](const QueueRow& row) {
       return !row.members.contains(node.name()) && row.members.size() != 2;
     };
-    probe_through(world, node, queues_where(world, listing, is_elsewhere));
+    // On a slow link a confirm waits behind the deliveries and entries that the node has missed.
+    const Time patience = kProbePatience + 100 * delay;
+    probe_through(world, node, queues_where(world, listing, is_elsewhere), patience);
     delay = usual;
     sleep(1s);
   }

@@ -70,7 +70,7 @@ void excuse_small_queues(World& world) {
 
 // Messages from before may be lost, or be back.
 void forget_messages(Queue& queue) {
-  queue.purged_until = now();
+  queue.purged_at = now();
   queue.copies.clear();
   queue.progress.clear();
   queue.offsets.clear();

@@ -147,10 +147,7 @@ std::string Witness::subscribe_and_publish(Dice& dice, int number, Witness& othe
   // them.
   const bool may_expire =
       queue_.settings.has("message-ttl") || has_expiring_ || other.has_expiring_;
-  if (number != 1 && may_expire && queue_.settings.type == QueueType::kQuorum &&
-      queue_.settings.has("overflow")) {
-    return first;
-  }
+  if (number != 1 && may_expire && queue_.settings.type == QueueType::kQuorum) return first;
   // A slow declare delays the expiry, which may then fall on either side of a delayed retry.
   if (number == 1 && queue_.settings.has("delayed-retry-type")) return first;
   try {
@@ -260,8 +257,8 @@ Queue draw_queue(Dice& dice, const Plan& plan) {
 
 // Each operation has a second of its own, so that its effects are complete before the next.
 // Returns what was done and seen in each second. The order in which a client hears of a confirm and
-// of a delivery is open. The program ends early when an operation uses up its second, as a declare
-// does on slow disks under load.
+// of a delivery is open. The program ends early when an operation is so slow that its messages
+// may expire in another second, as happens to a declare on slow disks under load.
 Lines run_program(std::array<Node*, 2> nodes, const Queue& queue, Dice dice, Time start) {
   const int operations = pick(dice, {2, 2, 40});  // Much happens in the first moments of a queue.
   Lines program;
@@ -272,7 +269,7 @@ Lines run_program(std::array<Node*, 2> nodes, const Queue& queue, Dice dice, Tim
     Dice own(dice.next());
     std::string line = fmt::format("client {}: {}", actor,
                                    witnesses[actor].act(own, number, witnesses[1 - actor]));
-    if (now() > start + number * 1s + 800ms) break;
+    if (now() > start + number * 1s + 550ms) break;
     for (Witness& witness : witnesses) {
       witness.listen(start + number * 1s + 900ms);
       Lines seen = witness.take_lines();
