@@ -77,8 +77,10 @@ void TopicExchange::remove(std::string_view routing_key, const amqp::Table&,
     for (const Node& node : nodes_) node.entered_in = 0;
     match_number_ = 1;
   }
-  current_.clear();
-  current_.push_back(kRoot);
+  NodeSet* current = &one_;  // nodes that the words so far lead to exactly
+  NodeSet* reached = &other_;
+  current->clear();
+  current->push_back(kRoot);
   anywhere_.clear();
   enter_hash_children(kRoot);
   const auto has_literals = [this](NodeId node) { return nodes_[node].literal_children != 0; };
@@ -86,28 +88,28 @@ void TopicExchange::remove(std::string_view routing_key, const amqp::Table&,
   while (auto text = words.next()) {
     // Most words of a key meet only wildcards, and need no look-up.
     const bool matters =
-        std::ranges::any_of(current_, has_literals) || std::ranges::any_of(anywhere_, has_literals);
+        std::ranges::any_of(*current, has_literals) || std::ranges::any_of(anywhere_, has_literals);
     const auto known = matters ? words_.find(*text) : words_.end();
     const Word* word = known == words_.end() ? nullptr : &known->second;
     std::size_t reached_before = anywhere_.size();
-    reached_.clear();
-    for (NodeId node : current_) step(node, word);
-    for (std::size_t i = 0; i < reached_before; ++i) step(anywhere_[i], word);
-    current_.swap(reached_);
+    reached->clear();
+    for (NodeId node : *current) step(node, word, *reached);
+    for (std::size_t i = 0; i < reached_before; ++i) step(anywhere_[i], word, *reached);
+    std::swap(current, reached);
   }
-  for (NodeId node : current_) nodes_[node].destinations.append_to(out);
+  for (NodeId node : *current) nodes_[node].destinations.append_to(out);
   for (NodeId node : anywhere_) nodes_[node].destinations.append_to(out);
 }
 
-void TopicExchange::step(NodeId from, const Word* word) const {
+void TopicExchange::step(NodeId from, const Word* word, NodeSet& reached) const {
   const Node& node = nodes_[from];
   if (node.star != kNone) {
-    reached_.push_back(node.star);
+    reached.push_back(node.star);
     enter_hash_children(node.star);
   }
   if (!word || node.literal_children == 0) return;
   if (auto child = edges_.find(edge(from, word->id)); child != edges_.end()) {
-    reached_.push_back(child->second);
+    reached.push_back(child->second);
     enter_hash_children(child->second);
   }
 }

@@ -71,7 +71,7 @@ class TopicExchange final : public BindingIndex {
 
   // '#' below `node` may stand for nothing: puts it (and '#' below that) into `anywhere_`.
   void enter_hash_children(NodeId node) const;
-  void step(NodeId from, const Word* word) const;
+  void step(NodeId from, const Word* word, NodeSet& reached) const;
 
   std::vector<Node> nodes_;
   std::vector<NodeId> free_nodes_;
@@ -81,9 +81,8 @@ class TopicExchange final : public BindingIndex {
   WordId next_word_ = 0;
   mutable std::uint32_t match_number_ = 0;
   // Only match() uses these sets. They are members so that it does not allocate.
-  mutable NodeSet current_;   // The words so far lead exactly to these nodes.
-  mutable NodeSet reached_;   // The next word leads to these.
-  mutable NodeSet anywhere_;  // These are '#' nodes, which also swallow every further word.
+  mutable NodeSet one_, other_;  // They take turns to hold the nodes that a word leads to.
+  mutable NodeSet anywhere_;     // These are '#' nodes, which also swallow every further word.
 };
 
 }  // namespace coney
