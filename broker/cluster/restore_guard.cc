@@ -18,7 +18,7 @@ bool RestoreGuard::trusts(NodeNumber node) const {
   const auto found = peers_.find(node);
   if (found == peers_.end() || is_outdated()) return false;
   const Peer& peer = found->second;
-  return !peer.knows_more && (!peer.has_asked || peer.has_answered || peer.is_outdated);
+  return !peer.knows_more && (!peer.has_asked || peer.has_answered || peer.was_outdated);
 }
 
 void RestoreGuard::send(NodeNumber to, Kind kind, const DiskMark& mark) {
@@ -48,10 +48,9 @@ void RestoreGuard::receive(NodeNumber node, std::string_view message, Time now) 
       if (store_.mark_of(peer.member).incarnation != mark.incarnation) marks_at_ = now;
       store_.note_mark(peer.member, mark);
       peer.has_answered = true;
-      peer.is_outdated = false;
       return;
     case Kind::kOutdated:
-      peer.is_outdated = true;
+      peer.was_outdated = true;
       return;
     case Kind::kForked:
       log::warning(log::Category::kDefault,
@@ -115,7 +114,7 @@ void RestoreGuard::go_on() {
                "no majority of the nodes has current data, so this node continues from its older "
                "backup; messages and changes confirmed after the backup may be lost");
   const auto is_ahead = [](const auto& each) {
-    return each.second.knows_more && !each.second.is_outdated;
+    return each.second.knows_more && !each.second.was_outdated;
   };
   const auto ahead = static_cast<std::size_t>(std::ranges::count_if(peers_, is_ahead));
   const bool does_without = 2 * (1 + peers_.size() - ahead) > store_.nodes().size();

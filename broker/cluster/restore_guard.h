@@ -68,7 +68,7 @@ class RestoreGuard {
     bool has_asked = false;     // It has sent kKnows.
     bool has_answered = false;  // It has sent kMark.
     bool knows_more = false;    // It knows a mark that this disk has not passed.
-    bool is_outdated = false;
+    bool was_outdated = false;  // It was restored too, even if it has continued since.
   };
 
   void send(NodeNumber to, Kind kind, const DiskMark& mark = {});

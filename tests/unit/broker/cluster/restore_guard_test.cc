@@ -142,5 +142,19 @@ TEST_F(RestoredNodes, ARestoredMajorityGoesOnAndALaterNodeWithNewerDataRejoins) 
   EXPECT_FALSE(guards_[1]->is_outdated() || guards_[2]->is_outdated());
 }
 
+TEST_F(RestoredNodes, ARestoredNodeThatGoesOnFirstIsNotToldToRejoin) {
+  wait(5s);
+  for (int node = 1; node <= 3; ++node) back_up(node);
+  wait(5s);
+  for (const int node : {1, 2}) restore(node);
+  start(2);
+  wait(2s);
+  start(1);
+  ASSERT_TRUE(guards_[1]->is_outdated() && guards_[2]->is_outdated());
+  wait(RestoreGuard::kGoOnAfter);
+  EXPECT_FALSE(guards_[1]->must_rejoin() || guards_[2]->must_rejoin());
+  EXPECT_TRUE(trust_each_other(1, 2));
+}
+
 }  // namespace
 }  // namespace coney
