@@ -93,6 +93,7 @@ int Node::main() {
 
 void Node::start() {
   assert(!process_);
+  listen_to_logs();  // A node that exits with a stalled shard stops the log, which all nodes share.
   machine_.power_on();
   is_wanted_ = true;
   is_up_ = false;

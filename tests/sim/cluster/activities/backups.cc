@@ -71,7 +71,8 @@ void back_up_and_restore(World& world, Dice& dice) {
   // The shovels of a restored node would take messages from the cluster.
   if (!node.is_up() || std::ranges::any_of(world.queues, &Queue::shovelled_to)) return;
   const bool is_calm = world.is_calm_since(now());
-  Listing listing = is_calm ? existing_queues(node) : Listing();
+  // The list is empty if a fault meets the request.
+  Listing listing = is_calm ? list_queues(node).value_or(Listing()) : Listing();
   const std::string backup = "/" + fresh_name(dice, "backup");
   const Time began = now();
   const CommandResult taken = node.control({"backup", backup});

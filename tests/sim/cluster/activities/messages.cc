@@ -75,7 +75,9 @@ void delete_messages(World& world, Dice& dice) {
   const Time began = now();
   const HttpAnswer answer =
       world.any_node(dice).request("DELETE", path_of(*queue, "messages?state=ready&body=%20"));
-  if (answer && answer.body.at("next").is_null()) world.ledger.purged(*queue, began);
+  // The request does not see a message that the leader has dropped, and a new leader may have it.
+  if (answer && answer.body.at("next").is_null() && !queue->may_drop)
+    world.ledger.purged(*queue, began);
 }
 
 // A pause may take effect although it has failed, so the operator resumes in any case.

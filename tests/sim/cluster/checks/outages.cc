@@ -97,7 +97,9 @@ void probe_after_restarts(World& world, Dice& dice) {
     const Claim claim(world, node);
     const Node& far = other_node(world, dice, node);
     Time& delay = os::system().network.route(far.machine(), node.machine()).delay;
-    const Time usual = std::exchange(delay, pick<Time>(dice, {delay, 100ms}));
+    // With the smallest window a distant link would carry a backlog for many seconds.
+    const Time distant = world.plan.system.network.window > (8 << 10) ? 100ms : delay;
+    const Time usual = std::exchange(delay, pick<Time>(dice, {delay, distant}));
     do {
       note("restarts {}", node.name());
       node.stop();
@@ -111,9 +113,7 @@ void probe_after_restarts(World& world, Dice& dice) {
     const auto is_elsewhere = [&](const QueueRow& row) {
       return !row.members.contains(node.name()) && row.members.size() != 2;
     };
-    // On a slow link a confirm waits behind the deliveries and entries that the node has missed.
-    const Time patience = kProbePatience + 100 * delay;
-    probe_through(world, node, queues_where(world, listing, is_elsewhere), patience);
+    probe_through(world, node, queues_where(world, listing, is_elsewhere));
     delay = usual;
     sleep(1s);
   }

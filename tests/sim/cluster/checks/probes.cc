@@ -11,13 +11,12 @@ bool may_refuse(const Queue& queue) {
   return queue.settings.has("overflow");
 }
 
-void probe(World& world, Node& node, const Queues& queues, Time patience, Probes& probes) try {
+void probe(World& world, Node& node, const Queues& queues, Probes& probes) try {
   Client client(node);
   Publisher publisher(world, client);
   for (Queue* queue : queues) {
     const MessageId id = publisher.publish(route_to(*queue), {});
-    const bool is_answered =
-        client.serve(now() + patience, [&] { return publisher.unanswered() == 0; });
+    const bool is_answered = client.serve(now() + 3s, [&] { return publisher.unanswered() == 0; });
     const bool is_confirmed = world.ledger[id].confirmed_at != os::kNever;
     if (is_confirmed) probes.emplace_back(queue, id);
     if (is_confirmed || (is_answered && (may_refuse(*queue) || queue->may_expire))) continue;
@@ -53,9 +52,9 @@ Queues queues_where(World& world, const Listing& listing,
   return queues;
 }
 
-void probe_through(World& world, Node& node, const Queues& queues, Time patience) {
+void probe_through(World& world, Node& node, const Queues& queues) {
   Probes probes;
-  probe(world, node, queues, patience, probes);
+  probe(world, node, queues, probes);
 }
 
 void probe_in_transaction(World& world, Node& node, const Queues& queues) try {
@@ -72,7 +71,7 @@ void probe_in_transaction(World& world, Node& node, const Queues& queues) try {
 void probe_all(World& world, const Queues& queues) {
   Probes probes;
   for (Node& node : world.nodes) {
-    if (node.process()) probe(world, node, queues, kProbePatience, probes);
+    if (node.process()) probe(world, node, queues, probes);
   }
   check_consumers_get(probes);
 }

@@ -8,12 +8,10 @@ namespace coney::sim::cluster {
 
 using Queues = std::vector<Queue*>;
 
-inline constexpr Time kProbePatience = 3s;  // for each confirm
-
 // The listed queues whose row meets the condition.
 Queues queues_where(World& world, const Listing& listing,
                     const std::function<bool(const QueueRow&)>& holds);
-void probe_through(World& world, Node& node, const Queues& queues, Time patience = kProbePatience);
+void probe_through(World& world, Node& node, const Queues& queues);
 void probe_in_transaction(World& world, Node& node, const Queues& queues);
 // Through every node that runs.
 void probe_all(World& world, const Queues& queues);

@@ -180,6 +180,9 @@ std::string Witness::operate(Dice& dice, int number, Witness& other) {
   if (choice == 12 || choice == 13) return subscribe_and_publish(dice, number, other);
   if (choice < 16) {
     const std::string name = choice == 14 ? queue_.name : queue_.name + ".dead";
+    // A queue with a single active consumer may close the channel; see the close below.
+    if (choice == 14 && consumers_.size() >= 2 && queue_.settings.has("single-active-consumer"))
+      return "nothing";
     const bool no_ack = dice.one_in(3);
     const std::optional<Delivery> got = client().get(name, no_ack);
     got ? take(*got) : void(lines_.emplace_back("empty"));
