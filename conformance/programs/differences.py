@@ -39,7 +39,7 @@ def _sort_cancellations(answers):
     places = [at for at, answer in enumerate(answers) if answer["name"] == "basic.cancel"]
     ordered = sorted((answers[at] for at in places),
                      key=lambda cancel: (cancel["connection"], cancel["channel"], cancel["consumer_tag"]))
-    for at, cancel in zip(places, ordered):
+    for at, cancel in zip(places, ordered, strict=True):
         answers[at] = cancel
 
 
