@@ -88,17 +88,27 @@ class SplitConey(Coney):
 class Limit(PlainNode, broker.Server):
     """No broker: one FIFO in memory, which marks what the machine can do."""
 
-    def __init__(self, bench, synced=False):
+    def __init__(self, bench, copies=0):
+        """With `copies`, messages are synced in so many files, as on so many nodes."""
         super().__init__()
-        self.name, self.bench, self.synced = "synced limit" if synced else "limit", bench, synced
+        self.name, self.bench, self.copies = "synced limit" if copies else "limit", bench, copies
+        self.replicated = None
         self.start()
 
     def command(self) -> list[str | pathlib.Path]:
-        return [self.bench, "--uri", self.uri, "limit", *(["--sync-in", str(self.directory)] if self.synced else [])]
+        syncs = ["--sync-in", str(self.directory), "--copies", str(self.copies)] if self.copies else []
+        return [self.bench, "--uri", self.uri, "limit", *syncs]
 
     def reached_for(self, scenario):
-        takes = scenario.is_for_limit() and (scenario.is_persistent() or not self.synced)
-        return super().reached_for(scenario) if takes else None
+        if not scenario.is_for_limit() or (self.copies and not scenario.is_persistent()):
+            return None
+        if not self.copies or scenario.nodes == 1:
+            return super().reached_for(scenario)
+        self.replicated = self.replicated or Limit(self.bench, scenario.nodes)
+        return self.replicated.uri, [self.replicated.pid]
+
+    def stop(self, patience=None):
+        return (self.replicated.stop() if self.replicated else []) + super().stop(patience)
 
 
 class RabbitMQ(PlainNode, PlainRabbitMQ):

@@ -5,13 +5,13 @@
 #include <unistd.h>
 
 #include <cstring>
+#include <deque>
 #include <map>
-#include <optional>
 
 #include "tests/bench/event_queue.h"
 #include "tests/bench/failure.h"
 #include "tests/bench/interruption.h"
-#include "tests/bench/limit_log.h"
+#include "tests/bench/limit_copies.h"
 #include "tests/bench/login.h"
 
 namespace bench {
@@ -51,7 +51,11 @@ struct LimitClient {
   ByteFifo in, out;
   std::uint32_t events = EPOLLIN;
   bool has_begun = false, confirms = false;
-  std::uint64_t published = 0, confirmed = 0;
+  std::uint64_t published = 0, submitted = 0;
+  struct Confirm {
+    std::uint64_t tag = 0, bytes = 0;  // It is due when so many bytes are committed.
+  };
+  std::deque<Confirm> unsent;
   std::string deliver;  // the frame; empty: it does not consume
   std::uint64_t delivered = 0, acknowledged = 0, prefetch = 0;
 
@@ -83,17 +87,21 @@ std::size_t content_size(std::string_view bytes) {
 
 class Limit {
  public:
-  Limit(int listener, const std::string& sync_in) : listener_(listener) {
-    if (!sync_in.empty()) log_.emplace(sync_in);
+  // Without `copies` a message is committed as soon as it has been read.
+  Limit(int listener, LimitCopies* copies) : listener_(listener), copies_(copies) {
     watch(listener);
+    if (copies) events_.add(copies->news(), EPOLLIN | EPOLLET, kNews);
   }
 
   void turn() {
     constexpr std::uint64_t kPause = 100'000'000;  // nanoseconds
     for (const epoll_event& event : events_.wait(kPause)) {
       const auto fd = static_cast<int>(event.data.u64);
-      if (event.events != EPOLLOUT) fd == listener_ ? accept() : read(fd);
+      if (event.events == EPOLLOUT || event.data.u64 == kNews) continue;
+      fd == listener_ ? accept() : read(fd);
     }
+    if (copies_) copies_->submit();
+    committed_ = copies_ ? copies_->committed() : appended_;
     bool has_consumers = false;
     for (auto& [fd, client] : clients_) {
       has_consumers = has_consumers || !client.deliver.empty();
@@ -104,6 +112,10 @@ class Limit {
   }
 
  private:
+  static constexpr std::uint64_t kNews = UINT64_MAX;
+
+  bool has_committed_message() const { return appended_ - fifo_.size() < committed_; }
+
   void watch(int fd) { events_.add(fd, EPOLLIN, static_cast<std::uint64_t>(fd)); }
 
   void accept() {
@@ -142,7 +154,8 @@ class Limit {
     const std::size_t content = content_size(bytes.substr(first.consumed));
     if (content == 0) return 0;
     fifo_.append(bytes.substr(first.consumed, content));
-    if (log_ && client.confirms) log_->append(bytes.substr(first.consumed, content));
+    if (copies_) copies_->append(bytes.substr(first.consumed, content));
+    appended_ += content;
     ++client.published;
     return first.consumed + content;
   }
@@ -195,7 +208,7 @@ class Limit {
   void deliver(LimitClient& client) {
     constexpr std::size_t kTagAt =
         amqp::kFrameHeaderSize + 4 + 2;  // behind method and consumer tag
-    while (fifo_.size() != 0 && client.takes_more()) {
+    while (has_committed_message() && client.takes_more()) {
       amqp::wire::store(client.deliver.data() + kTagAt, ++client.delivered);
       client.out.append(client.deliver);
       const std::size_t size = content_size(fifo_.view());
@@ -205,9 +218,12 @@ class Limit {
   }
 
   void write(int fd, LimitClient& client) {
-    if (client.confirms && std::exchange(client.confirmed, client.published) != client.published) {
-      if (log_) log_->sync();
-      client.send(1, amqp::BasicAck{client.published, true});
+    if (client.confirms && std::exchange(client.submitted, client.published) != client.published) {
+      client.unsent.push_back({client.published, appended_});
+    }
+    while (!client.unsent.empty() && client.unsent.front().bytes <= committed_) {
+      client.send(1, amqp::BasicAck{client.unsent.front().tag, true});
+      client.unsent.pop_front();
     }
     if (client.out.size() != 0) {
       const ssize_t count = ::send(fd, client.out.view().data(), client.out.size(), MSG_NOSIGNAL);
@@ -215,21 +231,25 @@ class Limit {
     }
     std::uint32_t events = 0;
     if (client.published == 0 || fifo_.size() < kLimitBacklog) events |= EPOLLIN;
-    if (client.out.size() != 0 || (fifo_.size() != 0 && client.takes_more())) events |= EPOLLOUT;
+    if (client.out.size() != 0 || (has_committed_message() && client.takes_more()))
+      events |= EPOLLOUT;
     if (std::exchange(client.events, events) != events)
       events_.change(fd, events, static_cast<std::uint64_t>(fd));
   }
 
   const int listener_;
+  LimitCopies* const copies_;
   EventQueue events_;
   std::map<int, LimitClient> clients_;
-  std::optional<LimitLog> log_;
-  ByteFifo fifo_;  // the content frames of messages
+  std::uint64_t appended_ = 0, committed_ = 0;  // Bytes of all messages since the start.
+  ByteFifo fifo_;                               // the content frames of messages
 };
 
 }  // namespace
 
-void serve_limit(const Uri& uri, const std::string& sync_in) {
+void serve_limit(const Uri& uri, const std::string& sync_in, unsigned copy_count) {
+  static LimitCopies* const copies =
+      sync_in.empty() ? nullptr : new LimitCopies(sync_in, copy_count);
   const int listener = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0), on = 1;
   ::setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   ::setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -241,7 +261,7 @@ void serve_limit(const Uri& uri, const std::string& sync_in) {
       ::listen(listener, SOMAXCONN) != 0) {
     throw Failure("cannot listen on port {}: {}", uri.port, std::strerror(errno));
   }
-  for (Limit limit(listener, sync_in);; limit.turn()) throw_if_interrupted();
+  for (Limit limit(listener, copies);; limit.turn()) throw_if_interrupted();
 }
 
 }  // namespace bench

@@ -8,7 +8,8 @@
 namespace bench {
 
 // On the loopback address and the port of `uri`, until it is interrupted. Throws Failure.
-// With a directory messages are synced there before they are confirmed.
-[[noreturn]] void serve_limit(const Uri& uri, const std::string& sync_in);
+// With a directory messages are synced there before they are confirmed or delivered, by a majority
+// of `copy_count` copies (limit_copies.h).
+[[noreturn]] void serve_limit(const Uri& uri, const std::string& sync_in, unsigned copy_count);
 
 }  // namespace bench

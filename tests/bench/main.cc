@@ -25,6 +25,7 @@ struct CommandLine {
   std::string json_file;
   CommonOptions common;
   std::string sync_in;
+  unsigned copies = 1;
   LoadOptions load;
   bool identical = false;
   LoadOptions latency;
@@ -129,6 +130,17 @@ void add_throughput(CommandLine& line) {
   mode->add_option("--consumer-threads", line.load.consumer_threads)->capture_default_str();
 }
 
+void add_limit(CommandLine& line) {
+  CLI::App* mode = line.app.add_subcommand(
+      "limit", "Serve one FIFO in memory on the port of --uri: what this machine can do at all");
+  CLI::Option* directory = mode->add_option(
+      "--sync-in", line.sync_in, "Sync messages in this directory before they are confirmed");
+  mode->add_option("--copies", line.copies, "All copies but one are written over encrypted links")
+      ->needs(directory)
+      ->check(CLI::Range(1, 5))
+      ->capture_default_str();
+}
+
 void add_latency(CommandLine& line) {
   line.latency.rate = 1000;
   line.latency.ack_every = 1;
@@ -196,7 +208,7 @@ void complete(LoadOptions& load) {
 }
 
 Report run(CommandLine& line) {
-  if (line.app.got_subcommand("limit")) serve_limit(line.common.uri, line.sync_in);
+  if (line.app.got_subcommand("limit")) serve_limit(line.common.uri, line.sync_in, line.copies);
   if (line.app.got_subcommand("throughput")) {
     if (!line.identical && !line.load.varied)
       act_as_applications(*line.app.get_subcommand("throughput"), line.load);
@@ -236,11 +248,7 @@ int main(int argc, char** argv) {
   bench::add_latency(line);
   bench::add_connections(line);
   bench::add_definitions(line);
-  line.app
-      .add_subcommand(
-          "limit", "Serve one FIFO in memory on the port of --uri: what this machine can do at all")
-      ->add_option("--sync-in", line.sync_in,
-                   "Sync messages in this directory before they are confirmed");
+  bench::add_limit(line);
   CLI11_PARSE(line.app, argc, argv);
   bench::watch_for_interruption();
   try {
