@@ -11,8 +11,6 @@ struct SharedQueue {
   std::string name;
   bool is_auto_delete = false;
   amqp::Table arguments{};
-
-  bool is_mirrored() const { return name.starts_with("crowd.mirrored"); }
 };
 
 std::vector<SharedQueue> shared_queues() {
@@ -117,9 +115,9 @@ void be_member(World& world, Node& node, const std::vector<SharedQueue>& kinds, 
         member.rest(os::draw(dice, 0s, pause));
       }
     } catch (const Closed& closed) {
-      // A mirrored queue may have lost its only replica while it got others.
-      const bool may_be_stuck = closed.code == 541 && world.has_lost_data() &&
-                                std::ranges::any_of(kinds, &SharedQueue::is_mirrored);
+      // A mirrored queue may have lost its only replica while it got others. Every crowd reaches
+      // that queue through the fanout exchange.
+      const bool may_be_stuck = closed.code == 541 && world.has_lost_data();
       if (closed.code != 404 && closed.code != 406 && !may_be_stuck)
         world.judge(closed, began, nullptr);
       if (closed.code == 0) sleep(200ms);
