@@ -83,14 +83,14 @@ void Link::dial_without_tls() {
   writes_ = false;
   boost::system::error_code ignored;
   socket_.close(ignored);
-  socket_.async_connect(*std::exchange(fallback_, std::nullopt),
-                        [self = shared_from_this()](boost::system::error_code error) {
-                          if (self->state_ == State::kClosed) return;
-                          if (error) return self->fail(error);
-                          self->socket_.set_option(boost::asio::ip::tcp::no_delay(true), error);
-                          self->begin();
-                          self->read();
-                        });
+  const auto connected = [self = shared_from_this()](boost::system::error_code error) {
+    if (self->state_ == State::kClosed) return;
+    if (error) return self->fail(error);
+    self->socket_.set_option(boost::asio::ip::tcp::no_delay(true), error);
+    self->begin();
+    self->read();
+  };
+  socket_.async_connect(*std::exchange(fallback_, std::nullopt), owner_.locked(connected));
 }
 
 void Link::begin() {
@@ -161,6 +161,9 @@ void Link::take_proof(std::string_view message) {
 }
 
 void Link::open() {
+  boost::system::error_code error;
+  socket_.non_blocking(true, error);
+  if (error) return close(error.message());
   state_ = State::kOpen;
   heard_ = std::chrono::steady_clock::now();
   if (!owner_.link_opened(shared_from_this())) close("the peer is not one of the cluster's nodes");
@@ -173,7 +176,8 @@ void Link::close(const std::string& reason) {
   if (was_open && tls_) {
     // The handler of a pending write runs before hang_up(), and records how much was written.
     socket_.cancel(ignored);
-    boost::asio::post(socket_.get_executor(), [self = shared_from_this()] { self->hang_up(); });
+    boost::asio::post(socket_.get_executor(),
+                      owner_.locked([self = shared_from_this()] { self->hang_up(); }));
   } else {
     socket_.close(ignored);
   }
@@ -185,7 +189,6 @@ void Link::close(const std::string& reason) {
 void Link::hang_up() {
   boost::system::error_code ignored;
   if (const Payload alert = encrypted_.empty() ? tls_->close() : nullptr) {
-    socket_.non_blocking(true, ignored);
     socket_.write_some(boost::asio::buffer(*alert), ignored);
   }
   socket_.close(ignored);
@@ -219,13 +222,13 @@ void Link::tick() {
 // --- messages ------------------------------------------------------------------------------------
 
 void Link::read() {
-  auto came = [self = shared_from_this(), connection = connection_](const auto& error,
-                                                                    std::size_t count) {
-    if (self->state_ == State::kClosed || self->connection_ != connection) return;
-    if (error) return self->fail(error);
-    self->received(count);
-    if (self->state_ != State::kClosed) self->read();
-  };
+  auto came = owner_.locked(
+      [self = shared_from_this(), connection = connection_](const auto& error, std::size_t count) {
+        if (self->state_ == State::kClosed || self->connection_ != connection) return;
+        if (error) return self->fail(error);
+        self->received(count);
+        if (self->state_ != State::kClosed) self->read();
+      });
   if (!tls_) return socket_.async_read_some(room(), std::move(came));
   if (state_ == State::kOpen) undecrypted_.resize(kTlsBuffer);
   socket_.async_read_some(boost::asio::buffer(undecrypted_.data(), undecrypted_.size()),
@@ -307,28 +310,45 @@ void Link::add(Parcel message) {
   std::ranges::move(message, std::back_inserter(unwritten_));
 }
 
-void Link::write() {
-  if (writes_ || state_ == State::kClosed) return;
+// Encrypts the next bytes if necessary. Returns false while a write is under way.
+bool Link::has_bytes_to_write() {
+  if (writes_ || state_ == State::kClosed) return false;
   if (tls_ && encrypted_.empty()) {
-    if (!tls_->encrypt(unwritten_)) return close(tls_->failure());
+    if (!tls_->encrypt(unwritten_)) {
+      close(tls_->failure());
+      return false;
+    }
     if (Payload output = tls_->take_output()) encrypted_.push_back(std::move(output));
   }
+  return !for_socket().empty();
+}
+
+// After an error nothing counts as written, and the write() that follows reports the error.
+void Link::write_at_once() {
+  assert(state_ == State::kOpen || state_ == State::kClosed);
+  if (!tls_) return write();
+  if (!has_bytes_to_write()) return;
+  boost::system::error_code ignored;
+  written(socket_.write_some(boost::asio::buffer(*encrypted_.front()), ignored));
+}
+
+void Link::write() {
+  if (!has_bytes_to_write()) return;
   const std::deque<Payload>& pieces = for_socket();
-  if (pieces.empty()) return;
   writes_ = true;
   std::vector<boost::asio::const_buffer> buffers(std::min(pieces.size(), kMostPieces));
   for (std::size_t n = 0; n != buffers.size(); ++n)
     buffers[n] = {pieces[n]->data(), pieces[n]->size()};
-  socket_.async_write_some(buffers, [self = shared_from_this(), connection = connection_](
-                                        const auto& error, std::size_t count) {
+  auto done = [self = shared_from_this(), connection = connection_](const auto& error,
+                                                                    std::size_t count) {
     if (self->connection_ != connection) return;
     if (!error) return self->written(count);
     if (self->state_ != State::kClosed) self->fail(error);
-  });
+  };
+  socket_.async_write_some(buffers, owner_.locked(std::move(done)));
 }
 
 void Link::written(std::size_t count) {
-  assert(writes_);
   std::deque<Payload>& pieces = for_socket();
   for (; !pieces.empty() && pieces.front()->size() <= count; pieces.pop_front()) {
     count -= pieces.front()->size();

@@ -1,6 +1,6 @@
 #pragma once
 // One connection to another node: TLS, the proofs of both sides, then messages in both directions.
-// Used on the mesh's thread.
+// Used by the thread that holds the owner's loop_mutex().
 
 #include <boost/asio/ip/tcp.hpp>
 #include <chrono>
@@ -8,6 +8,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -49,6 +50,19 @@ class LinkOwner {
   virtual bool link_opened(const std::shared_ptr<Link>& link) = 0;
   virtual void link_closed(Link& link, const std::string& reason) = 0;
   virtual void link_received(Link& link, Payload message) = 0;
+
+  // The loop's handlers hold this mutex, so that another thread can use the links between them.
+  std::mutex& loop_mutex() { return loop_mutex_; }
+  template <typename Handler>
+  auto locked(Handler handler) {
+    return [this, handler = std::move(handler)](auto&&... arguments) mutable {
+      const std::lock_guard lock(loop_mutex_);
+      handler(std::forward<decltype(arguments)>(arguments)...);
+    };
+  }
+
+ private:
+  std::mutex loop_mutex_;
 };
 
 class Link final : public std::enable_shared_from_this<Link> {
@@ -63,6 +77,8 @@ class Link final : public std::enable_shared_from_this<Link> {
   // send() in two steps, so that several messages leave in one write.
   void add(Parcel message);
   void write();
+  // Like write(), but the loop is not woken if the socket takes everything. Requires an open link.
+  void write_at_once();
   void close(const std::string& reason);
   // Call it a few times a second. Sends a keepalive, and closes the link if the peer is silent or
   // does not authenticate in time.
@@ -105,6 +121,7 @@ class Link final : public std::enable_shared_from_this<Link> {
   void take_proof(std::string_view message);
   void open();
   std::deque<Payload>& for_socket() { return tls_ ? encrypted_ : unwritten_; }
+  bool has_bytes_to_write();
   void written(std::size_t count);
 
   boost::asio::ip::tcp::socket socket_;

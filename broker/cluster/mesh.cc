@@ -33,6 +33,19 @@ constexpr std::size_t kMostCalls = 8;
 constexpr std::size_t kLanes = 2;
 constexpr std::size_t kNumbers = 256;
 
+// Whether encrypting and sending the messages costs about as little as waking another thread.
+bool are_small(const std::vector<Parcel>& messages) {
+  constexpr std::size_t kSmall = 4096;
+  std::size_t bytes = 0;
+  for (const Parcel& message : messages) {
+    for (const Payload& piece : message) {
+      bytes += piece->size();
+      if (bytes > kSmall) return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 class Mesh::Impl final : public LinkOwner {
@@ -112,6 +125,7 @@ class Mesh::Impl final : public LinkOwner {
   std::string last_stranger_;       // Why the last unauthenticated link was closed.
   unsigned ticks_ = 0;
   std::thread thread_;
+  bool runs_ = false;
 
   std::mutex mutex_;
   std::vector<Outgoing> outgoing_;  // guarded by mutex_
@@ -127,6 +141,8 @@ std::optional<std::string> Mesh::Impl::start(unsigned shards) {
   };
   tunnels_.emplace(greeting(Lane::kAgreement, random_()), send_directly, events_);
   if (auto failure = listen_for_links(acceptor_, place_.listen_host, place_.port)) return failure;
+  const std::lock_guard lock(loop_mutex());
+  runs_ = true;
   tick();
   thread_ = std::thread([this] {
     pthread_setname_np(pthread_self(), "coney-links");
@@ -138,20 +154,22 @@ std::optional<std::string> Mesh::Impl::start(unsigned shards) {
 void Mesh::Impl::stop() {
   context_.stop();
   if (thread_.joinable()) thread_.join();
+  const std::lock_guard lock(loop_mutex());
+  runs_ = false;
 }
 
 // --- opening and closing links -------------------------------------------------------------------
 
 void Mesh::Impl::accept() {
   accepts_ = true;
-  acceptor_.async_accept([this](const auto& error, tcp::socket socket) {
+  acceptor_.async_accept(locked([this](const auto& error, tcp::socket socket) {
     accepts_ = false;
     if (error) return;  // tick() tries again; the process may be out of file descriptors.
     strangers_.push_back(std::make_shared<Link>(std::move(socket), *this, place_,
                                                 greeting(Lane::kAgreement, 0), false));
     strangers_.back()->start();
     accept();
-  });
+  }));
 }
 
 // The node with the lower number dials. It does so with each tick, because TCP would retry only
@@ -161,18 +179,18 @@ void Mesh::Impl::dial(NodeNumber node) {
   drop(node, "not all connections of the link were opened in time");
   if (std::exchange(peer(node).resolves, true)) return;
   lookups_.resolve(host_of(name(node)), place_.port_of(name(node)),
-                   [this, node](const NameLookups::Found& found) {
+                   locked([this, node](const NameLookups::Found& found) {
                      peer(node).resolves = false;
                      if (found.error) return trouble(node, found.error.message());
                      if (peer(node).session == 0) dial(node, found.endpoints, Lane::kAgreement);
-                   });
+                   }));
 }
 
 // The first attempt that succeeds cancels the others, and then the second lane is dialled.
 void Mesh::Impl::dial(NodeNumber node, const std::vector<tcp::endpoint>& places, Lane lane) {
   hang_up(peer(node), kMostCalls - 1);
   const auto socket = peer(node).calls.emplace_back(std::make_shared<tcp::socket>(context_));
-  asio::async_connect(*socket, places, [=, this](const auto& error, const auto&) {
+  const auto connected = [=, this](const auto& error, const auto&) {
     if (std::erase(peer(node).calls, socket) == 0) return;
     if (error == asio::error::connection_refused) events_.ended(node);
     if (error)
@@ -180,7 +198,8 @@ void Mesh::Impl::dial(NodeNumber node, const std::vector<tcp::endpoint>& places,
                                       : drop(node, error.message());
     answered(node, std::move(*socket), lane);
     if (lane == Lane::kAgreement) dial(node, places, Lane::kMessages);
-  });
+  };
+  asio::async_connect(*socket, places, locked(connected));
 }
 
 void Mesh::Impl::answered(NodeNumber node, tcp::socket socket, Lane lane) {
@@ -293,9 +312,9 @@ void Mesh::Impl::tick() {
   tunnels_->tick(std::chrono::steady_clock::now());
   renew_certificates();
   timer_.expires_after(kTick);
-  timer_.async_wait([this](const auto& error) {
+  timer_.async_wait(locked([this](const auto& error) {
     if (!error) tick();
-  });
+  }));
 }
 
 void Mesh::Impl::renew_certificates() {
@@ -308,7 +327,7 @@ void Mesh::Impl::renew_certificates() {
 }
 
 void Mesh::Impl::set_nodes(std::vector<NodeRecord> nodes) {
-  asio::post(context_, [this, nodes = std::move(nodes)]() mutable {
+  auto change = [this, nodes = std::move(nodes)]() mutable {
     std::vector<NodeRecord> records(kNumbers);
     for (NodeRecord& node : nodes) {
       const auto number = static_cast<std::size_t>(node.number);
@@ -322,7 +341,8 @@ void Mesh::Impl::set_nodes(std::vector<NodeRecord> nodes) {
       other.record = std::move(records[number]);
       tunnels_->set_node(static_cast<NodeNumber>(number), other.record);
     }
-  });
+  };
+  asio::post(context_, locked(std::move(change)));
 }
 
 // --- messages ------------------------------------------------------------------------------------
@@ -352,13 +372,19 @@ void Mesh::Impl::take(NodeNumber node, Lane lane, Payload message) {
 void Mesh::Impl::send(NodeNumber to, Lane lane, std::vector<Parcel> messages,
                       std::optional<std::uint64_t> losses) {
   assert(to != self());
+  const bool may_write_here = losses && are_small(messages);
   bool is_first = false;
   {
     std::lock_guard lock(mutex_);
     is_first = outgoing_.empty();
     outgoing_.push_back({to, lane, std::move(messages), losses});
   }
-  if (is_first) asio::post(context_, [this] { hand_out(); });
+  if (!is_first) return;
+  if (may_write_here) {
+    const std::unique_lock lock(loop_mutex(), std::try_to_lock);
+    if (lock && runs_) return hand_out();
+  }
+  asio::post(context_, locked([this] { hand_out(); }));
 }
 
 void Mesh::Impl::hand_out() {
@@ -377,7 +403,7 @@ void Mesh::Impl::hand_out() {
     assert(other.session != 0 && other.links[0] && other.links[1]);
     Link& link = *other.links[static_cast<std::size_t>(each.lane)];
     for (Parcel& message : each.messages) link.add(std::move(message));
-    link.write();
+    link.write_at_once();
   }
 }
 

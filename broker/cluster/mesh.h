@@ -32,6 +32,8 @@ class Mesh {
   void stop();
   // Any thread. Messages arrive in order, and are lost if there is no link. With `losses`, they are
   // also dropped unless disconnected() has been reported exactly that often for the node.
+  // Only shards pass `losses`. They write small messages themselves while the mesh's thread is
+  // idle.
   void send(NodeNumber to, Lane lane, std::vector<Parcel> messages,
             std::optional<std::uint64_t> losses = std::nullopt);
   void send(NodeNumber to, Lane lane, std::string message) {

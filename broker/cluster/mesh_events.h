@@ -13,7 +13,7 @@ namespace coney {
 
 enum class Lane : std::uint8_t { kAgreement, kMessages };
 
-// Called on the mesh's thread, which must not be blocked.
+// Called while the mesh's loop is locked, so the functions must not block.
 class MeshEvents {
  public:
   virtual ~MeshEvents() = default;
