@@ -77,48 +77,49 @@ void TopicExchange::remove(std::string_view routing_key, const amqp::Table&,
     for (const Node& node : nodes_) node.entered_in = 0;
     match_number_ = 1;
   }
-  NodeSet* current = &one_;  // nodes that the words so far lead to exactly
-  NodeSet* reached = &other_;
-  current->clear();
-  current->push_back(kRoot);
-  anywhere_.clear();
-  enter_hash_children(kRoot);
+  // No node is in a set twice, because each node has only one parent.
+  const std::size_t most = nodes_.size();
+  if (room_.size() < 3 * most) room_.resize(3 * most);
+  NodeSet current{room_.data()};  // The words so far lead exactly to these nodes.
+  NodeSet reached{room_.data() + most};
+  NodeSet anywhere{room_.data() + 2 * most};  // These '#' nodes also swallow every further word.
+  current.add(kRoot);
+  enter_hash_children(kRoot, anywhere);
   const auto has_literals = [this](NodeId node) { return nodes_[node].literal_children != 0; };
   WordReader words(routing_key);
   while (auto text = words.next()) {
     // Most words of a key meet only wildcards, and need no look-up.
     const bool matters =
-        std::ranges::any_of(*current, has_literals) || std::ranges::any_of(anywhere_, has_literals);
+        std::ranges::any_of(current, has_literals) || std::ranges::any_of(anywhere, has_literals);
     const auto known = matters ? words_.find(*text) : words_.end();
     const Word* word = known == words_.end() ? nullptr : &known->second;
-    std::size_t reached_before = anywhere_.size();
-    reached->clear();
-    for (NodeId node : *current) step(node, word, *reached);
-    for (std::size_t i = 0; i < reached_before; ++i) step(anywhere_[i], word, *reached);
-    std::swap(current, reached);
+    const NodeSet entered_before = anywhere;
+    for (NodeId node : current) step(node, word, reached, anywhere);
+    for (NodeId node : entered_before) step(node, word, reached, anywhere);
+    current = std::exchange(reached, NodeSet{current.first});
   }
-  for (NodeId node : *current) nodes_[node].destinations.append_to(out);
-  for (NodeId node : anywhere_) nodes_[node].destinations.append_to(out);
+  for (NodeId node : current) nodes_[node].destinations.append_to(out);
+  for (NodeId node : anywhere) nodes_[node].destinations.append_to(out);
 }
 
-void TopicExchange::step(NodeId from, const Word* word, NodeSet& reached) const {
+void TopicExchange::step(NodeId from, const Word* word, NodeSet& reached, NodeSet& anywhere) const {
   const Node& node = nodes_[from];
   if (node.star != kNone) {
-    reached.push_back(node.star);
-    enter_hash_children(node.star);
+    reached.add(node.star);
+    enter_hash_children(node.star, anywhere);
   }
   if (!word || node.literal_children == 0) return;
   if (auto child = edges_.find(edge(from, word->id)); child != edges_.end()) {
-    reached.push_back(child->second);
-    enter_hash_children(child->second);
+    reached.add(child->second);
+    enter_hash_children(child->second, anywhere);
   }
 }
 
-void TopicExchange::enter_hash_children(NodeId node) const {
+void TopicExchange::enter_hash_children(NodeId node, NodeSet& anywhere) const {
   for (NodeId hash = nodes_[node].hash; hash != kNone; hash = nodes_[hash].hash) {
     if (nodes_[hash].entered_in == match_number_) return;
     nodes_[hash].entered_in = match_number_;
-    anywhere_.push_back(hash);
+    anywhere.add(hash);
   }
 }
 

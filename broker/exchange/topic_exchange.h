@@ -56,7 +56,15 @@ class TopicExchange final : public BindingIndex {
     WordId id = 0;
     std::uint32_t edges = 0;  // the word is forgotten with the last of them
   };
-  using NodeSet = std::vector<NodeId>;
+  // Nodes that match() has found. It has room for all nodes, and is small enough for registers.
+  struct NodeSet {
+    NodeId* first;
+    NodeId* last = first;
+
+    NodeId* begin() const { return first; }
+    NodeId* end() const { return last; }
+    void add(NodeId node) { *last++ = node; }
+  };
 
   static std::uint64_t edge(NodeId parent, WordId word) {
     return std::uint64_t{parent} << 32 | word;
@@ -69,9 +77,9 @@ class TopicExchange final : public BindingIndex {
   void remove_literal_edge(NodeId parent, std::string_view word);
   NodeId allocate_node();
 
-  // '#' below `node` may stand for nothing: puts it (and '#' below that) into `anywhere_`.
-  void enter_hash_children(NodeId node) const;
-  void step(NodeId from, const Word* word, NodeSet& reached) const;
+  // '#' below `node` may stand for nothing: puts it (and '#' below that) into `anywhere`.
+  void enter_hash_children(NodeId node, NodeSet& anywhere) const;
+  void step(NodeId from, const Word* word, NodeSet& reached, NodeSet& anywhere) const;
 
   std::vector<Node> nodes_;
   std::vector<NodeId> free_nodes_;
@@ -80,9 +88,7 @@ class TopicExchange final : public BindingIndex {
   std::vector<WordId> free_words_;
   WordId next_word_ = 0;
   mutable std::uint32_t match_number_ = 0;
-  // Only match() uses these sets. They are members so that it does not allocate.
-  mutable NodeSet one_, other_;  // They take turns to hold the nodes that a word leads to.
-  mutable NodeSet anywhere_;     // These are '#' nodes, which also swallow every further word.
+  mutable std::vector<NodeId> room_;  // For the three node sets of match().
 };
 
 }  // namespace coney

@@ -8,8 +8,18 @@ namespace coney {
 
 void ChannelTraffic::published(const std::shared_ptr<const ExchangeRecord>& exchange,
                                std::span<const QueueId> queues, std::uint64_t messages) {
-  add(exchange, {}, messages);
+  if (exchange != latest_.exchange) {
+    add_latest();
+    latest_.exchange = exchange;
+    add(exchange, {}, 0);  // The total takes its place before the queues can fill the table.
+  }
+  latest_.messages += messages;
   for (const QueueId queue : queues) add(exchange, queue, messages);
+}
+
+void ChannelTraffic::add_latest() {
+  const PublishTraffic latest = std::exchange(latest_, {});
+  if (latest.exchange) add(latest.exchange, {}, latest.messages);
 }
 
 void ChannelTraffic::add(const std::shared_ptr<const ExchangeRecord>& exchange, QueueId queue,
@@ -31,6 +41,7 @@ DeliveryCounters& ChannelTraffic::find(QueueId queue) {
 }
 
 TrafficUpdate ChannelTraffic::take(ChannelId id) {
+  add_latest();
   TrafficUpdate update{id, {}, {}};
   update.publishes.reserve(publishes_.size());
   for (auto& [way, traffic] : publishes_) update.publishes.push_back(std::move(traffic));

@@ -52,9 +52,11 @@ class ChannelTraffic {
   };
   void add(const std::shared_ptr<const ExchangeRecord>& exchange, QueueId queue,
            std::uint64_t messages);
+  void add_latest();
   DeliveryCounters& find(QueueId queue);
 
   boost::unordered_flat_map<Way, PublishTraffic, Hash> publishes_;
+  PublishTraffic latest_;  // The total of the latest exchange, which is not in publishes_ yet.
   std::unordered_map<QueueId, DeliveryCounters, Hash> deliveries_;
   QueueId last_queue_;
   DeliveryCounters* last_ = &not_noted_;  // of last_queue_
