@@ -457,10 +457,12 @@ void RaftGroup::members_committed(RaftIndex index, const RaftEntry& entry, Milli
 
 void RaftGroup::send(RaftMessage message, Milliseconds now) {
   // libraft rejects entries from an earlier term with the index that precedes them. At the start of
-  // the log that index is 0, which means success, up to a last index that libraft has not set.
-  const bool late = received_ && received_->term < term();
-  if (late && message.kind == kEngineAppendResult && message.rejected == 0) return;
-  if (late && message.kind == kEngineAppendResult) message.index = 0;
+  // the log that index is 0, which means success, up to a last index that libraft has not set. The
+  // answer is still needed, because a non-voter has no other way to tell the leader of its term.
+  if (received_ && received_->term < term() && message.kind == kEngineAppendResult) {
+    message.rejected = std::max<RaftIndex>(message.rejected, 1);
+    message.index = 0;
+  }
   if (message.kind == kEngineAppendResult && promise_) add_promise(message);
   message.to = MemberId{message.peer};
   message.leader_time = message.kind == kEngineAppendResult ? leader_time_ : now;

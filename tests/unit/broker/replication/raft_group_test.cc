@@ -330,8 +330,9 @@ TEST(MemberOfThree, NoticesNewerEntriesInPlaceOfThoseInItsSnapshot) {
   EXPECT_THROW(group.receive(append, 2), RaftContradiction);
 }
 
-// An acceptance would count as having all that the answer's index says.
-TEST(MemberOfThree, RefusesLateEntriesFromTheBeginning) {
+// An acceptance would count as having all that the answer's index says. Without any answer, a
+// leader would never learn that a non-voter has a newer term.
+TEST(MemberOfThree, RefusesLateEntriesFromTheBeginningAndNamesItsTerm) {
   Words words;
   GroupStart start =
       bootstrap_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}});
@@ -342,7 +343,11 @@ TEST(MemberOfThree, RefusesLateEntriesFromTheBeginning) {
   late.from = MemberId{1};
   late.term = 3;
   group.receive(late, 1);
-  for (const RaftMessage& answer : group.take_output().messages) EXPECT_NE(answer.rejected, 0U);
+  const auto answers = group.take_output().messages;
+  ASSERT_EQ(answers.size(), 1U);
+  EXPECT_NE(answers[0].rejected, 0U);
+  EXPECT_EQ(answers[0].index, 0U);
+  EXPECT_EQ(answers[0].term, 5U);
 }
 
 }  // namespace
