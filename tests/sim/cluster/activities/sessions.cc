@@ -171,8 +171,12 @@ void call_by_direct_reply(World& world, Dice& dice) {
     for (const std::string request : {"one", "two", "three"}) {
       caller.publish({.routing_key = name}, {.reply_to = kReplyTo}, request);
       caller.serve(now());
-      server.serve(now() + 500ms);
-      const bool is_answered = caller.serve(now() + 500ms, [&] { return reply == request; });
+      // The request and the reply may each wait behind a backlog on a slow link.
+      bool is_answered = false;
+      for (int tries = 10; tries != 0 && !is_answered; --tries) {
+        server.serve(now() + 500ms);
+        is_answered = caller.serve(now() + 500ms, [&] { return reply == request; });
+      }
       if (!is_answered && world.is_calm_since(began)) violate(8, "a direct reply does not come");
     }
     if (address.empty()) return;
