@@ -310,7 +310,7 @@ void Link::add(Parcel message) {
   std::ranges::move(message, std::back_inserter(unwritten_));
 }
 
-// Encrypts the next bytes if necessary. Returns false while a write is under way.
+// Encrypts the next bytes if necessary. Returns false if there are none, or a write is under way.
 bool Link::has_bytes_to_write() {
   if (writes_ || state_ == State::kClosed) return false;
   if (tls_ && encrypted_.empty()) {

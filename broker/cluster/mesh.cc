@@ -125,7 +125,7 @@ class Mesh::Impl final : public LinkOwner {
   std::string last_stranger_;       // Why the last unauthenticated link was closed.
   unsigned ticks_ = 0;
   std::thread thread_;
-  bool runs_ = false;
+  bool runs_ = false;  // From start() to stop(). Guarded by loop_mutex().
 
   std::mutex mutex_;
   std::vector<Outgoing> outgoing_;  // guarded by mutex_
