@@ -111,8 +111,18 @@ void DeadLetterPublisher::keep(const Source& from, DeadLetter letter) {
   } else {
     const QueuePosition place = make_pending().add(dead, facts, from.letters != nullptr);
     if (from.letters) from.letters->published(place, dead, {});
+    if (from.letters && letter.kept) return release_when_synced(from, letter.position);
   }
   if (letter.kept) from.core.release_dead(letter.position);
+}
+
+// Releasing the message may delete its segment file at once, so the log has to have the dead letter
+// first. A replicated queue needs no such wait, because it deletes nothing before the commit.
+void DeadLetterPublisher::release_when_synced(const Source& from, QueuePosition position) {
+  unanswered_.emplace(position, 1);
+  from.journal.call_when(Durability::kFsync, [&host = from.host, id = from.id, position](bool) {
+    host.answer_dead_letter(id, position, id, true);
+  });
 }
 
 void DeadLetterPublisher::send_pending(const Source& from) {

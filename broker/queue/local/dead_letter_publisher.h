@@ -66,6 +66,7 @@ class DeadLetterPublisher {
 
  private:
   void keep(const Source& from, DeadLetter letter);
+  void release_when_synced(const Source& from, QueuePosition position);
   void send_pending(const Source& from);
   bool must_pause(const Source& from);
   void send_once(const Source& from, DeadLetter letter);
