@@ -61,15 +61,15 @@ PendingLetters& DeadLetterPublisher::make_pending() {
 
 void DeadLetterPublisher::send(const Source& from) {
   const bool must_arrive = from.core.settings().dead_letters_must_arrive();
-  for (DeadLetter& letter : std::exchange(letters_, {})) {
-    must_arrive ? keep(from, std::move(letter)) : send_once(from, std::move(letter));
+  for (const DeadLetter& letter : std::exchange(letters_, {})) {
+    must_arrive ? keep(from, letter) : send_once(from, letter);
   }
   if (pending_) send_pending(from);
 }
 
 // ---- at most once ----
 
-void DeadLetterPublisher::send_once(const Source& from, DeadLetter letter) {
+void DeadLetterPublisher::send_once(const Source& from, const DeadLetter& letter) {
   std::vector<QueueId> queues;
   MessageRef dead;
   const Vhost* vhost = nullptr;
@@ -101,7 +101,7 @@ void DeadLetterPublisher::arrived(QueueCore& core, QueuePosition position, Queue
 // ---- at least once ----
 
 // The message is logged as a pending dead letter before the queue releases it.
-void DeadLetterPublisher::keep(const Source& from, DeadLetter letter) {
+void DeadLetterPublisher::keep(const Source& from, const DeadLetter& letter) {
   const MessageRef dead = after_death(*letter.message, death_of(from, letter.reason));
   const MessageFacts facts = facts_of(letter.facts);
   if (from.group) {

@@ -65,11 +65,11 @@ class DeadLetterPublisher {
   void tell_of_room(QueueHost& host);
 
  private:
-  void keep(const Source& from, DeadLetter letter);
+  void keep(const Source& from, const DeadLetter& letter);
   void release_when_synced(const Source& from, QueuePosition position);
   void send_pending(const Source& from);
   bool must_pause(const Source& from);
-  void send_once(const Source& from, DeadLetter letter);
+  void send_once(const Source& from, const DeadLetter& letter);
 
   std::vector<DeadLetter> letters_;
   // The number of answers that are missing.
