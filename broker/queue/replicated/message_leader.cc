@@ -15,6 +15,7 @@ void MessageLeader::stop_leading() {
   unserved_since_ = UINT64_MAX;
   consumers_.clear();
   got_.clear();
+  browses_.clear();
   latest_ = 0;
 }
 
@@ -115,6 +116,7 @@ void MessageLeader::detach(const ProxyId& proxy) {
 // proxy repeats them when it attaches again.
 void MessageLeader::give_back(NodeNumber node, Settlement how) {
   queue_.drop_calls_from(node);
+  std::erase_if(browses_, [node](const Browse& each) { return each.proxy.node == node; });
   for (const ConsumerKey& key : queue_.core().consumers()) {
     if (LeaderConsumers::node_of(key) == node && queue_.core().cancel(key)) queue_.used();
   }
@@ -185,15 +187,23 @@ void MessageLeader::subscribe(const ProxyId& proxy, SubscribeCall& call, QueueAn
   horizon_.plan();
 }
 
+void MessageLeader::answer_browses() {
+  assert(replica_.serves());
+  for (const Browse& browse : std::exchange(browses_, {})) {
+    const auto then = [this, proxy = browse.proxy, number = browse.number](BrowseSlice slice) {
+      replica_.send(proxy, CallAnswer{number, encode_slice(std::move(slice))});
+      queue_.host().end_turn_later(queue_.id());
+    };
+    queue_.browse(browse.call, lifetime_.guard(then));
+  }
+}
+
 void MessageLeader::call(const ProxyId& proxy, const CallRequest& request) {
   auto decoded = decode_call(*request.call);
   if (!decoded) return;
   if (const auto* browse = std::get_if<BrowseCall>(&*decoded)) {
-    const auto then = [this, proxy, number = request.number](BrowseSlice slice) {
-      replica_.send(proxy, CallAnswer{number, encode_slice(std::move(slice))});
-      queue_.host().end_turn_later(queue_.id());
-    };
-    return queue_.browse(*browse, lifetime_.guard(then));
+    browses_.push_back({proxy, request.number, *browse});
+    return queue_.request_end_turn();
   }
   QueueCall& call = std::get<QueueCall>(*decoded);
   if (auto* wanted = std::get_if<SubscribeCall>(&call)) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <vector>
 
 #include "broker/queue/interfaces/lifetime.h"
 #include "broker/queue/local/message_queue.h"
@@ -26,7 +27,7 @@ class MessageLeader final : public LeaderQueue {
 
   // ---- LeaderQueue ----
   void prepare_handover() override { horizon_.prepare_handover(); }
-  bool is_idle() override { return queue_.is_idle(); }
+  bool is_idle() override { return queue_.is_idle() && browses_.empty(); }
   Judgement judge(const PublishRequest& publish) override;
   void taken(QueuePosition position) override;
   bool prepare_to_attach(const AttachRequest& request) override;
@@ -42,9 +43,18 @@ class MessageLeader final : public LeaderQueue {
                const MessageFacts& facts, const MessageRef& message);
   // A client of `node` holds the message without a consumer.
   void note_held(QueuePosition position, NodeNumber node) { got_.emplace(position, node); }
+  // Call this right after the lease was checked. A leader that was paused may have a successor, and
+  // a deletion that relied on its outdated messages would leave some behind.
+  void answer_browses();
   void stop_leading();
 
  private:
+  struct Browse {
+    ProxyId proxy;
+    Sequence number = 0;
+    BrowseCall call;
+  };
+
   bool has_left(QueuePosition position);
   bool holds(NodeNumber node, QueuePosition position);
   void give_back(NodeNumber node, Settlement how);
@@ -62,6 +72,7 @@ class MessageLeader final : public LeaderQueue {
   std::uint64_t unserved_since_ = UINT64_MAX;
   std::map<QueuePosition, NodeNumber> got_;  // Messages that are held without a consumer.
   QueuePosition latest_ = 0;                 // The highest position that was delivered.
+  std::vector<Browse> browses_;
   Lifetime lifetime_;
 };
 

@@ -149,6 +149,7 @@ void MessageReplica::end_turn() {
   queue_.end_turn_begins();
   replica_.end_turn();
   if (has_news_) tell_of_commits();
+  if (replica_.serves()) leader_.answer_browses();
 }
 
 // ---- commits ----

@@ -254,7 +254,6 @@ void QueueProxy::browse(const BrowseCall& call, BrowseThen then) {
     for (BrowsedMessage& message : slice.messages) see_from(here, message.consumer);
     show(std::move(slice));
   };
-  if (leads_here() && !has_stepped_down()) return local_.queue()->browse(call, std::move(then));
   calls_.browse(call, std::move(then));
 }
 

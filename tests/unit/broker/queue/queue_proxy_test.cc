@@ -445,6 +445,21 @@ TEST_F(QueueProxyTest, AReplicaThatWasDroppedMakesNoMajorityWithOneThatMissedIt)
   EXPECT_EQ(ask(1, CountCall{}).messages, 1U);
 }
 
+TEST_F(QueueProxyTest, ALeaderThatWasPausedDoesNotShowItsOutdatedMessages) {
+  lose(1);
+  wait(4000);
+  publish(2, "a");
+  run();
+  node(1).is_up = true;
+  std::optional<std::size_t> shown;
+  node(1).queue->browse({}, [&shown](const BrowseSlice& slice) { shown = slice.messages.size(); });
+  turn(node(1));
+  EXPECT_EQ(shown, std::nullopt);
+  bring_back(1);
+  wait(1000);
+  EXPECT_EQ(shown, 1U);
+}
+
 TEST_F(QueueProxyTest, AFormerLeaderLeavesBrowsingToTheNextOne) {
   set_reachable(1, false);
   wait(4000);
