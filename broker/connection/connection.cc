@@ -113,7 +113,6 @@ void Connection::on_readable() {
   shard_->count_read(result.bytes);
   counters_.recv_oct += result.bytes;
   ++counters_.recv_cnt;
-  changed();
   // What other shards sent before these bytes were read is applied before they are parsed: the
   // client may have sent them because of it.
   parsing_ = true;
@@ -193,6 +192,7 @@ void Connection::go_on() {
 }
 
 void Connection::parse(std::string_view bytes) {
+  changed();       // Statistics may have been collected since the bytes were read.
   if (parsing_) {  // an answer came while a frame is being handled: the loop below goes on
     unparsed_.append(bytes);
     return;

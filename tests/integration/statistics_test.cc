@@ -201,6 +201,24 @@ TEST_F(StatisticsTest, WhoAsksIsToldOfClientsAtOnce) {
   EXPECT_EQ(collector_.queue("q").gauges.messages_ready, 1u);
 }
 
+// The shard's inbox always holds a request for statistics, as long as `asker` lives.
+void keep_asking(Shard& shard, const std::weak_ptr<int>& asker) {
+  if (asker.expired()) return;
+  std::vector<Mail> mail;
+  mail.emplace_back(TellStatsMail{[] {}});
+  mail.emplace_back(TaskMail{[&shard, asker] { keep_asking(shard, asker); }});
+  shard.deliver_mail(mail);
+}
+
+TEST_F(StatisticsTest, APublishIsCountedAlthoughStatisticsAreCollectedBetweenItsReadAndItsParse) {
+  Client client(broker_.port());
+  const auto asker = std::make_shared<int>();
+  for (Shard* shard : broker_.server().context().shards) keep_asking(*shard, asker);
+  client.publish("", "nowhere", "x");
+  client.write_out();
+  EXPECT_TRUE(becomes_true([&] { return !collector_.unroutable().empty(); }));
+}
+
 TEST_F(StatisticsTest, PublishesAreToldByExchangeAndQueue) {
   Client client(broker_.port());
   for (const char* queue : {"a", "b"}) {
