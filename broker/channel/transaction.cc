@@ -9,10 +9,8 @@
 namespace coney {
 namespace {
 
-bool removes(const Unacked& delivery, Settlement settlement) {
-  return !delivery.stream &&
-         (settlement == Settlement::kAcknowledge || settlement == Settlement::kReject ||
-          settlement == Settlement::kDiscard);
+bool takes_out(const Unacked& delivery, Settlement settlement) {
+  return !delivery.stream && removes(settlement);
 }
 
 }  // namespace
@@ -67,7 +65,7 @@ void Transaction::on(const amqp::TxCommit&) {
 bool Transaction::removes_lost_message() {
   return std::ranges::any_of(uncommitted_.settled, [this](const auto& each) {
     const Unacked& delivery = *unacked_.find(each.first);
-    return delivery.is_lost() && removes(delivery, each.second);
+    return delivery.is_lost() && takes_out(delivery, each.second);
   });
 }
 
@@ -77,7 +75,7 @@ void Transaction::announce_removals(const Uncommitted& work) {
   std::map<QueueId, FlushCall> calls;
   for (const auto& [tag, settlement] : work.settled) {
     const Unacked& delivery = *unacked_.find(tag);
-    if (node_of(delivery.queue.shard) != NodeNumber{} || !removes(delivery, settlement)) continue;
+    if (node_of(delivery.queue.shard) != NodeNumber{} || !takes_out(delivery, settlement)) continue;
     calls[delivery.queue].positions.push_back(delivery.position);
   }
   unflushed_ += calls.size();

@@ -38,7 +38,7 @@ void LeaderSession::settle(QueuePosition first, std::uint64_t count, Settlement 
     settlements_.push_back({next_settlement_++, run.first, run.last - run.first + 1, how,
                             more || &run != &runs.back()});
     send(settlements_.back());
-    flushes_.settled(run, committed_settlements_ + settlements_.size());
+    flushes_.settled(run, how, committed_settlements_ + settlements_.size());
   }
 }
 

@@ -12,12 +12,13 @@ void PendingFlushes::add(Sequence call, std::span<const QueuePosition> positions
   flush.unsettled = flush.is_settled.size();
 }
 
-void PendingFlushes::settled(PositionRange run, std::uint64_t settlement) {
+void PendingFlushes::settled(PositionRange run, Settlement how, std::uint64_t settlement) {
   for (Flush& flush : flushes_) {
     if (flush.unsettled == 0) continue;
     const auto end = flush.is_settled.upper_bound(run.last);
     for (auto each = flush.is_settled.lower_bound(run.first); each != end; ++each) {
       if (std::exchange(each->second, true)) continue;
+      if (!removes(how)) flush.outcome.is_whole = false;
       --flush.unsettled;
       flush.last_settlement = settlement;
     }

@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "broker/replication/settlement.h"
 #include "persistence/groups/queue_operations.h"
 
 namespace coney {
@@ -20,8 +21,9 @@ class PendingFlushes {
 
   // The settlements of these messages are to follow. REQUIRES: there is at least one.
   void add(Sequence call, std::span<const QueuePosition> positions);
-  // These messages are in the proxy's settlement with this number.
-  void settled(PositionRange run, std::uint64_t settlement);
+  // These messages are in the proxy's settlement with this number. A flush fails if one of its
+  // messages is requeued first, which a client can do with the tag of an earlier delivery.
+  void settled(PositionRange run, Settlement how, std::uint64_t settlement);
   // The queue has given the message to another client.
   void lost(QueuePosition position);
   // Removes and returns the flushes that have failed, and those whose settlements all have a number

@@ -14,4 +14,10 @@ enum class Settlement : std::uint8_t {
   kReturnUnseen,  // the message never reached the client
 };
 
+// Returns whether the message leaves the queue.
+constexpr bool removes(Settlement how) {
+  return how == Settlement::kAcknowledge || how == Settlement::kReject ||
+         how == Settlement::kDiscard;
+}
+
 }  // namespace coney

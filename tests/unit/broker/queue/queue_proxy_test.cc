@@ -727,6 +727,16 @@ class AckInATransaction : public QueueNodes {
   std::optional<QueueStatus> status_;
 };
 
+TEST_F(AckInATransaction, FailsIfTheTagOfAnEarlierDeliveryRequeuesTheMessageFirst) {
+  const QueuePosition position = node(2).host.delivered.at(0).position;
+  const auto then = [this](const QueueAnswer& answer) { status_ = answer.status; };
+  node(2).queue->call(FlushCall{{position}}, {.then = then});
+  node(2).queue->settle(position, 1, Settlement::kRequeue, false);
+  node(2).queue->settle(position, 1, Settlement::kAcknowledge, false);
+  run();
+  EXPECT_EQ(status_, QueueStatus::kTakenBack);
+}
+
 TEST_F(AckInATransaction, IsAnsweredWhenTheNextLeaderHasCommittedIt) {
   lose(1);
   commit();
