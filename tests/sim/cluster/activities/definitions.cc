@@ -130,11 +130,12 @@ void manage_object(Administrator& administrator, const Kind& kind, Dice& dice) {
   if (is_spoilt) spoil(body, dice);
   const bool is_created = administrator.create(kind.path, body);
   if (is_created && is_spoilt) administrator.forget(kind.path);  // It may not be durable.
-  if (is_created && dice.one_in(4)) {
-    administrator.request("PUT", kind.path, administrator.parse(kind.body));
-  }
+  // A request that has failed may still be carried out, even after the removal.
+  const bool may_come_late =
+      is_created && dice.one_in(4) &&
+      !administrator.request("PUT", kind.path, administrator.parse(kind.body));
   if (is_created && dice.one_in(2)) administrator.remove(kind.path);
-  if (!kind.can_be_read) administrator.forget(kind.path);
+  if (!kind.can_be_read || may_come_late) administrator.forget(kind.path);
 }
 
 void manage_binding(Administrator& administrator, Dice& dice) {
