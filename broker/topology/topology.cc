@@ -76,6 +76,7 @@ class Topology::Thread {
   };
 
   void run();
+  bool is_stopping();
   bool step();
   void take_remote_requests();
   bool is_overdue(const Submitted& one) const;
@@ -182,6 +183,11 @@ bool Topology::Thread::catch_up() {
   return has_caught_up_;
 }
 
+bool Topology::Thread::is_stopping() {
+  std::lock_guard lock(mutex_);
+  return stopping_;
+}
+
 bool Topology::Thread::finds_all_queues() {
   log_->work();
   if (apply_news()) reconcile();
@@ -238,9 +244,10 @@ bool Topology::Thread::step() {
   // A client that gets an answer may go on with another node.
   if (batch_ && is_current && !log_->is_everywhere()) return false;
   if (batch_) send_answers();
-  if (is_current) reconcile();
+  // Without a majority, these two would take turns at waiting, and the thread would never end.
+  if (is_current && !is_stopping()) reconcile();
   if (open_) return false;
-  if (ChangeLog::Clock::now() >= try_again_at_) {
+  if (ChangeLog::Clock::now() >= try_again_at_ && !(has_timed_out_ && is_stopping())) {
     std::ranges::move(std::exchange(postponed_, {}), std::back_inserter(waiting_));
   }
   take_remote_requests();
