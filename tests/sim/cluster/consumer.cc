@@ -45,7 +45,10 @@ void Consumer::check_offset(const Delivery& delivery, MessageId id) {
   if (is_filtered && filter_value_of(id) != "rare") {
     violate(11, "{} delivers message {} against the filter", queue_.name, id);
   }
-  const bool may_skip = queue_.may_drop || is_filtered || (!options_.first_offset && expected == 0);
+  // A message that was refused because of a failed write has used up an offset all the same.
+  const bool may_have_holes = queue_.was_single && world_.has_failed_writes && world_.has_restarted;
+  const bool may_skip =
+      queue_.may_drop || is_filtered || may_have_holes || (!options_.first_offset && expected == 0);
   if (offset < expected || (offset > expected && !may_skip)) {
     violate(offset < expected ? 3 : 2, "{} delivers offset {} in place of {}", queue_.name, offset,
             expected);
