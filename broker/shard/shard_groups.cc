@@ -54,6 +54,11 @@ void ShardGroups::put(QueueProxy& proxy) {
   }
 }
 
+void ShardGroups::put_elsewhere(StoredQueueId stored, ShardId shard) {
+  elsewhere_[stored] = shard;
+  for (GroupForwardMail& each : early_.take(stored)) shard_.post(shard, std::move(each));
+}
+
 void ShardGroups::remove(const Queue& queue) {
   if (find(queue.stored_id()) != &queue) return;
   queues_.erase(queue.stored_id());

@@ -25,7 +25,7 @@ class ShardGroups final : public GroupLinks {
   void remove(const Queue& queue);
   QueueProxy* find(StoredQueueId stored) const;
   // Notes that the queue lives on another shard of this node.
-  void put_elsewhere(StoredQueueId stored, ShardId shard) { elsewhere_[stored] = shard; }
+  void put_elsewhere(StoredQueueId stored, ShardId shard);
   void forget_elsewhere(StoredQueueId stored) { elsewhere_.erase(stored); }
   void receive(NodeNumber from, const GroupMail& mail, const Payload& batch);
   void link_changed(NodeNumber node, bool is_linked);

@@ -98,6 +98,15 @@ void Shard::replicate(QueueId id) {
   if (!QueueFactory::may_replicate(*queue, known->settings->type)) {
     return run_after(kUntilReplicated, [this, id] { replicate(id); });
   }
+  // The shard that the other nodes address may not have got the change yet, and would drop their
+  // answers to the new leader.
+  Shard* const addressed =
+      server_.shards[shard_of_replicated(known->stored_id, server_.shards.size())];
+  if (addressed != this) {
+    addressed->deliver_task([addressed, stored = known->stored_id, here = id_] {
+      addressed->groups().put_elsewhere(stored, here);
+    });
+  }
   auto made = QueueFactory(*this, *storage_, groups_.get()).replicate(queues_.take(id), *known);
   QueueProxy& proxy = *made;
   queues_.put(std::move(made));
