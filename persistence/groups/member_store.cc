@@ -8,6 +8,7 @@
 #include <random>
 #include <string>
 
+#include "persistence/definitions/database_log.h"
 #include "persistence/definitions/sqlite.h"
 #include "persistence/fields.h"
 
@@ -203,6 +204,7 @@ MemberId draw_member(NodeNumber number) {
 }
 
 StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesystem::path& path) {
+  if (auto written = sqlite::write_log_again(path, nullptr); !written) return written.error();
   auto database = Database::open(path, nullptr);
   if (!database) return database.error();
   const auto wrong = [&path](std::string text) {
