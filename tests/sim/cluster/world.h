@@ -75,7 +75,8 @@ struct World {
 
   Condition disturbed;
   Condition removing_members;
-  Condition flooded;  // A large backlog is being published, which can fill links and logs.
+  Condition flooded;       // A large backlog is being published, which can fill links and logs.
+  Time slow_confirm_at{};  // When a publisher had last waited more than half a second.
   unsigned disturbances = 0;
   bool has_restarted = false;
   bool has_restored_most_disks = false;

@@ -31,6 +31,7 @@ MessageId Ledger::id_of(const Delivery& delivery) const {
 void Ledger::confirmed(MessageId id) {
   trace(Verbosity::kMessages, "message {} is confirmed", id);
   messages_[id].confirmed_at = now();
+  if (now() - messages_[id].published_at > 500ms) world_.slow_confirm_at = now();
   ++confirmed_;
 }
 

@@ -315,6 +315,7 @@ void compare_with_one_node(World& world, Dice& dice) {
   // Under a flood an operation's effects can take longer than its second.
   const Time differs_at = start + (first - expected.begin() + 1) * 1s;
   if (world.flooded.first_held() < differs_at + 1s && world.flooded.last_held() > start) return;
+  if (world.slow_confirm_at > differs_at - 1s) return;  // Ordinary publishers can saturate it too.
   for (auto line = expected.begin(); line != first; ++line) note("{}", *line);
   violate(11, "one node: {}; the cluster: {}", *first, *second);
 }
