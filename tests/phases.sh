@@ -223,7 +223,7 @@ phase_clients() {
 phase_peers() {
   use release
   need procps
-  suites plugins rabbitmq rabbitmqadmin prometheus
+  suites plugins logins rabbitmq rabbitmqadmin prometheus
   suites random --seeds "$CONEY_SEED-$((CONEY_SEED + 99))"
 }
 
@@ -253,7 +253,7 @@ phase_pods() {
   need_helm
   rm -f build/release/coney_*.deb
   package
-  with_client_of_nodes conformance/pods/check.py build/release/coney_*.deb
+  with_python_of nodes conformance/pods/check.py build/release/coney_*.deb
 }
 
 phase_asan() {
@@ -263,7 +263,7 @@ phase_asan() {
 
 phase_nodes-asan() {
   use asan-ubsan coney-crash
-  sanitized suites nodes
+  sanitized suites nodes logins
 }
 
 phase_simulator-asan() {
@@ -279,7 +279,7 @@ phase_tsan() {
 
 phase_nodes-tsan() {
   use tsan coney-crash
-  sanitized suites nodes
+  sanitized suites nodes logins
 }
 
 phase_fuzz() {

@@ -1,6 +1,6 @@
 #include "broker/bridge/dialer.h"
 
-#include <netdb.h>
+#include <netinet/in.h>
 #include <netinet/tcp.h>
 
 #include <filesystem>
@@ -13,17 +13,6 @@
 
 namespace coney {
 namespace {
-
-std::vector<SocketAddress> look_up(const std::string& host, std::uint16_t port) {
-  addrinfo wanted{.ai_socktype = SOCK_STREAM}, *found = nullptr;
-  std::vector<SocketAddress> addresses;
-  if (::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &wanted, &found) != 0)
-    return addresses;
-  for (const addrinfo* each = found; each; each = each->ai_next)
-    addresses.push_back(SocketAddress::from(each->ai_addr));
-  ::freeaddrinfo(found);
-  return addresses;
-}
 
 TlsOptions client_tls_options(const AmqpUri& uri, const Config& config) {
   TlsOptions options = tls_options(config.client_tls);

@@ -58,15 +58,26 @@ bool check_binding(ChannelClient& client, const BindingRecord& binding) {
 
 // Shovels and federation links of this broker have no user. Their parameters are checked instead.
 bool check_event_access(ChannelClient& client, const BindingRecord& binding) {
-  const User* user = client.catalog().find_user(client.user());
-  if (!user ||
-      !is_closed_event_exchange(binding.source, user->record->tags, client.shard().config()))
+  if (client.connection().identity().is_broker() ||
+      !is_closed_event_exchange(binding.source, client.principal().tags(client.catalog()),
+                                client.shard().config()))
     return true;
   client.fail(channel_error(ReplyCode::kAccessRefused,
                             "read access to " + exchange_text(binding.source, binding.vhost) +
                                 " refused for user '" + client.user() +
                                 "': reading events requires the monitoring or administrator tag"));
   return false;
+}
+
+// The topology checks the catalog's topic permissions itself, but must not wait for a backend. Sets
+// Bind::topic_permit. Returns false if the method cannot go on.
+bool check_topic(ChannelClient& client, const BindingRecord& binding, std::optional<bool>& permit) {
+  if (!client.principal().rights) return true;
+  const Exchange* source = client.vhost().find_exchange(binding.source);
+  if (!source && client.connection().put_off()) return false;
+  permit = source && source->record->type == "topic";
+  return !*permit || check_access(client, topic_question(client, Access::kRead, binding.source,
+                                                         binding.routing_key));
 }
 
 // What the client publishes after the answer comes behind the history.
@@ -87,8 +98,10 @@ template <typename Command, typename Answer>
 void change(ChannelClient& client, std::optional<BindingRecord> binding, bool no_wait) {
   if (!binding || !check_binding(client, *binding)) return;
   if (std::is_same_v<Command, Bind> && !check_event_access(client, *binding)) return;
+  std::optional<bool> topic_permit;
+  if (!check_topic(client, *binding, topic_permit)) return;
   client.command(Command{*binding, client.user(), client.id().connection,
-                         client.connection().identity().client_id},
+                         client.connection().identity().client_id, topic_permit},
                  [&client, no_wait, record = *binding](bool existed) {
                    const auto answer = [&client, no_wait] {
                      if (!no_wait) client.send(Answer{});

@@ -22,6 +22,14 @@ void Channel::call(std::string_view bytes, Handler&& handler) {
 void Channel::on_method(std::string_view payload) {
   if (publisher_.receives_content()) return publisher_.interrupt();
   if (publisher_.repeats(payload)) return;
+  handle_method(payload);
+  if (!client_.rights().has_questions()) return;
+  client_.rights().ask([this, method = std::string(payload)] {
+    if (!closing()) on_method(method);
+  });
+}
+
+void Channel::handle_method(std::string_view payload) {
   amqp::Decoder decoder(payload);
   amqp::MethodId id;
   id.class_id = decoder.u16();
@@ -90,12 +98,22 @@ void Channel::confirm_later() {
 
 void Channel::on_header(std::string_view payload) {
   publisher_.on_header(payload);
-  confirm_later();
+  after_content();
 }
 
 void Channel::on_body(std::string_view payload) {
   publisher_.on_body(payload);
+  after_content();
+}
+
+void Channel::after_content() {
   confirm_later();
+  if (!client_.rights().has_questions()) return;
+  client_.rights().ask([this] {
+    if (closing()) return;
+    publisher_.take_message();
+    after_content();
+  });
 }
 
 void Channel::confirm(const ConfirmMail& mail) {

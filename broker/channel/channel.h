@@ -45,7 +45,7 @@ class Channel {
     if (receives_content()) return 0;
     if (const std::size_t acks = settlements_.take_acks(bytes)) return acks;
     const std::size_t taken = publisher_.take_batch(bytes, max_payload);
-    if (taken != 0) confirm_later();
+    if (taken != 0) after_content();
     return taken;
   }
   // A message has begun and is not complete.
@@ -63,6 +63,16 @@ class Channel {
   // It has room for deliveries again.
   void resume_consumers() { consumers_.resume_all(); }
   void forget_route() { publisher_.forget_route(); }
+  // The backend's server is asked again before the next use.
+  void forget_grants() {
+    client_.rights().forget_grants();
+    forget_route();
+  }
+  // The user has a new token.
+  void rights_changed() {
+    forget_route();
+    consumers_.cancel_forbidden();
+  }
   void end_of_turn() { publisher_.send_confirms(); }
   PublishSequence last_sequence() const { return publisher_.last_sequence(); }
   bool take_flush_mark() { return std::exchange(flush_marked_, false); }
@@ -88,6 +98,8 @@ class Channel {
   void call(std::string_view arguments, Handler&& handler);
   void on(const amqp::ChannelFlow&);
   void on(const amqp::ChannelClose&);
+  void handle_method(std::string_view payload);
+  void after_content();
   void confirm_later();
 
   ChannelClient client_;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "broker/channel/channel_host.h"
+#include "broker/channel/channel_rights.h"
 #include "broker/ids.h"
 #include "broker/shard/shard.h"
 #include "broker/stats/stats_event.h"
@@ -27,6 +28,8 @@ class ChannelClient {
   ChannelId id() const { return {connection_.id(), number_}; }
   const std::string& user() const { return connection_.identity().user; }
   const std::string& vhost_name() const { return connection_.identity().vhost; }
+  const Principal& principal() const { return connection_.identity().principal; }
+  ChannelRights& rights() { return rights_; }
   Vhost& vhost();
   // The queue that it has declared last, which methods without a queue's name mean; empty: none.
   const std::string& last_queue() const { return last_queue_; }
@@ -71,6 +74,7 @@ class ChannelClient {
  private:
   ChannelHost& connection_;
   const ChannelNumber number_;
+  ChannelRights rights_{connection_};
   amqp::MethodId method_;
   bool closing_ = false;
   std::string last_queue_;

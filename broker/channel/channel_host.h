@@ -13,6 +13,7 @@
 #include "amqp/field.h"
 #include "amqp/frame.h"
 #include "broker/channel/output_buffer.h"
+#include "broker/login/logins.h"
 #include "broker/message/direct_reply.h"
 #include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/shard/shard.h"
@@ -26,6 +27,7 @@ class Channel;
 // What the client said of itself and what was agreed; complete once the connection is open.
 struct ConnectionIdentity {
   std::string user;
+  Principal principal;  // Of that user, once the login has succeeded.
   std::string vhost;
   SocketAddress client;
   SocketAddress server;
@@ -95,6 +97,8 @@ class ChannelHost : public ShardClient {
   virtual void ask_direct_reply(const DirectReplyAddress& address,
                                 std::function<void(bool)> then) = 0;
   virtual void pause(std::chrono::milliseconds time, std::function<void()> then) = 0;
+  // For questions to a login backend.
+  virtual Suspend suspension() = 0;
 
   // ---- topology commands ----
   // With a chain, further commands may be sent before the answer; see connection/connection.h.

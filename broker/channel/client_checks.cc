@@ -6,25 +6,47 @@
 
 namespace coney {
 
-bool check_access(ChannelClient& client, Access access, std::string_view kind,
-                  std::string_view name) {
-  const std::string_view checked = kind == "exchange" ? permission_name_of_exchange(name) : name;
-  if (client.catalog().allowed(client.user(), client.vhost_name(), access, checked)) return true;
-  if (client.connection().identity().is_broker()) return true;
-  static constexpr std::string_view kNames[] = {"configure", "write", "read"};
-  std::string text(kNames[static_cast<int>(access)]);
-  text.append(" access to ").append(resource_text(kind, checked, client.vhost_name()));
-  text.append(" refused for user '").append(client.user()).append("'");
-  client.fail(channel_error(ReplyCode::kAccessRefused, std::move(text)));
+namespace {
+
+Question resource_question(ChannelClient& client, Access access, std::string_view kind,
+                           std::string_view name) {
+  if (kind == "queue") return {Question::Kind::kQueue, client.vhost_name(), access, name};
+  return {Question::Kind::kExchange, client.vhost_name(), access,
+          permission_name_of_exchange(name)};
+}
+
+}  // namespace
+
+bool check_access(ChannelClient& client, const Question& question) {
+  const std::optional<bool> is_allowed = client.rights().decide(question);
+  if (is_allowed != false) return is_allowed.has_value();
+  client.fail(channel_error(ReplyCode::kAccessRefused,
+                            to_string(question) + " refused for user '" + client.user() + "'" +
+                                client.rights().refusal_detail(question)));
   return false;
 }
 
+bool check_access(ChannelClient& client, Access access, std::string_view kind,
+                  std::string_view name) {
+  return check_access(client, resource_question(client, access, kind, name));
+}
+
 bool check_any_access(ChannelClient& client, std::string_view kind, std::string_view name) {
-  const std::string_view checked = kind == "exchange" ? permission_name_of_exchange(name) : name;
-  const Catalog& catalog = client.catalog();
-  return catalog.allowed(client.user(), client.vhost_name(), Access::kRead, checked) ||
-         catalog.allowed(client.user(), client.vhost_name(), Access::kWrite, checked) ||
-         check_access(client, Access::kConfigure, kind, name);
+  for (const Access access : {Access::kRead, Access::kWrite}) {
+    const auto is_allowed = client.rights().decide(resource_question(client, access, kind, name));
+    if (is_allowed != false) return is_allowed.has_value();
+  }
+  return check_access(client, Access::kConfigure, kind, name);
+}
+
+Question topic_question(ChannelClient& client, Access access, std::string_view exchange,
+                        std::string_view routing_key) {
+  return {Question::Kind::kTopic,
+          client.vhost_name(),
+          access,
+          exchange,
+          routing_key,
+          client.connection().identity().client_id};
 }
 
 bool check_not_default_exchange(ChannelClient& client, std::string_view name) {

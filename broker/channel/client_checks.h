@@ -1,7 +1,9 @@
 #pragma once
 // What methods of several AMQP classes need before they do anything: permissions, what they name,
 // their arguments. Where a check fails the client is told, which closes its channel or connection,
-// and the result is false, null or nothing. Used on the connection's shard.
+// and the result is false, null or nothing. A permission check is also false, without an error, if
+// a login backend has to be asked first: the channel then handles the frame again. Used on the
+// connection's shard.
 
 #include <optional>
 #include <string>
@@ -13,11 +15,15 @@
 
 namespace coney {
 
+bool check_access(ChannelClient& client, const Question& question);
 // `kind`: "queue" or "exchange".
 bool check_access(ChannelClient& client, Access access, std::string_view kind,
                   std::string_view name);
 // For passive declares: any of the three permissions will do.
 bool check_any_access(ChannelClient& client, std::string_view kind, std::string_view name);
+// The question about a routing key of a topic exchange.
+Question topic_question(ChannelClient& client, Access access, std::string_view exchange,
+                        std::string_view routing_key);
 bool check_not_default_exchange(ChannelClient& client, std::string_view name);
 
 // Of a replicated queue.

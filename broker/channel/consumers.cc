@@ -237,6 +237,21 @@ void Consumers::cancelled_by_queue(ConsumerNumber number) {
   remove(number);
 }
 
+void Consumers::cancel_forbidden() {
+  std::vector<ConsumerNumber> forbidden;
+  consumers_.visit([&](const Consumer& consumer) {
+    const Question reads{Question::Kind::kQueue, client_.vhost_name(), Access::kRead,
+                         consumer.queue_name};
+    if (!consumer.direct_reply && client_.rights().find(reads) != true)
+      forbidden.push_back(consumer.number);
+  });
+  for (const ConsumerNumber number : forbidden) {
+    const Consumer& consumer = *find(number);
+    client_.shard().tell(consumer.queue, CancelCall{consumer.key});
+    cancelled_by_queue(number);
+  }
+}
+
 void Consumers::node_lost(NodeNumber node) {
   std::vector<ConsumerNumber> lost;
   consumers_.visit([&](const Consumer& consumer) {

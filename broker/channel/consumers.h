@@ -60,6 +60,8 @@ class Consumers {
   void on(const amqp::BasicCancel& cancel);
   // The queue has cancelled it: the client is told if it wants to know.
   void cancelled_by_queue(ConsumerNumber number);
+  // Cancels the consumers whose queues the user may no longer read.
+  void cancel_forbidden();
   void node_lost(NodeNumber node);
   // The channel ends. `then` runs when auto-delete queues are gone and the function that is
   // returned has been called; without `then` nobody waits for queues.

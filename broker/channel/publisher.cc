@@ -3,13 +3,12 @@
 #include "broker/channel/channel_trace.h"
 #include "broker/channel/client_checks.h"
 #include "broker/channel/content_frames.h"
+#include "broker/login/claimed_user.h"
 #include "broker/message/cc_header.h"
 #include "broker/message/expiration.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
 #include "broker/storage/shard_storage.h"
-#include "broker/topology/claimed_user.h"
-#include "broker/topology/topic_access.h"
 
 namespace coney {
 
@@ -79,6 +78,7 @@ std::size_t Publisher::take_batch(std::string_view bytes, std::uint32_t max_payl
     } else {
       end_batch(batch);
       is_routed ? dispatch(incoming_.take(), {}) : check_and_route();
+      if (client_.rights().has_questions()) return bytes.size() - left.size();
     }
     taken = bytes.size() - left.size();
   }
@@ -110,6 +110,10 @@ bool Publisher::is_permitted() {
       incoming_.oversized() || incoming_.immediate() ||
       incoming_.exchange() != permitted_.exchange->record->name)
     return false;
+  if (permitted_.checks_keys) {
+    return client_.rights().find(topic_question(client_, Access::kWrite, incoming_.exchange(),
+                                                incoming_.routing_key())) == true;
+  }
   return !permitted_.exchange->is_default() ||
          !parse_direct_reply_token(incoming_.routing_key(), client_.shard().server().cluster.self);
 }
@@ -199,13 +203,14 @@ bool Publisher::check_properties(const amqp::PropertyList& list,
 bool Publisher::check_rights(const Exchange& exchange, const amqp::PropertyList& list,
                              std::span<const std::string_view> keys) {
   if (client_.connection().identity().is_broker()) return true;
-  const TopicUser user{client_.user(), client_.connection().identity().client_id};
-  std::optional<ProtocolError> refused;
-  for (const std::string_view key : keys) {
-    refused = check_topic_access(client_.catalog(), user, Access::kWrite, exchange, key);
-    if (refused) break;
+  for (const std::string_view key :
+       keys.first(exchange.record->type == "topic" ? keys.size() : 0)) {
+    // All keys that a backend has to be asked about are noted in one pass.
+    const Question question = topic_question(client_, Access::kWrite, exchange.record->name, key);
+    if (!check_access(client_, question) && client_.closing()) return false;
   }
-  if (!refused) refused = check_claimed_user(client_.catalog(), client_.user(), list);
+  if (client_.rights().has_questions()) return false;
+  auto refused = check_claimed_user(client_.catalog(), client_.principal(), list);
   if (refused) client_.fail(std::move(*refused));
   return !refused;
 }
@@ -239,9 +244,13 @@ void Publisher::route(Exchange& exchange) {
   const bool tracing = catalog.tracing() && vhost.tracing;
   const bool stays = by_keys && requesters.empty() && incoming_.is_plain() && !tracing;
   route_.version = stays ? catalog.version() : 0;
-  if (!tracing && (permitted_.version != catalog.version() || permitted_.exchange != &exchange) &&
-      !catalog.find_topic_permission(client_.user(), vhost.record->name, exchange.record->name)) {
-    permitted_ = {catalog.version(), &vhost, &exchange};
+  if (!tracing && (permitted_.version != catalog.version() || permitted_.exchange != &exchange)) {
+    const ExchangeRecord& record = *exchange.record;
+    const bool checks_keys =
+        record.type == "topic" &&
+        (client_.principal().rights ||
+         catalog.find_topic_permission(client_.user(), record.vhost, record.name));
+    permitted_ = {catalog.version(), &vhost, &exchange, checks_keys};
   }
   MessageRef message = incoming_.take();
   if (tracing) trace_published(client_, *message, keys);

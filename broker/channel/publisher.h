@@ -52,6 +52,9 @@ class Publisher {
   // returns their size. Neighbours that go to the same queues do so together.
   // REQUIRES: !receives_content()
   std::size_t take_batch(std::string_view bytes, std::uint32_t max_payload);
+  // Checks and routes the message that has arrived. If that leaves questions for a login backend,
+  // the message stays, and this has to be called again when they are answered.
+  void take_message();
   void forget_content() { incoming_.reset(); }
   // The counters of an exchange are those of one shard.
   void forget_route() {
@@ -93,11 +96,12 @@ class Publisher {
     std::vector<QueueId> queues;
     std::shared_ptr<ExchangeCounters> exchange;
   };
-  // In this version of the catalog, a plain message may go to this exchange with any routing key.
+  // In this version of the catalog, a plain message may go to this exchange.
   struct Permitted {
     std::uint64_t version = 0;
     const Vhost* vhost = nullptr;
     Exchange* exchange = nullptr;
+    bool checks_keys = false;  // Otherwise, any routing key is allowed.
   };
 
   void fail(ProtocolError error) {
@@ -116,7 +120,6 @@ class Publisher {
   bool begin_another(std::string_view method);
   bool is_permitted();
   bool route_permitted(MessageBatch& batch);
-  void take_message();
   void end_batch(MessageBatch& batch);
   void check_and_route();
   Exchange* find_exchange();

@@ -173,7 +173,7 @@ void declare_queue(ChannelClient& client, QueueRecord record, bool no_wait) {
     if (auto fault = check_server_named(declaration_of(client, record))) {
       return client.fail(*fault);
     }
-    record.name = "amq.gen-" + random_name();
+    record.name = client.rights().keep_name("amq.gen-" + random_name());
   }
   if (!check_access(client, Access::kConfigure, "queue", record.name)) return;
   if (!client.connection().joining_commands() && redeclare_queue(client, record, no_wait)) return;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "amqp/table.h"
+#include "broker/erlang/term.h"
 
 namespace coney {
 
@@ -45,6 +46,7 @@ struct ConfFile {
   std::vector<Diagnostic> warnings;
   std::vector<Diagnostic> errors;
   std::map<std::string, amqp::Table> shovels;  // From advanced.config; see Config::static_shovels.
+  std::map<std::string, erlang::Term> ldap_queries;  // From advanced.config.
 };
 
 // `name` is for messages only.

@@ -15,6 +15,8 @@
 #include <vector>
 
 #include "amqp/table.h"
+#include "broker/config/login_config.h"
+#include "broker/config/tls_config.h"
 #include "broker/log/log_config.h"
 
 namespace coney {
@@ -27,23 +29,6 @@ struct Listener {
   uint16_t port = 0;
 
   bool operator==(const Listener&) const = default;
-};
-
-// `ssl_options.*`, files in PEM.
-struct TlsConfig {
-  enum class Verify : uint8_t { kNone, kPeer };
-
-  std::string ca_certificate_file;
-  std::string certificate_file;
-  std::string key_file;  // empty: the key is in the certificate file
-  std::string key_password;
-  Verify verify = Verify::kNone;
-  bool fail_if_no_peer_certificate = false;
-  int depth = 10;                                              // length of the chain under a CA
-  std::vector<std::string> versions = {"tlsv1.3", "tlsv1.2"};  // tlsv1, tlsv1.1, tlsv1.2, tlsv1.3
-  std::vector<std::string> ciphers;                            // OpenSSL names; empty: its defaults
-
-  bool operator==(const TlsConfig&) const = default;
 };
 
 // `tcp_listen_options.*`; a buffer size that is unset is left to the kernel.
@@ -225,6 +210,7 @@ struct Config {
   std::string anonymous_user;  // empty: ANONYMOUS is refused
   std::string anonymous_password;
   std::vector<std::string> loopback_users = {"guest"};
+  LoginConfig logins;
   DefaultDefinitions defaults;
   VhostDefaults vhost_defaults;
   std::string load_definitions;  // a definitions file, or a directory of them; empty: none

@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "broker/config/erlang_cookie.h"
+#include "broker/config/login_settings.h"
 #include "broker/config/peer_discovery.h"
 #include "broker/transport/tls_ciphers.h"
 #include "persistence/data_directory.h"
@@ -61,6 +62,7 @@ class Finish {
   void run() {
     finish_listeners();
     finish_access();
+    config_.logins = read_login_settings(draft_, std::bind_front(&Finish::fail, this));
     finish_limits();
     finish_node();
     finish_cluster();

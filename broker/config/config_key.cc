@@ -11,30 +11,6 @@ namespace {
 
 constexpr std::string_view kFamily = "**";
 
-// The segments of a key; `\.` is a dot inside of a segment.
-std::vector<std::string> split_key(std::string_view key) {
-  std::vector<std::string> segments(1);
-  for (size_t i = 0; i < key.size(); ++i) {
-    if (key[i] == '\\' && i + 1 < key.size()) {
-      segments.back() += key[++i];
-    } else if (key[i] == '.') {
-      segments.emplace_back();
-    } else {
-      segments.back() += key[i];
-    }
-  }
-  return segments;
-}
-
-std::string escape_segment(std::string_view segment) {
-  std::string escaped;
-  for (const char c : segment) {
-    if (c == '.' || c == '\\') escaped += '\\';
-    escaped += c;
-  }
-  return escaped;
-}
-
 struct SegmentMatch {
   bool matched = false;
   int wildcards = 0;  // a family counts as many
@@ -151,6 +127,29 @@ void for_each_pattern(Visit&& visit) {
 }
 
 }  // namespace
+
+std::vector<std::string> split_key(std::string_view key) {
+  std::vector<std::string> segments(1);
+  for (size_t i = 0; i < key.size(); ++i) {
+    if (key[i] == '\\' && i + 1 < key.size()) {
+      segments.back() += key[++i];
+    } else if (key[i] == '.') {
+      segments.emplace_back();
+    } else {
+      segments.back() += key[i];
+    }
+  }
+  return segments;
+}
+
+std::string escape_segment(std::string_view segment) {
+  std::string escaped;
+  for (const char c : segment) {
+    if (c == '.' || c == '\\') escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
+}
 
 bool ByPosition::operator()(const std::string& left, const std::string& right) const {
   const auto position = [](const std::string& name) {

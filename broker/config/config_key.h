@@ -21,6 +21,7 @@ enum class Section : uint8_t {
   kTls,
   kConnections,
   kAccess,
+  kLogins,
   kDefinitions,
   kLimits,
   kQueues,
@@ -31,10 +32,11 @@ enum class Section : uint8_t {
   kShovels,
   kRefused,
 };
-inline constexpr std::array<std::string_view, 13> kSectionNames = {"Listeners",
+inline constexpr std::array<std::string_view, 14> kSectionNames = {"Listeners",
                                                                    "TLS",
                                                                    "Connections",
                                                                    "Access control",
+                                                                   "Login backends",
                                                                    "Definitions at start",
                                                                    "Limits and alarms",
                                                                    "Queues",
@@ -66,10 +68,14 @@ struct WebDraft {
   HttpLimits limits;
 };
 
+// The values of keys/login_keys.cc, by the segments of their keys.
+using LoginSettings = std::map<std::vector<std::string>, Value>;
+
 // The configuration while it is being put together: what several keys say about one field waits
 // here until finish_config() (config_finish.h) has seen all of them.
 struct ConfigDraft {
   Config config;
+  std::string key;  // The key that is being set.
   bool no_tcp_listeners = false;
   bool no_tls_listeners = false;
   Numbered<Listener> tcp_listeners;
@@ -79,6 +85,8 @@ struct ConfigDraft {
   bool no_loopback_users = false;
   std::map<std::string, bool> loopback_users;
   std::map<std::string, bool> user_tags;
+  LoginSettings login_settings;
+  std::map<std::string, erlang::Term> advanced_queries;  // See LdapConfig::queries.
   ResourceLimit memory_high_watermark;
   ResourceLimit disk_free_limit;
   std::string log_dir;
@@ -118,6 +126,10 @@ std::span<const ConfigKey> config_keys();
 
 // Keys of RabbitMQ that Coney accepts without effect; `$x` is one segment, a last `**` any number.
 std::span<const std::string_view> known_keys_without_effect();
+
+// The segments of a key; `\.` is a dot inside of a segment.
+std::vector<std::string> split_key(std::string_view key);
+std::string escape_segment(std::string_view segment);
 
 struct KeyMatch {
   const ConfigKey* row = nullptr;  // null: known, without effect

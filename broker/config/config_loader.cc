@@ -11,6 +11,7 @@
 #include "broker/config/config_finish.h"
 #include "broker/config/config_key.h"
 #include "broker/config/enabled_plugins.h"
+#include "broker/config/login_settings.h"
 #include "broker/config/rabbitmq_variables.h"
 
 namespace coney {
@@ -31,6 +32,7 @@ class ConfigLoader {
   void add_files(ConfFile files) {
     draft_.config.files = std::move(files.paths);
     draft_.advanced_shovels = std::move(files.shovels);
+    draft_.advanced_queries = std::move(files.ldap_queries);
     append(result_.warnings, std::move(files.warnings));
     append(result_.errors, std::move(files.errors));
     for (const Setting& setting : files.settings) {
@@ -74,6 +76,10 @@ class ConfigLoader {
 
   LoadedConfig finish() {
     finish_config(std::move(draft_), environment_, result_);
+    for (auto& [key, fault] : login_faults_) {
+      const bool matters = is_in_effect(result_.config.logins, key);
+      (matters ? result_.errors : result_.warnings).push_back(std::move(fault));
+    }
     read_enabled_plugins(environment_, result_);
     return std::move(result_);
   }
@@ -84,6 +90,11 @@ class ConfigLoader {
   }
   void fail(std::string where, std::string message) {
     result_.errors.push_back({std::move(where), std::move(message)});
+  }
+  // Whether the fault of a login key matters is known only when all keys have been read.
+  void refuse(const KeyMatch& match, std::string where, std::string message) {
+    if (is_in_effect(LoginConfig{}, match.key)) return fail(std::move(where), std::move(message));
+    login_faults_.push_back({match.key, {std::move(where), std::move(message)}});
   }
   void warn(std::string where, std::string message) {
     result_.warnings.push_back({std::move(where), std::move(message)});
@@ -131,26 +142,31 @@ class ConfigLoader {
     }
     const ConfigKey& row = *match.row;
     if (row.secret && value.starts_with("encrypted:")) {
-      return fail(where, fmt::format("{}: encrypted values are not supported: Coney has no "
-                                     "passphrase to decrypt them; use the plain value or $(<FILE)",
-                                     match.key));
+      return refuse(match, where,
+                    fmt::format("{}: encrypted values are not supported: Coney has no "
+                                "passphrase to decrypt them; use the plain value or $(<FILE)",
+                                match.key));
     }
     if (const std::optional<Value> parsed = parse_value(row.value, value)) {
       result_.settings.push_back({&row, match.key, row.secret ? "" : value, where});
+      draft_.key = match.key;
       return row.set(draft_, match.name, *parsed);
     }
     if (!row.refusal.empty()) {
-      return fail(where, fmt::format("{}{} is not supported: {}", match.key,
-                                     row.secret ? "" : " = " + value, row.refusal));
+      return refuse(match, where,
+                    fmt::format("{}{} is not supported: {}", match.key,
+                                row.secret ? "" : " = " + value, row.refusal));
     }
-    fail(where, fmt::format("{}: {}expected {}", match.key,
-                            row.secret ? "" : fmt::format("'{}' is not valid, ", value),
-                            accepted_values(row.value)));
+    refuse(match, where,
+           fmt::format("{}: {}expected {}", match.key,
+                       row.secret ? "" : fmt::format("'{}' is not valid, ", value),
+                       accepted_values(row.value)));
   }
 
   const Environment& environment_;
   ConfigDraft draft_;
   LoadedConfig result_;
+  std::vector<std::pair<std::string, Diagnostic>> login_faults_;  // by key
 };
 
 std::string first_that_exists(std::initializer_list<std::string> files) {

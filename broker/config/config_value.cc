@@ -178,7 +178,7 @@ bool parse_typed(const ValueRules& rules, std::string_view text, Value& value) {
       return parse_real(text, value.real) && value.real >= static_cast<double>(rules.minimum) &&
              value.real <= static_cast<double>(rules.maximum);
     case ValueType::kText:
-      return !text.empty();
+      return !text.empty() || rules.may_be_empty;
     case ValueType::kChoice:
       return find_choice(rules.choices, text, value.choice);
     case ValueType::kPattern:

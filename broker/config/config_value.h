@@ -39,6 +39,7 @@ struct ValueRules {
   bool infinity = false;          // "infinity" is allowed
   bool unlimited = false;         // With `infinity`: "unlimited" means the same.
   bool none = false;              // "none" is allowed, of which only the text is set
+  bool may_be_empty = false;      // Of a text.
   std::string_view choices = {};  // "a|b|c"
 };
 

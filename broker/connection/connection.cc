@@ -78,10 +78,12 @@ void Connection::continue_tls_handshake() {
   handshake_ = std::make_unique<Handshake>(
       Handshake::Environment{
           shard_->config(), shard_->catalog(), *shard_->server().limits, *shard_->server().live,
-          transport_->peer_identity(), cluster_name(shard_->catalog(), shard_->config()),
+          *shard_->server().logins, transport_->peer_identity(),
+          cluster_name(shard_->catalog(), shard_->config()),
           [this](const auto& refusal) {
             announce_login(*this, transport_->peer_identity() != nullptr, refusal);
-          }},
+          },
+          suspension(), std::bind_front(&Connection::take_outcome, this)},
       identity_);
   state_ = State::kProtocolHeader;
   limit_time(shard_->config().handshake_timeout);
@@ -468,6 +470,7 @@ void Connection::tick(Shard::Clock::time_point now) {
                 : state_ == State::kTlsHandshake ? "TLS handshake timeout"
                                                  : "handshake timeout");
   }
+  if (state_ == State::kRunning && identity_.principal.rights) watch_rights();
   if (state_ != State::kRunning) return;
   if (in_flow_ != 0 && --in_flow_ == 0) {
     held_ = false;  // the queue's node may be gone

@@ -95,6 +95,7 @@ class Connection final : public ChannelHost {
   }
   void ask_direct_reply(const DirectReplyAddress& address, std::function<void(bool)> then) override;
   void pause(std::chrono::milliseconds time, std::function<void()> then) override;
+  Suspend suspension() override;
   void ask_topology(TopologyCommand command, std::shared_ptr<CommandChain> chain,
                     TopologyThen then) override;
   bool joining_commands() const override { return joining_; }
@@ -160,7 +161,6 @@ class Connection final : public ChannelHost {
   // connection_methods.cc: methods, the ends of channels and of the connection
   void handle_connection_method(const amqp::Frame& frame);
   void take_close(std::string_view arguments);
-  void update_secret(std::string_view arguments);
   void handle_method_while_closing(std::string_view payload);
   void handle_channel_frame(const amqp::Frame& frame);
   void handle_channel_method(Channel* channel, const amqp::Frame& frame);
@@ -189,6 +189,10 @@ class Connection final : public ChannelHost {
   void unblock();
   void tell_alarm();
   void enforce_timeouts();
+  // connection_rights.cc
+  void watch_rights();
+  void update_secret(std::string_view arguments);
+  void take_new_secret(const LoginOutcome& outcome);
   // connection_stats.cc
   void changed() {
     if (!listed_) [[unlikely]]

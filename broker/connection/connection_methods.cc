@@ -69,16 +69,6 @@ void Connection::take_close(std::string_view arguments) {
   close_connection(std::move(error), method);
 }
 
-// No mechanism of ours has a secret that ends: it is accepted and not looked at.
-void Connection::update_secret(std::string_view arguments) {
-  constexpr auto& kMethod = amqp::ConnectionUpdateSecret::kMethod;
-  const auto decoded = amqp::decode_arguments<amqp::ConnectionUpdateSecret>(arguments);
-  if (decoded) return send(0, amqp::ConnectionUpdateSecretOk{});
-  ProtocolError error = undecodable(decoded.error(), kMethod);
-  const amqp::MethodId method = error.method;
-  close_connection(std::move(error), method);
-}
-
 void Connection::refuse_unknown_method(amqp::MethodId id) {
   close_connection(connection_error(ReplyCode::kCommandInvalid, "unimplemented method"), id);
 }

@@ -7,7 +7,6 @@
 #include "amqp/methods.h"
 #include "amqp/table.h"
 #include "broker/arguments/erlang_term.h"
-#include "broker/auth/password_hash.h"
 #include "broker/config/config.h"
 #include "broker/config/live_settings.h"
 #include "broker/connection/connection.h"
@@ -261,54 +260,65 @@ HandshakeOutcome Handshake::authenticate(std::string_view response, amqp::Method
     state_ = State::kSecuring;
     return {};
   }
-  const auto refused = log_in(step);
-  environment_.on_login(refused);
-  if (refused) return refuse_login(*refused);
+  auto found = credentials_of(step);
+  if (const auto* fault = std::get_if<std::string>(&found)) return refuse_login(*fault);
+  Credentials& credentials = std::get<Credentials>(found);
+  identity_.user = credentials.user;
+  if (identity_.is_broker()) return end_login({Principal{identity_.user}}, out);
+  const auto later = [this](const LoginOutcome& outcome) {
+    go_on_with([&](std::string& bytes) { return end_login(outcome, bytes); });
+  };
+  auto outcome =
+      environment_.logins.log_in({environment_.config.logins.chain, std::move(credentials),
+                                  environment_.catalog, environment_.suspend},
+                                 later);
+  return outcome ? end_login(std::move(*outcome), out) : HandshakeOutcome{};
+}
+
+void Handshake::go_on_with(const std::function<HandshakeOutcome(std::string& out)>& step) {
+  std::string out;
+  HandshakeOutcome outcome = step(out);
+  const auto go_on = environment_.go_on;  // The call may destroy the original.
+  go_on(std::move(outcome), out);
+}
+
+std::variant<Credentials, std::string> Handshake::credentials_of(const SaslStep& step) const {
+  const Config& config = environment_.config;
+  if (const auto* login = std::get_if<PasswordLogin>(&step)) {
+    if (identity_.is_direct && login->password.empty())
+      return Credentials{login->username, {}, true};
+    return Credentials{login->username, login->password};
+  }
+  if (std::holds_alternative<CertificateLogin>(step)) {
+    std::string user = certificate_user(*environment_.tls_peer, config);  // offers() has looked
+    if (!user.empty()) return Credentials{std::move(user), {}, true};
+    return "the client certificate does not contain the name that ssl_cert_login_from selects";
+  }
+  if (config.anonymous_user.empty()) return "no anonymous user is configured";
+  return Credentials{config.anonymous_user, config.anonymous_password, true};
+}
+
+HandshakeOutcome Handshake::end_login(LoginOutcome outcome, std::string& out) {
+  if (!outcome.principal) return refuse_login(outcome.refusal());
+  // A token could name the broker's own user, for whom no permission is checked.
+  const bool was_broker = identity_.is_broker();
+  identity_.principal = std::move(*outcome.principal);
+  identity_.user = identity_.principal.name;
+  if (identity_.is_broker() && !was_broker) return refuse_login("the user name is reserved");
+  const std::vector<std::string> local = environment_.live.read().loopback_users;
+  if (!was_broker && std::ranges::count(local, identity_.user) != 0 &&
+      !identity_.client.is_loopback()) {
+    return refuse_login("the user may only connect from localhost");
+  }
+  environment_.on_login(std::nullopt);
   send_tune(out);
   state_ = State::kTuning;
   return {};
 }
 
-std::optional<std::string> Handshake::log_in(const SaslStep& step) {
-  const Config& config = environment_.config;
-  std::optional<std::string> refused;
-  if (const auto* login = std::get_if<PasswordLogin>(&step)) {
-    identity_.user = login->username;
-    if (identity_.is_broker()) return std::nullopt;
-    if (!identity_.is_direct || !login->password.empty()) refused = check_password(*login);
-  } else if (std::holds_alternative<CertificateLogin>(step)) {
-    identity_.user = certificate_user(*environment_.tls_peer, config);  // offers() has looked
-    if (identity_.user.empty())
-      refused = "the client certificate does not contain the name that ssl_cert_login_from selects";
-  } else {
-    identity_.user = config.anonymous_user;
-    if (identity_.user.empty()) refused = "no anonymous user is configured";
-  }
-  return refused ? refused : check_user(identity_.user);
-}
-
-std::optional<std::string> Handshake::check_password(const PasswordLogin& login) const {
-  const User* user = environment_.catalog.find_user(login.username);
-  if (!user) return "no such user";
-  if (user->record->password_hash.empty()) return "the user has no password";
-  if (!verify_password(login.password, user->record->password_hash, user->record->hashing)) {
-    return "wrong password";
-  }
-  return std::nullopt;
-}
-
-std::optional<std::string> Handshake::check_user(std::string_view user) const {
-  if (!environment_.catalog.find_user(user)) return "no such user";
-  const std::vector<std::string> local = environment_.live.read().loopback_users;
-  if (std::find(local.begin(), local.end(), user) != local.end() &&
-      !identity_.client.is_loopback()) {
-    return "the user may only connect from localhost";
-  }
-  return std::nullopt;
-}
-
 HandshakeOutcome Handshake::refuse_login(const std::string& why) {
   const SaslMechanism mechanism = sasl_->mechanism();
+  environment_.on_login(why);
   log::warning(log::Category::kConnection, "{}: {} login of user '{}' refused: {}",
                identity_.title(), to_string(mechanism), identity_.user, why);
   if (identity_.authentication_failure_close) {
@@ -350,16 +360,33 @@ HandshakeOutcome Handshake::on_open(std::string_view arguments, std::string& out
   constexpr auto& kMethod = amqp::ConnectionOpen::kMethod;
   const auto open = amqp::decode_arguments<amqp::ConnectionOpen>(arguments);
   if (!open) return close_undecodable(open.error(), kMethod);
-  if (const auto refused = enter_vhost(open->virtual_host)) {
-    return close_with(ReplyCode::kNotAllowed, *refused, kMethod.id);
+  return open_vhost(std::string(open->virtual_host), out);
+}
+
+HandshakeOutcome Handshake::open_vhost(const std::string& vhost, std::string& out) {
+  const std::string address = identity_.client.host();
+  const Question question{.vhost = vhost, .client = address};
+  const auto at_once = identity_.principal.decide_at_once(environment_.catalog, question);
+  const Verdict* answered = permits_.find(question);
+  if (!at_once && !answered && environment_.catalog.find_vhost(vhost)) {
+    const auto again = [this, vhost] {
+      go_on_with([&](std::string& bytes) { return open_vhost(vhost, bytes); });
+    };
+    permits_.ask(environment_.logins, identity_.principal, {question.key()}, environment_.suspend,
+                 again);
+    return {};
   }
-  identity_.vhost = open->virtual_host;
+  const Verdict own = at_once == true || identity_.is_broker() ? Verdict::allowed("") : Verdict{};
+  if (const auto refused = enter_vhost(vhost, answered ? *answered : own)) {
+    return close_with(ReplyCode::kNotAllowed, *refused, amqp::ConnectionOpen::kMethod.id);
+  }
+  identity_.vhost = vhost;
   send(out, amqp::ConnectionOpenOk{});
   return {Next::kOpen, {}, {}, {}};
 }
 
 // Limits come before permissions, as in RabbitMQ. What was counted before a refusal is given back.
-std::optional<std::string> Handshake::enter_vhost(std::string_view name) {
+std::optional<std::string> Handshake::enter_vhost(std::string_view name, const Verdict& verdict) {
   const Vhost* vhost = environment_.catalog.find_vhost(name);
   if (!vhost) return "vhost " + std::string(name) + " not found";
   const User* user = environment_.catalog.find_user(identity_.user);
@@ -371,8 +398,7 @@ std::optional<std::string> Handshake::enter_vhost(std::string_view name) {
   const bool node_counted = limits.add_node_connection(node_limit);
   const bool vhost_counted = node_counted && limits.add_vhost_connection(name, vhost_limit);
   const bool user_counted = vhost_counted && limits.add_user_connection(identity_.user, user_limit);
-  const bool may = identity_.is_broker() || environment_.catalog.has_access(identity_.user, name);
-  if (user_counted && may) return std::nullopt;
+  if (user_counted && verdict.is_allowed()) return std::nullopt;
 
   if (user_counted) limits.remove_user_connection(identity_.user);
   if (vhost_counted) limits.remove_vhost_connection(name);
@@ -380,7 +406,7 @@ std::optional<std::string> Handshake::enter_vhost(std::string_view name) {
   if (!node_counted) return node_limit_text(*node_limit);
   if (!vhost_counted) return vhost_limit_text(name, identity_.user, *vhost_limit);
   if (!user_counted) return user_limit_text(identity_.user, *user_limit);
-  return no_access_text(name, identity_.user);
+  return no_access_text(name, identity_.user) + refusal_detail(identity_.principal, verdict);
 }
 
 void Handshake::release_counts(ConnectionLimits& limits, const ConnectionIdentity& identity) {

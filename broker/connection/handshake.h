@@ -1,8 +1,9 @@
 #pragma once
 // Everything between a connection's first byte and connection.open-ok (spec 1.4, 2.2.4): protocol
 // header, login, tuning, the way into a vhost. Without socket and clock: bytes and methods come in,
-// frames and an outcome go out. Faults are answered with a proper connection.close throughout,
-// except a refused login of a client that does not expect one. Used by the connection's shard.
+// frames and an outcome go out, later if a login backend has to be asked. Faults are answered with
+// a proper connection.close throughout, except a refused login of a client that does not expect
+// one. Used by the connection's shard.
 
 #include <cstdint>
 #include <functional>
@@ -13,6 +14,7 @@
 #include "amqp/field.h"
 #include "broker/auth/sasl.h"
 #include "broker/ids.h"
+#include "broker/login/permits.h"
 #include "broker/topology/protocol_error.h"
 
 namespace amqp {
@@ -51,10 +53,15 @@ class Handshake {
     const Catalog& catalog;
     ConnectionLimits& limits;
     const LiveSettings& live;
+    Logins& logins;
     const PeerIdentity* tls_peer = nullptr;
     std::string cluster_name;
     // Of each attempt; with the reason when it has failed.
     std::function<void(const std::optional<std::string>&)> on_login = [](const auto&) {};
+    // While a backend is asked, the outcome is kMore and no method may come. `go_on` then gets the
+    // real outcome with the bytes to send, and may destroy the handshake.
+    Suspend suspend{};
+    std::function<void(HandshakeOutcome, const std::string& out)> go_on{};
   };
 
   // `identity` has the addresses and the name already; the rest is filled in on the way.
@@ -87,18 +94,20 @@ class Handshake {
 
   void take_client_properties(amqp::Table properties);
   HandshakeOutcome authenticate(std::string_view response, amqp::MethodId method, std::string& out);
-  // Why the login fails, for the log; none when the user is in.
-  std::optional<std::string> log_in(const SaslStep& step);
-  std::optional<std::string> check_password(const PasswordLogin& login) const;
-  std::optional<std::string> check_user(std::string_view user) const;
+  // Returns why there are none, if there are none.
+  std::variant<Credentials, std::string> credentials_of(const SaslStep& step) const;
+  HandshakeOutcome end_login(LoginOutcome outcome, std::string& out);
+  void go_on_with(const std::function<HandshakeOutcome(std::string& out)>& step);
   HandshakeOutcome refuse_login(const std::string& why);
+  HandshakeOutcome open_vhost(const std::string& vhost, std::string& out);
   // None when the connection is counted against all limits.
-  std::optional<std::string> enter_vhost(std::string_view vhost);
+  std::optional<std::string> enter_vhost(std::string_view vhost, const Verdict& verdict);
 
   Environment environment_;
   ConnectionIdentity& identity_;
   State state_ = State::kStarting;
   std::optional<SaslExchange> sasl_;
+  Permits permits_;
   std::uint32_t frame_max_;        // 0: no limit
   std::uint16_t channel_max_ = 0;  // that was offered; 0: no limit
 };

@@ -16,6 +16,7 @@
 #include "broker/definitions/definition_sources.h"
 #include "broker/definitions/definitions_file.h"
 #include "broker/log/log.h"
+#include "broker/login/logins.h"
 #include "broker/server/acceptor.h"
 #include "broker/server/disk_monitor.h"
 #include "broker/server/memory_monitor.h"
@@ -207,6 +208,11 @@ std::vector<Server::Step> Server::own_steps() {
          context_.shards.clear();
          shards_.clear();
        }},
+      {"login backends", [this] { return open_logins(); },
+       [this] {
+         context_.logins = nullptr;
+         logins_.reset();
+       }},
       {"definitions", [this] { return load_topology(); },
        [this] {
          context_.topology = nullptr;
@@ -289,6 +295,14 @@ Server::Failure Server::open_data_directory() {
   if (!directory) return directory.error().message;
   data_directory_.emplace(std::move(*directory));
   log::info(Category::kStorage, "data directory {}", data_directory_->path().string());
+  return std::nullopt;
+}
+
+Server::Failure Server::open_logins() {
+  auto opened = Logins::open(context_.config.logins);
+  if (!opened) return opened.error().reason;
+  logins_ = std::move(*opened);
+  context_.logins = logins_.get();
   return std::nullopt;
 }
 
@@ -635,6 +649,7 @@ void Server::serve() {
     }
     watch_shards();
     check_alarms();
+    logins_->tick();
     if (cluster_) watch_cluster(checks);
     const bool reload = signal == SIGHUP || checks % kChecksPerCertificateCheck == 0;
     if (context_.tls && reload) reload_credentials();

@@ -49,6 +49,7 @@ ResourceProbe system_resources();
 
 class Bridges;
 class Cluster;
+class Logins;
 class NodeStorage;
 class Shard;
 class Topology;
@@ -148,6 +149,7 @@ class Server {
   void await_other_nodes();
   void forget_lost_nodes();
   Failure make_shards();
+  Failure open_logins();
   Failure load_topology();
   Failure import_definitions();
   Failure open_storage();
@@ -172,6 +174,7 @@ class Server {
   ServerContext context_;
   ConnectionLimits limits_;
   LiveSettings live_;
+  std::unique_ptr<Logins> logins_;
   std::optional<DataDirectory> data_directory_;
   std::unique_ptr<Cluster> cluster_;  // null: the node is on its own
   std::vector<std::unique_ptr<Shard>> shards_;

@@ -24,6 +24,7 @@ class Topology;
 class ConnectionLimits;
 class StatsReceiver;
 class LiveSettings;
+class Logins;
 
 // One listening endpoint, shared by the shards that accept from it.
 struct ListenerContext {
@@ -63,6 +64,7 @@ struct ServerContext {
   TrustedSources trusted_proxies;
   ConnectionLimits* limits = nullptr;
   LiveSettings* live = nullptr;
+  Logins* logins = nullptr;
   StatsReceiver* stats = nullptr;  // null: nobody wants to know
   // May be set at any time; for what is a date, and never for a duration.
   std::function<std::chrono::system_clock::time_point()> wall_clock =

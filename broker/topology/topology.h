@@ -54,12 +54,15 @@ struct Bind {
   std::string user;                      // whose topic permissions count
   ConnectionId by;                       // may bind and unbind its exclusive queues
   std::optional<std::string> client_id;  // for topic permissions, see TopicUser
+  // Is set if a login backend decides in place of the catalog: whether it has allowed the key.
+  std::optional<bool> topic_permit{};
 };
 struct Unbind {
   BindingRecord record;
   std::string user;
   ConnectionId by;
   std::optional<std::string> client_id;
+  std::optional<bool> topic_permit{};
 };
 
 // A node of the cluster has ended, or begins anew: queues that lived there and do not outlive it

@@ -1,6 +1,7 @@
 #include "broker/transport/socket_address.h"
 
 #include <arpa/inet.h>
+#include <netdb.h>
 #include <netinet/in.h>
 
 #include <algorithm>
@@ -110,6 +111,17 @@ std::string SocketAddress::to_string() const {
 
 std::string connection_name(const SocketAddress& client, const SocketAddress& server) {
   return client.to_string() + " -> " + server.to_string();
+}
+
+std::vector<SocketAddress> look_up(const std::string& host, std::uint16_t port) {
+  addrinfo wanted{.ai_socktype = SOCK_STREAM}, *found = nullptr;
+  std::vector<SocketAddress> addresses;
+  if (::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &wanted, &found) != 0)
+    return addresses;
+  for (const addrinfo* each = found; each; each = each->ai_next)
+    addresses.push_back(SocketAddress::from(each->ai_addr));
+  ::freeaddrinfo(found);
+  return addresses;
 }
 
 }  // namespace coney

@@ -11,6 +11,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace coney {
 
@@ -47,6 +48,9 @@ class SocketAddress {
   std::uint8_t size_ = 0;
   std::uint16_t port_ = 0;
 };
+
+// Returns the host's addresses, or none if it cannot be resolved. Waits for the name server.
+std::vector<SocketAddress> look_up(const std::string& host, std::uint16_t port);
 
 // RabbitMQ's name of a connection: "127.0.0.1:56789 -> 127.0.0.1:5672".
 std::string connection_name(const SocketAddress& client, const SocketAddress& server);

@@ -59,7 +59,10 @@ class MetricsServices final : public Services {
   explicit MetricsServices(const Services& services)
       : services_(services), config_(services.config()) {
     config_.management.path_prefix.clear();
+    config_.logins.api_refuses_passwords = false;
   }
+  Logins& logins() const override { return services_.logins(); }
+  Suspend suspension() const override { return services_.suspension(); }
   const Config& config() const override { return config_; }
   const Statistics& statistics() const override { return services_.statistics(); }
   LiveValues live_settings() const override { return services_.live_settings(); }
@@ -112,6 +115,10 @@ class Management final : public ServerExtension, private Services, private NodeL
   }
   void submit_for(const std::string& user, TopologyCommand command, Then then) override;
   void calculate(std::function<void()> work, std::function<void(bool)> then) override;
+  Logins& logins() const override { return *server_->context().logins; }
+  Suspend suspension() const override {
+    return [this](std::function<void()> go_on) { return mailbox_->way_back(std::move(go_on)); };
+  }
   LiveValues live_settings() const override { return server_->live_settings().read(); }
   void change_settings(const LiveValues& values) override { server_->change_settings(values); }
   bool is_connected(NodeNumber node) const override {
@@ -272,6 +279,7 @@ void Management::stop() {
   mailbox_->clear();
   others_.reset();
   api_.stop();
+  metrics_.stop();
   certificate_timer_.reset();
   statistics_timer_.reset();
   log_timer_.reset();
@@ -394,9 +402,10 @@ void Management::hand_on_log() {
 
 // As if it had come over HTTP.
 void Management::answer(Request request, Respond respond) {
-  auto admitted = api_.admit(std::move(request));
-  if (auto* refusal = std::get_if<Answer>(&admitted)) return respond(std::move(*refusal));
-  api_.carry_out(std::move(std::get<Api::Admitted>(admitted)), std::move(respond));
+  api_.admit(std::move(request), [this, respond = std::move(respond)](Api::Admission admission) {
+    if (auto* refusal = std::get_if<Answer>(&admission)) return respond(std::move(*refusal));
+    api_.carry_out(std::get<Api::Admitted>(std::move(admission)), respond);
+  });
 }
 
 std::shared_ptr<EventSubscription> Management::follow_views(LiveRequest request) {

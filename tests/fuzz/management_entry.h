@@ -13,6 +13,7 @@
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/api.h"
 #include "tests/fuzz/check.h"
+#include "tests/support/admission.h"
 
 namespace coney::fuzz {
 
@@ -100,7 +101,7 @@ inline void management(std::string_view input) {
     const std::size_t end = std::min(input.find('\x1e'), input.size());
     std::string_view text = input.substr(0, end);
     input.remove_prefix(std::min(end + 1, input.size()));
-    auto admitted = api.admit(head_of(text));
+    auto admitted = admit_at_once(api, head_of(text));
     if (auto* refusal = std::get_if<management::Answer>(&admitted)) {
       check_answer(*refusal);
       continue;

@@ -10,6 +10,7 @@
 #include "broker/config/live_settings.h"
 #include "broker/connection/connection.h"
 #include "broker/connection/connection_limits.h"
+#include "broker/login/logins.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
 #include "broker/topology/topology.h"
@@ -29,6 +30,7 @@ class SmallBroker final : private TopologySink {
     context_.limits = &limits_;
     live_.write(LiveValues(context_.config));
     context_.live = &live_;
+    context_.logins = &logins_;
     context_.listeners.push_back({"pair", false});
     for (std::uint8_t n = 0; n != kShards; ++n) {
       shards_.push_back(std::make_unique<Shard>(ShardId{n}, context_));
@@ -85,6 +87,7 @@ class SmallBroker final : private TopologySink {
 
   ConnectionLimits limits_;
   LiveSettings live_{Config()};
+  Logins logins_;
   ServerContext context_;
   Topology topology_;
   std::vector<std::unique_ptr<Shard>> shards_;

@@ -25,7 +25,7 @@ FLOORS = {
         ["connection"],
         ["channel"],
         ["shard"],
-        ["storage"],
+        ["login", "storage"],
         ["stream"],
         ["queue"],
         ["topology"],

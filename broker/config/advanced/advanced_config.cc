@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "broker/config/advanced/login_terms.h"
 #include "broker/config/advanced/static_shovel.h"
 #include "broker/config/advanced/term_values.h"
 #include "broker/config/config_key.h"
@@ -17,6 +18,10 @@ constexpr Renaming kApplications[] = {{"rabbit", ""},
                                       {"kernel", ""},
                                       {"ssl", "ssl."},
                                       {"amqp_client", "amqp_client."},
+                                      {"rabbitmq_auth_backend_cache", "auth_cache."},
+                                      {"rabbitmq_auth_backend_http", "auth_http."},
+                                      {"rabbitmq_auth_backend_ldap", "auth_ldap."},
+                                      {"rabbitmq_auth_backend_oauth2", "auth_oauth2."},
                                       {"rabbitmq_event_exchange", "event_exchange."},
                                       {"rabbitmq_management", "management."},
                                       {"rabbitmq_prometheus", "prometheus."},
@@ -31,6 +36,23 @@ constexpr Renaming kRenamedTerms[] = {
     {"cluster_nodes", "cluster_formation.classic_config.nodes"},
     {"disk_free_limit.mem_relative", "disk_free_limit.relative"},
     {"amqp_client.ssl_options.server_name_indication", "amqp_client.ssl_options.sni"},
+    {"auth_http.ssl_hostname_verification", "auth_http.ssl_options.hostname_verification"},
+    {"auth_http.ssl_options.server_name_indication", "auth_http.ssl_options.sni"},
+    {"auth_ldap.pool_size", "auth_ldap.connection_pool_size"},
+    {"auth_ldap.resource_access_query", "auth_ldap.queries.resource_access"},
+    {"auth_ldap.ssl_hostname_verification", "auth_ldap.ssl_options.hostname_verification"},
+    {"auth_ldap.ssl_options.server_name_indication", "auth_ldap.ssl_options.sni"},
+    {"auth_ldap.tag_queries", "auth_ldap.queries.tags"},
+    {"auth_ldap.topic_access_query", "auth_ldap.queries.topic_access"},
+    {"auth_ldap.vhost_access_query", "auth_ldap.queries.vhost_access"},
+    {"auth_oauth2.cacertfile", "auth_oauth2.https.cacertfile"},
+    {"auth_oauth2.crl_check", "auth_oauth2.https.crl_check"},
+    {"auth_oauth2.depth", "auth_oauth2.https.depth"},
+    {"auth_oauth2.extra_scopes_source", "auth_oauth2.additional_scopes_key"},
+    {"auth_oauth2.hostname_verification", "auth_oauth2.https.hostname_verification"},
+    {"auth_oauth2.key_config", "auth_oauth2"},
+    {"auth_oauth2.peer_verification", "auth_oauth2.https.peer_verification"},
+    {"auth_oauth2.verify", "auth_oauth2.https.verify"},
     {"management.cors_allow_origins", "management.cors.allow_origins"},
     {"management.cors_max_age", "management.cors.max_age"},
     {"management.disable_management_stats", "management.disable_stats"},
@@ -54,21 +76,29 @@ constexpr std::string_view kHarmlessParts[] = {
     "num_ssl_acceptors",       "ssl.session_",    "customize_hostname_check",
     "ssl_allow_poodle_attack", "ssl_apps",        "ipv6_v6only"};
 
+// Without these terms of a login backend, Coney is at least as strict as with them.
+constexpr std::string_view kHarmlessLoginTerms[] = {
+    "cache_module", "cache_module_args", "fail_if_no_peer_cert",
+    "depth",        "anon_auth",         "resource_server_type"};
+
+bool is_harmless(std::string_view key) {
+  return std::ranges::any_of(kHarmlessParts,
+                             [key](auto part) { return key.find(part) != key.npos; });
+}
+
+// Returns the login backend that the key configures, or nothing.
+std::string_view backend_of(std::string_view key) {
+  for (const std::string_view backend : {"cache", "http", "ldap", "oauth"}) {
+    if (key.starts_with(fmt::format("auth_{}", backend))) return backend;
+  }
+  return {};
+}
+
 bool guards_access(std::string_view key) {
   const auto is_in_key = [key](std::string_view part) { return key.find(part) != key.npos; };
   // Erlang's own application `ssl` has no such setting, although many files give it.
   if (key.starts_with("ssl.versions")) return false;
-  return std::ranges::any_of(kGuardingParts, is_in_key) &&
-         std::ranges::none_of(kHarmlessParts, is_in_key);
-}
-
-std::string segment_of(std::string_view name) {
-  std::string segment;
-  for (const char c : name) {
-    if (c == '.') segment += '\\';
-    segment += c;
-  }
-  return segment;
+  return std::ranges::any_of(kGuardingParts, is_in_key) && !is_harmless(key);
 }
 
 class Translator {
@@ -91,6 +121,7 @@ class Translator {
       return fail(terms.back().position, "expected one list of applications");
     }
     for (const Term& application : terms[0].elements) add_application(application);
+    report_login_terms();
     std::erase_if(files_.settings, [this](const Setting& each) { return is_replaced(each.key); });
     std::ranges::move(settings_, std::back_inserter(files_.settings));
   }
@@ -123,9 +154,28 @@ class Translator {
   }
 
   void cannot_honour(const std::string& key, const Term& term) {
-    if (!guards_access(key)) return warn(term, key + ": this term has no effect in Coney");
+    if (!backend_of(key).empty()) return login_terms_.push_back({key, &term});
+    report(key, term, guards_access(key));
+  }
+
+  void report(const std::string& key, const Term& term, bool is_error) {
+    if (!is_error) return warn(term, key + ": this term has no effect in Coney");
     fail(term.position,
          key + ": Coney cannot honour this term, which concerns access or encryption");
+  }
+
+  // The section of a backend that is not in use may be a leftover, and does not stop the start.
+  void report_login_terms() {
+    for (const auto& [key, term] : login_terms_) {
+      const auto names_backend = [backend = backend_of(key)](const Setting& each) {
+        return each.key.find("_backend") != each.key.npos &&
+               each.value.find(backend) != each.value.npos;
+      };
+      const bool is_used = std::ranges::any_of(settings_, names_backend) ||
+                           std::ranges::any_of(files_.settings, names_backend);
+      const bool is_known = std::ranges::count(kHarmlessLoginTerms, split_key(key).back()) != 0;
+      report(key, *term, is_used && !is_known && !is_harmless(key));
+    }
   }
 
   void add_application(const Term& application) {
@@ -141,7 +191,7 @@ class Translator {
     }
     for (const Term& term : terms) {
       if (is_property(term)) {
-        add(std::string(known->second) + segment_of(term.elements[0].text), term.elements[1]);
+        add(std::string(known->second) + escape_segment(term.elements[0].text), term.elements[1]);
       } else {
         fail(term.position, "expected {name, value}");
       }
@@ -160,6 +210,8 @@ class Translator {
     if (key == "default_consumer_prefetch") return add_fields(key, {"global", "count"}, term);
     if (key == "vm_memory_high_watermark") return add_limit(key, ".relative", term);
     if (key == "disk_free_limit") return add_limit(key, ".absolute", term);
+    if (key.starts_with("auth_ldap.queries.")) return add_query(key, term);
+    if (const auto settings = login_settings_of(key, term)) return add_all(key, *settings, term);
     if (key == "shovel.shovels") return add_shovels(key, term);
     if (key == "cluster_formation.classic_config.nodes" && is_tuple(term, 2)) {
       return add_list(key, term.elements[0]);  // The second element is the node type.
@@ -179,6 +231,7 @@ class Translator {
     if (!match || !match->row) return cannot_honour(key, term);
     const ConfigKey& row = *match->row;
     if (row.value.infinity && (value == "undefined" || value == "false")) value = "infinity";
+    if (!parse_value(row.value, value) && !backend_of(key).empty()) return cannot_honour(key, term);
     if (!parse_value(row.value, value) && row.refusal.empty() && !guards_access(key)) {
       return warn(term, fmt::format("{}: the term is ignored; expected {}", key,
                                     accepted_values(row.value)));
@@ -191,8 +244,8 @@ class Translator {
     if (!is_list(list)) return cannot_honour(key, list);
     unsigned number = 0;
     for (const Term& element : list.elements) {
-      if (is_property(element)) {
-        add(key + "." + segment_of(element.elements[0].text), element.elements[1]);
+      if (is_property(element) || (list.kind == Term::Kind::kMap && is_text(element.elements[0]))) {
+        add(key + "." + escape_segment(element.elements[0].text), element.elements[1]);
         continue;
       }
       const std::string numbered = fmt::format("{}.{}", key, ++number);
@@ -233,7 +286,7 @@ class Translator {
   void add_names(const std::string& key, const Term& list) {
     set(key + (key == "loopback_users" ? ".guest" : ".administrator"), "false", list);
     replace_list(key, list, [&](const std::string&, const Term& name) {
-      is_text(name) ? set(key + "." + segment_of(name.text), "true", name)
+      is_text(name) ? set(key + "." + escape_segment(name.text), "true", name)
                     : cannot_honour(key, name);
     });
   }
@@ -248,11 +301,22 @@ class Translator {
   void add_limit(const std::string& key, const char* usual_kind, const Term& term) {
     const std::size_t before = settings_.size();
     if (is_property(term)) {
-      add(key + "." + segment_of(term.elements[0].text), term.elements[1]);
+      add(key + "." + escape_segment(term.elements[0].text), term.elements[1]);
     } else {
       add_value(key + usual_kind, term);
     }
     if (settings_.size() != before) replaced_.insert(key);
+  }
+
+  void add_query(const std::string& key, const Term& query) {
+    if (const auto match = find_key(key); !match || !match->row) return cannot_honour(key, query);
+    replaced_.insert(key);
+    files_.ldap_queries[split_key(key).back()] = query;
+  }
+
+  void add_all(const std::string& key, const KeysAndValues& settings, const Term& term) {
+    replaced_.insert(key);
+    for (const auto& [each, value] : settings) set(each, value, term);
   }
 
   void add_shovels(const std::string& key, const Term& list) {
@@ -276,6 +340,7 @@ class Translator {
   ConfFile& files_;
   std::vector<std::size_t> line_ends_;
   std::vector<Setting> settings_;
+  std::vector<std::pair<std::string, const Term*>> login_terms_;  // That cannot be honoured.
   std::set<std::string>
       replaced_;  // Keys whose earlier settings, and those below them, are dropped.
 };

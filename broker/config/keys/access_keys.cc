@@ -11,7 +11,6 @@ void set_load_definitions(Draft& draft, const Name&, const Value& value) {
 }
 
 constexpr ConfigKey kAccessKeys[] = {
-    // Access control
     {.key = "auth_mechanisms.$n",
      .section = Section::kAccess,
      .value = {.type = Type::kChoice,
@@ -42,8 +41,9 @@ constexpr ConfigKey kAccessKeys[] = {
      .value = {.type = Type::kChoice, .choices = "none"},
      .help = "`none`: every user may connect from anywhere.",
      .set = [](Draft& d, const Name&, const Value&) { d.no_loopback_users = true; }},
+};
 
-    // Definitions at start
+constexpr ConfigKey kDefinitionKeys[] = {
     {.key = "default_vhost",
      .section = Section::kDefinitions,
      .fallback = "/",
@@ -104,6 +104,10 @@ constexpr ConfigKey kAccessKeys[] = {
 
 std::span<const ConfigKey> access_keys() {
   return kAccessKeys;
+}
+
+std::span<const ConfigKey> definition_keys() {
+  return kDefinitionKeys;
 }
 
 }  // namespace coney

@@ -10,7 +10,9 @@ namespace coney {
 std::span<const ConfigKey> listener_keys();       // Where clients come in.
 std::span<const ConfigKey> tls_keys();            // Certificates and TLS of the AMQP listeners.
 std::span<const ConfigKey> connection_keys();     // What a connection may do.
-std::span<const ConfigKey> access_keys();         // Who may come in, and what exists at the start.
+std::span<const ConfigKey> access_keys();         // Who may come in.
+std::span<const ConfigKey> definition_keys();     // What exists at the start.
+std::span<const ConfigKey> login_keys();          // The backends that check logins.
 std::span<const ConfigKey> vhost_default_keys();  // What new vhosts get.
 std::span<const ConfigKey> queue_keys();          // Alarms and queues.
 std::span<const ConfigKey> management_keys();     // The HTTP API and metrics.

@@ -10,18 +10,14 @@ namespace {
 
 using namespace setting;
 
-constexpr std::string_view kOwnUsers = "internal|rabbit_auth_backend_internal";
 constexpr std::string_view kNothing;  // no value is accepted
 
-constexpr std::string_view kNoOtherUsers =
-    "users, passwords and permissions are those that the broker itself keeps";
 constexpr std::string_view kOnlyFiles = "certificates and keys are read from PEM files";
 constexpr std::string_view kNoRevocation = "certificate revocation lists are not checked";
 constexpr std::string_view kNoRemoteFiles =
     "definitions are read from this machine: fetch the file and name it in load_definitions";
 constexpr std::string_view kNoTrustStore =
     "client certificates are verified only against the authorities in ssl_options.cacertfile";
-constexpr std::string_view kOnlyPasswords = "the HTTP API supports only password logins";
 
 constexpr ConfigKey refused(std::string_view key, std::string_view accepted, std::string_view why) {
   return {.key = key,
@@ -34,16 +30,8 @@ constexpr ConfigKey refused(std::string_view key, std::string_view accepted, std
 }
 
 constexpr ConfigKey kRefusedKeys[] = {
-    refused("auth_backends.$n", kOwnUsers, kNoOtherUsers),
-    refused("auth_backends.$n.authn", kOwnUsers, kNoOtherUsers),
-    refused("auth_backends.$n.authz", kOwnUsers, kNoOtherUsers),
-    refused("http_dispatch.auth_backends.$n", kOwnUsers, kNoOtherUsers),
-    refused("http_dispatch.auth_backends.$n.authn", kOwnUsers, kNoOtherUsers),
-    refused("http_dispatch.auth_backends.$n.authz", kOwnUsers, kNoOtherUsers),
     refused("credential_validator.validation_backend",
             "rabbit_credential_validator_accept_everything", "every password is accepted"),
-    refused("management.oauth_enabled", "false", kOnlyPasswords),
-    refused("management.disable_basic_auth", "false", kOnlyPasswords),
     refused("definitions.https.url", kNothing, kNoRemoteFiles),
     refused("definitions.import_backend",
             "local_filesystem|local|rabbit_definitions_import_local_filesystem|"
@@ -56,6 +44,11 @@ constexpr ConfigKey kRefusedKeys[] = {
     refused("management.listener.ssl_opts.cert", kNothing, kOnlyFiles),
     refused("management.listener.ssl_opts.key.$type", kNothing, kOnlyFiles),
     refused("management.listener.ssl_opts.crl_check", "false", kNoRevocation),
+    refused("auth_http.ssl_options.crl_check", "false", kNoRevocation),
+    refused("auth_ldap.ssl_options.crl_check", "false", kNoRevocation),
+    refused("auth_ldap.ssl_options.password", kNothing, "libldap needs a key without a password"),
+    refused("auth_oauth2.https.crl_check", "false", kNoRevocation),
+    refused("auth_oauth2.oauth_providers.$name.https.crl_check", "false", kNoRevocation),
     refused("trust_store.directory", kNothing, kNoTrustStore),
     refused("trust_store.url", kNothing, kNoTrustStore),
     refused("trust_store.providers.$n", kNothing, kNoTrustStore),

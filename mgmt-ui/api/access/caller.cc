@@ -2,6 +2,12 @@
 
 namespace coney::management {
 
+std::optional<bool> KnownUser::find(const Catalog& catalog, const Question& question) const {
+  if (const auto at_once = principal.decide_at_once(catalog, question)) return at_once;
+  const Verdict* verdict = permits.find(question);
+  return verdict ? std::optional(verdict->is_allowed()) : std::nullopt;
+}
+
 bool Caller::meets(Need need) const {
   switch (need) {
     case Need::kNothing:

@@ -10,15 +10,27 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/login/permits.h"
+
 namespace coney::management {
 
 // What an endpoint asks for.
 enum class Need : std::uint8_t { kNothing, kManagement, kPolicymaker, kMonitoring, kAdministrator };
 
+// A user who has logged in, and what their backend's server has answered about them.
+struct KnownUser {
+  Principal principal;
+  Permits permits{};
+
+  // Returns nullopt if the server has to be asked.
+  std::optional<bool> find(const Catalog& catalog, const Question& question) const;
+};
+
 struct Caller {
   std::string name;
   std::vector<std::string> tags;
   bool is_local = false;  // of a local socket: no user of the broker, no permission is asked for
+  std::shared_ptr<KnownUser> user{};  // If it is null, the catalog has the permissions of `name`.
 
   bool has(std::string_view tag) const { return std::ranges::find(tags, tag) != tags.end(); }
   bool is_administrator() const { return is_local || has("administrator"); }
@@ -26,6 +38,9 @@ struct Caller {
   bool is_policymaker() const { return is_administrator() || has("policymaker"); }
   bool may_manage() const { return is_monitoring() || is_policymaker() || has("management"); }
   bool meets(Need need) const;
+  Principal principal() const {
+    return user ? user->principal : Principal{.name = name, .given_tags = tags};
+  }
 };
 
 // Why a caller who does not meet it is refused; RabbitMQ's texts.

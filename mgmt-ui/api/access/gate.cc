@@ -3,7 +3,6 @@
 #include <boost/json.hpp>
 
 #include "broker/auth/loopback.h"
-#include "broker/auth/password_hash.h"
 #include "broker/config/config.h"
 #include "broker/log/log.h"
 #include "mgmt-ui/api/http/base64.h"
@@ -14,7 +13,7 @@ namespace {
 
 using log::Category;
 
-constexpr std::size_t kMaxCredentials = 4'096;
+constexpr std::size_t kMaxCredentials = 16'384;
 
 // Scripts of a page say that they are one: for them a browser is not to ask for the credentials.
 Answer no_credentials(const Request& request) {
@@ -26,6 +25,14 @@ Answer no_credentials(const Request& request) {
 
 Answer wrong_credentials() {
   return error_answer(401, "not_authorized", "Not_Authorized");
+}
+
+Answer passwords_disabled() {
+  return not_authorised("HTTP access denied: basic auth disabled");
+}
+
+Answer backend_failure() {
+  return error_answer(503, "login_backend_failure", "A login backend does not answer.");
 }
 
 Answer too_many_failures() {
@@ -76,43 +83,70 @@ bool starts_with_word(std::string_view text, std::string_view word) {
 
 }  // namespace
 
-std::variant<Caller, Answer> Gate::check(const Request& request, Clock::time_point now) {
+void Gate::check(const Request& request, Clock::time_point now, const Then& then) {
   if (request.peer.local_user) {
-    return Caller{.name = *request.peer.local_user, .tags = {"administrator"}, .is_local = true};
+    return then(
+        Caller{.name = *request.peer.local_user, .tags = {"administrator"}, .is_local = true});
   }
-  std::string_view header = request.header("authorization");
-  if (starts_with_word(header, "basic")) {
-    header.remove_prefix(6);
-    return check_basic(request, header, now);
-  }
-  if (!header.empty()) return refuse(request.peer, now);
-  if (const User* user = user_of_session(request, now)) return admit(*user);
-  return no_credentials(request);
+  const std::string_view header = request.header("authorization");
+  if (starts_with_word(header, "basic")) return check_basic(request, header.substr(6), now, then);
+  if (starts_with_word(header, "bearer") && services_.logins().oauth())
+    return check({"", std::string(header.substr(7))}, request.peer, now, then);
+  header.empty() ? check_session(request, now, then) : then(refuse(request.peer, now));
 }
 
-std::variant<Caller, Answer> Gate::check_basic(const Request& request, std::string_view credentials,
-                                               Clock::time_point now) {
+void Gate::check_basic(const Request& request, std::string_view credentials, Clock::time_point now,
+                       const Then& then) {
+  if (services_.config().logins.api_refuses_passwords) return then(passwords_disabled());
   if (credentials.size() > kMaxCredentials) credentials = {};
   const auto decoded = decode_base64(credentials);
   const std::size_t colon = decoded ? decoded->find(':') : std::string::npos;
-  if (colon == std::string::npos) return empty_answer(400);
-  return check(decoded->substr(0, colon), decoded->substr(colon + 1), request.peer, now);
+  if (colon == std::string::npos) return then(empty_answer(400));
+  check({decoded->substr(0, colon), decoded->substr(colon + 1)}, request.peer, now, then);
 }
 
-std::variant<Caller, Answer> Gate::check(const std::string& name, const std::string& password,
-                                         const Peer& peer, Clock::time_point now) {
-  if (!failed_.may_try(peer.address, now)) return too_many_failures();
-  const User* user = directory_.find_user(name);
-  // A user who does not exist takes the time of one who does.
-  static const std::string kNobody = *hash_password("nobody", PasswordHashing::kSha256, {});
-  const std::string& hash = user ? user->record->password_hash : kNobody;
-  const PasswordHashing hashing = user ? user->record->hashing : PasswordHashing::kSha256;
-  if (!verify_password(password, hash, hashing) || !user) return refuse(peer, now);
-  if (!is_allowed_from(name, peer.address, services_.live_settings().loopback_users)) {
-    log::warning(Category::kConnection, "HTTP: user '{}' may only log in from localhost", name);
+void Gate::check(Credentials credentials, const Peer& peer, Clock::time_point now,
+                 const Then& then) {
+  if (services_.config().logins.api_refuses_passwords && !credentials.user.empty())
+    return then(passwords_disabled());
+  if (!failed_.may_try(peer.address, now)) return then(too_many_failures());
+  logins_.log_in(std::move(credentials), peer.address,
+                 [this, peer, now, then](const ApiLogins::Outcome& outcome) {
+                   then(outcome.user ? admit(outcome, peer, now) : refuse(peer, now));
+                 });
+}
+
+// A session outlives a failure of its backend, and its expiry is no failed attempt.
+void Gate::check_session(const Request& request, Clock::time_point now, const Then& then) {
+  const std::string token = cookie_value(request.header("cookie"), kSessionCookie);
+  const auto* session = token.empty() ? nullptr : sessions_.find(token, now);
+  if (!session) return then(no_credentials(request));
+  const auto password = session->password(token);
+  if (!password) {
+    const User* user = directory_.find_user(session->user);
+    if (!user || user->record->password_hash != session->password_hash)
+      return then(no_credentials(request));
+    return then(admit({.name = user->record->name, .tags = user->record->tags}));
+  }
+  logins_.log_in({session->user, password}, request.peer.address,
+                 [this, peer = request.peer, ended = no_credentials(request), now,
+                  then](const ApiLogins::Outcome& outcome) {
+                   if (outcome.user) return then(admit(outcome, peer, now));
+                   then(outcome.has_failure ? backend_failure() : ended);
+                 });
+}
+
+Gate::Checked Gate::admit(const ApiLogins::Outcome& outcome, const Peer& peer,
+                          Clock::time_point now) {
+  const Principal& principal = outcome.user->principal;
+  if (!is_allowed_from(principal.name, peer.address, services_.live_settings().loopback_users)) {
+    log::warning(Category::kConnection, "HTTP: user '{}' may only log in from localhost",
+                 principal.name);
     return refuse(peer, now);
   }
-  return admit(*user);
+  if (outcome.has_failure) return backend_failure();
+  return admit(
+      {.name = principal.name, .tags = principal.tags(directory_.catalog()), .user = outcome.user});
 }
 
 Answer Gate::refuse(const Peer& peer, Clock::time_point now) {
@@ -124,25 +158,19 @@ Answer Gate::refuse(const Peer& peer, Clock::time_point now) {
   return wrong_credentials();
 }
 
-std::variant<Caller, Answer> Gate::admit(const User& user) {
+Gate::Checked Gate::admit(Caller caller) {
   ++attempts_.succeeded;
-  Caller caller{.name = user.record->name, .tags = user.record->tags};
   if (!caller.may_manage()) return not_authorised(refusal_text(Need::kManagement));
   return caller;
 }
 
-const User* Gate::user_of_session(const Request& request, Clock::time_point now) {
-  const std::string token = cookie_value(request.header("cookie"), kSessionCookie);
-  const auto* session = token.empty() ? nullptr : sessions_.find(token, now);
-  const User* user = session ? directory_.find_user(session->user) : nullptr;
-  return user && user->record->password_hash == session->password_hash ? user : nullptr;
-}
-
-std::string Gate::open_session(const std::string& name, bool secure, Clock::time_point now) {
+std::string Gate::open_session(const Caller& caller, const Credentials& credentials, bool secure,
+                               Clock::time_point now) {
   const auto lifetime = services_.config().management.login_session_timeout;
-  const User* user = directory_.find_user(name);
+  const User* user = caller.principal().is_internal() ? directory_.find_user(caller.name) : nullptr;
   const std::string token =
-      sessions_.open(name, user ? user->record->password_hash : "", now + lifetime);
+      user ? sessions_.open(caller.name, user->record->password_hash, now + lifetime)
+           : sessions_.open_with_password(credentials.user, *credentials.password, now + lifetime);
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(lifetime).count();
   return cookie(token, "; Max-Age=" + std::to_string(seconds) + (secure ? "; Secure" : ""));
 }

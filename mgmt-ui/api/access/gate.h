@@ -1,12 +1,13 @@
 #pragma once
-// Who may come in: basic credentials or the cookie of a login, checked against the directory as the
-// broker checks them over AMQP (password hashes in constant time, users who may come from the own
-// machine only). Addresses that fail too often wait. Used by the management's thread.
+// Who may come in: basic credentials, a bearer token or the cookie of a login, checked by the login
+// backends as over AMQP (also for users who may come from the own machine only). Addresses that
+// fail too often wait. Used by the management's thread.
 
 #include <chrono>
 #include <string>
 #include <variant>
 
+#include "mgmt-ui/api/access/api_logins.h"
 #include "mgmt-ui/api/access/caller.h"
 #include "mgmt-ui/api/access/failed_logins.h"
 #include "mgmt-ui/api/access/login_sessions.h"
@@ -22,22 +23,25 @@ namespace coney::management {
 
 inline constexpr std::string_view kSessionCookie = "coney_session";
 
-class Services;
-
 class Gate {
  public:
   using Clock = std::chrono::steady_clock;
   Gate(const Directory& directory, const Services& services)
-      : directory_(directory), services_(services) {}
+      : directory_(directory), services_(services), logins_(directory, services) {}
 
-  // The caller, who has some tag of the management; or why not, as RabbitMQ says it.
-  std::variant<Caller, Answer> check(const Request& request, Clock::time_point now);
-  // The same for a name and a password.
-  std::variant<Caller, Answer> check(const std::string& user, const std::string& password,
-                                     const Peer& peer, Clock::time_point now);
+  // The caller, who has some tag of the management; or why not, as RabbitMQ says it. `then` is
+  // called at once, unless a backend's server has to be asked.
+  using Checked = std::variant<Caller, Answer>;
+  using Then = std::function<void(Checked)>;
+  void check(const Request& request, Clock::time_point now, const Then& then);
+  // The same for a name and a password. With a token as the password, the name may be empty.
+  void check(Credentials credentials, const Peer& peer, Clock::time_point now, const Then& then);
+  void forget_answers() { logins_.forget_answers(); }
+  void stop() { logins_.stop(); }
 
-  // The value of Set-Cookie. REQUIRES: the user has just come through check().
-  std::string open_session(const std::string& user, bool secure, Clock::time_point now);
+  // The value of Set-Cookie. REQUIRES: the caller has just come through check() with `credentials`.
+  std::string open_session(const Caller& caller, const Credentials& credentials, bool secure,
+                           Clock::time_point now);
   // The same, for a browser to forget.
   std::string close_session(const Request& request);
   LoginSessions& sessions() { return sessions_; }
@@ -51,14 +55,16 @@ class Gate {
   void reset_attempts() { attempts_ = {}; }
 
  private:
-  std::variant<Caller, Answer> check_basic(const Request& request, std::string_view credentials,
-                                           Clock::time_point now);
-  std::variant<Caller, Answer> admit(const User& user);
-  const User* user_of_session(const Request& request, Clock::time_point now);
+  void check_basic(const Request& request, std::string_view credentials, Clock::time_point now,
+                   const Then& then);
+  void check_session(const Request& request, Clock::time_point now, const Then& then);
+  Checked admit(const ApiLogins::Outcome& outcome, const Peer& peer, Clock::time_point now);
+  Checked admit(Caller caller);
   Answer refuse(const Peer& peer, Clock::time_point now);
 
   const Directory& directory_;
   const Services& services_;
+  ApiLogins logins_;
   FailedLogins failed_;
   LoginSessions sessions_;
   Attempts attempts_;

@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "mgmt-ui/api/access/sealed_text.h"
 #include "persistence/fields.h"
 
 namespace coney::management {
@@ -50,6 +51,17 @@ std::string LoginSessions::open(std::string user, std::string password_hash,
   std::string token = random_token();
   add(*changed_.insert(digest_of(token)).first, {std::move(user), std::move(password_hash), until});
   return token;
+}
+
+std::string LoginSessions::open_with_password(std::string user, std::string_view password,
+                                              Clock::time_point until) {
+  std::string token = random_token();
+  add(*changed_.insert(digest_of(token)).first, {std::move(user), seal(password, token), until});
+  return token;
+}
+
+std::optional<std::string> LoginSessions::Session::password(const std::string& token) const {
+  return unseal(password_hash, token);
 }
 
 void LoginSessions::add(const std::string& digest, Session session) {

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -16,13 +17,19 @@ class LoginSessions {
   using Clock = std::chrono::steady_clock;
   static constexpr std::size_t kMaxSessions = 10'000;  // The one that expires first goes.
 
-  // `password_hash`: the session ends when the user's is another.
+  // For an internal user. The session ends when the user's `password_hash` is another.
   std::string open(std::string user, std::string password_hash, Clock::time_point until);
+  // For a user of another backend, which every node has to be able to ask again.
+  std::string open_with_password(std::string user, std::string_view password,
+                                 Clock::time_point until);
   struct Session {
     std::string user;
-    std::string password_hash;
+    std::string password_hash;  // Or the password, sealed with the token.
     Clock::time_point until;
     bool is_closed = false;
+
+    // Returns nullopt unless the session is from open_with_password().
+    std::optional<std::string> password(const std::string& token) const;
   };
   // Null: there is none, or not any more.
   const Session* find(const std::string& token, Clock::time_point now) const;

@@ -7,8 +7,8 @@ namespace {
 
 // Scripts, styles and requests come from here and from nowhere else; no page may frame this one.
 constexpr std::string_view kPolicy =
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
-    "form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+    "form-action 'self'; base-uri 'none'; frame-ancestors 'none'; connect-src 'self'";
 
 std::string_view trimmed(std::string_view text) {
   while (text.starts_with(' ')) text.remove_prefix(1);
@@ -68,7 +68,7 @@ const Asset* find_asset(std::span<const Asset> assets, std::string_view path) {
   return found == assets.end() ? nullptr : &*found;
 }
 
-Answer asset_answer(const Request& request, const Asset& asset) {
+Answer asset_answer(const Request& request, const Asset& asset, bool asks_other_hosts) {
   const Form form = form_for(request, asset);
   const std::string tag = tag_of(asset, form);
   const bool is_kept = asset.path.starts_with("assets/");
@@ -76,7 +76,7 @@ Answer asset_answer(const Request& request, const Asset& asset) {
   answer.headers = {
       {"etag", tag},
       {"cache-control", is_kept ? "public, max-age=31536000, immutable" : "no-cache"},
-      {"content-security-policy", std::string(kPolicy)},
+      {"content-security-policy", std::string(kPolicy) + (asks_other_hosts ? " https: http:" : "")},
       {"x-frame-options", "DENY"},
       {"referrer-policy", "no-referrer"},
   };

@@ -12,6 +12,7 @@ namespace coney::management {
 // Null: there is none of that path.
 const Asset* find_asset(std::span<const Asset> assets, std::string_view path);
 // 200, or 304 when the client has it.
-Answer asset_answer(const Request& request, const Asset& asset);
+// `asks_other_hosts`: the page logs in at an identity provider, whose hosts only discovery tells.
+Answer asset_answer(const Request& request, const Asset& asset, bool asks_other_hosts = false);
 
 }  // namespace coney::management

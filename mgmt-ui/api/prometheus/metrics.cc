@@ -4,6 +4,7 @@
 #include <set>
 
 #include "broker/auth/permission_pattern.h"
+#include "mgmt-ui/api/prometheus/login_exposition.h"
 #include "mgmt-ui/api/prometheus/metric_table.h"
 #include "mgmt-ui/api/prometheus/metrics_body.h"
 #include "mgmt-ui/api/prometheus/node_exposition.h"
@@ -319,6 +320,7 @@ void write_end(Exposition& out, const Call& call, std::string_view endpoint) {
   write_info(out, call, endpoint);
   write_global(out, call);
   write_alarms(out, call);
+  write_login_backends(out, call);
 }
 
 Reply show_objects(Call& call);

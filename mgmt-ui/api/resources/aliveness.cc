@@ -46,7 +46,7 @@ Reply test(Call& call) {
   QueueRecord record{.vhost = call.name("vhost"), .name = kQueue};
   record.arguments.set("x-queue-type", amqp::Value::text("classic"));
   if (auto refusal = check_queue_declare(call, record)) return std::move(*refusal);
-  if (!call.allowed(record.vhost, Access::kRead, record.name)) return access_refused();
+  if (!call.may_use_queue(record.vhost, Access::kRead, record.name)) return access_refused();
   return Later([&call, record = std::move(record)](Respond respond) {
     const ShardId shard = call.services.shard_for(record.name);
     call.services.submit(DeclareQueue{record, shard, {}}, [&call, respond](TopologyAnswer answer) {

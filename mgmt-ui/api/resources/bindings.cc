@@ -284,7 +284,7 @@ Reply bind(Call& call) {
     return access_refused();
   std::string location =
       percent_encode(call.name("destination")) + "/" + percent_encode(binding_key(record));
-  return carry_out(call, Bind{record, call.caller.name, {}, {}},
+  return carry_out(call, Bind{record, call.caller.name, {}, {}, call.topic_permit(record)},
                    [&call, record, location = std::move(location)](const TopologyAnswer& bound) {
                      if (!bound.existed) call.services.replay_history(record);
                      Answer answer = empty_answer(201);
@@ -299,7 +299,7 @@ Reply unbind(Call& call) {
   if (!binding) return no_such_object();
   if (binding->source.empty()) return access_refused();
   if (auto refusal = check_binding_access(call, *binding)) return std::move(*refusal);
-  return carry_out(call, Unbind{*binding, call.caller.name, {}, {}},
+  return carry_out(call, Unbind{*binding, call.caller.name, {}, {}, call.topic_permit(*binding)},
                    [](const TopologyAnswer&) { return no_content(); });
 }
 

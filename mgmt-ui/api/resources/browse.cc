@@ -140,7 +140,7 @@ class Showing {
 Reply browse(Call& call) {
   const CatalogQueue* queue = queue_of_path(call);
   if (!queue) return no_such_object();
-  if (!call.allowed(queue->record->vhost, Access::kRead, queue->record->name)) {
+  if (!call.may_use_queue(queue->record->vhost, Access::kRead, queue->record->name)) {
     return access_refused();
   }
   Faults faults;

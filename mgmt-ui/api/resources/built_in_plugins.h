@@ -15,6 +15,10 @@ struct KnownPlugin {
 // By name.
 inline std::span<const KnownPlugin> known_plugins() {
   static constexpr KnownPlugin kPlugins[] = {{"rabbitmq_amqp1_0"},
+                                             {"rabbitmq_auth_backend_cache", true},
+                                             {"rabbitmq_auth_backend_http", true},
+                                             {"rabbitmq_auth_backend_ldap", true},
+                                             {"rabbitmq_auth_backend_oauth2", true},
                                              {"rabbitmq_auth_mechanism_ssl", true},
                                              {"rabbitmq_consistent_hash_exchange", true},
                                              {"rabbitmq_delayed_message_exchange", true},

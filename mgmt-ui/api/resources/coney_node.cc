@@ -2,7 +2,6 @@
 
 #include <boost/json.hpp>
 
-#include "broker/auth/password_hash.h"
 #include "broker/log/log.h"
 #include "broker/log/log_level.h"
 #include "mgmt-ui/api/body/json_body.h"
@@ -57,19 +56,6 @@ Reply show_node(Call& call) {
                     limit_to_json(call.services.live_settings().memory_high_watermark)}});
 }
 
-// Unlike a login, whatever the user may do.
-Reply authenticate(Call& call) {
-  auto body = JsonBody::parse(call.request);
-  if (!body) return body.error();
-  const std::string name = body->text("user");
-  const std::string password = body->text("password");
-  if (body->faults().any()) return bad_request(body->faults());
-  const User* user = call.directory.find_user(name);
-  const bool right =
-      user && verify_password(password, user->record->password_hash, user->record->hashing);
-  return json_answer(json::object{{"user", name}, {"authenticated", right}});
-}
-
 Reply set_log_level(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
@@ -96,10 +82,6 @@ void add_coney_node(RouteTable& table) {
   table.add("/api/coney/node", {get(Need::kManagement, show_node)});
   table.add("/api/coney/log-level", {post(Need::kAdministrator, set_log_level)});
   table.add("/api/coney/rotate-logs", {post(Need::kAdministrator, rotate_logs)});
-}
-
-void add_authentication(RouteTable& table) {
-  table.add("/api/coney/authenticate", {post(Need::kAdministrator, authenticate)});
 }
 
 }  // namespace coney::management

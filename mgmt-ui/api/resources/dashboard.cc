@@ -27,7 +27,8 @@ Reply show_page(Call& call) {
     return answer;
   }
   const Asset* page = find_asset(embedded_assets(), "index.html");
-  if (page) return asset_answer(call.request, *page);
+  const bool has_provider = !call.config().logins.dashboard_logins.empty();
+  if (page) return asset_answer(call.request, *page, has_provider);
   return Answer{.body = std::string(kMissing), .content_type = "text/html"};
 }
 

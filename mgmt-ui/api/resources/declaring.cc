@@ -21,10 +21,6 @@ QueueDeclaration declaration_of(const Call& call, const QueueRecord& record, con
   return declaration;
 }
 
-bool may(const Call& call, const std::string& vhost, Access access, std::string_view exchange) {
-  return call.allowed(vhost, access, permission_name_of_exchange(exchange));
-}
-
 }  // namespace
 
 std::string_view exchange_name(std::string_view in_path) {
@@ -42,7 +38,7 @@ Answer fault_answer(const ArgumentFault& fault) {
 std::optional<Answer> check_queue_declare(const Call& call, QueueRecord& record) {
   const Vhost* vhost = call.directory.find_vhost(record.vhost);
   if (!vhost) return not_found("vhost_not_found");
-  if (!call.allowed(record.vhost, Access::kConfigure, record.name)) return access_refused();
+  if (!call.may_use_queue(record.vhost, Access::kConfigure, record.name)) return access_refused();
   const QueueDeclaration declaration = declaration_of(call, record, *vhost);
   if (vhost->find_queue(record.name)) {
     amqp::Table table = with_queue_type(declaration);
@@ -54,8 +50,8 @@ std::optional<Answer> check_queue_declare(const Call& call, QueueRecord& record)
   if (record.name.starts_with(kReservedPrefix)) return access_refused();
   if (auto fault = check_dead_letter_exchange(declaration)) return fault_answer(*fault);
   const std::string* letters = dead_letter_exchange(record.arguments);
-  if (letters && (!call.allowed(record.vhost, Access::kRead, record.name) ||
-                  !may(call, record.vhost, Access::kWrite, *letters))) {
+  if (letters && (!call.may_use_queue(record.vhost, Access::kRead, record.name) ||
+                  !call.may_use_exchange(record.vhost, Access::kWrite, *letters))) {
     return access_refused();
   }
   auto checked = check_queue_arguments(declaration);
@@ -70,7 +66,8 @@ std::optional<Answer> check_exchange_declare(const Call& call, const ExchangeRec
   if (!vhost) return not_found("vhost_not_found");
   const ExchangeType* type = find_exchange_type(record.type);
   if (!type) return fault_answer(unknown_exchange_type(record.type));
-  if (record.name.empty() || !may(call, record.vhost, Access::kConfigure, record.name)) {
+  if (record.name.empty() ||
+      !call.may_use_exchange(record.vhost, Access::kConfigure, record.name)) {
     return access_refused();
   }
   if (vhost->find_exchange(record.name)) return std::nullopt;
@@ -79,8 +76,8 @@ std::optional<Answer> check_exchange_declare(const Call& call, const ExchangeRec
     return fault_answer(*fault);
   }
   const std::string* alternate = alternate_exchange(record.arguments);
-  if (alternate && (!may(call, record.vhost, Access::kRead, record.name) ||
-                    !may(call, record.vhost, Access::kWrite, *alternate))) {
+  if (alternate && (!call.may_use_exchange(record.vhost, Access::kRead, record.name) ||
+                    !call.may_use_exchange(record.vhost, Access::kWrite, *alternate))) {
     return access_refused();
   }
   auto fault = coney::check_exchange_declare(*type, record.arguments);
@@ -89,9 +86,11 @@ std::optional<Answer> check_exchange_declare(const Call& call, const ExchangeRec
 
 std::optional<Answer> check_binding_access(const Call& call, const BindingRecord& record) {
   const bool to_queue = record.destination_kind == DestinationKind::kQueue;
-  const bool write = to_queue ? call.allowed(record.vhost, Access::kWrite, record.destination)
-                              : may(call, record.vhost, Access::kWrite, record.destination);
-  if (!write || !may(call, record.vhost, Access::kRead, record.source)) return access_refused();
+  const bool write = to_queue
+                         ? call.may_use_queue(record.vhost, Access::kWrite, record.destination)
+                         : call.may_use_exchange(record.vhost, Access::kWrite, record.destination);
+  if (!write || !call.may_use_exchange(record.vhost, Access::kRead, record.source))
+    return access_refused();
   return std::nullopt;
 }
 

@@ -18,7 +18,7 @@ Reply delete_queue(Call& call) {
   const CatalogQueue* queue = queue_of_path(call);
   if (!queue) return no_such_object();
   const std::string text = queue_text(queue->record->name, queue->record->vhost);
-  if (!call.allowed(queue->record->vhost, Access::kConfigure, queue->record->name)) {
+  if (!call.may_use_queue(queue->record->vhost, Access::kConfigure, queue->record->name)) {
     return access_refused();
   }
   if (queue->owner.valid()) return locked(*queue);

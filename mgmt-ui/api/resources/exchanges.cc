@@ -118,7 +118,7 @@ Reply delete_exchange(Call& call) {
   if (!entry) return no_such_object();
   const std::string& name = entry->exchange->record->name;
   if (name.empty() || name.starts_with(kReservedPrefix) ||
-      !call.allowed(call.name("vhost"), Access::kConfigure, name)) {
+      !call.may_use_exchange(call.name("vhost"), Access::kConfigure, name)) {
     return access_refused();
   }
   return carry_out(call, DeleteExchange{call.name("vhost"), name, call.request.flag("if-unused")},

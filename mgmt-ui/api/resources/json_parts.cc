@@ -5,7 +5,9 @@ namespace coney::management {
 namespace json = boost::json;
 
 json::object caller_to_json(const Caller& caller) {
-  return {{"name", caller.name}, {"tags", words_to_json(caller.tags)}, {"is_internal_user", true}};
+  return {{"name", caller.name},
+          {"tags", words_to_json(caller.tags)},
+          {"is_internal_user", caller.principal().backends.authn == BackendKind::kInternal}};
 }
 
 json::array words_to_json(const std::vector<std::string>& words) {

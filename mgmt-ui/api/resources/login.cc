@@ -20,10 +20,6 @@ std::string base64(std::string_view text) {
   return encoded;
 }
 
-struct Credentials {
-  std::string user, password;
-};
-
 boost::system::result<Credentials, Answer> credentials_of(const Request& request) {
   if (request.header("content-type").starts_with("application/json")) {
     auto body = JsonBody::parse(request);
@@ -42,33 +38,41 @@ boost::system::result<Credentials, Answer> credentials_of(const Request& request
 
 // Behind a load balancer the next request may go to another node, so the answer waits for the
 // others.
-Reply answer_when_shared(Call& call, Answer answer) {
-  std::string news = call.gate.sessions().take_news(Gate::Clock::now());
-  if (news.empty()) return answer;
-  return Later([&call, news = std::move(news), answer = std::move(answer)](const Respond& respond) {
-    call.services.share_logins(news, [answer, respond] { respond(answer); });
-  });
+void respond_when_shared(Call& call, Answer answer, const Respond& respond) {
+  const std::string news = call.gate.sessions().take_news(Gate::Clock::now());
+  if (news.empty()) return respond(std::move(answer));
+  call.services.share_logins(news, [answer = std::move(answer), respond] { respond(answer); });
+}
+
+Answer open_session(Call& call, const Caller& caller, const Credentials& given) {
+  Answer answer = json_answer(json::object{
+      {"user", caller_to_json(caller)},
+      {"token", {{"type", "basic"}, {"value", base64(given.user + ":" + *given.password)}}}});
+  const bool secure = call.request.header("x-forwarded-proto") == "https";
+  answer.headers.emplace_back("set-cookie",
+                              call.gate.open_session(caller, given, secure, Gate::Clock::now()));
+  return answer;
 }
 
 Reply log_in(Call& call) {
   auto given = credentials_of(call.request);
   if (!given) return given.error();
-  const auto now = Gate::Clock::now();
-  auto checked = call.gate.check(given->user, given->password, call.request.peer, now);
-  if (auto* answer = std::get_if<Answer>(&checked)) return std::move(*answer);
-  const Caller& caller = std::get<Caller>(checked);
-  Answer answer = json_answer(json::object{
-      {"user", caller_to_json(caller)},
-      {"token", {{"type", "basic"}, {"value", base64(given->user + ":" + given->password)}}}});
-  const bool secure = call.request.header("x-forwarded-proto") == "https";
-  answer.headers.emplace_back("set-cookie", call.gate.open_session(caller.name, secure, now));
-  return answer_when_shared(call, std::move(answer));
+  return Later([&call, given = std::move(*given)](const Respond& respond) {
+    call.gate.check(given, call.request.peer, Gate::Clock::now(),
+                    [&call, given, respond](Gate::Checked checked) {
+                      if (auto* answer = std::get_if<Answer>(&checked))
+                        return respond(std::move(*answer));
+                      respond_when_shared(
+                          call, open_session(call, std::get<Caller>(checked), given), respond);
+                    });
+  });
 }
 
 Reply log_out(Call& call) {
   Answer answer = no_content();
   answer.headers.emplace_back("set-cookie", call.gate.close_session(call.request));
-  return answer_when_shared(call, std::move(answer));
+  return Later(
+      [&call, answer](const Respond& respond) { respond_when_shared(call, answer, respond); });
 }
 
 }  // namespace

@@ -118,7 +118,7 @@ std::optional<Answer> check_destination(const Call& call, const CatalogQueue& so
   }
   const CatalogQueue* queue = call.vhost()->find_queue(destination.queue);
   if (!queue) return not_found("queue_not_found");
-  if (queue->is_of_exchange() || !call.allowed(vhost, Access::kWrite, destination.queue))
+  if (queue->is_of_exchange() || !call.may_use_queue(vhost, Access::kWrite, destination.queue))
     return access_refused();
   if (queue->owner.valid()) return locked(*queue);
   return std::nullopt;
@@ -166,7 +166,8 @@ Reply move(Call& call) {
 std::optional<Answer> check_move_source(const Call& call, const CatalogQueue* queue) {
   if (!queue) return no_such_object();
   for (Access access : {Access::kRead, Access::kConfigure}) {
-    if (!call.allowed(queue->record->vhost, access, queue->record->name)) return access_refused();
+    if (!call.may_use_queue(queue->record->vhost, access, queue->record->name))
+      return access_refused();
   }
   if (queue->settings->type == QueueType::kStream) {
     return bad_request("messages of a stream cannot be moved");

@@ -19,11 +19,17 @@ json::object everything_in(const std::string& user, const std::string& vhost) {
 
 Reply list_own_permissions(Call& call) {
   const User* user = call.directory.find_user(call.caller.name);
+  const Principal principal = call.caller.principal();
   std::vector<json::object> rows;
   for (const Vhost* vhost : call.directory.vhosts()) {
     const std::string& name = vhost->record->name;
     if (call.caller.is_local) {
       rows.push_back(everything_in(call.caller.name, name));
+    } else if (principal.rights) {
+      // A backend's rules are no patterns, so it decides when an operation is tried.
+      if (!call.may_use(name)) continue;
+      rows.push_back(everything_in(call.caller.name, name));
+      rows.back()["decided_by"] = to_string(principal.backends.authz);
     } else if (user) {
       auto found = user->permissions.find(name);
       if (found != user->permissions.end()) rows.push_back(permission_row(*found->second.record));

@@ -92,8 +92,7 @@ std::optional<std::string> forbidden_vhost(const Call& call, const ParameterReco
   if (call.caller.is_local || !value.as_table()) return std::nullopt;
   for (const std::string end : {"src-", "dest-", ""}) {
     for (const AmqpUri& uri : uris_in(*value.as_table(), end, end.empty() ? record.vhost : "/")) {
-      if (uri.host.empty() && !call.catalog().has_access(call.caller.name, uri.vhost))
-        return uri.vhost;
+      if (uri.host.empty() && !call.may_use(uri.vhost)) return uri.vhost;
     }
   }
   return std::nullopt;

@@ -12,7 +12,7 @@ namespace {
 Reply set_paused(Call& call, bool paused) {
   const CatalogQueue* queue = queue_of_path(call);
   if (!queue) return no_such_object();
-  if (!call.allowed(queue->record->vhost, Access::kConfigure, queue->record->name)) {
+  if (!call.may_use_queue(queue->record->vhost, Access::kConfigure, queue->record->name)) {
     return access_refused();
   }
   if (queue->settings->type == QueueType::kStream) {

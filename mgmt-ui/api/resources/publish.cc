@@ -1,9 +1,9 @@
 #include <boost/json.hpp>
 
+#include "broker/login/claimed_user.h"
 #include "broker/message/cc_header.h"
 #include "broker/message/expiration.h"
 #include "broker/shard/mail.h"
-#include "broker/topology/claimed_user.h"
 #include "broker/trace/firehose.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/browse/message_json.h"
@@ -71,10 +71,10 @@ std::optional<Answer> check_publish(const Call& call, const Exchange& exchange,
                                     const std::string& key) {
   const ExchangeRecord& record = *exchange.record;
   const std::string_view name = permission_name_of_exchange(record.name);
-  if (!call.caller.is_local && !call.catalog().has_access(call.caller.name, record.vhost)) {
+  if (!call.may_use(record.vhost)) {
     return access_refused();
   }
-  if (!call.allowed(record.vhost, Access::kWrite, name)) {
+  if (!call.may_use_exchange(record.vhost, Access::kWrite, name)) {
     return refused(ReplyCode::kAccessRefused, "ACCESS_REFUSED",
                    "write access to exchange '" + std::string(name) + "' in vhost '" +
                        record.vhost + "' refused for user '" + call.caller.name + "'");
@@ -84,9 +84,8 @@ std::optional<Answer> check_publish(const Call& call, const Exchange& exchange,
                    "cannot publish to internal exchange '" + record.name + "' in vhost '" +
                        record.vhost + "'");
   }
-  const bool is_topic = record.type == "topic" && !call.caller.is_local;
-  if (is_topic && !call.catalog().topic_allowed({call.caller.name, std::nullopt}, record.vhost,
-                                                record.name, Access::kWrite, key)) {
+  if (record.type == "topic" &&
+      !call.may({Question::Kind::kTopic, record.vhost, Access::kWrite, record.name, key})) {
     return refused(ReplyCode::kAccessRefused, "ACCESS_REFUSED",
                    "write access to topic '" + key + "' in exchange '" + record.name +
                        "' in vhost '" + record.vhost + "' refused for user '" + call.caller.name +
@@ -101,7 +100,7 @@ namespace {
 std::optional<Answer> check_properties(const Call& call, const amqp::PropertyList& list,
                                        std::vector<std::string_view>& keys) {
   if (!call.caller.is_local) {
-    const auto refused = check_claimed_user(call.catalog(), call.caller.name, list);
+    const auto refused = check_claimed_user(call.catalog(), call.caller.principal(), list);
     if (refused) return precondition(refused->text);
   }
   if (list.expiration) {

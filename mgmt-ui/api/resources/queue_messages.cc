@@ -138,7 +138,7 @@ Reply get_messages(Call& call) {
   if (!queue) return not_found("queue_not_found");
   const Wanted wanted = read(*body);
   if (body->faults().any()) return bad_request(body->faults());
-  if (!call.allowed(queue->record->vhost, Access::kRead, queue->record->name)) {
+  if (!call.may_use_queue(queue->record->vhost, Access::kRead, queue->record->name)) {
     return access_refused();
   }
   if (queue->settings->type == QueueType::kStream) {
@@ -188,7 +188,7 @@ Reply purge_some(Call& call, const CatalogQueue& queue, std::string_view count) 
 Reply purge(Call& call) {
   const CatalogQueue* queue = queue_of_path(call);
   if (!queue) return no_such_object();
-  if (!call.allowed(queue->record->vhost, Access::kRead, queue->record->name)) {
+  if (!call.may_use_queue(queue->record->vhost, Access::kRead, queue->record->name)) {
     return access_refused();
   }
   if (queue->settings->type == QueueType::kStream) {

@@ -167,7 +167,7 @@ Reply put_queue(Call& call) {
   body->flag("exclusive", false);
   const auto node = body->optional_text("node");
   if (body->faults().any()) return bad_request(body->faults());
-  if (node && *node != call.config().node_name) {
+  if (node && *node != call.config().node_name && !other_node(call, *node)) {
     return bad_request(json::string("Node " + *node + " is not a cluster member"));
   }
   if (auto refusal = check_queue_declare(call, record)) return std::move(*refusal);
@@ -182,9 +182,10 @@ void add_queues(RouteTable& table) {
   table.add("/api/queues/detailed", {get(Need::kManagement, list_queues)});
   table.add("/api/users/{user}/queues", {get(Need::kManagement, list_queues_of_user)});
   table.add("/api/queues/{vhost}", {get(Need::kManagement, list_queues_of_vhost)});
-  table.add("/api/queues/{vhost}/{name}", {get(Need::kManagement, show_queue),
-                                           at_node(node_in_body, put(Need::kManagement, put_queue)),
-                                           del(Need::kManagement, queue_deletion())});
+  table.add("/api/queues/{vhost}/{name}",
+            {get(Need::kManagement, show_queue),
+             at_node(node_in_body, checked_first(put(Need::kManagement, put_queue))),
+             del(Need::kManagement, queue_deletion())});
 }
 
 }  // namespace coney::management

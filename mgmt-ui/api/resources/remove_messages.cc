@@ -92,7 +92,7 @@ class Removing : public std::enable_shared_from_this<Removing> {
 Reply remove_messages(Call& call) {
   const CatalogQueue* queue = queue_of_path(call);
   if (!queue) return no_such_object();
-  if (!call.allowed(queue->record->vhost, Access::kRead, queue->record->name)) {
+  if (!call.may_use_queue(queue->record->vhost, Access::kRead, queue->record->name)) {
     return access_refused();
   }
   if (queue->settings->type == QueueType::kStream) {

@@ -67,7 +67,8 @@ void add_node_life(RouteTable& table);
 void add_maintenance(RouteTable& table);
 void add_departure(RouteTable& table);
 void add_replication(RouteTable& table);
-void add_authentication(RouteTable& table);
+void add_login_backends(RouteTable& table);
+void add_oauth_login(RouteTable& table);
 void add_live_settings(RouteTable& table);
 void add_plugins(RouteTable& table);
 

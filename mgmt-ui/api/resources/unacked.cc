@@ -137,7 +137,7 @@ Reply collect(Call& call, std::optional<QueueId> queue, std::vector<ChannelId> c
 Reply unacked_of_queue(Call& call) {
   const CatalogQueue* queue = queue_of_path(call);
   if (!queue) return no_such_object();
-  if (!call.allowed(queue->record->vhost, Access::kRead, queue->record->name)) {
+  if (!call.may_use_queue(queue->record->vhost, Access::kRead, queue->record->name)) {
     return access_refused();
   }
   const StatsTables& tables = call.services.statistics().tables();
@@ -178,7 +178,7 @@ Reply unacked_of_channel(Call& call) {
 
 void add_unacked(RouteTable& table) {
   table.add("/api/coney/queues/{vhost}/{name}/unacked",
-            {at_all_nodes(get(Need::kManagement, unacked_of_queue))});
+            {at_all_nodes(checked_first(get(Need::kManagement, unacked_of_queue)))});
   table.add("/api/coney/channels/{name}/unacked",
             {at_node(node_of_channel, get(Need::kManagement, unacked_of_channel))});
 }

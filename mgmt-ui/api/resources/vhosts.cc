@@ -53,7 +53,7 @@ Reply put_vhost(Call& call) {
     command.default_queue_type = body->optional_text("defaultqueuetype");
   }
   command.protected_from_deletion = body->optional_flag("protected_from_deletion");
-  if (!call.caller.is_local) command.creator = call.caller.name;
+  if (!call.caller.is_local && !call.caller.principal().rights) command.creator = call.caller.name;
   const auto tracing = body->optional_flag("tracing");
   if (body->faults().any()) return bad_request(body->faults());
   return put_vhost_of(call, std::move(command), tracing);

@@ -4,6 +4,7 @@
 
 #include "broker/log/log.h"
 #include "mgmt-ui/api/routing/forwarding.h"
+#include "mgmt-ui/api/routing/passed_grants.h"
 
 namespace coney::management {
 namespace {
@@ -89,25 +90,37 @@ Api::Api(const Directory& directory, Services& services, RouteTable routes, Now 
       snapshots_(directory, services),
       now_(now) {}
 
-std::variant<Answer, Api::Admitted> Api::admit(Request head) {
+void Api::admit(Request head, const std::function<void(Admission)>& then) {
   if (!parse_target(head)) {
     Answer answer = empty_answer(400);
     answer.close = true;
-    return answer;
+    return then(std::move(answer));
   }
-  if (!strip_prefix(head)) return no_such_object();
+  if (!strip_prefix(head)) return then(no_such_object());
   const Route* route = routes_.find(head.path);
   if (!route) {
     Answer answer = outside(head);
     decorate(head, answer);
-    return answer;
+    return then(std::move(answer));
   }
-  auto admitted = admit_to(*route, head);
-  if (auto* answer = std::get_if<Answer>(&admitted)) {
-    answer->headers.emplace_back("allow", route->allow());
-    decorate(head, *answer);
+  const auto finish = [this, route, head, then](Gate::Checked checked) {
+    Admission admission = admit_caller(*route, head, std::move(checked));
+    if (auto* answer = std::get_if<Answer>(&admission)) {
+      answer->headers.emplace_back("allow", route->allow());
+      decorate(head, *answer);
+    }
+    then(std::move(admission));
+  };
+  if (auto answer = check_method(*route, head)) return finish(std::move(*answer));
+  if (!is_safe(head.method) && is_cross_site(head, services_.config())) {
+    return finish(error_answer(403, "forbidden", "Cross-site requests are not allowed."));
   }
-  return admitted;
+  if (need_of(*route->find(head.method), head) == Need::kNothing) return finish(Caller{});
+  gate_.check(head, now_(), finish);
+}
+
+Need Api::need_of(const Operation& operation, const Request& request) const {
+  return is_for_another_node(request, services_.config()) ? Need::kAdministrator : operation.need;
 }
 
 bool Api::strip_prefix(Request& request) const {
@@ -151,22 +164,13 @@ std::optional<Answer> Api::check_method(const Route& route, const Request& reque
   return std::nullopt;
 }
 
-// Leaves the request where it is when it is not admitted.
-std::variant<Answer, Api::Admitted> Api::admit_to(const Route& route, Request& request) {
-  if (auto answer = check_method(route, request)) return std::move(*answer);
+Api::Admission Api::admit_caller(const Route& route, const Request& request,
+                                 Gate::Checked checked) {
+  if (auto* answer = std::get_if<Answer>(&checked)) return std::move(*answer);
+  Caller& caller = std::get<Caller>(checked);
   const Operation& operation = *route.find(request.method);
-  if (!is_safe(request.method) && is_cross_site(request, services_.config())) {
-    return error_answer(403, "forbidden", "Cross-site requests are not allowed.");
-  }
-  Caller caller;
-  const Need need =
-      is_for_another_node(request, services_.config()) ? Need::kAdministrator : operation.need;
-  if (need != Need::kNothing) {
-    auto checked = gate_.check(request, now_());
-    if (auto* answer = std::get_if<Answer>(&checked)) return std::move(*answer);
-    caller = std::get<Caller>(std::move(checked));
-    if (!caller.meets(need)) return not_authorised(refusal_text(need));
-  }
+  const Need need = need_of(operation, request);
+  if (!caller.meets(need)) return not_authorised(refusal_text(need));
   if (is_safe(request.method) && !accepts_json(request) && !operation.any_type) {
     return empty_answer(406);
   }
@@ -186,10 +190,11 @@ void Api::answer_node(NodeRequest asked, Respond respond) {
   if (!operation || is_for_another_node(asked.request, services_.config())) {
     return respond(no_such_object());
   }
+  auto user = user_with_passed_grants(asked);
   auto call = std::make_shared<Call>(
       make_call(std::move(asked.request), directory_, services_, gate_, snapshots_));
   call->caller = {std::move(asked.user), std::move(asked.tags),
-                  call->request.peer.local_user.has_value()};
+                  call->request.peer.local_user.has_value(), std::move(user)};
   if (!call->caller.meets(operation->need))
     return respond(not_authorised(refusal_text(operation->need)));
   call->is_passed_on = call->request.header(kNodeHeader).empty();
@@ -233,7 +238,17 @@ Respond Api::retry_if_not_found(const Operation& operation, std::shared_ptr<Call
 
 void Api::call_handler(const Operation& operation, Call& call, const Respond& respond) {
   try {
+    call.unanswered.clear();
+    const bool has_backend = call.caller.user && call.caller.user->principal.rights;
+    if (operation.checks_before_forwarding && has_backend) operation.handler(call);
     Reply reply = dispatch(operation, call);
+    if (!call.unanswered.empty()) {
+      KnownUser& user = *call.caller.user;
+      return user.permits.ask(
+          call.services.logins(), user.principal, {call.unanswered.begin(), call.unanswered.end()},
+          call.services.suspension(),
+          [&operation, &call, respond] { call_handler(operation, call, respond); });
+    }
     if (auto* answer = std::get_if<Answer>(&reply)) return respond(std::move(*answer));
     std::get<Later>(reply)(respond);
   } catch (const std::exception& error) {

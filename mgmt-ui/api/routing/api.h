@@ -2,7 +2,7 @@
 // The HTTP API without HTTP: requests in, answers out. A request comes in two parts, so that its
 // body is taken only from whom it may be taken from, and only as much as the endpoint reads:
 //
-//   auto admitted = api.admit(head);                  // an answer, or a call that may go on
+//   api.admit(head, then);                            // an answer, or a call that may go on
 //   call->request.body = ...;                         // at most max_body bytes
 //   api.carry_out(std::move(call), respond);          // respond is called once, maybe at once
 //
@@ -31,7 +31,9 @@ class Api {
     std::string allow;
   };
   // Route, method, login, tags and vhost. `head`: all but path, query and body.
-  std::variant<Answer, Admitted> admit(Request head);
+  // `then` is called at once, unless a login backend's server has to be asked.
+  using Admission = std::variant<Answer, Admitted>;
+  void admit(Request head, const std::function<void(Admission)>& then);
   void carry_out(Admitted admitted, Respond respond);
   // Both at once, for another node.
   void answer_node(NodeRequest asked, Respond respond);
@@ -40,13 +42,17 @@ class Api {
   void tick() { snapshots_.tick(); }
 
   // Lets go of requests that wait for something of its own. REQUIRES: none comes any more.
-  void stop() { snapshots_.forget(); }
+  void stop() {
+    snapshots_.forget();
+    gate_.stop();
+  }
 
   LoginSessions& logins() { return gate_.sessions(); }
   const RouteTable& routes() const { return routes_; }
 
  private:
-  std::variant<Answer, Admitted> admit_to(const Route& route, Request& request);
+  Need need_of(const Operation& operation, const Request& request) const;
+  Admission admit_caller(const Route& route, const Request& request, Gate::Checked checked);
   static Respond retry_if_not_found(const Operation& operation, std::shared_ptr<Call> call,
                                     Respond respond);
   static void call_handler(const Operation& operation, Call& call, const Respond& respond);

@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "broker/log/log.h"
+#include "broker/login/internal_backend.h"
 #include "mgmt-ui/api/routing/change_log.h"
 
 namespace coney::management {
@@ -18,11 +19,26 @@ const std::string& Call::name(std::string_view wanted) const {
 }
 
 bool Call::sees(std::string_view vhost) const {
-  return caller.is_administrator() || catalog().has_access(caller.name, vhost);
+  return caller.is_administrator() || may_use(vhost);
 }
 
-bool Call::allowed(std::string_view vhost, Access access, std::string_view resource) const {
-  return caller.is_local || catalog().allowed(caller.name, vhost, access, resource);
+bool Call::may(const Question& question) const {
+  if (caller.is_local) return true;
+  if (!caller.user || !caller.user->principal.rights)
+    return decide_internally(catalog(), caller.name, question);
+  const std::optional<bool> known = caller.user->find(catalog(), question);
+  if (!known) unanswered.insert(question.key());
+  if (known == true && question.kind != Question::Kind::kVhost) granted.insert(question.key());
+  return known == true;
+}
+
+std::optional<bool> Call::topic_permit(const BindingRecord& binding) const {
+  if (!caller.user || !caller.user->principal.rights) return std::nullopt;
+  const Vhost* place = directory.find_vhost(binding.vhost);
+  const Exchange* source = place ? place->find_exchange(binding.source) : nullptr;
+  return source && source->record->type == "topic" &&
+         may({Question::Kind::kTopic, binding.vhost, Access::kRead, binding.source,
+              binding.routing_key});
 }
 
 void submit_logged(Call& call, TopologyCommand command, Services::Then then) {

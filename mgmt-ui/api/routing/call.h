@@ -5,6 +5,7 @@
 #include <boost/json/value.hpp>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -38,6 +39,8 @@ struct Call {
   bool is_passed_on = false;
   // What the other nodes have answered, if the route is one for at_all_nodes().
   NodeAnswers others{};
+  // The keys of the questions that may() has had no answer for, and of those that it has allowed.
+  mutable std::set<std::string> unanswered{}, granted{};
 
   // What {name} in the pattern stands for. REQUIRES: it is in the pattern.
   const std::string& name(std::string_view name) const;
@@ -51,8 +54,21 @@ struct Call {
   // May the caller see the vhost itself, with its totals, limits and clients? The tag monitoring
   // allows this for every vhost.
   bool monitors(std::string_view vhost) const { return caller.is_monitoring() || sees(vhost); }
-  // May the caller do this to a queue or an exchange, as over AMQP?
-  bool allowed(std::string_view vhost, Access access, std::string_view resource) const;
+  // May the caller do this, as over AMQP? If a login backend's server has to be asked, this is
+  // false for now: the handler's reply is dropped, and the handler is called again with the answer.
+  bool may(const Question& question) const;
+  bool may_use(std::string_view vhost) const { return may(vhost_question(vhost)); }
+  bool may_use_queue(std::string_view vhost, Access access, std::string_view name) const {
+    return may({Question::Kind::kQueue, vhost, access, name});
+  }
+  bool may_use_exchange(std::string_view vhost, Access access, std::string_view name) const {
+    return may({Question::Kind::kExchange, vhost, access, permission_name_of_exchange(name)});
+  }
+  Question vhost_question(std::string_view vhost) const {
+    return {.vhost = vhost, .client = request.peer.address};
+  }
+  // Bind::topic_permit, for a binding of the caller.
+  std::optional<bool> topic_permit(const BindingRecord& binding) const;
 };
 
 // A handler answers at once, or it starts something and answers when that is done.

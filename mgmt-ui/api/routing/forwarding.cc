@@ -2,6 +2,8 @@
 
 #include <boost/json.hpp>
 
+#include "mgmt-ui/api/routing/passed_grants.h"
+
 namespace coney::management {
 
 namespace json = boost::json;
@@ -63,9 +65,9 @@ std::string_view node_name_of(const Call& call, ConnectionId connection) {
 }
 
 NodeRequest get_request(const Call& call, std::vector<std::string> path, Query query) {
-  return {{.path = std::move(path), .query = std::move(query), .peer = call.request.peer},
-          call.caller.name,
-          call.caller.tags};
+  Request request{.path = std::move(path), .query = std::move(query), .peer = call.request.peer};
+  pass_grants_on(call, request);
+  return {std::move(request), call.caller.name, call.caller.tags};
 }
 
 NodeRequest same_request(const Call& call) {

@@ -29,6 +29,9 @@ struct Operation {
   FindNode find_node = nullptr;
   Handler if_node_is_down = nullptr;
   MakeNodeRequest for_all_nodes = nullptr;
+  // The handler checks access to a queue or an exchange, and all its effects are in a Later. The
+  // first node calls it for these checks alone; see passed_grants.h.
+  bool checks_before_forwarding = false;
 };
 
 // {vhost} in a pattern: for whom may not see the vhost it does not exist.
@@ -57,6 +60,11 @@ inline Operation del(Need need, Handler handler) {
 // Call::is_current, whatever the request says.
 inline Operation current(Operation operation) {
   operation.is_current = true;
+  return operation;
+}
+
+inline Operation checked_first(Operation operation) {
+  operation.checks_before_forwarding = true;
   return operation;
 }
 

@@ -154,7 +154,7 @@ asio::awaitable<bool> Session::say_continue(const RequestParser& parser) {
 asio::awaitable<bool> Session::serve_one(RequestParser& parser) {
   const bool is_head = parser.get().method() == http::verb::head;
   const unsigned version = parser.get().version();
-  auto admitted = api_.admit(request_of(parser.get(), peer_));
+  auto admitted = co_await admit(request_of(parser.get(), peer_));
   const bool is_last = ++requests_ == limits_.requests;
   bool keep_alive = parser.keep_alive() && !is_last;
   Answer answer;
@@ -190,19 +190,31 @@ asio::awaitable<bool> Session::serve_one(RequestParser& parser) {
   co_return co_await write(std::move(answer), version, keep_alive, is_head);
 }
 
-// Does not count as idle, however long it takes.
-asio::awaitable<Answer> Session::answer_to(Api::Admitted admitted) {
+// Waits until the function that `start` is given has been called. That does not count as idle,
+// however long it takes.
+template <typename T, typename Start>
+asio::awaitable<T> Session::result_of(Start start) {
   stream_.expires_never();
-  auto start = [this, &admitted](auto handler) {
+  auto begin = [this, &start](auto handler) {
     auto waiting = std::make_shared<decltype(handler)>(std::move(handler));
-    api_.carry_out(std::move(admitted), [waiting, executor = stream_.executor()](Answer answer) {
-      asio::post(executor, [waiting, answer = std::move(answer)]() mutable {
-        std::move (*waiting)(std::move(answer));
+    start([waiting, executor = stream_.executor()](T result) {
+      asio::post(executor, [waiting, result = std::move(result)]() mutable {
+        std::move (*waiting)(std::move(result));
       });
     });
   };
-  co_return co_await asio::async_initiate<const asio::use_awaitable_t<>&, void(Answer)>(
-      std::move(start), asio::use_awaitable);
+  co_return co_await asio::async_initiate<const asio::use_awaitable_t<>&, void(T)>(
+      std::move(begin), asio::use_awaitable);
+}
+
+asio::awaitable<Api::Admission> Session::admit(Request head) {
+  auto start = [this, &head](auto then) { api_.admit(std::move(head), then); };
+  co_return co_await result_of<Api::Admission>(start);
+}
+
+asio::awaitable<Answer> Session::answer_to(Api::Admitted admitted) {
+  auto start = [this, &admitted](auto then) { api_.carry_out(std::move(admitted), then); };
+  co_return co_await result_of<Answer>(start);
 }
 
 // ---- writing ----

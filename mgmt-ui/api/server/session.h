@@ -40,6 +40,9 @@ class Session {
   awaitable<bool> say_continue(const RequestParser& parser);
 
   awaitable<bool> serve_one(RequestParser& parser);
+  template <typename T, typename Start>
+  awaitable<T> result_of(Start start);
+  awaitable<Api::Admission> admit(Request head);
   awaitable<Answer> answer_to(Api::Admitted admitted);
 
   // Writing; false: likewise.

@@ -24,4 +24,9 @@ const Statistics& Services::statistics() const {
   return kNone;
 }
 
+Logins& Services::logins() const {
+  static Logins only_internal;
+  return only_internal;
+}
+
 }  // namespace coney::management

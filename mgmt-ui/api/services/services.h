@@ -18,6 +18,7 @@
 #include "broker/config/config_loader.h"
 #include "broker/config/live_settings.h"
 #include "broker/ids.h"
+#include "broker/login/logins.h"
 #include "broker/server/alarms.h"
 #include "broker/shard/mail.h"
 #include "broker/storage/storage_space.h"
@@ -63,6 +64,10 @@ class Services {
   // Does `work`, which uses what is its own alone, elsewhere and one after the other; then calls
   // `then` on the management's thread. False: it has thrown.
   virtual void calculate(std::function<void()> work, std::function<void(bool done)> then);
+
+  // By default there is only the internal backend, for which nobody is suspended.
+  virtual Logins& logins() const;
+  virtual Suspend suspension() const { return {}; }
 
   // Of the cluster's nodes.
   virtual bool is_connected(NodeNumber) const { return true; }

@@ -49,6 +49,7 @@ std::vector<CommandGroup> command_groups(std::string_view program) {
       {"Feature flags", feature_flag_commands()},
       {"Checks", check_commands()},
       {"Users", user_commands()},
+      {"Logins", login_commands()},
       {"Access control", permission_commands()},
       {"Topic permissions", topic_permission_commands()},
       {"Virtual hosts", vhost_commands()},

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <istream>
+#include <ostream>
+
 namespace coney::cli {
 
 namespace json = boost::json;
@@ -40,6 +43,16 @@ Failure explain_refusal(Context& context, std::string_view user, std::string_vie
   auto found_user = get_user(context, user);
   if (!found_user) return found_user.error();
   return otherwise;
+}
+
+Result<std::string> password_of(Context& context) {
+  if (context.count() > 1) return context.argument(1);
+  std::string password;
+  if (context.interactive) context.progress << "Password: " << std::flush;
+  if (!std::getline(context.input, password)) {
+    return error(ExitCode::kNoInput, "Password is not provided via argument or standard input");
+  }
+  return password;
 }
 
 }  // namespace coney::cli

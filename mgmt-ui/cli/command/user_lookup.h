@@ -21,4 +21,7 @@ Result<boost::json::object> get_vhost(Context& context, std::string_view name);
 Failure explain_refusal(Context& context, std::string_view user, std::string_view vhost,
                         Failure otherwise);
 
+// The second argument, else a line of the input: so that it is in no list of processes.
+Result<std::string> password_of(Context& context);
+
 }  // namespace coney::cli

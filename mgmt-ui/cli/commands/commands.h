@@ -25,6 +25,7 @@ std::span<const Command> plugin_commands();
 std::span<const Command> plugin_change_commands();
 std::span<const Command> check_commands();
 std::span<const Command> user_commands();
+std::span<const Command> login_commands();
 std::span<const Command> permission_commands();
 std::span<const Command> topic_permission_commands();
 std::span<const Command> vhost_commands();

@@ -1,7 +1,5 @@
 #include <fmt/format.h>
 
-#include <istream>
-
 #include "mgmt-ui/cli/command/user_lookup.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
@@ -19,17 +17,6 @@ constexpr Option kAddOptions[] = {{"pre-hashed-password", 0, Option::Kind::kFlag
 
 std::string user_path(std::string_view name) {
   return api_path({"users", name});
-}
-
-// The second argument, else a line of the input: so that it is in no list of processes.
-Result<std::string> password_of(Context& context) {
-  if (context.count() > 1) return context.argument(1);
-  std::string password;
-  if (context.interactive) context.progress << "Password: " << std::flush;
-  if (!std::getline(context.input, password)) {
-    return error(ExitCode::kNoInput, "Password is not provided via argument or standard input");
-  }
-  return password;
 }
 
 json::object body_of(const Arguments& arguments, const std::string& password) {

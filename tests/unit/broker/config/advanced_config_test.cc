@@ -95,9 +95,16 @@ TEST_F(AdvancedConfig, WhatHasNoEffectIsNamed) {
   EXPECT_THAT(load_both("[{rabbitmq_mqtt, [{ssl_listeners, [8883]}]}].").warnings, SizeIs(1));
 }
 
+TEST_F(AdvancedConfig, ALeftoverSectionOfAnUnusedLoginBackendOnlyWarns) {
+  const LoadedConfig loaded =
+      load_both("[{rabbitmq_auth_backend_ldap, [{port, none}, {vhost_access_query, {unknown}}]}].");
+  EXPECT_THAT(loaded.errors, IsEmpty());
+  EXPECT_THAT(loaded.warnings, SizeIs(1));
+}
+
 TEST_F(AdvancedConfig, WhatGuardsAccessAndCannotBeHonouredStopsTheStart) {
   for (const char* terms :
-       {"{auth_backends, [{rabbit_auth_backend_ldap, rabbit_auth_backend_internal}]}",
+       {"{auth_backends, [{rabbit_auth_backend_amqp, rabbit_auth_backend_internal}]}",
         "{auth_backends, [{internal, [internal, ldap]}]}",
         "{ssl_options, [{verify_fun, {secret, f}}]}", "{ssl_options, [{crl_check, true}]}",
         "{ssl_options, [{ciphers, [{secret, aes_256_gcm, aead, sha384}]}]}",

@@ -258,7 +258,7 @@ TEST(ConfigLoader, KnownKeyWithoutEffectIsAWarning) {
   EXPECT_EQ(only_warning("hipe_compile = true"),
             "coney.conf:1: hipe_compile: this RabbitMQ key has no effect in Coney");
   EXPECT_THAT(only_warning("management.tcp.compress = true"), HasSubstr("management.tcp.compress"));
-  EXPECT_THAT(only_warning("auth_ldap.servers.1 = ldap.example"), HasSubstr("no effect"));
+  EXPECT_THAT(only_warning("auth_amqp.username = a"), HasSubstr("no effect"));
   EXPECT_THAT(only_warning("cluster_formation.aws.region = north"), HasSubstr("no effect"));
   EXPECT_THAT(only_warning("log.connection.file = c.log"), HasSubstr("no effect"));
 }
@@ -288,16 +288,24 @@ TEST(ConfigLoader, SecretsAreNeverRepeated) {
               testing::Not(HasSubstr("secret")));
 }
 
+// Release 0.2.0 started with any of these lines.
+TEST(ConfigLoader, AFaultInTheKeysOfAnUnusedBackendIsAWarning) {
+  EXPECT_THAT(only_warning("auth_ldap.port = none"), HasSubstr("is not valid"));
+  EXPECT_THAT(only_warning("auth_oauth2.https.crl_check = true"), HasSubstr("is not supported"));
+  EXPECT_THAT(only_warning("management.oauth_initiated_logon_type = idp_initiated"),
+              HasSubstr("is not valid"));
+}
+
 // A node that overlooked one of these would be more open than its configuration says.
 TEST(ConfigLoader, WhatDecidesWhoGetsInIsInEffectOrRefused) {
-  EXPECT_EQ(only_error("\nauth_backends.1 = ldap"),
-            "coney.conf:2: auth_backends.1 = ldap is not supported: users, passwords and "
-            "permissions are those that the broker itself keeps");
+  EXPECT_THAT(only_error("auth_backends.1 = ldap"), HasSubstr("auth_ldap.servers must name"));
+  EXPECT_THAT(only_error("auth_backends.1 = rabbit_auth_backend_amqp"), HasSubstr("is not valid"));
+  EXPECT_THAT(only_error("management.oauth_enabled = true"), HasSubstr("needs the backend oauth2"));
   for (const char* line :
-       {"auth_backends.1.authn = rabbit_auth_backend_http", "http_dispatch.auth_backends.1 = http",
+       {"auth_backends.1 = http\nauth_http.ssl_options.crl_check = peer",
         "definitions.https.url = https://example/d.json", "definitions.import_backend = https",
         "ssl_options.crl_check = peer", "ssl_options.key.RSAPrivateKey = x",
-        "trust_store.directory = /certificates", "management.oauth_enabled = true",
+        "trust_store.directory = /certificates",
         "credential_validator.validation_backend = rabbit_credential_validator_password_regexp"}) {
     EXPECT_THAT(only_error(line), HasSubstr("is not supported: ")) << line;
   }
@@ -721,7 +729,7 @@ TEST_F(ConfigFiles, ErlangTermsBesideItAreNamed) {
   EXPECT_TRUE(loaded.ok());
   ASSERT_THAT(loaded.warnings, SizeIs(1));
   EXPECT_EQ(loaded.warnings[0].where, directory_ + "/advanced.config:1");
-  write("advanced.config", "[{rabbit,\n [{auth_backends, [rabbit_auth_backend_ldap]}]}].\n");
+  write("advanced.config", "[{rabbit,\n [{auth_backends, [rabbit_auth_backend_amqp]}]}].\n");
   const LoadedConfig refused = load_config({file, {}, {}});
   ASSERT_THAT(refused.errors, SizeIs(1));
   EXPECT_EQ(refused.errors[0].where, directory_ + "/advanced.config:2");

@@ -89,7 +89,8 @@ class HandshakeTest : public testing::Test {
     identity_.client = client;
     live_.write(LiveValues(config_));
     handshake_.emplace(
-        Handshake::Environment{config_, catalog_, limits_, live_, peer_, "rabbit@here"}, identity_);
+        Handshake::Environment{config_, catalog_, limits_, live_, logins_, peer_, "rabbit@here"},
+        identity_);
   }
 
   const HandshakeOutcome& header(std::string_view bytes = amqp::kProtocolHeader) {
@@ -173,6 +174,7 @@ class HandshakeTest : public testing::Test {
   LiveSettings live_{config_};
   Catalog catalog_;
   ConnectionLimits limits_;
+  Logins logins_;
   const PeerIdentity* peer_ = nullptr;
   ConnectionIdentity identity_;
   std::optional<Handshake> handshake_;

@@ -5,6 +5,7 @@
 #include "broker/auth/password_hash.h"
 #include "broker/topology/initial_state.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "tests/support/admission.h"
 
 namespace coney::management {
 
@@ -132,7 +133,7 @@ void ApiTest::publish() {
 }
 
 Answer ApiTest::carry_out(Request head, std::string body) {
-  auto admitted = api_.admit(std::move(head));
+  auto admitted = admit_at_once(api_, std::move(head));
   if (auto* refusal = std::get_if<Answer>(&admitted)) return std::move(*refusal);
   auto& call = std::get<Api::Admitted>(admitted);
   call.call->request.body = std::move(body);

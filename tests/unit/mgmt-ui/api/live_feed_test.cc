@@ -1,5 +1,6 @@
 #include "mgmt-ui/api/events/live_feed.h"
 
+#include "tests/support/admission.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 // Views that stay fresh, over the API and with answers of the test's own.
@@ -48,7 +49,7 @@ class LiveFeedTest : public ApiTest {
                    ++asked_count_;
                    clock_ += took_;
                    if (answer_) return respond(*answer_);
-                   auto admitted = api().admit(std::move(request));
+                   auto admitted = admit_at_once(api(), std::move(request));
                    if (auto* refusal = std::get_if<Answer>(&admitted)) return respond(*refusal);
                    api().carry_out(std::get<Api::Admitted>(std::move(admitted)), respond);
                  },

@@ -5,6 +5,7 @@
 
 #include "mgmt-ui/api/prometheus/metrics.h"
 #include "mgmt-ui/api/stats/statistics.h"
+#include "tests/support/admission.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 namespace coney::management {
@@ -374,7 +375,7 @@ class MetricsTest : public StatisticsApiTest {
   std::string metrics(std::string target) {
     Request head{.method = Method::kGet, .target = std::move(target)};
     head.headers.emplace_back("accept", "text/plain;version=0.0.4");
-    auto admitted = metrics_.admit(std::move(head));
+    auto admitted = admit_at_once(metrics_, std::move(head));
     EXPECT_TRUE(std::holds_alternative<Api::Admitted>(admitted));
     std::string text;
     metrics_.carry_out(std::get<Api::Admitted>(std::move(admitted)), [&](Answer answer) {
@@ -433,7 +434,7 @@ TEST_F(MetricsTest, QueuesAreChosenByAnExpression) {
             std::string::npos);
   for (const char* query : {"queue=(", "queue=a&queue=b"}) {
     Request head{.method = Method::kGet, .target = std::string("/metrics/detailed?") + query};
-    auto admitted = metrics_.admit(std::move(head));
+    auto admitted = admit_at_once(metrics_, std::move(head));
     metrics_.carry_out(std::get<Api::Admitted>(std::move(admitted)),
                        [](const Answer& answer) { EXPECT_EQ(answer.status, 400u); });
   }

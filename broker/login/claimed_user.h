@@ -3,16 +3,15 @@
 // property, so it has to name the publisher, unless the publisher has the tag impersonator.
 
 #include <optional>
-#include <string_view>
 
 #include "amqp/properties.h"
-#include "broker/topology/catalog.h"
+#include "broker/login/principal.h"
 #include "broker/topology/protocol_error.h"
 
 namespace coney {
 
 // Returns the error for the client if `publisher` may not send a message with these properties.
-std::optional<ProtocolError> check_claimed_user(const Catalog& catalog, std::string_view publisher,
+std::optional<ProtocolError> check_claimed_user(const Catalog& catalog, const Principal& publisher,
                                                 const amqp::PropertyList& properties);
 
 }  // namespace coney

@@ -1,0 +1,54 @@
+#pragma once
+// Logs the callers of the HTTP API in, through its chain of backends. Every request brings its
+// credentials, and a dashboard sends many at once. So requests with the same credentials share one
+// login, and what a backend's server has answered holds for five seconds. Used by the management's
+// thread.
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/login/backend/expiring_map.h"
+#include "mgmt-ui/api/access/caller.h"
+#include "mgmt-ui/api/directory/directory.h"
+#include "mgmt-ui/api/services/services.h"
+
+namespace coney::management {
+
+class ApiLogins {
+ public:
+  using Clock = std::chrono::steady_clock;
+  struct Outcome {
+    // Null if the login is refused. Unless a backend has failed, it has an answer for every vhost.
+    std::shared_ptr<KnownUser> user;
+    bool has_failure = false;  // A backend that might have allowed more has not answered.
+  };
+  using Then = std::function<void(const Outcome&)>;
+
+  ApiLogins(const Directory& directory, const Services& services)
+      : directory_(directory), services_(services) {}
+
+  // `then` may be called at once.
+  void log_in(Credentials credentials, const std::string& address, Then then);
+  void forget_answers() { recent_.clear(); }
+  // Lets go of the requests that wait.
+  void stop() { waiting_.clear(); }
+
+ private:
+  struct Attempt {
+    std::string key, user, address;
+  };
+
+  void take(const Attempt& attempt, LoginOutcome outcome, bool has_waited);
+  void finish(const Attempt& attempt, const Outcome& outcome, bool has_waited);
+
+  const Directory& directory_;
+  const Services& services_;
+  ExpiringMap<std::shared_ptr<KnownUser>> recent_{std::chrono::seconds(5), 1000};
+  std::map<std::string, std::vector<Then>> waiting_;
+};
+
+}  // namespace coney::management
