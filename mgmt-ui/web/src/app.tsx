@@ -14,6 +14,7 @@ import { Definitions } from './pages/definitions';
 import { ExchangePage } from './pages/exchange';
 import { Exchanges } from './pages/exchanges';
 import { Limits } from './pages/limits';
+import { Logins } from './pages/logins';
 import { Logs } from './pages/logs';
 import { Messages, MessagesPage } from './pages/messages';
 import { MovingIn } from './pages/moving_in';
@@ -123,6 +124,7 @@ const kPlaces: Place[] = [
     allowed: isAdministrator,
     page: ({ path }) => (path[1] ? <UserPage key={path[1]} name={path[1]} /> : <Users />),
   },
+  { id: 'logins', label: 'Logins', group: 'Admin', allowed: isMonitoring, page: () => <Logins /> },
   { id: 'policies', label: 'Policies', group: 'Admin', allowed: isPolicymaker, page: () => <Policies /> },
   { id: 'limits', label: 'Limits', group: 'Admin', allowed: isAdministrator, page: () => <Limits /> },
   { id: 'parameters', label: 'Parameters', group: 'Admin', allowed: isPolicymaker, page: () => <Parameters /> },

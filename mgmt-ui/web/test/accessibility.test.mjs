@@ -8,7 +8,7 @@ const kPlaces = [
   'now', 'overview', 'connections', 'channels', 'consumers', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings', 'exchanges/%2F/amq.topic?tab=publish',
   'queues', ...['', '?tab=messages', '?tab=unacked', '?tab=bindings', '?tab=consumers', '?tab=publish', '?tab=get'].map((tab) => 'queues/%2F/read.aloud' + tab),
   'streams', 'messages', 'messages/%2F/read.aloud', 'nodes', 'configuration', 'logs', 'vhosts', 'vhosts/%2F', 'users', 'users/guest',
-  'policies', 'policies?tab=simulator', 'limits', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving',
+  'policies', 'policies?tab=simulator', 'limits', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving', 'logins',
 ];
 
 // Faults of what is on the page at this moment. Runs in the page.

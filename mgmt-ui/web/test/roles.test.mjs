@@ -17,7 +17,7 @@ const kOpened = {
   policymaker: ['policies', 'policies?tab=operator', 'policies?tab=simulator', 'parameters'],
   administrator: [
     'nodes', 'vhosts', 'vhosts/%2F', 'configuration', 'logs', 'users', 'users/guest', 'policies', 'policies?tab=operator', 'policies?tab=simulator',
-    'limits', 'limits?tab=user', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving',
+    'limits', 'limits?tab=user', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving', 'logins',
   ],
 };
 const kTitles = {

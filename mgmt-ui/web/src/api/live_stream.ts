@@ -114,6 +114,8 @@ export function setStreamInterval(seconds: number): void {
   if (views.size) later(kGather);
 }
 
+export const restartStream = (): void => later(kGather);
+
 // Until the function that is returned is called.
 export function watch(where: string, told: Told): () => void {
   let view = views.get(where);

@@ -407,3 +407,17 @@ export function settingOf(queue: Queue, name: string): unknown {
   const policy = Array.isArray(queue.effective_policy_definition) ? undefined : queue.effective_policy_definition;
   return queue.arguments[`x-${name}`] ?? policy?.[name];
 }
+
+// One login backend on one node.
+export interface LoginBackend {
+  name: string;
+  node: string;
+  allowed: number;
+  denied: number;
+  failed: number;
+  cache_hits: number;
+  average_ms: number;
+  failing_since?: number;
+  failed_at?: number;
+  last_error?: string;
+}

@@ -6,13 +6,14 @@ import { createContext, type ComponentChildren } from 'preact';
 import { useContext, useEffect, useRef, useState } from 'preact/hooks';
 import { withQuery, type ApiError } from '../api/client';
 import { type Live, type Pace, useLive } from '../api/live';
-import type { Alarm, Connection, Node, Overview, Queue, Replication, Unroutable } from '../api/types';
+import type { Alarm, Connection, LoginBackend, Node, Overview, Queue, Replication, Unroutable } from '../api/types';
 import { type Unacked, unackedPath } from '../pages/unacked';
 import { withHistory } from '../pages/rates';
 import { isMonitoring, may } from '../session/session';
 import type { Page } from '../ui/table';
 import type { Finding } from './finding';
 import { alarmFindings, unroutableFindings } from './findings_of_clients';
+import { loginFindings } from './findings_of_logins';
 import { certificateFindings, diskFindings, nodeFindings } from './findings_of_node';
 import { queueFindings } from './findings_of_queue';
 import { replicaFindings } from './findings_of_replicas';
@@ -32,6 +33,7 @@ const Context = createContext<Attention>(kNothing);
 export const useAttention = (): Attention => useContext(Context);
 
 const kElsewhere = 10; // seconds between two looks
+const kLoginsEvery = 5; // seconds; a stream has room for only so many views
 const kQueueColumns = [
   'name', 'vhost', 'type', 'state', 'paused', 'consumers', 'consumer_capacity', 'messages', 'messages_ready', 'messages_unacknowledged', 'messages_details', 'oldest_ready_age_ms',
   'message_stats', 'dead_letters_details', 'arguments', 'effective_policy_definition',
@@ -69,6 +71,7 @@ function useFindings(look: Pace): { findings: Finding[]; longest: Live<Page<Queu
   const connections = useLive<Page<Connection>>(withQuery('/connections', { page: 1, page_size: 100, sort: 'state' }), look);
   const overview = useLive<Overview>(isMonitoring() ? '/overview?columns=listeners' : undefined, look);
   const replication = useLive<Replication>(isMonitoring() ? '/coney/replication' : undefined, look);
+  const logins = useLive<LoginBackend[]>(isMonitoring() ? '/coney/login/backends' : undefined, { every: look.every ?? kLoginsEvery });
   const alarms = useLive<Alarm[]>('/coney/alarms', look);
   const unroutable = useLive<Page<Unroutable>>(withQuery('/coney/unroutable', { page: 1, page_size: 100 }), look);
   const queues = new Map([holding, longest, growing, dying].flatMap((live) => live.data?.items ?? []).map((queue) => [keyOf(queue), queue]));
@@ -77,11 +80,12 @@ function useFindings(look: Pace): { findings: Finding[]; longest: Live<Page<Queu
     return messages.length ? [[keyOf(holding.data!.items[at]!), messages.reduce((one, other) => (other.age > one.age ? other : one))] as const] : [];
   }));
   const now = Date.now();
-  const all = [...nodes, longest, growing, dying, holding, ...held, connections, overview, replication, alarms, unroutable];
+  const all = [...nodes, longest, growing, dying, holding, ...held, connections, overview, replication, logins, alarms, unroutable];
   return {
     findings: [
       ...alarmFindings(alarms.data ?? [], connections.data?.items ?? []),
       ...(nodes[0]?.data ?? []).flatMap(nodeFindings),
+      ...loginFindings(logins.data ?? [], now),
       ...replicaFindings(replication.data),
       ...diskFindings(nodes.flatMap((live, at) => (live.data ?? []).map((node) => ({ node, age: kDiskRanges[at]!.age })))),
       ...[...queues].flatMap(([key, queue]) => queueFindings({ queue, oldest: oldest.get(key) })),

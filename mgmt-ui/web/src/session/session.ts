@@ -3,6 +3,7 @@
 
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { ApiError, get, onSessionLost, request } from '../api/client';
+import { leaveProvider, resumeProvider } from './provider';
 
 export interface User {
   name: string;
@@ -48,7 +49,21 @@ async function permissionsOf(): Promise<Permission[]> {
   return get<Permission[]>('/whoami/permissions');
 }
 
+// Why the broker has refused a token that the provider has given.
+function refusalOf(failure: unknown): string {
+  if (!(failure instanceof ApiError)) return `The login has failed: ${failure instanceof Error ? failure.message : String(failure)}`;
+  if (failure.status !== 401) return failure.message;
+  return /management/i.test(failure.message)
+    ? 'This account needs a scope with a tag, such as "tag:management", to use the dashboard.'
+    : "The broker does not accept the provider's token. Its log has the reason.";
+}
+
 export async function resume(): Promise<void> {
+  try {
+    await resumeProvider();
+  } catch (failure) {
+    return set({ user: null, permissions: [], notice: refusalOf(failure) });
+  }
   try {
     const user = await get<User>('/whoami');
     set({ user, permissions: await permissionsOf() });
@@ -78,6 +93,7 @@ export async function logOut(): Promise<void> {
     await request({ method: 'DELETE', path: '/login' });
   } finally {
     set({ user: null, permissions: [] });
+    await leaveProvider();
   }
 }
 

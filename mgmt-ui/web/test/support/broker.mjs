@@ -47,9 +47,9 @@ export class Broker {
   #isHalted = false;
 
   // Three nodes that are one cluster.
-  static async startCluster() {
+  static async startCluster(settings = []) {
     const hosts = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
-    const shared = ['cluster.secret=of a test', `cluster.port=${await freePort()}`,
+    const shared = [...settings, 'cluster.secret=of a test', `cluster.port=${await freePort()}`,
       ...hosts.map((host, n) => `cluster_formation.classic_config.nodes.${n + 1}=rabbit@${host}`)];
     return Promise.all(hosts.map((host) => Broker.start([...shared, `nodename=rabbit@${host}`, `cluster.ip=${host}`])));
   }

@@ -25,7 +25,7 @@ export async function openPage(browser, broker, options = {}) {
     if (message.type() === 'error' && !/Failed to load resource/.test(message.text())) page.faults.push(message.text());
   });
   page.on('request', (request) => {
-    if (!/^(blob:|data:)/.test(request.url()) && !request.url().startsWith(broker.url)) page.faults.push(`request to ${request.url()}`);
+    if (!/^(blob:|data:)/.test(request.url()) && !request.url().startsWith(broker.url) && !page.mayVisit?.(request.url())) page.faults.push(`request to ${request.url()}`);
   });
   return page;
 }
