@@ -3,10 +3,10 @@
 import subprocess
 
 
-def certificate(folder, name, issuer=None):
-    """Writes NAME.pem and NAME.key: an authority, or with `issuer` a certificate for localhost."""
+def certificate(folder, name, issuer=None, names="DNS:localhost"):
+    """Writes NAME.pem and NAME.key: an authority, or with `issuer` a certificate for the names."""
     signed = ["-CA", f"{issuer}.pem", "-CAkey", f"{issuer}.key", "-addext", "basicConstraints=CA:FALSE",
-              "-addext", "subjectAltName=DNS:localhost"]
+              "-addext", f"subjectAltName={names}"]
     subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}",
                     "-keyout", f"{name}.key", "-out", f"{name}.pem", *(signed if issuer else [])],
                    cwd=folder, check=True, capture_output=True)

@@ -9,7 +9,7 @@ import dataclasses
 import os
 import shutil
 
-from .unpacked import PROMETHEUS, RABBITMQ
+from .unpacked import PROMETHEUS, RABBITMQ, SLAPD
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,6 +73,9 @@ SUITES = (
     Suite("plugins", "delayed messages, history, deduplication, events, shovels and federation",
           (("python3", "check.py", "delayed", "remembering", "events"), ("python3", "check.py", "shovels", "federation")),
           needs=("ps:procps",), servers=(RABBITMQ,), own_brokers=True),
+    Suite("logins", "logins by HTTP, OAuth 2 and LDAP",
+          ((*PYTHON, "check.py", "by_http", "in_cluster"), (*PYTHON, "check.py", "by_token", "by_ldap")),
+          INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), servers=(SLAPD,), own_brokers=True),
     Suite("go", "Go: streadway/amqp and amqp091-go", (("{cache}/bin/check",),),
           (("go", "build", "-o", "{cache}/bin/", "./..."),),
           ("go.mod", "go.sum", "."), ("go:golang-go",), _GO),

@@ -70,6 +70,7 @@ def _relocate_erlang(root: pathlib.Path) -> None:
 _ERLANG = ("base", "asn1", "crypto", "eldap", "ftp", "inets", "mnesia", "os-mon", "parsetools", "public-key",
            "runtime-tools", "snmp", "ssl", "syntax-tools", "tftp", "tools", "xmerl")
 RABBITMQ = Server("rabbitmq", ("rabbitmq-server", *(f"erlang-{part}" for part in _ERLANG)), _relocate_erlang)
+SLAPD = Server("slapd", ("slapd", "libldap-2.5-0", "libltdl7", "libodbc2", "libwrap0", "libsasl2-2"))
 PROMETHEUS = Server("prometheus", ("prometheus",))
 
 

@@ -5,8 +5,8 @@
 namespace coney::sim::cluster {
 namespace {
 
-coney::client::Login login_of(const std::string& user) {
-  coney::client::Login login = coney::client::plain_login(user, user);
+coney::client::Login login_of(const std::string& user, const std::string& password) {
+  coney::client::Login login = coney::client::plain_login(user, password.empty() ? user : password);
   login.consumer_cancel_notify = true;
   return login;
 }
@@ -21,8 +21,10 @@ Client::Socket::~Socket() {
   ::close(fd);
 }
 
-Client::Client(Node& node, std::string_view user)
-    : node_(node), socket_(connect_to(node, 5672)), protocol_(login_of(std::string(user))) {
+Client::Client(Node& node, std::string_view user, const std::string& password)
+    : node_(node),
+      socket_(connect_to(node, 5672)),
+      protocol_(login_of(std::string(user), password)) {
   if (node.expects_proxy_header()) {
     protocol_.output().insert(0, "PROXY TCP4 192.0.2.1 192.0.2.2 40000 5672\r\n");
   }

@@ -34,7 +34,8 @@ using coney::client::encoded;
 
 class Client : private coney::client::Handler {
  public:
-  explicit Client(Node& node, std::string_view user = "guest");
+  // Without a password, the name is the password.
+  explicit Client(Node& node, std::string_view user = "guest", const std::string& password = "");
 
   Node& node() const { return node_; }
 

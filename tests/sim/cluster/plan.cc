@@ -129,6 +129,10 @@ Plan::Plan(std::uint64_t seed) {
   if (!dice.one_in(3)) draw_together(steps, dice);
   configuration = draw_configuration(dice);
   add_steps(*this, dice, backup_activities(), pick(dice, {0U, 0U, 1U}), excluded);
+  if (dice.one_in(4)) {
+    add_steps(*this, dice, login_activities(), pick(dice, {1U, 4U}), excluded);
+    configuration += login_configuration(dice);
+  }
   std::ranges::stable_sort(steps, {}, &Step::start);
   for (std::size_t n = 0; n != steps.size(); ++n) steps[n].number = n + 1;
 }

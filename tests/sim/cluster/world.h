@@ -82,6 +82,7 @@ struct World {
   bool has_restored_most_disks = false;
   bool has_failed_writes = false;
   bool has_moved_clocks = false;
+  bool has_login_application = false;
   bool has_changed_all_members = false;
   Time busy_until{};        // Publishers stop then.
   bool is_audited = false;  // The faults have ended, and all nodes serve.

@@ -1,0 +1,72 @@
+"""Users of a backend on three nodes."""
+
+import functools
+
+from conformance.checks import check, expect
+from conformance.cluster import Cluster
+from conformance.waiting import until
+
+from .by_http import rules
+from .servers import Key, WebServer
+from .stage import SHARED, Node
+
+KEY = Key("cluster")
+VIEWER = ("viewer", "viewer!")
+
+
+@functools.cache
+def shared():
+    server = SHARED.enter_context(WebServer(rules))
+    cluster = Cluster(settings=["auth_backends.1 = internal", "auth_backends.2 = oauth2", "auth_backends.3 = http",
+                                "auth_oauth2.resource_server_id = rabbitmq",
+                                f"auth_oauth2.signing_keys.cluster = {KEY.file()}", *server.backend_settings()])
+    cluster.start()
+    SHARED.callback(lambda: expect(cluster.stop(), []))
+    return server, cluster, [Node(each) for each in cluster.nodes]
+
+
+@check("a session holds at every node, until its logout or until the backend refuses the user")
+def sessions():
+    server, _, nodes = shared()
+    for name, password in (VIEWER, ("", KEY.token("rabbitmq.tag:management"))):
+        expect(nodes[0].api("POST", "/login", {"username": name, "password": password}, None)[0], 200)
+        cookie = nodes[0].cookie
+        expect([node.api("GET", "/whoami", login=None, headers=cookie)[1]["name"] for node in nodes], [name or "alice"] * 3)
+        nodes[1].api("DELETE", "/login", login=None, headers=cookie)
+        expect([node.api("GET", "/whoami", login=None, headers=cookie)[0] for node in nodes], [401] * 3)
+    nodes[0].api("POST", "/login", dict(zip(("username", "password"), VIEWER, strict=True)), None)
+    cookie = nodes[0].cookie
+    for answer, status in (((500, ""), 503), ("deny", 401), ("allow management", 200)):
+        server.answer = lambda _, answer=answer: answer if _.path == "/user" else "allow"
+        until(status, lambda status=status: nodes[2].api("GET", "/whoami", login=None, headers=cookie)[0] == status, 0.2)
+    server.answer = rules
+
+
+@check("a request that another node answers keeps the caller's permissions")
+def forwarded():
+    _, cluster, nodes = shared()
+    elsewhere = {"durable": True, "node": cluster.name_of(1)}
+    expect([nodes[0].api("PUT", f"/queues/%2F/{name}", elsewhere, VIEWER)[0] for name in ("far", "secret")], [201, 401])
+    expect(nodes[0].api("GET", "/queues/%2F/far", login=VIEWER)[1]["node"], cluster.name_of(1))
+    with nodes[2].connect(*VIEWER) as connection:
+        channel = connection.channel()
+        channel.confirm_delivery()
+        channel.basic_publish("", "far", b"m")
+        assert channel.basic_get("far")[0]
+        until("the unacked message", lambda: nodes[0].api("GET", "/coney/queues/%2F/far/unacked", login=VIEWER)[1]["messages"])
+
+
+@check("a client of the backend keeps a replicated queue across a change of leader")
+def replicated():
+    _, cluster, nodes = shared()
+    with nodes[0].connect("", KEY.token()) as connection:
+        connection.channel().queue_declare("replicated", durable=True, arguments={"x-queue-type": "quorum"})
+    with nodes[1].connect(*VIEWER) as connection:
+        channel = connection.channel()
+        channel.confirm_delivery()
+        channel.basic_publish("", "replicated", b"before")
+        cluster.kill_node(0)
+        channel.basic_publish("", "replicated", b"after")
+        expect([connection.channel().basic_get("replicated")[2] for _ in range(2)], [b"before", b"after"])
+    cluster.restart_node(0)
+    until("the backends of all nodes", lambda: len(nodes[0].api("GET", "/coney/login/backends")[1]) == 6)

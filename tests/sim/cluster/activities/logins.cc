@@ -1,0 +1,170 @@
+// Clients whom a web application or a token admits. The application answers some users late,
+// wrongly or never. Whatever it does, nothing is allowed that it has not allowed, and a channel's
+// messages stay in order.
+
+#include <netinet/in.h>
+#include <openssl/hmac.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "mgmt-ui/api/http/base64.h"
+#include "tests/sim/cluster/world.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+constexpr std::uint16_t kPort = 8000;
+constexpr std::string_view kSigningSecret = "of this simulated provider";
+
+// Returns the reply, or nothing if the connection is to be closed.
+std::string reply_to(std::string_view request, Dice& dice) {
+  const auto has = [request](std::string_view part) { return request.find(part) != request.npos; };
+  std::string status = "200 OK", body = has("forbidden") ? "deny" : "allow";
+  if (has("username=unlucky") && dice.one_in(4)) {
+    sleep(pick<Time>(dice, {0s, 300ms, 5s}));
+    if (dice.one_in(3)) return "";
+    if (dice.one_in(2)) std::tie(status, body) = std::pair("500 Error", "allow");
+  }
+  return fmt::format("HTTP/1.1 {}\r\nContent-Length: {}\r\n\r\n{}", status, body.size(), body);
+}
+
+void serve_connection(int fd, Dice dice) {
+  std::string request, piece(4096, '\0');
+  for (ssize_t count = 0; (count = ::recv(fd, piece.data(), piece.size(), 0)) > 0;) {
+    if (!request.append(piece, 0, static_cast<std::size_t>(count)).ends_with("\r\n\r\n")) continue;
+    const std::string reply = reply_to(std::exchange(request, {}), dice);
+    if (reply.empty()) break;
+    ::send(fd, reply.data(), reply.size(), MSG_NOSIGNAL);
+  }
+  ::close(fd);
+}
+
+void start_application(World& world, Dice& dice) {
+  if (std::exchange(world.has_login_application, true)) return;
+  const int listener = ::socket(AF_INET, SOCK_STREAM, 0);
+  const sockaddr_in address{.sin_family = AF_INET, .sin_port = htons(kPort)};
+  if (::bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+      ::listen(listener, 128) != 0)
+    os::scheduler().stop("the login application cannot listen");
+  World::start_thread("login application", [listener, seed = dice.next()] {
+    Dice own(seed);
+    for (int fd = 0; (fd = ::accept(listener, nullptr, nullptr)) >= 0;) {
+      World::start_thread("login application",
+                          [fd, its = own.next()] { serve_connection(fd, Dice(its)); });
+    }
+  });
+}
+
+// Publishes with new and known keys, and expects the messages back in their order.
+void publish_in_order(Client& client, Dice& dice) {
+  const std::string queue(
+      client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.exclusive = true}).queue);
+  const std::string prefix = fresh_name(dice, "login"), pattern = prefix + ".#";
+  client.call<amqp::QueueBindOk>(
+      amqp::QueueBind{.queue = queue, .exchange = "amq.topic", .routing_key = pattern});
+  const auto received = std::make_shared<std::uint64_t>(0);
+  client.on_delivery = [received](const Delivery& delivery) {
+    if (delivery.body != std::to_string((*received)++))
+      violate(3, "message {} has overtaken another while its key was checked", delivery.body);
+  };
+  client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = queue, .no_ack = true});
+  const std::uint64_t count = dice.between(1, 20);
+  for (std::uint64_t n = 0; n != count; ++n) {
+    const std::string key = fmt::format("{}.{}", prefix, dice.below(6));
+    client.publish({.exchange = "amq.topic", .routing_key = key}, {}, std::to_string(n));
+  }
+  client.call<amqp::BasicQosOk>(amqp::BasicQos{});
+  client.serve(now() + 3s, [&] { return *received == count; });
+}
+
+// Ends with Closed.
+[[noreturn]] void try_forbidden(Client& client, Dice& dice) {
+  if (dice.one_in(2)) {
+    client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = "forbidden", .exclusive = true});
+  } else {
+    client.publish({.exchange = "amq.topic", .routing_key = "forbidden"}, {}, "");
+    client.call<amqp::BasicQosOk>(amqp::BasicQos{});
+  }
+  violate(11, "{} has allowed what the login backend forbids", client.node().name());
+}
+
+void log_in_by_application(World& world, Dice& dice) {
+  start_application(world, dice);
+  for (std::uint64_t n = dice.between(1, 4); n != 0; --n) {
+    const std::string user = pick(dice, {"lucky", "lucky", "unlucky", "unlucky.forbidden"});
+    const Time began = now();
+    bool expects_refusal = user != "lucky";
+    try {
+      Client client(world.any_node(dice), user);
+      if (user.ends_with("forbidden")) violate(11, "a user whom the backend refuses has logged in");
+      publish_in_order(client, dice);
+      expects_refusal = true;
+      try_forbidden(client, dice);
+    } catch (const Closed& closed) {
+      if (!expects_refusal) world.judge(closed, began, nullptr);
+    }
+    sleep(os::draw(dice, 0s, 2s));
+  }
+}
+
+std::string make_token(std::chrono::seconds lasts) {
+  const auto encode = [](std::string_view bytes) {
+    std::string text = management::encode_base64(bytes);
+    std::ranges::replace(text, '+', '-');
+    std::ranges::replace(text, '/', '_');
+    return text.substr(0, text.find('='));
+  };
+  const std::string claims = fmt::format(
+      R"({{"sub": "a", "aud": "r", "exp": {}, "scope": "r.configure:*/amq.* r.read:*/*/* r.write:*/*/login.*"}})",
+      (std::chrono::system_clock::now().time_since_epoch() + lasts) / 1s);
+  const std::string text = encode(R"({"alg": "HS256"})") + "." + encode(claims);
+  std::string signature(32, '\0');
+  HMAC(EVP_sha256(), kSigningSecret.data(), kSigningSecret.size(),
+       reinterpret_cast<const unsigned char*>(text.data()), text.size(),
+       reinterpret_cast<unsigned char*>(signature.data()), nullptr);
+  return text + "." + encode(signature);
+}
+
+void log_in_by_token(World& world, Dice& dice) {
+  start_application(world, dice);
+  const Time began = now();
+  bool expects_close = false;
+  try {
+    Client client(world.any_node(dice), "forbidden", make_token(600s));
+    publish_in_order(client, dice);
+    expects_close = true;
+    if (dice.one_in(2)) try_forbidden(client, dice);
+    client.call<amqp::ConnectionUpdateSecretOk>(
+        amqp::ConnectionUpdateSecret{.new_secret = make_token(2s)}, 0);
+    client.serve(now() + 4s);
+    if (world.is_calm_since(began)) violate(11, "a connection has outlived its token");
+  } catch (const Closed& closed) {
+    if (!expects_close && !world.has_moved_clocks) world.judge(closed, began, nullptr);
+  }
+}
+
+constexpr Activity kLogins[] = {
+    {"log in by application", 2, 0, log_in_by_application},
+    {"log in by token", 1, 0, log_in_by_token},
+};
+
+}  // namespace
+
+std::span<const Activity> login_activities() {
+  return kLogins;
+}
+
+std::string login_configuration(Dice& dice) {
+  std::string text = fmt::format(
+      "auth_backends.1 = internal\nauth_backends.2 = oauth2\nauth_backends.3 = {}\n"
+      "auth_cache.cached_backend = http\nauth_http.request_timeout = 2000\n"
+      "auth_oauth2.resource_server_id = r\n"
+      R"(auth_oauth2.inline_signing_keys.default = {{"kty": "MAC", "value": "{}"}})"
+      "\n",
+      pick(dice, {"http", "cache"}), kSigningSecret);
+  for (const char* path : {"user", "vhost", "resource", "topic"})
+    text += fmt::format("auth_http.{0}_path = http://10.0.0.1:{1}/{0}\n", path, kPort);
+  return text;
+}
+
+}  // namespace coney::sim::cluster
