@@ -21,7 +21,8 @@ def rules(request):
     fields = request.fields
     if request.path == "/user":
         tags = {"boss": " Administrator", "viewer": " management", "agent": " impersonator"}
-        return "allow" + tags.get(fields["username"], "") if fields.get("password") == fields["username"] + "!" else "deny"
+        user = fields["username"]
+        return "allow" + tags.get(user, "") if fields.get("password") == user + "!" else "deny"
     is_secret = any("secret" in fields.get(name, "") for name in ("vhost", "name", "routing_key"))
     return "deny it is secret" if is_secret else "allow"
 
@@ -234,7 +235,8 @@ def split():
         expect([node.admits(*login) for login in (("guest", "guest"), ("ann", "ann!"), ("viewer", "own"))], [False] * 3)
         with node.connect("viewer", "viewer!") as connection:
             expect([allows(connection, declare(name)) for name in ("secret", "open")], [True, False])
-        expect(sorted(node.api("GET", "/whoami", login=("viewer", "viewer!"))[1]["tags"]), ["management", "policymaker"])
+        tags = node.api("GET", "/whoami", login=("viewer", "viewer!"))[1]["tags"]
+        expect(sorted(tags), ["management", "policymaker"])
 
 
 @check("with authn = internal, the backend provides the permissions and may disclose its reason")

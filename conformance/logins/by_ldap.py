@@ -21,7 +21,8 @@ def entries():
                 f"userPassword: {uid}-password\ndescription: ^shared\ndescription: ^{uid}-attribute$")
 
     def group(name, *members):
-        return f"dn: cn={name},{GROUPS}\nobjectClass: groupOfNames\ncn: {name}" + "".join(f"\nmember: {m}" for m in members)
+        lines = "".join(f"\nmember: {member}" for member in members)
+        return f"dn: cn={name},{GROUPS}\nobjectClass: groupOfNames\ncn: {name}{lines}"
 
     units = [f"dn: {dn}\nobjectClass: organizationalUnit\nou: {dn[3:dn.index(',')]}"
              for dn in (PEOPLE, GROUPS, f"ou=vhosts,{BASE}", f"ou=/,ou=vhosts,{BASE}")]
@@ -99,7 +100,8 @@ def queries():
 @check("explain_login names the part of the query that decides")
 def explained():
     rows = shared().explain("ann", "ann-password", "--queue", "q", "--permission", "configure")
-    expect(rows[-1][2:], ("allowed", f"for permission configure: 'cn=ann,{PEOPLE}' is in the group 'cn=admins,{GROUPS}'"))
+    expect(rows[-1][2:],
+           ("allowed", f"for permission configure: 'cn=ann,{PEOPLE}' is in the group 'cn=admins,{GROUPS}'"))
 
 
 @check("an account looks the user up and runs the queries, and a name cannot widen the search")
@@ -146,8 +148,8 @@ def hanging():
         with server:
             connection = node.connect("bob", "bob-password")
             server.process.send_signal(signal.SIGSTOP)
-            expect([allows(connection, declare("q")), node.admits("bob", "bob-password"), node.admits("guest", "guest")],
-                   [False, False, True])
+            expect([allows(connection, declare("q")), node.admits("bob", "bob-password"),
+                    node.admits("guest", "guest")], [False, False, True])
             assert "no answer in time" in node.api("GET", "/coney/login/backends")[1][0]["last_error"]
         for _ in range(2):  # The second time, the pool has a connection that the server has closed.
             with server:
@@ -160,4 +162,5 @@ def unknown_query():
         assert "auth_ldap.queries.vhost_access" in stage.refusal_to_start(
             *settings(), f"auth_ldap.queries.vhost_access = {query}"), query
     for terms in ("{resource_access_query, allow_all}", "{vhost_acess_query, {constant, false}}"):
-        assert "auth_ldap." in stage.refusal_to_start(*settings(), advanced=f"[{{rabbitmq_auth_backend_ldap, [{terms}]}}].")
+        advanced = f"[{{rabbitmq_auth_backend_ldap, [{terms}]}}]."
+        assert "auth_ldap." in stage.refusal_to_start(*settings(), advanced=advanced)

@@ -27,7 +27,8 @@ def shared():
         *OAUTH, f"auth_oauth2.signing_keys.one = {KEY.file()}", "auth_oauth2.default_key = one",
         "auth_oauth2.additional_scopes_key = realm_access.roles roles permissions by_server",
         "auth_oauth2.scope_aliases.developer = rabbitmq.configure:*/dev* rabbitmq.tag:management",
-        "auth_oauth2.scope_aliases.1.alias = api://broker/all", "auth_oauth2.scope_aliases.1.scope = rabbitmq.configure:*/*"))
+        "auth_oauth2.scope_aliases.1.alias = api://broker/all",
+        "auth_oauth2.scope_aliases.1.scope = rabbitmq.configure:*/*"))
     node.api("PUT", "/vhosts/team")
     return node
 
@@ -52,7 +53,8 @@ def closing_of(connection):
 def user():
     node = shared()
     tags = "rabbitmq.tag:monitoring rabbitmq.read:*/*"
-    for claims, name in (({}, "alice"), ({"sub": None, "client_id": "app"}, "app"), ({"aud": ["x", "rabbitmq"]}, "alice")):
+    for claims, name in (({}, "alice"), ({"sub": None, "client_id": "app"}, "app"),
+                         ({"aud": ["x", "rabbitmq"]}, "alice")):
         token = KEY.token(tags, **claims)
         assert node.admits("anybody", token)
         for login in (token, ("anybody", token)):
@@ -222,9 +224,10 @@ def explained():
                             "--permission", "write")
     expect([row[2:] for row in rows[-2:]], [
         ("allowed", "the scope 'write:*/*' grants it"),
-        ("denied", "none of these scopes grants it: write:*/*; a topic exchange needs a scope with three parts, such as "
-                   "write:*/*/*")])
-    expect(shared().explain("", KEY.token(aud="account"))[0], ("oauth2", "login", "denied", "the token's aud lacks 'rabbitmq'"))
+        ("denied", "none of these scopes grants it: write:*/*; a topic exchange needs a scope with three parts, "
+                   "such as write:*/*/*")])
+    expect(shared().explain("", KEY.token(aud="account"))[0],
+           ("oauth2", "login", "denied", "the token's aud lacks 'rabbitmq'"))
 
 
 @check("the client's secret is added only to a user's grant, and the API can be limited to tokens")
@@ -245,6 +248,7 @@ def dashboard_secret():
 
 @check("a configuration that cannot verify tokens stops the start")
 def refused():
-    for settings, message in (([], "needs auth_oauth2.issuer"), (["auth_oauth2.jwks_uri = http://localhost/"], "no https URL"),
-                              ([f"auth_oauth2.signing_keys.a = {stage.folder()}/server.key"], "cannot read a public key")):
+    for settings, message in (
+            ([], "needs auth_oauth2.issuer"), (["auth_oauth2.jwks_uri = http://localhost/"], "no https URL"),
+            ([f"auth_oauth2.signing_keys.a = {stage.folder()}/server.key"], "cannot read a public key")):
         assert message in stage.refusal_to_start(*OAUTH, *settings), message

@@ -31,14 +31,16 @@ def sessions():
     for name, password in (VIEWER, ("", KEY.token("rabbitmq.tag:management"))):
         expect(nodes[0].api("POST", "/login", {"username": name, "password": password}, None)[0], 200)
         cookie = nodes[0].cookie
-        expect([node.api("GET", "/whoami", login=None, headers=cookie)[1]["name"] for node in nodes], [name or "alice"] * 3)
+        expect([node.api("GET", "/whoami", login=None, headers=cookie)[1]["name"] for node in nodes],
+               [name or "alice"] * 3)
         nodes[1].api("DELETE", "/login", login=None, headers=cookie)
         expect([node.api("GET", "/whoami", login=None, headers=cookie)[0] for node in nodes], [401] * 3)
     nodes[0].api("POST", "/login", dict(zip(("username", "password"), VIEWER, strict=True)), None)
     cookie = nodes[0].cookie
     for answer, status in (((500, ""), 503), ("deny", 401), ("allow management", 200)):
         server.answer = lambda _, answer=answer: answer if _.path == "/user" else "allow"
-        until(status, lambda status=status: nodes[2].api("GET", "/whoami", login=None, headers=cookie)[0] == status, 0.2)
+        until(status,
+              lambda status=status: nodes[2].api("GET", "/whoami", login=None, headers=cookie)[0] == status, 0.2)
     server.answer = rules
 
 
@@ -53,7 +55,8 @@ def forwarded():
         channel.confirm_delivery()
         channel.basic_publish("", "far", b"m")
         assert channel.basic_get("far")[0]
-        until("the unacked message", lambda: nodes[0].api("GET", "/coney/queues/%2F/far/unacked", login=VIEWER)[1]["messages"])
+        until("the unacked message",
+              lambda: nodes[0].api("GET", "/coney/queues/%2F/far/unacked", login=VIEWER)[1]["messages"])
 
 
 @check("a client of the backend keeps a replicated queue across a change of leader")

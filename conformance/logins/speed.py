@@ -50,8 +50,9 @@ def main() -> None:
     arguments = parser.parse_args()
     key = Key("speed")
     with stage.SHARED, WebServer(slow_answer) as server, stage.node(
-            "auth_backends.1 = internal", "auth_backends.2 = oauth2", "auth_backends.3 = http", *server.backend_settings(),
-            "auth_oauth2.resource_server_id = rabbitmq", f"auth_oauth2.signing_keys.speed = {key.file()}") as node:
+            "auth_backends.1 = internal", "auth_backends.2 = oauth2", "auth_backends.3 = http",
+            *server.backend_settings(), "auth_oauth2.resource_server_id = rabbitmq",
+            f"auth_oauth2.signing_keys.speed = {key.file()}") as node:
         logins = {"internal": ("guest", "guest"), "http": ("ann", "p"), "oauth2": ("a", key.token(lasts=3600))}
         rates: dict[str, list[float]] = {name: [] for name in logins}
         for _ in range(arguments.rounds):

@@ -22,7 +22,7 @@ logging.getLogger("pika").setLevel(logging.CRITICAL)
 
 @functools.cache
 def folder():
-    """Has ca.pem, and server.pem and server.key for this machine. `stranger` is an authority that has signed nothing."""
+    """Has ca.pem, and server.pem and server.key for this machine. `stranger` is an unrelated authority."""
     made = pathlib.Path(SHARED.enter_context(tempfile.TemporaryDirectory(prefix="coney-logins-")))
     certificate(made, "ca")
     certificate(made, "stranger")

@@ -141,7 +141,7 @@ SetupResult<std::shared_ptr<Backend>> open_http_backend(const HttpBackendConfig&
     if (!parsed) return SetupError{fmt::format("auth_http.{}_path is no http or https URL", key)};
     *url = *parsed;
   }
-  constexpr std::size_t kLongestBody = 64 * 1024;
+  constexpr std::size_t kLongestBody = std::size_t{64} * 1024;
   auto client = HttpClient::open(config.tls,
                                  {config.connection_timeout, config.request_timeout, kLongestBody});
   if (!client) return SetupError{"auth_http.ssl_options: " + client.error().reason};

@@ -61,7 +61,7 @@ class RoundTrip {
  public:
   RoundTrip(Transport& transport, Deadline deadline, std::size_t longest_body)
       : transport_(transport), deadline_(deadline) {
-    constexpr std::uint32_t kLongestHead = 64 * 1024;
+    constexpr std::uint32_t kLongestHead = std::size_t{64} * 1024;
     parser_.header_limit(kLongestHead);
     parser_.body_limit(longest_body);
   }
@@ -87,7 +87,7 @@ class RoundTrip {
 
  private:
   std::optional<SetupError> receive() {
-    std::array<char, 16 * 1024> buffer{};
+    std::array<char, std::size_t{16} * 1024> buffer{};
     const IoResult read = complete(transport_, deadline_, [&] { return transport_.read(buffer); });
     boost::system::error_code error;
     if (read.status == IoStatus::kEof && parser_.is_header_done()) {
@@ -104,7 +104,7 @@ class RoundTrip {
     return SetupError{"the reply is not valid HTTP, or too long: " + error.message()};
   }
 
-  static constexpr std::size_t kLongestUnparsed = 128 * 1024;
+  static constexpr std::size_t kLongestUnparsed = std::size_t{128} * 1024;
 
   Transport& transport_;
   const Deadline deadline_;

@@ -21,7 +21,7 @@ std::optional<HttpUrl> https_url(std::string_view text) {
 }
 
 std::string content_of(const std::string& file) {
-  constexpr std::size_t kLongest = 64 * 1024;
+  constexpr std::size_t kLongest = std::size_t{64} * 1024;
   std::error_code ignored;
   if (!std::filesystem::is_regular_file(file, ignored)) return {};
   std::string text(kLongest, '\0');

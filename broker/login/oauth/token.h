@@ -9,7 +9,7 @@
 namespace coney {
 
 struct Token {
-  static constexpr std::size_t kLongest = 64 * 1024;
+  static constexpr std::size_t kLongest = std::size_t{64} * 1024;
 
   std::string algorithm;
   std::optional<std::string> key_id;
