@@ -134,7 +134,7 @@ Verdict Provider::fetch_keys() {
 SetupResult<std::string> Provider::get(const HttpUrl& url) {
   auto reply = client_->request(url);
   if (!reply) return reply.error();
-  if (reply->status == 200) return std::move(reply->body);
+  if (reply->status == 200) return {boost::system::in_place_value, std::move(reply->body)};
   return SetupError{fmt::format("{} has answered with status {}", url.shown(), reply->status)};
 }
 
