@@ -49,6 +49,14 @@ Question topic_question(ChannelClient& client, Access access, std::string_view e
           client.connection().identity().client_id};
 }
 
+bool restricts_keys(ChannelClient& client, const ExchangeRecord& exchange) {
+  if (exchange.type != "topic") return false;
+  if (const auto& rights = client.principal().rights)
+    return !rights->allows_every_key(topic_question(client, Access::kWrite, exchange.name, ""));
+  return client.catalog().find_topic_permission(client.user(), exchange.vhost, exchange.name) !=
+         nullptr;
+}
+
 bool check_not_default_exchange(ChannelClient& client, std::string_view name) {
   if (!name.empty()) return true;
   client.fail(

@@ -24,6 +24,8 @@ bool check_any_access(ChannelClient& client, std::string_view kind, std::string_
 // The question about a routing key of a topic exchange.
 Question topic_question(ChannelClient& client, Access access, std::string_view exchange,
                         std::string_view routing_key);
+// Whether a publish to the exchange needs a check of its routing key.
+bool restricts_keys(ChannelClient& client, const ExchangeRecord& exchange);
 bool check_not_default_exchange(ChannelClient& client, std::string_view name);
 
 // Of a replicated queue.

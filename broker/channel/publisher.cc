@@ -245,12 +245,7 @@ void Publisher::route(Exchange& exchange) {
   const bool stays = by_keys && requesters.empty() && incoming_.is_plain() && !tracing;
   route_.version = stays ? catalog.version() : 0;
   if (!tracing && (permitted_.version != catalog.version() || permitted_.exchange != &exchange)) {
-    const ExchangeRecord& record = *exchange.record;
-    const bool checks_keys =
-        record.type == "topic" &&
-        (client_.principal().rights ||
-         catalog.find_topic_permission(client_.user(), record.vhost, record.name));
-    permitted_ = {catalog.version(), &vhost, &exchange, checks_keys};
+    permitted_ = {catalog.version(), &vhost, &exchange, restricts_keys(client_, *exchange.record)};
   }
   MessageRef message = incoming_.take();
   if (tracing) trace_published(client_, *message, keys);

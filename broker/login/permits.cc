@@ -8,7 +8,7 @@ namespace coney {
 namespace {
 
 constexpr std::size_t kAskedAtOnce = 8;
-constexpr std::size_t kMostGrants = 256;
+constexpr std::size_t kMostGrants = 4096;
 
 // Each thread writes the verdict of its own question, and the last one wakes the client.
 struct Round {

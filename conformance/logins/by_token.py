@@ -97,6 +97,8 @@ def scopes():
     expect(may("rabbitmq.write:*/amq.default", publish("", "q"), publish("amq.direct")), [True, False])
     expect(may("rabbitmq.write:*/*/a.*", lambda channel: [publish("amq.topic", key)(channel) for key in ("a.1", "a.2")],
                lambda channel: [publish("amq.topic", key)(channel) for key in ("a.1", "b")]), [True, False])
+    expect(may("rabbitmq.write:*/other/* rabbitmq.read:*/*/* rabbitmq.write:*/*/*.1",
+               lambda channel: [publish("amq.topic", key)(channel) for key in ("a.1", "a.2")]), [False])
     expect(may("rabbitmq.configure:*/* rabbitmq.write:*/* rabbitmq.read:*/*/a.*", declare("q"),
                bind("q", "amq.topic", "a.#"), bind("q", "amq.topic", "#")), [True, True, False])
 

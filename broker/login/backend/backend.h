@@ -28,6 +28,8 @@ class Rights {
   // Returns nullopt if the server has to be asked. `reason` may be null.
   virtual std::optional<bool> decide_at_once(const Question& question,
                                              std::string* reason) const = 0;
+  // Returns true if the question about a topic is known to be allowed whatever its routing key.
+  virtual bool allows_every_key(const Question& /*question*/) const { return false; }
   // May wait. REQUIRES: decide_at_once() has returned nullopt.
   virtual Verdict ask_server(const Question& /*question*/) const {
     return Verdict::failed("the backend has no server");

@@ -72,6 +72,10 @@ class LdapRights final : public Rights {
     return query.constant;
   }
 
+  bool allows_every_key(const Question& question) const override {
+    return decide_at_once(question, nullptr) == true;
+  }
+
   Verdict ask_server(const Question& question) const override {
     LdapServers::Session session(*servers_);
     BoundDirectory directory(session, account_, false);

@@ -93,6 +93,13 @@ bool Scopes::Permission::grants(const Question& question) const {
          (patterns.size() == 3 && patterns[2].matches(question.routing_key, vhost));
 }
 
+bool Scopes::allows_every_key(const Question& question) const {
+  return std::ranges::any_of(permissions_, [&question](const Permission& each) {
+    return each.patterns.size() == 3 && each.patterns[2].matches_everything() &&
+           each.grants(question);
+  });
+}
+
 std::optional<bool> Scopes::decide_at_once(const Question& question, std::string* reason) const {
   const auto found = std::ranges::find_if(
       permissions_, [&question](const Permission& each) { return each.grants(question); });

@@ -17,6 +17,7 @@ class ScopePattern {
   // What a claim or a vhost fills in is literal text, even if it has a `*`.
   ScopePattern(std::string_view pattern, const boost::json::object& claims);
   bool matches(std::string_view text, std::string_view vhost) const;
+  bool matches_everything() const { return literals_ == std::vector<Literal>(2, {""}); }
 
  private:
   using Literal = std::vector<std::string>;  // The vhost stands between two of these pieces.
@@ -29,6 +30,7 @@ class Scopes final : public Rights {
   Scopes(const std::vector<std::string>& scopes, const boost::json::object& claims);
 
   std::optional<bool> decide_at_once(const Question& question, std::string* reason) const override;
+  bool allows_every_key(const Question& question) const override;
 
  private:
   struct Permission {
