@@ -5,12 +5,25 @@
 #include "broker/arguments/resource_text.h"
 #include "broker/channel/client_checks.h"
 #include "broker/channel/declared_name.h"
+#include "broker/log/log.h"
 #include "broker/message/direct_reply.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
 
 namespace coney {
 namespace {
+
+// Some applications delete a temporary queue for each request, which would flood the log.
+log::Level level_of_removal(const QueueRecord& queue) {
+  return queue.exclusive || queue.auto_delete ? log::Level::kDebug : log::Level::kInfo;
+}
+
+void log_removal(ChannelClient& client, log::Level level, std::string_view verb,
+                 std::string_view queue, std::uint64_t messages) {
+  log::write(log::Category::kTopology, level, "user '{}' on connection {} has {} {} (messages: {})",
+             client.user(), client.connection().identity().title(), verb,
+             queue_text(queue, client.vhost_name()), messages);
+}
 
 // ---- answers ----
 
@@ -216,8 +229,10 @@ void handle(ChannelClient& client, const amqp::QueuePurge& purge) {
         "queue.purge not supported by stream queues " + queue_text(*name, client.vhost_name())));
   }
   client.ask(queue->id, PurgeCall{},
-             [&client, id = queue->id, name = *name, no_wait = purge.no_wait](QueueAnswer& answer) {
+             [&client, id = queue->id, name = *name, no_wait = purge.no_wait,
+              level = level_of_removal(*queue->record)](QueueAnswer& answer) {
                if (is_unanswered(id, answer)) return client.fail(has_no_leader(client, name));
+               log_removal(client, level, "purged", name, answer.messages);
                if (no_wait) return;
                client.send(amqp::QueuePurgeOk{.message_count =
                                                   static_cast<std::uint32_t>(answer.messages)});
@@ -251,7 +266,8 @@ void delete_known_queue(ChannelClient& client, const std::string& name,
   const DeleteQueue command{client.vhost_name(), name, queue->stored_id};
   client.ask(
       queue->id, call,
-      [&client, call, command, text, id = queue->id, deleted](QueueAnswer& answer) {
+      [&client, call, command, text, id = queue->id, deleted,
+       level = level_of_removal(*queue->record)](QueueAnswer& answer) {
         if (answer.status == QueueStatus::kInUse) {
           return client.fail(channel_error(ReplyCode::kPreconditionFailed, text + " in use"));
         }
@@ -261,12 +277,16 @@ void delete_known_queue(ChannelClient& client, const std::string& name,
         if (call.has_condition() && is_unanswered(id, answer)) {
           return client.fail(has_no_leader(client, command.name));
         }
-        client.connection().ask_topology(
-            command, nullptr, [&client, deleted, messages = answer.messages](TopologyAnswer& done) {
-              if (!done.error) return deleted(messages);
-              client.handles(amqp::QueueDelete::kMethod.id);
-              client.fail(*done.error);
-            });
+        client.connection().ask_topology(command, nullptr,
+                                         [&client, deleted, level, name = command.name,
+                                          messages = answer.messages](TopologyAnswer& done) {
+                                           if (done.error) {
+                                             client.handles(amqp::QueueDelete::kMethod.id);
+                                             return client.fail(*done.error);
+                                           }
+                                           log_removal(client, level, "deleted", name, messages);
+                                           deleted(messages);
+                                         });
       });
 }
 

@@ -8,6 +8,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 import checks
 import local_socket  # noqa: F401  (importing registers the checks)
+import removals  # noqa: F401
 import stopped_app  # noqa: F401
 
 sys.exit(checks.run_all())

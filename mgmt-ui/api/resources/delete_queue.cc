@@ -5,6 +5,7 @@
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/change_log.h"
 
 // Deleting a queue: its shard says whether it may go, then the topology takes it out.
 
@@ -28,20 +29,22 @@ Reply delete_queue(Call& call) {
                            call.request.flag("if-empty") && !is_stream};
   const DeleteQueue removal{queue->record->vhost, queue->record->name, queue->stored_id};
   return Later([&call, id = queue->id, command, removal, text](Respond respond) {
-    call.services.ask(id, command,
-                      [&call, id, command, removal, text, respond](QueueAnswer answer) {
-                        if (answer.status == QueueStatus::kInUse) {
-                          return respond(bad_request(json::string(text + " in use")));
-                        }
-                        if (answer.status == QueueStatus::kNotEmpty) {
-                          return respond(bad_request(json::string(text + " not empty")));
-                        }
-                        if (command.has_condition() && is_unanswered(id, answer))
-                          return respond(queue_unavailable());
-                        call.services.submit(removal, [respond](TopologyAnswer done) {
-                          respond(done.error ? error_answer(*done.error) : no_content());
-                        });
-                      });
+    call.services.ask(
+        id, command, [&call, id, command, removal, text, respond](QueueAnswer answer) {
+          if (answer.status == QueueStatus::kInUse) {
+            return respond(bad_request(json::string(text + " in use")));
+          }
+          if (answer.status == QueueStatus::kNotEmpty) {
+            return respond(bad_request(json::string(text + " not empty")));
+          }
+          if (command.has_condition() && is_unanswered(id, answer))
+            return respond(queue_unavailable());
+          call.services.submit(
+              removal, [&call, text, respond, messages = answer.messages](TopologyAnswer done) {
+                if (!done.error) log_removal(call, "deleted", text, messages);
+                respond(done.error ? error_answer(*done.error) : no_content());
+              });
+        });
   });
 }
 

@@ -10,6 +10,7 @@
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/change_log.h"
 
 // Messages of a queue: get, purge.
 
@@ -164,7 +165,11 @@ Reply count_messages(Call& call, const CatalogQueue& queue) {
 }
 
 void take_off(Call& call, QueueId queue, std::uint64_t left, std::uint64_t taken, Respond respond) {
-  if (left == 0) return respond(json_answer(json::object{{"purged", taken}}));
+  if (left == 0) {
+    log_removal(call, "purged the head of", queue_text(call.name("name"), call.name("vhost")),
+                taken);
+    return respond(json_answer(json::object{{"purged", taken}}));
+  }
   call.services.ask(queue, GetCall{.no_ack = true, .even_paused = true},
                     [&call, queue, left, taken, respond = std::move(respond)](QueueAnswer answer) {
                       if (is_unanswered(queue, answer)) return respond(queue_unavailable());
@@ -201,9 +206,13 @@ Reply purge(Call& call) {
   if (preview) return count_messages(call, *queue);
   if (const auto count = call.request.parameter("count")) return purge_some(call, *queue, *count);
   return Later([&call, id = queue->id](Respond respond) {
-    call.services.ask(id, PurgeCall{}, [id, respond = std::move(respond)](QueueAnswer answer) {
-      respond(is_unanswered(id, answer) ? queue_unavailable() : no_content());
-    });
+    call.services.ask(
+        id, PurgeCall{}, [&call, id, respond = std::move(respond)](QueueAnswer answer) {
+          if (is_unanswered(id, answer)) return respond(queue_unavailable());
+          log_removal(call, "purged", queue_text(call.name("name"), call.name("vhost")),
+                      answer.messages);
+          respond(no_content());
+        });
   });
 }
 

@@ -1,6 +1,7 @@
 #include <boost/json.hpp>
 #include <map>
 
+#include "broker/arguments/resource_text.h"
 #include "broker/shard/mail.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/browse/browse_query.h"
@@ -8,6 +9,7 @@
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/change_log.h"
 
 // DELETE /api/coney/queues/{vhost}/{name}/messages: those that match, or with ?preview=true none of
 // them but how many they are.
@@ -75,6 +77,10 @@ class Removing : public std::enable_shared_from_this<Removing> {
                       {"scan_limited", outcome_.scan_limited},
                       {"next", next ? json::value(cursor_text(*next)) : json::value()}};
     if (!preview_) body["removed"] = removed_;
+    if (removed_ != 0) {
+      log_removal(call_, "removed messages from",
+                  queue_text(call_.name("name"), call_.name("vhost")), removed_);
+    }
     respond_(json_answer(body));
   }
 

@@ -7,6 +7,8 @@
 #include <string_view>
 
 #include "broker/definitions/policy_json.h"
+#include "broker/log/log.h"
+#include "mgmt-ui/api/routing/call.h"
 
 namespace coney::management {
 namespace {
@@ -123,6 +125,12 @@ struct ChangeText {
 std::string who(const Caller& caller, const Peer& peer) {
   return fmt::format("user '{}' from {}", caller.name,
                      peer.address.empty() ? "the local socket" : peer.address.c_str());
+}
+
+void log_removal(const Call& call, std::string_view verb, std::string_view queue,
+                 std::uint64_t messages) {
+  log::info(log::Category::kTopology, "{} has {} {} (messages: {})",
+            who(call.caller, call.request.peer), verb, queue, messages);
 }
 
 std::string change_text(const TopologyCommand& command, bool existed) {

@@ -10,8 +10,15 @@
 
 namespace coney::management {
 
+struct Call;
+
 // "user 'guest' from 10.0.0.7"
 std::string who(const Caller& caller, const Peer& peer);
+
+// Logs that the caller has deleted or purged a queue, or removed messages from it. `queue` is its
+// queue_text().
+void log_removal(const Call& call, std::string_view verb, std::string_view queue,
+                 std::uint64_t messages);
 
 // What a command that was carried out has done to users, permissions, vhosts, limits, policies,
 // parameters or definitions; empty for others.
