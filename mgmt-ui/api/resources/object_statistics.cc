@@ -21,7 +21,8 @@ constexpr std::uint64_t kLargestText = 64;
 
 Details details_of(const Call& call, std::string_view prefix) {
   const Statistics& statistics = call.services.statistics();
-  return {statistics.now() / 1000, sample_range(call.request, prefix), statistics.clock_was_set()};
+  return {statistics.now() / 1000, sample_range(call.request, prefix), statistics.clock_was_set(),
+          statistics.started_at() / 1000};
 }
 
 const QueueStats& stats_of(const Call& call, const CatalogQueue& queue) {

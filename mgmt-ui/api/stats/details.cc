@@ -42,8 +42,12 @@ std::optional<SampleRange> sample_range(const Request& request, std::string_view
   return SampleRange{*age, std::max(*increment, (*age + kMostSamples - 1) / kMostSamples)};
 }
 
-Details::Details(Second now, std::optional<SampleRange> range, std::uint64_t ahead)
-    : last_(now / kInterval * kInterval), range_(range), ahead_(ahead) {}
+Details::Details(Second now, std::optional<SampleRange> range, std::uint64_t ahead,
+                 Second started_at)
+    : last_(now / kInterval * kInterval), range_(range), ahead_(ahead) {
+  // The queues take a moment to report for the first time. The newest sample is always there.
+  if (range_) range_->age = std::min(range_->age, last_ - std::min(last_, started_at + kInterval));
+}
 
 double Details::rate(const History* history, std::span<const std::size_t> columns) const {
   if (!history || history->last_record() + kInterval < last_ - step()) return 0;  // idle

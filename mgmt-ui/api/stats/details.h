@@ -25,8 +25,10 @@ std::optional<SampleRange> sample_range(const Request& request, std::string_view
 class Details {
  public:
   // `now`: samples are those of the full five seconds before it. `ahead`: how many milliseconds
-  // later their timestamps are than their times; modulo 2^64.
-  Details(Second now, std::optional<SampleRange> range, std::uint64_t ahead = 0);
+  // later their timestamps are than their times; modulo 2^64. `started_at`: when the node began to
+  // count. Nothing is known of earlier times, so their samples are left out.
+  Details(Second now, std::optional<SampleRange> range, std::uint64_t ahead = 0,
+          Second started_at = 0);
 
   // Of the numbers in `columns` added up, over all histories; a null one counts as zeros.
   boost::json::object of(std::span<const History* const> histories,

@@ -49,6 +49,15 @@ TEST_F(DetailsTest, SamplesGoBackFromTheNewest) {
   EXPECT_EQ(details.at("avg"), 300.0);
 }
 
+TEST_F(DetailsTest, SamplesFromBeforeTheStartAreLeftOut) {
+  const auto since = [this](Second start) {
+    return Details(kStart + 63, SampleRange{60, 20}, 0, start).of(&history_, kFirst);
+  };
+  EXPECT_EQ(since(kStart + 30).at("samples").as_array().size(), 2u);
+  EXPECT_EQ(since(kStart + 30).at("avg"), 500.0);
+  EXPECT_EQ(since(kStart + 62).at("samples").as_array().size(), 1u);
+}
+
 TEST_F(DetailsTest, LengthsMayFall) {
   history_.record(kStart + 61, std::array<std::uint64_t, 1>{100});
   EXPECT_EQ(Details(kStart + 65, std::nullopt).of(&history_, kFirst).at("rate"), -100.0);
