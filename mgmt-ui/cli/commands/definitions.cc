@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <iterator>
+#include <map>
 #include <ostream>
 
 #include "broker/definitions/definition_sources.h"
@@ -117,10 +118,44 @@ Result<std::vector<std::string>> import_files(Context& context) {
   return import_all(context, *files);
 }
 
+// One line for each difference, and a summary.
+std::string comparison_text(const json::object& comparison) {
+  const auto text = [](const json::value& value) { return json::value_to<std::string>(value); };
+  std::string lines;
+  std::map<std::string, std::size_t> counts;
+  for (const json::value& one : comparison.at("differences").as_array()) {
+    const json::value* vhost = one.as_object().if_contains("vhost");
+    ++counts[text(one.at("change"))];
+    lines +=
+        fmt::format("{:9} {} '{}'{}\n", text(one.at("change")), text(one.at("what")),
+                    text(one.at("name")), vhost ? fmt::format(" in vhost '{}'", text(*vhost)) : "");
+  }
+  for (const json::value& warning : comparison.at("warnings").as_array())
+    lines += fmt::format("Warning: {}\n", text(warning));
+  if (const json::value* refusal = comparison.if_contains("refused"))
+    return lines + "The import would be refused: " + text(*refusal);
+  if (counts.empty()) return lines + "The import would change nothing.";
+  return lines +
+         fmt::format(
+             "The import would add {}, change {}, and leave {} as they are because of a conflict.",
+             counts["add"], counts["change"], counts["conflict"]);
+}
+
+// The JSON is a file's comparison, or a list of them for several files.
+Document comparisons_of(const std::vector<std::string>& answers) {
+  json::array all;
+  std::vector<std::string> texts;
+  texts.reserve(answers.size());
+  for (const std::string& answer : answers)
+    texts.push_back(comparison_text(all.emplace_back(json::parse(answer)).as_object()));
+  return {all.size() == 1 ? all.front() : json::value(all),
+          fmt::format("{}", fmt::join(texts, "\n\n"))};
+}
+
 Outcome import_definitions(Context& context) {
   auto answers = is_from_input(context) ? import_input(context) : import_files(context);
   if (!answers) return answers.error();
-  if (context.arguments.has("check")) return Message{fmt::format("{}", fmt::join(*answers, "\n"))};
+  if (context.arguments.has("check")) return comparisons_of(*answers);
   for (const std::string& answer : *answers) print_warnings(context, answer);
   return Message{"Successfully imported the definitions"};
 }

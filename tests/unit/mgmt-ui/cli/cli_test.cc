@@ -110,6 +110,23 @@ TEST_F(CliTest, DefinitionsGoOutAndIn) {
   EXPECT_EQ(run("coneyctl import_definitions /nowhere/x.json").code, ExitCode::kNoInput);
 }
 
+TEST_F(CliTest, ACheckOfDefinitionsSaysWhatWouldChange) {
+  const std::string check = "coneyctl -q import_definitions --check";
+  const std::string file = R"({"vhosts":[{"name":"v"}],"queues":[{"name":"q","vhost":"v"}]})";
+  EXPECT_EQ(run(check, file).output,
+            "add       vhost 'v'\nadd       queue 'q' in vhost 'v'\n"
+            "The import would add 2, change 0, and leave 0 as they are because of a conflict.\n");
+  EXPECT_EQ(directory_.find_vhost("v"), nullptr);
+  EXPECT_EQ(run(check, "{}").output, "The import would change nothing.\n");
+  EXPECT_NE(run(check, R"({"queues":[{"name":"q","vhost":"v"}]})").output.find("would be refused"),
+            std::string::npos);
+  EXPECT_EQ(boost::json::parse(run(check + " --formatter json", file).output)
+                .at("differences")
+                .as_array()
+                .size(),
+            2u);
+}
+
 TEST_F(CliTest, DefinitionsOfADirectoryGoInByTheirNames) {
   TemporaryDirectory directory;
   const std::string command = "coneyctl import_definitions " + directory.path().string();
