@@ -27,6 +27,7 @@ Reply follow_log(Call& call) {
   if (faults.any()) return bad_request(faults);
   Answer answer;
   answer.content_type = "text/event-stream";
+  answer.headers.emplace_back("x-coney-node", call.config().node_name);
   answer.events = call.services.follow_log(std::move(filter), backlog);
   if (!answer.events) return no_such_object();
   if (!follows) {

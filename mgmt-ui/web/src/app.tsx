@@ -258,7 +258,10 @@ function Frame(props: { user: string; tags: string[] }) {
           <div class="side">
             <Navigation current={place?.id ?? ''} vhost={route.query['vhost']} chosen={leaveMenu} />
             <Preferences />
-            <div class="version muted">{version}</div>
+            <div class="version muted">
+              <div>{version}</div>
+              {overview.data && <div class="wraps">Answered by {overview.data.node}</div>}
+            </div>
             <div class="me">
               <span>
                 <strong>{props.user}</strong>

@@ -44,6 +44,14 @@ test('what dies because nobody reads it is the same trouble, what consumers refu
   assert.deepEqual(queueFindings({ queue: dying('rejected') }).map((one) => one.title), ['full (/) has no consumers', 'full (/) is dead-lettering messages']);
 });
 
+test('a retry queue is not flagged, unless it overflows or once had consumers', () => {
+  const retry = { consumers: 0, messages_ready: 5_000, arguments: { 'x-dead-letter-exchange': '', 'x-message-ttl': 30_000 } };
+  const dying = (reason, stats) => ({ ...retry, message_stats: { dead_letter_details: rate(50), ...stats }, dead_letters_details: { [reason]: rate(50) } });
+  const found = (how) => queueFindings({ queue: queue('retry', how) }).length;
+  assert.deepEqual([retry, dying('expired'), { ...dying('expired'), arguments: { 'x-dead-letter-exchange': '' } }].map(found), [0, 0, 0]);
+  assert.deepEqual([dying('maxlen'), dying('expired', { deliver: 1 }), { ...retry, arguments: { 'x-message-ttl': 30_000 } }].map(found), [1, 1, 1]);
+});
+
 const unread = (names, growth = 0) => names.flatMap((name) => queueFindings({ queue: queue(name, { consumers: 0, messages_ready: 2_000, messages_details: rate(growth) }) }));
 
 test('queues of an application that has stopped are one row', () => {

@@ -24,3 +24,21 @@ test('the page of a replicated queue shows who leads, and a member that goes, fa
   await shows(3, '0');
   assert.deepEqual(page.faults, []);
 });
+
+test('pages name the node that answers, and a queue of a stopped node has unknown figures', { timeout: 120_000 }, async (t) => {
+  const nodes = await Broker.startCluster();
+  t.after(() => Promise.all(nodes.map((node) => node.stop())));
+  await nodes[2].api('PUT', '/queues/%2F/far', { durable: true });
+  await nodes[2].halt();
+  const page = await openPage(suite.browser, nodes[1]);
+  await logIn(page, nodes[1], 'guest');
+  await page.getByText('Answered by rabbit@127.0.0.2').waitFor();
+  await open(page, nodes[1], 'logs');
+  await page.getByText('of rabbit@127.0.0.2', { exact: true }).waitFor();
+  await open(page, nodes[1], 'queues');
+  await page.getByRole('row', { name: /far .* down unknown unknown unknown/ }).waitFor();
+  await open(page, nodes[1], 'queues/%2F/far');
+  await page.getByRole('button', { name: 'Delete', exact: true }).click();
+  await page.getByText('an unknown number of messages').waitFor();
+  assert.deepEqual(page.faults, []);
+});

@@ -17,14 +17,14 @@ function tell(block: string, heard: Heard): void {
 
 // Until the server ends it, or `signal`. `opened` is called once the server answers, `alive` whenever
 // something comes, be it only a sign of life.
-export async function readEvents(where: string, signal: AbortSignal, heard: Heard, opened?: () => void, alive?: () => void): Promise<void> {
+export async function readEvents(where: string, signal: AbortSignal, heard: Heard, opened?: (headers: Headers) => void, alive?: () => void): Promise<void> {
   const response = await fetch('api' + where, {
     headers: { accept: 'text/event-stream', 'x-requested-with': 'XMLHttpRequest' },
     signal,
     cache: 'no-store',
   });
   if (!response.ok || !response.body) throw new ApiError(response.status, `The server answered with status ${response.status}.`);
-  opened?.();
+  opened?.(response.headers);
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   for (;;) {

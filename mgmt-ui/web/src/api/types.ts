@@ -408,6 +408,9 @@ export function settingOf(queue: Queue, name: string): unknown {
   return queue.arguments[`x-${name}`] ?? policy?.[name];
 }
 
+// Nobody can count the messages and consumers of a queue that is down or has no majority.
+export const isUncounted = (queue: Queue): boolean => queue.state === 'down' || queue.state === 'minority';
+
 // One login backend on one node.
 export interface LoginBackend {
   name: string;

@@ -115,6 +115,14 @@ function findingOf(queue: Queue, said: Said): Finding {
   return { ...rest, id: `queue ${queue.vhost} ${queue.name} ${kind}`, reason: reason.filter(Boolean).join(' '), href, shared: { kind, name: nameOf(queue), title: many } };
 }
 
+// Messages wait out their TTL in a retry queue, and then go on as dead letters. Unlike a work queue
+// whose consumers have stopped, it has never delivered a message.
+function isRetryQueue(queue: Queue, deaths: [string, number][]): boolean {
+  const delivered = (numberOf(queue.message_stats, 'deliver') ?? 0) + (numberOf(queue.message_stats, 'deliver_no_ack') ?? 0);
+  if (queue.consumers || delivered || settingOf(queue, 'dead-letter-exchange') === undefined) return false;
+  return deaths.length ? deaths.every(([reason]) => reason === 'expired') : settingOf(queue, 'message-ttl') !== undefined;
+}
+
 export function queueFindings(one: ReadQueue): Finding[] {
   const { queue } = one;
   if (queue.state && kDown.includes(queue.state)) {
@@ -122,8 +130,9 @@ export function queueFindings(one: ReadQueue): Finding[] {
       reason: ['The messages in the queue are unavailable.'], fix: 'Check the log of the node that hosts the queue.' })];
   }
   if (queue.type === 'stream' || isOfExchange(queue)) return [];
-  const reading = ofReading(one);
   const deaths = deathsOf(queue);
+  if (isRetryQueue(queue, deaths)) return [];
+  const reading = ofReading(one);
   if (!deaths.length) return reading ? [findingOf(queue, reading)] : [];
   // What is not read dies of it.
   if (reading && kOfWaiting.includes(deaths[0]![0])) return [findingOf(queue, { ...reading, reason: [...reading.reason, dying(queue, deaths)] })];

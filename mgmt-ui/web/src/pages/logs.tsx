@@ -28,6 +28,7 @@ interface Log {
   lines: Line[];
   dropped: number;
   isOpen: boolean;
+  node?: string | null; // Behind a load balancer, it can change with each connection.
   error: ApiError | undefined;
 }
 const kNothing: Log = { lines: [], dropped: 0, isOpen: false, error: undefined };
@@ -61,9 +62,9 @@ function useLog(where: string, isHeld: boolean): Log {
         let error: ApiError | undefined;
         try {
           // What was there already comes again with the backlog.
-          await readEvents(where, controller.signal, heard, () => {
+          await readEvents(where, controller.signal, heard, (headers) => {
             waiting = [];
-            setLog({ ...kNothing, isOpen: true });
+            setLog({ ...kNothing, isOpen: true, node: headers.get('x-coney-node') });
           });
         } catch (failure) {
           error = failure instanceof ApiError ? failure : new ApiError(0, 'The server does not answer.');
@@ -129,6 +130,7 @@ export function Logs() {
   return (
     <>
       <Heading title="Logs">
+        {log.node && <span class="muted">of {log.node}</span>}
         {log.isOpen ? <Badge tone={isHeld ? 'warn' : 'good'}>{isHeld ? 'paused' : 'live'}</Badge> : <Badge tone="bad">not connected</Badge>}
       </Heading>
       <div class="toolbar">

@@ -22,7 +22,7 @@ import { MessageExplorer } from './message_explorer';
 import { ObjectPage } from './object_page';
 import { PublishMessage } from './publish_message';
 import { QueueActions } from './queue_actions';
-import { QueueState } from './queues';
+import { ifCounted, QueueState } from './queues';
 import { busy, ChartPanel, kLengths, rateSeries, useRange, valueSeries, withHistory } from './rates';
 import { StreamFacts } from './streams';
 import { Receivers, Sources } from './traffic';
@@ -209,7 +209,7 @@ function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
           { name: 'In', value: rate(rateOf(queue.message_stats, 'publish') ?? 0) },
           { name: 'Out', value: rate(rateOf(queue.message_stats, 'deliver_get') ?? 0) },
           { name: 'Ack', value: rate(rateOf(queue.message_stats, 'ack') ?? 0) },
-        ]}
+        ].map((figure) => ({ ...figure, value: ifCounted(queue, figure.value) }))}
       />
       <Tabs
         label="Parts of the queue"

@@ -3,7 +3,7 @@
 import { useState } from 'preact/hooks';
 import { coneyctl } from '../api/cli';
 import { path, withQuery } from '../api/client';
-import type { Queue } from '../api/types';
+import { isUncounted, type Queue } from '../api/types';
 import { go, link } from '../route/route';
 import { may, vhostsWith } from '../session/session';
 import { ActionButton, ConfirmButton, DialogButton } from '../ui/dialog';
@@ -109,7 +109,7 @@ export function QueueActions(props: { queue: Queue; bindings?: number | undefine
           what={
             <>
               <p>
-                The queue and <strong>{plural(messages, 'message')}</strong> would be deleted
+                The queue and <strong>{isUncounted(queue) ? 'an unknown number of messages' : plural(messages, 'message')}</strong> would be deleted
                 {props.bindings !== undefined ? ` with ${plural(props.bindings, 'binding')}` : ''}.
               </p>
               <p class="muted">{plural(queue.consumers ?? 0, 'consumer')} would be cancelled.</p>

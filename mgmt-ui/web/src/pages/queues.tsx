@@ -1,4 +1,4 @@
-import { type Queue, rateOf, settingOf } from '../api/types';
+import { isUncounted, type Queue, rateOf, settingOf } from '../api/types';
 import { mayDeclareIn } from '../session/session';
 import { DialogButton } from '../ui/dialog';
 import { Badge, State } from '../ui/status';
@@ -48,6 +48,8 @@ export function QueueState(props: { queue: Queue }) {
   return <State state={state} idleSince={idleSince} />;
 }
 
+export const ifCounted = (queue: Queue, figure: string): string => (isUncounted(queue) ? 'unknown' : figure);
+
 const kColumns: Column<Queue>[] = [
   { id: 'vhost', label: 'Virtual host', sort: 'vhost', cell: (queue) => queue.vhost },
   { id: 'name', label: 'Name', sort: 'name', narrow: true, cell: (queue) => <div class="name"><QueueLink vhost={queue.vhost} name={queue.name} /><VhostBelow vhost={queue.vhost} /></div> },
@@ -56,16 +58,16 @@ const kColumns: Column<Queue>[] = [
   { id: 'node', label: 'Node', sort: 'node', shown: false, cell: (queue) => queue.node ?? '–' },
   { id: 'policy', label: 'Policy', sort: 'policy', shown: false, cell: (queue) => queue.policy ?? <span class="muted">none</span> },
   { id: 'state', label: 'State', sort: 'idle_since', cell: (queue) => <QueueState queue={queue} /> },
-  { id: 'ready', label: 'Ready', sort: 'messages_ready', number: true, narrow: true, cell: (queue) => count(queue.messages_ready) },
-  { id: 'unacked', label: 'Unacked', sort: 'messages_unacknowledged', number: true, cell: (queue) => count(queue.messages_unacknowledged) },
-  { id: 'total', label: 'Total', sort: 'messages', number: true, cell: (queue) => count(queue.messages) },
-  { id: 'consumers', label: 'Consumers', sort: 'consumers', number: true, narrow: true, cell: (queue) => count(queue.consumers) },
+  { id: 'ready', label: 'Ready', sort: 'messages_ready', number: true, narrow: true, cell: (queue) => ifCounted(queue, count(queue.messages_ready)) },
+  { id: 'unacked', label: 'Unacked', sort: 'messages_unacknowledged', number: true, cell: (queue) => ifCounted(queue, count(queue.messages_unacknowledged)) },
+  { id: 'total', label: 'Total', sort: 'messages', number: true, cell: (queue) => ifCounted(queue, count(queue.messages)) },
+  { id: 'consumers', label: 'Consumers', sort: 'consumers', number: true, narrow: true, cell: (queue) => ifCounted(queue, count(queue.consumers)) },
   { id: 'capacity', label: 'Capacity', sort: 'consumer_capacity', number: true, shown: false, title: 'share of time in which the queue could deliver a message immediately', cell: (queue) => (queue.consumers ? percent(queue.consumer_capacity) : '–') },
-  { id: 'bytes', label: 'Bytes', sort: 'message_bytes', number: true, shown: false, cell: (queue) => bytes(queue.message_bytes) },
-  { id: 'bytes-ready', label: 'Bytes ready', sort: 'message_bytes_ready', number: true, shown: false, cell: (queue) => bytes(queue.message_bytes_ready) },
-  { id: 'bytes-unacked', label: 'Bytes unacked', sort: 'message_bytes_unacknowledged', number: true, shown: false, cell: (queue) => bytes(queue.message_bytes_unacknowledged) },
-  { id: 'in-memory', label: 'In memory', sort: 'messages_ram', number: true, shown: false, cell: (queue) => count(queue.messages_ram) },
-  { id: 'persistent', label: 'Persistent', sort: 'messages_persistent', number: true, shown: false, cell: (queue) => count(queue.messages_persistent) },
+  { id: 'bytes', label: 'Bytes', sort: 'message_bytes', number: true, shown: false, cell: (queue) => ifCounted(queue, bytes(queue.message_bytes)) },
+  { id: 'bytes-ready', label: 'Bytes ready', sort: 'message_bytes_ready', number: true, shown: false, cell: (queue) => ifCounted(queue, bytes(queue.message_bytes_ready)) },
+  { id: 'bytes-unacked', label: 'Bytes unacked', sort: 'message_bytes_unacknowledged', number: true, shown: false, cell: (queue) => ifCounted(queue, bytes(queue.message_bytes_unacknowledged)) },
+  { id: 'in-memory', label: 'In memory', sort: 'messages_ram', number: true, shown: false, cell: (queue) => ifCounted(queue, count(queue.messages_ram)) },
+  { id: 'persistent', label: 'Persistent', sort: 'messages_persistent', number: true, shown: false, cell: (queue) => ifCounted(queue, count(queue.messages_persistent)) },
   { id: 'memory', label: 'Memory', sort: 'memory', number: true, shown: false, cell: (queue) => bytes(queue.memory) },
   { id: 'in', label: 'In', sort: 'message_stats.publish_details.rate', number: true, title: 'messages published to the queue per second', cell: (queue) => rate(rateOf(queue.message_stats, 'publish') ?? 0) },
   { id: 'out', label: 'Out', sort: 'message_stats.deliver_get_details.rate', number: true, title: 'messages delivered or fetched with basic.get per second', cell: (queue) => rate(rateOf(queue.message_stats, 'deliver_get') ?? 0) },
