@@ -480,8 +480,13 @@ bool MessageQueue::must_wait(const WaitingCall& call) {
   if (call.behind > replication_progress().committed) return true;
   if (!std::holds_alternative<GetCall>(call.call)) return false;
   if (core_.is_held() || (replication_ && replication_->get_awaits_horizon())) return true;
-  core_.expire();  // The first message that has not expired may be paged out.
-  return core_.is_stalled();
+  // The first message that has not expired may be paged out. If its chunk has been read already,
+  // no answer of the disk would end the wait, so the chunk is put back now.
+  for (core_.expire(); core_.is_stalled(); core_.expire()) {
+    lanes_.store_changes();
+    if (core_.is_stalled()) return true;
+  }
+  return false;
 }
 
 void MessageQueue::serve_calls() {
