@@ -107,6 +107,7 @@ TEST_P(DeadLetters, ThatMustArriveWaitForTheirQueueOverARestart) {
   declare_sure("q", "dead");
   for (char c : {'a', 'b', 'c'}) store("q", std::string(1, c));
   reject_all("q");
+  wait_for_the_log();  // A message leaves only then, and restart() waits for that second record.
   for (int life = 0; life != 3; ++life) {
     EXPECT_EQ(client_->counts("q").messages, 0u);
     EXPECT_FALSE(client_->get("q"));
@@ -118,6 +119,7 @@ TEST_P(DeadLetters, ThatMustArriveWaitForTheirQueueOverARestart) {
   EXPECT_EQ(first.body, "a");
   EXPECT_EQ(deaths_of(first), std::vector<std::string>{"q rejected 1"});
   EXPECT_EQ(drain("dead"), "bc");
+  wait_for_the_log();
   restart();
   EXPECT_EQ(client_->counts("q").messages + client_->counts("dead").messages, 0u);
 }
@@ -132,6 +134,7 @@ TEST_P(DeadLetters, ThatMustArriveCountWherePublishesAreRefused) {
   client_->declare("q", kDurable, arguments);
   for (char c : {'a', 'b', 'c'}) store("q", std::string(1, c));
   reject_all("q");
+  wait_for_the_log();
   restart();
   client_->confirm_select();
   confirms_ = true;
