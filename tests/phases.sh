@@ -95,6 +95,7 @@ sanitized() {
   local common="log_path=$reports/report:handle_abort=1"
   export CONEY_SLOWDOWN=5
   export ASAN_OPTIONS=$common UBSAN_OPTIONS=$common:print_stacktrace=1
+  export LSAN_OPTIONS=suppressions=$PWD/tests/lsan.supp:print_suppressions=0
   export TSAN_OPTIONS=$common:second_deadlock_stack=1:suppressions=$PWD/tests/tsan.supp
   "$@" || result=$?
   rmdir "$reports" 2>/dev/null && return $result

@@ -18,24 +18,28 @@ constexpr std::chrono::seconds kAvoidFor{30};
 constexpr std::chrono::milliseconds kLongestConnect{3000};
 constexpr const char* kSystemAuthorities = "/etc/ssl/certs/ca-certificates.crt";
 
-bool apply_tls(LDAP* handle, const TlsConfig& tls) {
+// Makes the process's one TLS context, in place of what ldap.conf says. A context for each
+// connection would not do, because libldap leaks 8 KB with each context that has priorities.
+bool set_up_tls(const TlsConfig& tls) {
   const bool verifies = tls.verify == TlsConfig::Verify::kPeer;
   const int demand = verifies ? LDAP_OPT_X_TLS_HARD : LDAP_OPT_X_TLS_NEVER, as_server = 0;
   std::string priorities = "NORMAL:-VERS-ALL";  // In the syntax of GnuTLS, which libldap uses.
   for (const std::string& version : tls.versions)
     priorities += ":+VERS-TLS" + (version == "tlsv1" ? "1.0" : version.substr(4));
-  const auto set_text = [handle](int option, const std::string& text) {
-    return text.empty() || ldap_set_option(handle, option, text.c_str()) == LDAP_OPT_SUCCESS;
+  const auto set_text = [](int option, const std::string& text) {
+    return ldap_set_option(nullptr, option, text.empty() ? nullptr : text.c_str()) ==
+           LDAP_OPT_SUCCESS;
   };
   const bool needs_system = verifies && tls.ca_certificate_file.empty();
-  return ldap_set_option(handle, LDAP_OPT_X_TLS_REQUIRE_CERT, &demand) == LDAP_OPT_SUCCESS &&
+  return ldap_set_option(nullptr, LDAP_OPT_X_TLS_REQUIRE_CERT, &demand) == LDAP_OPT_SUCCESS &&
          set_text(LDAP_OPT_X_TLS_CIPHER_SUITE, priorities) &&
+         set_text(LDAP_OPT_X_TLS_CACERTDIR, "") &&
          set_text(LDAP_OPT_X_TLS_CACERTFILE,
                   needs_system ? kSystemAuthorities : tls.ca_certificate_file) &&
          set_text(LDAP_OPT_X_TLS_CERTFILE, tls.certificate_file) &&
          set_text(LDAP_OPT_X_TLS_KEYFILE,
                   tls.key_file.empty() ? tls.certificate_file : tls.key_file) &&
-         ldap_set_option(handle, LDAP_OPT_X_TLS_NEWCTX, &as_server) == LDAP_OPT_SUCCESS;
+         ldap_set_option(nullptr, LDAP_OPT_X_TLS_NEWCTX, &as_server) == LDAP_OPT_SUCCESS;
 }
 
 std::vector<std::string> values_in(LDAP* handle, LDAPMessage* entry, const std::string& attribute) {
@@ -73,7 +77,7 @@ SetupResult<std::unique_ptr<LdapServers>> LdapServers::open(const LdapConfig& co
   LDAP* made = nullptr;
   if (ldap_initialize(&made, nullptr) != LDAP_SUCCESS) return SetupError{"cannot set libldap up"};
   const std::unique_ptr<LDAP, Unbind> handle(made);
-  if ((config.uses_ssl || config.uses_starttls) && !apply_tls(made, config.tls.files))
+  if ((config.uses_ssl || config.uses_starttls) && !set_up_tls(config.tls.files))
     return SetupError{"auth_ldap.ssl_options: cannot read the certificates or the key"};
   return std::make_unique<LdapServers>(config);
 }
@@ -152,7 +156,6 @@ std::optional<std::string> LdapServers::set_up(Link& link) const {
   ldap_set_option(handle, LDAP_OPT_REFERRALS, LDAP_OPT_OFF);
   ldap_set_option(handle, LDAP_OPT_RESTART, LDAP_OPT_ON);
   if (!config_.uses_ssl && !config_.uses_starttls) return std::nullopt;
-  if (!apply_tls(handle, config_.tls.files)) return "cannot read the certificates or the key";
   const int code =
       config_.uses_ssl ? ldap_install_tls(handle) : ldap_start_tls_s(handle, nullptr, nullptr);
   if (code == LDAP_SUCCESS) return std::nullopt;
