@@ -288,7 +288,7 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
     members.push_back(node->second->member);
   } else if (members.size() == 1) {
     return refused(Refusal::Kind::kInvalid, "last_node");
-  } else if (!command.force && state_.needs_bootstrap_node(*queue)) {
+  } else if (!command.force && queue->bootstrap_count == 1 && state_.needs_bootstrap_node(*queue)) {
     return refused(Refusal::Kind::kInvalid,
                    "the queue has no leader, and its first node may have the only copy; try again "
                    "when it has a leader, or use force");

@@ -175,7 +175,9 @@ void TopologyState::provide_event_exchange() {
 }
 
 bool TopologyState::needs_bootstrap_node(const CatalogQueue& queue) const {
-  return queue.bootstrap_count == 1 && catalog_.nodes().contains(node_of(queue.members.front())) &&
+  const auto is_known = [this](MemberId id) { return catalog_.nodes().contains(node_of(id)); };
+  const auto first_nodes = std::span(queue.members).first(queue.bootstrap_count);
+  return 2 * std::ranges::count_if(first_nodes, is_known) > std::ssize(first_nodes) &&
          !bootstrapped_queues_.contains(queue.stored_id);
 }
 

@@ -47,8 +47,8 @@ class TopologyState {
   const NodeStates& node_states() const { return node_states_; }
   void set_node_states(NodeStates states) { node_states_ = std::move(states); }
   BootstrappedQueues& bootstrapped_queues() { return bootstrapped_queues_; }
-  // The queue's only copy may still be a plain queue. Its node bootstraps the Raft group only while
-  // the definitions tell it to, so they have to go on doing that.
+  // The queue's first nodes may not have logged its Raft group yet, and its only copy may still be
+  // a plain queue. They bootstrap the group only while the definitions tell them to.
   bool needs_bootstrap_node(const CatalogQueue& queue) const;
 
   // Of the cluster's log of changes, when the definitions were loaded.
