@@ -77,6 +77,7 @@ class Topology::Thread {
 
   void run();
   bool is_stopping();
+  bool retries_postponed() { return !postponed_.empty() && !(has_timed_out_ && is_stopping()); }
   bool step();
   void take_remote_requests();
   bool is_overdue(const Submitted& one) const;
@@ -247,7 +248,7 @@ bool Topology::Thread::step() {
   // Without a majority, these two would take turns at waiting, and the thread would never end.
   if (is_current && !is_stopping()) reconcile();
   if (open_) return false;
-  if (ChangeLog::Clock::now() >= try_again_at_ && !(has_timed_out_ && is_stopping())) {
+  if (ChangeLog::Clock::now() >= try_again_at_ && retries_postponed()) {
     std::ranges::move(std::exchange(postponed_, {}), std::back_inserter(waiting_));
   }
   take_remote_requests();
@@ -298,7 +299,7 @@ bool Topology::Thread::wait() {
   std::optional<ChangeLog::Time> until = log_->next_call();
   if (const auto due = remote_.deadline(); due && !is_busy)
     until = std::min(until.value_or(*due), *due);
-  if (!is_busy && !postponed_.empty())
+  if (!is_busy && retries_postponed())
     until = std::min(until.value_or(try_again_at_), try_again_at_);
   // The time for the other nodes may have run out since step() has looked.
   if (batch_ && !open_ && log_->is_everywhere()) until = ChangeLog::Clock::now();
