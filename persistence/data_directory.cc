@@ -213,7 +213,8 @@ StorageResult<void> DataDirectory::clear() {
   const std::string definitions = definitions_path().string(), cluster = cluster_path().string();
   auto cleared = remove_all({wal_path(), segments_path(), spill_path(), deliveries_path()});
   if (cleared) cleared = real_file_system().sync_directory(path());
-  for (const std::string& database : {definitions, cluster}) {
+  for (const std::string& database :
+       {history_path().string(), audit_path().string(), definitions, cluster}) {
     if (!cleared) break;
     cleared = remove_all({database + "-wal", database + "-shm", database + "-journal", database});
   }

@@ -9,6 +9,8 @@
 //   quarantine/          what could not be read, kept for a person to look at
 //   deliveries.map       how far each queue has delivered
 //   cluster.sqlite       in a cluster: see persistence/groups/member_store.h
+//   history.sqlite       expendable: see persistence/history/history_store.h
+//   audit.sqlite         expendable: see persistence/history/audit_store.h
 //   restored             after `coney --restore`: the manifest of that backup
 // Version 1 had no more than the first three. A directory of any older version is taken as it is
 // and becomes one of the present version when it is opened. A folder `log` beside these is the
@@ -34,6 +36,8 @@ class DataDirectoryPaths {
   std::filesystem::path spill_path() const { return path_ / "spill"; }
   std::filesystem::path quarantine_path() const { return path_ / "quarantine"; }
   std::filesystem::path cluster_path() const { return path_ / "cluster.sqlite"; }
+  std::filesystem::path history_path() const { return path_ / "history.sqlite"; }
+  std::filesystem::path audit_path() const { return path_ / "audit.sqlite"; }
   std::filesystem::path restored_path() const { return path_ / "restored"; }
   std::filesystem::path deliveries_path() const { return path_ / "deliveries.map"; }
 
