@@ -27,7 +27,7 @@ install(FILES packaging/coney.service DESTINATION /lib/systemd/system)
 set(coney_doc_dir ${CMAKE_INSTALL_DATAROOTDIR}/doc/coney)
 install(DIRECTORY docs DESTINATION ${coney_doc_dir})
 foreach(file
-    README.md CHANGELOG.md CONTRIBUTING.md LICENSE NOTICE
+    README.md CHANGELOG.md CONTRIBUTING.md LICENSE NOTICE packaging/alerts.yml
     amqp/README.md broker/README.md conformance/README.md mgmt-ui/README.md
     persistence/README.md persistence/FORMAT.md
     tests/README.md tests/bench/README.md tests/sim/README.md)

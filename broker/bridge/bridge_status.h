@@ -8,6 +8,9 @@
 
 namespace coney {
 
+// The shovels of a move from RabbitMQ have this prefix. They report the length of their source.
+inline constexpr std::string_view kMoveShovelPrefix = "move ";
+
 enum class BridgeKind : std::uint8_t { kShovel, kExchangeLink, kQueueLink };
 
 struct BridgeStatus {

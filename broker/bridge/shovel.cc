@@ -62,6 +62,7 @@ class Shovel final : public Bridge {
       std::ranges::replace(name, '-', '_');
       all.set(name, value);
     }
+    if (source_length_) all.set("src_messages", amqp::Value::int64(*source_length_));
     const ClientSession* to = destination_.session();
     return with_fields({{"state", "running"},
                         {"blocked_status", to && to->is_blocked()  ? "blocked"
@@ -83,6 +84,7 @@ class Shovel final : public Bridge {
       const auto queue = amqp::decode_arguments<amqp::QueueDeclareOk>(answer);
       if (!queue) return source.fail("cannot decode queue.declare-ok");
       route_.queue = queue->queue;
+      if (plan_.name.starts_with(kMoveShovelPrefix)) source_length_ = queue->message_count;
       if (!limit_ && plan_.text("src-delete-after") == "queue-length")
         limit_to(queue->message_count);
     };
@@ -104,7 +106,15 @@ class Shovel final : public Bridge {
                                 .routing_key = plan_.text("src-exchange-key").value_or("")});
   }
 
-  void check_source(ClientSession& source) override { bind_to_exchange(source); }
+  void check_source(ClientSession& source) override {
+    bind_to_exchange(source);
+    if (!source_length_) return;
+    source.call(amqp::QueueDeclare{.queue = route_.queue, .passive = true},
+                [this](std::string_view answer) {
+                  if (const auto queue = amqp::decode_arguments<amqp::QueueDeclareOk>(answer))
+                    source_length_ = queue->message_count;
+                });
+  }
 
   void prepare_destination(ClientSession& destination) override {
     run_declarations(plan_.definition.find("dest-declarations"), destination);
@@ -178,7 +188,8 @@ class Shovel final : public Bridge {
   const std::optional<std::int64_t> lifetime_ =
       plan_.number("src-delete-after-duration");  // seconds
   const Clock::time_point began_ = Clock::now();
-  std::optional<std::uint64_t> limit_;  // messages
+  std::optional<std::uint64_t> limit_;         // messages
+  std::optional<std::int64_t> source_length_;  // The ready messages at the last check.
   bool is_deleted_ = false;
 };
 

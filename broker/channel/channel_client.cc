@@ -29,8 +29,8 @@ void ChannelClient::command(TopologyCommand command, std::function<void(bool exi
 void ChannelClient::delete_queue(QueueId queue, const std::string& name,
                                  std::function<void()> then) {
   const StoredQueueId id = catalog().stored_id(vhost_name(), name, queue);
-  connection_.ask_topology(DeleteQueue{vhost_name(), name, id}, nullptr,
-                           [this, queue, then = std::move(then)](TopologyAnswer& answer) {
+  connection_.ask_topology(DeleteQueue{vhost_name(), name, id, deletion_reason::kAutoDelete},
+                           nullptr, [this, queue, then = std::move(then)](TopologyAnswer& answer) {
                              if (answer.error) shard().tell(queue, DeleteCall{});
                              then();
                            });

@@ -3,6 +3,7 @@
 #include "broker/arguments/equivalence.h"
 #include "broker/arguments/queue_arguments.h"
 #include "broker/arguments/resource_text.h"
+#include "broker/channel/client_audit.h"
 #include "broker/channel/client_checks.h"
 #include "broker/channel/declared_name.h"
 #include "broker/log/log.h"
@@ -230,9 +231,10 @@ void handle(ChannelClient& client, const amqp::QueuePurge& purge) {
   }
   client.ask(queue->id, PurgeCall{},
              [&client, id = queue->id, name = *name, no_wait = purge.no_wait,
-              level = level_of_removal(*queue->record)](QueueAnswer& answer) {
+              record = queue->record](QueueAnswer& answer) {
                if (is_unanswered(id, answer)) return client.fail(has_no_leader(client, name));
-               log_removal(client, level, "purged", name, answer.messages);
+               log_removal(client, level_of_removal(*record), "purged", name, answer.messages);
+               audit_purge(client.connection(), *record, answer.messages);
                if (no_wait) return;
                client.send(amqp::QueuePurgeOk{.message_count =
                                                   static_cast<std::uint32_t>(answer.messages)});
@@ -277,7 +279,9 @@ void delete_known_queue(ChannelClient& client, const std::string& name,
         if (call.has_condition() && is_unanswered(id, answer)) {
           return client.fail(has_no_leader(client, command.name));
         }
-        client.connection().ask_topology(command, nullptr,
+        DeleteQueue counted = command;
+        if (answer.status == QueueStatus::kOk) counted.messages = answer.messages;
+        client.connection().ask_topology(counted, nullptr,
                                          [&client, deleted, level, name = command.name,
                                           messages = answer.messages](TopologyAnswer& done) {
                                            if (done.error) {

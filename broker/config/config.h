@@ -159,6 +159,9 @@ struct ManagementConfig {
   std::chrono::seconds cors_max_age{1'800};
   std::chrono::minutes login_session_timeout{480};
   bool disable_stats = false;
+  // In bytes; 0 switches the file off.
+  std::int64_t history_size = 1'000'000'000, audit_size = 250'000'000;
+  std::chrono::days audit_retention{90};
   // `prometheus.*`: where metrics are served; no port: nowhere. As with `tcp`, the default one that
   // is taken keeps the broker from nothing.
   std::optional<Listener> prometheus = Listener{"prometheus", "", 15692};

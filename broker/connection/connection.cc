@@ -1,6 +1,7 @@
 #include "broker/connection/connection.h"
 
 #include "broker/channel/channel.h"
+#include "broker/channel/client_audit.h"
 #include "broker/channel/client_events.h"
 #include "broker/connection/connection_limits.h"
 #include "broker/connection/handshake.h"
@@ -82,6 +83,7 @@ void Connection::continue_tls_handshake() {
           cluster_name(shard_->catalog(), shard_->config()),
           [this](const auto& refusal) {
             announce_login(*this, transport_->peer_identity() != nullptr, refusal);
+            if (refusal) audit_failed_login(*this, *refusal);
           },
           suspension(), std::bind_front(&Connection::take_outcome, this)},
       identity_);

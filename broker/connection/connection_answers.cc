@@ -1,4 +1,5 @@
 #include "broker/channel/channel.h"
+#include "broker/channel/client_audit.h"
 #include "broker/connection/connection.h"
 #include "broker/queue/interfaces/queue.h"
 #include "broker/storage/shard_storage.h"
@@ -19,7 +20,7 @@ void Connection::ask_topology(TopologyCommand command, std::shared_ptr<CommandCh
                               TopologyThen then) {
   put_off_ = !chain;
   commands_.push_back(std::move(then));
-  shard_->topology().submit(id_, std::move(command), std::move(chain), identity_.user);
+  shard_->topology().submit(id_, std::move(command), std::move(chain), actor_of(identity_));
 }
 
 void Connection::ask_direct_reply(const DirectReplyAddress& address,

@@ -1,4 +1,5 @@
 #include "broker/channel/channel.h"
+#include "broker/channel/client_audit.h"
 #include "broker/channel/client_events.h"
 #include "broker/connection/connection.h"
 #include "broker/connection/connection_limits.h"
@@ -167,6 +168,7 @@ void Connection::fail(ChannelNumber number, ProtocolError error, amqp::MethodId 
   Channel* channel = find_channel(number);
   if (!channel || channel->closing() || state_ != State::kRunning) return;
   const std::string text = reply_text(error);
+  audit_refusal(*this, error);
   log::error(log::Category::kChannel, "channel {} of connection {}: {} {}", number,
              identity_.title(), static_cast<int>(error.code), text);
   channel->set_closing();
@@ -180,6 +182,7 @@ void Connection::close_connection(ProtocolError error, amqp::MethodId method) {
   if (state_ == State::kClosing || state_ == State::kClosed || removed_) return;
   const std::string text = reply_text(error);
   if (error.code == ReplyCode::kInternalError && error.text.empty()) method = {};
+  audit_refusal(*this, error);
   log::error(log::Category::kConnection, "connection {}: {} {}", identity_.title(),
              static_cast<int>(error.code), text);
   state_ = State::kClosing;

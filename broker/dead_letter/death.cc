@@ -144,6 +144,32 @@ MessageRef after_death(const Message& message, const Death& death) {
   return builder.finish();
 }
 
+std::optional<LastDeath> last_death(const Message& message) {
+  const Array deaths = deaths_in(headers_of(properties_of(message)));
+  if (deaths.empty()) return std::nullopt;
+  const Table& entry = *deaths.front().as_table();
+  const Value* time = entry.find("time");
+  const Value* keys = entry.find("routing-keys");
+  const Array* list = keys ? keys->as_array() : nullptr;
+  const std::string* key = list && !list->empty() ? list->front().as_string() : nullptr;
+  LastDeath death{std::string(text_in(entry, "queue")), std::string(text_in(entry, "reason")),
+                  time && time->tag == 'T' ? std::get<std::uint64_t>(time->data) : 0,
+                  std::string(text_in(entry, "exchange")),
+                  key ? *key : std::string(message.routing_key())};
+  const std::size_t longest = std::max(
+      {death.queue.size(), death.reason.size(), death.exchange.size(), death.routing_key.size()});
+  if (death.queue.empty() || longest > UINT8_MAX) return std::nullopt;
+  return death;
+}
+
+MessageRef revived(const Message& dead, const LastDeath& death) {
+  MessageBuilder builder(death.exchange, death.routing_key, dead.header(), dead.body().size(),
+                         dead.persistent(), dead.blind_copies());
+  builder.append(dead.body());
+  builder.mark_died(dead.has_one_key());
+  return builder.finish();
+}
+
 std::vector<std::string_view> routing_keys_after_death(const Message& dead, const Death& death) {
   if (death.routing_key) return {dead.routing_key()};
   std::vector<std::string_view> keys = keys_of(dead, properties_of(dead));

@@ -31,6 +31,18 @@ struct Death {
 // The newest death stands first; one entry per queue and reason, which counts.
 MessageRef after_death(const Message& message, const Death& death);
 
+// The newest entry of a message's x-death header.
+struct LastDeath {
+  std::string queue, reason;
+  std::uint64_t time = 0;  // In seconds since 1970: when it first died there for this reason.
+  std::string exchange, routing_key;
+};
+// Returns nullopt if the header is missing or malformed.
+std::optional<LastDeath> last_death(const Message& message);
+// The message with the exchange and routing key that it had before it died. Its headers stay, so a
+// further death is counted.
+MessageRef revived(const Message& dead, const LastDeath& death);
+
 // What it is routed by: its key and, unless it was given a new one, those of CC and BCC. Views into
 // the message.
 std::vector<std::string_view> routing_keys_after_death(const Message& dead, const Death& death);

@@ -11,6 +11,7 @@
 #include "broker/auth/password_hash.h"
 #include "broker/definitions/argument_json.h"
 #include "broker/definitions/policy_json.h"
+#include "broker/definitions/record_json.h"
 
 namespace coney {
 namespace {
@@ -46,6 +47,14 @@ json::object limits_of(const VhostRecord& vhost) {
   add_limit(limits, "max-queues", vhost.max_queues);
   return limits;
 }
+
+json::value value_of(const std::string& text) {
+  boost::system::error_code code;
+  json::value value = json::parse(text, code);
+  return code ? json::value() : value;
+}
+
+}  // namespace
 
 json::object to_json(const VhostRecord& vhost) {
   std::string type = vhost.default_queue_type.empty() ? "classic" : vhost.default_queue_type;
@@ -119,15 +128,11 @@ json::object to_json(const PolicyRecord& policy) {
   return object;
 }
 
-json::value value_of(const std::string& text) {
-  boost::system::error_code code;
-  json::value value = json::parse(text, code);
-  return code ? json::value() : value;
-}
-
 json::object to_json(const GlobalParameterRecord& parameter) {
   return {{"name", text(parameter.name)}, {"value", value_of(parameter.value)}};
 }
+
+namespace {
 
 json::object parameter(std::string_view component, std::string_view name, std::string_view vhost,
                        json::value value) {
@@ -209,10 +214,6 @@ json::object operator_policy(const PolicyRecord& policy) {
   return parameter("operator_policy", policy.name, policy.vhost, policy_to_json(policy));
 }
 
-json::object runtime_parameter(const ParameterRecord& one) {
-  return parameter(one.component, one.name, one.vhost, value_of(one.value));
-}
-
 auto lasting_in(const DefinitionRecords& all) {
   return [&all](const BindingRecord& binding) { return all.is_lasting(binding); };
 }
@@ -230,7 +231,7 @@ Section parameters(const DefinitionRecords& all, const VhostName& vhost) {
             }
             if (n >= policies) {
               const ParameterRecord& one = *all.parameters[n - policies];
-              return is_wanted(one.vhost) ? runtime_parameter(one) : json::object();
+              return is_wanted(one.vhost) ? to_json(one) : json::object();
             }
             const PolicyRecord& one = *all.policies[n];
             return is_wanted(one.vhost) ? operator_policy(one) : json::object();
@@ -338,6 +339,10 @@ std::string export_definitions(const Definitions& definitions,
   std::string text;
   while (whole.write(text)) continue;
   return text;
+}
+
+json::object to_json(const ParameterRecord& one) {
+  return parameter(one.component, one.name, one.vhost, value_of(one.value));
 }
 
 }  // namespace coney

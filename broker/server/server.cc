@@ -123,9 +123,9 @@ int wait_for_signal(std::chrono::milliseconds time) {
 
 class Server::Mailer final : public TopologySink {
  public:
-  Mailer(const std::vector<Shard*>& shards, Bridges& bridges,
+  Mailer(const ServerContext& context, Bridges& bridges,
          const std::vector<std::unique_ptr<ServerExtension>>& extensions)
-      : shards_(shards), bridges_(bridges), extensions_(extensions) {}
+      : context_(context), shards_(context.shards), bridges_(bridges), extensions_(extensions) {}
 
   void publish(std::shared_ptr<const Changes> changes) override {
     for (Shard* shard : shards_) send(*shard, ChangesMail{changes});
@@ -137,6 +137,7 @@ class Server::Mailer final : public TopologySink {
       for (const BrokerEvent& event : events) shard->announce(event);
     });
   }
+  void audit(AuditEvent&& event) override { context_.audit(std::move(event)); }
   void answer(ConnectionId to, TopologyAnswer answer) override {
     send(of(to.shard), TopologyAnswerMail{to, std::move(answer)});
   }
@@ -152,6 +153,7 @@ class Server::Mailer final : public TopologySink {
     shard.deliver_mail(batch_);
   }
 
+  const ServerContext& context_;
   const std::vector<Shard*>& shards_;
   Bridges& bridges_;
   const std::vector<std::unique_ptr<ServerExtension>>& extensions_;
@@ -182,6 +184,7 @@ Server::~Server() {
 
 void Server::extend(std::unique_ptr<ServerExtension> extension) {
   if (StatsReceiver* receiver = extension->stats_receiver()) tell_stats_to(*receiver);
+  if (AuditReceiver* receiver = extension->audit_receiver()) context_.audit_log = receiver;
   extensions_.push_back(std::move(extension));
 }
 
@@ -441,7 +444,7 @@ Server::Failure Server::load_topology() {
   if (!next_queue) return next_queue.error().message;
   next_queue_id_ = *next_queue;
   bridges_ = std::make_unique<Bridges>(context_);
-  mailer_ = std::make_unique<Mailer>(context_.shards, *bridges_, extensions_);
+  mailer_ = std::make_unique<Mailer>(context_, *bridges_, extensions_);
   topology_ = std::make_unique<Topology>(std::move(*store), static_cast<unsigned>(shards_.size()),
                                          *mailer_);
   if (cluster_) {
@@ -722,6 +725,11 @@ void Server::look_at_resources() {
 
 void Server::announce_alarm(const char* source, AlarmTransition transition) {
   if (transition == AlarmTransition::kNone) return;
+  context_.audit({.category = AuditCategory::kNodes,
+                  .kind = "alarm",
+                  .action = transition == AlarmTransition::kRaised ? "raised" : "cleared",
+                  .name = source,
+                  .related = context_.node_name});
   mailer_->announce({{transition == AlarmTransition::kRaised ? "alarm.set" : "alarm.cleared",
                       with_fields({{"source", source}, {"node", context_.node_name}})}});
 }

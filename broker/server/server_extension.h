@@ -11,6 +11,7 @@
 
 namespace coney {
 
+class AuditReceiver;
 class NodeListener;
 class Server;
 class StatsReceiver;
@@ -29,6 +30,8 @@ class ServerExtension {
 
   // Who wants what the shards count; null: not this extension. Lives until the server has stopped.
   virtual StatsReceiver* stats_receiver() { return nullptr; }
+  // The same for the events of the audit log, which begin before start().
+  virtual AuditReceiver* audit_receiver() { return nullptr; }
   // The same for what other nodes say by Server::tell_node().
   virtual NodeListener* node_listener() { return nullptr; }
 

@@ -456,7 +456,7 @@ void Peer::discard(QueueId queue, const QueueAnswer& answer) {
   if (answer.delivery) {
     shard_.settle({queue, answer.delivery->position, 1, Settlement::kReturnUnseen});
   }
-  if (answer.delete_now) shard_.delete_queue(queue);
+  if (answer.delete_now) shard_.delete_queue(queue, {});
 }
 
 // ---- the loss of a link ----

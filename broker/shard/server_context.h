@@ -12,6 +12,7 @@
 #include "broker/config/config.h"
 #include "broker/ids.h"
 #include "broker/shard/shard_client.h"
+#include "broker/trace/audit_event.h"
 #include "broker/transport/socket_address.h"
 #include "broker/transport/tls_credentials.h"
 #include "broker/transport/transport.h"
@@ -66,6 +67,10 @@ struct ServerContext {
   LiveSettings* live = nullptr;
   Logins* logins = nullptr;
   StatsReceiver* stats = nullptr;  // null: nobody wants to know
+  AuditReceiver* audit_log = nullptr;
+  void audit(AuditEvent event) const {
+    if (audit_log) audit_log->record(std::move(event));
+  }
   // May be set at any time; for what is a date, and never for a duration.
   std::function<std::chrono::system_clock::time_point()> wall_clock =
       std::chrono::system_clock::now;

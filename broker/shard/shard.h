@@ -174,7 +174,7 @@ class Shard final : public QueueHost, private StorageHost {
   void queue_changed(QueueId queue) override;
   void queue_serves(QueueId queue) override { waiting_mail_.release(queue); }
   void tell_of_changes(QueueId queue) override { awaiting_changes_.push_back(queue); }
-  void delete_queue(QueueId id) override;
+  void delete_queue(QueueId id, std::string_view reason) override;
 
   // Runs `task` in a later turn, the next one or after `delay`; never once the thread has ended.
   // Whoever the task refers to may be gone by then: the task has to find out.

@@ -67,9 +67,10 @@ class Execution {
                                                   ConnectionId by);
   // Of what is about to lose its incoming bindings.
   static std::vector<std::string> sources_of(const BindingSet& incoming);
-  void remove_queue(const Vhost& vhost, const CatalogQueue& queue);
+  void remove_queue(const Vhost& vhost, const CatalogQueue& queue, std::string_view reason,
+                    std::optional<std::uint64_t> messages = {});
   // Those that `ends` says.
-  void remove_queues(const std::function<bool(const CatalogQueue&)>& ends);
+  void remove_queues(std::string_view reason, const std::function<bool(const CatalogQueue&)>& ends);
   // Auto-delete exchanges that have lost their last outgoing binding go, and with them their own
   // incoming bindings, so that others may follow.
   void remove_unused(const Vhost& vhost, std::vector<std::string> candidates);
@@ -123,7 +124,7 @@ TopologyAnswer Execution::operator()(const DeclareQueue& command) {
   // A client that has moved here from a silent node need not wait until that node is given up.
   if (const CatalogQueue* left = vhost->find_queue(record.name);
       left && !outlives_node(*left) && state_.node_states().of(left->home) >= NodeState::kAway) {
-    remove_queue(*vhost, *left);
+    remove_queue(*vhost, *left, deletion_reason::kNodeAway);
   }
   if (const CatalogQueue* existing = vhost->find_queue(record.name)) {
     const bool same_owner = existing->owner == command.owner;
@@ -146,14 +147,18 @@ TopologyAnswer Execution::operator()(const DeleteQueue& command) {
   const Vhost* vhost = catalog_.find_vhost(command.vhost);
   const CatalogQueue* queue = vhost ? vhost->find_queue(command.name) : nullptr;
   const bool is_it = queue && (command.id == StoredQueueId{} || command.id == queue->stored_id);
-  if (is_it) remove_queue(*vhost, *queue);
+  if (is_it) {
+    remove_queue(*vhost, *queue, command.reason, command.messages);
+  } else if (command.messages) {
+    state_.audit().describe_completed_deletion(command.vhost, command.name);
+  }
   return {};
 }
 
 TopologyAnswer Execution::operator()(const DeleteExclusiveQueues& command) {
   for (const auto& [vhost_name, name] : state_.queues_of(command.owner)) {
     const Vhost* vhost = catalog_.find_vhost(vhost_name);
-    remove_queue(*vhost, *vhost->find_queue(name));
+    remove_queue(*vhost, *vhost->find_queue(name), deletion_reason::kOwnerClosed);
   }
   return {};
 }
@@ -181,7 +186,8 @@ TopologyAnswer Execution::operator()(const Unbind& command) {
   return {};
 }
 
-void Execution::remove_queues(const std::function<bool(const CatalogQueue&)>& ends) {
+void Execution::remove_queues(std::string_view reason,
+                              const std::function<bool(const CatalogQueue&)>& ends) {
   std::vector<std::pair<std::string, std::string>> ended;
   for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
     for (const auto& [name, queue] : vhost->queues) {
@@ -190,12 +196,12 @@ void Execution::remove_queues(const std::function<bool(const CatalogQueue&)>& en
   }
   for (const auto& [vhost_name, name] : ended) {
     const Vhost* vhost = catalog_.find_vhost(vhost_name);
-    remove_queue(*vhost, *vhost->find_queue(name));
+    remove_queue(*vhost, *vhost->find_queue(name), reason);
   }
 }
 
 TopologyAnswer Execution::operator()(const EndRun& command) {
-  remove_queues([&command](const CatalogQueue& queue) {
+  remove_queues(deletion_reason::kNodeEnded, [&command](const CatalogQueue& queue) {
     return queue.home == command.node && !outlives_node(queue);
   });
   return {};
@@ -242,7 +248,7 @@ TopologyAnswer Execution::operator()(const RemoveNode& command) {
   const auto remains = [this, number](MemberId member) {
     return node_of(member) != number && catalog_.nodes().contains(node_of(member));
   };
-  remove_queues([&](const CatalogQueue& queue) {
+  remove_queues(deletion_reason::kNodeRemoved, [&](const CatalogQueue& queue) {
     return queue.members.empty() ? queue.home == number
                                  : std::ranges::none_of(queue.members, remains);
   });
@@ -370,9 +376,12 @@ std::vector<std::string> Execution::sources_of(const BindingSet& incoming) {
   return sources;
 }
 
-void Execution::remove_queue(const Vhost& vhost, const CatalogQueue& queue) {
+void Execution::remove_queue(const Vhost& vhost, const CatalogQueue& queue, std::string_view reason,
+                             std::optional<std::uint64_t> messages) {
   auto sources = sources_of(queue.incoming);
   state_.apply(QueueRemoved{queue.record->vhost, queue.record->name, queue.id});
+  state_.audit().explain_last(reason);
+  if (messages) state_.audit().count_last(*messages);
   remove_unused(vhost, std::move(sources));
 }
 
@@ -385,6 +394,7 @@ void Execution::remove_unused(const Vhost& vhost, std::vector<std::string> candi
       candidates.push_back(std::move(source));
     }
     state_.apply(ExchangeRemoved{exchange->record->vhost, exchange->record->name});
+    state_.audit().explain_last(deletion_reason::kUnbound);
   }
 }
 

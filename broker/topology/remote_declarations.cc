@@ -22,7 +22,7 @@ bool RemoteDeclarations::concerns(const TopologyCommand& command) const {
          home_for(declare->record, 1) != state_.self();
 }
 
-bool RemoteDeclarations::ask(ChangeLog& log, const DeclareQueue& command, const std::string& user) {
+bool RemoteDeclarations::ask(ChangeLog& log, const DeclareQueue& command, const Actor& actor) {
   constexpr std::chrono::seconds kLongestWait{2};
   assert(!pending_);
   has_created_ = false;
@@ -30,8 +30,9 @@ bool RemoteDeclarations::ask(ChangeLog& log, const DeclareQueue& command, const 
   if (home == state_.self()) return false;
   pending_ = Pending{home, {}, ChangeLog::Clock::now() + kLongestWait};
   FieldWriter fields(pending_->content);
-  fields(user);
+  fields(actor.user);
   fields(encode_changes({QueuePut{std::make_shared<const QueueRecord>(command.record)}}));
+  for (const std::string& text : {actor.address, actor.client, actor.route}) fields(text);
   send_request(log);
   return true;
 }
@@ -71,8 +72,10 @@ void RemoteDeclarations::receive(ChangeLog& log, NodeNumber from, std::string_vi
   Request request;
   std::string queue;
   fields(request.valid_until);
-  fields(request.user);
+  fields(request.actor.user);
   fields(queue);
+  Actor& actor = request.actor;
+  for (std::string* text : {&actor.address, &actor.client, &actor.route}) fields(*text);
   const auto changes = decode_changes(queue);
   const auto* put =
       changes && changes->size() == 1 ? std::get_if<QueuePut>(changes->data()) : nullptr;

@@ -22,7 +22,7 @@ class RemoteDeclarations {
   // Another node's request. Execute it only while ChangeLog::position() is at most `valid_until`.
   struct Request {
     DeclareQueue command;
-    std::string user;
+    Actor actor;
     std::uint64_t valid_until = 0;
     Topology::Then then;
   };
@@ -33,7 +33,7 @@ class RemoteDeclarations {
   bool concerns(const TopologyCommand& command) const;
   // Asks the node whose turn it is, and returns true, unless it is this node's turn.
   // REQUIRES: concerns(), and no request is pending.
-  bool ask(ChangeLog& log, const DeclareQueue& command, const std::string& user);
+  bool ask(ChangeLog& log, const DeclareQueue& command, const Actor& actor);
   // Takes the other nodes' messages, and returns their requests. Ends the wait for an answer, too.
   std::vector<Request> work(ChangeLog& log);
   // Is set while this node waits for an answer.

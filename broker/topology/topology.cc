@@ -43,7 +43,7 @@ class Topology::Thread {
     TopologyCommand command;
     std::shared_ptr<CommandChain> chain{};  // may be null
     Then then{};                            // in place of reply_to
-    std::string user;
+    ActorPtr actor;
     bool is_alone = false;  // Its batch has failed, and it gets a transaction of its own.
     bool may_wait = true;   // False: its batch has waited for a majority in vain.
     // See RemoteDeclarations: it has chosen a home for this command's queue, or has sent the
@@ -98,6 +98,7 @@ class Topology::Thread {
   void begin(Transaction transaction);
   ChangeLog::Outcome attempt();
   void advance(ChangeLog::Outcome outcome);
+  void audit(AuditEvent event, bool is_committed);
   bool apply_news();
   std::optional<StorageError> apply(ChangeLog::News& news);
   void tell_owner(const QueueRemoved& removed);
@@ -263,7 +264,7 @@ void Topology::Thread::take_remote_requests() {
   for (RemoteDeclarations::Request& request : remote_.work(*log_)) {
     waiting_.push_front({.command = std::move(request.command),
                          .then = std::move(request.then),
-                         .user = std::move(request.user),
+                         .actor = share(std::move(request.actor)),
                          .is_alone = true,
                          .may_wait = !has_timed_out_ || waiting_.empty(),
                          .is_placed = true,
@@ -290,7 +291,7 @@ bool Topology::Thread::awaits_home() {
   state_.set_node_states(log_->node_states());
   if (!needs_home(next)) return false;
   next.is_placed = true;
-  return remote_.ask(*log_, std::get<DeclareQueue>(next.command), next.user);
+  return remote_.ask(*log_, std::get<DeclareQueue>(next.command), *next.actor);
 }
 
 // This is the only place where the thread sleeps. False: stop() was called and all is done.
@@ -372,6 +373,7 @@ void Topology::Thread::begin(Transaction transaction) {
 
 ChangeLog::Outcome Topology::Thread::attempt() {
   state_.set_node_states(log_->node_states());
+  state_.audit().act_for(broker_actor());
   open_->execute();
   state_.complete();
   return log_->commit(state_.changes(), open_->terms);
@@ -384,6 +386,7 @@ void Topology::Thread::advance(ChangeLog::Outcome outcome) {
     if (!apply_news()) break;
   }
   if (outcome == kPending) return;
+  std::vector<AuditEvent> audited = state_.audit().take();
   has_timed_out_ = outcome == kNoMajority;
   std::optional<ProtocolError> failure;
   if (outcome == kStale) {
@@ -397,7 +400,19 @@ void Topology::Thread::advance(ChangeLog::Outcome outcome) {
     log_->refused();
     failure = not_stored(*failed);
   }
+  for (AuditEvent& event : audited) audit(std::move(event), !failure);
   std::exchange(open_, std::nullopt)->then(std::move(failure));
+}
+
+// The other nodes may commit a change that has failed here, and would not know who has made it.
+void Topology::Thread::audit(AuditEvent event, bool is_committed) {
+  if (is_committed) {
+    log_deletion(event);
+  } else if (node_.name.empty() || event.actor == broker_actor()) {
+    return;
+  }
+  event.is_confirmed = is_committed;
+  sink_.audit(std::move(event));
 }
 
 // False: the database refuses them, and they will come again.
@@ -496,7 +511,7 @@ void Topology::Thread::postpone(const Submitted& one) {
     return known && known->id == deletion->id;
   };
   if (!deletion || std::ranges::none_of(postponed_, is_same))
-    postponed_.push_back({one.reply_to, one.command, one.chain, {}, one.user});
+    postponed_.push_back({one.reply_to, one.command, one.chain, {}, one.actor});
   try_again_at_ = ChangeLog::Clock::now() + kTryAgain;
 }
 
@@ -512,7 +527,7 @@ ProtocolError Topology::Thread::about(const TopologyCommand& command, ProtocolEr
 TopologyAnswer Topology::Thread::execute_one(const Submitted& one) {
   if (one.chain && one.chain->failed) return {.skipped = true};
   if (one.valid_until && log_->position() > *one.valid_until) return {.skipped = true};
-  state_.act_for(one.user);
+  state_.act_for(one.actor);
   TopologyAnswer answer = execute(state_, one.command);
   if (one.is_placed && !one.valid_until && remote_.has_created()) answer.existed = false;
   if (answer.error) fail_chain(one.chain.get());
@@ -632,15 +647,15 @@ void Topology::stop() {
 }
 
 void Topology::submit(ConnectionId reply_to, TopologyCommand command,
-                      std::shared_ptr<CommandChain> chain, std::string_view user) {
-  thread_->submit({reply_to, std::move(command), std::move(chain), {}, std::string(user)});
+                      std::shared_ptr<CommandChain> chain, ActorPtr actor) {
+  thread_->submit({reply_to, std::move(command), std::move(chain), {}, std::move(actor)});
 }
 
-void Topology::submit(TopologyCommand command, Then then, std::string_view user) {
+void Topology::submit(TopologyCommand command, Then then, ActorPtr actor) {
   thread_->submit({.reply_to = {},
                    .command = std::move(command),
                    .then = std::move(then),
-                   .user = std::string(user)});
+                   .actor = std::move(actor)});
 }
 
 std::uint64_t Topology::last_entry() const {

@@ -18,11 +18,13 @@
 #include <vector>
 
 #include "broker/config/config.h"
+#include "broker/deletion_reasons.h"
 #include "broker/ids.h"
 #include "broker/topology/administration.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/change_log.h"
 #include "broker/topology/protocol_error.h"
+#include "broker/trace/audit_event.h"
 #include "broker/trace/broker_event.h"
 #include "persistence/definitions/definition_store.h"
 
@@ -44,8 +46,11 @@ struct DeclareQueue {
 };
 struct DeleteQueue {
   std::string vhost, name;
-  StoredQueueId id{};
-};  // ignored when the name has another id; 0: whatever has it
+  StoredQueueId id{};         // ignored when the name has another id; 0: whatever has it
+  std::string_view reason{};  // One of deletion_reason; empty if a user asks for the deletion.
+  std::optional<std::uint64_t>
+      messages{};  // Is set if the queue has agreed to that user's request.
+};
 struct DeleteExclusiveQueues {
   ConnectionId owner;
 };
@@ -137,6 +142,7 @@ class TopologySink {
   virtual void publish(std::shared_ptr<const Changes> changes) = 0;
   // Of the commands that were given to this node, behind their changes.
   virtual void announce(const std::vector<BrokerEvent>& /*events*/) {}
+  virtual void audit(AuditEvent&& /*event*/) {}
   virtual void answer(ConnectionId to, TopologyAnswer answer) = 0;
   virtual void close_connection(ConnectionId /*connection*/, std::string /*reason*/) {}
   // To the queue's shard, after the answers: the queue is out of all catalogs, drop it.
@@ -195,13 +201,13 @@ class Topology {
   void stop();  // finishes what was submitted
 
   // Any thread. `reply_to` invalid: nobody waits for the answer. The answers to one connection come
-  // in the order of its commands. `user`: whom events name.
+  // in the order of its commands. Events and the audit log name `actor`.
   void submit(ConnectionId reply_to, TopologyCommand command,
-              std::shared_ptr<CommandChain> chain = nullptr, std::string_view user = kInternalUser);
+              std::shared_ptr<CommandChain> chain = nullptr, ActorPtr actor = broker_actor());
   // For those who are no connection: `then` is called on the topology thread, must not wait there,
   // and finds the change in every shard's inbox.
   using Then = std::function<void(TopologyAnswer)>;
-  void submit(TopologyCommand command, Then then, std::string_view user = kInternalUser);
+  void submit(TopologyCommand command, Then then, ActorPtr actor = broker_actor());
 
   // Of the cluster's log of changes, that the definitions have. After load(), before start().
   std::uint64_t last_entry() const;

@@ -31,6 +31,7 @@ void TopologyState::apply(Change change) {
   if (acting_user_ && event_vhost_ && bound_event_exchange(catalog_, *event_vhost_)) {
     describe_change(catalog_, change, *acting_user_, events_);
   }
+  audit_.describe(change);
   undo_.remember(change);
   store_.put(change);
   if (const auto* queue = std::get_if<QueueRemoved>(&change)) retire(queue->id);
@@ -67,6 +68,7 @@ std::optional<StorageError> TopologyState::commit(std::uint64_t entry) {
 void TopologyState::rollback() {
   newcomer_ = {};
   store_.rollback();
+  audit_.take();
   undo_all();
   changes_.clear();
   retired_.clear();
@@ -158,10 +160,12 @@ void TopologyState::note_policy(const Change& change) {
 }
 
 void TopologyState::complete() {
+  audit_.act_for(broker_actor());
   provide_event_exchange();
   provide_exchange_queues(*this, std::exchange(is_first_commit_, false) || reviews_replicas_);
   place_replicas();
   acting_user_.reset();
+  audit_.act_for(nullptr);
 }
 
 void TopologyState::provide_event_exchange() {

@@ -16,6 +16,7 @@
 #include "broker/topology/bootstrapped_queues.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/change.h"
+#include "broker/topology/change_audit.h"
 #include "broker/topology/change_events.h"
 #include "broker/topology/change_store.h"
 #include "broker/topology/node_states.h"
@@ -69,7 +70,11 @@ class TopologyState {
   void set_event_vhost(std::string name) { event_vhost_ = std::move(name); }
   void provide_event_exchange();
   // What is applied from here on, up to complete(), was asked of this node by this user.
-  void act_for(std::string_view user) { acting_user_ = user; }
+  void act_for(const ActorPtr& actor) {
+    acting_user_ = actor->user;
+    audit_.act_for(actor);
+  }
+  ChangeAudit& audit() { return audit_; }
   // The next complete() compares the wanted replicas with the actual ones for all queues.
   void review_replicas() { reviews_replicas_ = true; }
   // The last such review has put off a change, and is to be repeated.
@@ -129,6 +134,7 @@ class TopologyState {
   // Since the last commit.
   Changes changes_;
   UndoLog undo_{catalog_};
+  ChangeAudit audit_{catalog_};
   std::map<std::string, std::vector<CompiledPolicy>> changed_policies_;  // as before, as now
   std::vector<QueueId> retired_;
   std::optional<std::string> acting_user_;

@@ -38,6 +38,7 @@ BODIES = {"/publish": {"properties": {}, "routing_key": "none", "payload": "", "
           "/get": {"count": 1, "ackmode": "ack_requeue_true", "encoding": "auto"},
           "/actions": {"action": "purge"},
           "/move": {"destination_queue": "to"},
+          "/replays": {"rate": 0},  # A replay that starts would be in the way of the next caller's.
           "/replicas/": {"node": "nobody@nowhere", "selector": "all"},
           "/api/queues/": QUEUE,
           "/api/exchanges/": EXCHANGE,

@@ -12,11 +12,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 import checks
 from checks import check, expect
-from conformance.broker import free_port
+from conformance.broker import ROOT, free_port
 from conformance.node import Node, becomes_true
 from conformance.unpacked import PROMETHEUS
 
+RULES = ROOT / "packaging/alerts.yml"
 JOBS = {
+    "coney-findings": ("/metrics/findings", {}),
     "aggregated": ("/metrics", {}),
     "per-object": ("/metrics/per-object", {}),
     "detailed": ("/metrics/detailed", {"family": ["queue_coarse_metrics", "queue_consumer_count",
@@ -36,7 +38,8 @@ class Prometheus:
         self.port = free_port()
         folder = pathlib.Path(self._folder.name)
         (folder / "prometheus.yml").write_text(json.dumps({  # JSON is YAML
-            "global": {"scrape_interval": "1s", "scrape_timeout": "1s"},
+            "global": {"scrape_interval": "1s", "scrape_timeout": "1s", "evaluation_interval": "1s"},
+            "rule_files": [str(RULES)],
             "scrape_configs": [
                 {"job_name": name, "metrics_path": path, "params": params,
                  "static_configs": [{"targets": [f"127.0.0.1:{port}"]}]}
@@ -98,7 +101,7 @@ def linted():
     port = free_port()
     with metrics_node(port) as node:
         expect(node.http("PUT", "/api/queues/%2F/q", {"durable": True})[0], 201)
-        for path in ("/metrics", "/metrics/per-object",
+        for path in ("/metrics", "/metrics/per-object", "/metrics/findings",
                      "/metrics/detailed?family=queue_coarse_metrics&family=node_metrics"):
             with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=10) as got:
                 text = got.read().decode()
@@ -106,6 +109,24 @@ def linted():
                                   capture_output=True, check=False)
             said = (done.stdout + done.stderr).splitlines()
             expect((path, [line for line in said if line not in NAMES]), (path, []))
+
+
+@check("promtool accepts the alert rules, and their tests pass")
+def rules():
+    for words in (("check", "rules", RULES), ("test", "rules", pathlib.Path(__file__).with_name("alerts_test.yml"))):
+        done = subprocess.run([PROMETHEUS.program("promtool"), *words], text=True, capture_output=True, check=False)
+        assert done.returncode == 0, done.stdout + done.stderr
+
+
+@check("a finding raises its alert until it is muted")
+def alerted():
+    port = free_port()
+    with metrics_node(port) as node, Prometheus(port) as prometheus:
+        node.http("PUT", "/api/coney/alarms/disk")
+        firing = 'ALERTS{alertname="ConeyDiskAlarm",alertstate="firing",severity="critical"}'
+        becomes_true(lambda: prometheus.values(firing))
+        node.output("mute_finding", "disk_alarm", node.json("list_findings")[0]["name"], "--for", "1h")
+        becomes_true(lambda: not prometheus.values(firing))
 
 
 sys.exit(checks.run_all())

@@ -25,6 +25,8 @@
 #include "mgmt-ui/api/cluster/other_nodes.h"
 #include "mgmt-ui/api/local/local_door.h"
 #include "mgmt-ui/api/prometheus/metrics.h"
+#include "mgmt-ui/api/recorder.h"
+#include "mgmt-ui/api/replay/replays.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/server/http_server.h"
 #include "mgmt-ui/api/stats/statistics.h"
@@ -43,7 +45,7 @@ constexpr std::chrono::seconds kStatisticsTick{1};
 constexpr std::chrono::milliseconds kLogTick{200};
 constexpr std::size_t kStep = 256;  // changes or events that are taken at once
 
-Millisecond wall_milliseconds() {
+Millisecond read_wall_clock() {
   const auto since = std::chrono::system_clock::now().time_since_epoch();
   return static_cast<Millisecond>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
@@ -56,8 +58,7 @@ ActiveListener active_listener(std::string protocol, const Endpoint& endpoint) {
 // What the metrics use: their paths have no prefix.
 class MetricsServices final : public Services {
  public:
-  explicit MetricsServices(const Services& services)
-      : services_(services), config_(services.config()) {
+  explicit MetricsServices(Services& services) : services_(services), config_(services.config()) {
     config_.management.path_prefix.clear();
     config_.logins.api_refuses_passwords = false;
   }
@@ -66,10 +67,15 @@ class MetricsServices final : public Services {
   const Config& config() const override { return config_; }
   const Statistics& statistics() const override { return services_.statistics(); }
   LiveValues live_settings() const override { return services_.live_settings(); }
+  bool is_connected(NodeNumber node) const override { return services_.is_connected(node); }
+  void answer_here(const NodeRequest& request, const Respond& then) override {
+    services_.answer_here(request, then);
+  }
+  void audit(const AuditEvent& event) const override { services_.audit(event); }
   void submit(TopologyCommand, Then) override {}  // none of them changes anything
 
  private:
-  const Services& services_;
+  Services& services_;
   Config config_;
 };
 
@@ -96,6 +102,9 @@ class Management final : public ServerExtension, private Services, private NodeL
   }
 
   StatsReceiver* stats_receiver() override { return &stats_inbox_; }
+  AuditReceiver* audit_receiver() override {
+    return config_.management.audit_size != 0 ? &audit_inbox_ : nullptr;
+  }
   NodeListener* node_listener() override { return this; }
   std::optional<std::string> start(Server& server) override;
   void stop() override;
@@ -111,9 +120,14 @@ class Management final : public ServerExtension, private Services, private NodeL
   const Config& config() const override { return config_; }
   std::span<const AppliedSetting> settings() const override { return settings_; }
   void submit(TopologyCommand command, Then then) override {
-    submit_for(std::string(kInternalUser), std::move(command), std::move(then));
+    submit_for(broker_actor(), std::move(command), std::move(then));
   }
-  void submit_for(const std::string& user, TopologyCommand command, Then then) override;
+  void submit_for(const ActorPtr& actor, TopologyCommand command, Then then) override;
+  void run_after(std::chrono::milliseconds time, const std::function<void()>& then) override;
+  StoredHistory* stored_history() const override { return recorder_->stored_history(); }
+  AuditLog* audit_log() const override { return recorder_->audit_log(); }
+  Replays* replays() override { return &replays_; }
+  void audit(const AuditEvent& event) const override { server_->context().audit(event); }
   void calculate(std::function<void()> work, std::function<void(bool)> then) override;
   Logins& logins() const override { return *server_->context().logins; }
   Suspend suspension() const override {
@@ -131,6 +145,9 @@ class Management final : public ServerExtension, private Services, private NodeL
   }
   void ask_node(NodeNumber node, const NodeRequest& request, ThenNode then) override {
     others_ ? others_->ask(node, request, std::move(then)) : then(std::nullopt);
+  }
+  void answer_here(const NodeRequest& request, const Respond& then) override {
+    api_.answer_node(request, then);
   }
   void share_logins(const std::string& news, const std::function<void()>& then) override {
     others_ ? others_->share_logins(news, then) : then();
@@ -218,10 +235,13 @@ class Management final : public ServerExtension, private Services, private NodeL
   EventFeed events_;
   LogFeed log_feed_{log::tail()};
   std::vector<ActiveListener> own_listeners_;
-  Statistics statistics_{steady_time, wall_milliseconds, [this] { return probe(); }};
+  Statistics statistics_{steady_time, read_wall_clock, [this] { return probe(); }};
   StatsInbox stats_inbox_{
       [mailbox = mailbox_, this] { mailbox->post_steps(reading_of_statistics()); }};
   std::unique_ptr<OtherNodes> others_;  // null: there is no cluster
+  AuditInbox audit_inbox_;
+  std::optional<Recorder> recorder_;
+  Replays replays_;
   Api api_;
   LiveFeed live_feed_{
       [this](Request request, Respond respond) { answer(std::move(request), std::move(respond)); },
@@ -247,6 +267,9 @@ std::optional<std::string> Management::start(Server& server) {
   if (auto failure = listen_metrics()) return failure;
   certificate_timer_ = std::make_unique<asio::steady_timer>(*io_);
   if (!tls_.empty()) watch_certificates();
+  recorder_.emplace(Recorder::Parts{config_, directory_.catalog(), statistics_, audit_inbox_,
+                                    *mailbox_,
+                                    std::bind_front(&OtherNodes::tell_recorder, others_.get())});
   open_door();
   statistics_timer_ = std::make_unique<asio::steady_timer>(*io_);
   tick_statistics();
@@ -266,7 +289,10 @@ void Management::meet_other_nodes(NodeNumber self) {
       .refresh = std::bind_front(&Management::refresh_own_statistics, this),
       .all_logins = [this] { return api_.logins().encode_all(Gate::Clock::now()); },
       .merge_logins =
-          [this](std::string_view bytes) { api_.logins().merge(bytes, Gate::Clock::now()); }};
+          [this](std::string_view bytes) { api_.logins().merge(bytes, Gate::Clock::now()); },
+      .listens = [this](NodeNumber node, bool listens) { recorder_->link_changed(node, listens); },
+      .to_recorder = [this](NodeNumber from,
+                            std::string_view message) { recorder_->receive(from, message); }};
   others_ = std::make_unique<OtherNodes>(self, statistics_, directory_.catalog(), std::move(ports));
 }
 
@@ -276,6 +302,8 @@ void Management::stop() {
   if (io_) io_->stop();
   if (thread_.joinable()) thread_.join();
   worker_.stop();
+  recorder_.reset();
+  replays_ = {};
   mailbox_->clear();
   others_.reset();
   api_.stop();
@@ -474,6 +502,10 @@ void Management::tick_statistics() {
   statistics_.tick(directory_.catalog());
   api_.tick();
   if (others_) others_->tick();
+  // The definitions and statistics that wait in the mailbox come first.
+  mailbox_->post([this] {
+    recorder_->tick({.resources = server_->resources(), .sockets_used = connection_count()});
+  });
   statistics_timer_->expires_after(kStatisticsTick);
   statistics_timer_->async_wait([this](boost::system::error_code error) {
     if (!error) tick_statistics();
@@ -488,8 +520,13 @@ NodeSample Management::probe() const {
 }
 
 // The changes of the command lie in the mailbox before its answer does.
-void Management::submit_for(const std::string& user, TopologyCommand command, Then then) {
-  server_->topology().submit(std::move(command), mailbox_->way_back(std::move(then)), user);
+void Management::submit_for(const ActorPtr& actor, TopologyCommand command, Then then) {
+  server_->topology().submit(std::move(command), mailbox_->way_back(std::move(then)), actor);
+}
+
+void Management::run_after(std::chrono::milliseconds time, const std::function<void()>& then) {
+  const auto timer = std::make_shared<asio::steady_timer>(*io_, time);
+  timer->async_wait([timer, then](boost::system::error_code) { then(); });
 }
 
 // What they hold is let go of on the management's thread, too.

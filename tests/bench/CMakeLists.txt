@@ -13,5 +13,8 @@ target_link_libraries(coney-bench PRIVATE coney_bench CLI11::CLI11)
 add_executable(log-benchmark log/log_benchmark.cc)
 target_link_libraries(log-benchmark PRIVATE coney_persistence fmt::fmt)
 
+add_executable(history-fill history/fill.cc)
+target_link_libraries(history-fill PRIVATE coney_management)
+
 add_executable(segment-benchmark segments/segment_benchmark.cc)
 target_link_libraries(segment-benchmark PRIVATE coney_persistence fmt::fmt)

@@ -32,8 +32,10 @@ foreach(target advanced_config changes config connection definitions link login)
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
 endforeach()
 
-foreach(target management http)
+foreach(target management http history)
   add_executable(fuzz_${target} ${target}.cc)
   target_link_libraries(fuzz_${target} PRIVATE coney_management)
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
 endforeach()
+target_sources(fuzz_history PRIVATE
+  ${PROJECT_SOURCE_DIR}/mgmt-ui/cli/arguments/arguments.cc ${PROJECT_SOURCE_DIR}/mgmt-ui/cli/arguments/times.cc)

@@ -23,7 +23,8 @@ HARMLESS = {
     "They set up the real process, and nothing depends on their result.": """
         pthread_sigmask setrlimit sigaction signal umask""",
     "Only main(), configuration files and the text log use them, and the simulator has none of these.": """
-        __environ __fprintf_chk daemon environ fprintf getenv glob globfree isatty localtime_r stderr""",
+        __environ __fprintf_chk daemon environ fprintf getenv glob globfree isatty localtime_r mktime
+        stderr strptime""",
     "Asio is compiled as a whole, and the broker does not use these parts.": """
         cfgetospeed cfmakeraw cfsetspeed epoll_create if_indextoname if_nametoindex pause pipe readv recvfrom
         select sendto socketpair tcgetattr tcsetattr writev""",

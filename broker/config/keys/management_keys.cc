@@ -1,5 +1,6 @@
 #include "broker/config/keys/keys.h"
 #include "broker/config/keys/setting.h"
+#include "persistence/history/expendable_database.h"
 
 namespace coney {
 namespace {
@@ -67,6 +68,35 @@ constexpr ConfigKey kManagementKeys[] = {
      .set =
          [](Draft& d, const Name&, const Value& v) {
            d.config.management.login_session_timeout = std::chrono::minutes(v.integer);
+         }},
+    {.key = "management.history.max_size",
+     .section = Section::kManagement,
+     .value = {.type = Type::kBytes,
+               .minimum = ExpendableDatabase::kLeastSize,
+               .maximum = std::int64_t{1} << 40,
+               .zero = true},
+     .fallback = "1000000000",
+     .help = "Disk space for the history of queues and nodes; 0 switches the history off.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.management.history_size = v.integer; }},
+    {.key = "management.audit.max_size",
+     .section = Section::kManagement,
+     .value = {.type = Type::kBytes,
+               .minimum = ExpendableDatabase::kLeastSize,
+               .maximum = std::int64_t{1} << 40,
+               .zero = true},
+     .fallback = "250000000",
+     .help = "Disk space for the audit log; 0 switches the audit log off.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.management.audit_size = v.integer; }},
+    {.key = "management.audit.retention_days",
+     .section = Section::kManagement,
+     .value = {.type = Type::kInteger, .minimum = 1, .maximum = 3650},
+     .fallback = "90",
+     .help = "Days after which an entry of the audit log is deleted.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.management.audit_retention = std::chrono::days(v.integer);
          }},
     {.key = "management.disable_stats",
      .section = Section::kManagement,

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "broker/config/config.h"
+#include "broker/deletion_reasons.h"
 #include "broker/ids.h"
 #include "broker/queue/interfaces/queue_call.h"
 #include "broker/queue/interfaces/queue_client.h"
@@ -97,7 +98,8 @@ class QueueHost {
   // Requests one call of Queue::retry_dead_letters() after the next change of the topology.
   virtual void tell_of_changes(QueueId queue) = 0;
   // Asks the topology to delete the queue.
-  virtual void delete_queue(QueueId queue) = 0;
+  // `reason` is one of deletion_reason, or empty if the deletion was decided earlier.
+  virtual void delete_queue(QueueId queue, std::string_view reason) = 0;
 
  protected:
   const ShardId id_;

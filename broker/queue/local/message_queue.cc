@@ -177,7 +177,7 @@ void MessageQueue::on_time() {
   if (relay_) relay_->pass_on_due();
   if (is_unused() && uptime >= last_used_ + expiry()) {
     is_being_deleted_ = true;
-    host_.delete_queue(id_);
+    host_.delete_queue(id_, deletion_reason::kExpired);
     return;
   }
   changed();
@@ -251,7 +251,7 @@ void MessageQueue::retry_dead_letters() {
 
 void MessageQueue::compact() {
   // Whoever was to have the queue deleted may have failed, or have died before that.
-  if (is_being_deleted_) host_.delete_queue(id_);
+  if (is_being_deleted_) host_.delete_queue(id_, {});
   core_.compact();
   if (core_.settings().is_of_exchange()) delete_if_forgotten();
   if (PendingLetters* letters = lanes_.pending_letters()) letters->lane().compact();
@@ -276,7 +276,7 @@ void MessageQueue::delete_if_forgotten() {
   if (!decides || has_messages || (exchange && exchange->has_queue_for(core_.settings().purpose)))
     last_used_ = host_.uptime();
   if (host_.uptime() > last_used_ + kUntilForgotten && !std::exchange(is_being_deleted_, true))
-    host_.delete_queue(id_);
+    host_.delete_queue(id_, deletion_reason::kUnneeded);
 }
 
 // ---- replication ----

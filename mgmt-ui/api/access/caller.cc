@@ -37,4 +37,16 @@ std::string_view refusal_text(Need need) {
   }
 }
 
+ActorPtr actor_of(const std::string& user, const Request& request) {
+  constexpr std::size_t kLongest = 255;
+  const std::string client(request.header("user-agent").substr(0, kLongest));
+  const bool is_dashboard = request.header("x-requested-with") == "XMLHttpRequest";
+  return std::make_shared<const Actor>(
+      Actor{user.substr(0, kLongest),
+            request.peer.address.empty() ? "the local socket" : request.peer.address, client,
+            client == "coneyctl" ? "coneyctl"
+            : is_dashboard       ? "dashboard"
+                                 : "http"});
+}
+
 }  // namespace coney::management

@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "broker/login/permits.h"
+#include "broker/trace/audit_event.h"
+#include "mgmt-ui/api/http/request.h"
 
 namespace coney::management {
 
@@ -42,6 +44,9 @@ struct Caller {
     return user ? user->principal : Principal{.name = name, .given_tags = tags};
   }
 };
+
+// The route and the client are what the request says of itself.
+ActorPtr actor_of(const std::string& user, const Request& request);
 
 // Why a caller who does not meet it is refused; RabbitMQ's texts.
 std::string_view refusal_text(Need need);

@@ -23,6 +23,16 @@ Answer no_credentials(const Request& request) {
   return answer;
 }
 
+AuditEvent failed_login(const std::string& user, const Request& request, std::string_view reason) {
+  const ActorPtr actor = actor_of(user, request);
+  return {.actor = actor,
+          .category = AuditCategory::kRefusals,
+          .kind = "access",
+          .action = "login_failed",
+          .name = actor->user,
+          .reason = std::string(reason)};
+}
+
 Answer wrong_credentials() {
   return error_answer(401, "not_authorized", "Not_Authorized");
 }
@@ -91,8 +101,8 @@ void Gate::check(const Request& request, Clock::time_point now, const Then& then
   const std::string_view header = request.header("authorization");
   if (starts_with_word(header, "basic")) return check_basic(request, header.substr(6), now, then);
   if (starts_with_word(header, "bearer") && services_.logins().oauth())
-    return check({"", std::string(header.substr(7))}, request.peer, now, then);
-  header.empty() ? check_session(request, now, then) : then(refuse(request.peer, now));
+    return check({"", std::string(header.substr(7))}, request, now, then);
+  header.empty() ? check_session(request, now, then) : then(refuse(request, "", now));
 }
 
 void Gate::check_basic(const Request& request, std::string_view credentials, Clock::time_point now,
@@ -102,18 +112,19 @@ void Gate::check_basic(const Request& request, std::string_view credentials, Clo
   const auto decoded = decode_base64(credentials);
   const std::size_t colon = decoded ? decoded->find(':') : std::string::npos;
   if (colon == std::string::npos) return then(empty_answer(400));
-  check({decoded->substr(0, colon), decoded->substr(colon + 1)}, request.peer, now, then);
+  check({decoded->substr(0, colon), decoded->substr(colon + 1)}, request, now, then);
 }
 
-void Gate::check(Credentials credentials, const Peer& peer, Clock::time_point now,
+void Gate::check(Credentials credentials, const Request& request, Clock::time_point now,
                  const Then& then) {
   if (services_.config().logins.api_refuses_passwords && !credentials.user.empty())
     return then(passwords_disabled());
-  if (!failed_.may_try(peer.address, now)) return then(too_many_failures());
-  logins_.log_in(std::move(credentials), peer.address,
-                 [this, peer, now, then](const ApiLogins::Outcome& outcome) {
-                   then(outcome.user ? admit(outcome, peer, now) : refuse(peer, now));
-                 });
+  if (!failed_.may_try(request.peer.address, now)) return then(too_many_failures());
+  const auto finish = [this, request, user = credentials.user, now,
+                       then](const ApiLogins::Outcome& outcome) {
+    then(outcome.user ? admit(outcome, request, now) : refuse(request, user, now));
+  };
+  logins_.log_in(std::move(credentials), request.peer.address, finish);
 }
 
 // A session outlives a failure of its backend, and its expiry is no failed attempt.
@@ -126,30 +137,34 @@ void Gate::check_session(const Request& request, Clock::time_point now, const Th
     const User* user = directory_.find_user(session->user);
     if (!user || user->record->password_hash != session->password_hash)
       return then(no_credentials(request));
-    return then(admit({.name = user->record->name, .tags = user->record->tags}));
+    return then(admit({.name = user->record->name, .tags = user->record->tags}, request));
   }
   logins_.log_in({session->user, password}, request.peer.address,
-                 [this, peer = request.peer, ended = no_credentials(request), now,
+                 [this, request, ended = no_credentials(request), now,
                   then](const ApiLogins::Outcome& outcome) {
-                   if (outcome.user) return then(admit(outcome, peer, now));
+                   if (outcome.user) return then(admit(outcome, request, now));
                    then(outcome.has_failure ? backend_failure() : ended);
                  });
 }
 
-Gate::Checked Gate::admit(const ApiLogins::Outcome& outcome, const Peer& peer,
+Gate::Checked Gate::admit(const ApiLogins::Outcome& outcome, const Request& request,
                           Clock::time_point now) {
   const Principal& principal = outcome.user->principal;
-  if (!is_allowed_from(principal.name, peer.address, services_.live_settings().loopback_users)) {
+  if (!is_allowed_from(principal.name, request.peer.address,
+                       services_.live_settings().loopback_users)) {
     log::warning(Category::kConnection, "HTTP: user '{}' may only log in from localhost",
                  principal.name);
-    return refuse(peer, now);
+    return refuse(request, principal.name, now);
   }
   if (outcome.has_failure) return backend_failure();
   return admit(
-      {.name = principal.name, .tags = principal.tags(directory_.catalog()), .user = outcome.user});
+      {.name = principal.name, .tags = principal.tags(directory_.catalog()), .user = outcome.user},
+      request);
 }
 
-Answer Gate::refuse(const Peer& peer, Clock::time_point now) {
+Answer Gate::refuse(const Request& request, const std::string& user, Clock::time_point now) {
+  const Peer& peer = request.peer;
+  services_.audit(failed_login(user, request, "the credentials were refused"));
   ++attempts_.failed;
   failed_.failed(peer.address, now);
   if (!failed_.may_try(peer.address, now)) {
@@ -158,10 +173,11 @@ Answer Gate::refuse(const Peer& peer, Clock::time_point now) {
   return wrong_credentials();
 }
 
-Gate::Checked Gate::admit(Caller caller) {
+Gate::Checked Gate::admit(Caller caller, const Request& request) {
   ++attempts_.succeeded;
-  if (!caller.may_manage()) return not_authorised(refusal_text(Need::kManagement));
-  return caller;
+  if (caller.may_manage()) return caller;
+  services_.audit(failed_login(caller.name, request, refusal_text(Need::kManagement)));
+  return not_authorised(refusal_text(Need::kManagement));
 }
 
 std::string Gate::open_session(const Caller& caller, const Credentials& credentials, bool secure,

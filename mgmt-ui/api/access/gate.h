@@ -35,7 +35,8 @@ class Gate {
   using Then = std::function<void(Checked)>;
   void check(const Request& request, Clock::time_point now, const Then& then);
   // The same for a name and a password. With a token as the password, the name may be empty.
-  void check(Credentials credentials, const Peer& peer, Clock::time_point now, const Then& then);
+  void check(Credentials credentials, const Request& request, Clock::time_point now,
+             const Then& then);
   void forget_answers() { logins_.forget_answers(); }
   void stop() { logins_.stop(); }
 
@@ -58,9 +59,9 @@ class Gate {
   void check_basic(const Request& request, std::string_view credentials, Clock::time_point now,
                    const Then& then);
   void check_session(const Request& request, Clock::time_point now, const Then& then);
-  Checked admit(const ApiLogins::Outcome& outcome, const Peer& peer, Clock::time_point now);
-  Checked admit(Caller caller);
-  Answer refuse(const Peer& peer, Clock::time_point now);
+  Checked admit(const ApiLogins::Outcome& outcome, const Request& request, Clock::time_point now);
+  Checked admit(Caller caller, const Request& request);
+  Answer refuse(const Request& request, const std::string& user, Clock::time_point now);
 
   const Directory& directory_;
   const Services& services_;

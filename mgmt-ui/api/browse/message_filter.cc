@@ -106,7 +106,7 @@ MessageFilter MessageFilter::parse(const Request& request, Faults& faults) {
 
 bool MessageFilter::is_empty() const {
   return !routing_key_ && !exchange_ && !body_ && headers_.empty() && properties_.empty() &&
-         !least_age_ && !most_age_;
+         !least_age_ && !most_age_ && !condition_;
 }
 
 bool MessageFilter::matches_age(const MessageAge& age) const {
@@ -133,7 +133,7 @@ bool MessageFilter::matches_properties(const Message& message) const {
 }
 
 bool MessageFilter::matches(const BrowsedMessage& message) const {
-  return matches_age(message.age) &&
+  return matches_age(message.age) && (!condition_ || condition_(message)) &&
          (!routing_key_ || routing_key_->matches(message.message->routing_key())) &&
          (!exchange_ || exchange_->matches(message.message->exchange())) &&
          matches_properties(*message.message) &&

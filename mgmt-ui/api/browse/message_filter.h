@@ -5,6 +5,7 @@
 // that is known roughly matches when it does for certain.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -37,6 +38,13 @@ class MessageFilter {
   // What is wrong becomes a fault of its parameter.
   static MessageFilter parse(const Request& request, Faults& faults);
 
+  using Condition = std::function<bool(const BrowsedMessage&)>;
+  static MessageFilter of(Condition condition) {
+    MessageFilter filter;
+    filter.condition_ = std::move(condition);
+    return filter;
+  }
+
   // Nothing is asked for: all match.
   bool is_empty() const;
   bool matches(const BrowsedMessage& message) const;
@@ -56,6 +64,7 @@ class MessageFilter {
 
   std::optional<TextMatch> routing_key_, exchange_, body_;
   std::vector<Named> headers_, properties_;
+  Condition condition_;
   std::optional<double> least_age_, most_age_;  // seconds
 };
 

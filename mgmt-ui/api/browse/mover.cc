@@ -135,12 +135,15 @@ void Mover::publish() {
   std::vector<std::pair<QueueId, std::vector<MessageRef>>> copies;
   for (auto& each : waiting_) copies.emplace_back(each.first, std::move(each.second.messages));
   for (auto& each : copies) {
-    services_.publish_to(each.first, std::move(each.second),
-                         [self = shared_from_this(), id = each.first](const PublishAnswer& answer) {
-                           self->waiting_[id].taken = answer.taken;
-                           if (answer.gone) self->destination_gone_ = true;
-                           if (--self->answers_ == 0) self->published();
-                         });
+    const std::size_t sent = each.second.size();
+    services_.publish_to(
+        each.first, std::move(each.second),
+        [self = shared_from_this(), id = each.first, sent](const PublishAnswer& answer) {
+          if (answer.taken < sent) self->outcome_.rejecting.push_back(id);
+          self->waiting_[id].taken = answer.taken;
+          if (answer.gone) self->destination_gone_ = true;
+          if (--self->answers_ == 0) self->published();
+        });
   }
 }
 

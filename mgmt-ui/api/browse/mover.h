@@ -34,7 +34,8 @@ struct MoveOutcome {
   std::uint64_t scanned = 0;
   bool scan_limited = false;
   std::optional<MessagePlace> next{};
-  std::string_view stopped{};  // why it ended early; empty: it did not
+  std::string_view stopped{};        // why it ended early; empty: it did not
+  std::vector<QueueId> rejecting{};  // The queues that have not taken all their messages.
 };
 
 class Mover : public std::enable_shared_from_this<Mover> {

@@ -56,6 +56,7 @@ void OtherNodes::link_changed(NodeNumber node, bool is_linked) {
   ++changes_[node];
   if (is_linked) return send(node, Kind::kListens);
   listening_.erase(node);
+  ports_.listens(node, false);
   telling_.erase(node);
   shared_.forget(node);
   give_up([node](const Question& question) { return question.node == node; });
@@ -84,6 +85,8 @@ void OtherNodes::receive(NodeNumber from, std::string_view message) {
       return take_answer(message);
     case Kind::kLogins:
       return ports_.merge_logins(message);
+    case Kind::kRecorder:
+      return ports_.to_recorder(from, message);
   }
 }
 
@@ -101,6 +104,7 @@ void OtherNodes::welcome(NodeNumber node) {
   send(node, Kind::kBegins);
   for (const std::string& part : shared_.state()) send(node, Kind::kState, part);
   send(node, Kind::kSums, shared_.sums());
+  ports_.listens(node, true);
 }
 
 void OtherNodes::share(std::span<const StatsEvent> events) {

@@ -26,6 +26,10 @@ class OtherNodes {
     // These give all logins that this node knows, and take those of another node.
     std::function<std::string()> all_logins;
     std::function<void(std::string_view)> merge_logins;
+    // These tell the recorder who listens, and hand it what tell_recorder() has sent.
+    std::function<void(NodeNumber, bool)> listens = [](NodeNumber, bool) {};
+    std::function<void(NodeNumber, std::string_view)> to_recorder = [](NodeNumber,
+                                                                       std::string_view) {};
   };
   // `statistics` and `catalog` must outlive this object.
   OtherNodes(NodeNumber self, Statistics& statistics, const Catalog& catalog, Ports ports)
@@ -34,6 +38,9 @@ class OtherNodes {
   void link_changed(NodeNumber node, bool is_linked);
   void receive(NodeNumber from, std::string_view message);
   void share(std::span<const StatsEvent> events);
+  void tell_recorder(NodeNumber node, const std::string& message) const {
+    if (listening_.contains(node)) send(node, Kind::kRecorder, message);
+  }
   // Is called once a second.
   void tick();
 
@@ -56,6 +63,7 @@ class OtherNodes {
     kAnswer,
     kSums,
     kLogins,
+    kRecorder,
   };
   struct Question {
     NodeNumber node{};

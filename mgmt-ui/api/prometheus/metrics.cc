@@ -4,6 +4,7 @@
 #include <set>
 
 #include "broker/auth/permission_pattern.h"
+#include "mgmt-ui/api/findings/row.h"
 #include "mgmt-ui/api/prometheus/login_exposition.h"
 #include "mgmt-ui/api/prometheus/metric_table.h"
 #include "mgmt-ui/api/prometheus/metrics_body.h"
@@ -388,6 +389,36 @@ Reply show_memory(Call& call) {
   return text_answer(out);
 }
 
+Answer findings_text(const Answer& found) {
+  Exposition out;
+  out.family("coney_finding", Exposition::Type::kGauge,
+             "1 for each finding of the page Now that is not muted");
+  const boost::json::value body = boost::json::parse(found.body);
+  for (const findings::Row& row : findings::Row(body)["findings"].items()) {
+    if (row["muted"].exists()) continue;
+    out.sample({{"kind", row["kind"].text()},
+                {"severity", row["severity"].text()},
+                {"vhost", row["vhost"].text()},
+                {"name", row["name"].text()}},
+               1);
+  }
+  return text_answer(out);
+}
+
+// Like the other metrics, these cover all vhosts.
+Reply show_findings(Call& call) {
+  const NodeRequest request{{.path = {"api", "coney", "findings"},
+                             .headers = {{std::string(kNodeHeader), call.config().node_name}},
+                             .peer = {.local_user = "metrics"}},
+                            "metrics",
+                            {}};
+  return Later([&call, request](const Respond& respond) {
+    call.services.answer_here(request, [respond](const Answer& found) {
+      respond(found.status == 200 ? findings_text(found) : empty_answer(503));
+    });
+  });
+}
+
 // Patterns are for ever.
 std::string_view kept(std::string path) {
   static std::set<std::string> paths;
@@ -409,6 +440,7 @@ RouteTable metrics_routes(const ManagementConfig& config) {
   add("/per-object", show_objects);
   add("/detailed", show_detailed);
   add("/memory-breakdown", show_memory);
+  add("/findings", show_findings);
   return table;
 }
 

@@ -239,8 +239,11 @@ void write_alarms(Exposition& out, const Call& call) {
             "1 while the disk alarm is on", node.resources.disk_alarm ? 1 : 0);
   write_one(out, "rabbitmq_alarms_memory_used_watermark", Type::kUntyped,
             "1 while the memory alarm is on", node.resources.memory_alarm ? 1 : 0);
+  const auto unreachable = std::ranges::count_if(call.catalog().nodes(), [&call](const auto& each) {
+    return !call.services.is_connected(each.first);
+  });
   write_one(out, "rabbitmq_unreachable_cluster_peers_count", Type::kGauge,
-            "Always 0: a node has no peers", 0);
+            "Nodes of the cluster that this node cannot reach", static_cast<double>(unreachable));
   write_one(out, "process_open_fds", Type::kGauge, "File descriptors in use", number(node.fd_used));
   write_one(out, "process_max_fds", Type::kGauge, "File descriptors that the process may use",
             number(node.fd_total));

@@ -30,7 +30,8 @@ void cancel(Call& call, QueueId queue, std::vector<ConsumerKey> keys, Respond re
         if (answer.delete_now) {  // it was the last one of an auto-delete queue
           const std::string &vhost = call.name("vhost"), &name = call.name("name");
           call.services.submit(
-              DeleteQueue{vhost, name, call.catalog().stored_id(vhost, name, queue)},
+              DeleteQueue{vhost, name, call.catalog().stored_id(vhost, name, queue),
+                          deletion_reason::kAutoDelete},
               [](TopologyAnswer) {});
         }
         cancel(call, queue, keys, respond);

@@ -55,7 +55,10 @@ Reply end_delays(Call& call) {
   MoveRequest request = read_move(call, *body);
   if (body->faults().any()) return bad_request(body->faults());
   request.order.publishes = sends;
-  return start_move(call, queue->id, request, [&call](const MessageRef& message) {
+  const AuditEvent event{.kind = "exchange",
+                         .action = sends ? "delayed_messages_sent" : "delayed_messages_cancelled",
+                         .name = call.name("exchange")};
+  return start_move(call, queue->id, request, event, [&call](const MessageRef& message) {
     return sends ? route_at_once(call, message) : MoveRoute{.is_dropped = true};
   });
 }

@@ -39,8 +39,11 @@ Reply delete_queue(Call& call) {
           }
           if (command.has_condition() && is_unanswered(id, answer))
             return respond(queue_unavailable());
-          call.services.submit(
-              removal, [&call, text, respond, messages = answer.messages](TopologyAnswer done) {
+          DeleteQueue counted = removal;
+          if (answer.status == QueueStatus::kOk) counted.messages = answer.messages;
+          call.services.submit_for(
+              call.actor(), counted,
+              [&call, text, respond, messages = answer.messages](TopologyAnswer done) {
                 if (!done.error) log_removal(call, "deleted", text, messages);
                 respond(done.error ? error_answer(*done.error) : no_content());
               });

@@ -87,7 +87,17 @@ Reply change_settings(Call& call) {
   if (body->faults().any()) return bad_request(body->faults());
   log::notice(log::Category::kDefault, "{} changes settings until the node restarts: {}",
               who(call.caller, call.request.peer), json::serialize(body->object()));
+  const auto shown = [&call] { return json::parse(std::get<Answer>(show_settings(call)).body); };
+  const json::value before = shown();
   call.services.change_settings(values);
+  call.services.audit({.actor = call.actor(),
+                       .kind = "node",
+                       .action = "changed",
+                       .name = call.config().node_name,
+                       .add_details = [before, after = shown()](json::object& details) {
+                         details["before"] = before;
+                         details["after"] = after;
+                       }});
   return no_content();
 }
 

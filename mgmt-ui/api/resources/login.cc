@@ -58,13 +58,11 @@ Reply log_in(Call& call) {
   auto given = credentials_of(call.request);
   if (!given) return given.error();
   return Later([&call, given = std::move(*given)](const Respond& respond) {
-    call.gate.check(given, call.request.peer, Gate::Clock::now(),
-                    [&call, given, respond](Gate::Checked checked) {
-                      if (auto* answer = std::get_if<Answer>(&checked))
-                        return respond(std::move(*answer));
-                      respond_when_shared(
-                          call, open_session(call, std::get<Caller>(checked), given), respond);
-                    });
+    call.gate.check(
+        given, call.request, Gate::Clock::now(), [&call, given, respond](Gate::Checked checked) {
+          if (auto* answer = std::get_if<Answer>(&checked)) return respond(std::move(*answer));
+          respond_when_shared(call, open_session(call, std::get<Caller>(checked), given), respond);
+        });
   });
 }
 

@@ -147,6 +147,13 @@ Answer outcome_answer(const MoveOutcome& outcome) {
                    {"stopped", ended ? json::value() : json::value(outcome.stopped)}});
 }
 
+void audit_move(const Call& call, AuditEvent event, const MoveOutcome& outcome) {
+  event.actor = call.actor();
+  event.vhost = call.name("vhost");
+  event.messages = outcome.moved + outcome.left_meanwhile;
+  if (event.messages != 0) call.services.audit(event);
+}
+
 Reply move(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
@@ -156,9 +163,14 @@ Reply move(Call& call) {
   const MoveRequest request = read_move(call, *body);
   if (body->faults().any()) return bad_request(body->faults());
   if (auto refusal = check_destination(call, *queue, destination)) return std::move(*refusal);
-  return start_move(call, queue->id, request, [&call, destination](const MessageRef& message) {
-    return route(call, destination, message);
-  });
+  const AuditEvent event{.kind = "queue",
+                         .action = "messages_moved",
+                         .name = queue->record->name,
+                         .related = destination.queue + destination.exchange};
+  return start_move(call, queue->id, request, event,
+                    [&call, destination](const MessageRef& message) {
+                      return route(call, destination, message);
+                    });
 }
 
 }  // namespace
@@ -193,13 +205,15 @@ MoveRequest read_move(const Call& call, JsonBody& body) {
           std::make_shared<const MessageFilter>(MessageFilter::parse(call.request, body.faults()))};
 }
 
-Reply start_move(Call& call, QueueId source, const MoveRequest& request,
+Reply start_move(Call& call, QueueId source, const MoveRequest& request, const AuditEvent& event,
                  const Mover::Route& route) {
-  return Later([&call, source, request, route](Respond respond) {
-    std::make_shared<Mover>(call.services, source, request.order, *request.filter, route,
-                            [request, respond = std::move(respond)](const MoveOutcome& outcome) {
-                              respond(outcome_answer(outcome));
-                            })
+  return Later([&call, source, request, event, route](Respond respond) {
+    std::make_shared<Mover>(
+        call.services, source, request.order, *request.filter, route,
+        [&call, request, event, respond = std::move(respond)](const MoveOutcome& outcome) {
+          if (!request.order.dry_run) audit_move(call, event, outcome);
+          respond(outcome_answer(outcome));
+        })
         ->start();
   });
 }

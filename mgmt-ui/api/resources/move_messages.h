@@ -16,6 +16,8 @@ struct MoveRequest {
 };
 // The query, and `count` and `dry_run` of the body, which gets the faults.
 MoveRequest read_move(const Call& call, JsonBody& body);
-Reply start_move(Call& call, QueueId source, const MoveRequest& request, const Mover::Route& route);
+// If messages are moved, `event` goes to the audit log with the caller, the vhost and their number.
+Reply start_move(Call& call, QueueId source, const MoveRequest& request, const AuditEvent& event,
+                 const Mover::Route& route);
 
 }  // namespace coney::management

@@ -166,8 +166,7 @@ Reply count_messages(Call& call, const CatalogQueue& queue) {
 
 void take_off(Call& call, QueueId queue, std::uint64_t left, std::uint64_t taken, Respond respond) {
   if (left == 0) {
-    log_removal(call, "purged the head of", queue_text(call.name("name"), call.name("vhost")),
-                taken);
+    record_removal(call, "purged", "purged the head of", taken);
     return respond(json_answer(json::object{{"purged", taken}}));
   }
   call.services.ask(queue, GetCall{.no_ack = true, .even_paused = true},
@@ -206,13 +205,12 @@ Reply purge(Call& call) {
   if (preview) return count_messages(call, *queue);
   if (const auto count = call.request.parameter("count")) return purge_some(call, *queue, *count);
   return Later([&call, id = queue->id](Respond respond) {
-    call.services.ask(
-        id, PurgeCall{}, [&call, id, respond = std::move(respond)](QueueAnswer answer) {
-          if (is_unanswered(id, answer)) return respond(queue_unavailable());
-          log_removal(call, "purged", queue_text(call.name("name"), call.name("vhost")),
-                      answer.messages);
-          respond(no_content());
-        });
+    call.services.ask(id, PurgeCall{},
+                      [&call, id, respond = std::move(respond)](QueueAnswer answer) {
+                        if (is_unanswered(id, answer)) return respond(queue_unavailable());
+                        record_removal(call, "purged", "purged", answer.messages);
+                        respond(no_content());
+                      });
   });
 }
 

@@ -78,8 +78,7 @@ class Removing : public std::enable_shared_from_this<Removing> {
                       {"next", next ? json::value(cursor_text(*next)) : json::value()}};
     if (!preview_) body["removed"] = removed_;
     if (removed_ != 0) {
-      log_removal(call_, "removed messages from",
-                  queue_text(call_.name("name"), call_.name("vhost")), removed_);
+      record_removal(call_, "messages_removed", "removed messages from", removed_);
     }
     respond_(json_answer(body));
   }

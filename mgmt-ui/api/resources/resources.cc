@@ -62,6 +62,13 @@ RouteTable all_routes() {
                                                  add_live_settings,
                                                  add_plugins,
                                                  add_storage,
+                                                 add_history,
+                                                 add_trends,
+                                                 add_audit,
+                                                 add_findings,
+                                                 add_dead_letters,
+                                                 add_replays,
+                                                 add_move_in,
                                                  add_live};
   RouteTable table;
   for (auto add : kResources) add(table);

@@ -5,6 +5,7 @@
 #include "broker/log/log.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/routing/passed_grants.h"
+#include "mgmt-ui/api/routing/request_audit.h"
 
 namespace coney::management {
 namespace {
@@ -23,11 +24,6 @@ bool accepts_json(const Request& request) {
 
 bool is_safe(Method method) {
   return method == Method::kGet || method == Method::kHead || method == Method::kOptions;
-}
-
-Call make_call(Request&& request, const Directory& directory, Services& services, Gate& gate,
-               Snapshots& snapshots) {
-  return {std::move(request), {}, directory, services, gate, snapshots, {}};
 }
 
 void bind_names(const Route& route, Call& call) {
@@ -164,24 +160,44 @@ std::optional<Answer> Api::check_method(const Route& route, const Request& reque
   return std::nullopt;
 }
 
+std::shared_ptr<Call> Api::make_call(const Route& route, Request request, Caller caller) {
+  auto call = std::make_shared<Call>(
+      Call{std::move(request), std::move(caller), directory_, services_, gate_, snapshots_, {}});
+  call->get_other = std::bind_front(&Api::get_other, this);
+  bind_names(route, *call);
+  return call;
+}
+
+void Api::get_other(const Call& call, std::string target, const Respond& then) {
+  Request request{.target = std::move(target), .peer = call.request.peer};
+  const Route* route = parse_target(request) ? routes_.find(request.path) : nullptr;
+  const Operation* operation = route ? route->find(Method::kGet) : nullptr;
+  if (!operation || !call.caller.meets(operation->need)) return then(no_such_object());
+  auto other = make_call(*route, std::move(request), call.caller);
+  if (hides_vhost(*operation, *other)) return then(no_such_object());
+  carry_out({std::move(other), operation, 0, {}}, then);
+}
+
 Api::Admission Api::admit_caller(const Route& route, const Request& request,
                                  Gate::Checked checked) {
   if (auto* answer = std::get_if<Answer>(&checked)) return std::move(*answer);
   Caller& caller = std::get<Caller>(checked);
   const Operation& operation = *route.find(request.method);
   const Need need = need_of(operation, request);
-  if (!caller.meets(need)) return not_authorised(refusal_text(need));
+  auto call = make_call(route, request, std::move(caller));
+  if (!call->caller.meets(need)) {
+    audit_refusal(route, *call);
+    return not_authorised(refusal_text(need));
+  }
   if (is_safe(request.method) && !accepts_json(request) && !operation.any_type) {
     return empty_answer(406);
   }
-  auto call =
-      std::make_shared<Call>(make_call(Request(request), directory_, services_, gate_, snapshots_));
-  call->caller = std::move(caller);
-  bind_names(route, *call);
-  if (operation.need != Need::kNothing && hides_vhost(operation, *call))
+  if (operation.need != Need::kNothing && hides_vhost(operation, *call)) {
+    audit_refusal(route, *call);
     return not_found("Not Found");
+  }
   call->is_current = needs_current_statistics(operation, request);
-  return Admitted{std::move(call), &operation, operation.max_body, route.allow()};
+  return Admitted{std::move(call), &operation, operation.max_body, route.allow(), &route};
 }
 
 void Api::answer_node(NodeRequest asked, Respond respond) {
@@ -191,21 +207,21 @@ void Api::answer_node(NodeRequest asked, Respond respond) {
     return respond(no_such_object());
   }
   auto user = user_with_passed_grants(asked);
-  auto call = std::make_shared<Call>(
-      make_call(std::move(asked.request), directory_, services_, gate_, snapshots_));
-  call->caller = {std::move(asked.user), std::move(asked.tags),
-                  call->request.peer.local_user.has_value(), std::move(user)};
+  const bool is_local = asked.request.peer.local_user.has_value();
+  auto call = make_call(*route, std::move(asked.request),
+                        {std::move(asked.user), std::move(asked.tags), is_local, std::move(user)});
   if (!call->caller.meets(operation->need))
     return respond(not_authorised(refusal_text(operation->need)));
   call->is_passed_on = call->request.header(kNodeHeader).empty();
   call->is_current = !call->is_passed_on && needs_current_statistics(*operation, call->request);
-  bind_names(*route, *call);
   carry_out({std::move(call), operation, operation->max_body, {}}, std::move(respond));
 }
 
 void Api::carry_out(Admitted admitted, Respond respond) {
-  Respond finish = [this, call = admitted.call, allow = std::move(admitted.allow),
+  Respond finish = [this, call = admitted.call, audited = admitted.audited,
+                    allow = std::move(admitted.allow),
                     respond = std::move(respond)](Answer answer) {
+    if (audited) audit_request(*audited, *call, answer);
     answer.headers.emplace_back("allow", allow);
     decorate(call->request, answer);
     if (answer.rest) answer.owner = call;
@@ -243,10 +259,7 @@ void Api::call_handler(const Operation& operation, Call& call, const Respond& re
     if (operation.checks_before_forwarding && has_backend) operation.handler(call);
     Reply reply = dispatch(operation, call);
     if (!call.unanswered.empty()) {
-      KnownUser& user = *call.caller.user;
-      return user.permits.ask(
-          call.services.logins(), user.principal, {call.unanswered.begin(), call.unanswered.end()},
-          call.services.suspension(),
+      return call.ask_backend(
           [&operation, &call, respond] { call_handler(operation, call, respond); });
     }
     if (auto* answer = std::get_if<Answer>(&reply)) return respond(std::move(*answer));

@@ -29,6 +29,7 @@ class Api {
     const Operation* operation;
     std::size_t max_body;
     std::string allow;
+    const Route* audited = nullptr;  // Is set at the node that a client has sent the request to.
   };
   // Route, method, login, tags and vhost. `head`: all but path, query and body.
   // `then` is called at once, unless a login backend's server has to be asked.
@@ -51,6 +52,8 @@ class Api {
   const RouteTable& routes() const { return routes_; }
 
  private:
+  std::shared_ptr<Call> make_call(const Route& route, Request request, Caller caller);
+  void get_other(const Call& call, std::string target, const Respond& then);
   Need need_of(const Operation& operation, const Request& request) const;
   Admission admit_caller(const Route& route, const Request& request, Gate::Checked checked);
   static Respond retry_if_not_found(const Operation& operation, std::shared_ptr<Call> call,

@@ -32,6 +32,12 @@ bool Call::may(const Question& question) const {
   return known == true;
 }
 
+void Call::ask_backend(const std::function<void()>& then) const {
+  KnownUser& user = *caller.user;
+  user.permits.ask(services.logins(), user.principal, {unanswered.begin(), unanswered.end()},
+                   services.suspension(), then);
+}
+
 std::optional<bool> Call::topic_permit(const BindingRecord& binding) const {
   if (!caller.user || !caller.user->principal.rights) return std::nullopt;
   const Vhost* place = directory.find_vhost(binding.vhost);
@@ -43,7 +49,7 @@ std::optional<bool> Call::topic_permit(const BindingRecord& binding) const {
 
 void submit_logged(Call& call, TopologyCommand command, Services::Then then) {
   call.services.submit_for(
-      call.caller.name, command, [&call, command, then = std::move(then)](TopologyAnswer answer) {
+      call.actor(), command, [&call, command, then = std::move(then)](TopologyAnswer answer) {
         const std::string change =
             answer.refused || answer.error ? "" : change_text(command, answer.existed);
         if (!change.empty()) {

@@ -42,6 +42,11 @@ struct Call {
   // The keys of the questions that may() has had no answer for, and of those that it has allowed.
   mutable std::set<std::string> unanswered{}, granted{};
 
+  // Answers a GET of the same caller; the target begins with "/api/". For handlers that combine
+  // what other routes show.
+  std::function<void(const Call& call, std::string target, const Respond& then)> get_other{};
+
+  ActorPtr actor() const { return actor_of(caller.name, request); }
   // What {name} in the pattern stands for. REQUIRES: it is in the pattern.
   const std::string& name(std::string_view name) const;
   const Catalog& catalog() const { return directory.catalog(); }
@@ -57,6 +62,8 @@ struct Call {
   // May the caller do this, as over AMQP? If a login backend's server has to be asked, this is
   // false for now: the handler's reply is dropped, and the handler is called again with the answer.
   bool may(const Question& question) const;
+  // Calls `then` when may() has answers to the questions that are `unanswered`.
+  void ask_backend(const std::function<void()>& then) const;
   bool may_use(std::string_view vhost) const { return may(vhost_question(vhost)); }
   bool may_use_queue(std::string_view vhost, Access access, std::string_view name) const {
     return may({Question::Kind::kQueue, vhost, access, name});

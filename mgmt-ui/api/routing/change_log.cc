@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 #include <string_view>
 
+#include "broker/arguments/resource_text.h"
 #include "broker/definitions/policy_json.h"
 #include "broker/log/log.h"
 #include "mgmt-ui/api/routing/call.h"
@@ -131,6 +132,18 @@ void log_removal(const Call& call, std::string_view verb, std::string_view queue
                  std::uint64_t messages) {
   log::info(log::Category::kTopology, "{} has {} {} (messages: {})",
             who(call.caller, call.request.peer), verb, queue, messages);
+}
+
+void record_removal(const Call& call, std::string_view action, std::string_view verb,
+                    std::uint64_t messages) {
+  const std::string &vhost = call.name("vhost"), &name = call.name("name");
+  log_removal(call, verb, queue_text(name, vhost), messages);
+  call.services.audit({.actor = call.actor(),
+                       .kind = "queue",
+                       .action = action,
+                       .vhost = vhost,
+                       .name = name,
+                       .messages = messages});
 }
 
 std::string change_text(const TopologyCommand& command, bool existed) {

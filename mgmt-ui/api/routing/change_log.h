@@ -19,6 +19,10 @@ std::string who(const Caller& caller, const Peer& peer);
 // queue_text().
 void log_removal(const Call& call, std::string_view verb, std::string_view queue,
                  std::uint64_t messages);
+// Writes to the text log and the audit log that messages have left the queue {name} of the path.
+// `action` is a literal.
+void record_removal(const Call& call, std::string_view action, std::string_view verb,
+                    std::uint64_t messages);
 
 // What a command that was carried out has done to users, permissions, vhosts, limits, policies,
 // parameters or definitions; empty for others.

@@ -74,7 +74,8 @@ NodeRequest same_request(const Call& call) {
   NodeRequest same = get_request(call, call.request.path, call.request.query);
   if (call.request.method != Method::kHead) same.request.method = call.request.method;
   same.request.body = call.request.body;
-  for (const std::string_view name : {"content-type", "x-reason"}) {
+  for (const std::string_view name :
+       {"content-type", "x-reason", "user-agent", "x-requested-with"}) {
     same.request.headers.emplace_back(name, call.request.header(name));
   }
   return same;

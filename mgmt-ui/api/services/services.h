@@ -42,7 +42,10 @@ struct AlarmState {
   bool disk = false;
 };
 
+class AuditLog;
+class Replays;
 class Statistics;
+class StoredHistory;
 
 class Services {
  public:
@@ -57,13 +60,22 @@ class Services {
   // `then` is called on the management's thread, once the directory has what the command changed.
   using Then = std::function<void(TopologyAnswer)>;
   virtual void submit(TopologyCommand command, Then then) = 0;
-  // The same; events name the user.
-  virtual void submit_for(const std::string& /*user*/, TopologyCommand command, Then then) {
+  // The same; events and the audit log name the actor.
+  virtual void submit_for(const ActorPtr& /*actor*/, TopologyCommand command, Then then) {
     submit(std::move(command), std::move(then));
   }
   // Does `work`, which uses what is its own alone, elsewhere and one after the other; then calls
   // `then` on the management's thread. False: it has thrown.
   virtual void calculate(std::function<void()> work, std::function<void(bool done)> then);
+
+  // Calls `then` on the management's thread, unless that ends before.
+  virtual void run_after(std::chrono::milliseconds, const std::function<void()>& /*then*/) {}
+
+  // Each is null if the node has none.
+  virtual StoredHistory* stored_history() const { return nullptr; }
+  virtual AuditLog* audit_log() const { return nullptr; }
+  virtual Replays* replays() { return nullptr; }
+  virtual void audit(const AuditEvent&) const {}
 
   // By default there is only the internal backend, for which nobody is suspended.
   virtual Logins& logins() const;
@@ -75,6 +87,8 @@ class Services {
   virtual bool has_current_definitions() const { return true; }
   // `then` is called on the management's thread.
   virtual void ask_node(NodeNumber, const NodeRequest&, ThenNode then) { then(std::nullopt); }
+  // Has this node's HTTP API answer as it would answer another node.
+  virtual void answer_here(const NodeRequest&, const Respond& then) { then(no_such_object()); }
   // Sends LoginSessions::take_news() to the other nodes. `then` is called on the management's
   // thread, once the nodes that answer have the news.
   virtual void share_logins(const std::string& /*news*/, const std::function<void()>& then) {
@@ -169,6 +183,9 @@ class Services {
   virtual std::uint64_t connection_count() const { return 0; }
   virtual std::chrono::system_clock::time_point wall_time() const {
     return std::chrono::system_clock::now();
+  }
+  std::int64_t wall_milliseconds() const {
+    return wall_time().time_since_epoch() / std::chrono::milliseconds(1);
   }
   // Empty unless somebody collects them.
   virtual const Statistics& statistics() const;

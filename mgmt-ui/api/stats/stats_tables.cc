@@ -201,11 +201,23 @@ void StatsTables::forget_gauges(QueueId id) {
   count(*found->second.record, std::exchange(found->second.gauges, {}), QueueGauges());
 }
 
+void StatsTables::note_flow(const auto& event, const QueueCounts& before) {
+  if (catches_up_ || histories_ != Histories::kOfAll) return;
+  QueueFlow& flow = flows_[event.id];
+  flow.record = event.record;
+  flow.add(before, queue_counts(event.counters, {}));
+}
+
 void StatsTables::take(const QueueUpdate& event) {
   vhost(event.record->vhost).had_queues = true;
   const auto [place, is_first] = queues_.try_emplace(event.id);
-  if (is_first) opened_at_.erase(event.id);
+  const bool is_new = is_first && opened_at_.erase(event.id) != 0;
   QueueStats& queue = place->second;
+  if (is_new || event.gauges.leader == queue.gauges.leader) {
+    note_flow(event, queue.counts);
+  } else if (histories_ == Histories::kOfAll && event.gauges.leader != NodeNumber{}) {
+    new_leaders_.push_back({event.record, event.gauges.leader});
+  }
   count(*event.record, queue.gauges, event.gauges);
   count(*event.record, queue.counts, queue_counts(event.counters, event.gauges));
   update(queue, event);
@@ -230,6 +242,7 @@ void StatsTables::take(const QueueGone& event) {
   traffic_.forget(event.id);
   const QueueCounts counts = queue_counts(event.counters, {});
   const auto found = queues_.find(event.id);
+  note_flow(event, found == queues_.end() ? QueueCounts{} : found->second.counts);
   if (found == queues_.end()) return count(*event.record, QueueCounts{}, counts);
   count(*event.record, found->second.gauges, QueueGauges());
   count(*event.record, found->second.counts, counts);

@@ -18,6 +18,7 @@
 #include "broker/topology/catalog.h"
 #include "mgmt-ui/api/stats/counts.h"
 #include "mgmt-ui/api/stats/history.h"
+#include "mgmt-ui/api/stats/queue_activity.h"
 #include "mgmt-ui/api/stats/traffic_tables.h"
 #include "mgmt-ui/api/stats/unroutable_table.h"
 
@@ -110,6 +111,9 @@ class StatsTables {
   void sweep(const Catalog& catalog, Millisecond now);
   // Rates and samples begin anew; what was counted stays.
   void forget_histories();
+  // Tables with all histories collect these two, so their owner has to take them regularly.
+  QueueFlows take_flows() { return std::exchange(flows_, {}); }
+  std::vector<NewLeader> take_new_leaders() { return std::exchange(new_leaders_, {}); }
 
   // ---- queues and exchanges: null when there is nothing to tell ----
   const QueueStats* find(QueueId id) const;
@@ -195,6 +199,7 @@ class StatsTables {
   void take(const ShardUpdate& event);
 
   void update(QueueStats& queue, const QueueUpdate& event);
+  void note_flow(const auto& event, const QueueCounts& before);
   TotalStats& vhost(std::string_view name);
   void add(std::string_view vhost_name, Column column, std::uint64_t before, std::uint64_t now);
   void add(const ConnectionStats& client, Column column, std::uint64_t before, std::uint64_t now);
@@ -227,6 +232,8 @@ class StatsTables {
   std::map<std::string, std::unique_ptr<TotalStats>, std::less<>> vhosts_;
   TotalStats node_{kColumns, budget_};
   TrafficTables traffic_;
+  QueueFlows flows_;
+  std::vector<NewLeader> new_leaders_;
 };
 
 }  // namespace coney::management

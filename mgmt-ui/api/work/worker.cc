@@ -26,7 +26,7 @@ void Worker::stop() {
 }
 
 void Worker::run() {
-  ::pthread_setname_np(::pthread_self(), "calculation");
+  ::pthread_setname_np(::pthread_self(), name_);
   while (true) {
     std::function<void()> next;
     {

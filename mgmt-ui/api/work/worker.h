@@ -12,7 +12,7 @@ namespace coney::management {
 
 class Worker {
  public:
-  Worker() = default;
+  explicit Worker(const char* name = "calculation") : name_(name) {}
   ~Worker() { stop(); }
   Worker(const Worker&) = delete;
   Worker& operator=(const Worker&) = delete;
@@ -25,6 +25,7 @@ class Worker {
  private:
   void run();
 
+  const char* const name_;  // Of the thread.
   std::mutex mutex_;
   std::condition_variable news_;
   std::deque<std::function<void()>> waiting_;

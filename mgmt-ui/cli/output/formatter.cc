@@ -2,6 +2,7 @@
 
 #include <ostream>
 
+#include "mgmt-ui/api/http/csv.h"
 #include "mgmt-ui/cli/output/cell_text.h"
 #include "mgmt-ui/cli/output/pretty_table.h"
 
@@ -20,22 +21,7 @@ std::string joined(const std::vector<std::string>& cells, std::string_view separ
   return line;
 }
 
-std::string quoted(std::string_view text) {
-  std::string quoted = "\"";
-  for (char c : text) quoted += c == '"' ? "\"\"" : std::string(1, c);
-  return quoted + "\"";
-}
-
-// A spreadsheet evaluates a cell that begins with one of these signs, even in quotes, and clients
-// choose the names of queues and connections. A leading apostrophe keeps the cell a text.
-std::string csv_cell(const std::string& cell) {
-  constexpr std::string_view kFormulaSigns = "=+-@";
-  const std::size_t first = cell.find_first_not_of(' ');
-  const bool has_sign = first != cell.npos && kFormulaSigns.find(cell[first]) != cell.npos;
-  const bool is_number =
-      cell.starts_with('-') && cell.find_first_not_of("0123456789.", 1) == cell.npos;
-  return quoted(has_sign && !is_number ? "'" + cell : cell);
-}
+using management::csv_cell;
 
 template <typename Make>
 std::vector<std::string> cells_of(const Table& table, const json::object& row, Make make) {
@@ -56,7 +42,7 @@ void print_plain(const Table& table, bool headers, std::ostream& out) {
 
 void print_csv(const Table& table, bool headers, std::ostream& out) {
   std::vector<std::string> names;
-  for (const std::string& column : table.columns) names.push_back(quoted(column));
+  for (const std::string& column : table.columns) names.push_back(csv_cell(column));
   if (headers && !table.rows.empty()) out << joined(names, ",") << '\n';
   for (const json::object& row : table.rows) {
     out << joined(cells_of(table, row, csv_cell), ",") << '\n';

@@ -133,6 +133,8 @@ Plan::Plan(std::uint64_t seed) {
     add_steps(*this, dice, login_activities(), pick(dice, {1U, 4U}), excluded);
     configuration += login_configuration(dice);
   }
+  if (!is_calm && dice.one_in(5))
+    add_steps(*this, dice, incident_activities(), pick(dice, {1U, 3U}), excluded);
   std::ranges::stable_sort(steps, {}, &Step::start);
   for (std::size_t n = 0; n != steps.size(); ++n) steps[n].number = n + 1;
 }

@@ -42,6 +42,7 @@ std::span<const Activity> message_activities();
 std::span<const Activity> definition_activities();
 std::span<const Activity> fault_activities();
 std::span<const Activity> backup_activities();
+std::span<const Activity> incident_activities();
 std::span<const Activity> login_activities();
 std::string login_configuration(Dice& dice);  // The lines of rabbitmq.conf that those need.
 // Only for a plan without faults and operator.

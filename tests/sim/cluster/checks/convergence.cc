@@ -97,6 +97,23 @@ Finding check_statistics(World& world) {
   return Complaint{9, fmt::format("the nodes count {} publishes", sums)};
 }
 
+// A failing disk may cost a node its audit file, and a crash the entries of its last second.
+Finding check_audit_logs(World& world) {
+  if (world.has_failed_writes) return std::nullopt;
+  std::set<std::string> logs;
+  for (const Node& node : world.nodes) {
+    logs.insert(json::serialize(
+        node.get("/api/coney/audit?kind=queue&action=deleted&routine=false&limit=2000").body));
+  }
+  if (logs.size() != 1) return Complaint{9, "the nodes' audit logs differ"};
+  for (const Queue& queue : world.queues) {
+    if (!queue.is_deleted || queue.may_expire || !queue.is_durable || world.has_restarted) continue;
+    if (logs.begin()->find('"' + queue.name + '"') == std::string::npos)
+      return Complaint{9, "the audit log lacks the deletion of " + queue.name};
+  }
+  return std::nullopt;
+}
+
 Finding check_all_nodes(World& world) {
   std::optional<json::value> common;
   for (Node& node : world.nodes) {
@@ -105,6 +122,7 @@ Finding check_all_nodes(World& world) {
     finding->text = "at " + node.name() + ": " + finding->text;
     return finding;
   }
+  if (Finding finding = check_audit_logs(world)) return finding;
   return check_statistics(world);
 }
 

@@ -1,0 +1,265 @@
+"""The stored history, the audit log, findings and replays of dead letters, on three nodes."""
+
+import contextlib
+import csv
+import json
+import pathlib
+import sys
+
+import pika
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+
+from conformance.broker import free_port
+from conformance.checks import check, expect, run_all
+from conformance.nodes.joining import PATIENCE, Node, cluster_of, drain, nodes, publish, restart
+from conformance.replay import management
+from conformance.waiting import until
+
+QUORUM = {"x-queue-type": "quorum"}
+TO_DEAD = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
+REPLAYS = "coney/queues/%2F/dead/replays"
+
+
+def ask(node, path, method="GET", body=None, user="guest"):
+    """Returns the body of a successful answer, and otherwise the status."""
+    step = {"method": method, "path": f"/api/{path}", "body": body, "show": True, "auth": f"{user}:{user}"}
+    (answer,) = management.request(node, step)
+    return answer["body"] if answer["status"] < 300 else answer["status"]
+
+
+def rows(node, *words):
+    return json.loads(node.does(*words, "--formatter", "json"))
+
+
+def entries(node, query, user="guest"):
+    return ask(node, f"coney/audit?{query}", user=user)["entries"]
+
+
+def entry(node, query):
+    until(query, lambda: entries(node, query))
+    return entries(node, query)[0]
+
+
+def declare(node, name, arguments=None):
+    with node.channel() as channel:
+        channel.queue_declare(name, durable=True, arguments=arguments)
+
+
+def add_tenant(node):
+    node.does("add_vhost", "shop")
+    ask(node, "users/ann", "PUT", {"password": "ann", "tags": "policymaker"})
+    node.does("set_permissions", "-p", "shop", "ann", ".*", ".*", ".*")
+
+
+def single_node(*settings):
+    return nodes(Node(1, free_port(), ["cluster.secret = conformance", *settings]))
+
+
+@check("the audit log says who did what and how, also when that node is dead")
+def audited():
+    with cluster_of(3) as (first, second, third):
+        expect(third.terminate(), [])
+        declare(first, "=orders", QUORUM)
+        publish(first, "=orders", b"1", b"2")
+        with first.channel() as channel:
+            channel.queue_purge("=orders")
+        for length in (5, 9):
+            first.does("set_policy", "short", "^x", json.dumps({"max-length": length}))
+        ask(first, "queues/%2F/=orders", "DELETE")
+        entry(second, "action=deleted")
+        first.crash()
+        third.restart()
+        deleted, purged = entry(third, "action=deleted"), entry(third, "action=purged")
+        expect([deleted[key] for key in ("user", "address", "route", "node")],
+               ["guest", "127.0.0.1", "http", first.name])
+        expect(deleted["details"]["before"]["type"], "quorum")
+        expect((purged["route"], "Pika" in purged["client"], purged["details"]), ("amqp", True, {"messages": 2}))
+        changed = entry(third, "kind=policy&action=changed")
+        expect([changed["details"][when]["definition"]["max-length"] for when in ("before", "after")], [5, 9])
+        expect([row["route"] for row in rows(third, "list_audit", "--name", "short", "--since", "1h")],
+               ["coneyctl"] * 2)
+        exported = csv.DictReader(third.does("export_audit", "--action", "deleted").splitlines())
+        expect([row["name"] for row in exported], ["'=orders"])
+        page = ask(third, "coney/audit?kind=policy&limit=1")
+        expect([one["action"] for one in entries(third, f"kind=policy&cursor={page['next']}")], ["created"])
+
+
+@check("deletions by the broker have their reason")
+def reasons():
+    with cluster_of(3) as (first, second, _):
+        declare(first, "expiring", {**QUORUM, "x-expires": 500})
+        with first.channel() as channel:
+            channel.queue_declare("own", exclusive=True)
+            channel.queue_declare("brief", durable=True, auto_delete=True)
+            channel.exchange_declare("fan", "fanout", auto_delete=True)
+            channel.queue_bind("brief", "fan")
+            channel.basic_cancel(channel.basic_consume("brief", print))
+        for name, word in (("expiring", "expiry"), ("own", "exclusive"), ("brief", "consumer"), ("fan", "binding")):
+            expect((name, word in entry(second, f"action=deleted&name={name}")["reason"]), (name, True))
+
+
+@check("failed logins and refusals are recorded, secrets are not, and a tenant sees only its own vhost")
+def guarded():
+    with single_node() as (node,):
+        add_tenant(node)
+        node.does("add_user", "bob", "hush")
+        node.does("set_parameter", "federation-upstream", "far", '{"uri": "amqp://u:hush@127.0.0.1"}')
+        node.does("set_global_parameter", "key", '"hush"')
+        expect([ask(node, "auth/hash_password/hush", user=user) for user in ("ann", "bob")], [401, 401])
+        for password in ("hush", "ann"):
+            with contextlib.suppress(pika.exceptions.AMQPConnectionError):
+                pika.BlockingConnection(pika.URLParameters(f"amqp://ann:{password}@127.0.0.1:{node.port}/%2F"))
+        expect(sorted((one["action"], one["route"]) for one in entries(node, "kind=access")),
+               [(action, route) for action in ("login_failed", "refused") for route in ("amqp", "http")])
+        everything = node.does("export_audit")
+        expect([secret in everything for secret in ("hush", ask(node, "users/bob")["password_hash"])], [False, False])
+        declare(node, "hidden")
+        expect({(one["kind"], one["vhost"], one["address"]) for one in entries(node, "", "ann")},
+               {("vhost", "shop", "")})
+        expect(entries(node, "vhost=%2F", "ann"), [])
+        expect(ask(node, "coney/history/queues/%2F/hidden", user="ann"), 404)
+        mute = {"kind": "no_consumers", "name": "hidden", "seconds": 60}
+        expect([ask(node, "coney/mutes", "POST", {**mute, "vhost": one}, "ann") for one in ("/", "shop")], [404, None])
+
+
+def points(node, queue):
+    """Those from the first message on."""
+    found = ask(node, f"coney/history/queues/%2F/{queue}")["points"]
+    return found[next((n for n, point in enumerate(found) if point[2] == 3), len(found)):]
+
+
+@check("history survives a crash, has a gap for a queue that was down, and marks what happened")
+def history():
+    with cluster_of(3) as (first, second, _):
+        for name, arguments in (("plain", {}), ("safe", QUORUM)):
+            declare(first, name, arguments)
+            publish(first, name, b"1", b"2", b"3")
+        until("samples", lambda: points(first, "plain") and points(first, "safe"), 0.2)
+        first.crash()
+        until("the outage",
+              lambda: sum(one[-1] > 0 for one in ask(second, "coney/history/vhosts/%2F")["points"]) > 2, 0.2)
+        expect(rows(second, "history", "node", first.name)[0]["mem_used"] > 0, True)
+        before = points(second, "plain")[-1][1]
+        first.restart()
+        until("new samples", lambda: points(first, "plain")[-1][1] > before, 0.2)
+        expect({one[2] for name in ("plain", "safe") for one in points(first, name)}, {3})
+        after = next(one[0] for one in points(first, "plain") if one[1] > before)
+        expect(any(before <= one[0] and one[1] <= after for one in points(first, "safe")), True)
+        second.does("set_policy", "p", "^safe", '{"max-length": 9}')
+        ask(second, "coney/alarms/disk", "PUT")
+        wanted = {"node started", "node unreachable", "queue leader_elected", "policy created", "alarm raised"}
+        until("marks", lambda: wanted <= {f"{one['kind']} {one['action']}"
+                                          for one in rows(first, "history", "queue", "safe", "--marks")}, 0.2)
+
+
+@check("damaged files and files that cannot be opened do not stop a node")
+def damaged():
+    with single_node() as (node,):
+        declare(node, "q")
+        expect(node.terminate(), [])
+        audit = next(node.directory.rglob("audit.sqlite"))
+        audit.with_name("history.sqlite").write_bytes(b"x" * 9000)
+        audit.unlink()
+        audit.mkdir()
+        node.restart()
+        publish(node, "q", b"1", b"2", b"3")
+        declare(node, "meanwhile")
+        expect(ask(node, "coney/audit"), 503)
+        audit.rmdir()
+        entry(node, "name=meanwhile")
+        until("a new file", lambda: ask(node, "coney/history/cluster") != 503 and points(node, "q"), 0.2)
+        restart(node)
+        expect(points(node, "q")[0][2], 3)
+
+
+@check("a size of 0 switches the files off")
+def switched_off():
+    with single_node("management.history.max_size = 0", "management.audit.max_size = 0") as (node,):
+        expect([ask(node, path) for path in ("coney/audit", "coney/history/cluster")], [409, 409])
+        expect(ask(node, "coney/findings")["complete"], True)
+        expect([*node.directory.rglob("audit.sqlite"), *node.directory.rglob("history.sqlite")], [])
+
+
+@check("a quorum queue that is left with two replicas is found, and a mute reaches all nodes and ends")
+def muted():
+    def until_of(node):
+        return [one["muted_until"] for one in rows(node, "list_findings") if one["kind"] == "too_few_replicas"]
+
+    with cluster_of(3) as (first, second, third):
+        declare(first, "q", QUORUM)
+        until("three replicas", lambda: not until_of(first))
+        publish(third, "q", b"1")
+        first.does("delete_member", "q", third.name)
+        expect(until_of(first), [""])
+        first.does("mute_finding", "too_few_replicas", "--for", "1h")
+        restart(second)
+        until("the mute", lambda: any(until_of(second)))
+        second.does("mute_finding", "too_few_replicas", "--for", "1s")
+        until("its end", lambda: until_of(first) == [""])
+
+
+def kill_messages(node, queue, count, arguments=QUORUM):
+    declare(node, queue, {**arguments, **TO_DEAD})
+    bodies = [b"%d" % n for n in range(count)]
+    with node.channel() as channel:
+        before = channel.queue_declare("dead", durable=True, arguments=QUORUM).method.message_count
+        publish(node, queue, *bodies)
+        for _ in bodies:
+            channel.basic_reject(channel.basic_get(queue)[0].delivery_tag, requeue=False)
+        until("dead letters",
+              lambda: channel.queue_declare("dead", passive=True).method.message_count == before + count)
+    return bodies
+
+
+@check("dead letters go back to their own queues, and those without a target stay and are listed")
+def replayed():
+    with cluster_of(3) as (first, second, _):
+        for name in ("full", "a", "b", "gone", "again"):
+            bodies = kill_messages(first, name, 3, QUORUM if name == "a" else {})
+        publish(first, "dead", b"stray")
+        first.does("delete_queue", "gone")
+        first.does("set_policy", "full", "^full", '{"max-length": 1, "overflow": "reject-publish"}')
+        first.does("set_policy", "again", "^again", '{"message-ttl": 0}')
+        expect({one["origin"]: one["obstacle"] for one in rows(second, "list_dead_letters", "dead")},
+               {"": "no_origin", "a": "", "b": "", "again": "", "full": "", "gone": "missing"})
+        expect(rows(second, "replay_dead_letters", "dead", "--dry-run")["total"], 12)
+        for wrong in ({"dryrun": True}, {"groups": [{"orign": "a"}]}, {"rate": 0}):
+            expect(ask(second, REPLAYS, "POST", wrong), 400)
+        add_tenant(first)
+        first.does("set_permissions", "ann", ".*", "^a$", ".*")
+        ask(second, REPLAYS, "POST", {}, "ann")
+        until("the end", lambda: ask(first, REPLAYS)[0]["state"] == "finished")
+        expect((drain(first, "a"), drain(first, "b")), (bodies, []))
+        expect(rows(second, "replay_dead_letters", "dead", "--origin", "b", "--reason", "expired")["moved"], 0)
+        done = rows(second, "replay_dead_letters", "dead")
+        expect((done["moved"], {one["obstacle"]: one["messages"] for one in done["staying"]}),
+               (7, {"no_origin": 1, "missing": 3, "rejected": 2}))
+        with first.channel() as channel:
+            expect(channel.basic_get("b")[0].routing_key, "b")
+        expect(entry(second, "action=replay_ended")["details"], {"messages": 7})
+
+
+@check("a replay is cancelled through any node, and loses nothing when the leader or its own node dies")
+def interrupted():
+    def advance(node):
+        moved = ask(node, REPLAYS)[0]["moved"]
+        until("progress", lambda: ask(node, REPLAYS)[0]["moved"] > moved + 2, patience=3 * PATIENCE)
+
+    with cluster_of(3) as (first, second, third):
+        bodies = kill_messages(first, "work", 600)
+        second.does("replay_dead_letters", "dead", "--rate", "10", "--no-wait")
+        advance(third)
+        third.does("cancel_replay", "dead")
+        until("the cancellation", lambda: rows(first, "list_replays", "dead")[0]["state"] == "cancelled")
+        second.does("replay_dead_letters", "dead", "--rate", "10", "--no-wait")
+        advance(second)
+        first.crash()
+        advance(second)
+        first.restart()
+        second.crash()
+        third.does("replay_dead_letters", "dead")
+        expect((set(drain(third, "work")), drain(third, "dead")), (set(bodies), []))
+
+
+sys.exit(run_all())

@@ -1,0 +1,165 @@
+#include <fmt/chrono.h>
+
+#include <map>
+
+#include "mgmt-ui/api/findings/finding.h"
+
+namespace coney::management::findings {
+namespace {
+
+constexpr double kNearLimit = 0.85;
+constexpr double kDay = 86'400'000;  // Milliseconds.
+
+Finding of_node(std::string_view kind, const std::string& node, int weight, std::string title,
+                std::string reason, std::string fix) {
+  return {kind,           "", node, weight, std::move(title), std::move(reason), std::move(fix),
+          {"nodes", node}};
+}
+
+void check_disk(Row node, Row trend, Findings& found) {
+  const std::string name = node["name"].text();
+  const double free = node["disk_free"].number(), limit = node["disk_free_limit"].number();
+  if (node["disk_free_alarm"].is(true) || free == 0) return;
+  const std::string consequence = "Below " + bytes(limit) + ", publishers are blocked.";
+  const double lost = trend["change"].number(), span = trend["seconds"].number() * 1000;
+  if (lost > 0 && span > 0 && (free - limit) / lost * span < 14 * kDay) {
+    const double left = (free - limit) / lost * span;
+    found.push_back(of_node(
+        "disk_low", name, left < kDay ? 650 : 430,
+        "The disk of " + name + " will be full in about " + duration(left),
+        fmt::format("Free disk space is {} and is falling by {} per day, based on the last {}. {}",
+                    bytes(free), bytes(lost / span * kDay), duration(span), consequence),
+        "Find the queues that are growing and limit them with a policy, or free up disk space."));
+  } else if (free < 3 * limit) {
+    found.push_back(of_node("disk_low", name, 450, name + " is low on disk space",
+                            "Free disk space is " + bytes(free) + ". " + consequence,
+                            "Free up disk space."));
+  }
+}
+
+Finding of_certificate(const std::string& node, const std::vector<Row>& ports, double expiry,
+                       double now) {
+  std::vector<std::string> names;
+  std::string_view users = "clients";
+  for (const Row& port : ports) {
+    names.push_back(fmt::format("{} on port {}", port["protocol"].text(), port["port"].number()));
+    if (port["protocol"].text() == "clustering") users = "other nodes and clients";
+  }
+  const bool has_expired = expiry < now;
+  Finding finding =
+      of_node("certificate_expiring", node,
+              has_expired               ? 870
+              : expiry - now < 7 * kDay ? 750
+                                        : 500,
+              "The certificate of " + joined(names, " and ") +
+                  (has_expired ? " has expired" : " expires in " + duration(expiry - now)),
+              fmt::format("From {:%F %T} UTC on, {} that verify the certificate cannot connect.",
+                          fmt::gmtime(static_cast<std::time_t>(expiry / 1000)), users),
+              "Replace the certificate and key files. The server reloads them automatically.");
+  finding.name += fmt::format(":{}", ports.front()["port"].number());
+  return finding;
+}
+
+std::string names_of(Row affected) {
+  constexpr std::size_t kNamed = 5;
+  std::vector<std::string> names;
+  for (const Row& queue : affected["first"].items()) {
+    if (names.size() < kNamed)
+      names.push_back(queue["name"].text() + " (" + queue["vhost"].text() + ")");
+  }
+  const double more = affected["count"].number() - static_cast<double>(names.size());
+  return joined(names, ", ") + (more > 0 ? " and " + count(more) + " more" : "");
+}
+
+std::string queues_that(Row affected, const char* one_does, const char* many_do) {
+  const double amount = affected["count"].number();
+  return plural(amount, "queue") + " " + (amount == 1 ? one_does : many_do);
+}
+
+void check_lagging_node(Row node, Findings& found) {
+  const std::string name = node["name"].text();
+  if (const Row down = node["down"]; down["count"].number() > 0) {
+    found.push_back(
+        of_node("replicas_down", name, 500,
+                queues_that(down, "lacks", "lack") + " a replica: " + name + " is down",
+                joined({node["being_drained"].is(true) ? "The node is in maintenance mode." : "",
+                        "This affects " + names_of(down) + "."}),
+                "Start the node; its replicas catch up automatically. If the node is permanently "
+                "lost, remove it with forget_cluster_node, and another node takes its place."));
+  }
+  if (const Row behind = node["behind"]; behind["count"].number() > 0) {
+    found.push_back(of_node(
+        "replicas_lagging", name, 490,
+        name + " is lagging on " + plural(behind["count"].number(), "queue"),
+        "The node is running, but its replicas of " + names_of(behind) + " have not caught up yet.",
+        "Do not stop another node until this one has caught up. If that takes long, check its disk "
+        "load."));
+  }
+}
+
+}  // namespace
+
+void check_node(Row node, Row trend, Findings& found) {
+  const std::string name = node["name"].text();
+  if (node["running"].is(false)) {
+    found.push_back(of_node("node_down", name, 1000, "Node " + name + " is down",
+                            "The node does not respond.",
+                            "Start the node and check the end of its log."));
+  }
+  const double memory = node["mem_used"].number(), most_memory = node["mem_limit"].number();
+  if (!node["mem_alarm"].is(true) && most_memory > 0 && memory > kNearLimit * most_memory) {
+    found.push_back(of_node(
+        "memory_low", name, 400, name + " is close to its memory limit",
+        fmt::format("The node uses {:.0f} % of its {} limit. At the limit, publishers are blocked.",
+                    100 * memory / most_memory, bytes(most_memory)),
+        "Look for long queues and for many unacked messages."));
+  }
+  const double files = node["fd_used"].number(), most_files = node["fd_total"].number();
+  if (most_files > 0 && files > kNearLimit * most_files) {
+    found.push_back(of_node(
+        "descriptors_low", name, 420, name + " is running out of file descriptors",
+        fmt::format(
+            "{} of {} file descriptors are in use. At the limit, no new client can connect.",
+            count(files), count(most_files)),
+        "Raise the open file limit of the service, or find out which clients open so many "
+        "connections."));
+  }
+  check_disk(node, trend, found);
+}
+
+// Ports of a node whose certificates expire at the same time share a certificate.
+void check_certificates(Row listeners, double now, Findings& found) {
+  std::map<std::pair<std::string, double>, std::vector<Row>> certificates;
+  for (const Row& port : listeners.items()) {
+    const Row expiry = port["certificate_expires_at"];
+    if (expiry.exists() && expiry.number() - now <= 28 * kDay)
+      certificates[{port["node"].text(), expiry.number()}].push_back(port);
+  }
+  for (const auto& [key, ports] : certificates)
+    found.push_back(of_certificate(key.first, ports, key.second, now));
+}
+
+void check_replicas(Row replication, Findings& found) {
+  if (const Row lost = replication["without_majority"]; lost["count"].number() > 0) {
+    found.push_back({.kind = "no_majority",
+                     .weight = 950,
+                     .title = queues_that(lost, "has", "have") + " no majority",
+                     .reason = "Messages published to " + names_of(lost) +
+                               " wait until a majority of replicas is online.",
+                     .fix = "Start the nodes that are down.",
+                     .page = {"nodes"}});
+  }
+  if (const Row few = replication["too_few_replicas"]; few["count"].number() > 0) {
+    found.push_back(
+        {.kind = "too_few_replicas",
+         .weight = 510,
+         .title = queues_that(few, "has", "have") + " fewer replicas than configured",
+         .reason = "Losing one node may make " + names_of(few) + " unavailable.",
+         .fix = "Start or join more nodes, and the queues add replicas automatically. Use grow to "
+                "restore a replica that was removed with delete_member or shrink.",
+         .page = {"nodes"}});
+  }
+  for (const Row& node : replication["lagging_nodes"].items()) check_lagging_node(node, found);
+}
+
+}  // namespace coney::management::findings

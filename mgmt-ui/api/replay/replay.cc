@@ -1,0 +1,205 @@
+#include "mgmt-ui/api/replay/replay.h"
+
+#include <fmt/format.h>
+
+#include <boost/json.hpp>
+#include <random>
+
+#include "broker/definitions/argument_json.h"
+
+namespace coney::management {
+namespace {
+
+constexpr std::uint64_t kScannedAtOnce = 10'000;
+constexpr std::size_t kMostOrigins = 10'000;
+// A queue stays held for 30 seconds by a mover whose node has died.
+constexpr std::chrono::seconds kReplayPatience{45};
+
+std::string new_replay_id() {
+  std::random_device device;
+  return fmt::format("{:016x}", std::uniform_int_distribution<std::uint64_t>()(device));
+}
+
+}  // namespace
+
+Replay::Replay(Call call, const CatalogQueue& source, Order order)
+    : call_(std::move(call)),
+      source_(source.stored_id),
+      order_(std::move(order)),
+      id_(new_replay_id()) {}
+
+void Replay::start() {
+  count(std::nullopt);
+}
+
+std::optional<QueueId> Replay::source_or_end() {
+  const CatalogQueue* queue =
+      call_.vhost() ? call_.vhost()->find_queue(call_.name("name")) : nullptr;
+  if (is_cancelled_) {
+    end("cancelled");
+  } else if (!queue || queue->stored_id != source_) {
+    end("stopped", "source_gone");
+  } else if (!queue->id.valid()) {
+    end("stopped", "source_unavailable");
+  } else {
+    return queue->id;
+  }
+  return std::nullopt;
+}
+
+void Replay::try_again(std::string_view why, const std::function<void()>& attempt) {
+  if (Clock::now() > progress_at_ + kReplayPatience) return end("stopped", why);
+  call_.services.run_after(std::chrono::seconds(1),
+                           [self = shared_from_this(), attempt] { attempt(); });
+}
+
+bool Replay::was_there(MessagePlace place) const {
+  const auto last = last_positions_.find(place.level);
+  return last != last_positions_.end() && place.position <= last->second;
+}
+
+// ---- counting ----
+
+// It goes backward, so that new messages cannot keep it from ending.
+void Replay::count(std::optional<MessagePlace> from) {
+  const auto source = source_or_end();
+  if (!source) return;
+  if (!from) counting_.clear();
+  const auto done = [this, self = shared_from_this()](const BrowseOutcome& outcome) {
+    if (outcome.gone || outcome.is_unanswered)
+      return try_again("source_unavailable", [this] { count(std::nullopt); });
+    if (counting_.size() > kMostOrigins) return end("stopped", "too_many_origins");
+    progress_at_ = Clock::now();
+    outcome.next ? count(outcome.next) : counted();
+  };
+  const BrowseOrder order{{.backward = true, .from = from, .unacked = false}, kScannedAtOnce};
+  std::make_shared<Browser>(call_.services, *source, order, everything_,
+                            std::bind_front(&Replay::count_one, this), done)
+      ->start();
+}
+
+bool Replay::count_one(const BrowsedMessage& browsed) {
+  if (is_planned_ && !was_there(browsed.place)) return true;
+  const LastDeath death = last_death(*browsed.message).value_or(LastDeath{});
+  if (!order_.selection.contains(death)) return true;
+  ++counting_[death.queue];
+  QueuePosition& last = last_positions_[browsed.place.level];
+  last = std::max(last, browsed.place.position);
+  return true;
+}
+
+void Replay::counted() {
+  if (is_planned_) {
+    left_ = std::move(counting_);
+    return end("finished");
+  }
+  Obstacles origins;
+  for (const auto& [origin, messages] : counting_) origins.try_emplace(origin);
+  find_obstacles(call_, std::move(origins), std::bind_front(&Replay::plan, shared_from_this()));
+}
+
+void Replay::plan(const Obstacles& obstacles) {
+  is_planned_ = true;
+  obstacles_ = obstacles;
+  selected_ = std::move(counting_);
+  for (const auto& [origin, messages] : selected_)
+    total_ += obstacles_[origin].empty() ? messages : 0;
+  if (order_.dry_run || total_ == 0) return end("finished");
+  audit("replay_started", total_);
+  move({UINT8_MAX, 0});
+}
+
+// ---- moving ----
+
+bool Replay::should_move(const BrowsedMessage& browsed) {
+  if (is_cancelled_ || !was_there(browsed.place)) return false;
+  const auto death = last_death(*browsed.message);
+  const auto known =
+      death && order_.selection.contains(*death) ? obstacles_.find(death->queue) : obstacles_.end();
+  if (known == obstacles_.end()) return false;
+  if (known->second.empty()) known->second = obstacle_of(call_, death->queue);
+  return known->second.empty();
+}
+
+// REQUIRES: should_move() has just accepted the message.
+MoveRoute Replay::route(const MessageRef& message) {
+  const LastDeath death = *last_death(*message);
+  const QueueId target = call_.vhost()->find_queue(death.queue)->id;
+  targets_.try_emplace(target, death.queue);
+  return {.message = revived(*message, death), .queues = {target}};
+}
+
+void Replay::move(MessagePlace from) {
+  constexpr std::uint64_t kStepsPerSecond = 10;
+  const auto source = source_or_end();
+  if (!source) return;
+  const std::uint64_t most =
+      order_.rate == 0 ? kScannedAtOnce : std::max<std::uint64_t>(1, order_.rate / kStepsPerSecond);
+  const auto done = [self = shared_from_this(), began = Clock::now()](const MoveOutcome& outcome) {
+    self->moved(outcome, began);
+  };
+  std::make_shared<Mover>(call_.services, *source, Mover::Order{from, kScannedAtOnce, most},
+                          movable_, std::bind_front(&Replay::route, this), done)
+      ->start();
+}
+
+// A target that rejects a message gets no further ones, and the other targets go on. After trouble
+// with the source, the last batch may still be there, so the next attempt begins at the head.
+void Replay::moved(const MoveOutcome& outcome, Clock::time_point began) {
+  moved_ += outcome.moved;
+  for (const QueueId queue : outcome.rejecting) obstacles_[targets_[queue]] = "rejected";
+  if (outcome.moved != 0 || outcome.stopped.empty()) progress_at_ = Clock::now();
+  if (!outcome.stopped.empty() && outcome.rejecting.empty())
+    return try_again(outcome.stopped, [this] { move({UINT8_MAX, 0}); });
+  const QueueLevel last_level = last_positions_.begin()->first;
+  if (!outcome.next || (outcome.next->level <= last_level && !was_there(*outcome.next)))
+    return count(std::nullopt);
+  const auto due = began + std::chrono::microseconds(
+                               order_.rate == 0 ? 0 : 1'000'000 * outcome.matched / order_.rate);
+  call_.services.run_after(std::chrono::ceil<std::chrono::milliseconds>(due - Clock::now()),
+                           [self = shared_from_this(), next = *outcome.next] { self->move(next); });
+}
+
+// ---- reporting ----
+
+void Replay::end(std::string_view state, std::string_view why) {
+  assert(!has_ended());
+  ending_ = state;
+  why_ = why;
+  if (!order_.dry_run && total_ != 0) audit("replay_ended", moved_);
+}
+
+void Replay::audit(std::string_view action, std::uint64_t messages) const {
+  call_.services.audit({.actor = call_.actor(),
+                        .kind = "queue",
+                        .action = action,
+                        .vhost = call_.name("vhost"),
+                        .name = call_.name("name"),
+                        .reason = std::string(why_.empty() ? ending_ : why_),
+                        .messages = messages});
+}
+
+boost::json::object Replay::status() const {
+  boost::json::array staying;
+  for (const auto& [origin, messages] : left_ ? *left_ : selected_) {
+    const std::string_view obstacle = obstacles_.contains(origin) ? obstacles_.at(origin) : "";
+    if (obstacle.empty() && !left_) continue;
+    staying.push_back(boost::json::object{{"origin", json_text(origin)},
+                                          {"messages", messages},
+                                          {"obstacle", obstacle.empty() ? "requeued" : obstacle}});
+  }
+  const std::string_view phase = is_planned_ ? "running" : "counting";
+  return {{"id", id_},
+          {"node", call_.config().node_name},
+          {"user", call_.caller.name},
+          {"started_at", started_at_},
+          {"state", has_ended() ? ending_ : phase},
+          {"stopped", why_},
+          {"dry_run", order_.dry_run},
+          {"rate", order_.rate},
+          {"total", total_},
+          {"moved", moved_},
+          {"staying", std::move(staying)}};
+}
+
+}  // namespace coney::management

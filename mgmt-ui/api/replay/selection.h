@@ -1,0 +1,34 @@
+#pragma once
+// Which dead letters of a queue are meant. Pure.
+
+#include "broker/dead_letter/death.h"
+#include "mgmt-ui/api/body/json_body.h"
+
+namespace coney::management {
+
+inline constexpr std::size_t kMostDeadLetterGroups = 1000;
+
+// In milliseconds. A publisher can write any time into the header.
+inline std::int64_t died_at(const LastDeath& death) {
+  return static_cast<std::int64_t>(std::min<std::uint64_t>(death.time, UINT32_MAX)) * 1000;
+}
+
+class DeadLetterSelection {
+ public:
+  // Reads "groups": [{"origin", "reason", "from", "to"}, ...]. A field that is missing matches
+  // everything, and so does a missing list. Faults go to the body.
+  static DeadLetterSelection read(JsonBody& body);
+  bool contains(const LastDeath& death) const;
+
+ private:
+  struct Group {
+    std::optional<std::string> origin, reason;
+    std::int64_t from = 0, to = INT64_MAX;
+
+    bool take(std::string_view key, const boost::json::value& value);
+  };
+
+  std::vector<Group> groups_;
+};
+
+}  // namespace coney::management

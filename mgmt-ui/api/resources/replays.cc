@@ -1,0 +1,94 @@
+// A replay runs on the node that was asked to start it. Any node lists and cancels it.
+#include "mgmt-ui/api/replay/replays.h"
+
+#include <boost/json.hpp>
+
+#include "mgmt-ui/api/findings/row.h"
+#include "mgmt-ui/api/resources/declaring.h"
+#include "mgmt-ui/api/resources/move_messages.h"
+#include "mgmt-ui/api/resources/queue_use.h"
+#include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/forwarding.h"
+
+namespace coney::management {
+
+namespace json = boost::json;
+
+namespace {
+
+std::vector<Replay*> replays_of_path(const Call& call) {
+  std::vector<Replay*> found;
+  if (!call.services.replays()) return found;
+  for (const auto& replay : call.services.replays()->all()) {
+    if (replay->is_of(call)) found.push_back(replay.get());
+  }
+  return found;
+}
+
+// A misspelt "dry_run" must not move messages.
+Replay::Order read_replay_order(JsonBody& body) {
+  for (const auto& field : body.object()) {
+    const std::string_view key = field.key();
+    if (key != "groups" && key != "rate" && key != "dry_run")
+      body.faults().report(json_pointer(key), "the fields are groups, rate and dry_run");
+  }
+  const std::int64_t rate = body.optional_integer("rate").value_or(0);
+  if (body.has("rate") && rate < 1)
+    body.faults().report("/rate", "the rate must be at least 1 message a second");
+  return {DeadLetterSelection::read(body), static_cast<std::uint64_t>(rate),
+          body.flag("dry_run", false)};
+}
+
+Reply start_replay(Call& call) {
+  auto body = JsonBody::parse(call.request);
+  if (!body) return body.error();
+  const CatalogQueue* queue = queue_of_path(call);
+  if (auto refusal = check_move_source(call, queue)) return std::move(*refusal);
+  const auto replay = std::make_shared<Replay>(call, *queue, read_replay_order(*body));
+  if (body->faults().any()) return bad_request(body->faults());
+  if (!std::ranges::all_of(replays_of_path(call), &Replay::has_ended))
+    return error_answer(409, "in_use", "another replay from this queue is in progress");
+  if (!call.services.replays() || !call.services.replays()->add(replay))
+    return error_answer(503, "service_unavailable", "This node can start no further replay.");
+  replay->start();
+  return json_answer(replay->status(), 202);
+}
+
+Reply list_replays(Call& call) {
+  if (!call.vhost()) return not_found("Not Found");
+  if (!call.may_use_queue(call.name("vhost"), Access::kRead, call.name("name")))
+    return access_refused();
+  json::array rows;
+  for (json::object& row : rows_in(call.others)) rows.push_back(std::move(row));
+  for (const Replay* replay : replays_of_path(call)) rows.push_back(replay->status());
+  std::ranges::sort(rows, std::greater(), [](const json::value& row) {
+    return findings::Row(row)["started_at"].number();
+  });
+  return json_answer(rows);
+}
+
+Reply cancel_replays(Call& call) {
+  if (auto refusal = check_move_source(call, queue_of_path(call))) return std::move(*refusal);
+  return Later([&call](const Respond& respond) {
+    json::array rows;
+    for (json::object& row : rows_in(call.others)) rows.push_back(std::move(row));
+    for (Replay* replay : replays_of_path(call)) {
+      if (replay->has_ended()) continue;
+      replay->cancel();
+      rows.push_back(replay->status());
+    }
+    respond(json_answer(rows));
+  });
+}
+
+}  // namespace
+
+void add_replays(RouteTable& table) {
+  table.add("/api/coney/queues/{vhost}/{name}/replays",
+            {checked_first(at_all_nodes(get(Need::kManagement, list_replays))),
+             post(Need::kManagement, start_replay)});
+  table.add("/api/coney/queues/{vhost}/{name}/replays/cancel",
+            {checked_first(at_all_nodes(post(Need::kManagement, cancel_replays)))});
+}
+
+}  // namespace coney::management

@@ -1,0 +1,21 @@
+#pragma once
+// The audit entries of HTTP requests that are refused, or that change something other than the
+// definitions. The topology reports changes of definitions, and handlers those of messages.
+
+#include <span>
+
+#include "mgmt-ui/api/routing/route_table.h"
+
+namespace coney::management {
+
+struct AuditedRequest {
+  Method method;
+  std::string_view pattern, kind, action;
+  bool has_harmless_body = false;  // The body becomes a part of the entry.
+};
+std::span<const AuditedRequest> audited_requests();
+
+void audit_refusal(const Route& route, const Call& call);
+void audit_request(const Route& route, const Call& call, const Answer& answer);
+
+}  // namespace coney::management

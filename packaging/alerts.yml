@@ -1,0 +1,116 @@
+# Prometheus alert rules for the findings of the dashboard's page Now. The broker applies the thresholds and
+# the mutes, and these rules say how long a finding has to last. Scrape /metrics/findings of every node in a job
+# whose name begins with coney-findings, one job for each cluster; see docs/monitoring.md.
+groups:
+  - name: coney
+    rules:
+      - alert: ConeyUnreachable
+        expr: max without (instance, pod) (up{job=~"coney-findings.*"}) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: No node reports its findings.}
+      - alert: ConeyNodeDown
+        expr: max without (instance, pod, severity) (coney_finding{kind="node_down"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The node {{ $labels.name }} is down."}
+      - alert: ConeyMemoryAlarm
+        expr: max without (instance, pod, severity) (coney_finding{kind="memory_alarm"})
+        for: 0s
+        labels: {severity: critical}
+        annotations: {summary: "A memory alarm on {{ $labels.name }} blocks publishers."}
+      - alert: ConeyDiskAlarm
+        expr: max without (instance, pod, severity) (coney_finding{kind="disk_alarm"})
+        for: 0s
+        labels: {severity: critical}
+        annotations: {summary: "A disk alarm on {{ $labels.name }} blocks publishers."}
+      - alert: ConeyMemoryLow
+        expr: max without (instance, pod, severity) (coney_finding{kind="memory_low"})
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The node {{ $labels.name }} is close to its memory limit."}
+      - alert: ConeyDiskLow
+        expr: max without (instance, pod, severity) (coney_finding{kind="disk_low"})
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The disk of {{ $labels.name }} is filling up."}
+      - alert: ConeyDescriptorsLow
+        expr: max without (instance, pod, severity) (coney_finding{kind="descriptors_low"})
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The node {{ $labels.name }} is running out of file descriptors."}
+      - alert: ConeyCertificateExpiring
+        expr: max without (instance, pod, severity) (coney_finding{kind="certificate_expiring"})
+        for: 0s
+        labels: {severity: warning}
+        annotations: {summary: "The certificate of {{ $labels.name }} has expired or expires within four weeks."}
+      - alert: ConeyLoginBackendFailing
+        expr: max without (instance, pod, severity) (coney_finding{kind="login_backend_failing"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The login backend {{ $labels.name }} is failing."}
+      - alert: ConeyNoMajority
+        expr: max without (instance, pod, severity) (coney_finding{kind="no_majority"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Some queues have no majority."}
+      - alert: ConeyTooFewReplicas
+        expr: max without (instance, pod, severity) (coney_finding{kind="too_few_replicas"})
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Some queues have fewer replicas than configured."}
+      - alert: ConeyReplicasDown
+        expr: max without (instance, pod, severity) (coney_finding{kind="replicas_down"})
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Some queues lack their replica on {{ $labels.name }}."}
+      - alert: ConeyReplicasLagging
+        expr: max without (instance, pod, severity) (coney_finding{kind="replicas_lagging"})
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "The replicas on {{ $labels.name }} have not caught up."}
+      - alert: ConeyUnroutable
+        expr: max without (instance, pod, severity) (coney_finding{kind="unroutable"})
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "Messages to the exchange {{ $labels.name }} in {{ $labels.vhost }} match no queue."}
+      - alert: ConeyQueueDown
+        expr: max without (instance, pod, severity) (coney_finding{kind="queue_down"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The queue {{ $labels.name }} in {{ $labels.vhost }} is down."}
+      - alert: ConeyQueuePaused
+        expr: max without (instance, pod, severity) (coney_finding{kind="queue_paused"})
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "The queue {{ $labels.name }} in {{ $labels.vhost }} has a backlog and is paused."}
+      - alert: ConeyNoConsumers
+        expr: max without (instance, pod, severity) (coney_finding{kind="no_consumers"})
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The queue {{ $labels.name }} in {{ $labels.vhost }} has a backlog and no consumers."}
+      - alert: ConeyConsumerTimeout
+        expr: max without (instance, pod, severity) (coney_finding{kind="consumer_timeout"})
+        for: 0s
+        labels: {severity: critical}
+        annotations: {summary: "A consumer of {{ $labels.name }} in {{ $labels.vhost }} is about to time out."}
+      - alert: ConeyNotAcknowledging
+        expr: max without (instance, pod, severity) (coney_finding{kind="not_acknowledging"})
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The consumers of {{ $labels.name }} in {{ $labels.vhost }} acknowledge nothing."}
+      - alert: ConeyMessageHeld
+        expr: max without (instance, pod, severity) (coney_finding{kind="message_held"})
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A message of {{ $labels.name }} in {{ $labels.vhost }} has been unacknowledged for a long time."}
+      - alert: ConeyConsumersSlow
+        expr: max without (instance, pod, severity) (coney_finding{kind="consumers_slow"})
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The consumers of {{ $labels.name }} in {{ $labels.vhost }} are not keeping up."}
+      - alert: ConeyDeadLettering
+        expr: max without (instance, pod, severity) (coney_finding{kind="dead_lettering"})
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "The queue {{ $labels.name }} in {{ $labels.vhost }} is dead-lettering messages."}
