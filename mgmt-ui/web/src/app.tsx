@@ -6,6 +6,7 @@ import { kIntervals, refreshAll, useInterval, useLive } from './api/live';
 import { AlarmBar } from './attention/alarm_bar';
 import { AttentionProvider, useAttention } from './attention/attention';
 import type { Overview as OverviewData } from './api/types';
+import { type AuditFilter, AuditOfObject, AuditPage } from './pages/audit';
 import { ChannelPage, Channels } from './pages/channels';
 import { Configuration } from './pages/configuration';
 import { ConnectionPage, Connections } from './pages/connections';
@@ -13,6 +14,7 @@ import { Consumers } from './pages/consumers';
 import { Definitions } from './pages/definitions';
 import { ExchangePage } from './pages/exchange';
 import { Exchanges } from './pages/exchanges';
+import { HistoryPage } from './pages/history';
 import { Limits } from './pages/limits';
 import { Logins } from './pages/logins';
 import { Logs } from './pages/logs';
@@ -53,6 +55,8 @@ const kFirstPlace = 'now';
 const kPlaces: Place[] = [
   { id: 'now', label: 'Now', group: '', page: () => <Now /> },
   { id: 'overview', label: 'Overview', group: '', page: () => <Overview /> },
+  { id: 'history', label: 'History', group: '', page: () => <HistoryPage /> },
+  { id: 'audit', label: 'Audit log', group: '', page: () => <AuditPage /> },
   {
     id: 'connections',
     label: 'Connections',
@@ -131,6 +135,18 @@ const kPlaces: Place[] = [
   { id: 'definitions', label: 'Definitions', group: 'Admin', allowed: isAdministrator, page: () => <Definitions /> },
   { id: 'moving', label: 'Move in', group: 'Admin', allowed: isAdministrator, page: () => <MovingIn /> },
 ];
+
+// The entries of the audit log that a page shows at its end.
+function auditOf({ path: [place, first, second], query }: Route): AuditFilter | undefined {
+  if (place === 'policies') return { kind: 'policy,operator_policy', vhost: query['vhost'] };
+  if (place === 'parameters' || place === 'shovels') return { kind: 'parameter', vhost: query['vhost'] };
+  if (!first) return undefined;
+  if (place === 'vhosts') return { vhost: first, routine: 'false' };
+  if (place === 'users') return { kind: 'user,permission,access', name: first };
+  if (place === 'nodes') return { kind: 'node,alarm', name: first };
+  if (place === 'exchanges') return { kind: 'exchange,binding', vhost: first, name: second };
+  return place === 'queues' || place === 'streams' ? { kind: 'queue,binding', vhost: first, name: second } : undefined;
+}
 
 // How many things need attention, beside the page that shows them.
 function NowCount() {
@@ -276,6 +292,7 @@ function Frame(props: { user: string; tags: string[] }) {
         <main ref={main} id="main" tabIndex={-1}>
           <AlarmBar />
           {place ? place.page(route) : <Empty>This page does not exist, or you do not have access to it.</Empty>}
+          {place && auditOf(route) && <AuditOfObject key={route.path.join('/')} filter={auditOf(route)!} />}
         </main>
         <Toasts />
       </div>

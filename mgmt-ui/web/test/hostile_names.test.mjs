@@ -30,6 +30,7 @@ pageTest('nothing that users write becomes markup', {}, async (page, broker) => 
   await fill(broker);
   const name = e(kHostile);
   const places = [
+    'history', 'audit', `queues/${name}/${name}?tab=history`, `queues/${name}/${name}?tab=dead`,
     'now', 'overview', 'queues', `queues/${name}/${name}`, `queues/${name}/${name}?tab=bindings`, `queues/${name}/${name}?tab=get`, `queues/${name}/${name}?tab=unacked`,
     `messages/${name}/${name}`, `messages/${name}/${name}?m.key=${name}&m.header=${name}`, 'streams', 'logs', 'policies?tab=simulator',
     'exchanges', `exchanges/${name}/${name}`, `exchanges/${name}/${name}?tab=bindings`, 'connections', 'channels', 'consumers', 'nodes',

@@ -56,20 +56,6 @@ export interface Alarm {
   limit: number;
 }
 
-// Messages that fitted no queue, of one sender and by one key. Times in milliseconds.
-export interface Unroutable {
-  vhost: string;
-  exchange: string;
-  routing_key: string;
-  user: string;
-  connection: string;
-  user_provided_name?: string;
-  returned: number;
-  dropped: number;
-  first_at: number;
-  last_at: number;
-}
-
 export interface Queue {
   name: string;
   vhost: string;
@@ -141,6 +127,7 @@ export interface Shovel {
   dest_exchange?: string;
   forwarded?: number;
   pending?: number;
+  src_messages?: number; // ready at the source; only shovels of a move have it
 }
 
 export interface FederationLink {
@@ -277,13 +264,6 @@ export interface Node {
 export interface AffectedQueues {
   count: number;
   first: { vhost: string; name: string; type: string }[];
-}
-
-// Of /coney/replication.
-export interface Replication {
-  without_majority: AffectedQueues;
-  too_few_replicas: AffectedQueues;
-  lagging_nodes: { name: string; being_drained: boolean; down: AffectedQueues; behind: AffectedQueues }[];
 }
 
 export interface Vhost {

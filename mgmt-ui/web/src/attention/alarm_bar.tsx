@@ -3,7 +3,8 @@
 import { useLive } from '../api/live';
 import type { Alarm } from '../api/types';
 import { link } from '../route/route';
-import { alarmTitle } from './findings_of_clients';
+
+const alarmTitle = (alarm: Alarm): string => `${alarm.name === 'disk' ? 'Disk' : 'Memory'} alarm on ${alarm.node}`;
 
 export function AlarmBar() {
   const alarms = useLive<Alarm[]>('/coney/alarms').data ?? [];

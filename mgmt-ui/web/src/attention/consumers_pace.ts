@@ -6,7 +6,7 @@ const kBusy = 0.9; // of the time the queue could deliver at once
 const kQuick = 100; // messages a second that a consumer settles: less than the way there and back takes
 
 // They have messages, and none of them has been settled lately.
-export function isSilent(queue: Queue): boolean {
+function isSilent(queue: Queue): boolean {
   const wasGiven = numberOf(queue.message_stats, 'deliver') !== undefined;
   return !!queue.consumers && !!queue.messages_unacknowledged && wasGiven && (rateOf(queue.message_stats, 'ack') ?? 0) === 0;
 }

@@ -4,6 +4,7 @@ import type { Finding } from './finding';
 import { isOver, type Kept } from './steady';
 
 export interface Part {
+  finding: Finding;
   name: string;
   reason: string;
   href?: string | undefined;
@@ -12,6 +13,7 @@ export interface Part {
 
 export interface Row extends Pick<Finding, 'id' | 'tone' | 'title' | 'fix' | 'reason' | 'details'> {
   href?: string | undefined;
+  finding: Finding; // the first one
   parts: Part[]; // of several findings; `reason` is empty then
   isOver: boolean;
 }
@@ -19,17 +21,18 @@ export interface Row extends Pick<Finding, 'id' | 'tone' | 'title' | 'fix' | 're
 function rowOf(id: string, members: Kept[], now: number): Row {
   const present = members.filter((one) => !isOver(one, now));
   const [first] = present.length ? present : members;
-  const { tone, title, fix, href, reason, details, shared } = first!.finding;
-  const row = { id, tone, title, fix, href, reason, ...(details && { details }), parts: [], isOver: present.length === 0 };
-  if (members.length === 1 || !shared) return row;
-  const parts = members.map((one) => ({ name: one.finding.shared!.name, reason: one.finding.reason, href: one.finding.href, isOver: isOver(one, now) }));
-  return { ...row, title: present.length > 1 ? shared.title(present.length) : title, href: undefined, reason: '', parts };
+  const { finding } = first!;
+  const row = { ...finding, id, finding, parts: [], isOver: present.length === 0 };
+  if (members.length === 1) return row;
+  const parts = members.map((one) => ({ ...one.finding, finding: one.finding, name: `${one.finding.name} (${one.finding.vhost})`, isOver: isOver(one, now) }));
+  const title = present.length > 1 ? finding.shared_title.replace('{}', String(present.length)) : finding.title;
+  return { ...row, title, href: undefined, reason: '', parts };
 }
 
 export function rowsOf(kept: Kept[], now: number): Row[] {
   const rows = new Map<string, Kept[]>();
   for (const one of kept) {
-    const id = one.finding.shared?.kind ?? one.finding.id;
+    const id = one.finding.shared_title ? one.finding.kind + one.finding.fix : one.finding.id;
     rows.set(id, [...(rows.get(id) ?? []), one]);
   }
   return [...rows].map(([id, members]) => rowOf(id, members, now));

@@ -10,8 +10,9 @@ import { DialogButton } from '../ui/dialog';
 import { TextField } from '../ui/form';
 import { Heading, Panel } from '../ui/status';
 import { ServerTable } from '../ui/table';
-import { count } from '../ui/value';
+import { count, plural } from '../ui/value';
 import { QueueLink } from './links';
+import { MoveManyForm } from './move_many';
 import { ShovelForm } from './shovel_form';
 import { ShovelActions, shovelState } from './shovels';
 
@@ -31,8 +32,22 @@ function Start({ queue, broker }: { queue: Queue; broker: string }) {
   );
 }
 
-function QueuesToMove({ broker }: { broker: string }) {
-  const shovels = useLive<Shovel[]>('/shovels').data ?? [];
+// Messages on their way are still at RabbitMQ, unacknowledged.
+const leftAtRabbit = (one: Shovel) => (kBroker.test(one.src_uri ?? '') && one.src_messages !== undefined ? one.src_messages + (one.pending ?? 0) : undefined);
+
+function Remainder({ shovels }: { shovels: Shovel[] }) {
+  const left = shovels.flatMap((one) => leftAtRabbit(one) ?? []);
+  const silent = shovels.filter((one) => one.name.startsWith('move ') && one.state !== 'running').length;
+  if (!left.length && !silent) return null;
+  return (
+    <p class="note">
+      Left at RabbitMQ: {plural(left.reduce((sum, one) => sum + one, 0), 'message')} in the {plural(left.length, 'queue')} being fetched, counted every ten seconds.
+      {silent > 0 && ` This leaves out ${plural(silent, 'shovel')} without a connection.`}
+    </p>
+  );
+}
+
+function QueuesToMove({ broker, shovels }: { broker: string; shovels: Shovel[] }) {
   const ofShovel = (cell: (shovel: Shovel) => preact.ComponentChildren) => (queue: Queue) => {
     const shovel = shovels.find((one) => one.vhost === queue.vhost && one.name === nameOf(queue));
     return shovel && cell(shovel);
@@ -48,6 +63,7 @@ function QueuesToMove({ broker }: { broker: string }) {
         { id: 'shovel', label: 'Shovel', cell: ofShovel(shovelState) },
         { id: 'way', label: 'Direction', cell: ofShovel((one) => one.src_uri && (kBroker.test(one.src_uri) ? 'from RabbitMQ' : 'to RabbitMQ')) },
         { id: 'moved', label: 'Moved', number: true, cell: ofShovel((one) => count(one.forwarded)) },
+        { id: 'left', label: 'Left at RabbitMQ', number: true, cell: ofShovel((one) => count(leftAtRabbit(one))) },
         { id: 'actions', label: '', cell: (queue) => actions(queue) ?? <Start queue={queue} broker={broker} /> },
       ]} />
   );
@@ -55,6 +71,8 @@ function QueuesToMove({ broker }: { broker: string }) {
 
 export function MovingIn() {
   const [broker, setBroker] = useState('');
+  const shovels = useLive<Shovel[]>('/shovels').data ?? [];
+  const many = kBroker.test(broker.trim()) && <DialogButton label="Move many queues" tone="primary">{(close) => <MoveManyForm uri={broker.trim()} close={close} />}</DialogButton>;
   return (
     <>
       <Heading title="Move from RabbitMQ" />
@@ -65,7 +83,7 @@ export function MovingIn() {
         </p>
         <a href={link(['definitions'])}>Import definitions</a>
       </Panel>
-      <Panel title="2. Shovels">
+      <Panel title="2. Shovels" aside={many}>
         <p>
           Move each queue&apos;s messages to the broker that has its consumers. Choose Fetch if the consumers are on Coney, or Send back while
           they are still on RabbitMQ.
@@ -73,7 +91,8 @@ export function MovingIn() {
         <div class="fields">
           <TextField label="Address of RabbitMQ" value={broker} set={setBroker} hint="amqp://user:password@host:5672" wide />
         </div>
-        <QueuesToMove broker={broker} />
+        <Remainder shovels={shovels} />
+        <QueuesToMove broker={broker} shovels={shovels} />
       </Panel>
       <Panel title="3. Clients">
         <p>

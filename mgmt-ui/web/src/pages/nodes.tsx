@@ -10,6 +10,7 @@ import { RowTable } from '../ui/table';
 import { bytes, count, duration, percent, rate, time } from '../ui/value';
 import { DeparturePanel } from './departure';
 import { Figures } from './figures';
+import { HistoryLink } from './history';
 import { ObjectPage } from './object_page';
 import { ChartPanel, rateSeries, since, useRange, valueSeries, withHistory } from './rates';
 
@@ -204,6 +205,7 @@ export function NodePage(props: { name: string }) {
         <>
           <Alarms node={node} />
           {range.choice}
+          <HistoryLink of={['nodes', node.name]} />
         </>
       )}
     >

@@ -1,6 +1,7 @@
 // What needs attention now, the worst first, each with its reason and what helps.
 
 import { type Attention, useAttention } from '../attention/attention';
+import { MuteButton, MutedFindings } from '../attention/muting';
 import type { Part, Row } from '../attention/rows';
 import { link } from '../route/route';
 import { Age, Badge, Empty, Failure, Heading } from '../ui/status';
@@ -13,7 +14,7 @@ function PartLine(props: { part: Part }) {
   const { name, reason, href, isOver } = props.part;
   return (
     <li>
-      <a href={href}>{name}</a> {isOver ? <span class="muted">is resolved</span> : reason}
+      <a href={href}>{name}</a> {isOver ? <span class="muted">is resolved</span> : <>{reason} <MuteButton finding={props.part.finding} /></>}
     </li>
   );
 }
@@ -45,7 +46,7 @@ function Item(props: { row: Row }) {
       <h2>{row.href ? <a href={row.href}>{row.title}</a> : row.title}</h2>
       {row.reason && <p>{row.reason}</p>}
       <Lines lines={[...row.parts.map((part) => <PartLine key={part.name} part={part} />), ...(row.details ?? []).map((detail) => <li key={detail}>{detail}</li>)]} />
-      <p class="fix">{row.fix}</p>
+      <div class="fix">{row.fix} {!row.isOver && !row.parts.length && <MuteButton finding={row.finding} />}</div>
     </li>
   );
 }
@@ -61,6 +62,8 @@ function Found(props: { attention: Attention }) {
       </ol>
     );
   }
+  if (!props.attention.isComplete) return null;
+  if (props.attention.muted.length > 0) return <Empty>All findings are muted.</Empty>;
   return (
     <Empty>
       Nothing needs attention: there are no alarms or blocked publishers, and no queue is building up a backlog. <br />
@@ -79,6 +82,8 @@ export function Now() {
       </Heading>
       {readAt === undefined && <Failure error={error} />}
       {isKnown ? readAt !== undefined && <Found attention={attention} /> : <p class="muted">Checking …</p>}
+      {!attention.isComplete && <p class="note">Some checks have timed out, so findings may be missing.</p>}
+      <MutedFindings findings={attention.muted} />
     </>
   );
 }

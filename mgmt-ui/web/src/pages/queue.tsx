@@ -4,7 +4,7 @@ import { path, withQuery } from '../api/client';
 import { useLive } from '../api/live';
 import { type Binding, type Queue, rateOf, type Stats } from '../api/types';
 import { howToSpeedUp } from '../attention/consumers_pace';
-import { link } from '../route/route';
+import { link, useQuery } from '../route/route';
 import { may } from '../session/session';
 import type { Series } from '../ui/chart';
 import { DialogButton } from '../ui/dialog';
@@ -13,10 +13,12 @@ import { Tabs } from '../ui/tabs';
 import { bytes, count, duration, percent, rate, time } from '../ui/value';
 import { AddBinding, BindingsTable } from './bindings';
 import { ConsumerRows } from './consumers';
+import { DeadLetterWorkbench } from './dead_letters';
 import { EffectiveArguments } from './effective_arguments';
 import { Figures } from './figures';
 import { ConnectionLink } from './links';
 import { GetMessages } from './get_messages';
+import { History } from './history';
 import { isReplicated, Members } from './members';
 import { MessageExplorer } from './message_explorer';
 import { ObjectPage } from './object_page';
@@ -225,6 +227,8 @@ function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
           ...(canRead && !isStream && !queue.exclusive
             ? [{ id: 'get', label: 'Get', body: () => <Panel title="Get messages"><GetMessages queue={queue} /></Panel> }]
             : []),
+          ...(canRead && !isStream && !queue.exclusive ? [{ id: 'dead', label: 'Dead letters', body: () => <DeadLetterWorkbench queue={queue} /> }] : []),
+          { id: 'history', label: 'History', body: () => <History of={path('queues', queue.vhost, queue.name)} /> },
         ]}
       />
     </>
@@ -233,6 +237,7 @@ function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
 
 export function QueuePage(props: { vhost: string; name: string }) {
   const range = useRange();
+  const [tab] = useQuery('tab');
   const base = '/queues' + path(props.vhost, props.name);
   const live = useLive<Queue>(withHistory(base, ['msg_rates', 'lengths'], range));
   const bindings = useLive<Binding[]>(withQuery(base + '/bindings', { columns: 'source' }));
@@ -245,7 +250,7 @@ export function QueuePage(props: { vhost: string; name: string }) {
       aside={(queue) => (
         <>
           <QueueState queue={queue} />
-          {range.choice}
+          {tab !== 'history' && range.choice}
           <QueueActions queue={queue} bindings={named} />
         </>
       )}

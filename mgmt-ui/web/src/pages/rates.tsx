@@ -4,6 +4,7 @@ import { withQuery } from '../api/client';
 import { numberOf, type Rate, rateOf, type Stats } from '../api/types';
 import { useQuery } from '../route/route';
 import { Chart, type Series, type Steps } from '../ui/chart';
+import type { Timeline } from '../ui/chart_timeline';
 import { Panel } from '../ui/status';
 import { bytes, count, duration, rate } from '../ui/value';
 
@@ -113,12 +114,14 @@ const kUnits: Record<string, [format: (value: number) => string, steps: Steps]> 
   seconds: [(value) => duration(value * 1000), 'seconds'],
 };
 
-export function ChartPanel(props: { title: string; series: Series[]; unit: 'rate' | 'count' | 'bytes' | 'byte rate' | 'seconds' }) {
+export type Unit = 'rate' | 'count' | 'bytes' | 'byte rate' | 'seconds';
+
+export function ChartPanel(props: { title: string; series: Series[]; unit: Unit; timeline?: Timeline }) {
   const [format, steps] = kUnits[props.unit]!;
   return (
     <Panel title={props.title}>
       {props.series.length ? (
-        <Chart title={props.title} series={props.series} format={format} steps={steps} />
+        <Chart title={props.title} series={props.series} format={format} steps={steps} timeline={props.timeline} />
       ) : (
         <p class="empty">No samples yet.</p>
       )}

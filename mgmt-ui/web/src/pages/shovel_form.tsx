@@ -17,7 +17,7 @@ export interface ShovelDraft {
 const kUriHint = 'amqp://user:password@host/vhost. Leave empty for this broker.';
 
 // Commands are on the screen, and are copied into chats.
-const hidden = (json: string) => json.replace(/(:\/\/[^:/@"]*:)[^"]*@/g, '$1PASSWORD@');
+export const hidden = (json: string) => json.replace(/(:\/\/[^:/@"]*:)[^"]*@/g, '$1PASSWORD@');
 
 export function ShovelForm({ draft, close }: { draft: ShovelDraft; close: () => void }) {
   const vhosts = useVhosts();

@@ -1,9 +1,11 @@
 // A line chart over time around uPlot. Colours come from the style sheet, so that both themes fit.
 
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
+import { type Timeline, timelinePlugin } from './chart_timeline';
 import { useTheme } from './theme';
+import { time } from './value';
 
 export interface Series {
   label: string;
@@ -29,7 +31,8 @@ function labels(texts: string[]): string[] {
 
 function clock(splits: number[]): string[] {
   const isLong = splits.length > 1 && splits[1]! - splits[0]! >= 60;
-  return labels(splits.map((at) => new Date(at * 1000).toTimeString().slice(0, isLong ? 5 : 8)));
+  const label = (text: string) => (text.endsWith(' 00:00:00') ? text.slice(5, 10) : text.slice(11, isLong ? 16 : 19));
+  return labels(splits.map((at) => label(time(at * 1000))));
 }
 
 // Series with points at any times, as columns over the union of these times.
@@ -44,7 +47,10 @@ function columnsOf(series: Series[]): uPlot.AlignedData {
   return [x.map((at) => at / 1000), ...ys];
 }
 
-export function Chart(props: { title: string; series: Series[]; format: (value: number) => string; steps: Steps; height?: number }) {
+export function Chart(props: { title: string; series: Series[]; format: (value: number) => string; steps: Steps; height?: number; timeline?: Timeline | undefined }) {
+  const timeline = useRef(props.timeline);
+  timeline.current = props.timeline;
+  const [pointed, setPointed] = useState<number | null>(null); // the point of a timeline under the mouse
   const place = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>();
   const [theme] = useTheme();
@@ -65,6 +71,7 @@ export function Chart(props: { title: string; series: Series[]; format: (value: 
         width: element.clientWidth || 300,
         height: props.height ?? kHeight,
         legend: { show: false },
+        plugins: props.timeline ? [timelinePlugin(() => timeline.current!), { hooks: { setCursor: (shown) => setPointed(shown.cursor.idx ?? null) } }] : [],
         padding: [6, 24, 0, 0],
         cursor: { points: { size: 5 } },
         scales: { y: { range: (_, __, max) => [0, max > 0 ? max * 1.1 : 1] } },
@@ -100,7 +107,7 @@ export function Chart(props: { title: string; series: Series[]; format: (value: 
       <div ref={place} aria-hidden="true" />
       <figcaption>
         {props.series.map((one) => {
-          const last = one.now ?? one.points.at(-1)?.[1];
+          const last = one.now ?? one.points.at(pointed ?? -1)?.[1];
           return (
             <span key={one.label} class="legend">
               <span class={`swatch series-${one.color}`} aria-hidden="true" />
@@ -108,6 +115,7 @@ export function Chart(props: { title: string; series: Series[]; format: (value: 
             </span>
           );
         })}
+        {pointed !== null && <span class="muted">{time(props.series[0]?.points[pointed]?.[0])}</span>}
       </figcaption>
     </figure>
   );

@@ -1,0 +1,101 @@
+// The stored history of a queue, a vhost, a node or the cluster. The period is in the address.
+
+import type { ComponentChildren, JSX } from 'preact';
+import { path, withQuery } from '../api/client';
+import { useLive } from '../api/live';
+import { go, link, setQuery, useRoute } from '../route/route';
+import { isMonitoring } from '../session/session';
+import { ChoiceField } from '../ui/form';
+import { Empty, Failure, Heading, Panel } from '../ui/status';
+import { RowTable } from '../ui/table';
+import { TimeField } from '../ui/time_field';
+import { time } from '../ui/value';
+import { describeMark, pointsOf, type StoredHistory } from './history_series';
+import { useVhosts } from './links';
+import { ChartPanel, type Unit } from './rates';
+
+const kAges: [string, string][] = [['600', 'last 10 minutes'], ['3600', 'last hour'], ['28800', 'last 8 hours'], ['86400', 'last day'], ['604800', 'last 7 days'], ['2592000', 'last 30 days']];
+
+// An answer has the columns for some of these.
+const kCharts: [title: string, unit: Unit, lines: [column: string, label: string, color: number][]][] = [
+  ['Messages', 'count', [['messages_ready', 'ready', 2], ['messages_unacknowledged', 'unacked', 1]]],
+  ['Rates', 'rate', [['publish_rate', 'in', 2], ['deliver_rate', 'out', 1], ['ack_rate', 'ack', 3], ['redeliver_rate', 'redelivered', 4], ['dead_letter_rate', 'dead-lettered', 5]]],
+  ['Age of the oldest message', 'seconds', [['oldest_ready_age', 'age', 4]]],
+  ['Consumers', 'count', [['consumers', 'consumers', 3]]],
+  ['Unavailable queues, which the sums lack', 'count', [['unavailable_queues', 'queues', 5]]],
+  ['Memory', 'bytes', [['mem_used', 'used', 1]]],
+  ['Disk free', 'bytes', [['disk_free', 'free', 3], ['disk_free_limit', 'limit', 5]]],
+  ['Alarms', 'count', [['mem_alarm', 'memory', 5], ['disk_free_alarm', 'disk', 2]]],
+  ['Connections', 'count', [['connections', 'connections', 6]]],
+];
+
+const zoom = (from: number, to: number): void => setQuery({ from: String(Math.max(1, Math.round(from))), to: String(Math.round(to)), age: undefined });
+
+function zoomOut({ from, to }: StoredHistory): void {
+  zoom(from - (to - from), Math.min(to + (to - from), Math.max(to, Date.now())));
+}
+
+function Charts({ history }: { history: StoredHistory }): JSX.Element {
+  const marks = history.marks.map((mark, key) => ({ key, time: mark.time, ...describeMark(mark) }));
+  const timeline = { from: history.from, to: history.to, marks, zoom };
+  const charts = kCharts.filter(([, , lines]) => history.points.length > 0 && lines.every(([column]) => history.columns.includes(column)));
+  return (
+    <>
+      {!charts.length && <Empty>Nothing was recorded in this period.</Empty>}
+      <div class="charts history">
+        {charts.map(([title, unit, lines]) => (
+          <ChartPanel key={title} title={title} unit={unit} timeline={timeline} series={lines.map(([column, label, color]) => ({ label, color, points: pointsOf(history, column) }))} />
+        ))}
+      </div>
+      <Panel title="Marked events">
+        <RowTable label="Events" rows={[...marks].reverse()} rowKey={(mark) => String(mark.key)} empty="There are no events in this period."
+          columns={[
+            { id: 'time', label: 'Time', cell: (mark) => time(mark.time) },
+            { id: 'event', label: 'Event', cell: (mark) => <><span class={`swatch series-${mark.color}`} aria-hidden="true" /> {mark.text}</> },
+          ]} />
+      </Panel>
+    </>
+  );
+}
+
+// `of` is the path below /api/coney/history. The children are further fields.
+export function History(props: { of: string; children?: ComponentChildren }): JSX.Element {
+  const { from = '', to = '', age = '3600' } = useRoute().query;
+  const { data, error } = useLive<StoredHistory>(withQuery('/coney/history' + props.of, { from, to, age }), to ? { once: true } : { every: 5 });
+  const isChosen = !!(from || to);
+  return (
+    <>
+      <div class="fields in-line">
+        {props.children}
+        <ChoiceField label="Period" value={isChosen ? '' : age} choices={isChosen ? [['', 'as chosen'], ...kAges] : kAges} set={(chosen) => setQuery({ age: chosen, from: undefined, to: undefined })} />
+        <TimeField label="From" value={from} set={(value) => setQuery({ from: value })} />
+        <TimeField label="To" value={to} set={(value) => setQuery({ to: value })} />
+        <button type="button" disabled={!data} onClick={() => data && zoomOut(data)}>Zoom out</button>
+        <span class="hint">Drag across a chart to zoom in.</span>
+      </div>
+      <Failure error={error} />
+      {data && <Charts history={data} />}
+    </>
+  );
+}
+
+export function HistoryLink(props: { of: string[] }): JSX.Element {
+  return <a href={link(['history', ...props.of])}>Stored history</a>;
+}
+
+export function HistoryPage(): JSX.Element {
+  const route = useRoute();
+  const nodes = useLive<{ name: string }[]>(isMonitoring() ? '/nodes?columns=name' : undefined, { once: true }).data ?? [];
+  const choices = new Map<string, string>(isMonitoring() ? [['/cluster', 'All queues']] : []);
+  for (const vhost of useVhosts()) choices.set(path('vhosts', vhost), `Virtual host ${vhost}`);
+  for (const { name } of nodes) choices.set(path('nodes', name), `Node ${name}`);
+  const chosen = path(...route.path.slice(1)) || [...choices.keys()][0];
+  if (chosen && !choices.has(chosen)) choices.set(chosen, route.path.at(-1)!);
+  const choose = (of: string): void => go(link(['history'], route.query).replace('history', () => 'history' + of));
+  return (
+    <>
+      <Heading title="History" />
+      {chosen ? <History of={chosen}><ChoiceField label="History of" value={chosen} choices={[...choices]} set={choose} /></History> : <Empty>You have access to no virtual host.</Empty>}
+    </>
+  );
+}
