@@ -97,6 +97,12 @@ def units(folders: list[list[str]], flags: tuple[str, ...], build: pathlib.Path)
     return units([folder for folder in folders if folder not in apart], flags, build) + units(apart, flags, build)
 
 
+def mark_of(name: str) -> pathlib.Path:
+    """This file exists if the source has passed with the same content and the same checks."""
+    checks = (ROOT / ".clang-tidy").read_bytes()
+    return PASSED / hashlib.sha256(checks + name.encode() + (ROOT / name).read_bytes()).hexdigest()
+
+
 def tidy(names: list[str], build: pathlib.Path) -> bool:
     """The new files of a target together, since most of the time goes into the libraries' headers."""
     sources = ends(names, ".cc", ".h")
@@ -107,25 +113,29 @@ def tidy(names: list[str], build: pathlib.Path) -> bool:
             targets[tuple(flags)].append(own)
     only = "(" + "|".join(re.escape(name) for name in sources) + ")$"
 
-    def check(flags: tuple[str, ...]) -> list[bool]:
-        return [passes("clang-tidy-14", "--quiet", f"--config-file={ROOT / '.clang-tidy'}", f"--header-filter={only}",
-                       unit, "--", *flags, cwd=build) for unit in units(targets[flags], flags, build)]
+    marks = {name: mark_of(name) for name in sources}
+    PASSED.mkdir(parents=True, exist_ok=True)
+
+    def check(flags: tuple[str, ...]) -> bool:
+        """Marks a target by itself, so that one finding does not make the next run repeat all targets."""
+        results = [passes("clang-tidy-14", "--quiet", f"--config-file={ROOT / '.clang-tidy'}",
+                          f"--header-filter={only}", unit, "--", *flags, cwd=build)
+                   for unit in units(targets[flags], flags, build)]
+        for folder in targets[flags] if all(results) else []:
+            for name in ends(folder, ".cc"):
+                marks[name].touch()
+        return all(results)
 
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        return all(map(all, list(pool.map(check, targets))))
+        if not all(list(pool.map(check, targets))):
+            return False
+    for mark in marks.values():  # A finding in a header may show only in another target.
+        mark.touch()
+    return True
 
 
 def tidy_unless_passed(names: list[str], build: pathlib.Path) -> bool:
-    """Leaves out the files that have passed with the same content and the same checks."""
-    checks = (ROOT / ".clang-tidy").read_bytes()
-    marks = {name: PASSED / hashlib.sha256(checks + name.encode() + (ROOT / name).read_bytes()).hexdigest()
-             for name in ends(names, ".cc", ".h")}
-    if not tidy([name for name, mark in marks.items() if not mark.exists()], build):
-        return False
-    PASSED.mkdir(parents=True, exist_ok=True)
-    for mark in marks.values():
-        mark.touch()
-    return True
+    return tidy([name for name in ends(names, ".cc", ".h") if not mark_of(name).exists()], build)
 
 
 def lint_scripts(names: list[str], tools: pathlib.Path) -> bool:
