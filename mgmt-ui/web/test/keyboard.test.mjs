@@ -112,7 +112,7 @@ pageTest('declare a queue, publish, get, purge, delete', {}, async (page, broker
   await holds(page, 'the page');
   await settled(page);
   await reach(page, 'Overview');
-  await press(page, 'End', 'ArrowLeft');
+  await press(page, 'End', 'ArrowLeft', 'ArrowLeft', 'ArrowLeft');
   await holds(page, 'Publish');
   await reach(page, 'Payload');
   await page.keyboard.type('pressed');
