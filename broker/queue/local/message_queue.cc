@@ -479,14 +479,15 @@ bool MessageQueue::must_wait(const WaitingCall& call) {
   if (replication_ && !core_.leads()) return true;
   if (call.behind > replication_progress().committed) return true;
   if (!std::holds_alternative<GetCall>(call.call)) return false;
-  if (core_.is_held() || (replication_ && replication_->get_awaits_horizon())) return true;
+  if (core_.is_held()) return true;
   // The first message that has not expired may be paged out. If its chunk has been read already,
   // no answer of the disk would end the wait, so the chunk is put back now.
   for (core_.expire(); core_.is_stalled(); core_.expire()) {
     lanes_.store_changes();
     if (core_.is_stalled()) return true;
   }
-  return false;
+  // Only now is the next message known, which may lie beyond the horizon.
+  return replication_ && replication_->get_awaits_horizon();
 }
 
 void MessageQueue::serve_calls() {
