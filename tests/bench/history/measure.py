@@ -64,7 +64,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=5, help="of publishing; 0 leaves that out")
     parser.add_argument("--busy-queues", type=int, default=100)
-    parser.add_argument("--stored-queues", type=int, default=100_000, help="0 leaves the month out")
+    parser.add_argument("--stored-queues", type=int, default=10_000, help="0 leaves the month out")
     arguments = parser.parse_args()
     if arguments.rounds > 0:
         compare(arguments.rounds, arguments.busy_queues)
