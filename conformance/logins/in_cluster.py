@@ -59,6 +59,37 @@ def forwarded():
               lambda: nodes[0].api("GET", "/coney/queues/%2F/far/unacked", login=VIEWER)[1]["messages"])
 
 
+@check("replays, the audit log and the history apply the permissions of a backend's user")
+def after_an_incident():
+    def replay(login):
+        path = "/coney/queues/%2F/dead/replays"
+        expect(nodes[1].api("POST", path, {}, login)[0], 202)
+        until("the end", lambda: nodes[2].api("GET", path, login=login)[1][0]["state"] == "finished")
+        return nodes[2].api("GET", path, login=login)[1][0]["moved"]
+
+    def replayers(login):
+        entries = nodes[2].api("GET", "/coney/audit?action=replay_ended", login=login)[1]["entries"]
+        return {one["user"] for one in entries}
+
+    _, _, nodes = shared()
+    with nodes[0].connect("guest", "guest") as connection:
+        channel = connection.channel()
+        channel.confirm_delivery()
+        channel.queue_declare("dead", durable=True)
+        channel.queue_declare("work", durable=True,
+                              arguments={"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"})
+        channel.basic_publish("", "work", b"m")
+        channel.basic_reject(channel.basic_get("work")[0].delivery_tag, requeue=False)
+        until("the dead letter", lambda: channel.queue_declare("dead", passive=True).method.message_count)
+    reader, stranger = (KEY.token(f"rabbitmq.tag:management rabbitmq.read:{vhost}/* rabbitmq.configure:{vhost}/*")
+                        for vhost in ("%2F", "other"))
+    expect([replay(reader), replay(VIEWER)], [0, 1])
+    until("the entry", lambda: replayers(reader) == replayers(VIEWER) == {"viewer"})
+    expect(replayers(stranger), set())
+    expect([nodes[2].api("GET", "/coney/history/queues/%2F/dead", login=one)[0] for one in (reader, VIEWER, stranger)],
+           [200, 200, 404])
+
+
 @check("a client of the backend keeps a replicated queue across a change of leader")
 def replicated():
     _, cluster, nodes = shared()

@@ -3,6 +3,7 @@
 import concurrent.futures
 import fcntl
 import functools
+import json
 import os
 import signal
 import threading
@@ -172,8 +173,8 @@ def moving():
             publishing = pool.submit(publish_at_rabbitmq)
             try:
                 target.http("POST", "definitions", body=old.target.http("GET", "definitions"))
-                shovel(new, orders, orders, src_uri=old.target.uri())
-                shovel(new, replies, replies, dest_uri=old.target.uri())
+                new.ctl("move_in", old.target.uri(), f"^{orders}$")
+                new.ctl("move_in", old.target.uri(), f"^{replies}$", "--send-back")
                 until("orders", lambda: new.count(orders) >= 3000)
                 new.fill(replies, range(500))
             finally:
@@ -183,6 +184,21 @@ def moving():
         assert sorted(new.numbers(orders, total)) == list(range(total))
         assert old.numbers(replies, 500) == list(range(500))
         expect(old.count(orders), 0)
+
+
+@check("move_in has a dry run, starts no second shovel for a queue, and shows what is left at RabbitMQ")
+def left_behind():
+    def column(name, *words):
+        return [row[name] for row in json.loads(new.ctl(*words, "--formatter", "json"))]
+
+    with targets.coney() as target, Stage(rabbitmq()) as old, Stage(target) as new:
+        old.fill(queue := old.queue(), range(1500))
+        new.call("queue.declare", queue=queue, durable=True,
+                 arguments={"x-max-length": 100, "x-overflow": "reject-publish"})
+        move_in = ("move_in", old.target.uri(), f"^{queue}$")
+        expect((column("queue", *move_in, "--dry-run"), column("name", "move_in_status")), ([queue], []))
+        expect((column("queue", *move_in), column("queue", *move_in, "--send-back")), ([queue], []))
+        until("the count", lambda: (column("src_messages", "move_in_status")[0] or 0) >= 400)
 
 
 @check("a shovel asks for the frame_max and channel_max of its URI, as far as the server allows")
