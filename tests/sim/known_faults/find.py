@@ -8,10 +8,13 @@ upper bounds; name a single fault to get its exact time.
 """
 
 import argparse
+import json
 import os
 import re
+import shlex
 import subprocess
 import sys
+import tempfile
 import tomllib
 from dataclasses import dataclass
 from pathlib import Path
@@ -70,6 +73,23 @@ def edit_sources(faults: list[Fault]) -> dict[str, str]:
             edited.add(name)
     main = "tests/sim/main.cc"
     return {name: DECLARATION + sources[name] for name in edited} | {main: (ROOT / main).read_text() + DEFINITION}
+
+
+def compiles(edited: dict[str, str]) -> bool:
+    """Checks the syntax of the edited files with the flags of the gate's build, which takes far less than a build."""
+    results = []
+    with tempfile.TemporaryDirectory() as folder:
+        source = Path(folder, "edited.cc")
+        for entry in json.loads((ROOT / "build/gate/compile_commands.json").read_text()):
+            batch = Path(entry["file"]).read_text()
+            names = [name for name in edited if f'"{name}"' in batch or entry["file"] == str(ROOT / name)]
+            if not names:
+                continue
+            source.write_text("".join(f'#line 0 "{name}"\n{edited[name]}' for name in names))
+            words = shlex.split(entry["command"])
+            command = [*words[: words.index("-o")], "-fsyntax-only", "-w", str(source)]
+            results.append(subprocess.call(command, cwd=entry["directory"]))
+    return set(results) == {0}
 
 
 def copy_sources(edited: dict[str, str]) -> None:
@@ -140,12 +160,15 @@ def main() -> int:
     parser.add_argument("--from", dest="first", type=int, default=1, help="the first seed")
     parser.add_argument("--seconds", type=float, default=300, help="of processor time for each fault")
     parser.add_argument("--check", action="store_true", help="only check that the edits fit the sources")
+    parser.add_argument("--compile", action="store_true", help="only check that they also compile; needs build/gate")
     arguments = parser.parse_args()
     if unknown := set(arguments.names) - {fault.name for fault in faults}:
         parser.error(f"faults.toml has no {', '.join(sorted(unknown))}")
     edited = edit_sources(faults)
     if arguments.check:
         return 0
+    if arguments.compile:
+        return 0 if compiles(edited) else 1
     copy_sources(edited)
     build()
     chosen = [fault for fault in faults if fault.name in arguments.names or (fault.counts and not arguments.names)]
