@@ -156,6 +156,17 @@ def minority():
     everywhere("nodes", lambda rows: ["mem_used" in row for row in rows], [True] * 3)
 
 
+@check("a metric counts the nodes that cannot be reached")
+def unreachable():
+    def await_count(count):
+        until(f"{count} unreachable nodes", lambda: metric(0, "rabbitmq_unreachable_cluster_peers_count") == count)
+
+    with without(2):
+        await_count(1)
+    await_count(0)
+    everywhere("nodes", lambda rows: ["mem_used" in row for row in rows], [True] * 3)
+
+
 @check("pages are answered while a node stands still")
 def still():
     cluster.nodes[2].process.send_signal(signal.SIGSTOP)
