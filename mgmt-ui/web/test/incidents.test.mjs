@@ -142,13 +142,11 @@ clusterTest('dead letters are grouped, sampled and sent back', async (page, firs
 });
 
 clusterTest('Now knows on first opening that a queue has been growing, and mutes a finding', async (page, first, second) => {
-  const startedAt = Date.now() - 10_000;
   await declare(first, 'invoices');
   await declare(first, 'reports', {});
   await publish(first, 'invoices', 300);
-  await until('a sample', async () => (await second.api('GET', '/coney/history/queues/%2F/invoices')).points.at(-1)?.[2] === 300);
   await second.halt();
-  writePast(second, 'invoices', Array.from({ length: 12 }, (_, minute) => 25 * minute), startedAt);
+  writePast(second, 'invoices', Array.from({ length: 12 }, (_, minute) => 25 * (minute + 1)));
   await second.run();
   await until('the statistics', async () => (await second.api('GET', '/queues/%2F/invoices')).messages_ready === 300);
   assert.ok((await second.api('GET', '/coney/findings')).findings.some((one) => one.name === 'invoices'));

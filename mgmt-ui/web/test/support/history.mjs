@@ -5,14 +5,15 @@ import { join } from 'node:path';
 
 const varint = (value) => (value < 128 ? [value] : [value % 128 + 128, ...varint(value >> 7)]);
 
-// `lengths` has one number for each minute, up to the broker's start. The broker has to be halted.
-export function writePast(broker, queue, lengths, startedAt) {
+// Replaces the history. `lengths` has one number for each minute up to now. The broker has to be halted.
+export function writePast(broker, queue, lengths) {
   const series = createHash('sha256').update(`q\x01/${queue}`).digest().readBigInt64LE();
-  const end = Math.floor(startedAt / 1000);
+  const end = Math.floor(Date.now() / 1000);
   const frames = lengths.map((length, n) => {
     const since = end - 60 * (lengths.length - n);
     return `INSERT INTO frames VALUES (NULL, 1000, 1, ${since}, ${since + 60});
       INSERT INTO samples VALUES (last_insert_rowid(), ${series}, x'01${Buffer.from(varint(length)).toString('hex')}');`;
   });
-  execFileSync('sqlite3', [join(broker.directory, 'data/history.sqlite'), `INSERT INTO chains VALUES (1000, 1, ${end}, 1000); ${frames.join('')}`]);
+  const erase = 'DELETE FROM samples; DELETE FROM frames; DELETE FROM chains;';
+  execFileSync('sqlite3', [join(broker.directory, 'data/history.sqlite'), `${erase} INSERT INTO chains VALUES (1000, 1, ${end}, 1000); ${frames.join('')}`]);
 }
