@@ -5,6 +5,7 @@ import csv
 import json
 import pathlib
 import sys
+import time
 
 import pika
 
@@ -137,15 +138,16 @@ def history():
             publish(first, name, b"1", b"2", b"3")
         until("samples", lambda: points(first, "plain") and points(first, "safe"), 0.2)
         first.crash()
-        until("the outage",
-              lambda: sum(one[-1] > 0 for one in ask(second, "coney/history/vhosts/%2F")["points"]) > 2, 0.2)
+        until("the outage", lambda: ask(second, "coney/history/vhosts/%2F")["points"][-1][-1] > 0, 0.2)
+        noticed_at = 1000 * time.time()
+        until("samples of the new leader", lambda: points(second, "safe")[-1][0] > noticed_at, 0.2)
+        in_outage = points(second, "safe")[-1][0]
         expect(rows(second, "history", "node", first.name)[0]["mem_used"] > 0, True)
-        before = points(second, "plain")[-1][1]
         first.restart()
-        until("new samples", lambda: points(first, "plain")[-1][1] > before, 0.2)
+        until("new samples", lambda: points(first, "plain")[-1][0] > in_outage, 0.2)
         expect({one[2] for name in ("plain", "safe") for one in points(first, name)}, {3})
-        after = next(one[0] for one in points(first, "plain") if one[1] > before)
-        expect(any(before <= one[0] and one[1] <= after for one in points(first, "safe")), True)
+        expect([any(one[0] <= in_outage < one[1] for one in points(first, name)) for name in ("plain", "safe")],
+               [False, True])
         second.does("set_policy", "p", "^safe", '{"max-length": 9}')
         ask(second, "coney/alarms/disk", "PUT")
         wanted = {"node started", "node unreachable", "queue leader_elected", "policy created", "alarm raised"}
