@@ -313,8 +313,9 @@ QueueUpdate QueueProxy::report() {
   return update;
 }
 
+// A node knows the leader a moment before it has the leader's statistics.
 void QueueProxy::measure(QueueGauges& gauges) {
-  const bool restoring = gauges.restoring;
+  const bool restoring = gauges.restoring || statistics_.gauges.leader == NodeNumber{};
   gauges = statistics_.gauges;
   gauges.restoring = restoring;
   gauges.leader = has_stepped_down() ? NodeNumber{} : session_.leader();

@@ -33,7 +33,7 @@ bool is_counted(const CatalogQueue& queue, const Catalog& catalog, const Statist
                 const NodeValues& nodes) {
   if (!queue.id.valid()) return false;
   const QueueStats* stats = statistics.tables().find(queue.id);
-  if (!queue.members.empty()) return stats && stats->gauges.leader != NodeNumber{};
+  if (!queue.members.empty() && (!stats || stats->gauges.leader == NodeNumber{})) return false;
   if (stats) return !stats->gauges.restoring;
   const bool is_local = node_of(queue.id.shard) == NodeNumber{};
   return is_local ? !statistics.is_restoring(queue.id)

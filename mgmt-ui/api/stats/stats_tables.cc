@@ -214,7 +214,7 @@ void StatsTables::take(const QueueUpdate& event) {
   const bool is_new = is_first && opened_at_.erase(event.id) != 0;
   QueueStats& queue = place->second;
   if (is_new || event.gauges.leader == queue.gauges.leader) {
-    note_flow(event, queue.counts);
+    if (!queue.gauges.restoring) note_flow(event, queue.counts);
   } else if (histories_ == Histories::kOfAll && event.gauges.leader != NodeNumber{}) {
     new_leaders_.push_back({event.record, event.gauges.leader});
   }

@@ -17,6 +17,17 @@ TEST_F(QueueProxyTest, MessagesAreConfirmedAndDeliveredWhereverTheClientsAre) {
   EXPECT_EQ(delivered(3), (std::vector<std::string>{"a", "b"}));
 }
 
+TEST_F(QueueProxyTest, ALengthIsUnknownUntilTheLeaderHasReportedIt) {
+  publish(1, "a");
+  run();
+  EXPECT_EQ(node(2).queue->report().gauges.leader, number(1));
+  EXPECT_TRUE(node(2).queue->report().gauges.restoring);
+  EXPECT_FALSE(node(1).queue->report().gauges.restoring);
+  run();
+  EXPECT_FALSE(node(2).queue->report().gauges.restoring);
+  EXPECT_EQ(node(2).queue->report().gauges.messages_ready, 1U);
+}
+
 TEST_F(QueueProxyTest, ConsumersKeepMessagesThatTheNewLeaderHadPagedOut) {
   constexpr std::uint32_t kCount = 4 * kChunkTargetMessages;
   node(2).journal.set_window(1000);

@@ -81,6 +81,17 @@ TEST_F(StatsTablesTest, WhatChannelsHaveDoneStaysInTheSums) {
   EXPECT_EQ(tables_.channel_count(), 0u);
 }
 
+TEST_F(StatsTablesTest, TheFirstCountersAfterARestartAreNoTraffic) {
+  QueueUpdate update = holding(0);
+  update.gauges.leader = NodeNumber{2};
+  for (const std::uint64_t count : {0U, 5000U, 5003U}) {
+    update.gauges.restoring = count == 0;
+    update.counters.publish = count;
+    tell(update);
+  }
+  EXPECT_EQ(tables_.take_flows()[kQueue].counts[kPublish], 3u);
+}
+
 TEST_F(StatsTablesTest, AChannelIsFoundByItsName) {
   open();
   tell(ChannelOpened{kChannel});
