@@ -142,6 +142,7 @@ def history():
         noticed_at = 1000 * time.time()
         until("samples of the new leader", lambda: points(second, "safe")[-1][0] > noticed_at, 0.2)
         in_outage = points(second, "safe")[-1][0]
+        until("all nodes to have sampled that time", lambda: points(second, "safe")[-1][0] > in_outage + 4000, 0.2)
         expect(rows(second, "history", "node", first.name)[0]["mem_used"] > 0, True)
         first.restart()
         until("new samples", lambda: points(first, "plain")[-1][0] > in_outage, 0.2)
