@@ -17,6 +17,14 @@ os::SystemOptions draw_system(Dice& dice) {
   return options;
 }
 
+// A comparison allows each operation one second. Other clients would use that up with the smallest
+// window, or if a starved thread lost the processor for every third message of a link.
+void avoid_overload(os::SystemOptions& options) {
+  options.network.window = std::max<std::size_t>(options.network.window, 256 << 10);
+  if (options.scheduling.starved_percent == 0) return;
+  options.scheduling.preemption_percent = std::min(options.scheduling.preemption_percent, 5U);
+}
+
 // With small files and windows, a few hundred messages reach what otherwise takes millions.
 StorageOptions draw_storage(Dice& dice) {
   StorageOptions options;
@@ -92,8 +100,7 @@ Plan::Plan(std::uint64_t seed) {
   nodes = pick<std::size_t>(dice, {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5});
   begins_alone = nodes == 1 ? !dice.one_in(4) : !is_calm && dice.one_in(10);
   system = draw_system(dice);
-  // With the smallest window, one client's backlog delays the comparisons for more than a second.
-  if (is_calm) system.network.window = std::max<std::size_t>(system.network.window, 256 << 10);
+  if (is_calm) avoid_overload(system);
   storage = draw_storage(dice);
   duration = pick<Time>(dice, {5s, 15s, 30s});
   longest_fault = pick<Time>(dice, {3s, 8s, 8s, 15s, 15s, 15s, 30s, 70s});
