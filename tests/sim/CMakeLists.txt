@@ -23,7 +23,6 @@ target_link_libraries(coney_sim_system PUBLIC coney_options boost_context)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS cluster/*.cc)
 add_library(coney_sim_cluster STATIC ${sources})
 coney_in_batches(coney_sim_cluster)
-coney_compiled_plainly(coney_sim_cluster)
 target_link_libraries(coney_sim_cluster PUBLIC coney_sim_system coney_client coney_management coney_cli)
 
 add_executable(coney-sim main.cc)

@@ -5,6 +5,7 @@
 #include "tests/sim/cluster/checks/audit.h"
 #include "tests/sim/cluster/checks/probes.h"
 #include "tests/sim/cluster/consumer.h"
+#include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
 
 namespace coney::sim::cluster {
@@ -69,6 +70,22 @@ void check_count(const World& world, const Queue& queue, Count& count) {
           count.own, count.with_sources, distinct);
 }
 
+// The consumers have emptied most queues, but copies and new leaders are to meet messages that are
+// paged out. That takes more than the window, and more than the megabyte that a queue reads ahead.
+void add_backlogs(World& world, Node& node) {
+  if (world.plan.storage.queue_window > (256 << 10)) return;
+  for (Queue& queue : world.queues) {
+    if (!queue.settings.is_replicated() || queue.is_target || world.may_be_gone(queue) ||
+        !queue.name.starts_with("q"))
+      continue;
+    world.attempt(node, [&](Client& client) {
+      Publisher publisher(world, client);
+      for (int n = 0; n != 80; ++n) publisher.publish(route_to(queue), {.size = 30'000});
+      publisher.await_confirms();
+    });
+  }
+}
+
 // No consumer can have seen these, so a quorum queue must deliver them without the flag.
 void add_fresh_messages(World& world, Node& node) {
   sleep(100ms);  // The nodes may not have noticed yet that the last clients have gone.
@@ -95,7 +112,11 @@ void make_room_in_targets(World& world, Dice& dice) {
 // Dead letters, retries and delayed messages come after a while, at the latest after 33 seconds.
 void check_messages(World& world, Dice& dice) {
   const bool changes_leaders = world.disturbances != 0 && world.nodes.size() > 1;
-  if (changes_leaders) add_fresh_messages(world, world.any_node(dice));
+  if (changes_leaders) {
+    Node& node = world.any_node(dice);
+    add_fresh_messages(world, node);
+    add_backlogs(world, node);
+  }
   std::map<const Queue*, Count> counts = count_messages(world, dice);
   if (changes_leaders) change_leaders(world, dice);
   make_room_in_targets(world, dice);

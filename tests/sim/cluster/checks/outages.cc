@@ -37,7 +37,16 @@ void await_start(const Node& node) {
   if (!becomes_true(20s, is_up, 1ms)) violate(9, "{} does not come up", node.name());
 }
 
-// No command without --force may take a queue's running majority, even if a node restarts before
+void kill_and_start(World& world, const std::vector<Node*>& nodes) {
+  for (Node* node : nodes) {
+    const Claim claim(world, *node);
+    note("kills {}", node->name());
+    node->kill();
+  }
+  for (const Node* node : nodes) await_start(*node);
+}
+
+// No command without --force may take a queue's running majority, even if nodes restart before
 // the change is complete.
 void change_replicas(World& world, Dice& dice) {
   std::vector<const Activity*> urn;
@@ -47,14 +56,12 @@ void change_replicas(World& world, Dice& dice) {
   }
   for (std::uint64_t n = dice.between(1, 6); n != 0; --n) {
     pick(dice, urn)->run(world, dice);
-    Node* const node = dice.one_in(2) ? unclaimed_node(world, dice) : nullptr;
-    if (!node) continue;
-    {
-      const Claim claim(world, *node);
-      note("kills {}", node->name());
-      node->kill();
+    const unsigned percent = pick(dice, {0U, 40U, 100U});
+    std::vector<Node*> killed;
+    for (Node& node : world.nodes) {
+      if (!node.is_claimed && dice.percent(percent)) killed.push_back(&node);
     }
-    await_start(*node);
+    kill_and_start(world, killed);
   }
 }
 
@@ -89,6 +96,26 @@ void probe_with_nodes_down(World& world, Dice& dice) {
   probe_all(world, queues);
 }
 
+// The first start shows how long a start takes, so that SIGTERM can hit any part of a later one.
+void restart_with_interruptions(Node& node, Dice& dice) {
+  const auto restart = [&node] {
+    note("restarts {}", node.name());
+    node.stop();
+    node.start();
+  };
+  restart();
+  const Time began = now();
+  await_start(node);
+  const Time duration = now() - began;
+  if (dice.one_in(2)) return;
+  restart();
+  for (std::uint64_t n = dice.between(1, 4); n != 0; --n) {
+    sleep(os::draw(dice, 0s, duration));
+    restart();
+  }
+  await_start(node);
+}
+
 // A node that says that it has started serves every queue at once, also that of a distant node.
 void probe_after_restarts(World& world, Dice& dice) {
   for (Node& node : world.nodes) declare_another_queue(world, dice, node, QueueType::kClassic);
@@ -100,20 +127,18 @@ void probe_after_restarts(World& world, Dice& dice) {
     // With the smallest window a distant link would carry a backlog for many seconds.
     const Time distant = world.plan.system.network.window > (8 << 10) ? 100ms : delay;
     const Time usual = std::exchange(delay, pick<Time>(dice, {delay, distant}));
-    do {
-      note("restarts {}", node.name());
-      node.stop();
-      node.start();
-    } while (dice.one_in(3) && !becomes_true(
-                                   os::draw(dice, 0s, 600ms), [&] { return node.is_up(); }, 1ms));
-    await_start(node);
+    restart_with_interruptions(node, dice);
     if (node.has_used_detour())
       sleep(3s);  // The change to the direct link nacks what is under way.
     // A queue with two replicas has lost its majority in an earlier restart, and may still elect.
     const auto is_elsewhere = [&](const QueueRow& row) {
       return !row.members.contains(node.name()) && row.members.size() != 2;
     };
-    probe_through(world, node, queues_where(world, listing, is_elsewhere));
+    Queues queues = queues_where(world, listing, is_elsewhere);
+    // A replicated queue lets its publisher wait, and the later probes would not come at once.
+    std::ranges::stable_sort(queues, {},
+                             [](const Queue* queue) { return queue->settings.is_replicated(); });
+    probe_through(world, node, queues);
     delay = usual;
     sleep(1s);
   }
