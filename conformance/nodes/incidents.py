@@ -130,6 +130,12 @@ def points(node, queue):
     return found[next((n for n, point in enumerate(found) if point[2] == 3), len(found)):]
 
 
+def await_next_sample(node, queue):
+    """Each node samples at its own moment. Afterwards all nodes have the point that is the newest now."""
+    end = points(node, queue)[-1][1]
+    until("the next sample", lambda: points(node, queue)[-1][1] > end + 4000, 0.2)
+
+
 @check("history survives a crash, has a gap for a queue that was down, and marks what happened")
 def history():
     with cluster_of(3) as (first, second, _):
@@ -137,12 +143,13 @@ def history():
             declare(first, name, arguments)
             publish(first, name, b"1", b"2", b"3")
         until("samples", lambda: points(first, "plain") and points(first, "safe"), 0.2)
+        await_next_sample(first, "safe")
         first.crash()
         until("the outage", lambda: ask(second, "coney/history/vhosts/%2F")["points"][-1][-1] > 0, 0.2)
         noticed_at = 1000 * time.time()
         until("samples of the new leader", lambda: points(second, "safe")[-1][0] > noticed_at, 0.2)
         in_outage = points(second, "safe")[-1][0]
-        until("all nodes to have sampled that time", lambda: points(second, "safe")[-1][0] > in_outage + 4000, 0.2)
+        await_next_sample(second, "safe")
         expect(rows(second, "history", "node", first.name)[0]["mem_used"] > 0, True)
         first.restart()
         until("new samples", lambda: points(first, "plain")[-1][0] > in_outage, 0.2)
