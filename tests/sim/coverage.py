@@ -43,7 +43,8 @@ def main() -> int:
     files = json.loads(llvm_cov(profile, "export", "-summary-only"))["data"][0]["files"]
     percentages = []
     for folder in FOLDERS:
-        lines = [each["summary"]["lines"] for each in files if Path(each["filename"]).parent.name == folder]
+        path = ROOT / "broker" / folder
+        lines = [each["summary"]["lines"] for each in files if Path(each["filename"]).is_relative_to(path)]
         covered, count = (sum(each[key] for each in lines) for key in ("covered", "count"))
         percentages.append(100 * covered / count)
         print(f"broker/{folder:<12} {covered:>5} of {count:>5} lines  {percentages[-1]:.1f} %")
