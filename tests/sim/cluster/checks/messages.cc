@@ -11,23 +11,6 @@
 namespace coney::sim::cluster {
 namespace {
 
-// A queue that can be read now has never been deleted, whatever was tried.
-void drain(World& world, Node& node, Queue& queue) try {
-  trace(Verbosity::kMessages, "drains {} at {}", queue.name, node.name());
-  Client client(node);
-  Consumer consumer(world, client, queue, {.prefetch = 50});
-  queue.may_vanish = false;
-  while (client.serve(now() + 300ms, [&] { return consumer.unsettled() != 0; })) {
-    client.serve(now());
-    consumer.ack_all();
-  }
-  client.close();
-} catch (const Closed& closed) {
-  if (closed.code == 404 && world.may_be_gone(queue)) return void(queue.was_not_found = true);
-  violate(closed.code == 404 ? 4 : 7, "{} cannot be read at {}: {} {}", queue.name, node.name(),
-          closed.code, closed.text);
-}
-
 // The lengths that a node shows for a queue, and the deliveries so far.
 struct Count {
   std::int64_t own = 0;
@@ -55,17 +38,47 @@ std::map<const Queue*, Count> count_messages(World& world, Dice& dice) {
   return counts;
 }
 
-void check_count(const World& world, const Queue& queue, Count& count) {
-  if (queue.is_stream() || world.may_be_gone(queue)) return;
-  std::int64_t deliveries = 0, distinct = 0;
-  for (const auto& [id, copy] : queue.copies) {
-    const unsigned drained = copy.deliveries - count.copies[id].deliveries;
-    deliveries += drained;
-    distinct += drained != 0 && !world.ledger[id].is_relayed ? 1 : 0;
-  }
+// Whether the queue has delivered fewer messages than it showed, and cannot have dropped the rest.
+bool owes_messages(const World& world, const Queue& queue, Count& count) {
   const bool may_drop =
       queue.may_drop || !queue.targets().empty() || world.ledger.has_expiring_messages();
-  if (distinct <= count.with_sources && (may_drop || deliveries >= count.own)) return;
+  if (may_drop || queue.is_stream()) return false;
+  std::int64_t deliveries = 0;
+  for (const auto& [id, copy] : queue.copies) {
+    deliveries += copy.deliveries - count.copies[id].deliveries;
+  }
+  return deliveries < count.own;
+}
+
+// A queue that can be read now has never been deleted, whatever was tried.
+void drain(World& world, Node& node, Queue& queue, Count& count) try {
+  trace(Verbosity::kMessages, "drains {} at {}", queue.name, node.name());
+  Client client(node);
+  Consumer consumer(world, client, queue, {.prefetch = 50});
+  queue.may_vanish = false;
+  const auto delivers_within = [&](Time time) {
+    return client.serve(now() + time, [&] { return consumer.unsettled() != 0; });
+  };
+  // A slow thread or disk can hold up a backlog, so the messages that were counted get more time.
+  while (delivers_within(300ms) || (owes_messages(world, queue, count) && delivers_within(3s))) {
+    client.serve(now());
+    consumer.ack_all();
+  }
+  client.close();
+} catch (const Closed& closed) {
+  if (closed.code == 404 && world.may_be_gone(queue)) return void(queue.was_not_found = true);
+  violate(closed.code == 404 ? 4 : 7, "{} cannot be read at {}: {} {}", queue.name, node.name(),
+          closed.code, closed.text);
+}
+
+void check_count(const World& world, const Queue& queue, Count& count) {
+  if (queue.is_stream() || world.may_be_gone(queue)) return;
+  std::int64_t distinct = 0;
+  for (const auto& [id, copy] : queue.copies) {
+    const bool was_drained = copy.deliveries != count.copies[id].deliveries;
+    distinct += was_drained && !world.ledger[id].is_relayed ? 1 : 0;
+  }
+  if (distinct <= count.with_sources && !owes_messages(world, queue, count)) return;
   violate(9, "{} was shown with {} messages, {} with its sources, but had {}", queue.name,
           count.own, count.with_sources, distinct);
 }
@@ -122,7 +135,7 @@ void check_messages(World& world, Dice& dice) {
   make_room_in_targets(world, dice);
   const auto drain_all = [&] {
     for (Queue& queue : world.queues) {
-      if (!queue.is_deleted) drain(world, world.any_node(dice), queue);
+      if (!queue.is_deleted) drain(world, world.any_node(dice), queue, counts[&queue]);
     }
     return !world.ledger.misses_messages();
   };
