@@ -91,6 +91,8 @@ void add_backlogs(World& world, Node& node) {
     if (!queue.settings.is_replicated() || queue.is_target || world.may_be_gone(queue) ||
         !queue.name.starts_with("q"))
       continue;
+    // Over the slowest links, its dead letters would be on their way during both counts.
+    if (!queue.targets().empty() && world.plan.system.network.window < (256 << 10)) continue;
     world.attempt(node, [&](Client& client) {
       Publisher publisher(world, client);
       for (int n = 0; n != 80; ++n) publisher.publish(route_to(queue), {.size = 30'000});
