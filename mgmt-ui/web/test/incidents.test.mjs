@@ -145,7 +145,9 @@ clusterTest('Now knows on first opening that a queue has been growing, and mutes
   await declare(first, 'invoices');
   await declare(first, 'reports', {});
   await publish(first, 'invoices', 300);
-  await second.halt();
+  // A node creates its history file on first use.
+  await until('a sample', async () => (await second.api('GET', '/coney/history/queues/%2F/invoices')).points.length > 0);
+await second.halt();
   writePast(second, 'invoices', Array.from({ length: 12 }, (_, minute) => 25 * (minute + 1)));
   await second.run();
   await until('the statistics', async () => (await second.api('GET', '/queues/%2F/invoices')).messages_ready === 300);
