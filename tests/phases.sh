@@ -209,6 +209,7 @@ phase_simulator-long() {
   build/release/bin/coney-sim --rules --seeds 100000
   use gate coney-sim
   tests/sim/known_faults/find.py --compile
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --twice
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 300
 }
 

@@ -211,9 +211,21 @@ static int* own_role(struct coney_engine* engine) {
   return NULL;
 }
 
+// Whether a vote has come after this member found a leader. libraft would read the candidate's
+// `in_pre_vote` from a union that now holds a pointer. Depending on that address, it would adopt
+// the term that the pre-vote had only proposed.
+static bool is_late_vote(const struct raft* raft, const struct coney_engine_message* message) {
+  return message->kind == kEngineVoteResult && raft->state == RAFT_FOLLOWER &&
+         raft->follower_state.current_leader.address != NULL;
+}
+
 int coney_engine_receive(struct coney_engine* engine, uint64_t now,
                          const struct coney_engine_message* message,
                          const struct coney_engine_entry* entries) {
+  if (is_late_vote(&engine->raft, message)) {
+    engine->update.flags = 0;
+    return 0;
+  }
   const unsigned count = message->kind == kEngineAppend ? message->entries : 0;
   struct raft_entry* made;
   if (make_entries(entries, count, &made) != 0) return RAFT_NOMEM;

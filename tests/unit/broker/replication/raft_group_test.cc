@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <deque>
+
 namespace coney {
 namespace {
 
@@ -348,6 +350,31 @@ TEST(MemberOfThree, RefusesLateEntriesFromTheBeginningAndNamesItsTerm) {
   EXPECT_NE(answers[0].rejected, 0U);
   EXPECT_EQ(answers[0].index, 0U);
   EXPECT_EQ(answers[0].term, 5U);
+}
+
+// libraft's reaction depends on one byte of a heap address, so many followers exist at once.
+TEST(MemberOfThree, KeepsItsLeaderWhenAPreVoteIsAnsweredLate) {
+  RaftMessage heartbeat{};
+  heartbeat.kind = kEngineAppend;
+  heartbeat.from = MemberId{1};
+  heartbeat.term = 4;
+  RaftMessage answer{};
+  answer.kind = kEngineVoteResult;
+  answer.version = 2;
+  answer.from = MemberId{3};
+  answer.term = 5;
+  answer.pre_vote = true;
+  Words words;
+  std::deque<RaftGroup> followers;
+  for (int n = 0; n != 4096; ++n) {
+    RaftGroup& follower = followers.emplace_back(
+        MemberId{2}, RaftOptions(), words,
+        bootstrap_group({{MemberId{1}, true}, {MemberId{2}, true}, {MemberId{3}, true}}), 0);
+    follower.receive(heartbeat, 1);
+    follower.receive(answer, 2);
+    ASSERT_EQ(follower.term(), 4U) << "follower " << n;
+    ASSERT_EQ(follower.leader(), MemberId{1});
+  }
 }
 
 }  // namespace
