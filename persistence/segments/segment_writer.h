@@ -78,6 +78,10 @@ class SegmentWriter {
  private:
   using Clock = std::chrono::steady_clock;
   using FilePtr = std::shared_ptr<SegmentFile>;
+  // An order by address would make the writer's actions differ between two runs of one seed.
+  struct ByNumber {
+    bool operator()(const FilePtr& a, const FilePtr& b) const { return a->number() < b->number(); }
+  };
 
   void run();
   void handle(WriterWork work);
@@ -126,13 +130,13 @@ class SegmentWriter {
 
   // The thread's own.
   std::unique_ptr<OpenSegment> active_;
-  std::vector<std::unique_ptr<OpenSegment>> closing_;  // full, or a write to it failed
-  std::map<FilePtr, SegmentDirectory> given_up_;       // their sync failed
-  std::vector<FilePtr> changed_;                       // to be considered
-  std::set<FilePtr> postponed_;                        // to be considered again later
-  std::set<FilePtr> removed_;                          // but not yet for good
-  std::vector<FilePtr> candidates_;                    // to be offered
-  std::set<FilePtr> offers_;                           // that the sink has
+  std::vector<std::unique_ptr<OpenSegment>> closing_;       // full, or a write to it failed
+  std::map<FilePtr, SegmentDirectory, ByNumber> given_up_;  // their sync failed
+  std::vector<FilePtr> changed_;                            // to be considered
+  std::set<FilePtr, ByNumber> postponed_;                   // to be considered again later
+  std::set<FilePtr, ByNumber> removed_;                     // but not yet for good
+  std::vector<FilePtr> candidates_;                         // to be offered
+  std::set<FilePtr> offers_;                                // that the sink has
   std::optional<Clock::time_point> retry_at_;
   std::thread thread_;
 };
