@@ -207,7 +207,8 @@ phase_simulator-long() {
   use release coney-sim
   build/release/bin/coney-sim --from "$CONEY_SEED" --seeds 2000
   build/release/bin/coney-sim --rules --seeds 100000
-  use gate coney-sim
+  use gate coney-sim coney_storage_model_tests
+  CONEY_STEPS=1000000 ctest_label gate simulator
   tests/sim/known_faults/find.py --compile
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --twice
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 300

@@ -207,6 +207,7 @@ class Recovering {
         recovery_.lost.emplace(id, std::move(queue));
       }
     }
+    if (failure_) return *failure_;
     if (repair_) {
       if (auto saved = save_lost_queues(files_, paths_, recovery_.lost); !saved) {
         return saved.error();
@@ -252,6 +253,19 @@ class Recovering {
       read_positions(chunk.ref, positions);
       for (QueuePosition position : positions) building.rewritten.add({position, position});
     }
+  }
+
+  // Whether another chunk keeps a message that this chunk leaves out. An ordinary copy also has no
+  // marks if the transient messages had left before it was made, but it replaces nothing.
+  bool was_rewritten(const StoredChunk& stored, const Building& building) {
+    if (stored.left_out == 0 || !building.rewritten.intersects(stored.positions)) return false;
+    const auto chunk = read_chunk(stored.ref);
+    if (!chunk) return false;
+    ChunkEntry entry;
+    for (ChunkReader reader = chunk->read(); reader.next(entry);) {
+      if (entry.left_out && building.rewritten.contains(entry.position)) return true;
+    }
+    return false;
   }
 
   // Of chunks that overlap (copies that a crash has left) those that cannot be read would only hide
@@ -339,7 +353,7 @@ class Recovering {
   // replica's chunk with holes, because its leader may name their positions again.
   void take_chunk(const StoredChunk& stored, Building& building, PositionSet& covered,
                   RecoveredQueue& queue, bool is_replicated) {
-    const bool copy = covered.intersects(stored.positions);
+    const bool copy = is_between(queue, stored.positions.first);
     const bool touched = building.gone.intersects(stored.positions);
     RecoveredChunk chunk{
         stored.ref, stored.positions, stored.count - stored.left_out, stored.count, {}};
@@ -349,8 +363,7 @@ class Recovering {
     std::vector<QueuePosition> positions;
     // A chunk that cannot be read is left as it is: what is wrong is said when it is needed.
     const bool is_sparse = is_replicated && has_holes(stored);
-    const bool is_replaced =
-        stored.left_out != 0 && building.rewritten.intersects(stored.positions);
+    const bool is_replaced = was_rewritten(stored, building);
     if ((copy || touched || is_sparse || is_replaced) && read_positions(stored.ref, positions)) {
       chunk.count = 0;
       for (QueuePosition position : positions) {
@@ -360,18 +373,20 @@ class Recovering {
         add(chunk.lives, position);
       }
       if (chunk.count == 0) return leave_behind(stored, queue);
-      if (copy && is_between(queue, chunk.lives)) {
-        // Its rest stands between what others have: as if it were in the log.
+      if (is_replaced || is_between(queue, chunk.lives.front().first)) {
+        // Its rest may stand between what others have: as if it were in the log.
         take_as_messages(stored, chunk.lives, building);
         return leave_behind(stored, queue);
       }
       chunk.positions = {chunk.lives.front().first, chunk.lives.back().last};
       if (chunk.count == stored.count - stored.left_out && !is_sparse) chunk.lives.clear();
+    } else if (copy) {
+      // drop_unreadable_copies() could read it. Taken as it is, it would overlap the last chunk.
+      failure_ = {StorageErrorCode::kIo,
+                  stored.ref.file->path().string() + ": a chunk could not be read a second time"};
     }
-    for (const PositionRange& range :
-         chunk.lives.empty() ? std::vector{chunk.positions} : chunk.lives) {
-      covered.add(range);
-    }
+    // Holes are covered too, because their messages had left when the chunk was written.
+    covered.add(chunk.positions);
     queue.chunks.push_back(std::move(chunk));
   }
 
@@ -415,8 +430,8 @@ class Recovering {
   }
 
   // Chunks come by first position: whatever does not lie behind the last one is between.
-  static bool is_between(const RecoveredQueue& queue, const std::vector<PositionRange>& lives) {
-    return !queue.chunks.empty() && lives.front().first <= queue.chunks.back().positions.last;
+  static bool is_between(const RecoveredQueue& queue, QueuePosition position) {
+    return !queue.chunks.empty() && position <= queue.chunks.back().positions.last;
   }
 
   void take_as_messages(const StoredChunk& stored, const std::vector<PositionRange>& lives,
@@ -457,6 +472,7 @@ class Recovering {
   const LogFileNumber member_since_;
   Queues queues_;
   Recovery recovery_;
+  std::optional<StorageError> failure_;
 };
 
 }  // namespace

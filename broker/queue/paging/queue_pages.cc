@@ -636,6 +636,7 @@ std::vector<CountedRange> QueuePages::counts() {
 }
 
 void QueuePages::restore(RecoveredChunk chunk, QueuePosition delivered) {
+  assert(at_or_behind(chunk.positions.first) == chunks_.end());
   delivered_ = delivered;
   const std::uint64_t bytes = std::uint64_t{chunk.place.length} * chunk.count / chunk.written;
   Page page{ChunkNumber{++last_number_}, QueueChunk(std::move(chunk.place)), chunk.positions,

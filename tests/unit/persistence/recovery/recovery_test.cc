@@ -3,7 +3,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <random>
+#include <set>
+
+#include "persistence/recovery/position_set.h"
 #include "persistence/segments/segment_format.h"
+#include "tests/support/seed.h"
 #include "tests/unit/persistence/log/log_fixture.h"
 #include "tests/unit/persistence/segments/segment_fixture.h"
 
@@ -273,6 +278,89 @@ TEST_F(Recovering, ACopyThatLeavesNothingOutTakesThePlaceOfTheOlderChunk) {
   EXPECT_EQ(queue.count(), 8u);
 }
 
+// One chunk of a queue, which is copied several times while its messages leave.
+struct CopiedChunk {
+  static constexpr QueuePosition kEnd = 16;
+
+  CopiedChunk(StoredQueueId id, std::mt19937_64& random) : queue(id) {
+    for (QueuePosition at = 0; at != kEnd; ++at) {
+      live.insert(at);
+      if (random() % 3 == 0) transient.insert(at);
+    }
+  }
+  std::shared_ptr<const Chunk> write(const std::set<QueuePosition>& positions) const {
+    ChunkBuilder builder;
+    for (const QueuePosition at : positions)
+      builder.add(at, true, {}, "", "x", transient.contains(at));
+    return std::make_shared<const Chunk>(builder.finish(queue, SegmentStream::kDurable));
+  }
+
+  StoredQueueId queue;
+  std::set<QueuePosition> live, transient;
+};
+
+bool is_around(const RecoveredChunk& chunk, QueuePosition position) {
+  return chunk.positions.first <= position && position <= chunk.positions.last;
+}
+
+bool has(const RecoveredChunk& chunk, QueuePosition position) {
+  PositionSet lives;
+  for (const PositionRange& range : chunk.lives) lives.add(range);
+  return chunk.lives.empty() ? is_around(chunk, position) : lives.contains(position);
+}
+
+void expect_in_order_and_whole(const RecoveredQueue& found, const CopiedChunk& history) {
+  for (std::size_t n = 1; n < found.chunks.size(); ++n) {
+    EXPECT_LT(found.chunks[n - 1].positions.last, found.chunks[n].positions.first);
+  }
+  for (QueuePosition at = 0; at != CopiedChunk::kEnd; ++at) {
+    const bool is_message =
+        std::ranges::count(found.messages, at, &RecoveredMessage::position) != 0;
+    bool is_in_chunk = false;
+    for (const RecoveredChunk& chunk : found.chunks) {
+      EXPECT_FALSE(is_message && is_around(chunk, at)) << at;
+      is_in_chunk = is_in_chunk || has(chunk, at);
+    }
+    // A message that is only in memory would not survive the next crash.
+    EXPECT_TRUE(is_in_chunk || !history.live.contains(at) || history.transient.contains(at)) << at;
+  }
+}
+
+TEST_F(Recovering, CopiesOfAChunkComeInOrderWhicheverSettlementsTheLogHasLost) {
+  std::mt19937_64 random(test::seed_of_this_run());
+  std::vector<CopiedChunk> histories;
+  std::vector<StoredQueueId> known;
+  std::vector<std::shared_ptr<const Chunk>> chunks;
+  LogBatch batch;
+  for (std::uint64_t id = 1; id != 1000; ++id) {
+    CopiedChunk& history = histories.emplace_back(known.emplace_back(StoredQueueId{id}), random);
+    const auto settle = [&](QueuePosition at) {
+      history.live.erase(at);
+      if (random() % 4 == 0) batch.settle(history.queue, at);
+    };
+    if (random() % 3 ==
+        0) {  // The chunk is written around an older chunk whose messages have left.
+      chunks.push_back(history.write({6, 7}));
+      settle(6);
+      settle(7);
+    }
+    for (int copy = 0; copy != 3 && !history.live.empty(); ++copy) {
+      if (random() % 4 == 0) history.transient.clear();  // The queue gets replicas.
+      chunks.push_back(history.write(history.live));
+      for (int n = 0; n != 10; ++n) settle(random() % CopiedChunk::kEnd);
+    }
+  }
+  store(chunks);
+  log(batch);
+  const auto recovery =
+      recover(disk_, DataDirectoryPaths("/data"), {known, StoredQueueId{1000}}, nullptr);
+  ASSERT_TRUE(recovery);
+  for (const CopiedChunk& history : histories) {
+    expect_in_order_and_whole(recovery->queues.at(history.queue), history);
+    ASSERT_FALSE(HasFailure()) << "queue " << static_cast<std::uint64_t>(history.queue);
+  }
+}
+
 // A crash while it was being moved.
 TEST_F(Recovering, OfTwoCopiesOfAChunkTheOneThatCanBeReadIsTaken) {
   const auto chunk = test_chunk(kQueue, 10);
@@ -290,6 +378,19 @@ TEST_F(Recovering, OfTwoCopiesOfAChunkTheOneThatCanBeReadIsTaken) {
     EXPECT_EQ(queue.chunks[0].place.offset, SegmentHeader::kBytes + (1 - damaged) * length);
     EXPECT_EQ(queue.count(), 10u);
     EXPECT_THAT(queue.left_behind, SizeIs(1));
+  }
+}
+
+TEST_F(Recovering, AReadThatFailsOnceNeverYieldsBothCopiesOfAChunk) {
+  const auto chunk = test_chunk(kQueue, 10);
+  store({chunk, chunk});
+  const StoredQueueId known[] = {kQueue};
+  for (std::uint64_t n = 0; disk_.faults() == n; ++n) {
+    disk_.fail_once(disk_.operations() + n, FaultFileSystem::Fault::kIo);
+    const auto recovery =
+        recover(disk_, DataDirectoryPaths("/data"), {known, kNext}, nullptr, false);
+    if (!recovery || !recovery->segments.report.errors.empty()) continue;  // The error is reported.
+    EXPECT_EQ(recovery->queues.at(kQueue).count(), 10u) << n;
   }
 }
 
