@@ -19,8 +19,8 @@ struct ScannedFile {
   std::shared_ptr<SegmentFile> file;  // nullptr when it could not be read
   SegmentDirectory chunks;
   SegmentScanReport report;
-  bool was_open = false;  // when its process ended
-  std::optional<StorageError> not_kept;
+  bool was_open = false;                // when its process ended
+  std::optional<StorageError> failure;  // The node must not start.
 };
 
 // One file: reads it, reports, repairs.
@@ -49,8 +49,15 @@ class FileScan {
 
  private:
   ScannedFile fail(const StorageError& error) {
-    note(error);
+    error.code == StorageErrorCode::kOtherVersion ? note(error) : cannot_read(error);
     return std::move(result_);
+  }
+
+  // The file may be whole. If the node started without it, the next checkpoint would record its
+  // messages as settled.
+  void cannot_read(const StorageError& error) {
+    if (options_.repair) result_.failure = error;
+    note(error);
   }
 
   void note(StorageError error) { result_.report.errors.push_back(std::move(error)); }
@@ -69,7 +76,7 @@ class FileScan {
       }
     }
     if (contents.unreadable) {
-      note({StorageErrorCode::kIo, path_.string() + " is partly unreadable"});
+      cannot_read({StorageErrorCode::kIo, path_.string() + " is partly unreadable"});
     }
     for (const DirectoryEntry& entry : contents.chunks) {
       ++report.chunks;
@@ -95,7 +102,7 @@ class FileScan {
     if (contents.chunks.empty()) return;  // the store removes it
     result_.was_open = true;
     if (auto kept = keep(file, contents); !kept) {
-      result_.not_kept = kept.error();
+      result_.failure = kept.error();
     } else if (auto closed = close(file, contents); !closed) {
       note(closed.error());
     }
@@ -190,7 +197,7 @@ StorageResult<SegmentScan> scan_segments(FileSystem& files, const DataDirectoryP
   SegmentScan scan;
   bool names_are_new = false;
   for (ScannedFile& one : results) {
-    if (one.not_kept) return *one.not_kept;
+    if (one.failure) return *one.failure;
     names_are_new = names_are_new || one.was_open;
     add(scan, std::move(one));
   }

@@ -50,9 +50,10 @@ struct SegmentScanOptions {
   bool repair = true;
 };
 
-// Before the store is opened. Files that cannot be read at all are in report.errors and stay where
-// they are. With repair, all chunks that are given are on the disk: a file that was still open when
-// its process ended may have failed to sync. Errors: segments/ cannot be listed, kIo.
+// Before the store is opened. With repair, all chunks that are given are on the disk: a file that
+// was still open when its process ended may have failed to sync. A file that cannot be opened or
+// read fails the scan; without repair it is only listed in report.errors. Other errors: segments/
+// cannot be listed, kIo.
 StorageResult<SegmentScan> scan_segments(FileSystem& files, const DataDirectoryPaths& paths,
                                          SegmentScanOptions options = {});
 

@@ -381,15 +381,14 @@ TEST_F(Recovering, OfTwoCopiesOfAChunkTheOneThatCanBeReadIsTaken) {
   }
 }
 
-TEST_F(Recovering, AReadThatFailsOnceNeverYieldsBothCopiesOfAChunk) {
+TEST_F(Recovering, AFailedReadStopsTheStartOrLosesAndRepeatsNothing) {
   const auto chunk = test_chunk(kQueue, 10);
   store({chunk, chunk});
   const StoredQueueId known[] = {kQueue};
   for (std::uint64_t n = 0; disk_.faults() == n; ++n) {
     disk_.fail_once(disk_.operations() + n, FaultFileSystem::Fault::kIo);
-    const auto recovery =
-        recover(disk_, DataDirectoryPaths("/data"), {known, kNext}, nullptr, false);
-    if (!recovery || !recovery->segments.report.errors.empty()) continue;  // The error is reported.
+    const auto recovery = recover(disk_, DataDirectoryPaths("/data"), {known, kNext}, nullptr);
+    if (!recovery) continue;
     EXPECT_EQ(recovery->queues.at(kQueue).count(), 10u) << n;
   }
 }
