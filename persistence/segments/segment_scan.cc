@@ -49,7 +49,7 @@ class FileScan {
 
  private:
   ScannedFile fail(const StorageError& error) {
-    error.code == StorageErrorCode::kOtherVersion ? note(error) : cannot_read(error);
+    cannot_read(error);
     return std::move(result_);
   }
 

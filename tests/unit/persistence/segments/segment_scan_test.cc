@@ -261,10 +261,9 @@ TEST_F(SegmentScanTest, AnotherFormatIsLeftAlone) {
     header.version = static_cast<std::uint8_t>(version);
     header.encode(bytes.data());
     replace(path(), bytes);
-    const SegmentScan found = scan();
-    ASSERT_EQ(found.report.errors.size(), 1u);
-    EXPECT_EQ(found.report.errors[0].code, StorageErrorCode::kOtherVersion);
-    EXPECT_TRUE(found.files.empty());
+    const auto found = scan_segments(disk, kPaths, {});
+    ASSERT_FALSE(found);
+    EXPECT_EQ(found.error().code, StorageErrorCode::kOtherVersion);
     EXPECT_EQ(disk.content(path()), bytes);
   }
 }
