@@ -248,6 +248,16 @@ void visit_parts(auto& fields, Is<CopyPart> auto& one) {
 }
 
 void visit_parts(auto&, Is<DroppedNotice> auto&) {}
+void visit_parts(auto& fields, Is<RepairRequest> auto& one) {
+  fields(one.first);
+  fields(one.last);
+}
+void visit_parts(auto& fields, Is<RepairPart> auto& one) {
+  fields(one.request);
+  fields(one.messages);
+  fields(one.next);
+  fields(one.is_whole);
+}
 
 template <typename Message>
 std::optional<Message> decode(std::string_view bytes, const Payload& whole) {

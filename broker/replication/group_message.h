@@ -26,7 +26,18 @@ struct CopyPart {
 // The leader tells a node that its replica was removed from the group.
 struct DroppedNotice {};
 
-using GroupMessage =
-    std::variant<RaftMessage, ProxyMessage, LeaderMessage, CopyRequest, CopyPart, DroppedNotice>;
+// A replica that cannot read some messages of one lane requests them from the other replicas.
+struct RepairRequest {
+  QueuePosition first = 0, last = 0;
+};
+struct RepairPart {
+  RepairRequest request;
+  Payload messages;        // Encoded publish operations.
+  QueuePosition next = 0;  // The part covers the requested positions before this one.
+  bool is_whole = false;   // The part lacks only messages that have left the queue.
+};
+
+using GroupMessage = std::variant<RaftMessage, ProxyMessage, LeaderMessage, CopyRequest, CopyPart,
+                                  DroppedNotice, RepairRequest, RepairPart>;
 
 }  // namespace coney

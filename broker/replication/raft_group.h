@@ -168,6 +168,8 @@ class RaftGroup {
   const Members& members() const { return members_; }  // The committed membership.
   // Leader only: the last entry that a member is known to have.
   RaftIndex match(MemberId member) const;
+  // This member installs a snapshot or waits for one, so its state machine is incomplete.
+  bool needs_snapshot() const { return promise_.has_value(); }
   // The snapshot to install after RaftOutput::install.
   const Payload& state_to_install() const { return snapshot_.state; }
   RaftIndex state_index() const { return snapshot_.index; }

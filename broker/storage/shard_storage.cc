@@ -276,8 +276,11 @@ void ShardStorage::handle(CompactMail& mail) {
   leaving_.push_back({mail.compaction->file, mail.compaction});
 }
 
+// A move can join another move out of the same file until that one has asked for its sync.
 bool ShardStorage::begin_move(const std::shared_ptr<SegmentFile>& file) {
-  if (is_being_left(file)) return false;
+  for (const Leaving& leaving : leaving_) {
+    if (leaving.begun && leaving.file == file) return leaving.cookie == 0;
+  }
   leaving_.push_back({.file = file, .compaction = nullptr, .begun = true});
   return true;
 }

@@ -110,6 +110,8 @@ class StreamCore {
   // The first chunk that ends at the offset or behind it, the last one that begins in front of it.
   std::optional<ChunkPlace> chunk_at_or_behind(QueuePosition offset) const;
   std::optional<ChunkPlace> chunk_before(QueuePosition offset) const;
+  // REQUIRES: the stream has this chunk.
+  PositionRange positions_of(ChunkNumber number) { return find(number)->positions; }
 
   // ---- consumers ----
   // REQUIRES: no consumer with this key. It gets nothing before the first resume(). Returns the

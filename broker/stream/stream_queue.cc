@@ -218,8 +218,11 @@ void StreamQueue::chunk_written(QueueLevel, ChunkNumber number, StorageResult<Ch
 
 void StreamQueue::chunk_read(QueueLevel, ChunkNumber number,
                              StorageResult<std::shared_ptr<const Chunk>> chunk) {
-  storage_->read(number, std::move(chunk));
-  if (limits_.max_age) trim();
+  const auto take = [this, number](auto read) {
+    storage_->read(number, std::move(read));
+    if (limits_.max_age) trim();
+  };
+  chunk ? take(std::move(chunk)) : storage_->repair(number, chunk.error(), take);
 }
 
 void StreamQueue::retry_disk() {

@@ -85,6 +85,7 @@ class StreamQueue final : public Queue,
   void copy(const Payload& messages) override;
   void end_copy() override;
   void read_copy(const CopyRequest& request, CopyThen then) override;
+  void read_slice(const BrowseCall& call, BrowseThen then) override;
 
   bool admit(const ConsumerOptions& consumer) override;
   void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition offset,

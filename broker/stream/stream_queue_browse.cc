@@ -48,7 +48,7 @@ void StreamQueue::browse(const BrowseCall& call, BrowseThen then) {
   }
   const auto [first, last] = chunk->positions;
   slice.next = MessagePlace{0, call.backward ? first : last + 1};
-  slice.failed = chunk->lost;
+  slice.failed = slice.is_damaged = chunk->lost;
   slice.in_chunk = last - first + 1;
   if (chunk->lost) return then(std::move(slice));
   BrowsedChunk browsed{.view = storage_->view(chunk->number), .stream = true};

@@ -2,6 +2,7 @@
 
 #include "broker/log/log.h"
 #include "broker/message/stored_message.h"
+#include "broker/queue/replicated/slice_operations.h"
 #include "broker/queue/wire/call_coding.h"
 #include "broker/stream/stream_queue.h"
 
@@ -188,24 +189,24 @@ void StreamQueue::end_copy() {
 void StreamQueue::read_copy(const CopyRequest& request, CopyThen then) {
   const QueuePosition from = request.from;
   const auto chunk = core_.chunk_at_or_behind(from);
-  const auto read = [this, chunk, copy = request.copy, then = std::move(then)](BrowseSlice slice) {
+  const auto read = [this, chunk, copy = request.copy,
+                     then = std::move(then)](const BrowseSlice& slice) {
     if (slice.gone) return;
-    // Paging the chunk in finds out whether it is damaged.
-    if (slice.failed && !chunk->lost) return void(storage_->page(chunk->number));
+    // When the replica asks again, the chunk has been repaired or given up.
+    if (slice.failed && !chunk->lost) return storage_->rewrite(chunk->number);
     CopyPart part{.copy = copy, .messages = {}, .is_last = !slice.next};
     if (slice.next) part.next = slice.next->position;
-    std::uint64_t unreadable = 0;
-    if (slice.chunk) slice.messages = messages_of(*slice.chunk, unreadable);
-    OperationWriter messages;
-    for (const BrowsedMessage& each : slice.messages) {
-      const StoredMessage stored(*each.message);
-      messages.add(
-          PublishOperation{each.place.position, {}, each.facts, stored.prefix(), stored.data()});
-    }
+    OperationWriter messages = operations_of(slice);
     if (!messages.empty()) part.messages = messages.take();
     then(part);
   };
   browse({.from = MessagePlace{0, from}}, lifetime_.guard(read));
+}
+
+// Without the commit, the slice would lack the messages that were applied in this turn.
+void StreamQueue::read_slice(const BrowseCall& call, BrowseThen then) {
+  commit();
+  browse(call, std::move(then));
 }
 
 }  // namespace coney

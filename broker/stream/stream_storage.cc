@@ -10,7 +10,7 @@
 
 namespace coney {
 StreamStorage::StreamStorage(QueueJournal& journal, PageCache& pages, StreamCore& core, QueueId id,
-                             StoredQueueId stored_id, Durability durability, const Replica* replica)
+                             StoredQueueId stored_id, Durability durability, Replica* replica)
     : journal_(journal),
       pages_(pages),
       core_(core),
@@ -216,14 +216,34 @@ void StreamStorage::read(ChunkNumber number, StorageResult<std::shared_ptr<const
     });
     if (copy) journal_.write(lane(), number, copy);
   }
+  if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt) {
+    return give_up(number, chunk.error());
+  }
   if (!read.wanted) return;
   if (chunk) {
     keep_page(number, *stored, **chunk);
     core_.page_arrived(number);
-  } else if (chunk.error().code == StorageErrorCode::kCorrupt) {
-    give_up(number, chunk.error());
   } else {
     stored->chunk.fail();
+  }
+}
+
+void StreamStorage::repair(ChunkNumber number, const StorageError& error,
+                           QueueJournal::ChunkThen then) {
+  if (!replica_ || !find(number)) return then(error);
+  const auto keep = [this, number, then = std::move(then)](auto chunk) {
+    if (chunk) rewrite(number);
+    then(std::move(chunk));
+  };
+  replica_->repair(0, core_.positions_of(number), error, keep);
+}
+
+void StreamStorage::rewrite(ChunkNumber number) {
+  Stored* stored = find(number);
+  if (!stored || stored->chunk.is_moving()) return;
+  const ChunkRef& place = stored->chunk.place();
+  if (place && journal_.begin_move(place.file) && stored->chunk.leave(place.file)) {
+    journal_.read(lane(), number, place);
   }
 }
 
@@ -232,7 +252,7 @@ void StreamStorage::give_up(ChunkNumber number, const StorageError& error) {
   const std::uint64_t before = core_.count();
   core_.page_lost(number);
   find(number)->chunk.release();
-  report_lost(before - core_.count(), error);
+  if (core_.count() != before) report_lost(before - core_.count(), error);
 }
 
 void StreamStorage::report_lost(std::uint64_t messages, const StorageError& error) const {

@@ -28,7 +28,7 @@ class StreamStorage final : public DiskTenant {
  public:
   // `replica` is null if the stream is not replicated.
   StreamStorage(QueueJournal& journal, PageCache& pages, StreamCore& core, QueueId id,
-                StoredQueueId stored_id, Durability durability, const Replica* replica);
+                StoredQueueId stored_id, Durability durability, Replica* replica);
 
   Durability durability() const { return durability_; }
   std::size_t chunk_bytes() const { return chunk_bytes_; }
@@ -39,7 +39,7 @@ class StreamStorage final : public DiskTenant {
     return turns_.empty() && open_transactions_.empty() && !log_has_failed_;
   }
   // The stream is replicated from here on. REQUIRES: is_settled().
-  void join(const Replica& replica) { replica_ = &replica; }
+  void join(Replica& replica) { replica_ = &replica; }
 
   // ---- what happens to the stream ----
   // The last message of the tail was published. `body` 0: it is logged here.
@@ -65,6 +65,10 @@ class StreamStorage final : public DiskTenant {
   void read_ahead(ChunkNumber number);
   // How a chunk can be read without becoming a page. REQUIRES: the core has it.
   ChunkView view(ChunkNumber number);
+
+  // ---- chunks that cannot be read; see QueueStorage ----
+  void repair(ChunkNumber number, const StorageError& error, QueueJournal::ChunkThen then);
+  void rewrite(ChunkNumber number);
 
   // ---- answers of the disk ----
   void written(ChunkNumber number, StorageResult<ChunkRef> place);
@@ -125,7 +129,7 @@ class StreamStorage final : public DiskTenant {
   const QueueId id_;
   const StoredQueueId stored_id_;
   const Durability durability_;
-  const Replica* replica_;
+  Replica* replica_;
   std::size_t chunk_bytes_ = kStreamChunkBytes;
   std::deque<Stored> chunks_;  // those of the core
   std::uint64_t first_number_ = 1;

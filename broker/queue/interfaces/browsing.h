@@ -83,9 +83,10 @@ struct BrowseSlice {
   std::vector<BrowsedMessage> messages{};
   std::optional<BrowsedChunk> chunk{};  // then there are no `messages`
   bool failed = false;                  // the chunk could not be read: gone meanwhile, or damaged
-  std::uint64_t in_chunk = 0;           // messages that it has, or had
-  std::uint64_t passed = 0;             // looked at and not wanted
-  std::optional<MessagePlace> next{};   // `from` of the next slice; nullopt: that was all
+  bool is_damaged = false;     // Reading again will not help. This is not sent to other nodes.
+  std::uint64_t in_chunk = 0;  // messages that it has, or had
+  std::uint64_t passed = 0;    // looked at and not wanted
+  std::optional<MessagePlace> next{};  // `from` of the next slice; nullopt: that was all
 };
 // Called once, on the queue's shard.
 using BrowseThen = std::function<void(BrowseSlice)>;

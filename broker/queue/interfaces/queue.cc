@@ -60,6 +60,7 @@ void Queue::add_chunk(BrowseSlice slice, BrowsedChunk chunk, const BrowseThen& t
       std::make_shared<std::pair<BrowseSlice, BrowsedChunk>>(std::move(slice), std::move(chunk));
   journal_.read_once(place, [held, then](auto read) {
     held->first.failed = !read;
+    held->first.is_damaged = !read && read.error().code == StorageErrorCode::kCorrupt;
     if (read) {
       held->second.view.bytes = std::move(*read);
       held->first.chunk = std::move(held->second);

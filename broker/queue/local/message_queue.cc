@@ -371,10 +371,14 @@ void MessageQueue::chunk_written(QueueLevel level, ChunkNumber number,
 
 void MessageQueue::chunk_read(QueueLevel level, ChunkNumber number,
                               StorageResult<std::shared_ptr<const Chunk>> chunk) {
-  set_time();  // The chunk may bring the first messages that expire.
-  lanes_.find_storage(level)->read(number, std::move(chunk));
-  changed();
-  serve_calls();
+  const auto take = [this, level, number](auto read) {
+    set_time();  // The chunk may bring the first messages that expire.
+    lanes_.find_storage(level)->read(number, std::move(read));
+    changed();
+    serve_calls();
+  };
+  if (chunk) return take(std::move(chunk));
+  lanes_.find_storage(level)->repair(number, chunk.error(), take);
 }
 
 void MessageQueue::retry_disk() {

@@ -125,7 +125,7 @@ void QueueBrowser::browse(const BrowseThen& then) {
     }
     if (call_.backward ? look_backward(at) : look_forward(at)) continue;
     slice_.next = at.place();
-    slice_.failed = at.lost;
+    slice_.failed = slice_.is_damaged = at.lost;
     slice_.in_chunk = at.in_chunk;
     if (!at.paged || at.lost) break;
     return queue_.add_chunk(std::move(slice_), std::move(*at.paged), then);

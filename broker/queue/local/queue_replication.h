@@ -27,6 +27,9 @@ class QueueReplication {
   virtual LogEpoch epoch() const = 0;
   // The queue has changed, and may have logged decisions that have to go into an entry.
   virtual void changed() = 0;
+  // See Replica::repair().
+  virtual void repair(QueueLevel level, PositionRange positions, const StorageError& error,
+                      QueueJournal::ChunkThen then) = 0;
 
   // ---- clients ----
   virtual PublishOutcome publish(MessageRef message, const PublishId& id, MessageFacts facts) = 0;

@@ -331,6 +331,22 @@ void QueueStorage::retry() {
   pages_.retry();
 }
 
+void QueueStorage::repair(ChunkNumber number, const StorageError& error,
+                          QueueJournal::ChunkThen then) {
+  const std::optional<PositionRange> positions = pages_.positions_of(number);
+  if (!replication_ || !positions) return then(error);
+  const auto keep = [this, first = positions->first, then = std::move(then)](auto chunk) {
+    if (chunk) rewrite(first);
+    then(std::move(chunk));
+  };
+  replication_->repair(id_.level, *positions, error, keep);
+}
+
+void QueueStorage::rewrite(QueuePosition position) {
+  const auto file = pages_.file_to_leave(position);
+  if (file && journal_.begin_move(file)) pages_.leave(position);
+}
+
 // ---- moving out of the log ----
 
 // Messages in front of it were logged in `up_to` or earlier.

@@ -70,6 +70,14 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   bool is_paged_out(QueuePosition position) { return pages_.is_paged_out(position); }
   std::optional<ChunkView> view(const PagedRange& range) { return pages_.view(range); }
 
+  // ---- chunks that cannot be read ----
+  // Calls `then`, perhaps later, with the answer that read() is to get in place of `error`.
+  void repair(ChunkNumber number, const StorageError& error, QueueJournal::ChunkThen then);
+  // Moves the chunk with this position to a new place, which also repairs it. Does nothing while
+  // another move is in the way.
+  void rewrite(QueuePosition position);
+  bool is_lost(QueuePosition position) { return pages_.is_lost(position); }
+
   // ---- answers of the disk ----
   void written(ChunkNumber number, StorageResult<ChunkRef> place);
   void read(ChunkNumber number, StorageResult<std::shared_ptr<const Chunk>> chunk);

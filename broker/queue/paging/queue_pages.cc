@@ -33,6 +33,21 @@ QueuePages::Chunks::iterator QueuePages::at_or_behind(QueuePosition position) {
       [](const Page& page, QueuePosition at) { return page.positions.last < at; });
 }
 
+QueuePages::Page* QueuePages::page_with(QueuePosition position) {
+  const auto at = at_or_behind(position);
+  return at != chunks_.end() && at->positions.first <= position ? &*at : nullptr;
+}
+
+std::optional<PositionRange> QueuePages::positions_of(ChunkNumber number) {
+  const auto at = find(number);
+  return at == chunks_.end() ? std::nullopt : std::optional(at->positions);
+}
+
+bool QueuePages::is_lost(QueuePosition position) {
+  const Page* page = page_with(position);
+  return page && page->corrupt;
+}
+
 // REQUIRES: lane_.is_paged().
 QueuePages::Page& QueuePages::first_paged() {
   assert(lane_.is_paged());
@@ -272,8 +287,8 @@ bool QueuePages::is_paged_out(const Page& page, QueuePosition position) const {
 }
 
 bool QueuePages::is_paged_out(QueuePosition position) {
-  const auto at = at_or_behind(position);
-  return at != chunks_.end() && position >= at->positions.first && is_paged_out(*at, position);
+  const Page* page = page_with(position);
+  return page && is_paged_out(*page, position);
 }
 
 std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& messages) {
@@ -360,13 +375,16 @@ void QueuePages::read(ChunkNumber number, StorageResult<std::shared_ptr<const Ch
   if (at == chunks_.end()) return;
   const QueueChunk::Read read = at->chunk.read();
   if (read.moves && chunk) write_copy(*at, **chunk);
-  if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt) at->has_transient = false;
+  if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt) {
+    at->has_transient = false;
+    if (at->paged_from && !at->arrived) at->corrupt = chunk.error();
+    return;
+  }
+  if (chunk) at->corrupt.reset();
   // What was read to be moved is not kept: it may not be needed for long.
   if (!read.wanted || !at->paged_from) return;
   if (chunk) {
     at->arrived = std::move(*chunk);
-  } else if (chunk.error().code == StorageErrorCode::kCorrupt) {
-    at->corrupt = chunk.error();
   } else {
     at->chunk.fail();
   }
@@ -385,6 +403,17 @@ void QueuePages::leave(const std::shared_ptr<SegmentFile>& file) {
   for (Page& page : chunks_) {
     if (page.chunk.leave(file)) disk_.read(page.number, page.chunk.place());
   }
+}
+
+std::shared_ptr<SegmentFile> QueuePages::file_to_leave(QueuePosition position) {
+  const Page* page = page_with(position);
+  return page && !page->chunk.is_moving() ? page->chunk.place().file : nullptr;
+}
+
+void QueuePages::leave(QueuePosition position) {
+  assert(file_to_leave(position));
+  Page& page = *page_with(position);
+  if (page.chunk.leave(page.chunk.place().file)) disk_.read(page.number, page.chunk.place());
 }
 
 bool QueuePages::is_leaving(const std::shared_ptr<SegmentFile>& file) const {

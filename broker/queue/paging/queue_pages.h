@@ -84,6 +84,10 @@ class QueuePages {
   void written(ChunkNumber number, StorageResult<ChunkRef> place);
   void read(ChunkNumber number, StorageResult<std::shared_ptr<const Chunk>> chunk);
   void retry();
+  // Returns nullopt if the chunk is no longer needed.
+  std::optional<PositionRange> positions_of(ChunkNumber number);
+  // The chunk with this position is damaged, and will be given up when its turn comes.
+  bool is_lost(QueuePosition position);
 
   // Writes a copy of every tracked message in front of `end` that no chunk has yet.
   void store(QueuePosition end);
@@ -109,6 +113,10 @@ class QueuePages {
   void leave(const std::shared_ptr<SegmentFile>& file);
   bool is_leaving(const std::shared_ptr<SegmentFile>& file) const;
   void left(const std::shared_ptr<SegmentFile>& file);
+  // The file of the chunk with this position. Null if there is none, or if the chunk is moving.
+  std::shared_ptr<SegmentFile> file_to_leave(QueuePosition position);
+  // Starts to move only that chunk. REQUIRES: file_to_leave(position)
+  void leave(QueuePosition position);
 
   // A queue that gets replicas must keep its transient messages too, or a restart would leave it
   // with other messages than they have. From here on chunks are moved without the marks.
@@ -153,6 +161,7 @@ class QueuePages {
   bool lives(const Page& page, const ChunkEntry& entry);
   Chunks::iterator find(ChunkNumber number);
   Chunks::iterator at_or_behind(QueuePosition position);  // the first that ends there or later
+  Page* page_with(QueuePosition position);
   Page& add(Chunk chunk);
   Page& first_paged();
   bool needs_next_page() const;

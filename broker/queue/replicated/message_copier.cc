@@ -6,6 +6,7 @@
 #include "broker/message/stored_message.h"
 #include "broker/queue/local/queue_browser.h"
 #include "broker/queue/replicated/message_replica.h"
+#include "broker/queue/replicated/slice_operations.h"
 
 namespace coney {
 namespace {
@@ -90,13 +91,8 @@ void MessageCopier::read_copy(const CopyRequest& request, CopyThen then) {
       std::clamp<std::uint64_t>(kPartBytes / std::max<std::uint64_t>(usual, 1), 1, call.kMost));
   call.from = MessagePlace{level_of(request.from), place_of(request.from)};
   const auto read = [this, request, then = std::move(then)](const BrowseSlice& slice) {
-    if (slice.gone || slice.failed) return;  // The replica asks again.
-    OperationWriter messages;
-    std::uint64_t unreadable = 0;
-    const auto& found = slice.chunk ? messages_of(*slice.chunk, unreadable) : slice.messages;
-    for (const BrowsedMessage& each : found) {
-      add(messages, each.place.level, each.place.position, each.facts, *each.message);
-    }
+    if (slice.gone || awaits_repair(slice)) return;  // The replica asks again.
+    OperationWriter messages = operations_of(slice);
     CopyPart part{.copy = request.copy, .messages = {}, .is_last = !slice.next};
     if (slice.next) part.next = at_level(slice.next->level, slice.next->position);
     PendingLetters* letters = queue_.lanes().pending_letters();
@@ -109,7 +105,21 @@ void MessageCopier::read_copy(const CopyRequest& request, CopyThen then) {
     if (!messages.empty()) part.messages = messages.take();
     then(part);
   };
-  QueueBrowser(queue_, call, QueueBrowser::Purpose::kCopy).browse(lifetime_.guard(read));
+  read_slice(call, lifetime_.guard(read));
+}
+
+// The copy goes on without a chunk that no replica could supply.
+bool MessageCopier::awaits_repair(const BrowseSlice& slice) {
+  if (!slice.failed) return false;
+  QueueStorage& storage = queue_.lanes().storage_of(slice.next->level);
+  const QueuePosition last = slice.next->position - 1;
+  if (storage.is_lost(last)) return false;
+  storage.rewrite(last);
+  return true;
+}
+
+void MessageCopier::read_slice(const BrowseCall& call, BrowseThen then) {
+  QueueBrowser(queue_, call, QueueBrowser::Purpose::kCopy).browse(then);
 }
 
 }  // namespace coney

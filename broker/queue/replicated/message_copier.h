@@ -26,8 +26,11 @@ class MessageCopier final : public CopiedQueue {
   void copy(const Payload& messages) override;
   void end_copy() override;
   void read_copy(const CopyRequest& request, CopyThen then) override;
+  void read_slice(const BrowseCall& call, BrowseThen then) override;
 
  private:
+  bool awaits_repair(const BrowseSlice& slice);
+
   MessageQueue& queue_;
   MessageReplica& replica_;
   bool has_led_ = false;  // Since the last copy.

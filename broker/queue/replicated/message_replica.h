@@ -48,6 +48,10 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   QueueGroup& group() override { return replica_; }
   LogEpoch epoch() const override { return replica_.epoch(); }
   void changed() override { replica_.note_decisions(); }
+  void repair(QueueLevel level, PositionRange positions, const StorageError& error,
+              QueueJournal::ChunkThen then) override {
+    replica_.repair(level, positions, error, std::move(then));
+  }
   PublishOutcome publish(MessageRef message, const PublishId& id, MessageFacts facts) override;
   Progress progress() const override {
     return {placed_, uncommitted_.size(), uncommitted_.bytes()};

@@ -163,6 +163,12 @@ void QueueProxy::receive(NodeNumber from, GroupMessage message) {
     return replica->receive(from, *wanted);
   }
   if (const auto* part = std::get_if<CopyPart>(&message)) return replica->receive(*part);
+  if (const auto* wanted = std::get_if<RepairRequest>(&message)) {
+    return replica->receive(from, *wanted);
+  }
+  if (const auto* part = std::get_if<RepairPart>(&message)) {
+    return replica->receive(from, *part);
+  }
   const auto* asked = std::get_if<ProxyMessage>(&message);
   if (!asked) return;
   replica->receive(*asked);

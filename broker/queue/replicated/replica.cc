@@ -281,7 +281,7 @@ void Replica::moved_out(LogEpoch up_to, bool whole) {
 
 void Replica::arm_timer() {
   if (!place_.links) return;
-  Milliseconds next = raft_->next_tick();
+  Milliseconds next = std::min(raft_->next_tick(), repairs_.next_time());
   if (leads() && !raft_->is_quiescent())
     next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
   if (copy_) next = std::min(next, ask_again_at_);
@@ -320,6 +320,7 @@ void Replica::on_time() {
   }
   if (leads() && now >= members_at_) look_after_members();
   if (copy_ && now >= ask_again_at_) ask_for_copy();
+  if (now >= repairs_.next_time()) repairs_.on_time(other_nodes(), now);
   host_.end_turn_later(id_);
 }
 
@@ -560,6 +561,66 @@ void Replica::receive(const CopyPart& part) {
     ask_for_copy();
   }
   host_.end_turn_later(id_);
+}
+
+// ---- chunks that cannot be read ----
+
+// The nodes of the cluster that have a replica or are to get one, except for this node.
+std::set<NodeNumber> Replica::other_nodes() const {
+  std::set<NodeNumber> nodes;
+  if (!place_.links) return nodes;
+  for (const MemberId id : place_.nodes) nodes.insert(node_of(id));
+  for (const Member& member : raft_->members()) nodes.insert(node_of(member.id));
+  std::erase_if(nodes, [this](NodeNumber node) {
+    return node == node_of(self()) || place_.links->member_of(node) == MemberId{};
+  });
+  return nodes;
+}
+
+// After any error but a wrong checksum the local chunk may be whole, so no message is given up.
+void Replica::repair(QueueLevel level, PositionRange positions, const StorageError& error,
+                     QueueJournal::ChunkThen then) {
+  const std::set<NodeNumber> nodes = other_nodes();
+  if (nodes.empty()) return then(error);
+  const std::string name =
+      fmt::format("queue '{}' in vhost '{}'", queue_.record().name, queue_.record().vhost);
+  log::warning(log::Category::kStorage,
+               "{} asks the other replicas for messages that it cannot read: {}", name,
+               error.message);
+  const bool is_damaged = error.code == StorageErrorCode::kCorrupt;
+  const auto finish = [this, name, error, is_damaged,
+                       then = std::move(then)](ChunkRepairs::Outcome outcome) {
+    if (!outcome.chunk || !(outcome.is_whole || is_damaged)) {
+      journal_.retry_soon();
+      return then(error);
+    }
+    log::notice(log::Category::kStorage, "{}: other replicas have supplied {} messages", name,
+                outcome.chunk->header().count);
+    if (!outcome.is_whole) {
+      log::error(log::Category::kStorage,
+                 "{}: no replica has the rest of a chunk, so messages may be lost: {}", name,
+                 error.message);
+    }
+    then(std::move(outcome.chunk));
+  };
+  repairs_.begin({at_level(level, positions.first), at_level(level, positions.last)}, is_damaged,
+                 nodes, host_.uptime(), finish);
+  host_.end_turn_later(id_);
+}
+
+// A replica that is only behind answers a later request. A replica that needs a snapshot answers at
+// once, because its copy may be waiting for this very repair.
+void Replica::receive(NodeNumber from, const RepairRequest& request) {
+  const bool is_complete = !raft_->needs_snapshot();
+  if (is_complete && copied_.lacks_from(request.first) <= request.last) return;
+  const auto send = [this, from, request, is_complete](const BrowseSlice& slice) {
+    std::optional<RepairPart> part = ChunkRepairs::answer(request, slice);
+    if (!part) return;
+    part->is_whole = part->is_whole && is_complete;
+    place_.links->send(from, stored_id_, *part);
+  };
+  copied_.read_slice({.from = MessagePlace{level_of(request.first), place_of(request.first)}},
+                     lifetime_.guard(send));
 }
 
 }  // namespace coney

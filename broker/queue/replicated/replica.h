@@ -12,7 +12,9 @@
 #include <vector>
 
 #include "broker/queue/interfaces/disk_tenant.h"
+#include "broker/queue/interfaces/lifetime.h"
 #include "broker/queue/interfaces/queue.h"
+#include "broker/queue/replicated/chunk_repairs.h"
 #include "broker/queue/replicated/entry_epochs.h"
 #include "broker/queue/replicated/group_links.h"
 #include "broker/replication/proxied_group.h"
@@ -37,6 +39,8 @@ class CopiedQueue {
   // On the leader: calls `then` when the messages have been read, and never if the read fails.
   using CopyThen = std::function<void(CopyPart)>;
   virtual void read_copy(const CopyRequest& request, CopyThen then) = 0;
+  // On any replica: reads a slice of all committed messages, without repairing any.
+  virtual void read_slice(const BrowseCall& call, BrowseThen then) = 0;
 };
 
 // The nodes that have replicas of the queue.
@@ -93,6 +97,10 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   bool awaits_promotion_of(NodeNumber node) const;
   // A node has come, gone or changed its state, so a leader compares its members with the nodes.
   void review_members();
+  // A chunk could not be read. Calls `then` with a chunk of the other replicas' messages at these
+  // positions, or else with `error`. Without other replicas the call is immediate.
+  void repair(QueueLevel level, PositionRange positions, const StorageError& error,
+              QueueJournal::ChunkThen then);
 
   // ---- from other nodes ----
   using ProxiedGroup::receive;
@@ -101,6 +109,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   [[nodiscard]] bool receive(RaftMessage message);
   void receive(NodeNumber from, const CopyRequest& request);
   void receive(const CopyPart& part);
+  void receive(NodeNumber from, const RepairRequest& request);
+  void receive(NodeNumber from, const RepairPart& part) { repairs_.receive(from, part); }
   void node_linked(NodeNumber node);
   void node_lost(NodeNumber node);
 
@@ -147,6 +157,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void find_lagging_node();
   std::vector<MemberId> absent_members() const;
   void ask_for_copy();
+  std::set<NodeNumber> other_nodes() const;
 
   Queue& queue_;
   CopiedQueue& copied_;
@@ -172,6 +183,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // During a copy: the outstanding request, and the time at which it is repeated.
   std::optional<CopyRequest> copy_;
   Milliseconds ask_again_at_ = 0;
+  ChunkRepairs repairs_{place_.links, stored_id_};
+  Lifetime lifetime_;
 };
 
 }  // namespace coney

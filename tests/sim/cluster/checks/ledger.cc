@@ -19,13 +19,16 @@ std::string Ledger::body_of(MessageId id) const {
   return body;
 }
 
-MessageId Ledger::id_of(const Delivery& delivery) const {
+std::optional<MessageId> Ledger::find(std::string_view body) const {
   MessageId id = messages_.size();
-  std::from_chars(delivery.body.data(), delivery.body.data() + delivery.body.size(), id);
-  if (id >= messages_.size() || delivery.body != body_of(id)) {
-    violate(1, "a message has come that nobody published: '{:.40}'", delivery.body);
-  }
-  return id;
+  std::from_chars(body.data(), body.data() + body.size(), id);
+  return id < messages_.size() && body == body_of(id) ? std::optional(id) : std::nullopt;
+}
+
+MessageId Ledger::id_of(const Delivery& delivery) const {
+  const std::optional<MessageId> id = find(delivery.body);
+  if (!id) violate(1, "a message has come that nobody published: '{:.40}'", delivery.body);
+  return *id;
 }
 
 void Ledger::confirmed(MessageId id) {

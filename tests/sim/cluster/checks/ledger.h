@@ -39,6 +39,7 @@ class Ledger {
   MessageId add(Message message);
   const Message& operator[](MessageId id) const { return messages_[id]; }
   std::string body_of(MessageId id) const;
+  std::optional<MessageId> find(std::string_view body) const;
   // Checks that the body is whole.
   MessageId id_of(const Delivery& delivery) const;
   // Those that were confirmed for the queue before this time, and that nothing may have removed.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tests/sim/cluster/checks/audit.h"
+#include "tests/sim/cluster/checks/bit_rot.h"
 #include "tests/sim/cluster/checks/probes.h"
 #include "tests/sim/cluster/consumer.h"
 #include "tests/sim/cluster/publisher.h"
@@ -133,6 +134,7 @@ void check_messages(World& world, Dice& dice) {
     add_backlogs(world, node);
   }
   std::map<const Queue*, Count> counts = count_messages(world, dice);
+  const BitRot rot(world, Dice(~world.plan.audit_seed));
   if (changes_leaders) change_leaders(world, dice);
   make_room_in_targets(world, dice);
   const auto drain_all = [&] {

@@ -84,6 +84,8 @@ TEST(GroupCoding, ProxiesAndLeadersAreUnderstood) {
               70'000, true, test::queue_message(std::string(100'000, 'x')), 4, false, {1, 2}}},
       LeaderMessage{9, OwnDeliveryNotice{6, {70'000, true, {}, 4, false, {1, 2}}}},
       LeaderMessage{9, CallAnswer{8, text}},
+      RepairRequest{7, 300},
+      RepairPart{{7, 300}, text, 200, true},
       CopyPart{1, text, false, 300}};
   for (const GroupMessage& message : all) {
     const std::string bytes = bytes_of(message);

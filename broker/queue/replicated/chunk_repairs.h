@@ -1,0 +1,79 @@
+#pragma once
+// Rebuilds the chunks that a replica cannot read from the messages of the other replicas. A
+// position never identifies two messages, so any replica can supply them. Used on the queue's
+// shard.
+
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+
+#include "broker/queue/interfaces/browsing.h"
+#include "broker/queue/replicated/group_links.h"
+#include "broker/replication/raft_group.h"
+
+namespace coney {
+
+class ChunkRepairs {
+ public:
+  struct Outcome {
+    std::shared_ptr<const Chunk> chunk;  // Null if no message has arrived.
+    bool is_whole = false;               // The chunk lacks only messages that have left the queue.
+  };
+  using Then = std::function<void(Outcome)>;
+
+  // `links` may be null if begin() is never called.
+  ChunkRepairs(GroupLinks* links, StoredQueueId queue) : links_(links), queue_(queue) {}
+
+  // Asks `nodes` for the messages at `positions`, which include their level. If `waits` is set, the
+  // repair lasts for as long as a silent node may have the only copy. Otherwise it ends after one
+  // attempt. `then` is called later, and at most once.
+  void begin(PositionRange positions, bool waits, const std::set<NodeNumber>& nodes,
+             Milliseconds now, Then then);
+  void receive(NodeNumber from, const RepairPart& part);
+  // When on_time() is due, or UINT64_MAX.
+  Milliseconds next_time() const;
+  // `nodes` are the other nodes that have replicas by now.
+  void on_time(const std::set<NodeNumber>& nodes, Milliseconds now);
+
+  // The answer to `request`, made of a slice that starts at its first position. Returns nullopt if
+  // the disk has failed in a way that may pass.
+  static std::optional<RepairPart> answer(const RepairRequest& request, const BrowseSlice& slice);
+
+ private:
+  // The progress with one other replica.
+  struct Source {
+    QueuePosition next = 0;
+    bool is_whole = true;
+  };
+  struct Found {
+    MessageFacts facts;
+    Payload bytes;
+  };
+  struct Repair {
+    PositionRange positions;
+    bool waits = false;
+    Then then;
+    Milliseconds pause = 0, due_at = 0;
+    std::map<NodeNumber, Source> sources{};
+    std::map<QueuePosition, Found> messages{};
+
+    bool has_every_position() const { return messages.size() > positions.last - positions.first; }
+    bool is_whole() const;
+    bool has_heard_all() const;
+  };
+
+  static void set_sources(Repair& repair, const std::set<NodeNumber>& nodes);
+  static void take(Repair& repair, const Payload& messages);
+  void ask(const Repair& repair, NodeNumber node);
+  void finish(std::list<Repair>::iterator at);
+
+  GroupLinks* const links_;
+  const StoredQueueId queue_;
+  std::list<Repair> repairs_;
+};
+
+}  // namespace coney

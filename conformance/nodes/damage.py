@@ -1,0 +1,110 @@
+"""Segment files whose bytes have changed on the disks of some replicas."""
+
+import itertools
+import pathlib
+import re
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+
+from conformance.checks import check, expect, run_all
+from conformance.nodes.joining import PATIENCE, cluster_of, publish, restart
+from conformance.waiting import until
+
+COUNT = 5200  # These messages are more than a queue keeps in memory.
+DAMAGED = 900
+
+
+def body(number):
+    return b"message %d." % number + bytes(10_000)
+
+
+def fill(node, kind):
+    with node.channel() as channel:
+        channel.queue_declare("q", durable=True, arguments={"x-queue-type": kind})
+    publish(node, "q", *map(body, range(COUNT)))
+
+
+def copies(node):
+    """The places in the node's segment files that hold the message DAMAGED unchanged."""
+    return [(path, found.start()) for path in (node.directory / "data" / "segments").iterdir()
+            for found in re.finditer(rb"message %d\." % DAMAGED, path.read_bytes())]
+
+
+def damage(node):
+    until("the message is in a segment", lambda: copies(node))
+    for path, offset in copies(node):
+        with path.open("r+b") as file:
+            file.seek(offset)
+            file.write(b"M")
+
+
+def make_leader(node):
+    until("the new leader", lambda: node.run("transfer_leadership", "q", node.name)[0] == 0)
+
+
+def missing(node, kind):
+    """Reads the queue to its last message."""
+    numbers = []
+    with node.channel() as channel:
+        channel.basic_qos(prefetch_count=20)
+        arguments = {"x-stream-offset": "first"} if kind == "stream" else {}
+        for method, _, content in channel.consume("q", arguments=arguments, inactivity_timeout=PATIENCE):
+            expect(method is not None, True)
+            numbers.append(int(re.match(rb"message (\d+)", content)[1]))
+            expect(content == body(numbers[-1]), True)
+            channel.basic_ack(method.delivery_tag)
+            if numbers[-1] == COUNT - 1:
+                break
+    expect(all(a < b for a, b in itertools.pairwise(numbers)), True)
+    return sorted(set(range(COUNT)) - set(numbers))
+
+
+@check("a quorum queue delivers a message that is whole on only one follower")
+def queue():
+    with cluster_of(3) as (one, two, _):
+        fill(one, "quorum")
+        damage(one)
+        damage(two)
+        expect(missing(two, "quorum"), [])
+        expect("queue 'q' in vhost '/': other replicas have supplied" in one.log.read_text(), True)
+
+
+@check("a stream keeps the repaired messages across a restart, and no longer needs the other copies")
+def stream():
+    with cluster_of(3) as (one, two, three):
+        fill(one, "stream")
+        damage(one)
+        expect(missing(two, "stream"), [])
+        until("the message is on disk again", lambda: copies(one))
+        restart(one)
+        damage(two)
+        damage(three)
+        expect(missing(one, "stream"), [])
+
+
+@check("a new replica gets the messages that are damaged at the leader")
+def new_replica():
+    for kind in ("quorum", "stream"):
+        with cluster_of(3) as (one, _, three):
+            fill(one, kind)
+            one.does("delete_member", "q", three.name)
+            damage(one)
+            one.does("add_member", "q", three.name)
+            make_leader(three)
+            expect(missing(three, kind), [])
+
+
+@check("messages that are damaged on all replicas are reported, and the queue goes on")
+def everywhere():
+    for kind in ("quorum", "stream"):
+        with cluster_of(3) as made:
+            fill(made[0], kind)
+            for node in made:
+                damage(node)
+            lost = missing(made[1], kind)
+            expect(DAMAGED in lost and len(lost) < 30, True)
+            expect(" lost: " in made[0].log.read_text(), True)
+
+
+sys.exit(run_all())
