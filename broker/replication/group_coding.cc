@@ -180,6 +180,7 @@ void visit_parts(auto& fields, Is<SettleRequest> auto& one) {
   fields(one.count);
   fields(one.how);
   fields(one.more);
+  if (!fields.at_end()) fields(one.may_wait);
 }
 void visit_parts(auto& fields, Is<CallRequest> auto& one) {
   fields(one.number);

@@ -32,11 +32,12 @@ void LeaderSession::answer_flushes() {
   }
 }
 
-void LeaderSession::settle(QueuePosition first, std::uint64_t count, Settlement how, bool more) {
+void LeaderSession::settle(QueuePosition first, std::uint64_t count, Settlement how, bool more,
+                           bool may_wait) {
   const std::vector<PositionRange> runs = held_.remove(first, count);
   for (const PositionRange& run : runs) {
     settlements_.push_back({next_settlement_++, run.first, run.last - run.first + 1, how,
-                            more || &run != &runs.back()});
+                            more || &run != &runs.back(), may_wait && flushes_.empty()});
     send(settlements_.back());
     flushes_.settled(run, how, committed_settlements_ + settlements_.size());
   }

@@ -50,8 +50,10 @@ class LeaderSession {
   void give_credit(const CreditRequest& credit) { send(credit); }
   // Holds a message that came in the answer to a call, and has to be settled.
   void take(QueuePosition position, ProxyConsumer consumer = 0) { held_.add(position, consumer); }
-  // Ignores messages that were not delivered through this proxy, or that were lost.
-  void settle(QueuePosition first, std::uint64_t count, Settlement how, bool more = false);
+  // Ignores messages that were not delivered through this proxy, or that were lost. See
+  // SettleRequest for the flags; `may_wait` has no effect while a flush is pending.
+  void settle(QueuePosition first, std::uint64_t count, Settlement how, bool more = false,
+              bool may_wait = false);
 
   // Settles all messages that a consumer holds.
   void settle_all(ProxyConsumer consumer, Settlement how);

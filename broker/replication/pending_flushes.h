@@ -19,6 +19,7 @@ class PendingFlushes {
     bool is_whole = true;
   };
 
+  bool empty() const { return flushes_.empty(); }
   // The settlements of these messages are to follow. REQUIRES: there is at least one.
   void add(Sequence call, std::span<const QueuePosition> positions);
   // These messages are in the proxy's settlement with this number. A flush fails if one of its

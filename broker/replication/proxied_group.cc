@@ -59,6 +59,7 @@ void ProxiedGroup::attach_prepared(Milliseconds now) {
 
 void ProxiedGroup::end_turn(RaftGroup& group, Milliseconds now) {
   if (!preparing_.empty()) attach_prepared(now);
+  if (!deferred_.empty()) decided().hurry();
   if (leads() && (std::exchange(is_used_, false) || !queue_.is_idle())) group.stay_awake(now);
   QueueGroup::end_turn(group, now);
   was_quiescent_ = leads() && (group.is_quiescent() || (was_quiescent_ && !group.holds_lease(now)));
@@ -164,8 +165,16 @@ void ProxiedGroup::take(const ProxyId& from, const PublishRequest& request) {
 
 void ProxiedGroup::handle(const ProxyId& from, const SettleRequest& request) {
   Attached& attached = attached_[from.node];
+  decided().set_deferring(request.may_wait);
   queue_.settle(from, request);
+  decided().set_deferring(false);
+  if (!request.may_wait) decided().hurry();
   attached.settled = request.sequence;
+}
+
+void ProxiedGroup::handle(const ProxyId& from, const CallRequest& request) {
+  decided().hurry();
+  queue_.call(from, request);
 }
 
 bool ProxiedGroup::is_attached(const ProxyId& proxy) const {

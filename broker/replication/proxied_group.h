@@ -120,7 +120,7 @@ class ProxiedGroup : public QueueGroup {
   void handle(const ProxyId& from, const AttachRequest& request);
   void handle(const ProxyId& from, const PublishRequest& request);
   void handle(const ProxyId& from, const SettleRequest& request);
-  void handle(const ProxyId& from, const CallRequest& request) { queue_.call(from, request); }
+  void handle(const ProxyId& from, const CallRequest& request);
   void handle(const ProxyId& from, const CreditRequest& request) { queue_.credit(from, request); }
   void take(const ProxyId& from, const PublishRequest& request);
 

@@ -45,7 +45,8 @@ struct SettleRequest {
   QueuePosition first = 0;
   std::uint64_t count = 1;
   Settlement how{};
-  bool more = false;  // Further requests follow that are settled together with this one.
+  bool more = false;      // Further requests follow that are settled together with this one.
+  bool may_wait = false;  // No client waits for the commit, so the leader may defer it briefly.
 };
 struct CallRequest {
   Sequence number = 0;

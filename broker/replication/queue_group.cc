@@ -16,7 +16,7 @@ void QueueGroup::end_turn(RaftGroup& group, Milliseconds now) {
   if (term_ == 0 && group.is_established_leader()) begin_to_lead(group.term(), now);
   if (term_ == 0) return;
   if (knows_consumers(now) && group.holds_lease(now)) serve(true);
-  propose_pending(group, now);
+  if (!decided_.wait(now) || entry_) propose_pending(group, now);
 }
 
 void QueueGroup::serve(bool may) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/replication/pending_decisions.h"
 #include "broker/replication/raft_group.h"
 #include "persistence/groups/publish_sessions.h"
 #include "persistence/groups/queue_operations.h"
@@ -51,7 +52,7 @@ class QueueGroup : public GroupMachine {
   bool serves() const { return serves_; }
 
   // The leader's queue calls the next three methods.
-  bool has_decided() const { return !decided_.empty(); }  // In this turn.
+  bool has_decided() const { return !decided_.empty(); }  // Since the last entry.
   void log(const QueueOperation& operation) { decided_.add(operation); }
   // Assigns a position and logs the operation. The message has that position if it is committed.
   QueuePosition publish(QueueLevel level, PublishOperation publish);
@@ -75,7 +76,8 @@ class QueueGroup : public GroupMachine {
   // Returns the last entry with decisions; 0 if some decisions are in no entry yet.
   RaftIndex written_in() const { return entry_ || !decided_.empty() ? 0 : last_entry_; }
   PublishSessions& sessions() { return sessions_; }
-  // Submits the pending decisions to the group.
+  PendingDecisions& decided() { return decided_; }
+  // Submits the pending decisions to the group, even those that could wait.
   void propose_pending(RaftGroup& group, Milliseconds now);
 
  private:
@@ -92,8 +94,8 @@ class QueueGroup : public GroupMachine {
   RaftTerm term_ = 0;
   bool serves_ = false;
   std::map<QueueLevel, QueuePosition> next_;  // The next positions, counting uncommitted publishes.
-  OperationWriter decided_;                   // Decisions that are in no entry yet.
-  Payload entry_;                             // An entry that the group has not accepted yet.
+  PendingDecisions decided_;
+  Payload entry_;  // An entry that the group has not accepted yet.
   RaftIndex last_entry_ = 0;
 };
 

@@ -25,6 +25,8 @@ class ProxyConsumers {
 
   // ---- subscribing and cancelling ----
   ProxyConsumer add(const SubscribeCall& call);
+  // Whether there is a consumer whose cancellation has not begun.
+  bool has_subscribed() const { return !numbers_.empty(); }
   // The call by which a leader learns of the consumer.
   Payload subscription(ProxyConsumer number) const;
   // The subscriptions of all consumers that a leader has accepted, for the next leader.

@@ -239,7 +239,9 @@ bool QueueProxy::behind() const {
 void QueueProxy::settle(QueuePosition first, std::uint64_t count, Settlement settlement,
                         bool more) {
   host_.check_thread();
-  session_.settle(first, count, settlement, more);
+  // A node that stops cancels its consumers, which makes the leader log the deferred acks.
+  const bool may_wait = settlement == Settlement::kAcknowledge && consumers_.has_subscribed();
+  session_.settle(first, count, settlement, more, may_wait);
   request_end_turn();
 }
 

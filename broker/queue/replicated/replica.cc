@@ -287,6 +287,7 @@ void Replica::arm_timer() {
   if (copy_) next = std::min(next, ask_again_at_);
   const Milliseconds step = raft_->is_quiescent() ? kQuiescentTimerStep : kTimerStep;
   if (!raft_->hurries()) next = (next + step - 1) / step * step;
+  next = std::min(next, decided().due_at());
   if (next >= wakes_at_) return;
   wakes_at_ = next;
   host_.wake_queue_at_uptime(id_, next);
