@@ -281,7 +281,7 @@ void Replica::moved_out(LogEpoch up_to, bool whole) {
 
 void Replica::arm_timer() {
   if (!place_.links) return;
-  Milliseconds next = std::min(raft_->next_tick(), repairs_.next_time());
+  Milliseconds next = std::min({raft_->next_tick(), repairs_.next_time(), resume_copies_at_});
   if (leads() && !raft_->is_quiescent())
     next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
   if (copy_) next = std::min(next, ask_again_at_);
@@ -322,6 +322,7 @@ void Replica::on_time() {
   if (leads() && now >= members_at_) look_after_members();
   if (copy_ && now >= ask_again_at_) ask_for_copy();
   if (now >= repairs_.next_time()) repairs_.on_time(other_nodes(), now);
+  if (now >= resume_copies_at_) resume_copies();
   host_.end_turn_later(id_);
 }
 
@@ -523,6 +524,7 @@ void Replica::forget_promises_if_linked() {
 
 void Replica::node_lost(NodeNumber node) {
   disconnected(node);
+  open_copies_.erase(node);
   for (const Member& member : raft_->members()) {
     if (node_of(member.id) == node) raft_->lost(member.id, host_.uptime());
   }
@@ -531,8 +533,16 @@ void Replica::node_lost(NodeNumber node) {
 
 void Replica::receive(NodeNumber from, const CopyRequest& request) {
   if (!raft_->leads() || raft_->applied() < request.state) return;
-  copied_.read_copy(
-      request, [this, from](const CopyPart& part) { place_.links->send(from, stored_id_, part); });
+  open_copies_[from] = request;
+  copied_.read_copy(request, [this, from](const CopyPart& part) {
+    open_copies_.erase(from);
+    place_.links->send(from, stored_id_, part);
+  });
+}
+
+void Replica::resume_copies() {
+  resume_copies_at_ = UINT64_MAX;
+  for (const auto& [from, request] : std::exchange(open_copies_, {})) receive(from, request);
 }
 
 // Requests parts no faster than the disk writes them, or the whole queue would pile up in memory.
@@ -602,6 +612,8 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
                  "{}: no replica has the rest of a chunk, so messages may be lost: {}", name,
                  error.message);
     }
+    if (!open_copies_.empty()) resume_copies_at_ = host_.uptime() + kNextStep;
+    host_.end_turn_later(id_);
     then(std::move(outcome.chunk));
   };
   repairs_.begin({at_level(level, positions.first), at_level(level, positions.last)}, is_damaged,

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -157,6 +158,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void find_lagging_node();
   std::vector<MemberId> absent_members() const;
   void ask_for_copy();
+  void resume_copies();
   std::set<NodeNumber> other_nodes() const;
 
   Queue& queue_;
@@ -183,6 +185,10 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // During a copy: the outstanding request, and the time at which it is repeated.
   std::optional<CopyRequest> copy_;
   Milliseconds ask_again_at_ = 0;
+  // On the leader: the copy requests that have no answer yet. They are tried again soon after a
+  // repair, when the new chunk has probably been written. Otherwise their senders repeat them.
+  std::map<NodeNumber, CopyRequest> open_copies_;
+  Milliseconds resume_copies_at_ = UINT64_MAX;
   ChunkRepairs repairs_{place_.links, stored_id_};
   Lifetime lifetime_;
 };

@@ -9,7 +9,7 @@
 namespace coney::sim::cluster {
 namespace {
 
-// A copy to a new replica pauses for seconds at each damaged chunk.
+// A copy to a new replica pauses at each damaged chunk, and the audit limits its time.
 constexpr std::size_t kMostChunks = 4;
 
 std::optional<Chunk> chunk_at(const os::Disk& disk, const os::Inode& file, std::uint64_t offset) {
