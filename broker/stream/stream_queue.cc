@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "persistence/segments/segment_directory.h"
+
 namespace coney {
 namespace {
 
@@ -40,7 +42,9 @@ void StreamQueue::set_limits(const QueueSettings& settings) {
 }
 
 void StreamQueue::change_settings(QueueSettingsPtr settings) {
+  const bool had_retention = has_retention();
   set_limits(*settings);
+  if (replica_ && had_retention && !has_retention()) replica_->checkpoint_soon();
   if (!serves()) return;
   trim();
   arm_timer();
@@ -87,7 +91,7 @@ void StreamQueue::commit() {
 
 void StreamQueue::trim() {
   touched();
-  if (!storage_ || (!limits_.most_bytes && !limits_.max_age)) return;
+  if (!storage_ || !has_retention()) return;
   // What goes has not gone with somebody's transaction.
   if (journal_.open_transaction() != TxId{}) return;
   const auto dropped = core_.trim(limits_, host_.wall_time());
@@ -202,6 +206,11 @@ void StreamQueue::visit_tenants(const std::function<void(DiskTenant&)>& visit) {
 
 void StreamQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
   for (RecoveredLane& lane : lanes) {
+    // Retention leaves no record in the log, so it may have deleted any chunk that is missing.
+    if (has_retention()) {
+      std::erase_if(lane.queue.chunks,
+                    [](const RecoveredChunk& chunk) { return is_placeholder(chunk.place); });
+    }
     if (lane.level == 0) storage_->restore(lane.queue);
   }
   if (replica_) {

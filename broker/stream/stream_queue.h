@@ -96,6 +96,7 @@ class StreamQueue final : public Queue,
 
   void set_limits(const QueueSettings& settings);
   void commit();
+  bool has_retention() const { return limits_.most_bytes || limits_.max_age; }
   void trim();
   void arm_timer();
   QueueAnswer counts() const;

@@ -7,6 +7,7 @@
 #include "broker/log/log.h"
 #include "broker/message/stored_message.h"
 #include "broker/queue/paging/space_tally.h"
+#include "persistence/segments/segment_directory.h"
 
 namespace coney {
 StreamStorage::StreamStorage(QueueJournal& journal, PageCache& pages, StreamCore& core, QueueId id,
@@ -209,6 +210,8 @@ StreamPagePtr StreamStorage::keep_page(ChunkNumber number, const Stored& stored,
 void StreamStorage::read(ChunkNumber number, StorageResult<std::shared_ptr<const Chunk>> chunk) {
   Stored* stored = find(number);
   if (!stored) return;
+  if (chunk && is_placeholder(stored->chunk.place()))
+    core_.set_bytes(number, (*chunk)->bytes().size());
   const QueueChunk::Read read = stored->chunk.read();
   if (read.moves && chunk) {
     const auto copy = stored->chunk.copy(**chunk, [stored](const ChunkEntry& entry) {

@@ -1,4 +1,4 @@
-"""Segment files whose bytes have changed on the disks of some replicas."""
+"""Segment files that have changed or vanished on the disks of some replicas."""
 
 import itertools
 import pathlib
@@ -41,6 +41,19 @@ def damage(node):
 
 def make_leader(node):
     until("the new leader", lambda: node.run("transfer_leadership", "q", node.name)[0] == 0)
+
+
+def turn_log_over(node):
+    """Publishes to another queue until only the segments hold the messages of q."""
+    log = node.directory / "data" / "wal"
+    old_files = set(log.glob("*.wal"))
+    with node.channel() as channel:
+        channel.queue_declare("filler", durable=True, arguments={"x-max-length": 1})
+
+    def has_turned():
+        publish(node, "filler", *[bytes(1 << 20)] * 32)
+        return old_files.isdisjoint(log.iterdir())
+    until("the old log files are gone", has_turned)
 
 
 def missing(node, kind):
@@ -93,6 +106,40 @@ def new_replica():
             one.does("add_member", "q", three.name)
             make_leader(three)
             expect(missing(three, kind), [])
+
+
+@check("a replica that starts with a deleted and a truncated segment file leads with all messages")
+def lost_files():
+    for kind in ("quorum", "stream"):
+        with cluster_of(3) as (one, two, _):
+            fill(one, kind)
+            turn_log_over(one)
+            expect(one.terminate(), [])
+            first, second, *_ = sorted((one.directory / "data" / "segments").iterdir())
+            first.unlink()
+            second.write_bytes(second.read_bytes()[:1_000_000])
+            one.restart()
+            turn_log_over(one)  # The next checkpoint must still list the missing messages.
+            restart(one)
+            make_leader(one)
+            expect(missing(two, kind), [])
+            expect("a segment file was missing" in one.log.read_text(), True)
+
+
+@check("a stream does not miss the files that a former retention policy has deleted")
+def former_retention():
+    with cluster_of(3) as (one, two, _):
+        fill(one, "stream")
+        turn_log_over(one)
+        oldest = min((one.directory / "data" / "segments").iterdir())
+        one.does("set_policy", "short", "^q$", '{"max-length-bytes": 1000000}')
+        until("the oldest segment is gone", lambda: not oldest.exists())
+        one.does("clear_policy", "short")
+        publish(one, "q", body(COUNT))
+        restart(one)
+        make_leader(one)
+        expect(DAMAGED in missing(two, "stream"), True)
+        expect("a segment file was missing" in one.log.read_text(), False)
 
 
 @check("messages that are damaged on all replicas are reported, and the queue goes on")

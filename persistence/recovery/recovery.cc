@@ -8,6 +8,7 @@
 
 #include "persistence/recovery/group_merge.h"
 #include "persistence/recovery/lost_queues.h"
+#include "persistence/recovery/missing_chunks.h"
 #include "persistence/recovery/position_set.h"
 #include "persistence/segments/chunk.h"
 #include "persistence/segments/segment_directory.h"
@@ -27,6 +28,7 @@ struct Building {
   PositionSet gone;
   PositionSet passed_over;  // what a chunk with holes may have, and may have let go
   PositionSet rewritten;    // what is to be taken from a copy that leaves nothing out
+  PositionSet listed;       // what the newest checkpoint has in the queue
   PositionCounts counts;
   QueuePosition end = 0;  // behind every position of the log, and then of the chunks
 
@@ -117,11 +119,12 @@ class LogMerge final : public LogVisitor {
   void queue_state(StoredQueueId queue, QueuePosition next_position,
                    std::span<const PositionRange> live) override {
     Building* of = find(queue);
-    if (!of || next_position == 0) return;
+    if (!of) return;
+    of->listed.clear();
+    if (next_position == 0) return;
     of->seen(next_position - 1);
-    PositionSet lives;
-    for (const PositionRange& range : live) lives.add(range);
-    for (const PositionRange& range : lives.missing({0, next_position - 1})) {
+    for (const PositionRange& range : live) of->listed.add(range);
+    for (const PositionRange& range : of->listed.missing({0, next_position - 1})) {
       settle(queue, range);
     }
   }
@@ -327,14 +330,29 @@ class Recovering {
     for (auto& [position, message] : building.messages) {
       if (!covered.contains(position)) queue.messages.push_back(std::move(message));
     }
-    count_messages(building, queue);
     find_unsaid(building, queue);
+    if (gets_rest) add_placeholders(find_missing(building), queue);
+    count_messages(building, queue);
     const auto mark = marks ? marks->find(id) : std::optional<QueuePosition>(0);
     queue.next_position = std::max(building.end, mark.value_or(0));
     queue.delivered = mark.value_or(queue.next_position);
     // What was delivered may be in entries that are not known to be committed: they are to come.
     if (is_replicated) queue.next_position = building.end;
     return queue;
+  }
+
+  // After a crash these can be settled messages whose file was removed in time. The replica then
+  // applies the entries that settle them again. A queue without other replicas has no such entries.
+  static std::vector<PositionRange> find_missing(const Building& building) {
+    PositionSet known = building.gone;
+    for (const StoredChunk& chunk : building.chunks) known.add(chunk.positions);
+    for (const auto& [position, message] : building.messages) known.add({position, position});
+    std::vector<PositionRange> missing;
+    for (const PositionRange& range : building.listed.all()) {
+      const auto parts = known.missing(range);
+      missing.insert(missing.end(), parts.begin(), parts.end());
+    }
+    return missing;
   }
 
   static void count_messages(const Building& building, RecoveredQueue& queue) {

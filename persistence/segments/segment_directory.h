@@ -36,6 +36,11 @@ StorageResult<SegmentContents> read_segment(File& file, SegmentNumber number, bo
 // The chunks of a file that is not being written.
 StorageResult<SegmentDirectory> read_directory(FileSystem& files, const SegmentFile& segment);
 
+// The chunk stands for messages that no file holds. See persistence/recovery/missing_chunks.h.
+inline bool is_placeholder(const ChunkRef& chunk) {
+  return chunk && chunk.length == 0;
+}
+
 // A chunk as it lies there, for Chunk::parse(); less when the file ends early. The file is opened
 // each time: that is cheap beside the read, and a file that is kept open takes space after its
 // removal.

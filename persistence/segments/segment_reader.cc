@@ -44,6 +44,10 @@ void SegmentReader::run() {
 }
 
 StorageResult<std::shared_ptr<const Chunk>> SegmentReader::read(const ChunkRef& ref) {
+  if (is_placeholder(ref)) {
+    return StorageError{StorageErrorCode::kCorrupt,
+                        "a segment file was missing, cut short or damaged when the node started"};
+  }
   if (ref.file->stream() == SegmentStream::kDurable) {
     if (auto chunk = unsynced_.find(ref)) return chunk;
   }

@@ -178,6 +178,8 @@ void Replica::begin(GroupStart start, bool is_new) {
   raft_ = std::make_unique<RaftGroup>(self(), options(), *this, std::move(start), now);
   // The group's first record in the log must be a checkpoint.
   if (is_new) checkpoint();
+  // A lone replica may have lost transient messages, or the records of its last acks.
+  needs_checkpoint_ = !is_new && members.size() == 1;
   if (place_.links) {
     for (const NodeNumber node : place_.links->nodes()) connected(node);
     forget_promises_if_linked();
@@ -191,6 +193,7 @@ void Replica::begin(GroupStart start, bool is_new) {
 
 void Replica::end_turn() {
   ProxiedGroup::end_turn(*raft_, host_.uptime());
+  if (needs_checkpoint_ && has_others()) checkpoint();
   flush_raft_output();
   arm_timer();
   if (log::enabled(log::Category::kRaft, log::Level::kDebug)) log_change_of_lead();
@@ -266,7 +269,13 @@ void Replica::retry() {
   checkpoint();
 }
 
+void Replica::checkpoint_soon() {
+  needs_checkpoint_ = true;
+  if (raft_) host_.end_turn_later(id_);
+}
+
 void Replica::checkpoint() {
+  needs_checkpoint_ = false;
   raft_->checkpoint(host_.uptime());
   flush_raft_output();
   checkpoint_epoch_ = journal_.epoch();

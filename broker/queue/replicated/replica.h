@@ -72,6 +72,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void note_decisions();
   void logged(bool durable);
   void on_time();
+  // Messages have left without a record in the log, and a restart must not take them for missing.
+  void checkpoint_soon();
   // The log has failed, and may work again.
   void retry();
   // Some decisions may be lost, so the queue accepts nothing more.
@@ -173,6 +175,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::uint64_t records_ = 0;
   EntryEpochs entry_epochs_;
   LogEpoch checkpoint_epoch_{};        // All necessary records are in this epoch or in later ones.
+  bool needs_checkpoint_ = false;      // as soon as the group has other members
   bool failed_ = false;                // A write has failed, so a checkpoint is needed.
   std::uint64_t checkpoint_turn_ = 0;  // The log's answers for earlier turns are ignored.
 

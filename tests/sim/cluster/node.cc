@@ -70,6 +70,8 @@ void Node::read_log(std::string_view line) {
   if (line.find("needs an empty one") != std::string_view::npos) was_told_to_erase_ = true;
   if (line.find("replica contradicts") != std::string_view::npos) was_contradicted_ = true;
   if (line.starts_with("starting Coney")) asks_for_restart_ = has_used_detour_ = false;
+  if (line.find("lost: a segment file was missing") != std::string_view::npos)
+    has_reported_missing_segment_ = true;
   if (line.find("is reached through") != std::string_view::npos) has_used_detour_ = true;
   if (line.find("restart the node when") != std::string_view::npos) asks_for_restart_ = true;
 }

@@ -80,6 +80,8 @@ class Node {
   bool was_told_to_erase() const { return was_told_to_erase_; }
   // Its log has said that one of its replicas contradicts the leader.
   bool was_contradicted() const { return was_contradicted_; }
+  // Its log has said that messages are lost because a segment file was missing.
+  bool has_reported_missing_segment() const { return has_reported_missing_segment_; }
   // In this run it has reached a node by way of another one.
   bool has_used_detour() const { return has_used_detour_; }
   // The log of this run has asked for a restart.
@@ -125,7 +127,7 @@ class Node {
   os::Machine& machine_;
   os::Process* process_ = nullptr;
   bool is_up_ = false, is_wanted_ = false, was_told_to_erase_ = false, asks_for_restart_ = false;
-  bool was_contradicted_ = false, has_used_detour_ = false;
+  bool was_contradicted_ = false, has_used_detour_ = false, has_reported_missing_segment_ = false;
   unsigned starts_ = 0;
   Time up_since_{}, down_since_{};
 };

@@ -35,6 +35,20 @@ void check_recovery(World& world, Dice& dice) {
   check_convergence(world);
 }
 
+void check_repair(World& world, Dice& dice) {
+  lose_segments(world, dice);
+  sleep(15s);
+  check_messages(world, dice, false);
+}
+
+// A crash must not make a replica take settled messages for lost ones.
+void check_no_loss_was_reported(const World& world) {
+  for (const Node& node : world.nodes) {
+    if (node.has_reported_missing_segment())
+      violate(2, "{} reports messages as lost with a segment file", node.name());
+  }
+}
+
 void direct(World& world) {
   os::scheduler().running()->name = "director";
   note("{} nodes", world.plan.nodes);
@@ -56,7 +70,12 @@ void direct(World& world) {
   note("the clients have gone");
   check_messages(world, dice);
   check_convergence(world);
-  if (world.nodes.size() > 1 && dice.one_in(8)) check_recovery(world, dice);
+  check_no_loss_was_reported(world);
+  if (world.nodes.size() > 1 && dice.one_in(8)) {
+    check_recovery(world, dice);
+  } else if (world.nodes.size() > 1 && dice.one_in(4)) {
+    check_repair(world, dice);
+  }
   check_rest(world);
 }
 

@@ -16,7 +16,8 @@ void check_outage(World& world, Dice& dice);
 // for a moment. REQUIRES: all is calm.
 void change_leaders(World& world, Dice& dice);
 // Guarantees 1, 2 and 4: takes every message out of every queue, and compares with its length.
-void check_messages(World& world, Dice& dice);
+// Bits flip only in runs with `may_flip_bits`, which needs whole segment files at all nodes.
+void check_messages(World& world, Dice& dice, bool may_flip_bits = true);
 // Guarantees 4, 8 and 9: the nodes agree, and nothing is left behind.
 void check_convergence(World& world);
 // Guarantee 5: destroys all disks but one, and recovers as the manual says. The nodes are starting
@@ -25,6 +26,9 @@ void lose_most_disks(World& world, Dice& dice);
 // Guarantee 1: puts back backups that were taken one after the other, at all nodes or all but one.
 // The nodes are starting when it returns. REQUIRES: all is calm, and there are several nodes.
 void restore_most_disks(World& world, Dice& dice);
+// Guarantee 2: fills the replicated queues, and removes or truncates segment files of one node.
+// That node is starting when it returns. REQUIRES: all is calm, and the queues have been drained.
+void lose_segments(World& world, Dice& dice);
 // Guarantee 10: idle nodes are idle, and SIGTERM ends them.
 void check_rest(World& world);
 

@@ -126,7 +126,7 @@ void make_room_in_targets(World& world, Dice& dice) {
 }  // namespace
 
 // Dead letters, retries and delayed messages come after a while, at the latest after 33 seconds.
-void check_messages(World& world, Dice& dice) {
+void check_messages(World& world, Dice& dice, bool may_flip_bits) {
   const bool changes_leaders = world.disturbances != 0 && world.nodes.size() > 1;
   if (changes_leaders) {
     Node& node = world.any_node(dice);
@@ -134,7 +134,8 @@ void check_messages(World& world, Dice& dice) {
     add_backlogs(world, node);
   }
   std::map<const Queue*, Count> counts = count_messages(world, dice);
-  const BitRot rot(world, Dice(~world.plan.audit_seed));
+  std::optional<BitRot> rot;
+  if (may_flip_bits) rot.emplace(world, Dice(~world.plan.audit_seed));
   if (changes_leaders) change_leaders(world, dice);
   make_room_in_targets(world, dice);
   const auto drain_all = [&] {

@@ -6,7 +6,9 @@
 #include <random>
 #include <set>
 
+#include "persistence/groups/publish_sessions.h"
 #include "persistence/recovery/position_set.h"
+#include "persistence/segments/segment_directory.h"
 #include "persistence/segments/segment_format.h"
 #include "tests/support/seed.h"
 #include "tests/unit/persistence/log/log_fixture.h"
@@ -485,6 +487,41 @@ TEST_F(Recovering, AReplicaEndsInFrontOfAGapThatItsLogDoesNotExplain) {
   const Recovery recovery = recovered();
   EXPECT_EQ(recovery.queues.at(kQueue).count(), 4U);
   EXPECT_EQ(recovery.queues.at(kQueue).next_position, 4U);
+}
+
+// The checkpoint lists the positions 0 to 299, and a later entry settles the first three.
+LogBatch checkpoint_of(const Members& members) {
+  OperationWriter state, settle;
+  state.add(StateOperation{300, {{0, 299}}});
+  settle.add(SettleOperation{0, 3});
+  std::string bytes;
+  PublishSessions().append_to(bytes);
+  bytes += *state.take();
+  LogBatch batch;
+  batch.group(kQueue,
+              SnapshotRecord{{1, 1, 1, members, std::make_shared<const std::string>(bytes)}});
+  batch.group(kQueue, EntryRecord{2, 2, {1, RaftEntry::Kind::kOperations, settle.take()}});
+  return batch;
+}
+
+TEST_F(Recovering, AReplicaGetsPlaceholdersForListedMessagesThatNoFileHolds) {
+  store({test_chunk(kQueue, 10, 90)});
+  LogBatch batch = checkpoint_of({{MemberId{5}, true}, {MemberId{6}, true}});
+  log(batch);
+  const Recovery recovery = recovered();
+  std::vector<PositionRange> placeholders;
+  for (const RecoveredChunk& chunk : recovery.queues.at(kQueue).chunks) {
+    if (is_placeholder(chunk.place)) placeholders.push_back(chunk.positions);
+  }
+  EXPECT_EQ(placeholders, (std::vector<PositionRange>{{3, 9}, {100, 227}, {228, 299}}));
+  EXPECT_EQ(recovery.queues.at(kQueue).count(), 297U);
+}
+
+TEST_F(Recovering, ALoneReplicaGetsNoPlaceholders) {
+  store({test_chunk(kQueue, 10, 90)});
+  LogBatch batch = checkpoint_of({{MemberId{5}, true}});
+  log(batch);
+  EXPECT_EQ(recovered().queues.at(kQueue).count(), 90U);
 }
 
 TEST_F(Recovering, ReadingWithoutRepairChangesNothing) {
