@@ -330,9 +330,11 @@ std::vector<StreamCore::Dropped> StreamCore::trim(const StreamLimits& limits, st
     const Chunk& first = chunks_.front();
     if (first.positions.last >= committed_) break;
     const bool too_many = limits.most_bytes && bytes() > *limits.most_bytes;
-    if (!too_many && limits.max_age && first.count != 0 && !first.times && !ask(0)) break;
+    // A placeholder has no bytes. Retention may have deleted its messages before a crash.
+    const bool is_gone = first.count == 0 || first.bytes == 0;
+    if (!too_many && limits.max_age && !is_gone && !first.times && !ask(0)) break;
     const bool too_old = limits.max_age && first.times && first.times->last + *limits.max_age < now;
-    if (!too_many && !too_old && first.count != 0) break;
+    if (!too_many && !too_old && !is_gone) break;
     dropped.push_back({number_of(0), first.positions});
     chunk_bytes_ -= first.bytes;
     count_ -= first.count;

@@ -3,12 +3,13 @@
 import itertools
 import pathlib
 import re
+import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import PATIENCE, cluster_of, publish, restart
+from conformance.nodes.joining import PATIENCE, PERSISTENT, cluster_of, publish, restart
 from conformance.waiting import until
 
 COUNT = 5200  # These messages are more than a queue keeps in memory.
@@ -22,7 +23,11 @@ def body(number):
 def fill(node, kind):
     with node.channel() as channel:
         channel.queue_declare("q", durable=True, arguments={"x-queue-type": kind})
-    publish(node, "q", *map(body, range(COUNT)))
+        channel.tx_select()  # Pika would await each confirm by itself.
+        for first in range(0, COUNT, 20):
+            for number in range(first, first + 20):
+                channel.basic_publish("", "q", body(number), PERSISTENT)
+            channel.tx_commit()
 
 
 def copies(node):
@@ -48,12 +53,20 @@ def turn_log_over(node):
     log = node.directory / "data" / "wal"
     old_files = set(log.glob("*.wal"))
     with node.channel() as channel:
-        channel.queue_declare("filler", durable=True, arguments={"x-max-length": 1})
+        channel.queue_declare(node.name, durable=True, arguments={"x-max-length": 1})
 
     def has_turned():
-        publish(node, "filler", *[bytes(1 << 20)] * 32)
+        publish(node, node.name, *[bytes(1 << 20)] * 32)
         return old_files.isdisjoint(log.iterdir())
     until("the old log files are gone", has_turned)
+
+
+def await_stored_definitions(node):
+    """Until then, a start would apply the latest changes of the definitions once more."""
+    node.does("add_vhost", "the-last-change")
+    data = node.directory / "data"
+    until("the definitions are stored",
+          lambda: any(b"the-last-change" in path.read_bytes() for path in data.glob("definitions.sqlite*")))
 
 
 def missing(node, kind):
@@ -118,12 +131,30 @@ def lost_files():
             first, second, *_ = sorted((one.directory / "data" / "segments").iterdir())
             first.unlink()
             second.write_bytes(second.read_bytes()[:1_000_000])
+            report = subprocess.run([one.program, "--fsck", one.directory / "data"], capture_output=True, check=False)
+            expect(b"are in no file" in report.stdout, True)
             one.restart()
             turn_log_over(one)  # The next checkpoint must still list the missing messages.
             restart(one)
             make_leader(one)
             expect(missing(two, kind), [])
             expect("a segment file was missing" in one.log.read_text(), True)
+
+
+@check("a file that all replicas have lost is reported, and the queue goes on")
+def lost_everywhere():
+    for kind in ("quorum", "stream"):
+        with cluster_of(3) as made:
+            fill(made[0], kind)
+            for node in made:
+                turn_log_over(node)
+            for node in made:
+                expect(node.terminate(), [])
+                min((node.directory / "data" / "segments").iterdir()).unlink()
+                node.restart()
+            make_leader(made[0])
+            expect(bool(missing(made[1], kind)), True)
+            expect("lost: a segment file was missing" in made[0].log.read_text(), True)
 
 
 @check("a stream does not miss the files that a former retention policy has deleted")
@@ -135,8 +166,9 @@ def former_retention():
         one.does("set_policy", "short", "^q$", '{"max-length-bytes": 1000000}')
         until("the oldest segment is gone", lambda: not oldest.exists())
         one.does("clear_policy", "short")
-        publish(one, "q", body(COUNT))
-        restart(one)
+        await_stored_definitions(one)
+        one.crash()
+        one.restart()
         make_leader(one)
         expect(DAMAGED in missing(two, "stream"), True)
         expect("a segment file was missing" in one.log.read_text(), False)

@@ -16,6 +16,7 @@
 #include "persistence/deliveries/delivery_map.h"
 #include "persistence/recovery/missing_definitions.h"
 #include "persistence/recovery/recovery.h"
+#include "persistence/segments/segment_directory.h"
 #include "persistence/segments/segment_scan.h"
 
 namespace coney {
@@ -108,8 +109,13 @@ class Checking {
     std::uint64_t messages = 0;
     std::unordered_map<StoredQueueId, Contents> contents;  // of all lanes of a queue
     for (const auto& [id, queue] : recovery.queues) {
-      messages += queue.count();
-      contents[stored_queue(id)].messages += queue.count();
+      std::uint64_t missing = 0;
+      for (const RecoveredChunk& chunk : queue.chunks) {
+        if (is_placeholder(chunk.place)) missing += chunk.count;
+      }
+      messages += queue.count() - missing;
+      contents[stored_queue(id)].messages += queue.count() - missing;
+      contents[stored_queue(id)].missing += missing;
       contents[stored_queue(id)].in_log += queue.messages.size();
     }
     text_ << "queues: " << queues.size() << " durable, " << messages << " messages\n";
@@ -120,6 +126,10 @@ class Checking {
             << " of them in the log only\n";
       const auto group = recovery.groups.find(stored.queue_ids[i]);
       if (group != recovery.groups.end()) tell_group(group->second);
+      if (queue.missing != 0) {
+        text_ << "    " << queue.missing << " more messages of its last checkpoint are in no file: "
+              << "either they have left the queue since, or a segment file is missing\n";
+      }
     }
     if (recovery.deleted_queues != 0) {
       text_ << "  " << recovery.deleted_queues
@@ -134,7 +144,7 @@ class Checking {
   }
 
   struct Contents {
-    std::uint64_t messages = 0, in_log = 0;
+    std::uint64_t messages = 0, in_log = 0, missing = 0;
   };
 
   void tell_group(const GroupStart& group) {

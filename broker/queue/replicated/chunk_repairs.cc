@@ -44,8 +44,8 @@ void ChunkRepairs::ask(const Repair& repair, NodeNumber node) {
   if (request.first <= request.last) links_->send(node, queue_, request);
 }
 
-// A repair without messages ends only in on_time(). If the messages were settled, this replica has
-// learned that by then, and does not report them as lost.
+// If a replica with whole chunks has no messages, they may be settled. The repair then ends only in
+// on_time(), when this replica has learned that too, and does not report them as lost.
 void ChunkRepairs::receive(NodeNumber from, const RepairPart& part) {
   const auto at = std::ranges::find_if(repairs_, [&](const Repair& repair) {
     const auto source = repair.sources.find(from);
@@ -56,7 +56,8 @@ void ChunkRepairs::receive(NodeNumber from, const RepairPart& part) {
   Source& source = at->sources.at(from);
   source = {part.next, source.is_whole && part.is_whole};
   if (part.messages) take(*at, part.messages);
-  if (at->has_every_position() || (at->has_heard_all() && !at->messages.empty())) return finish(at);
+  const bool may_be_settled = at->messages.empty() && at->is_whole();
+  if (at->has_every_position() || (at->has_heard_all() && !may_be_settled)) return finish(at);
   ask(*at, from);
 }
 

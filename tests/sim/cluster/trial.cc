@@ -35,12 +35,6 @@ void check_recovery(World& world, Dice& dice) {
   check_convergence(world);
 }
 
-void check_repair(World& world, Dice& dice) {
-  lose_segments(world, dice);
-  sleep(15s);
-  check_messages(world, dice, false);
-}
-
 // A crash must not make a replica take settled messages for lost ones.
 void check_no_loss_was_reported(const World& world) {
   for (const Node& node : world.nodes) {
@@ -73,8 +67,10 @@ void direct(World& world) {
   check_no_loss_was_reported(world);
   if (world.nodes.size() > 1 && dice.one_in(8)) {
     check_recovery(world, dice);
-  } else if (world.nodes.size() > 1 && dice.one_in(4)) {
-    check_repair(world, dice);
+  } else if (world.nodes.size() > 1 && world.plan.storage.log_file_bytes < (1 << 20) &&
+             dice.one_in(6)) {
+    lose_segments(world, dice);
+    check_messages(world, dice, false);
   }
   check_rest(world);
 }

@@ -26,8 +26,8 @@ void lose_most_disks(World& world, Dice& dice);
 // Guarantee 1: puts back backups that were taken one after the other, at all nodes or all but one.
 // The nodes are starting when it returns. REQUIRES: all is calm, and there are several nodes.
 void restore_most_disks(World& world, Dice& dice);
-// Guarantee 2: fills the replicated queues, and removes or truncates segment files of one node.
-// That node is starting when it returns. REQUIRES: all is calm, and the queues have been drained.
+// Guarantee 2: fills a new replicated queue, removes or truncates segment files of one node, and
+// makes that node the leader. REQUIRES: all is calm, and the other queues have been drained.
 void lose_segments(World& world, Dice& dice);
 // Guarantee 10: idle nodes are idle, and SIGTERM ends them.
 void check_rest(World& world);

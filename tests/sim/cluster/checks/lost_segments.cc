@@ -8,35 +8,24 @@
 
 namespace coney::sim::cluster {
 namespace {
+constexpr std::size_t kSize = 30'000;
 
-// The messages must not reach a queue that has no other replica, or a stream with retention.
-bool can_be_repaired(const World& world, const Queue& queue, const QueueRow& row) {
-  return row.members.size() > 1 && queue.name.starts_with("q") && !queue.is_target &&
-         queue.targets().empty() && !queue.may_drop && !queue.has_unknown_policy &&
-         !world.may_be_gone(queue);
+// The backlog is longer than the log, so that only segment files hold its first messages.
+const Queue& add_full_queue(World& world, Dice& dice, Node& node) {
+  Queue& queue = new_queue(world, dice, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
+  world.attempt(node, [&](Client& client) {
+    declare(client, queue);
+    queue.may_vanish = false;
+    Publisher publisher(world, client);
+    for (std::uint64_t n = 0; n != 8 * world.plan.storage.log_file_bytes / kSize; ++n) {
+      publisher.publish(route_to(queue), {.size = kSize});
+      publisher.await_confirms();
+    }
+  });
+  return queue;
 }
 
-// The backlogs are longer than a small log, so that only segment files hold their first messages.
-void fill_queues(World& world, Node& node) {
-  Listing listing = existing_queues(node);
-  for (Queue& queue : world.queues) {
-    if (!can_be_repaired(world, queue, listing[queue.name])) continue;
-    world.attempt(node, [&](Client& client) {
-      Publisher publisher(world, client);
-      for (int n = 0; n != 50; ++n) {
-        publisher.publish(route_to(queue), {.size = 30'000});
-        publisher.await_confirms();
-      }
-    });
-  }
-}
-
-}  // namespace
-
-void lose_segments(World& world, Dice& dice) {
-  Node& node = world.any_node(dice);
-  fill_queues(world, node);
-  sleep(2s);
+void restart_without_segments(World& world, Dice& dice, Node& node) {
   const Claim claim(world, node);
   dice.one_in(2) ? node.stop() : node.kill();
   node.has_lost_data = true;
@@ -48,6 +37,22 @@ void lose_segments(World& world, Dice& dice) {
     note("removes or truncates {} at {}", path, node.name());
     dice.one_in(2) ? disk.remove(path) : disk.resize(*file, dice.between(0, file->cached.size));
   }
+}
+
+}  // namespace
+
+void lose_segments(World& world, Dice& dice) {
+  Node& node = world.any_node(dice);
+  const Queue& queue = add_full_queue(world, dice, node);
+  sleep(2s);
+  const QueueRow row = existing_queues(node)[queue.name];
+  if (row.members.size() < 2 || !row.members.contains(node.name())) return;
+  restart_without_segments(world, dice, node);
+  sleep(15s);
+  const auto leads = [&] {
+    return bool(node.control({"transfer_leadership", queue.name, node.name()}));
+  };
+  if (!becomes_true(20s, leads, 1s)) violate(9, "{} cannot lead {}", node.name(), queue.name);
 }
 
 }  // namespace coney::sim::cluster
