@@ -95,7 +95,10 @@ void ShardStorage::part_logged(TxId id, bool logged, bool lost) {
 // What every shard has logged of it stands in front of this.
 void ShardStorage::finish(TxId id, Commit commit) {
   if (commit.lost) commit.done = [done = std::move(commit.done)](bool) { done(false); };
-  if (!commit.logged) return commit.done(true);
+  if (!commit.logged) {
+    batch_.abort_tx(id);  // The log keeps its files until it hears of the end.
+    return commit.done(true);
+  }
   batch_.commit_tx(id);
   const bool waits = commit.durability != Durability::kNone;
   Waiting& waiting = commit.durability == Durability::kFsync ? for_sync_ : for_write_;
@@ -133,7 +136,9 @@ void ShardStorage::write_marks() {
 
 void ShardStorage::submit() {
   write_marks();
-  if (batch_.empty() && for_sync_.empty() && for_write_.empty()) return;
+  // Even an empty part of a transaction has to reach the log before the transaction's end.
+  if (batch_.empty() && batch_.transactions().empty() && for_sync_.empty() && for_write_.empty())
+    return;
   const LogWish wish = !for_sync_.empty()    ? LogWish::kSynced
                        : !for_write_.empty() ? LogWish::kWritten
                                              : LogWish::kNothing;

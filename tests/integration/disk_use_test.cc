@@ -102,6 +102,34 @@ TEST_F(DiskUse, SegmentsOfWhichLittleLivesAreLeft) {
   EXPECT_TRUE(falls_below(kConstant)) << on_disk();
 }
 
+TEST_F(DiskUse, AnEmptyTransactionKeepsNoLogFile) {
+  client_->declare("q", kDurable);
+  Client committer = connect();
+  committer.tx_select();
+  committer.tx_commit();
+  committer.publish("", "q", "makes the committer's shard write to the log", persistent());
+committer.tx_commit();
+  client_->confirm_select();
+  publish(*client_, "q", 0, 10'000);
+  EXPECT_TRUE(becomes_true([this] { return bytes_in("wal") <= kConstant; }));
+}
+
+// In each transaction only one queue logs a message, and the other shards have nothing to log.
+TEST_F(DiskUse, TheTransientPartOfATransactionKeepsNoLogFile) {
+  const std::vector<std::string> queues{"a", "b", "c", "d"};
+  for (const std::string& queue : queues) connect().declare(queue, kDurable);
+  Client committer = connect();
+  committer.tx_select();
+  for (const std::string& logging : queues) {
+    committer.publish("", logging, "persistent", persistent());
+    for (const std::string& queue : queues) committer.publish("", queue, "transient");
+    committer.tx_commit();
+  }
+  client_->confirm_select();
+  for (const std::string& queue : queues) publish(*client_, queue, 0, 4000);
+  EXPECT_TRUE(becomes_true([this] { return bytes_in("wal") <= kConstant; }));
+}
+
 TEST_F(DiskUse, OneForgottenMessagePerQueueHoldsNothingElse) {
   constexpr int kQueues = 50, kRounds = 4, kPerRound = 250;  // 2 MB through each
   Client publisher = connect();

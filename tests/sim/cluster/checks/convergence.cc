@@ -53,6 +53,16 @@ Finding check_object(const Node& node, const std::string& path, bool is_wanted) 
   return Complaint{4, path + (is_wanted ? " was made, and is gone" : " is there, but must not be")};
 }
 
+// A log that never releases its oldest file fills the disk.
+Finding check_log(const Node& node) {
+  const HttpAnswer storage = node.get("/api/coney/storage");
+  if (!storage) return Complaint{6, "the state of its storage cannot be read"};
+  const json::value& log = storage.body.at("log");
+  if (log.at("held_by_transaction").as_bool() || !log.at("waits_for_shards").as_array().empty())
+    return Complaint{10, "its log keeps old files: " + json::serialize(log)};
+  return std::nullopt;
+}
+
 Finding check_node(World& world, Node& node, std::optional<json::value>& common) {
   if (node.was_contradicted() && !world.has_restored_most_disks) {
     violate(1, "a leader has contradicted what a replica at {} had committed", node.name());
@@ -80,7 +90,7 @@ Finding check_node(World& world, Node& node, std::optional<json::value>& common)
   for (const auto& [path, is_wanted] : world.definitions) {
     if (Finding finding = check_object(node, path, is_wanted)) return finding;
   }
-  return std::nullopt;
+  return check_log(node);
 }
 
 // A node that restarts forgets what its own clients did before.
