@@ -35,6 +35,7 @@ class ManagedState final : public management::Services {
     if (answer.refused) state_.rollback();
     amqp::fuzz::check(!state_.commit(), "memory takes every change");
     directory_.apply(state_.take_changes());
+    state_.take_retired();  // The next commit would release their slots again.
     then(std::move(answer));
   }
   void route(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
