@@ -108,7 +108,7 @@ TEST_F(DiskUse, AnEmptyTransactionKeepsNoLogFile) {
   committer.tx_select();
   committer.tx_commit();
   committer.publish("", "q", "makes the committer's shard write to the log", persistent());
-committer.tx_commit();
+  committer.tx_commit();
   client_->confirm_select();
   publish(*client_, "q", 0, 10'000);
   EXPECT_TRUE(becomes_true([this] { return bytes_in("wal") <= kConstant; }));
