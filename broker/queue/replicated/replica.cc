@@ -42,6 +42,13 @@ GroupStart up_to_gap(GroupStart found, GroupPromise last) {
   return found;
 }
 
+// A follower that is out of touch may not know yet that the messages of a repair were settled. If
+// the repair timed out then, the follower would report them as lost.
+bool may_end_repairs(const RaftGroup& raft) {
+  return raft.leads() ||
+         (raft.leader() != MemberId{} && !raft.needs_snapshot() && raft.has_applied_current_term());
+}
+
 }  // namespace
 
 Replica::Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, CopiedQueue& copied,
@@ -290,7 +297,8 @@ void Replica::moved_out(LogEpoch up_to, bool whole) {
 
 void Replica::arm_timer() {
   if (!place_.links) return;
-  Milliseconds next = std::min({raft_->next_tick(), repairs_.next_time(), resume_copies_at_});
+  Milliseconds next = std::min(raft_->next_tick(), resume_copies_at_);
+  if (repairs_.next_time() < next && may_end_repairs(*raft_)) next = repairs_.next_time();
   if (leads() && !raft_->is_quiescent())
     next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
   if (copy_) next = std::min(next, ask_again_at_);
@@ -330,7 +338,7 @@ void Replica::on_time() {
   }
   if (leads() && now >= members_at_) look_after_members();
   if (copy_ && now >= ask_again_at_) ask_for_copy();
-  if (now >= repairs_.next_time()) repairs_.on_time(other_nodes(), now);
+  if (now >= repairs_.next_time() && may_end_repairs(*raft_)) repairs_.on_time(other_nodes(), now);
   if (now >= resume_copies_at_) resume_copies();
   host_.end_turn_later(id_);
 }
