@@ -67,7 +67,7 @@ void LocalReplica::join_if_wanted() {
   make(0);
   if (!is_ready_) return;
   std::vector<RecoveredLane> nothing;
-  former_ ? queue()->restore(nothing, Replica::resigned()) : queue()->bootstrap();
+  former_ ? queue()->restore(nothing, blank_group()) : queue()->bootstrap();
 }
 
 void LocalReplica::leave() {

@@ -2,16 +2,13 @@
 
 #include <algorithm>
 #include <cassert>
-#include <span>
 #include <utility>
 
 #include "broker/log/log.h"
-#include "persistence/groups/lost_members.h"
 
 namespace coney {
 namespace {
 
-constexpr MemberId kAlone{1};
 constexpr Milliseconds kLookAfterMembers = 1000;
 constexpr Milliseconds kNextStep = 50;
 constexpr Milliseconds kAskAgain = 3000;
@@ -22,25 +19,6 @@ constexpr RaftIndex kFarBehind = 256;  // Entries. Fewer than this are ever in f
 constexpr Milliseconds kTimerStep = 100, kQuiescentTimerStep = 1000;
 // The bytes of entries that all groups of a shard together keep for absent replicas.
 constexpr std::size_t kKeptByAll = std::size_t{64} << 20;
-
-// Drops entries whose predecessors have left the log, because with them the replica would appear to
-// have the messages. The replica asks for a snapshot instead.
-GroupStart without_entries(const GroupStart& found) {
-  const RaftIndex committed = std::min(found.snapshot.index, found.commit);
-  const GroupPromise promise{std::max<RaftTerm>(found.snapshot.term, 1),
-                             std::max<RaftIndex>(committed, 1)};
-  return {.term = std::max(found.term, promise.term), .vote = found.vote, .promise = promise};
-}
-
-// The replica has acknowledged nothing behind the gap. If the group has committed entries there,
-// recovery has applied the later ones, and only a snapshot can bring the missing ones.
-GroupStart up_to_gap(GroupStart found, GroupPromise last) {
-  if (found.commit > last.index) return {.term = found.term, .vote = found.vote, .promise = last};
-  found.snapshot.index = last.index;
-  found.snapshot.term = last.term;
-  found.entries.clear();
-  return found;
-}
 
 // A follower that is out of touch may not know yet that the messages of a repair were settled. If
 // the repair timed out then, the follower would report them as lost.
@@ -62,45 +40,6 @@ Replica::Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, Copie
       stored_id_(queue.stored_id()),
       place_(std::move(place)) {}
 
-MemberId Replica::self() const {
-  return place_.links ? place_.links->member() : kAlone;
-}
-
-// Whether `nodes` names only this node. The member id may be a former id of this node, from before
-// it lost its disk or its Raft promises.
-bool Replica::is_only_here(const std::vector<MemberId>& nodes) const {
-  return nodes.size() == 1 && node_of(nodes.front()) == node_of(self());
-}
-
-// A replica that does not bootstrap waits until the leader adds it to the group.
-GroupStart Replica::bootstrap() const {
-  if (!place_.links) return bootstrap_group({{kAlone, true}});
-  Members members;
-  for (const MemberId node : std::span(place_.nodes).first(place_.bootstrap_count)) {
-    members.push_back({node, true});
-  }
-  const auto is_self = [this](const Member& member) { return member.id == self(); };
-  if (std::ranges::none_of(members, is_self)) return resigned();
-  return members.size() == 1 ? bootstrap_alone() : bootstrap_group(members);
-}
-
-// The queue may have messages that are in no entry, so new replicas must get a snapshot. Its index
-// is 2, because libraft ignores a snapshot at index 1.
-GroupStart Replica::bootstrap_alone() const {
-  GroupStart start{.term = 1, .vote = {}, .snapshot = {}, .entries = {}, .commit = 2};
-  start.snapshot = {
-      .index = 2, .term = 1, .members_index = 2, .members = {{self(), true}}, .state = {}};
-  return start;
-}
-
-// Other nodes ignore a leader whose term is lower than a term that they remember. This node's
-// incarnation number follows the clock, and so exceeds all terms that a lost disk has known.
-GroupStart Replica::bootstrap_again() const {
-  GroupStart start = bootstrap_alone();
-  start.term = place_.links->self().incarnation;
-  return start;
-}
-
 RaftOptions Replica::options() const {
   RaftOptions options;
   if (!place_.links) return options;
@@ -119,74 +58,19 @@ RaftOptions Replica::options() const {
   return options;
 }
 
-// If no other node is left that could have the queue, the group bootstraps again with the local
-// messages, even if there are none.
-void Replica::drop_lost_members(GroupStart& start) const {
-  const GroupLinks& links = *place_.links;
-  if (!links.has_lost()) return;
-  forget_members(start, self(), [&links](MemberId member) { return links.is_lost(member); });
-  const bool is_last = std::ranges::none_of(place_.nodes, [this, &links](MemberId member) {
-    const NodeNumber node = node_of(member);
-    return node != node_of(self()) && links.member_of(node) != MemberId{};
-  });
-  if (is_last && place_.nodes.size() > 1 && start.newest_members().empty()) {
-    start = bootstrap_again();
-  }
-}
-
-// A queue can be moved to a node before that node has logged any of it. The list of nodes then
-// names only this replica and no node bootstraps, and the messages are still on the former node.
-void Replica::restart(std::optional<GroupStart> found) {
-  const bool is_the_only_one = place_.links && is_only_here(place_.nodes);
-  const bool was_moved_here =
-      is_the_only_one && place_.bootstrap_count == 0 && place_.nodes.front() == self();
-  if (!found && is_the_only_one && !was_moved_here) return begin(bootstrap_again(), true);
-  const bool is_new = !found;
-  begin(found ? std::move(*found) : bootstrap(), is_new);
-}
-
-// Whether the log belongs to this node's former member id and says that the replica was alone,
-// although the queue has gained other nodes since. A leader with a fresh term would overwrite their
-// newer messages.
-bool Replica::has_outlived_backup(const GroupStart& start) const {
-  const Members members = start.newest_members();
-  return place_.links && members.size() == 1 && members.front().id != self() &&
-         is_only_here({members.front().id}) && !is_only_here(place_.nodes);
-}
-
-void Replica::begin(GroupStart start, bool is_new) {
-  if (place_.links) drop_lost_members(start);
-  // Damage to the log may have destroyed the membership record.
-  if (!place_.links && start.newest_members().empty()) start.snapshot.members = {{kAlone, true}};
-  if (const auto gap = start.before_gap; gap && start.newest_members().size() > 1) {
-    start = up_to_gap(std::move(start), *gap);
-    is_new = true;
-  }
-  if (has_outlived_backup(start)) {
-    start = resigned();
-    is_new = true;
-  }
-  const Members members = start.newest_members();
-  if (place_.links && members.size() == 1 && is_only_here({members.front().id})) {
-    if (members.front().id != self()) start.term = std::max(start.term, bootstrap_again().term);
-    start.snapshot.members = {{self(), true}};
-  }
-  // Messages may be missing if the local data was written under another member id.
-  if (place_.links && members.empty()) {
+void Replica::begin(ReplicaStart start) {
+  if (start.discards_messages) {
     copied_.begin_copy({});
     copied_.end_copy();
-    if (start.snapshot.index != 0) {
-      start = without_entries(start);
-      is_new = true;
-    }
   }
+  const bool is_new = start.is_new, is_alone = start.group.newest_members().size() == 1;
   const Milliseconds now = host_.uptime();
   begun_at_ = now;
-  raft_ = std::make_unique<RaftGroup>(self(), options(), *this, std::move(start), now);
+  raft_ = std::make_unique<RaftGroup>(self(), options(), *this, std::move(start.group), now);
   // The group's first record in the log must be a checkpoint.
   if (is_new) checkpoint();
   // A lone replica may have lost transient messages, or the records of its last acks.
-  needs_checkpoint_ = !is_new && members.size() == 1;
+  needs_checkpoint_ = !is_new && is_alone;
   if (place_.links) {
     for (const NodeNumber node : place_.links->nodes()) connected(node);
     forget_promises_if_linked();
@@ -313,7 +197,7 @@ void Replica::arm_timer() {
 // Handles a queue whose only replica was on a disk that this node has lost. Replicas that were
 // about to be dropped may still have the queue, and get some time to make contact.
 void Replica::begin_anew_if_lost(Milliseconds now) {
-  const bool was_only_here = is_only_here(place_.nodes) && place_.nodes.front() != self();
+  const bool was_only_here = place_.is_only_here(place_.nodes) && place_.nodes.front() != self();
   if (!was_only_here || !raft_->members().empty() || raft_->leader_heard_at(now) != 0) return;
   if (now < begun_at_ + kAwaitOthers || copy_ || !turns_.empty()) return;
   log::warning(log::Category::kQueue,
@@ -321,7 +205,7 @@ void Replica::begin_anew_if_lost(Milliseconds now) {
                "again without messages",
                queue_.record().name, queue_.record().vhost);
   records_ = 0;
-  begin(bootstrap_again(), true);
+  begin(start_after_lost_disk(place_));
 }
 
 void Replica::on_time() {
@@ -465,10 +349,6 @@ void Replica::drop_if_unwanted(NodeNumber node) {
   if (!leads() || is_wanted(node)) return;
   dropped_.insert(node);
   use();
-}
-
-GroupStart Replica::resigned() {
-  return {.term = kBlankPromise.term, .promise = kBlankPromise};
 }
 
 // Without this record, a restart would find a replica that appears to have all messages.

@@ -18,6 +18,7 @@
 #include "broker/queue/replicated/chunk_repairs.h"
 #include "broker/queue/replicated/entry_epochs.h"
 #include "broker/queue/replicated/group_links.h"
+#include "broker/queue/replicated/replica_start.h"
 #include "broker/replication/proxied_group.h"
 #include "persistence/definitions/records.h"
 
@@ -44,15 +45,6 @@ class CopiedQueue {
   virtual void read_slice(const BrowseCall& call, BrowseThen then) = 0;
 };
 
-// The nodes that have replicas of the queue.
-struct ReplicaPlacement {
-  GroupLinks* links = nullptr;  // null: there is no cluster
-  std::vector<MemberId> nodes{};
-  // The first `bootstrap_count` nodes bootstrap the group, and the very first node leads. The other
-  // nodes copy the queue from them.
-  std::uint64_t bootstrap_count = 0;
-};
-
 class Replica final : public ProxiedGroup, public DiskTenant {
  public:
   // The three roles are parts of `queue`, which outlives the replica.
@@ -60,10 +52,10 @@ class Replica final : public ProxiedGroup, public DiskTenant {
           ReplicaPlacement place);
 
   // Bootstraps the queue's Raft group.
-  void start() { begin(bootstrap(), true); }
+  void start() { begin(first_start(place_)); }
   // Replaces start() after a restart. `found` is the recovered Raft state, or nullopt if the queue
   // had no group.
-  void restart(std::optional<GroupStart> found);
+  void restart(std::optional<GroupStart> found) { begin(start_from_log(place_, std::move(found))); }
   // Logs messages that the queue already had, and that the log lacks. To be called after start().
   void keep(const Payload& messages) { write(copied(messages)); }
   // Writes this turn's decisions to the log, and sends them to the other replicas.
@@ -89,8 +81,6 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // Logs that this replica has left the group and has no data. Returns the number of outstanding
   // log answers; the messages must stay until those have arrived. No other call may follow.
   std::size_t resign();
-  // The initial Raft state of a replica after resign().
-  static GroupStart resigned();
   // Meaningful on the leader.
   GroupStatus status() const;
   // A reachable node that lacks much or all of the queue, or 0 if there is none.
@@ -134,16 +124,10 @@ class Replica final : public ProxiedGroup, public DiskTenant {
     std::uint64_t records = 0;  // Includes the records of all earlier turns.
   };
 
-  MemberId self() const;
+  MemberId self() const { return place_.self(); }
   bool is_wanted(NodeNumber node) const;
-  GroupStart bootstrap() const;
-  GroupStart bootstrap_alone() const;
-  GroupStart bootstrap_again() const;
-  void begin(GroupStart start, bool is_new);
-  bool has_outlived_backup(const GroupStart& start) const;
+  void begin(ReplicaStart start);
   void begin_anew_if_lost(Milliseconds now);
-  bool is_only_here(const std::vector<MemberId>& nodes) const;
-  void drop_lost_members(GroupStart& start) const;
   RaftOptions options() const;
   void checkpoint();
   void flush_raft_output();
