@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <unordered_set>
 #include <utility>
 
@@ -398,10 +399,6 @@ class Recovering {
       }
       chunk.positions = {chunk.lives.front().first, chunk.lives.back().last};
       if (chunk.count == stored.count - stored.left_out && !is_sparse) chunk.lives.clear();
-    } else if (copy) {
-      // drop_unreadable_copies() could read it. Taken as it is, it would overlap the last chunk.
-      failure_ = {StorageErrorCode::kIo,
-                  stored.ref.file->path().string() + ": a chunk could not be read a second time"};
     }
     // Holes are covered too, because their messages had left when the chunk was written.
     covered.add(chunk.positions);
@@ -466,7 +463,23 @@ class Recovering {
     }
   }
 
+  // A chunk counts as damaged only after two attempts. Once it has been read, decisions about its
+  // copies rely on it, so a later failure stops the start.
   std::optional<Chunk> read_chunk(const ChunkRef& ref) {
+    const std::pair place(ref.file.get(), ref.offset);
+    const bool was_read = readable_.contains(place);
+    std::optional<Chunk> chunk = try_read_chunk(ref);
+    if (!chunk && !was_read) chunk = try_read_chunk(ref);
+    if (chunk) {
+      readable_.insert(place);
+    } else if (was_read) {
+      failure_ = {StorageErrorCode::kIo,
+                  ref.file->path().string() + ": a chunk could not be read a second time"};
+    }
+    return chunk;
+  }
+
+  std::optional<Chunk> try_read_chunk(const ChunkRef& ref) {
     auto bytes = read_chunk_bytes(files_, ref);
     if (!bytes) return std::nullopt;
     auto chunk = Chunk::parse(std::move(*bytes));
@@ -490,6 +503,7 @@ class Recovering {
   const LogFileNumber member_since_;
   Queues queues_;
   Recovery recovery_;
+  std::set<std::pair<const SegmentFile*, std::uint64_t>> readable_;  // with the chunk's offset
   std::optional<StorageError> failure_;
 };
 
