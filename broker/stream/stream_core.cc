@@ -330,8 +330,7 @@ std::vector<StreamCore::Dropped> StreamCore::trim(const StreamLimits& limits, st
     const Chunk& first = chunks_.front();
     if (first.positions.last >= committed_) break;
     const bool too_many = limits.most_bytes && bytes() > *limits.most_bytes;
-    // A placeholder has no bytes. Retention may have deleted its messages before a crash.
-    const bool is_gone = first.count == 0 || first.bytes == 0;
+    const bool is_gone = first.count == 0;
     if (!too_many && limits.max_age && !is_gone && !first.times && !ask(0)) break;
     const bool too_old = limits.max_age && first.times && first.times->last + *limits.max_age < now;
     if (!too_many && !too_old && !is_gone) break;

@@ -42,9 +42,7 @@ void StreamQueue::set_limits(const QueueSettings& settings) {
 }
 
 void StreamQueue::change_settings(QueueSettingsPtr settings) {
-  const bool had_retention = has_retention();
   set_limits(*settings);
-  if (replica_ && had_retention && !has_retention()) replica_->checkpoint_soon();
   if (!serves()) return;
   trim();
   arm_timer();
@@ -95,6 +93,7 @@ void StreamQueue::trim() {
   // What goes has not gone with somebody's transaction.
   if (journal_.open_transaction() != TxId{}) return;
   const auto dropped = core_.trim(limits_, host_.wall_time());
+  if (replica_ && !dropped.empty()) log_retention();
   for (const StreamCore::Dropped& each : dropped) storage_->dropped(each);
   for (const StreamCore::Dropped& each : dropped) core_.page_lost(each.number);
 }
@@ -206,8 +205,9 @@ void StreamQueue::visit_tenants(const std::function<void(DiskTenant&)>& visit) {
 
 void StreamQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
   for (RecoveredLane& lane : lanes) {
-    // Retention leaves no record in the log, so it may have deleted any chunk that is missing.
-    if (has_retention()) {
+    // Under 0.2.0, retention may have deleted any chunk that is missing. The other nodes may still
+    // run that version, and would not answer a repair.
+    if (has_retention() && group && !group->has_retention_records) {
       std::erase_if(lane.queue.chunks,
                     [](const RecoveredChunk& chunk) { return is_placeholder(chunk.place); });
     }
@@ -229,7 +229,7 @@ void StreamQueue::chunk_read(QueueLevel, ChunkNumber number,
                              StorageResult<std::shared_ptr<const Chunk>> chunk) {
   const auto take = [this, number](auto read) {
     storage_->read(number, std::move(read));
-    if (limits_.max_age) trim();
+    if (has_retention()) trim();
   };
   chunk ? take(std::move(chunk)) : storage_->repair(number, chunk.error(), take);
 }

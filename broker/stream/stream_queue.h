@@ -78,6 +78,7 @@ class StreamQueue final : public Queue,
   void settle(const ProxyId&, const SettleRequest&) override {}
   void call(const ProxyId& proxy, const CallRequest& request) override;
   void credit(const ProxyId& proxy, const CreditRequest& request) override;
+  MessageRemoval removal() const override { return MessageRemoval::kByRetention; }
   void begin_copy(std::string_view snapshot) override;
   QueuePosition lacks_from(std::optional<QueuePosition> next) override {
     return std::max(next.value_or(0), core_.end());
@@ -98,6 +99,7 @@ class StreamQueue final : public Queue,
   void commit();
   bool has_retention() const { return limits_.most_bytes || limits_.max_age; }
   void trim();
+  void log_retention();
   void arm_timer();
   QueueAnswer counts() const;
   QueueAnswer answer(const CountCall&) { return counts(); }

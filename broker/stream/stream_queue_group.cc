@@ -77,7 +77,15 @@ std::string StreamQueue::snapshot() const {
   if (core_.begin() != core_.end()) state.live.push_back({core_.begin(), core_.end() - 1});
   OperationWriter operations;
   operations.add(state);
+  operations.add(RetentionOperation{core_.begin()});
   return std::string(*operations.take());
+}
+
+// Lets a restart tell the files that retention has deleted from files that were lost.
+void StreamQueue::log_retention() {
+  OperationWriter operations;
+  operations.add(RetentionOperation{core_.begin()});
+  replica_->keep(operations.take());
 }
 
 // ---- leadership ----

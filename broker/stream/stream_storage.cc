@@ -135,8 +135,7 @@ void StreamStorage::add(ChunkNumber number, QueueChunk::Bytes chunk) {
   journal_.write(lane(), number, std::move(chunk));
 }
 
-// Each replica applies retention by itself. After a restart some dropped messages may be back, and
-// are dropped once more.
+// A replica logs its retention in a record of its group, see StreamQueue::log_retention().
 void StreamStorage::dropped(const StreamCore::Dropped& dropped) {
   const auto [first, last] = dropped.positions;
   if (!replica_) journal_.log().settle(stored_id_, first, last - first + 1);
@@ -235,6 +234,11 @@ void StreamStorage::repair(ChunkNumber number, const StorageError& error,
                            QueueJournal::ChunkThen then) {
   if (!replica_ || !find(number)) return then(error);
   const auto keep = [this, number, then = std::move(then)](auto chunk) {
+    if (chunk && !*chunk) {
+      // The read ends as that of a damaged chunk does, but has no messages left to report as lost.
+      core_.page_lost(number);
+      return then(StorageError{StorageErrorCode::kCorrupt, "retention has deleted the chunk"});
+    }
     if (chunk) rewrite(number);
     then(std::move(chunk));
   };

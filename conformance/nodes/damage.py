@@ -20,9 +20,9 @@ def body(number):
     return b"message %d." % number + bytes(10_000)
 
 
-def fill(node, kind):
+def fill(node, kind, arguments=None):
     with node.channel() as channel:
-        channel.queue_declare("q", durable=True, arguments={"x-queue-type": kind})
+        channel.queue_declare("q", durable=True, arguments={"x-queue-type": kind, **(arguments or {})})
         channel.tx_select()  # Pika would await each confirm by itself.
         for first in range(0, COUNT, 20):
             for number in range(first, first + 20):
@@ -123,9 +123,9 @@ def new_replica():
 
 @check("a replica that starts with a deleted and a truncated segment file leads with all messages")
 def lost_files():
-    for kind in ("quorum", "stream"):
+    for kind, retention in (("quorum", {}), ("stream", {}), ("stream", {"x-max-age": "7D"})):
         with cluster_of(3) as (one, two, _):
-            fill(one, kind)
+            fill(one, kind, retention)
             turn_log_over(one)
             expect(one.terminate(), [])
             first, second, *_ = sorted((one.directory / "data" / "segments").iterdir())
@@ -172,6 +172,23 @@ def former_retention():
         make_leader(one)
         expect(DAMAGED in missing(two, "stream"), True)
         expect("a segment file was missing" in one.log.read_text(), False)
+
+
+@check("a stream reports no loss for a missing file whose messages retention has deleted on the other replicas")
+def deleted_elsewhere():
+    with cluster_of(3) as (one, two, _):
+        fill(one, "stream", {"x-max-length-bytes": 60_000_000})
+        turn_log_over(one)
+        expect(one.terminate(), [])
+        min((one.directory / "data" / "segments").iterdir()).unlink()
+        one.restart()
+        make_leader(one)
+        # The missing messages do not count towards the limit, so only the other replicas pass it.
+        publish(one, "q", *[bytes(1_000_000)] * 10)
+        deleted = missing(two, "stream")
+        expect(0 < len(deleted) < 400 and deleted == list(range(len(deleted))), True)
+        expect("retention has deleted these messages" in one.log.read_text(), True)
+        expect(" lost" in "".join(re.findall(r"\[error\].*", one.log.read_text())), False)
 
 
 @check("messages that are damaged on all replicas are reported, and the queue goes on")

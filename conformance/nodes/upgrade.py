@@ -85,16 +85,20 @@ def replace(number, program):
         traffic.goes_on()
 
 
-def kill_leader(number):
-    """Of the quorum queue. What it has said last, nodes of the other version have to go on with."""
+def make_leader(queue, number):
     name = cluster.name_of(number)
 
     def leads():
         with contextlib.suppress(subprocess.CalledProcessError):    # until it has all that the others have
-            coneyctl("transfer_leadership", "quorum", name)
-        return api("queues/%2F/quorum", number)["leader"] == name
+            coneyctl("transfer_leadership", queue, name)
+        return api(f"queues/%2F/{queue}", number)["leader"] == name
 
     until("it to lead", leads)
+
+
+def kill_leader(number):
+    """Of the quorum queue. What it has said last, nodes of the other version have to go on with."""
+    make_leader("quorum", number)
     with without(number):
         for traffic in clients:
             traffic.goes_on()
@@ -130,6 +134,25 @@ def delete(name, number):
         there.queue_delete(name)
         there.exchange_delete(name)
         expect(refusal(lambda: here.queue_declare(name, passive=True))[0], 404)
+
+
+def fill_short_stream(megabytes):
+    with channel_at(0) as channel:
+        channel.confirm_delivery()
+        channel.queue_declare("short", durable=True, arguments=STREAM)
+        for _ in range(megabytes):
+            channel.basic_publish("", "short", bytes(1_000_000), PERSISTENT)
+
+
+def read_short_stream(number):
+    """The node must not ask for the files that retention has deleted, because 0.2.0 would not answer."""
+    make_leader("short", number)
+    with channel_at(number) as channel:
+        channel.basic_qos(prefetch_count=1)
+        method, *_ = next(channel.consume("short", arguments={"x-stream-offset": "first"}, inactivity_timeout=LONGEST))
+    expect(method is not None, True)
+    expect("asks the other replicas" in cluster.nodes[number].log.read_text(), False)
+    fill_short_stream(2)
 
 
 def try_new_type(number):
@@ -170,6 +193,10 @@ def look():
 
 
 def begin():
+    fill_short_stream(110)  # This turns the log over, so a checkpoint lists the messages.
+    coneyctl("set_policy", "short", "^short$", '{"max-length-bytes": 3000000}')
+    until("retention to delete files", lambda: all(
+        len(list((node.directory / "data" / "segments").iterdir())) < 3 for node in cluster.nodes))
     coneyctl("set_policy", "mirrored", "^mirrored$", '{"ha-mode": "all"}')
     for number in range(SIZE):
         with channel_at(number) as channel:
@@ -183,6 +210,7 @@ def begin():
 
 def step(number, program, name):
     replace(number, program)
+    read_short_stream(number)
     if number == 0:
         kill_leader(number)
     if number != SIZE - 1:    # there are both versions

@@ -27,6 +27,8 @@ struct GroupStart {
   // Set if entries are missing behind this one, and no snapshot has followed: a write failed, later
   // writes succeeded, and the node ended before its next checkpoint.
   std::optional<GroupPromise> before_gap{};
+  // The log says what a stream's retention has deleted. A log of 0.2.0 does not.
+  bool has_retention_records = false;
 
   // Returns the members of the latest membership entry, committed or not.
   Members newest_members() const;

@@ -11,7 +11,8 @@ enum class OperationKind : std::uint8_t {
   kSettle,
   kReturn,
   kState,
-  kHorizon
+  kHorizon,
+  kRetention
 };
 
 constexpr std::size_t kLargeEntry = 4096;
@@ -104,6 +105,12 @@ void append(std::string& to, const HorizonOperation& horizon) {
   append(to, OperationKind::kHorizon, numbers, ends);
 }
 
+void append(std::string& to, const RetentionOperation& retention) {
+  Numbers numbers;
+  numbers.put(retention.first);
+  append(to, OperationKind::kRetention, numbers);
+}
+
 void read_origin(encoding::Cursor& from, PublishOrigin& origin) {
   origin.proxy.node = static_cast<NodeNumber>(from.varint());
   origin.proxy.incarnation = from.varint();
@@ -187,6 +194,9 @@ bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
       return true;
     case OperationKind::kHorizon:
       into = read_horizon(from);
+      return true;
+    case OperationKind::kRetention:
+      into = RetentionOperation{from.varint()};
       return true;
   }
   return false;

@@ -71,8 +71,14 @@ struct HorizonOperation {
   RaftTerm term = 0;
   std::vector<QueuePosition> ends;
 };
-using QueueOperation = std::variant<PublishOperation, RefuseOperation, SettleOperation,
-                                    ReturnOperation, StateOperation, HorizonOperation>;
+// A stream's retention has deleted the messages before `first`. Each replica decides that by
+// itself, so the operation is in snapshots and local records, and never in a Raft entry.
+struct RetentionOperation {
+  QueuePosition first = 0;
+};
+using QueueOperation =
+    std::variant<PublishOperation, RefuseOperation, SettleOperation, ReturnOperation,
+                 StateOperation, HorizonOperation, RetentionOperation>;
 
 class OperationWriter {
  public:

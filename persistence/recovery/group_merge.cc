@@ -36,6 +36,7 @@ void GroupMerge::take(StoredQueueId id, GroupRecord record) {
   encoding::Cursor bytes(*state->snapshot.state);
   group.sessions = PublishSessions::read(bytes);
   group.horizon = {};
+  group.has_retention_records = false;
   apply(id, group, bytes.bytes(bytes.left()));
 }
 
@@ -63,6 +64,7 @@ std::unordered_map<StoredQueueId, GroupStart> GroupMerge::finish() {
   for (auto& [id, group] : groups_) {
     if (group.recovery.is_alone()) commit(id, group, group.recovery.last());
     GroupStart start = group.recovery.finish();
+    start.has_retention_records = group.has_retention_records;
     std::string state;
     group.sessions.append_to(state);
     // The horizon of an earlier term says nothing about what a later leader has delivered.
@@ -113,6 +115,11 @@ void GroupMerge::apply(StoredQueueId id, const StateOperation& state) {
   for (const PositionRange& range : state.live)
     live.push_back({place_of(range.first), place_of(range.last)});
   queues_.queue_state(stored_lane(id, level_of(state.next)), place_of(state.next), live);
+}
+
+void GroupMerge::apply(StoredQueueId id, const RetentionOperation& retention) {
+  groups_[id].has_retention_records = true;
+  if (retention.first != 0) queues_.settle(id, {0, retention.first - 1});
 }
 
 }  // namespace coney

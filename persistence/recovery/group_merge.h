@@ -33,7 +33,8 @@ class GroupMerge {
   struct Group {
     GroupRecovery recovery;
     PublishSessions sessions;
-    HorizonOperation horizon;  // The last one.
+    HorizonOperation horizon;            // The last one.
+    bool has_retention_records = false;  // since the last snapshot began
   };
 
   void end(StoredQueueId queue);
@@ -45,6 +46,7 @@ class GroupMerge {
   void apply(StoredQueueId id, const ReturnOperation& given_back);
   void apply(StoredQueueId id, const StateOperation& state);
   void apply(StoredQueueId id, const HorizonOperation& horizon) { groups_[id].horizon = horizon; }
+  void apply(StoredQueueId id, const RetentionOperation& retention);
 
   LogVisitor& queues_;
   std::unordered_map<StoredQueueId, Group> groups_;

@@ -25,10 +25,10 @@ bool ChunkRepairs::Repair::has_heard_all() const {
       sources, [this](const auto& each) { return each.second.next > positions.last; });
 }
 
-void ChunkRepairs::begin(PositionRange positions, bool waits, const std::set<NodeNumber>& nodes,
-                         Milliseconds now, Then then) {
+void ChunkRepairs::begin(PositionRange positions, bool waits, MessageRemoval removal,
+                         const std::set<NodeNumber>& nodes, Milliseconds now, Then then) {
   assert(links_ && level_of(positions.first) == level_of(positions.last));
-  repairs_.push_back({positions, waits, std::move(then), kFirstPause, now + kFirstPause});
+  repairs_.push_back({positions, waits, removal, std::move(then), kFirstPause, now + kFirstPause});
   set_sources(repairs_.back(), nodes);
   for (const NodeNumber node : nodes) ask(repairs_.back(), node);
 }
@@ -56,7 +56,8 @@ void ChunkRepairs::receive(NodeNumber from, const RepairPart& part) {
   Source& source = at->sources.at(from);
   source = {part.next, source.is_whole && part.is_whole};
   if (part.messages) take(*at, part.messages);
-  const bool may_be_settled = at->messages.empty() && at->is_whole();
+  const bool may_be_settled =
+      at->removal == MessageRemoval::kByEntries && at->messages.empty() && at->is_whole();
   if (at->has_every_position() || (at->has_heard_all() && !may_be_settled)) return finish(at);
   ask(*at, from);
 }

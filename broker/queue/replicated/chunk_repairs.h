@@ -17,6 +17,10 @@
 
 namespace coney {
 
+// How messages leave a replica: by Raft entries that all replicas apply, or, in a stream, by each
+// replica's own retention.
+enum class MessageRemoval : std::uint8_t { kByEntries, kByRetention };
+
 class ChunkRepairs {
  public:
   struct Outcome {
@@ -31,8 +35,8 @@ class ChunkRepairs {
   // Asks `nodes` for the messages at `positions`, which include their level. If `waits` is set, the
   // repair lasts for as long as a silent node may have the only copy. Otherwise it ends after one
   // attempt. `then` is called later, and at most once.
-  void begin(PositionRange positions, bool waits, const std::set<NodeNumber>& nodes,
-             Milliseconds now, Then then);
+  void begin(PositionRange positions, bool waits, MessageRemoval removal,
+             const std::set<NodeNumber>& nodes, Milliseconds now, Then then);
   void receive(NodeNumber from, const RepairPart& part);
   // When on_time() is due, or UINT64_MAX.
   Milliseconds next_time() const;
@@ -56,6 +60,7 @@ class ChunkRepairs {
   struct Repair {
     PositionRange positions;
     bool waits = false;
+    MessageRemoval removal{};
     Then then;
     Milliseconds pause = 0, due_at = 0;
     std::map<NodeNumber, Source> sources{};

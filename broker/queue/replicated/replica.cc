@@ -160,11 +160,6 @@ void Replica::retry() {
   checkpoint();
 }
 
-void Replica::checkpoint_soon() {
-  needs_checkpoint_ = true;
-  if (raft_) host_.end_turn_later(id_);
-}
-
 void Replica::checkpoint() {
   needs_checkpoint_ = false;
   raft_->checkpoint(host_.uptime());
@@ -498,12 +493,18 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
   const bool is_damaged = error.code == StorageErrorCode::kCorrupt;
   const auto finish = [this, name, error, is_damaged,
                        then = std::move(then)](ChunkRepairs::Outcome outcome) {
-    if (!outcome.chunk || !(outcome.is_whole || is_damaged)) {
+    const bool is_deleted = outcome.is_whole && copied_.removal() == MessageRemoval::kByRetention;
+    if (outcome.chunk ? !(outcome.is_whole || is_damaged) : !is_deleted) {
       journal_.retry_soon();
       return then(error);
     }
-    log::notice(log::Category::kStorage, "{}: other replicas have supplied {} messages", name,
-                outcome.chunk->header().count);
+    if (outcome.chunk) {
+      log::notice(log::Category::kStorage, "{}: other replicas have supplied {} messages", name,
+                  outcome.chunk->header().count);
+    } else {
+      log::notice(log::Category::kStorage,
+                  "{}: retention has deleted these messages on the other replicas", name);
+    }
     if (!outcome.is_whole) {
       log::error(log::Category::kStorage,
                  "{}: no replica has the rest of a chunk, so messages may be lost: {}", name,
@@ -514,7 +515,7 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
     then(std::move(outcome.chunk));
   };
   repairs_.begin({at_level(level, positions.first), at_level(level, positions.last)}, is_damaged,
-                 nodes, host_.uptime(), finish);
+                 copied_.removal(), nodes, host_.uptime(), finish);
   host_.end_turn_later(id_);
 }
 

@@ -31,6 +31,7 @@ class CopiedQueue {
 
   // Whether the queue is ready to be copied to other nodes. Is called until it returns true.
   virtual bool prepare_for_replicas() { return true; }
+  virtual MessageRemoval removal() const { return MessageRemoval::kByEntries; }
   // Keeps the local messages that are live in the snapshot; the missing messages arrive in parts.
   // An empty snapshot discards all messages.
   virtual void begin_copy(std::string_view snapshot) = 0;
@@ -56,16 +57,15 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // Replaces start() after a restart. `found` is the recovered Raft state, or nullopt if the queue
   // had no group.
   void restart(std::optional<GroupStart> found) { begin(start_from_log(place_, std::move(found))); }
-  // Logs messages that the queue already had, and that the log lacks. To be called after start().
-  void keep(const Payload& messages) { write(copied(messages)); }
+  // Logs operations on this node only, such as messages that the queue had before it had a group.
+  // To be called after start().
+  void keep(const Payload& operations) { write(copied(operations)); }
   // Writes this turn's decisions to the log, and sends them to the other replicas.
   void end_turn();
   // The queue may have logged decisions, which then have to go into an entry in this turn.
   void note_decisions();
   void logged(bool durable);
   void on_time();
-  // Messages have left without a record in the log, and a restart must not take them for missing.
-  void checkpoint_soon();
   // The log has failed, and may work again.
   void retry();
   // Some decisions may be lost, so the queue accepts nothing more.
@@ -91,7 +91,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // A node has come, gone or changed its state, so a leader compares its members with the nodes.
   void review_members();
   // A chunk could not be read. Calls `then` with a chunk of the other replicas' messages at these
-  // positions, or else with `error`. Without other replicas the call is immediate.
+  // positions, or else with `error`. The chunk is null if their retention has deleted the messages.
+  // Without other replicas the call is immediate.
   void repair(QueueLevel level, PositionRange positions, const StorageError& error,
               QueueJournal::ChunkThen then);
 

@@ -54,7 +54,7 @@ const Values& values_of(std::string_view key) {
       {"ha-sync-batch-size", {}},
       {"ha-sync-mode", {}},
       {"initial-cluster-size", numbers({1, 3, 5})},
-      {"max-age", words({"5s", "1h"})},
+      {"max-age", words({"5s", "1Y"})},
       {"max-in-memory-bytes", numbers({1000})},
       {"max-in-memory-length", numbers({10})},
       {"max-length", numbers({0, 3, 200})},
@@ -141,7 +141,7 @@ std::size_t Settings::replicas(std::size_t nodes) const {
 
 bool Settings::drops_messages() const {
   const bool is_limited = has("max-length") || has("max-length-bytes");
-  return has("message-ttl") || has("max-age") || has("delivery-limit") ||
+  return has("message-ttl") || says("max-age", "5s") || has("delivery-limit") ||
          (is_limited && !says("overflow", "reject-publish"));
 }
 

@@ -1,5 +1,6 @@
 // A node starts without some of its segment files, and then leads their queues.
 
+#include "persistence/segments/chunk.h"
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/audit.h"
 #include "tests/sim/cluster/checks/listing.h"
@@ -10,17 +11,33 @@ namespace coney::sim::cluster {
 namespace {
 constexpr std::size_t kSize = 30'000;
 
-// The backlog is longer than the log, so that only segment files hold its first messages.
+void publish(World& world, Client& client, Queue& queue, std::uint64_t bytes) {
+  Publisher publisher(world, client);
+  for (std::uint64_t n = 0; n != bytes / kSize; ++n) {
+    publisher.publish(route_to(queue), {.size = kSize});
+    publisher.await_confirms();
+  }
+}
+
+// The backlog is longer than the log, so that only segment files hold its first messages. A stream
+// may have a limit that deletes earlier messages, but leaves room for the whole backlog.
 const Queue& add_full_queue(World& world, Dice& dice, Node& node) {
   Queue& queue = new_queue(world, dice, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
+  const std::uint64_t backlog = 8 * world.plan.storage.log_file_bytes;
+  const std::uint64_t limit = backlog + 2 * kChunkTargetBytes;
+  const bool has_limit = queue.is_stream() && !dice.one_in(3);
+  if (has_limit) {
+    queue.settings.arguments.set("x-max-length-bytes",
+                                 amqp::Value::int64(static_cast<std::int64_t>(limit)));
+  }
   world.attempt(node, [&](Client& client) {
     declare(client, queue);
     queue.may_vanish = false;
-    Publisher publisher(world, client);
-    for (std::uint64_t n = 0; n != 8 * world.plan.storage.log_file_bytes / kSize; ++n) {
-      publisher.publish(route_to(queue), {.size = kSize});
-      publisher.await_confirms();
+    if (has_limit) {
+      publish(world, client, queue, limit);
+      queue.purged_at = now();
     }
+    publish(world, client, queue, backlog);
   });
   return queue;
 }

@@ -26,8 +26,8 @@ class ChunkRepairsTest : public testing::Test {
     return {.failed = true, .is_damaged = true, .next = MessagePlace{kLevel, next}};
   }
 
-  void begin(bool waits = true) {
-    repairs_.begin({at_level(kLevel, 10), at_level(kLevel, 12)}, waits, nodes_, 0,
+  void begin(bool waits = true, MessageRemoval removal = MessageRemoval::kByEntries) {
+    repairs_.begin({at_level(kLevel, 10), at_level(kLevel, 12)}, waits, removal, nodes_, 0,
                    [this](ChunkRepairs::Outcome outcome) {
                      EXPECT_FALSE(outcome_);
                      outcome_ = std::move(outcome);
@@ -80,6 +80,15 @@ TEST_F(ChunkRepairsTest, SettledMessagesDoNotMakeItWaitForAnAbsentReplica) {
   answer(2, slice_with({11}, MessagePlace{kLevel - 1, 0}));
   pass_time();
   EXPECT_EQ(repaired(), Places{11});
+  EXPECT_TRUE(outcome_->is_whole);
+}
+
+TEST_F(ChunkRepairsTest, AStreamGoesOnOnceAllReplicasSayThatRetentionHasDeletedTheMessages) {
+  begin(true, MessageRemoval::kByRetention);
+  answer(2, slice_with({20}));
+  EXPECT_FALSE(outcome_);
+  answer(3, slice_with({}));
+  EXPECT_EQ(repaired(), Places{});
   EXPECT_TRUE(outcome_->is_whole);
 }
 

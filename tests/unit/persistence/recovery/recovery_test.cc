@@ -385,13 +385,22 @@ TEST_F(Recovering, OfTwoCopiesOfAChunkTheOneThatCanBeReadIsTaken) {
 
 TEST_F(Recovering, AFailedReadStopsTheStartOrLosesAndRepeatsNothing) {
   const auto chunk = test_chunk(kQueue, 10);
-  store({chunk, chunk});
-  const StoredQueueId known[] = {kQueue};
+  // In the other queue, only the second copy has the transient message.
+  const auto copy = [](bool leaves_out) {
+    ChunkBuilder builder;
+    builder.add(0, true, {}, "", "x");
+    builder.add(1, false, {}, "", "x", leaves_out);
+    builder.add(2, true, {}, "", "x");
+    return std::make_shared<const Chunk>(builder.finish(kOther, SegmentStream::kDurable));
+  };
+  store({chunk, chunk, copy(true), copy(false)});
+  const StoredQueueId known[] = {kQueue, kOther};
   for (std::uint64_t n = 0; disk_.faults() == n; ++n) {
     disk_.fail_once(disk_.operations() + n, FaultFileSystem::Fault::kIo);
     const auto recovery = recover(disk_, DataDirectoryPaths("/data"), {known, kNext}, nullptr);
     if (!recovery) continue;
     EXPECT_EQ(recovery->queues.at(kQueue).count(), 10u) << n;
+    EXPECT_EQ(recovery->queues.at(kOther).count(), 3u) << n;
   }
 }
 
@@ -515,6 +524,34 @@ TEST_F(Recovering, AReplicaGetsPlaceholdersForListedMessagesThatNoFileHolds) {
   }
   EXPECT_EQ(placeholders, (std::vector<PositionRange>{{3, 9}, {100, 227}, {228, 299}}));
   EXPECT_EQ(recovery.queues.at(kQueue).count(), 297U);
+}
+
+LogBatch retention_up_to(QueuePosition first) {
+  OperationWriter operations;
+  operations.add(RetentionOperation{first});
+  LogBatch batch;
+  batch.group(kQueue, EntryRecord{0, 0, {0, RaftEntry::Kind::kCopied, operations.take()}});
+  return batch;
+}
+
+TEST_F(Recovering, WhatRetentionHasDeletedNeitherReturnsNorGetsPlaceholders) {
+  store({test_chunk(kQueue, 10, 90), test_chunk(kQueue, 250, 50)});
+  LogBatch checkpoint = checkpoint_of({{MemberId{5}, true}, {MemberId{6}, true}});
+  LogBatch nothing = retention_up_to(0), retention = retention_up_to(200);
+  for (LogBatch* batch : {&checkpoint, &nothing, &retention}) log(*batch);
+  const Recovery recovery = recovered();
+  const auto& chunks = recovery.queues.at(kQueue).chunks;
+  ASSERT_THAT(chunks, SizeIs(2));
+  EXPECT_TRUE(is_placeholder(chunks[0].place));
+  EXPECT_EQ(chunks[0].positions, (PositionRange{200, 249}));
+  EXPECT_TRUE(recovery.groups.at(kQueue).has_retention_records);
+}
+
+TEST_F(Recovering, ACheckpointAfterADowngradeEndsTheRecordsOfRetention) {
+  LogBatch retention = retention_up_to(0);
+  LogBatch checkpoint = checkpoint_of({{MemberId{5}, true}, {MemberId{6}, true}});
+  for (LogBatch* batch : {&retention, &checkpoint}) log(*batch);
+  EXPECT_FALSE(recovered().groups.at(kQueue).has_retention_records);
 }
 
 TEST_F(Recovering, ALoneReplicaGetsNoPlaceholders) {
