@@ -9,13 +9,14 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.append(str(ROOT))
 
 from conformance import broker
 from conformance.broker import BrokerFailed, free_port  # the benchmarks import these from here
-from conformance.certificates import tls_settings
+from conformance.certificates import certificate, tls_settings
 from conformance.cluster import Cluster
 from conformance.rabbitmq.server import PlainRabbitMQ
 
@@ -92,7 +93,7 @@ class Limit(PlainNode, broker.Server):
         """With `copies`, messages are synced in so many files, as on so many nodes."""
         super().__init__()
         self.name, self.bench, self.copies = "synced limit" if copies else "limit", bench, copies
-        self.replicated = None
+        self.variant = None  # the same program with TLS or with more copies, once a scenario needs it
         self.start()
 
     def command(self) -> list[str | pathlib.Path]:
@@ -102,13 +103,32 @@ class Limit(PlainNode, broker.Server):
     def reached_for(self, scenario):
         if not scenario.is_for_limit() or (self.copies and not scenario.is_persistent()):
             return None
-        if not self.copies or scenario.nodes == 1:
+        if not self.copies and scenario.tls:
+            self.variant = self.variant or TlsLimit(self.bench)
+        elif self.copies and scenario.nodes != 1:
+            self.variant = self.variant or Limit(self.bench, scenario.nodes)
+        else:
             return super().reached_for(scenario)
-        self.replicated = self.replicated or Limit(self.bench, scenario.nodes)
-        return self.replicated.uri, [self.replicated.pid]
+        return self.variant.uri, [self.variant.pid]
 
     def stop(self, patience=None):
-        return (self.replicated.stop() if self.replicated else []) + super().stop(patience)
+        return (self.variant.stop() if self.variant else []) + super().stop(patience)
+
+
+class TlsLimit(Limit):
+    """The limit program with TLS for its clients."""
+
+    @property
+    def uri(self) -> str:
+        return super().uri.replace("amqp:", "amqps:")
+
+    def command(self) -> list[str | pathlib.Path]:
+        certificate(self.directory, "limit")
+        return [*super().command(), "--cert", self.directory / "limit.pem", "--key", self.directory / "limit.key"]
+
+    def is_ready(self, logged: Callable[[], str]) -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex((self.host, self.port)) == 0
 
 
 class RabbitMQ(PlainNode, PlainRabbitMQ):

@@ -73,13 +73,20 @@ void Client::take_frame() {
 }
 
 Socket Client::release(std::string& unread) {
-  unread = protocol_.unread();
-  return release().first;
+  auto [socket, protocol] = release();
+  unread = protocol.unread();
+  return std::move(socket);
 }
 
 std::pair<Socket, coney::client::Protocol> Client::release() {
   flush();
   socket_.set_non_blocking();
+  // No event would tell the new owner of the bytes that TLS has read ahead.
+  for (char buffer[16384]; socket_.has_pending();) {
+    const ssize_t got = socket_.receive(buffer, sizeof buffer, MSG_DONTWAIT);
+    if (got <= 0) break;
+    protocol_.receive({buffer, static_cast<std::size_t>(got)});
+  }
   return {std::move(socket_), std::move(protocol_)};
 }
 

@@ -33,6 +33,15 @@ class Inbound {
   // the connection.
   template <typename Handler>
   bool read(Socket& socket, ReadBuffer& buffer, Handler& handler) {
+    while (read_once(socket, buffer, handler)) {
+      if (!socket.has_pending()) return true;
+    }
+    return false;
+  }
+
+ private:
+  template <typename Handler>
+  bool read_once(Socket& socket, ReadBuffer& buffer, Handler& handler) {
     char* start = buffer.data();
     std::memcpy(start, carry_.data(), carry_.size());
     const ssize_t got = socket.receive(start + carry_.size(), ReadBuffer::kReadSize, MSG_DONTWAIT);
@@ -45,7 +54,6 @@ class Inbound {
     return static_cast<std::size_t>(got) == ReadBuffer::kReadSize;
   }
 
- private:
   template <typename Handler>
   void scan(std::string_view bytes, Handler& handler) {
     const std::size_t taken = scanner_.scan(bytes, handler);

@@ -2,7 +2,6 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <unistd.h>
 
 #include <cstring>
 #include <deque>
@@ -13,6 +12,7 @@
 #include "tests/bench/interruption.h"
 #include "tests/bench/limit_copies.h"
 #include "tests/bench/login.h"
+#include "tests/bench/socket.h"
 
 namespace bench {
 namespace {
@@ -48,6 +48,7 @@ class ByteFifo {
 
 // A connection with channel 1.
 struct LimitClient {
+  Socket socket;
   ByteFifo in, out;
   std::uint32_t events = EPOLLIN;
   bool has_begun = false, confirms = false;
@@ -88,7 +89,8 @@ std::size_t content_size(std::string_view bytes) {
 class Limit {
  public:
   // Without `copies` a message is committed as soon as it has been read.
-  Limit(int listener, LimitCopies* copies) : listener_(listener), copies_(copies) {
+  Limit(int listener, LimitCopies* copies, std::optional<TlsContext> tls)
+      : listener_(listener), copies_(copies), tls_(std::move(tls)) {
     watch(listener);
     if (copies) events_.add(copies->news(), EPOLLIN | EPOLLET, kNews);
   }
@@ -121,19 +123,29 @@ class Limit {
   void accept() {
     const int fd = ::accept4(listener_, nullptr, nullptr, SOCK_NONBLOCK);
     if (fd < 0) return;
-    clients_[fd];
+    Socket& socket = clients_[fd].socket = Socket(fd);
+    if (tls_) socket.use_tls(*tls_);
     watch(fd);
   }
 
   void read(int fd) {
     LimitClient& client = clients_.at(fd);
-    const ssize_t count = ::recv(fd, client.in.room(kLimitRead), kLimitRead, 0);
-    if (count <= 0) {
-      ::close(fd);
-      return void(clients_.erase(fd));
+    do {
+      const ssize_t count = receive(client);
+      if (count < 0 && errno == EAGAIN) return;
+      if (count <= 0) return void(clients_.erase(fd));
+      client.in.grow(static_cast<std::size_t>(count));
+      while (const std::size_t taken = take(client, client.in.view())) client.in.drop(taken);
+    } while (client.socket.has_pending());
+  }
+
+  // A TLS error counts as the end of that client's connection.
+  static ssize_t receive(LimitClient& client) {
+    try {
+      return client.socket.receive(client.in.room(kLimitRead), kLimitRead, MSG_DONTWAIT);
+    } catch (const Failure&) {
+      return 0;
     }
-    client.in.grow(static_cast<std::size_t>(count));
-    while (const std::size_t taken = take(client, client.in.view())) client.in.drop(taken);
   }
 
   // What stands first; its size, or 0 when it is not complete.
@@ -226,7 +238,7 @@ class Limit {
       client.unsent.pop_front();
     }
     if (client.out.size() != 0) {
-      const ssize_t count = ::send(fd, client.out.view().data(), client.out.size(), MSG_NOSIGNAL);
+      const ssize_t count = client.socket.send(client.out.view(), MSG_DONTWAIT);
       client.out.drop(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
     }
     std::uint32_t events = 0;
@@ -239,6 +251,7 @@ class Limit {
 
   const int listener_;
   LimitCopies* const copies_;
+  const std::optional<TlsContext> tls_;
   EventQueue events_;
   std::map<int, LimitClient> clients_;
   std::uint64_t appended_ = 0, committed_ = 0;  // Bytes of all messages since the start.
@@ -247,9 +260,14 @@ class Limit {
 
 }  // namespace
 
-void serve_limit(const Uri& uri, const std::string& sync_in, unsigned copy_count) {
+void serve_limit(const Uri& uri, const LimitOptions& options) {
+  if (uri.tls == options.certificate_file.empty()) {
+    throw Failure("amqps:// needs --cert and --key, and these options need amqps://");
+  }
+  std::optional<TlsContext> tls;
+  if (uri.tls) tls = TlsContext::for_server(options.certificate_file, options.key_file);
   static LimitCopies* const copies =
-      sync_in.empty() ? nullptr : new LimitCopies(sync_in, copy_count);
+      options.sync_in.empty() ? nullptr : new LimitCopies(options.sync_in, options.copies);
   const int listener = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0), on = 1;
   ::setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   ::setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -261,7 +279,7 @@ void serve_limit(const Uri& uri, const std::string& sync_in, unsigned copy_count
       ::listen(listener, SOMAXCONN) != 0) {
     throw Failure("cannot listen on port {}: {}", uri.port, std::strerror(errno));
   }
-  for (Limit limit(listener, copies);; limit.turn()) throw_if_interrupted();
+  for (Limit limit(listener, copies, tls);; limit.turn()) throw_if_interrupted();
 }
 
 }  // namespace bench

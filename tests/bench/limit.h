@@ -7,9 +7,15 @@
 
 namespace bench {
 
+struct LimitOptions {
+  // With a directory, a majority of the copies (limit_copies.h) syncs each message there before it
+  // is confirmed or delivered.
+  std::string sync_in;
+  unsigned copies = 1;
+  std::string certificate_file, key_file;  // They are needed for amqps.
+};
+
 // On the loopback address and the port of `uri`, until it is interrupted. Throws Failure.
-// With a directory messages are synced there before they are confirmed or delivered, by a majority
-// of `copy_count` copies (limit_copies.h).
-[[noreturn]] void serve_limit(const Uri& uri, const std::string& sync_in, unsigned copy_count);
+[[noreturn]] void serve_limit(const Uri& uri, const LimitOptions& options);
 
 }  // namespace bench

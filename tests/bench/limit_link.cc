@@ -11,8 +11,6 @@
 namespace bench {
 namespace {
 
-constexpr long kLinkBuffer = long{256} << 10;
-
 // The key protects nothing, because both ends are in one process.
 unsigned copy_link_key(unsigned char* key) {
   constexpr unsigned kKeyBytes = 32;
@@ -25,8 +23,6 @@ SSL* new_link_session() {
                                                              SSL_CTX_free);
   SSL_CTX_set_ciphersuites(context.get(), "TLS_AES_128_GCM_SHA256");
   SSL_CTX_set_num_tickets(context.get(), 0);
-  SSL_CTX_set_read_ahead(context.get(), 1);
-  SSL_CTX_set_default_read_buffer_len(context.get(), kLinkBuffer);
   SSL_CTX_set_psk_client_callback(
       context.get(), [](SSL*, const char*, char* identity, unsigned, unsigned char* key, unsigned) {
         std::memcpy(identity, "limit", sizeof "limit");
@@ -55,13 +51,9 @@ std::pair<LimitLink, LimitLink> LimitLink::open() {
   return {std::move(dialled), LimitLink(Socket(::accept(listener.fd(), nullptr, nullptr)), false)};
 }
 
-// The buffer in front of the socket lets one system call carry many TLS records.
 LimitLink::LimitLink(Socket socket, bool dials) : socket_(std::move(socket)) {
   session_.reset(new_link_session());
-  BIO* const buffer = BIO_new(BIO_f_buffer());
-  BIO_set_write_buffer_size(buffer, kLinkBuffer);
-  SSL_set_bio(session_.get(), BIO_new_socket(socket_.fd(), BIO_NOCLOSE),
-              BIO_push(buffer, BIO_new_socket(socket_.fd(), BIO_NOCLOSE)));
+  SSL_set_bio(session_.get(), new_buffered_bio(socket_.fd()), new_buffered_bio(socket_.fd()));
   dials ? SSL_set_connect_state(session_.get()) : SSL_set_accept_state(session_.get());
 }
 

@@ -24,8 +24,7 @@ struct CommandLine {
   std::string ca_file;
   std::string json_file;
   CommonOptions common;
-  std::string sync_in;
-  unsigned copies = 1;
+  LimitOptions limit;
   LoadOptions load;
   bool identical = false;
   LoadOptions latency;
@@ -134,8 +133,12 @@ void add_limit(CommandLine& line) {
   CLI::App* mode = line.app.add_subcommand(
       "limit", "Serve one FIFO in memory on the port of --uri: what this machine can do at all");
   CLI::Option* directory = mode->add_option(
-      "--sync-in", line.sync_in, "Sync messages in this directory before they are confirmed");
-  mode->add_option("--copies", line.copies, "All copies but one are written over encrypted links")
+      "--sync-in", line.limit.sync_in, "Sync messages in this directory before they are confirmed");
+  CLI::Option* key = mode->add_option("--key", line.limit.key_file, "With amqps: the private key");
+  key->needs(mode->add_option("--cert", line.limit.certificate_file, "With amqps: the certificate")
+                 ->needs(key));
+  mode->add_option("--copies", line.limit.copies,
+                   "All copies but one are written over encrypted links")
       ->needs(directory)
       ->check(CLI::Range(1, 5))
       ->capture_default_str();
@@ -208,7 +211,7 @@ void complete(LoadOptions& load) {
 }
 
 Report run(CommandLine& line) {
-  if (line.app.got_subcommand("limit")) serve_limit(line.common.uri, line.sync_in, line.copies);
+  if (line.app.got_subcommand("limit")) serve_limit(line.common.uri, line.limit);
   if (line.app.got_subcommand("throughput")) {
     if (!line.identical && !line.load.varied)
       act_as_applications(*line.app.get_subcommand("throughput"), line.load);

@@ -34,6 +34,8 @@ class Socket {
   // is. After EAGAIN the next send has to begin with the same bytes.
   ssize_t send(std::string_view bytes, int flags);
   ssize_t receive(char* into, std::size_t size, int flags);
+  // Whether TLS holds received bytes, for which epoll reports no event.
+  bool has_pending() const { return tls_ && tls_->has_pending(); }
   void set_non_blocking();
   void set_timeout(int seconds);  // for blocking reads and writes
   // Closing sends RST and leaves no TIME_WAIT behind: for runs that open very many connections.

@@ -1,5 +1,5 @@
 #pragma once
-// The client's side of TLS on one socket, by OpenSSL. The handshake happens within the first sends
+// One side of TLS on one socket, by OpenSSL. The handshake happens within the first sends
 // and receives; there is no separate step, and it ends without close_notify, as the socket does.
 
 #include <openssl/ssl.h>
@@ -12,15 +12,23 @@
 
 namespace bench {
 
+// A buffer in front of the socket, so that one system call carries many TLS records. OpenSSL's own
+// read-ahead is slower, because it moves all buffered bytes before each record.
+BIO* new_buffered_bio(int fd);
+
 // What the connections to a broker share. Copies share it, too; any thread.
 class TlsContext {
  public:
   // `ca_file` empty: any certificate is taken. Else it has to be from that authority and for
   // `host`. Throws Failure.
   TlsContext(const std::string& host, const std::string& ca_file);
+  // The context of the limit program. Throws Failure.
+  static TlsContext for_server(const std::string& certificate_file, const std::string& key_file);
 
  private:
   friend class TlsSession;
+  explicit TlsContext(const SSL_METHOD* side);
+
   std::shared_ptr<SSL_CTX> context_;
   std::string host_;
   bool verify_ = false;
@@ -36,11 +44,15 @@ class TlsSession {
   // REQUIRES: after EAGAIN the next send begins with the same bytes; `wait` is as the socket is.
   ssize_t send(std::string_view bytes, bool wait);
   ssize_t receive(char* into, std::size_t size, bool wait);
+  // Whether the next receive may return bytes although the socket is not readable.
+  bool has_pending() const;
 
  private:
   struct Free {
     void operator()(SSL* session) const { SSL_free(session); }
   };
+  ssize_t send_records(std::string_view bytes, bool wait);
+  void set_corked(bool corked);
   ssize_t outcome(int result);
 
   std::unique_ptr<SSL, Free> session_;

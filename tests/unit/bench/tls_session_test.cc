@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "tests/bench/failure.h"
+#include "tests/bench/socket.h"
 #include "tests/unit/broker/transport/test_certificates.h"
 
 namespace bench {
@@ -125,6 +126,25 @@ TEST_F(TlsSessionTest, TakesAnyCertificateWithoutAnAuthority) {
   Echo echo(stranger, 1);
   TlsSession session(TlsContext("localhost", ""), echo.fd());
   EXPECT_EQ(session.send("x", true), 1);
+}
+
+TEST_F(TlsSessionTest, AServerSaysThatItHasReadRecordsAhead) {
+  const TlsContext context =
+      TlsContext::for_server(directory_.write("server.pem", server_.certificate_pem()),
+                             directory_.write("server.key", server_.key_pem()));
+  int ends[2];
+  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends), 0);
+  Socket client(ends[0]), server(ends[1]);
+  client.use_tls(TlsContext("localhost", ca_file_));
+  server.use_tls(context);
+  char byte = 0;
+  while (client.send("a", MSG_DONTWAIT) != 1) ASSERT_EQ(server.receive(&byte, 1, MSG_DONTWAIT), -1);
+  ASSERT_EQ(client.send("b", MSG_DONTWAIT), 1);
+  for (const char expected : {'a', 'b'}) {
+    ASSERT_EQ(server.receive(&byte, 1, MSG_DONTWAIT), 1);
+    EXPECT_EQ(byte, expected);
+    EXPECT_EQ(server.has_pending(), expected == 'a');
+  }
 }
 
 TEST_F(TlsSessionTest, FileWithoutAuthorityIsRefused) {
