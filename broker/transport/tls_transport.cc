@@ -1,5 +1,7 @@
 #include "broker/transport/tls_transport.h"
 
+#include <linux/tcp.h>
+#include <netinet/in.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <sys/socket.h>
@@ -69,6 +71,19 @@ class RecordCutter {
   std::size_t offset_ = 0;  // into the first buffer
 };
 
+bool needs_several_records(std::span<const iovec> buffers) {
+  std::size_t bytes = 0;
+  for (const iovec& buffer : buffers) bytes += buffer.iov_len;
+  return bytes > kRecordSize;
+}
+
+// A corked socket sends only full segments, and the rest when the cork is removed. A socket that
+// does not have the option works without it.
+void set_corked(int fd, bool corked) {
+  const int value = corked ? 1 : 0;
+  ::setsockopt(fd, IPPROTO_TCP, TCP_CORK, &value, sizeof value);
+}
+
 }  // namespace
 
 void TlsTransport::Free::operator()(SSL* session) const {
@@ -133,7 +148,10 @@ IoResult TlsTransport::read_record(std::span<char> into) {
   return result == 1 ? IoResult{IoStatus::kOk, count, {}} : outcome(result);
 }
 
+// Without the cork, each record would pass the network stack alone and wake the receiver.
 IoResult TlsTransport::write(std::span<const iovec> from) {
+  const bool corks = needs_several_records(from);
+  if (corks) set_corked(fd(), true);
   RecordCutter cutter(from);
   IoResult total;
   while (!cutter.done() && total.status == IoStatus::kOk) {
@@ -143,6 +161,7 @@ IoResult TlsTransport::write(std::span<const iovec> from) {
     total.status = next.status;
     total.error = std::move(next.error);
   }
+  if (corks) set_corked(fd(), false);
   return total;
 }
 

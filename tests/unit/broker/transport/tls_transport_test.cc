@@ -1,6 +1,8 @@
 #include "broker/transport/tls_transport.h"
 
 #include <gtest/gtest.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 
 #include <random>
@@ -287,6 +289,20 @@ TEST_F(TlsTransportTest, GathersSmallBuffersIntoOneRecord) {
   EXPECT_EQ(written.status, IoStatus::kOk);
   EXPECT_EQ(written.bytes, 16000u);
   EXPECT_EQ(await_read(pair.client).size(), 16000u);  // SSL_read never joins records
+}
+
+TEST_F(TlsTransportTest, ALongWriteLeavesNoBytesWaitingForMore) {
+  auto context = files_.context();
+  TlsPair pair(*context, {}, 64 << 10);
+  ASSERT_EQ(shake_hands(pair.server, pair.client).status, IoStatus::kOk);
+  for (const auto& [size, status] :
+       {std::pair(20'000, IoStatus::kOk), std::pair(3'000'000, IoStatus::kWantWrite)}) {
+    EXPECT_EQ(write_to(pair.server, std::string(size, 'x')).status, status);
+    int corked = 1;
+    socklen_t length = sizeof corked;
+    ASSERT_EQ(::getsockopt(pair.server.fd(), IPPROTO_TCP, TCP_CORK, &corked, &length), 0);
+    EXPECT_EQ(corked, 0);
+  }
 }
 
 TEST_F(TlsTransportTest, AnEmptyWriteIsNothing) {
