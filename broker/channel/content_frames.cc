@@ -2,6 +2,7 @@
 
 #include "amqp/methods.h"
 #include "amqp/wire.h"
+#include "broker/message/cache_hints.h"
 
 namespace coney {
 namespace {
@@ -121,6 +122,7 @@ std::string delivery_prefix(std::string_view consumer_tag) {
   const auto size_of = [framing](const Message& message) {
     return message.body().empty() ? SIZE_MAX : framing + message.bytes().size();
   };
+  for (const MessageRef& message : messages) preload_head(*message);
   for (auto next = messages.begin(); next != messages.end();) {
     if (size_of(**next) > amqp::kFrameMinSize) {
       send_delivery(client, prefix, tag++, redelivered, *next, (*next)->header());
@@ -132,6 +134,7 @@ std::string delivery_prefix(std::string_view consumer_tag) {
     for (; next != messages.end() &&
            size_of(**next) <= std::min<std::size_t>(room.size() - used, amqp::kFrameMinSize);
          ++next) {
+      if (next + 1 != messages.end()) preload(*next[1], next[1]->size());
       const DeliverMethod method{prefix, tag++, redelivered, (*next)->routing()};
       const std::string_view header = (*next)->header(), body = (*next)->body();
       char* to =

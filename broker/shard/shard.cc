@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "broker/message/cache_hints.h"
 #include "broker/queue/interfaces/queue.h"
 #include "broker/shard/event_loop.h"
 #include "broker/shard/free_memory.h"
@@ -24,6 +25,15 @@ constexpr std::chrono::microseconds kQuiet{200};  // of waiting before a turn
 constexpr std::size_t kLittleMail = 4;
 constexpr int kRoundsPerTurn = 8;                     // of flushing what flushing has brought about
 constexpr std::size_t kKeptMailCapacity = 16 * 1024;  // of an empty vector, in mails
+
+constexpr std::size_t kPreloadedMails = 2;
+
+// Returns null for mail that carries no batch.
+const MessageBatch* messages_in(const Mail& mail) {
+  if (const auto* publish = std::get_if<PublishMail>(&mail)) return &publish->messages;
+  const auto* delivery = std::get_if<DeliverMail>(&mail);
+  return delivery ? &delivery->messages : nullptr;
+}
 
 }  // namespace
 
@@ -218,7 +228,13 @@ void Shard::drain_inbox() {
   if (draining_ || !inbox_.has_mail()) return;
   draining_ = true;
   inbox_.take(received_);
-  for (Mail& mail : received_) handle(mail);
+  for (std::size_t n = 0; n != received_.size(); ++n) {
+    if (n + kPreloadedMails < received_.size()) {
+      const MessageBatch* const soon = messages_in(received_[n + kPreloadedMails]);
+      if (soon && soon->size() == 1) preload(*soon->front(), soon->bytes());
+    }
+    handle(received_[n]);
+  }
   received_.clear();
   if (received_.capacity() > kKeptMailCapacity) std::vector<Mail>().swap(received_);
   return_credit();

@@ -1,8 +1,21 @@
 // Operations on a batch of consecutive messages of a lane.
 
+#include "broker/message/cache_hints.h"
 #include "broker/queue/core/message_lane.h"
 
 namespace coney {
+namespace {
+
+// Changing a reference count is a locked instruction, so the cache misses would not overlap.
+void preload_heads(auto& messages, QueuePosition first, QueuePosition end) {
+  constexpr std::uint64_t kMost = 64;
+  messages.visit_while(first, std::min(end, first + kMost), [](const MessageLane::Entry& entry) {
+    if (entry.message) preload_head(*entry.message);
+    return true;
+  });
+}
+
+}  // namespace
 
 [[gnu::flatten]] QueuePosition MessageLane::append(std::span<MessageRef> messages, bool tracked) {
   tracked_ += tracked ? messages.size() : 0;
@@ -19,6 +32,7 @@ namespace coney {
   assert(has_batch() && most != 0 && bytes != 0);
   const QueuePosition limit =
       std::min(next_fresh_ + most, is_paged() ? first_paged().first : end());
+  preload_heads(messages_, next_fresh_, limit);
   MessageBatch batch;
   batch.reserve(limit - next_fresh_);
   std::uint64_t body_bytes = 0;
@@ -54,6 +68,7 @@ namespace coney {
   const auto is_held = [holder](const Entry& entry) {
     return entry.state() == State::kUnacked && entry.holder == holder;
   };
+  preload_heads(messages_, run.first, run.end());
   QueuePosition at = run.first;
   if (two_steps_) {
     for (; at != run.end(); ++at) {
