@@ -144,6 +144,22 @@ def fill_short_stream(megabytes):
             channel.basic_publish("", "short", bytes(1_000_000), PERSISTENT)
 
 
+def let_retention_delete_files():
+    """A checkpoint lists their messages, which the log no longer holds."""
+    def oldest(pattern):
+        return [min((node.directory / "data").glob(pattern)) for node in cluster.nodes]
+
+    def has_turned_log():
+        fill_short_stream(10)
+        return not any(path.exists() for path in logs)
+
+    logs = oldest("wal/*.wal")
+    until("the first log file to go", has_turned_log)
+    segments = oldest("segments/*.seg")
+    coneyctl("set_policy", "short", "^short$", '{"max-age": "1s"}')
+    until("the first segment file to go", lambda: not any(path.exists() for path in segments))
+
+
 def read_short_stream(number):
     """The node must not ask for the files that retention has deleted, because 0.2.0 would not answer."""
     make_leader("short", number)
@@ -193,10 +209,7 @@ def look():
 
 
 def begin():
-    fill_short_stream(110)  # This turns the log over, so a checkpoint lists the messages.
-    coneyctl("set_policy", "short", "^short$", '{"max-length-bytes": 3000000}')
-    until("retention to delete files", lambda: all(
-        len(list((node.directory / "data" / "segments").iterdir())) < 3 for node in cluster.nodes))
+    let_retention_delete_files()
     coneyctl("set_policy", "mirrored", "^mirrored$", '{"ha-mode": "all"}')
     for number in range(SIZE):
         with channel_at(number) as channel:
