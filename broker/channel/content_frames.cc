@@ -122,7 +122,10 @@ std::string delivery_prefix(std::string_view consumer_tag) {
   const auto size_of = [framing](const Message& message) {
     return message.body().empty() ? SIZE_MAX : framing + message.bytes().size();
   };
-  for (const MessageRef& message : messages) preload_head(*message);
+  const bool preloads = messages.size() > 1 && is_worth_preloading(*messages.front());
+  if (preloads) {
+    for (const MessageRef& message : messages) preload_head(*message);
+  }
   for (auto next = messages.begin(); next != messages.end();) {
     if (size_of(**next) > amqp::kFrameMinSize) {
       send_delivery(client, prefix, tag++, redelivered, *next, (*next)->header());
@@ -134,7 +137,7 @@ std::string delivery_prefix(std::string_view consumer_tag) {
     for (; next != messages.end() &&
            size_of(**next) <= std::min<std::size_t>(room.size() - used, amqp::kFrameMinSize);
          ++next) {
-      if (next + 1 != messages.end()) preload(*next[1], next[1]->size());
+      if (preloads && next + 1 != messages.end()) preload(*next[1], next[1]->size());
       const DeliverMethod method{prefix, tag++, redelivered, (*next)->routing()};
       const std::string_view header = (*next)->header(), body = (*next)->body();
       char* to =

@@ -9,6 +9,12 @@
 
 namespace coney {
 
+// Small messages lie close together, so hints for a batch of them cost more than they save.
+inline bool is_worth_preloading(const Message& first) {
+  constexpr std::size_t kFewestBytes = 256;
+  return first.size() >= kFewestBytes;
+}
+
 // Loads the reference count and the sizes.
 inline void preload_head(const Message& message) {
   __builtin_prefetch(&message, 1);

@@ -9,6 +9,8 @@ namespace {
 // Changing a reference count is a locked instruction, so the cache misses would not overlap.
 void preload_heads(auto& messages, QueuePosition first, QueuePosition end) {
   constexpr std::uint64_t kMost = 64;
+  const MessageLane::Entry* const front = messages.find(first);
+  if (!front || !front->message || !is_worth_preloading(*front->message)) return;
   messages.visit_while(first, std::min(end, first + kMost), [](const MessageLane::Entry& entry) {
     if (entry.message) preload_head(*entry.message);
     return true;
