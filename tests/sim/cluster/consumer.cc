@@ -49,7 +49,7 @@ void Consumer::check_offset(const Delivery& delivery, MessageId id) {
   const bool may_have_holes = queue_.was_single && world_.has_failed_writes && world_.has_restarted;
   const bool may_begin_later = !options_.first_offset || queue_.purged_at >= 0s;
   const bool may_skip =
-      queue_.may_drop || is_filtered || may_have_holes || (may_begin_later && expected == 0);
+      queue_.limits.any() || is_filtered || may_have_holes || (may_begin_later && expected == 0);
   if (offset < expected || (offset > expected && !may_skip)) {
     violate(offset < expected ? 3 : 2, "{} delivers offset {} in place of {}", queue_.name, offset,
             expected);

@@ -30,7 +30,8 @@ MessageId Publisher::publish(const Route& route, Message message, bool mandatory
   message.publisher = number_;
   amqp::PropertyList properties{.delivery_mode = message.is_persistent ? 2 : 1};
   if (message.priority != 0) properties.priority = message.priority;
-  if (message.expires) properties.expiration = "390";
+  const std::string expiration = std::to_string(message.expires ? 390 : kOutOfReach);
+  if (message.expires || number_ % 8 == 0) properties.expiration = expiration;
   const MessageId id = world_.ledger.add(std::move(message));
   const std::string headers = encoded(headers_of(id, world_.ledger[id]));
   if (!headers.empty()) properties.headers = headers;

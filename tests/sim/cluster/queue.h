@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/sim/cluster/limits.h"
 #include "tests/sim/cluster/node.h"
 #include "tests/sim/cluster/settings.h"
 
@@ -44,8 +45,8 @@ struct Queue {
   bool may_vanish = false;
   bool was_not_found = false;  // by the audit, when all was calm
 
+  Limits limits{};
   // These stay true when the reason has passed.
-  bool may_drop = false;
   bool may_expire = false;
   bool was_single = false;          // It had only one replica at some time.
   bool was_reconfigured = false;    // Its policy was changed.
@@ -63,6 +64,7 @@ struct Queue {
   // Since then only planned changes of leader have happened, and no client has held a message.
   Time undisturbed_since = os::kNever;
   std::uint64_t consumer_credit = 0;   // of all consumers that it ever had
+  std::uint64_t drain_credit = 0;      // The audit's share of that. Its drains return no message.
   std::uint64_t flagged_at_first = 0;  // messages whose first delivery was flagged
   int serving_consumers = 0;           // They are subscribed now, and settle everything.
 

@@ -139,10 +139,13 @@ std::size_t Settings::replicas(std::size_t nodes) const {
   return std::min(nodes, static_cast<std::size_t>(number(key).value_or(3)));
 }
 
-bool Settings::drops_messages() const {
-  const bool is_limited = has("max-length") || has("max-length-bytes");
-  return has("message-ttl") || says("max-age", "5s") || has("delivery-limit") ||
-         (is_limited && !says("overflow", "reject-publish"));
+std::optional<std::int64_t> Settings::limit(const std::string& key) const {
+  std::int64_t least = kOutOfReach;
+  for (const Value* value : {find(key), policy.find(key)}) {
+    const std::int64_t number = value ? value->as_integer().value_or(-1) : -1;
+    if (number >= 0) least = std::min(least, number);
+  }
+  return least == kOutOfReach ? std::nullopt : std::optional(least);
 }
 
 bool Settings::keeps_dead_letters() const {
@@ -176,6 +179,14 @@ amqp::Table draw_policy(Dice& dice, QueueType type, const std::string& name, Odd
   }
   complete(dice, table, "", name);
   return table;
+}
+
+void draw_distant_limits(Dice& dice, Settings& settings) {
+  for (const std::string key : {"max-length-bytes", "max-length", "message-ttl", "expires"}) {
+    const bool is_known = settings.type != QueueType::kStream || key == "max-length-bytes";
+    if (is_known && !settings.has(key) && dice.one_in(2))
+      settings.arguments.set("x-" + key, Value::int64(kOutOfReach));
+  }
 }
 
 void draw_mirroring(Dice& dice, std::size_t nodes, amqp::Table& policy) {

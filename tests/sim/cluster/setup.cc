@@ -133,6 +133,8 @@ Queue& add_queue(World& world, Dice& dice, std::string name, Odds odds, Role rol
     queue.settings.policy.set("max-length", Value::int64(20));
     queue.settings.policy.set("overflow", Value::text("reject-publish"));
   }
+  Dice variation(~world.plan.setup_seed + world.queues.size());
+  if (variation.one_in(4)) draw_distant_limits(variation, queue.settings);
   if (type == kClassic && dice.percent(world.plan.mirrored_percent)) {
     draw_mirroring(dice, world.plan.nodes, queue.settings.policy);
   } else if (type == kClassic && !is_target) {
@@ -275,8 +277,8 @@ Queue& new_queue(World& world, Dice& dice, std::optional<QueueType> wanted) {
 }
 
 void note_settings(const World& world, Queue& queue) {
-  queue.may_drop |= queue.settings.drops_messages();
-  queue.may_expire |= queue.settings.has("expires");
+  queue.limits.tighten(queue.settings);
+  queue.may_expire |= queue.settings.limit("expires").has_value();
   queue.was_single |= world.nodes.size() == 1 || queue.settings.replicas(world.nodes.size()) == 1;
 }
 

@@ -62,6 +62,7 @@ void direct(World& world) {
   world.is_over = true;
   for (os::Thread* thread : lingering) World::join(*thread);
   note("the clients have gone");
+  world.clients_left_at = now();
   check_messages(world, dice);
   check_convergence(world);
   check_no_loss_was_reported(world);

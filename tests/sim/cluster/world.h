@@ -84,9 +84,10 @@ struct World {
   bool has_moved_clocks = false;
   bool has_login_application = false;
   bool has_changed_all_members = false;
-  Time busy_until{};        // Publishers stop then.
-  bool is_audited = false;  // The faults have ended, and all nodes serve.
-  bool is_over = false;     // Consumers stop, too.
+  Time busy_until{};                  // Publishers stop then.
+  Time clients_left_at = os::kNever;  // From then on only the audit uses the queues.
+  bool is_audited = false;            // The faults have ended, and all nodes serve.
+  bool is_over = false;               // Consumers stop, too.
 };
 
 // A name that no other step uses.

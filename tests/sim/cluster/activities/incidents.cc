@@ -63,7 +63,7 @@ void replay_dead_letters(World& world, Dice& dice) {
   const Node& node = world.any_node(dice);
   node.request("POST", path + "/replays", json::object{{"rate", pick(dice, {5, 50, 5000})}});
   if (dice.one_in(5)) world.any_node(dice).request("POST", path + "/replays/cancel");
-  if (await_replay(node, path + "/replays") && dead.consumer_credit == 0 && !dead.may_drop) {
+  if (await_replay(node, path + "/replays") && dead.consumer_credit == 0 && !dead.limits.any()) {
     for (const MessageId id : letters) dead.note_purge(id);
   }
   // A queue waits for 30 seconds for a mover whose node has failed.

@@ -76,7 +76,7 @@ void delete_messages(World& world, Dice& dice) {
   const HttpAnswer answer =
       world.any_node(dice).request("DELETE", path_of(*queue, "messages?state=ready&body=%20"));
   // The request does not see a message that the leader has dropped, and a new leader may have it.
-  if (answer && answer.body.at("next").is_null() && !queue->may_drop)
+  if (answer && answer.body.at("next").is_null() && !queue->limits.any())
     world.ledger.purged(*queue, began);
 }
 

@@ -39,7 +39,7 @@ Finding check_queue(const World& world, const Queue& queue, const Listing& listi
   if (queue.is_deleted) return Complaint{4, queue.name + " was deleted, and is still there"};
   if (queue.was_not_found) return Complaint{4, queue.name + " is listed, but cannot be read"};
   if (queue.shovelled_to) return check_replicas(world, queue, row);
-  if (queue.settings.has("expires") && !queue.has_unknown_policy) {
+  if (queue.settings.limit("expires") && !queue.has_unknown_policy) {
     return Complaint{9, queue.name + " does not expire"};
   }
   if (row.consumers == 0 && row.unacknowledged == 0) return check_replicas(world, queue, row);

@@ -137,7 +137,7 @@ std::vector<MessageId> Ledger::undelivered(const Queue& queue, Time before) cons
 
 std::vector<MessageId> Ledger::confirmed_for(const Queue& queue, Time before) const {
   std::vector<MessageId> ids;
-  if (queue.may_drop || queue.moved_to) return ids;
+  if (queue.limits.any() || queue.moved_to) return ids;
   for (MessageId id = 0; id != messages_.size(); ++id) {
     const Message& message = messages_[id];
     if (message.confirmed_at >= before || message.expires || message.is_relayed) continue;
@@ -153,7 +153,34 @@ bool Ledger::is_excused(const Queue& queue, const Message& message) const {
   if (message.is_relayed && (world_.has_moved_clocks || queue.purged_until() >= 0s)) return true;
   if (queue.is_target && queue.purged_until() >= 0s) return true;
   const bool is_stored = message.is_persistent || queue.settings.type != QueueType::kClassic;
-  return queue.had_auto_ack || (!is_stored && world_.disturbances != 0);
+  if (queue.had_auto_ack && message.published_at <= world_.clients_left_at) return true;
+  return !is_stored && world_.disturbances != 0;
+}
+
+bool Ledger::may_have_dropped(const Queue& queue, const Message& message) const {
+  const Limits& limits = queue.limits;
+  // The copies and the times of messages that another queue passes on are unknown.
+  if (queue.is_target || message.is_relayed) return limits.any();
+  if (limits.has_short_age) return true;
+  if (limits.returns && queue.consumer_credit != queue.drain_credit) return true;
+  return (limits.messages || limits.bytes) && may_have_pushed_out(queue, message);
+}
+
+// A queue drops from its head, so the message and those that may be behind it must exceed a limit.
+bool Ledger::may_have_pushed_out(const Queue& queue, const Message& message) const {
+  // A body begins with the message's id. A stream also counts the properties and its own framing.
+  const std::int64_t overhead = queue.is_stream() ? 400 : 8;
+  std::int64_t count = 0, bytes = 0;
+  for (auto other = messages_.rbegin(); other != messages_.rend(); ++other) {
+    if (std::ranges::count(other->queues, &queue) == 0) continue;
+    if (other->is_relayed) return true;
+    if (other->confirmed_at < message.published_at && other->priority == message.priority) continue;
+    bytes += static_cast<std::int64_t>(other->size) + overhead;
+    if (++count > queue.limits.messages.value_or(kOutOfReach) ||
+        bytes > queue.limits.bytes.value_or(kOutOfReach))
+      return true;
+  }
+  return false;
 }
 
 const Queue* Ledger::loser(const Queue& queue, MessageId id) const {
@@ -163,8 +190,8 @@ const Queue* Ledger::loser(const Queue& queue, MessageId id) const {
   const Copy copy = found == queue.copies.end() ? Copy{} : found->second;
   if (copy.is_acked || is_excused(queue, message)) return nullptr;
   if (queue.moved_to && !loser(*queue.moved_to, id)) return nullptr;
-  const bool may_be_dead = copy.is_rejected || queue.may_drop || message.expires ||
-                           copy.deliveries >= kNearDefaultDeliveryLimit;
+  const bool may_be_dead = copy.is_rejected || may_have_dropped(queue, message) ||
+                           message.expires || copy.deliveries >= kNearDefaultDeliveryLimit;
   if (!may_be_dead) return queue.shovelled_to ? loser(*queue.shovelled_to, id) : &queue;
   const bool must_arrive = queue.settings.keeps_dead_letters() ||
                            (queue.settings.has("dead-letter-exchange") && world_.disturbances == 0);
@@ -177,7 +204,7 @@ const Queue* Ledger::loser(const Queue& queue, MessageId id) const {
 
 bool Ledger::lacks_dead_letter(const Queue& target, MessageId id) const {
   const bool has_arrived = target.copies.contains(id) && target.copies.at(id).deliveries != 0;
-  if (has_arrived || target.may_drop || is_excused(target, messages_[id])) return false;
+  if (has_arrived || target.limits.any() || is_excused(target, messages_[id])) return false;
   return !target.moved_to || lacks_dead_letter(*target.moved_to, id);
 }
 

@@ -69,6 +69,9 @@ class Ledger {
   // The queue that should have had the message and did not; null if there is none.
   const Queue* loser(const Queue& queue, MessageId id) const;
   bool lacks_dead_letter(const Queue& target, MessageId id) const;
+  // Whether one of the queue's limits can have applied to the message by now.
+  bool may_have_dropped(const Queue& queue, const Message& message) const;
+  bool may_have_pushed_out(const Queue& queue, const Message& message) const;
   bool is_excused(const Queue& queue, const Message& message) const;
 
   World& world_;

@@ -42,7 +42,7 @@ std::map<const Queue*, Count> count_messages(World& world, Dice& dice) {
 // Whether the queue has delivered fewer messages than it showed, and cannot have dropped the rest.
 bool owes_messages(const World& world, const Queue& queue, Count& count) {
   const bool may_drop =
-      queue.may_drop || !queue.targets().empty() || world.ledger.has_expiring_messages();
+      queue.limits.any() || !queue.targets().empty() || world.ledger.has_expiring_messages();
   if (may_drop || queue.is_stream()) return false;
   std::int64_t deliveries = 0;
   for (const auto& [id, copy] : queue.copies) {
@@ -55,7 +55,9 @@ bool owes_messages(const World& world, const Queue& queue, Count& count) {
 void drain(World& world, Node& node, Queue& queue, Count& count) try {
   trace(Verbosity::kMessages, "drains {} at {}", queue.name, node.name());
   Client client(node);
-  Consumer consumer(world, client, queue, {.prefetch = 50});
+  constexpr std::uint16_t kPrefetch = 50;
+  Consumer consumer(world, client, queue, {.prefetch = kPrefetch});
+  queue.drain_credit += kPrefetch;
   queue.may_vanish = false;
   const auto delivers_within = [&](Time time) {
     return client.serve(now() + time, [&] { return consumer.unsettled() != 0; });

@@ -34,7 +34,7 @@ void check_consumers_get(const Probes& probes) {
     const auto is_settled = [queue = queue, id = id] {
       return queue->serving_consumers == 0 || queue->copies[id].deliveries != 0;
     };
-    if (queue->may_drop || queue->shovelled_to || becomes_true(30s, is_settled)) continue;
+    if (queue->limits.any() || queue->shovelled_to || becomes_true(30s, is_settled)) continue;
     if (queue->last_delivery_at > now() - 1s) continue;  // It still has a backlog.
     violate(8, "a consumer of {} is neither given message {} nor cancelled", queue->name, id);
   }
