@@ -117,7 +117,8 @@ Finding check_audit_logs(World& world) {
   }
   if (logs.size() != 1) return Complaint{9, "the nodes' audit logs differ"};
   for (const Queue& queue : world.queues) {
-    if (!queue.is_deleted || queue.may_expire || !queue.is_durable || world.has_restarted) continue;
+    const bool is_routine = queue.settings.has("expires") || !queue.is_durable;
+    if (!queue.is_deleted || queue.may_expire || is_routine || world.has_restarted) continue;
     if (logs.begin()->find('"' + queue.name + '"') == std::string::npos)
       return Complaint{9, "the audit log lacks the deletion of " + queue.name};
   }

@@ -62,8 +62,11 @@ void lose_segments(World& world, Dice& dice) {
   Node& node = world.any_node(dice);
   const Queue& queue = add_full_queue(world, dice, node);
   sleep(2s);
-  const QueueRow row = existing_queues(node)[queue.name];
+  Listing listing = existing_queues(node);
+  const QueueRow row = listing[queue.name];
   if (row.members.size() < 2 || !row.members.contains(node.name())) return;
+  // An operator may have removed the other replicas of a queue.
+  for (Queue& each : world.queues) each.was_single |= listing[each.name].members.size() == 1;
   restart_without_segments(world, dice, node);
   sleep(15s);
   const auto leads = [&] {
