@@ -22,10 +22,15 @@ void Channel::call(std::string_view bytes, Handler&& handler) {
 void Channel::on_method(std::string_view payload) {
   if (publisher_.receives_content()) return publisher_.interrupt();
   if (publisher_.repeats(payload)) return;
+  client_.begin_method();
+  handle_when_authorised(payload);
+}
+
+void Channel::handle_when_authorised(std::string_view payload) {
   handle_method(payload);
   if (!client_.rights().has_questions()) return;
   client_.rights().ask([this, method = std::string(payload)] {
-    if (!closing()) on_method(method);
+    if (!closing()) handle_when_authorised(method);
   });
 }
 
@@ -147,6 +152,7 @@ void Channel::release(std::function<void()> then) {
   publisher_.count();
   stats_.tell_closed();
   transaction_.roll_back();
+  client_.begin_method();
   // Consumers first: what goes back to the queues is not for them.
   const auto done = consumers_.cancel_all(std::move(then));
   deliveries_.go_on();

@@ -98,6 +98,7 @@ class Channel {
   void call(std::string_view arguments, Handler&& handler);
   void on(const amqp::ChannelFlow&);
   void on(const amqp::ChannelClose&);
+  void handle_when_authorised(std::string_view payload);
   void handle_method(std::string_view payload);
   void after_content();
   void confirm_later();

@@ -17,8 +17,10 @@ void ChannelClient::fail_connection(ReplyCode code, std::string text) {
 
 void ChannelClient::command(TopologyCommand command, std::function<void(bool existed)> then) {
   if (!commands_) commands_ = std::make_shared<CommandChain>();
+  ++unanswered_commands_;
   connection_.ask_topology(std::move(command), commands_,
                            [this, then = std::move(then), method = method_](auto& answer) {
+                             --unanswered_commands_;
                              if (answer.skipped || closing_) return;  // one before it has failed
                              method_ = method;
                              if (answer.error) return fail(*answer.error);

@@ -55,11 +55,13 @@ class ChannelClient {
   bool closing() const { return closing_; }
   void set_closing() { closing_ = true; }
 
-  // ---- questions: reading stops until the answer is there ----
+  // ---- questions: the channel gets no frame until the answer is there ----
+  // All questions for one method share the time that begins here.
+  void begin_method() { method_began_at_ = shard().now(); }
   // Errors are then about the present method again.
   template <typename Then>
   void ask(QueueId queue, QueueCall call, Then then) {
-    connection_.ask(queue, std::move(call),
+    connection_.ask({number_, method_began_at_, !has_commands()}, queue, std::move(call),
                     [this, method = method_, then = std::move(then)](QueueAnswer& answer) {
                       method_ = method;
                       then(answer);
@@ -68,6 +70,8 @@ class ChannelClient {
   // Has the topology do it. An error fails the channel; else `then` runs with whether what was
   // declared existed. Until then the methods that come may be further commands, nothing else.
   void command(TopologyCommand command, std::function<void(bool existed)> then);
+  // Some of these are not answered yet.
+  bool has_commands() const { return unanswered_commands_ != 0; }
   // Takes an auto-delete queue out of the topology. If that fails, it is tried again later.
   void delete_queue(QueueId queue, const std::string& name, std::function<void()> then);
 
@@ -77,6 +81,8 @@ class ChannelClient {
   ChannelRights rights_{connection_};
   amqp::MethodId method_;
   bool closing_ = false;
+  std::uint32_t unanswered_commands_ = 0;
+  Shard::Clock::time_point method_began_at_;
   std::string last_queue_;
   std::shared_ptr<CommandChain> commands_;  // null: none yet
 };

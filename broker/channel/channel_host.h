@@ -90,8 +90,14 @@ class ChannelHost : public ShardClient {
   // The answer is that the transaction is on disk, or lost.
   virtual void await_commit(TxId id, bool logged, std::vector<ShardId> others,
                             std::function<void(bool)> then) = 0;
+  struct Asker {
+    ChannelNumber channel = 0;
+    Shard::Clock::time_point waits_since;  // The channel's present method arrived then.
+    // If the queue is slow, only the frames of this channel need to wait for the answer.
+    bool may_be_suspended = false;
+  };
   // If the queue lives on this shard, `then` may run before this returns.
-  virtual void ask(QueueId queue, QueueCall call, QueueThen then) = 0;
+  virtual void ask(const Asker& asker, QueueId queue, QueueCall call, QueueThen then) = 0;
   // The same for an answer that is on its way already.
   virtual void await_answer(QueueId queue, QueueThen then) = 0;
   virtual void ask_direct_reply(const DirectReplyAddress& address,
@@ -107,8 +113,6 @@ class ChannelHost : public ShardClient {
   // A method is being handled while commands are in flight. It must end in ask_topology(), fail()
   // or put_off().
   virtual bool joining_commands() const = 0;
-  // Some commands are not answered yet.
-  virtual bool has_commands() const = 0;
   // While joining_commands(), puts the method off and returns true.
   virtual bool put_off() = 0;
   virtual void exclusive_queue_declared() = 0;

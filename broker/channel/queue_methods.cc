@@ -63,7 +63,7 @@ void answer_redeclared(ChannelClient& client, QueueRecord record, std::uint64_t 
   const auto kept = std::make_shared<QueueRecord>(std::move(record));
   send_queue_counts(client, kept->name, [&client, kept, since] {
     const bool is_late = client.shard().uptime() > since + kUntilDeleted;
-    if (is_late || client.connection().has_commands()) return false;
+    if (is_late || client.has_commands()) return false;
     if (kept->name.starts_with(kReservedPrefix)) return false;  // only the broker gives such names
     if (check_new_queue(client, *kept)) create_queue(client, std::move(*kept), false, since);
     return true;

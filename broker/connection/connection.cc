@@ -180,7 +180,7 @@ bool Connection::awaits_answers() const {
 bool Connection::client_has_left() const {
   if (may_parse() || awaits_answers()) return false;
   if (blocked_) return peer_has_ended(transport_->fd());
-  return unparsed_.empty() && !has_unread_bytes(transport_->fd()) &&
+  return unparsed_.empty() && held_frames_.empty() && !has_unread_bytes(transport_->fd()) &&
          peer_has_ended(transport_->fd());
 }
 
@@ -202,13 +202,16 @@ void Connection::parse(std::string_view bytes) {
     return;
   }
   parsing_ = true;
+  if (!held_frames_.empty()) [[unlikely]]
+    take_held_frames();
   const bool stashed = !unparsed_.empty();
   if (stashed) unparsed_.append(bytes);
   std::string held;  // the stash, while it is parsed
   if (stashed) held.swap(unparsed_);
   std::string_view left = stashed ? std::string_view(held) : bytes;
   while (!left.empty() && may_parse()) {
-    std::size_t consumed = last_channel_ ? last_channel_->take_batch(left, max_payload()) : 0;
+    const bool may_batch = last_channel_ && !awaited_.is_suspended(last_number_);
+    std::size_t consumed = may_batch ? last_channel_->take_batch(left, max_payload()) : 0;
     if (consumed == 0) consumed = parse_one(left);
     if (consumed == 0) break;
     left.remove_prefix(consumed);
@@ -275,6 +278,8 @@ void Connection::handle_fault(const amqp::FrameRead& read) {
 
 // False: put off.
 bool Connection::take_frame(const amqp::Frame& frame) {
+  if (awaited_.has_suspended() && waits_for_suspended_channel(frame)) [[unlikely]]
+    return hold_frame(frame);
   if (commands_.empty()) {
     handle_frame(frame);
     return true;
@@ -287,6 +292,26 @@ bool Connection::take_frame(const amqp::Frame& frame) {
   }
   joining_ = false;
   return !put_off_;
+}
+
+// Returns false if the whole connection has to wait instead.
+bool Connection::hold_frame(const amqp::Frame& frame) {
+  if (frame.channel != 0 && held_frames_.push_back(frame)) return true;
+  awaited_.block_until_tick();
+  return false;
+}
+
+// Afterwards only suspended channels have frames, or parsing has stopped. So no frame is overtaken.
+void Connection::take_held_frames() {
+  for (const ChannelNumber channel : held_frames_.channels()) {
+    while (may_parse() && !awaited_.is_suspended(channel)) {
+      std::optional<HeldFrames::Frame> frame = held_frames_.pop_front(channel);
+      if (!frame) break;
+      if (take_frame({frame->type, channel, frame->payload})) continue;
+      assert(!may_parse());
+      held_frames_.push_front(channel, std::move(*frame));
+    }
+  }
 }
 
 bool Connection::put_off() {
@@ -473,6 +498,7 @@ void Connection::tick(Shard::Clock::time_point now) {
                                                  : "handshake timeout");
   }
   if (state_ == State::kRunning && identity_.principal.rights) watch_rights();
+  if (awaited_.blocks_connection()) suspend_slow_channels();
   if (state_ != State::kRunning) return;
   if (in_flow_ != 0 && --in_flow_ == 0) {
     held_ = false;  // the queue's node may be gone

@@ -4,7 +4,8 @@
 //
 // Reading stops while an answer from another thread is awaited (ask*), while too much mail is on
 // its way to queues of other shards, and while an alarm blocks a publishing connection; what was
-// read already waits in `unparsed_`.
+// read already waits in `unparsed_`. A channel whose queue is slow to answer is suspended, so that
+// reading can go on; see awaited_answers.h.
 //
 // Topology commands share their commits: while some are in flight, methods that end in a further
 // one are handled. Any other method, and one that would fail or be answered from the catalog, is
@@ -24,6 +25,8 @@
 #include "amqp/field.h"
 #include "amqp/frame.h"
 #include "broker/channel/channel_host.h"
+#include "broker/connection/awaited_answers.h"
+#include "broker/connection/held_frames.h"
 #include "broker/ids.h"
 #include "broker/message/direct_reply.h"
 #include "broker/queue/interfaces/consumer_gate.h"
@@ -72,7 +75,9 @@ class Connection final : public ChannelHost {
   void on_alarm(const std::string& reason) override;
   void on_storage_ready() override;
   void on_committed(bool durable) override;
-  bool may_move() const override { return takes_messages(); }
+  bool may_move() const override {
+    return takes_messages() && awaited_.empty() && held_frames_.empty();
+  }
   void move_to(Shard& shard) override;
 
   // ---- ChannelHost ----
@@ -89,9 +94,9 @@ class Connection final : public ChannelHost {
   void keep_pace(Pace pace) override;
   void await_commit(TxId id, bool logged, std::vector<ShardId> others,
                     std::function<void(bool)> then) override;
-  void ask(QueueId queue, QueueCall call, QueueThen then) override;
+  void ask(const Asker& asker, QueueId queue, QueueCall call, QueueThen then) override;
   void await_answer(QueueId queue, QueueThen then) override {
-    awaited_.push_back({queue, std::move(then)});
+    awaited_.add({queue, std::move(then)});
   }
   void ask_direct_reply(const DirectReplyAddress& address, std::function<void(bool)> then) override;
   void pause(std::chrono::milliseconds time, std::function<void()> then) override;
@@ -99,7 +104,6 @@ class Connection final : public ChannelHost {
   void ask_topology(TopologyCommand command, std::shared_ptr<CommandChain> chain,
                     TopologyThen then) override;
   bool joining_commands() const override { return joining_; }
-  bool has_commands() const override { return !commands_.empty(); }
   bool put_off() override;
   void exclusive_queue_declared() override { has_exclusive_queues_ = true; }
   void fail(ChannelNumber channel, ProtocolError error, amqp::MethodId method) override;
@@ -132,8 +136,8 @@ class Connection final : public ChannelHost {
   bool awaits_answers() const;
   bool client_has_left() const;
   bool waits_for_nothing() const {
-    return awaited_.empty() && !commit_then_ && publish_credit_used_ < kPublishCredit &&
-           !blocked_ && !waits_for_storage_ && !removed_;
+    return !awaited_.blocks_connection() && !commit_then_ &&
+           publish_credit_used_ < kPublishCredit && !blocked_ && !waits_for_storage_ && !removed_;
   }
   bool may_parse() const;
   bool waits_for_consumers() const {
@@ -143,6 +147,9 @@ class Connection final : public ChannelHost {
   void parse(std::string_view bytes);
   std::size_t parse_one(std::string_view bytes);
   bool take_frame(const amqp::Frame& frame);
+  bool waits_for_suspended_channel(const amqp::Frame& frame) const;
+  bool hold_frame(const amqp::Frame& frame);
+  void take_held_frames();
   bool may_join_commands(const amqp::Frame& frame);
   std::uint32_t max_payload() const;
   void handle_fault(const amqp::FrameRead& read);
@@ -177,6 +184,8 @@ class Connection final : public ChannelHost {
   // The same where the client has gone. Load balancers look in without a word, every few seconds.
   void lose(const std::string& reason);
   // connection_answers.cc: mail
+  void take_early_answers();
+  void suspend_slow_channels();
   void take_topology_answer(TopologyAnswer& answer);
   void forget_answers();
   void hold_back(const amqp::Frame& header);
@@ -226,16 +235,12 @@ class Connection final : public ChannelHost {
   static constexpr std::size_t kWindowStep = 16 * 1024;
   std::size_t told_buffered_ = 0, untold_received_ = 0;
 
-  // Answers of one queue come in the order of the calls.
-  struct Awaited {
-    QueueId queue;
-    QueueThen then;
-  };
-  std::vector<Awaited> awaited_;
+  AwaitedAnswers awaited_;
+  HeldFrames held_frames_;
   std::function<void(bool)> commit_then_;  // while a transaction is being committed
   bool waits_for_storage_ = false;
   // Commands in flight; they are answered in order. What a queue is asked because of an answer is
-  // finished before the next answer is looked at.
+  // finished, or its channel is suspended, before the next answer is looked at.
   std::list<TopologyThen> commands_;
   std::list<TopologyAnswer> early_answers_;  // of the first in commands_
   bool joining_ = false;                     // a method is handled while there are commands

@@ -11,14 +11,15 @@ namespace coney {
 
 // ---- questions ----
 
-void Connection::ask(QueueId id, QueueCall call, QueueThen then) {
-  if (auto answer = shard_->ask(id, std::move(call), id_)) return then(*answer);
-  awaited_.push_back({id, std::move(then)});
+void Connection::ask(const Asker& asker, QueueId id, QueueCall call, QueueThen then) {
+  QueueCaller caller{.connection = id_, .channel = asker.channel, .waits_since = asker.waits_since};
+  if (auto answer = shard_->ask(id, std::move(call), std::move(caller))) return then(*answer);
+  awaited_.add({id, std::move(then), asker.channel, asker.may_be_suspended});
 }
 
 void Connection::ask_topology(TopologyCommand command, std::shared_ptr<CommandChain> chain,
                               TopologyThen then) {
-  put_off_ = !chain;
+  put_off_ = !chain || (put_off_ && !commands_.empty());
   commands_.push_back(std::move(then));
   shard_->topology().submit(id_, std::move(command), std::move(chain), actor_of(identity_));
 }
@@ -26,13 +27,13 @@ void Connection::ask_topology(TopologyCommand command, std::shared_ptr<CommandCh
 void Connection::ask_direct_reply(const DirectReplyAddress& address,
                                   std::function<void(bool)> then) {
   if (const auto alive = shard_->ask(address, id_)) return then(*alive);
-  awaited_.push_back(
-      {{address.connection.shard, 0, 0},
-       [then = std::move(then)](QueueAnswer& answer) { then(answer.status == QueueStatus::kOk); }});
+  awaited_.add({{address.connection.shard, 0, 0}, [then = std::move(then)](QueueAnswer& answer) {
+                  then(answer.status == QueueStatus::kOk);
+                }});
 }
 
 void Connection::pause(std::chrono::milliseconds time, std::function<void()> then) {
-  awaited_.push_back({{}, [then = std::move(then)](QueueAnswer&) { then(); }});
+  awaited_.add({{}, [then = std::move(then)](QueueAnswer&) { then(); }});
   shard_->run_after(time, [&shard = *shard_, id = id_] { shard.answer({id}, {}, {}); });
 }
 
@@ -44,19 +45,26 @@ bool Connection::takes_direct_replies(const DirectReplyAddress& address) {
 // ---- answers ----
 
 void Connection::on_queue_answer(QueueAnswerMail& mail) {
-  auto found = std::find_if(awaited_.begin(), awaited_.end(),
-                            [&](const Awaited& awaited) { return awaited.queue == mail.queue; });
-  if (found == awaited_.end()) {  // closed meanwhile
+  const QueueThen then = awaited_.take(mail.channel, mail.queue);
+  if (!then) {  // closed meanwhile
     if (mail.answer.delivery) {
       shard_->settle({mail.queue, mail.answer.delivery->position, 1, Settlement::kReturnUnseen});
     }
     if (mail.answer.delete_now) shard_->tell(mail.queue, DeleteCall{});
     return;
   }
-  QueueThen then = std::move(found->then);
-  awaited_.erase(found);
   then(mail.answer);
-  while (awaited_.empty() && !early_answers_.empty()) {
+  take_early_answers();
+}
+
+void Connection::suspend_slow_channels() {
+  if (!awaited_.tick()) return;
+  last_read_ = shard_->now();  // The client's heartbeats are yet to be read.
+  take_early_answers();
+}
+
+void Connection::take_early_answers() {
+  while (!awaited_.blocks_connection() && !early_answers_.empty()) {
     TopologyAnswer answer = std::move(early_answers_.front());
     early_answers_.pop_front();
     take_topology_answer(answer);
@@ -65,7 +73,7 @@ void Connection::on_queue_answer(QueueAnswerMail& mail) {
 }
 
 void Connection::on_topology_answer(TopologyAnswer& answer) {
-  if (!awaited_.empty()) return early_answers_.push_back(std::move(answer));
+  if (awaited_.blocks_connection()) return early_answers_.push_back(std::move(answer));
   take_topology_answer(answer);
   go_on();
 }
@@ -78,7 +86,8 @@ void Connection::take_topology_answer(TopologyAnswer& answer) {
 }
 
 void Connection::forget_answers() {
-  awaited_.clear();
+  awaited_ = {};
+  held_frames_ = {};
   commands_.clear();
   early_answers_.clear();
   commit_then_ = nullptr;

@@ -45,6 +45,12 @@ bool Connection::may_join_commands(const amqp::Frame& frame) {
   }
 }
 
+// A close must not overtake the publishes and acks that are held for any channel.
+bool Connection::waits_for_suspended_channel(const amqp::Frame& frame) const {
+  if (frame.channel != 0) return awaited_.is_suspended(frame.channel);
+  return frame.payload.size() >= 4 && method_id(frame.payload) == amqp::ConnectionClose::kMethod.id;
+}
+
 Channel* Connection::look_up_channel(ChannelNumber number) {
   auto found = channels_.find(number);
   if (found == channels_.end()) return nullptr;
@@ -228,6 +234,7 @@ void Connection::close_by_client() {
     });
   };
   for (auto& [number, channel] : channels_) channel->release(done);
+  awaited_.block_until_answered();  // No frame behind the close may reach a released channel.
   done();
 }
 

@@ -15,7 +15,7 @@ constexpr auto kGrantsLast = std::chrono::seconds(60);
 
 Suspend Connection::suspension() {
   return [this](std::function<void()> go_on) -> Wake {
-    awaited_.push_back({{}, [go_on = std::move(go_on)](QueueAnswer&) { go_on(); }});
+    awaited_.add({{}, [go_on = std::move(go_on)](QueueAnswer&) { go_on(); }});
     return [&shard = *shard_, id = id_] {
       shard.deliver_task([&shard, id] { shard.answer({id}, {}, {}); });
     };

@@ -310,7 +310,7 @@ struct Peer::Receiving {
       return peer.shard_.answer(std::move(caller), queue, std::move(mail.answer));
     }
     // The answer is handled directly, because later deliveries would overtake it if it were posted.
-    handle(QueueAnswerMail{caller.connection, queue, std::move(mail.answer)});
+    handle(QueueAnswerMail{caller.connection, queue, std::move(mail.answer), caller.channel});
   }
   void operator()(PeerRequestAnswer& mail) {
     answer<QueueHost::ThenPublished>(mail.number, mail.answer);
@@ -439,7 +439,9 @@ std::uint64_t Peer::add_call(QueueId queue, Requester requester,
                              std::optional<ConsumerKey> subscribes) {
   constexpr std::uint64_t kPatience = 57'000;
   const bool publishes = std::holds_alternative<QueueHost::ThenPublished>(requester);
-  const std::uint64_t deadline = publishes ? Calls::kNoDeadline : shard_.uptime() + kPatience;
+  const auto* caller = std::get_if<QueueCaller>(&requester);
+  const std::uint64_t patience = caller ? caller->rest_of(kPatience, shard_.now()) : kPatience;
+  const std::uint64_t deadline = publishes ? Calls::kNoDeadline : shard_.uptime() + patience;
   calls_.add(++last_number_, {queue, std::move(requester), deadline, subscribes});
   return last_number_;
 }

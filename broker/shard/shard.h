@@ -141,7 +141,7 @@ class Shard final : public QueueHost, private StorageHost {
   // One after the other, the last one first.
   void resume(std::vector<ConsumerTurn> turns);
   // The answer, if it is there at once; else ShardClient::on_queue_answer() is called.
-  std::optional<QueueAnswer> ask(QueueId queue, QueueCall call, ConnectionId caller);
+  std::optional<QueueAnswer> ask(QueueId queue, QueueCall call, QueueCaller caller);
   // The same: does a requester still take direct replies?
   std::optional<bool> ask(const DirectReplyAddress& requester, ConnectionId caller);
   // No connection waits for the answer. An auto-delete queue goes with its last consumer.

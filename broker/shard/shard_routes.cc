@@ -42,7 +42,8 @@ void Shard::deliver(DeliverMail&& mail, const ConsumerOptions& consumer) {
 
 void Shard::answer(QueueCaller caller, QueueId queue, QueueAnswer answer) {
   if (caller.connection.valid()) {
-    post(way_to(caller.connection), QueueAnswerMail{caller.connection, queue, std::move(answer)});
+    post(way_to(caller.connection),
+         QueueAnswerMail{caller.connection, queue, std::move(answer), caller.channel});
   } else if (caller.then) {
     caller.then(std::move(answer));
   } else if (answer.delete_now) {
@@ -305,13 +306,13 @@ void Shard::resume(std::vector<ConsumerTurn> turns) {
   post(next, ResumeMail{std::move(turns)});
 }
 
-std::optional<QueueAnswer> Shard::ask(QueueId id, QueueCall call, ConnectionId caller) {
+std::optional<QueueAnswer> Shard::ask(QueueId id, QueueCall call, QueueCaller caller) {
   if (waits_for_leader(call) ? !goes_by_mail(id) : id.shard == id_) {
     Queue* queue = find(id);
     if (!queue) return QueueAnswer{.status = QueueStatus::kGone};
-    return queue->call(call, {caller});
+    return queue->call(call, std::move(caller));
   }
-  post(id.shard, QueueCallMail{id, {caller}, std::move(call)});
+  post(id.shard, QueueCallMail{id, std::move(caller), std::move(call)});
   return std::nullopt;
 }
 

@@ -10,11 +10,11 @@ namespace {
 constexpr std::chrono::seconds kLongestToCome{15};
 
 // Milliseconds for which the mail's sender waits for a replicated queue; nullopt: without a limit.
-std::optional<std::uint64_t> patience_of(const Mail& mail) {
+std::optional<std::uint64_t> patience_of(const Mail& mail, Shard::Clock::time_point now) {
   if (std::holds_alternative<BrowseMail>(mail)) return kBrowsePatience;
   const auto* call = std::get_if<QueueCallMail>(&mail);
   if (!call || call->caller.is_nobody()) return std::nullopt;
-  return coney::patience_of(call->call);
+  return call->caller.rest_of(coney::patience_of(call->call), now);
 }
 
 }  // namespace
@@ -23,7 +23,7 @@ void WaitingMail::hold(QueueId queue, Mail mail) {
   const Queue* known = queues_.find(queue);
   assert(must_wait(known, queue));
   if (!known) return hold_for_new_queue(queue, std::move(mail));
-  const auto patience = known->is_replicated() ? patience_of(mail) : std::nullopt;
+  const auto patience = known->is_replicated() ? patience_of(mail, shard_.now()) : std::nullopt;
   for_known_.hold(queue, {std::move(mail), patience ? shard_.uptime() + *patience : UINT64_MAX});
   if (!patience) return;
   shard_.run_after(std::chrono::milliseconds(*patience), [this, queue] { time_out(queue); });

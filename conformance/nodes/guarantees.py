@@ -108,6 +108,26 @@ def minority() -> None:
             channel.queue_delete(queue)
 
 
+@check("a channel that waits for a queue without a majority does not hold up the other channels of its connection")
+def shared_connection() -> None:
+    with channel_at(0) as channel:
+        channel.queue_declare("healthy", durable=True)
+        channel.queue_declare("awaited", durable=True, arguments=QUORUM)
+        channel.confirm_delivery()
+        waiting = channel.connection.channel()
+        answers: list[object] = []
+        with without(1, 2):
+            await_view({0})
+            # Only the channel under pika's blocking adapter can send a method without awaiting its answer.
+            waiting._impl.queue_purge("awaited", callback=answers.append)
+            channel.basic_publish("", "healthy", b"m", PERSISTENT)
+            expect(channel.basic_get("healthy", auto_ack=True)[2], b"m")
+            expect((waiting.is_open, answers), (True, []))
+        waiting.queue_delete("awaited")
+        expect(len(answers), 1)
+        channel.queue_delete("healthy")
+
+
 @check("a silent node keeps an exclusive queue until another client declares it, and then closes its owner")
 def silent_node() -> None:
     with channel_at(2) as owner, channel_at(2) as other_owner:

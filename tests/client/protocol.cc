@@ -100,7 +100,7 @@ void Protocol::take_method(const amqp::Frame& frame, Handler& handler) {
 bool Protocol::take_close(const amqp::Frame& frame, Handler& handler) {
   if (const auto channel = decode_if<amqp::ChannelClose>(frame)) {
     send(frame.channel, amqp::ChannelCloseOk{});
-    handler.on_close({true, channel->reply_code, std::string(channel->reply_text)});
+    handler.on_close({true, channel->reply_code, std::string(channel->reply_text), frame.channel});
     return true;
   }
   const auto connection = decode_if<amqp::ConnectionClose>(frame);

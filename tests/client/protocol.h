@@ -30,6 +30,7 @@ struct Close {
   bool only_channel = false;
   std::uint16_t code = 0;
   std::string text;
+  std::uint16_t channel = 0;
 };
 
 // Its methods may send and may throw. Views live until the method returns.

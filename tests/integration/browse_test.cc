@@ -4,14 +4,13 @@
 
 #include <future>
 #include <map>
-#include <mutex>
 
-#include "broker/server/server_extension.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
 #include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
+#include "tests/integration/queue_names.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney::test {
@@ -19,28 +18,6 @@ namespace {
 
 using amqp::Table;
 using amqp::Value;
-
-// Which queue has which id.
-class QueueNames final : public ServerExtension {
- public:
-  std::string_view name() const override { return "queue names"; }
-  void apply(std::shared_ptr<const Changes> changes) override {
-    const std::lock_guard lock(mutex_);
-    for (const Change& change : *changes) {
-      if (const auto* put = std::get_if<QueuePut>(&change)) ids_[put->record->name] = put->id;
-    }
-  }
-  std::optional<std::string> start(Server&) override { return std::nullopt; }
-  void stop() override {}
-  QueueId of(const std::string& queue) const {
-    const std::lock_guard lock(mutex_);
-    return ids_.at(queue);
-  }
-
- private:
-  mutable std::mutex mutex_;
-  std::map<std::string, QueueId> ids_;
-};
 
 amqp::PropertyList priority(std::uint8_t priority) {
   amqp::PropertyList properties;
@@ -79,11 +56,7 @@ class Browse : public testing::Test {
     return answered.get_future().get();
   }
   QueueAnswer ask(const std::string& queue, QueueCall call) {
-    std::promise<QueueAnswer> answered;
-    const QueueId id = names_->of(queue);
-    const auto then = [&](QueueAnswer answer) { answered.set_value(std::move(answer)); };
-    post(id.shard, QueueCallMail{id, {.then = then}, std::move(call)});
-    return answered.get_future().get();
+    return ask_queue(*server_, names_->of(queue), std::move(call));
   }
   // All of it, slice by slice.
   std::vector<BrowsedMessage> all(const std::string& queue, BrowseCall call = {}) {

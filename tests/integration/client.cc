@@ -221,10 +221,18 @@ Delivery Client::next_delivery() {
 }
 
 std::optional<Delivery> Client::get(const std::string& queue, bool no_ack) {
-  send(1, amqp::BasicGet{.queue = queue, .no_ack = no_ack});
+  send_get(1, queue, no_ack);
+  return await_got(1);
+}
+
+void Client::send_get(std::uint16_t channel, const std::string& queue, bool no_ack) {
+  send(channel, amqp::BasicGet{.queue = queue, .no_ack = no_ack});
   got_.reset();
+}
+
+std::optional<Delivery> Client::await_got(std::uint16_t channel) {
   while (!got_ && answers_.empty()) read_some();
-  if (!got_) expect<amqp::BasicGetEmpty>(1);
+  if (!got_) expect<amqp::BasicGetEmpty>(channel);
   return std::move(got_);
 }
 
@@ -245,8 +253,12 @@ void Client::flush() {
   expect<amqp::ChannelFlowOk>(1);
 }
 
-void Client::close() {
+void Client::send_close() {
   send(0, amqp::ConnectionClose{.reply_code = 200});
+}
+
+void Client::close() {
+  send_close();
   expect<amqp::ConnectionCloseOk>(0);
   stream_.reset();
 }

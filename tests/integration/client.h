@@ -131,6 +131,9 @@ class Client : private client::Handler {
   Delivery next_delivery();
   std::size_t deliveries_kept() const { return deliveries_.size(); }
   std::optional<Delivery> get(const std::string& queue, bool no_ack = false);
+  // The same in two parts.
+  void send_get(std::uint16_t channel, const std::string& queue, bool no_ack = false);
+  std::optional<Delivery> await_got(std::uint16_t channel);
   void ack(std::uint64_t tag, bool multiple = false);
   void requeue(std::uint64_t tag, bool multiple = false);  // by basic.nack
   void reject(std::uint64_t tag, bool requeue = false);
@@ -141,6 +144,7 @@ class Client : private client::Handler {
 
   // connection.close and its answer.
   void close();
+  void send_close();
   // Waits for connection.close of the broker and answers it; its reply code.
   std::uint16_t wait_for_close();
   // The same for channel.close. The answers before it are kept, what is behind it is not read.

@@ -1,6 +1,8 @@
 #pragma once
 // What may be asked of a queue, and the answer, which may come later.
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -144,7 +146,20 @@ inline bool is_unanswered(QueueId queue, const QueueAnswer& answer) {
 struct QueueCaller {
   ConnectionId connection{};
   std::function<void(QueueAnswer)> then{};
+  // The answer repeats this, because several channels may be waiting for one queue.
+  ChannelNumber channel = 0;
+  // The arrival of the client's method, if there is one. It may have waited elsewhere since.
+  std::chrono::steady_clock::time_point waits_since{};
+
   bool is_nobody() const { return !connection.valid() && !then; }
+  // The milliseconds that remain of `patience`. A healthy queue still gets time to answer.
+  std::uint64_t rest_of(std::uint64_t patience, std::chrono::steady_clock::time_point now) const {
+    constexpr std::uint64_t kLeast = 2000;
+    if (waits_since == decltype(now){} || now < waits_since || patience <= kLeast) return patience;
+    const auto waited =
+        static_cast<std::uint64_t>((now - waits_since) / std::chrono::milliseconds(1));
+    return patience - std::min(waited, patience - kLeast);
+  }
 };
 
 struct PublishAnswer {

@@ -56,6 +56,7 @@ struct QueueAnswerMail {
   ConnectionId caller;
   QueueId queue;
   QueueAnswer answer;
+  ChannelNumber channel = 0;  // As in QueueCaller.
 };
 
 // Used on the thread of the client's shard. No method waits or fails: messages that the client

@@ -21,7 +21,8 @@ std::optional<QueueAnswer> ProxyCalls::call(const QueueCall& call, QueueCaller c
   const std::optional<Sequence> number =
       flush ? session_.flush(flush->positions) : session_.call(encode(call, caller, effects));
   if (!number) return QueueAnswer{.status = QueueStatus::kTakenBack};
-  const auto patience = caller.is_nobody() ? std::nullopt : std::optional(patience_of(call));
+  const std::uint64_t rest = caller.rest_of(patience_of(call), proxy_.host().now());
+  const auto patience = caller.is_nobody() ? std::nullopt : std::optional(rest);
   add(*number, std::move(caller), patience, effects);
   return std::nullopt;
 }

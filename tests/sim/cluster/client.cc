@@ -125,7 +125,13 @@ void Client::on_alarm(std::optional<std::string_view> reason) {
   if (!is_blocked_) unblocked_at_ = now();
 }
 
-void Client::on_answer(std::uint16_t /*channel*/, std::uint32_t id, std::string_view arguments) {
+void Client::on_answer(std::uint16_t channel, std::uint32_t id, std::string_view arguments) {
+  if (channel > 1) {
+    if (!side_channels_.contains(channel))
+      violate(11, "{} answers on a closed channel", node_.name());
+    if (id == amqp::ChannelCloseOk::kMethod.id.packed()) side_channels_.erase(channel);
+    return;
+  }
   answer_id_ = id;
   answer_ = arguments;
 }

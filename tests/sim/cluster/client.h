@@ -1,10 +1,11 @@
 #pragma once
-// An AMQP connection with one channel, for a simulated thread. Its calls block, and check that the
-// node answers them (guarantee 6). Each of them throws Closed when the channel or the connection
-// has ended.
+// An AMQP connection with one main channel, for a simulated thread. Its calls block, and check that
+// the node answers them (guarantee 6). Each of them throws Closed when the channel or the
+// connection has ended.
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -51,6 +52,18 @@ class Client : private coney::client::Handler {
     if (answer_id_ != Answer::kMethod.id.packed()) unexpected(Method::kMethod.name);
     return amqp::decode_arguments<Answer>(answer_).value();
   }
+  // Sends the method on a channel of its own, as another thread of the application would, and
+  // closes that channel. Neither the answer nor an error of the channel is reported.
+  template <typename Method>
+  void call_aside(const Method& method) {
+    side_channels_.insert(++last_channel_);
+    send(amqp::ChannelOpen{}, last_channel_);
+    send(method, last_channel_);
+    send(amqp::ChannelClose{.reply_code = 200}, last_channel_);
+  }
+  void await_side_channels() {
+    await("a method on a side channel", [this] { return side_channels_.empty(); });
+  }
   std::optional<Delivery> get(std::string_view queue, bool no_ack);
   // Returns the number that its confirm will have.
   std::uint64_t publish(const amqp::BasicPublish& method, const amqp::PropertyList& properties,
@@ -91,13 +104,17 @@ class Client : private coney::client::Handler {
   }
   void on_cancel(std::string_view /*consumer*/) override { was_cancelled = true; }
   void on_alarm(std::optional<std::string_view> reason) override;
-  void on_close(const coney::client::Close& close) override { end({close.code, close.text}); }
+  void on_close(const coney::client::Close& close) override {
+    if (!side_channels_.contains(close.channel)) end({close.code, close.text});
+  }
   void on_answer(std::uint16_t channel, std::uint32_t id, std::string_view arguments) override;
 
   Node& node_;
   Socket socket_;
   coney::client::Protocol protocol_;
   std::uint64_t published_ = 0;
+  std::uint16_t last_channel_ = 1;
+  std::set<std::uint16_t> side_channels_;  // Those that have not got their close-ok.
   std::optional<std::uint32_t> answer_id_;
   std::string answer_;
   Delivery got_;

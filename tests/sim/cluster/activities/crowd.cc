@@ -37,7 +37,10 @@ std::vector<SharedQueue> shared_queues() {
 class CrowdMember {
  public:
   CrowdMember(Node& node, Dice& dice)
-      : client_(node), dice_(dice), in_transactions_(dice.one_in(4)) {
+      : client_(node),
+        dice_(dice),
+        in_transactions_(dice.one_in(4)),
+        shares_connection_(dice.one_in(3)) {
     client_.when_confirmed = [](std::uint64_t, bool, bool) {};
     client_.on_delivery = [this](const Delivery& delivery) {
       if (!dice_.one_in(10)) client_.send(amqp::BasicAck{delivery.tag});
@@ -49,6 +52,7 @@ class CrowdMember {
 
   void act(const SharedQueue& kind) {
     const std::uint64_t choice = dice_.below(20);
+    if (shares_connection_) act_aside(kind);
     if (choice < 5) return declare(kind);
     if (choice < 10) return publish(kind);
     if (choice < 13) return consume(kind);
@@ -61,14 +65,21 @@ class CrowdMember {
     }
   }
   void rest(Time time) { client_.serve(now() + time); }
+  void finish() { client_.await_side_channels(); }
 
  private:
+  static amqp::QueueDeclare declaration(const SharedQueue& kind, std::string_view arguments) {
+    return {.queue = kind.name,
+            .durable = true,
+            .auto_delete = kind.is_auto_delete,
+            .arguments = arguments};
+  }
+  void act_aside(const SharedQueue& kind) {
+    if (dice_.one_in(8)) return client_.call_aside(amqp::QueueDelete{.queue = kind.name});
+    client_.call_aside(declaration(kind, encoded(kind.arguments)));
+  }
   void declare(const SharedQueue& kind) {
-    const std::string arguments = encoded(kind.arguments);
-    client_.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = kind.name,
-                                                          .durable = true,
-                                                          .auto_delete = kind.is_auto_delete,
-                                                          .arguments = arguments});
+    client_.call<amqp::QueueDeclareOk>(declaration(kind, encoded(kind.arguments)));
     if (dice_.one_in(2))
       client_.call<amqp::QueueBindOk>(amqp::QueueBind{0, kind.name, "amq.fanout"});
   }
@@ -99,7 +110,7 @@ class CrowdMember {
 
   Client client_;
   Dice& dice_;
-  const bool in_transactions_;
+  const bool in_transactions_, shares_connection_;
   std::vector<std::string> tags_;
 };
 
@@ -114,6 +125,7 @@ void be_member(World& world, Node& node, const std::vector<SharedQueue>& kinds, 
         member.act(pick(dice, kinds));
         member.rest(os::draw(dice, 0s, pause));
       }
+      member.finish();
     } catch (const Closed& closed) {
       // A mirrored queue may have lost its only replica while it got others. Every crowd reaches
       // that queue through the fanout exchange.

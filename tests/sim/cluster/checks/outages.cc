@@ -171,6 +171,18 @@ constexpr Request kRequests[] = {
     },
 };
 
+// The channels wait side by side, and a channel that needs none of the queues does not wait at all.
+void ask_on_many_channels(Client& client, const std::vector<std::string>& queues) {
+  const Time began = now();
+  for (const std::string& queue : queues) {
+    client.call_aside(amqp::QueueDeclare{.queue = queue, .passive = true});
+  }
+  client.call<amqp::BasicQosOk>(amqp::BasicQos{});
+  if (now() > began + 3s)
+    violate(7, "a channel at {} has waited for the queues of other channels", client.node().name());
+  client.await_side_channels();
+}
+
 // Each request has a queue of its own. The client checks that it is answered in time.
 void ask_without_majority(World& world, Dice& dice) {
   Node& node = world.any_node(dice);
@@ -201,6 +213,7 @@ void ask_without_majority(World& world, Dice& dice) {
       world.attempt(node, [&](Client& client) { kRequests[n](client, names[n]); });
     }));
   }
+  world.attempt(node, [&](Client& client) { ask_on_many_channels(client, names); });
   for (os::Thread* asker : askers) World::join(*asker);
 }
 

@@ -168,6 +168,19 @@ TEST_F(QueueProxyTest, NothingIsConfirmedWithoutAMajority) {
   EXPECT_EQ(confirmed(1), 0U);
 }
 
+TEST_F(QueueProxyTest, ACallThatHasWaitedElsewhereTimesOutSooner) {
+  lose(2);
+  lose(3);
+  wait(3000);
+  std::optional<QueueStatus> status;
+  node(1).queue->call(CountCall{}, {.then = [&](const QueueAnswer& got) { status = got.status; },
+                                    .waits_since = node(1).host.now() - std::chrono::seconds(50)});
+  wait(4000);
+  EXPECT_FALSE(status);
+  wait(2000);
+  EXPECT_EQ(status, QueueStatus::kNoLeader);
+}
+
 TEST_F(QueueProxyTest, EveryCallIsAnsweredWithinAMinuteWithoutAMajority) {
   lose(2);
   lose(3);

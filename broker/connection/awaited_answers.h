@@ -1,0 +1,47 @@
+#pragma once
+// The answers that a connection expects from queues, timers and login backends. At first the whole
+// connection waits, which is cheapest and keeps its channels in order. If a queue is slow, the
+// channel that has asked is *suspended*: it waits alone, and the other channels go on. Used on the
+// connection's shard.
+
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "broker/ids.h"
+#include "broker/queue/interfaces/queue_call.h"
+
+namespace coney {
+
+class AwaitedAnswers {
+ public:
+  using Then = std::function<void(QueueAnswer&)>;
+  struct Request {
+    QueueId queue;
+    Then then;
+    ChannelNumber channel = 0;  // As in QueueCaller.
+    bool may_suspend = false;
+    bool has_seen_tick = false;
+  };
+
+  void add(Request request);
+  // Removes the channel's oldest request to the queue. Returns null if there is none.
+  Then take(ChannelNumber channel, QueueId queue);
+
+  bool empty() const { return blocking_.empty() && suspended_.empty(); }
+  bool blocks_connection() const { return !blocking_.empty(); }
+  bool has_suspended() const { return !suspended_.empty(); }
+  bool is_suspended(ChannelNumber channel) const { return suspended_.contains(channel); }
+
+  // Suspends the channels that have waited since the last tick, and returns whether there were any.
+  bool tick();
+  // The whole connection waits for the present requests.
+  void block_until_tick();
+  void block_until_answered();
+
+ private:
+  std::vector<Request> blocking_;
+  std::multimap<ChannelNumber, Request> suspended_;
+};
+
+}  // namespace coney
