@@ -20,13 +20,6 @@ constexpr Milliseconds kTimerStep = 100, kQuiescentTimerStep = 1000;
 // The bytes of entries that all groups of a shard together keep for absent replicas.
 constexpr std::size_t kKeptByAll = std::size_t{64} << 20;
 
-// A follower that is out of touch may not know yet that the messages of a repair were settled. If
-// the repair timed out then, the follower would report them as lost.
-bool may_end_repairs(const RaftGroup& raft) {
-  return raft.leads() ||
-         (raft.leader() != MemberId{} && !raft.needs_snapshot() && raft.has_applied_current_term());
-}
-
 }  // namespace
 
 Replica::Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, CopiedQueue& copied,
@@ -177,7 +170,7 @@ void Replica::moved_out(LogEpoch up_to, bool whole) {
 void Replica::arm_timer() {
   if (!place_.links) return;
   Milliseconds next = std::min(raft_->next_tick(), resume_copies_at_);
-  if (repairs_.next_time() < next && may_end_repairs(*raft_)) next = repairs_.next_time();
+  if (repairs_.next_time() < next && may_end_repairs()) next = repairs_.next_time();
   if (leads() && !raft_->is_quiescent())
     next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
   if (copy_) next = std::min(next, ask_again_at_);
@@ -217,7 +210,7 @@ void Replica::on_time() {
   }
   if (leads() && now >= members_at_) look_after_members();
   if (copy_ && now >= ask_again_at_) ask_for_copy();
-  if (now >= repairs_.next_time() && may_end_repairs(*raft_)) repairs_.on_time(other_nodes(), now);
+  if (now >= repairs_.next_time() && may_end_repairs()) repairs_.on_time(other_nodes(), now);
   if (now >= resume_copies_at_) resume_copies();
   host_.end_turn_later(id_);
 }
@@ -478,6 +471,15 @@ std::set<NodeNumber> Replica::other_nodes() const {
     return node == node_of(self()) || place_.links->member_of(node) == MemberId{};
   });
   return nodes;
+}
+
+// A new leader, or a follower that is out of touch, may not know yet that the messages of a repair
+// were settled. If the repair timed out then, the replica would report them as lost. But a leader
+// may be unable to commit anything before a copy is complete, and the copy waits for the repair.
+bool Replica::may_end_repairs() const {
+  if (raft_->leads()) return raft_->is_established_leader() || !open_copies_.empty();
+  return raft_->leader() != MemberId{} && !raft_->needs_snapshot() &&
+         raft_->has_applied_current_term();
 }
 
 // After any error but a wrong checksum the local chunk may be whole, so no message is given up.

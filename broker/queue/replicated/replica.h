@@ -146,6 +146,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::vector<MemberId> absent_members() const;
   void ask_for_copy();
   void resume_copies();
+  bool may_end_repairs() const;
   std::set<NodeNumber> other_nodes() const;
 
   Queue& queue_;
