@@ -474,7 +474,7 @@ class World {
     }
     requeue_all(std::exchange(channel.held, {}));
     call(number, amqp::ChannelClose{.reply_code = 200, .reply_text = "bye"});
-    requeue_all(channel.held);  // what has come meanwhile
+    requeue_all(channel.held);  // Something is left only if the broker has closed the connection.
     channel = {};
     call(number, amqp::ChannelOpen{});
     if (number == kTransactor) call(number, amqp::TxSelect{});
@@ -571,6 +571,9 @@ class World {
       channel.count = received.as<amqp::QueueDeclareOk>().message_count;
     } else if (received.is<amqp::TxCommitOk>()) {
       committed();
+    } else if (received.is<amqp::ChannelCloseOk>()) {
+      // The next frame may already redeliver a message that has crossed the channel.close.
+      requeue_all(std::exchange(channel.held, {}));
     } else if (received.is<amqp::ChannelClose>()) {
       ADD_FAILURE() << "step " << step_ << ": " << received.as<amqp::ChannelClose>().reply_text;
     }
