@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "persistence/segments/chunk.h"
 #include "tests/sim/cluster/world.h"
 
 namespace coney::sim::cluster {
@@ -170,11 +171,16 @@ bool Ledger::may_have_dropped(const Queue& queue, const Message& message) const 
 bool Ledger::may_have_pushed_out(const Queue& queue, const Message& message) const {
   // A body begins with the message's id. A stream also counts the properties and its own framing.
   const std::int64_t overhead = queue.is_stream() ? 400 : 8;
+  // A stream deletes whole chunks, so the earlier messages of the same chunk count too.
+  std::int64_t room_in_front = queue.is_stream() ? std::int64_t{kChunkTargetBytes} : 0;
   std::int64_t count = 0, bytes = 0;
   for (auto other = messages_.rbegin(); other != messages_.rend(); ++other) {
     if (std::ranges::count(other->queues, &queue) == 0) continue;
     if (other->is_relayed) return true;
-    if (other->confirmed_at < message.published_at && other->priority == message.priority) continue;
+    if (other->confirmed_at < message.published_at && other->priority == message.priority) {
+      if (room_in_front <= 0) continue;
+      room_in_front -= static_cast<std::int64_t>(other->size);
+    }
     bytes += static_cast<std::int64_t>(other->size) + overhead;
     if (++count > queue.limits.messages.value_or(kOutOfReach) ||
         bytes > queue.limits.bytes.value_or(kOutOfReach))
