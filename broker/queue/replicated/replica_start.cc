@@ -59,18 +59,18 @@ GroupStart bootstrap(const ReplicaPlacement& place) {
 }
 
 // If no other node is left that could have the queue, the group bootstraps again with the local
-// messages, even if there are none.
-void drop_lost_members(const ReplicaPlacement& place, GroupStart& start) {
+// messages, even if there are none. Returns whether it does.
+bool drop_lost_members(const ReplicaPlacement& place, GroupStart& start) {
   const GroupLinks& links = *place.links;
-  if (!links.has_lost()) return;
+  if (!links.has_lost()) return false;
   forget_members(start, place.self(), [&links](MemberId member) { return links.is_lost(member); });
   const bool is_last = std::ranges::none_of(place.nodes, [&place, &links](MemberId member) {
     const NodeNumber node = node_of(member);
     return node != node_of(place.self()) && links.member_of(node) != MemberId{};
   });
-  if (is_last && place.nodes.size() > 1 && start.newest_members().empty()) {
-    start = bootstrap_again(place);
-  }
+  if (!is_last || place.nodes.size() < 2 || !start.newest_members().empty()) return false;
+  start = bootstrap_again(place);
+  return true;
 }
 
 // Whether the log belongs to this node's former member id and says that the replica was alone,
@@ -84,7 +84,7 @@ bool has_outlived_backup(const ReplicaPlacement& place, const GroupStart& start)
 
 // Makes up for lost disks, restored backups and failed writes.
 ReplicaStart corrected(const ReplicaPlacement& place, GroupStart start, bool is_new) {
-  if (place.links) drop_lost_members(place, start);
+  if (place.links && drop_lost_members(place, start)) is_new = true;
   // Damage to the log may have destroyed the membership record.
   if (!place.links && start.newest_members().empty())
     start.snapshot.members = {{place.self(), true}};
