@@ -211,7 +211,8 @@ StorageResult<DataDirectory> DataDirectory::open(const fs::path& path, FileSyste
 // Messages first, and for good: without their definitions they would keep the node from starting.
 StorageResult<void> DataDirectory::clear() {
   const std::string definitions = definitions_path().string(), cluster = cluster_path().string();
-  auto cleared = remove_all({wal_path(), segments_path(), spill_path(), deliveries_path()});
+  auto cleared =
+      remove_all({inventory_path(), wal_path(), segments_path(), spill_path(), deliveries_path()});
   if (cleared) cleared = real_file_system().sync_directory(path());
   for (const std::string& database :
        {history_path().string(), audit_path().string(), definitions, cluster}) {

@@ -5,6 +5,7 @@
 //   definitions.sqlite   see persistence/definitions/definition_store.h
 //   wal/                 the write-ahead log of messages, shared by all queues
 //   segments/            messages that the log has given up, by queue
+//   inventory/           which log and segment files there should be, and how long they are
 //   spill/               messages that memory has no room for; worthless after a restart
 //   quarantine/          what could not be read, kept for a person to look at
 //   deliveries.map       how far each queue has delivered
@@ -33,6 +34,7 @@ class DataDirectoryPaths {
   std::filesystem::path definitions_path() const { return path_ / "definitions.sqlite"; }
   std::filesystem::path wal_path() const { return path_ / "wal"; }
   std::filesystem::path segments_path() const { return path_ / "segments"; }
+  std::filesystem::path inventory_path() const { return path_ / "inventory"; }
   std::filesystem::path spill_path() const { return path_ / "spill"; }
   std::filesystem::path quarantine_path() const { return path_ / "quarantine"; }
   std::filesystem::path cluster_path() const { return path_ / "cluster.sqlite"; }

@@ -115,6 +115,10 @@ StorageResult<bool> Cluster::resign(LogFileNumber since) {
   return true;
 }
 
+bool Cluster::await_other_member(const WaitObserver& observer) const {
+  return coney::await_other_member(config_, place_, *store_, observer);
+}
+
 StandingReport Cluster::ask_standing() {
   std::unique_lock lock(mutex_);
   const std::vector<NodeRecord> nodes = nodes_;

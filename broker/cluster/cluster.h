@@ -57,6 +57,8 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   // Returns false if the node is alone, and so has promised nothing. Call it before start() or
   // after stop().
   StorageResult<bool> resign(LogFileNumber since);
+  // See broker/cluster/joining.h. REQUIRES: the cluster has not been started.
+  bool await_other_member(const WaitObserver& observer) const;
   // Differs for each of 1,024 consecutive incarnations.
   std::uint32_t first_generation() const {
     return static_cast<std::uint32_t>(store_->identity().incarnation) << 22;

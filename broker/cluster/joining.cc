@@ -150,15 +150,18 @@ class Search {
   std::optional<DnsDiscovery> dns_;
 };
 
+// A node of 0.2.0 does not name its cluster.
+bool is_of_other_cluster(const JoinAnswer& answer, const NodeIdentity& identity) {
+  return answer.cluster != 0 && answer.cluster != identity.cluster;
+}
+
 Standing standing_of(const std::map<std::string, JoinAnswer>& answers, std::size_t asked,
                      const NodeIdentity& identity) {
   if (answers.size() <= asked / 2) return Standing::kMember;
   Standing standing = Standing::kForgotten;
   for (const auto& [name, answer] : answers) {
     if (answer.kind != Answer::kRefused) return Standing::kMember;
-    // A node of 0.2.0 does not name its cluster.
-    if (answer.cluster != 0 && answer.cluster != identity.cluster)
-      standing = Standing::kOtherCluster;
+    if (is_of_other_cluster(answer, identity)) standing = Standing::kOtherCluster;
   }
   return standing;
 }
@@ -256,6 +259,24 @@ StandingReport ask_standing(const Config& config, const LinkSettings& place,
   inquiry.ask(others);
   inquiry.run(500ms);
   return {standing_of(inquiry.answers(), others.size(), identity), inquiry.nodes()};
+}
+
+bool await_other_member(const Config& config, const LinkSettings& place, const MemberStore& store,
+                        const WaitObserver& observer) {
+  Inquiry inquiry(place, {Request::kVerify, config.node_name, store.identity().member});
+  while (!observer.should_stop()) {
+    inquiry.ask(others_in(store.nodes(), config.node_name));
+    inquiry.run(200ms);
+    for (const auto& [name, answer] : inquiry.answers()) {
+      if (answer.kind != Answer::kUndecided && !is_of_other_cluster(answer, store.identity()))
+        return true;
+    }
+    observer.report(
+        {"waiting for a node with an undamaged log (if there is none, see 'coneyctl help "
+         "recover_majority')",
+         inquiry.nodes()});
+  }
+  return false;
 }
 
 }  // namespace coney

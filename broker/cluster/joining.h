@@ -50,4 +50,9 @@ struct StandingReport {
 StandingReport ask_standing(const Config& config, const LinkSettings& place,
                             const NodeIdentity& identity, const std::vector<NodeRecord>& nodes);
 
+// Waits until another node answers as a member of this node's cluster. Returns false if the
+// observer has ended the wait.
+bool await_other_member(const Config& config, const LinkSettings& place, const MemberStore& store,
+                        const WaitObserver& observer);
+
 }  // namespace coney

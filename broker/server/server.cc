@@ -327,9 +327,7 @@ Server::Failure Server::open_cluster() {
                  "between nodes may be able to guess it",
                  kShortestSafeSecret);
   }
-  const WaitObserver observer{std::bind_front(&Server::should_stop_waiting, this),
-                              std::bind_front(&Server::report_wait, this)};
-  Failure failure = Cluster::open(context_.config, *data_directory_, observer, cluster_);
+  Failure failure = Cluster::open(context_.config, *data_directory_, wait_observer(), cluster_);
   if (failure) return failure;
   context_.cluster = {cluster_->self(), cluster_->member(),           cluster_->incarnation(),
                       cluster_.get(),   cluster_->first_generation(), cluster_->lost()};
@@ -363,6 +361,11 @@ Server::Failure Server::join_cluster() {
   await_other_nodes();
   forget_lost_nodes();
   return std::nullopt;
+}
+
+WaitObserver Server::wait_observer() {
+  return {std::bind_front(&Server::should_stop_waiting, this),
+          std::bind_front(&Server::report_wait, this)};
 }
 
 bool Server::should_stop_waiting() const {
@@ -497,13 +500,20 @@ Server::Failure Server::open_storage() {
                                    next_queue_id_, member_since);
   if (!storage) return storage.error().message;
   storage_ = std::move(*storage);
-  return cluster_ ? check_promises() : std::nullopt;
+  if (Failure failure = cluster_ ? check_promises() : std::nullopt) return failure;
+  storage_->forget_missing_logs(*data_directory_);
+  return std::nullopt;
 }
 
 // Who has forgotten a vote or what it has confirmed must not take part as if it had not.
 Server::Failure Server::check_promises() {
   const LogFileNumber damaged = storage_->damaged_before();
-  return damaged == LogFileNumber{} ? std::nullopt : rejoin(damaged, "the log was damaged");
+  if (damaged == LogFileNumber{} || cluster_->is_alone()) return std::nullopt;
+  // If all nodes resigned, none could admit the others, and recover_majority would have no member.
+  if (!cluster_->await_other_member(wait_observer())) {
+    return "the node was stopped while waiting for a node with an undamaged log";
+  }
+  return rejoin(damaged, "the log was damaged");
 }
 
 Server::Failure Server::rejoin(LogFileNumber since, std::string_view reason) {

@@ -154,6 +154,7 @@ class Server {
   Failure import_definitions();
   Failure open_storage();
   Failure check_promises();
+  WaitObserver wait_observer();
   Failure rejoin(LogFileNumber since, std::string_view reason);
   Failure complete_topology();
   Failure load_credentials();

@@ -6,6 +6,8 @@
 #include "broker/log/log.h"
 #include "broker/storage/compaction.h"
 #include "broker/storage/shard_storage.h"
+#include "persistence/inventory/inventory.h"
+#include "persistence/recovery/missing_logs.h"
 
 namespace coney {
 namespace {
@@ -20,6 +22,9 @@ void report(const Recovery& recovery) {
             recovery.log.records);
   for (const StorageError& error : recovery.segments.report.errors) {
     log::error(kCategory, "{}", error.message);
+  }
+  for (const std::string& loss : recovery.segments.report.incomplete_files) {
+    log::error(kCategory, "{}; only replicated queues can get its messages back", loss);
   }
   for (const std::string& write : recovery.segments.report.unfinished) {
     log::warning(kCategory, "{}", write);
@@ -45,11 +50,13 @@ std::unordered_map<StoredQueueId, std::vector<RecoveredLane>> lanes_by_queue(Rec
 
 DamageCounts damage_of(const Recovery& recovery) {
   const SegmentScanReport& segments = recovery.segments.report;
-  return {.log_blocks = recovery.log.bad_blocks,
-          .log_records = recovery.log.lost_records,
-          .chunks = segments.damaged_chunks,
-          .chunk_bytes = segments.damaged_bytes,
-          .messages = segments.damaged_messages};
+  return {
+      .log_blocks = recovery.log.bad_blocks,
+      .log_records = recovery.log.lost_records,
+      .chunks = segments.damaged_chunks,
+      .chunk_bytes = segments.damaged_bytes,
+      .messages = segments.damaged_messages,
+      .incomplete_files = segments.incomplete_files.size() + recovery.log.incomplete_files.size()};
 }
 
 }  // namespace
@@ -75,6 +82,7 @@ StorageResult<std::unique_ptr<NodeStorage>> NodeStorage::open(const StorageOptio
   storage->damage_ = damage_of(*recovery);
   const LogReport& log = recovery->log;
   storage->first_file_ = log.history.next;
+  storage->missing_logs_ = log.incomplete_files;
   if (!log.problems.empty() && log.last_problem >= member_since) {
     storage->damaged_before_ = log.history.next;
   }
@@ -126,7 +134,10 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory,
       SegmentStore::open(*options_.files, directory, recovery.segments, *this, segment_options);
   if (!segments) return segments.error();
   segments_ = std::move(*segments);
+  auto inventory = Inventory::open(*options_.files, directory, Inventory::Part::kLog);
+  if (!inventory) return inventory.error();
   LogOptions log_options;
+  log_options.inventory = std::make_shared<Inventory>(std::move(*inventory));
   log_options.directory = directory.wal_path();
   log_options.file_bytes = options_.log_file_bytes;
   log_options.closed_files = options_.closed_log_files;
@@ -134,6 +145,11 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory,
   if (!log) return log.error();
   log_ = std::move(*log);
   return {};
+}
+
+void NodeStorage::forget_missing_logs(const DataDirectoryPaths& directory) {
+  const auto done = coney::forget_missing_logs(*options_.files, directory, missing_logs_);
+  if (!done) trouble(done.error());
 }
 
 NodeStorage::~NodeStorage() {

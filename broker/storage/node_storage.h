@@ -49,6 +49,8 @@ class NodeStorage final : private CompactionSink {
   // Log files before this one were damaged, so that what the node has promised to groups may be
   // lost. None: nothing is.
   LogFileNumber damaged_before() const { return damaged_before_; }
+  // Until this call, each start reports the same missing log files again.
+  void forget_missing_logs(const DataDirectoryPaths& directory);
   // The first log file of this start.
   LogFileNumber first_file() const { return first_file_; }
 
@@ -98,6 +100,7 @@ class NodeStorage final : private CompactionSink {
   std::atomic<std::int64_t> refused_bytes_{0};
   StoredQueueId last_queue_{};
   LogFileNumber damaged_before_{}, first_file_{};
+  std::vector<std::string> missing_logs_;
   // Not on the way of any message: taken by shards every few seconds, and by who asks.
   mutable std::mutex space_mutex_;
   std::vector<std::vector<QueueSpace>> shard_spaces_;

@@ -17,7 +17,8 @@ struct DamageCounts {
   std::uint64_t log_records = 0;  // that were lost with them, as far as they can be counted
   std::uint64_t chunks = 0;
   std::uint64_t chunk_bytes = 0;
-  std::uint64_t messages = 0;  // in damaged chunks, as far as they can be counted
+  std::uint64_t messages = 0;          // in damaged chunks, as far as they can be counted
+  std::uint64_t incomplete_files = 0;  // Files that were missing or too short at the start.
 };
 
 struct StorageSpace {

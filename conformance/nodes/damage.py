@@ -44,6 +44,18 @@ def damage(node):
             file.write(b"M")
 
 
+def delete_and_truncate(node):
+    first, second, *_ = sorted((node.directory / "data" / "segments").iterdir())
+    first.unlink()
+    second.write_bytes(second.read_bytes()[:1_000_000])
+    return first, second
+
+
+def fsck(node):
+    command = [node.program, "--fsck", node.directory / "data"]
+    return subprocess.run(command, capture_output=True, text=True, check=False)
+
+
 def make_leader(node):
     until("the new leader", lambda: node.run("transfer_leadership", "q", node.name)[0] == 0)
 
@@ -128,17 +140,33 @@ def lost_files():
             fill(one, kind, retention)
             turn_log_over(one)
             expect(one.terminate(), [])
-            first, second, *_ = sorted((one.directory / "data" / "segments").iterdir())
-            first.unlink()
-            second.write_bytes(second.read_bytes()[:1_000_000])
-            report = subprocess.run([one.program, "--fsck", one.directory / "data"], capture_output=True, check=False)
-            expect(b"are in no file" in report.stdout, True)
+            delete_and_truncate(one)
+            report = fsck(one)
+            expect((report.returncode, "are in no file" in report.stdout), (1, True))
             one.restart()
             turn_log_over(one)  # The next checkpoint must still list the missing messages.
             restart(one)
             make_leader(one)
             expect(missing(two, kind), [])
             expect("a segment file was missing" in one.log.read_text(), True)
+
+
+@check("a single node and --fsck name a deleted and a truncated segment file, also after a kill")
+def lost_files_without_replicas():
+    for kind in ("classic", "quorum", "stream"):
+        with cluster_of(1) as (node,):
+            fill(node, kind)
+            turn_log_over(node)
+            node.crash()
+            expect(fsck(node).returncode, 0)
+            deleted, truncated = delete_and_truncate(node)
+            report = fsck(node)
+            expect(report.returncode, 1)
+            node.restart()
+            for text in (report.stdout, node.log.read_text()):
+                expect((f"{deleted} is missing" in text, f"{truncated} is whole up to" in text), (True, True))
+            publish(node, "q", body(COUNT - 1))  # The last message may have been in these files.
+            expect(bool(missing(node, kind)), True)
 
 
 @check("a file that all replicas have lost is reported, and the queue goes on")

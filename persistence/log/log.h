@@ -26,6 +26,8 @@
 
 namespace coney {
 
+class Inventory;
+
 // What the shard waits for with a batch.
 enum class LogWish : std::uint8_t {
   kNothing,  // LogSink::synced() comes some time
@@ -51,7 +53,8 @@ struct LogOptions {
   std::chrono::milliseconds retry{1000};
   // With more closed files than this, the shards are asked to move what is in the oldest.
   std::size_t closed_files = 2;
-  std::uint32_t salt = 0;  // of the first file; 0: a random one
+  std::uint32_t salt = 0;                  // of the first file; 0: a random one
+  std::shared_ptr<Inventory> inventory{};  // The log lists its files there, unless this is null.
 };
 
 struct LogStatus {

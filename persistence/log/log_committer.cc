@@ -24,10 +24,11 @@ LogCommitter::~LogCommitter() {
   (void)close();
 }
 
-StorageResult<void> LogCommitter::start() {
+StorageResult<void> LogCommitter::start(const LogHistory& history) {
   if (auto begun = writer_.begin_file(writer_.synced()); !begun) return begun;
   if (auto synced = writer_.mark(); !synced) return synced;
   if (auto synced = writer_.sync(); !synced) return synced;
+  for (LogFileNumber file : history.files) preparer_.record(file);
   note_synced();
   look_after_files();
   publish_status();
@@ -229,6 +230,7 @@ void LogCommitter::tell_written() {
 }
 
 void LogCommitter::note_synced() {
+  if (told_synced_.file != writer_.synced().file) preparer_.record(writer_.synced().file);
   told_synced_ = writer_.synced();
   std::lock_guard lock(mutex_);
   shown_synced_ = told_synced_;
@@ -241,6 +243,11 @@ LogPosition LogCommitter::keep_files(std::chrono::seconds time) {
 }
 
 void LogCommitter::tell_synced() {
+  // One commit can fill several files.
+  for (auto file = static_cast<std::uint64_t>(told_synced_.file) + 1;
+       LogFileNumber{file} < writer_.synced().file; ++file) {
+    preparer_.record(LogFileNumber{file});
+  }
   note_synced();
   for (LogShard shard = 0; shard < sinks_.size(); ++shard) {
     Progress& progress = progress_[shard];
@@ -389,7 +396,7 @@ StorageResult<std::unique_ptr<Log>> Log::open(FileSystem& files, LogOptions opti
     if (!kept) return kept.error();
   }
   auto log = std::make_unique<LogCommitter>(files, std::move(options), history, std::move(sinks));
-  if (auto started = log->start(); !started) return started.error();
+  if (auto started = log->start(history); !started) return started.error();
   return std::unique_ptr<Log>(std::move(log));
 }
 

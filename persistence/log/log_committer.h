@@ -24,7 +24,7 @@ class LogCommitter : public Log {
                std::vector<LogSink*> sinks);
   ~LogCommitter() override;
   // Begins the first file and the thread.
-  StorageResult<void> start();
+  StorageResult<void> start(const LogHistory& history);
 
   LogSequence submit(LogShard shard, LogBatch&& batch, LogWish wish) override;
   void seen_epoch(LogShard shard, LogEpoch epoch) override;

@@ -30,6 +30,7 @@ StorageResult<NewLogFile> LogFilePreparer::next_file() {
   auto made = *std::exchange(ready_, std::nullopt);
   if (!made) return made.error();
   first_ = false;
+  newest_bytes_ = made->bytes;
   LogFileNumber number = next_;
   next_ = LogFileNumber{static_cast<std::uint64_t>(next_) + 1};
   return NewLogFile{number, std::move(made->file), made->bytes, make_salt(number)};
@@ -38,6 +39,15 @@ StorageResult<NewLogFile> LogFilePreparer::next_file() {
 void LogFilePreparer::prepare() {
   std::lock_guard lock(mutex_);
   if (std::exchange(wanted_, true)) return;
+  changed_.notify_all();
+}
+
+// An older file needs no length, because the header of its successor says where it ends.
+void LogFilePreparer::record(LogFileNumber number) {
+  if (!options_.inventory) return;
+  std::lock_guard lock(mutex_);
+  const bool is_newest = LogFileNumber{static_cast<std::uint64_t>(number) + 1} == next_;
+  unrecorded_.push_back({log_format::file_name(number), is_newest ? newest_bytes_ : 0});
   changed_.notify_all();
 }
 
@@ -60,8 +70,10 @@ void LogFilePreparer::keep_files_until(std::chrono::steady_clock::time_point tim
 void LogFilePreparer::run() {
   std::unique_lock lock(mutex_);
   while (true) {
-    // What is put away may be what the next file is made of.
-    if (has_to_tidy()) {
+    if (!unrecorded_.empty()) {
+      record_next(lock);
+    } else if (has_to_tidy()) {
+      // What is put away may be what the next file is made of.
       tidy(lock);
     } else if (stop_) {
       return;
@@ -75,11 +87,28 @@ void LogFilePreparer::run() {
   }
 }
 
+// If this fails, the next start records the file.
+void LogFilePreparer::record_next(std::unique_lock<std::mutex>& lock) {
+  const InventoryEntry entry = std::move(unrecorded_.front());
+  unrecorded_.pop_front();
+  lock.unlock();
+  (void)options_.inventory->record(entry);
+  lock.lock();
+}
+
+StorageResult<void> LogFilePreparer::remove_from_inventory(LogFileNumber number) {
+  if (!options_.inventory) return {};
+  auto removed = options_.inventory->remove(log_format::file_name(number));
+  return removed ? options_.inventory->sync() : removed;
+}
+
 void LogFilePreparer::tidy(std::unique_lock<std::mutex>& lock) {
   Unneeded file = unneeded_.front();
   is_tidying_ = true;
   lock.unlock();
-  auto done = file.may_be_used_again ? files_.retire(file.number) : files_.discard(file.number);
+  auto done = remove_from_inventory(file.number);
+  if (done)
+    done = file.may_be_used_again ? files_.retire(file.number) : files_.discard(file.number);
   lock.lock();
   is_tidying_ = false;
   changed_.notify_all();

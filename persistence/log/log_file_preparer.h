@@ -10,6 +10,7 @@
 #include <optional>
 #include <thread>
 
+#include "persistence/inventory/inventory.h"
 #include "persistence/log/log.h"
 #include "persistence/log/log_files.h"
 #include "persistence/log/log_writer.h"
@@ -28,6 +29,9 @@ class LogFilePreparer : public LogFileSource {
   StorageResult<NewLogFile> next_file() override;
   // Makes the next file ready if it is not.
   void prepare();
+
+  // Adds a file to the inventory. REQUIRES: the file is synced, and no failure can abandon it.
+  void record(LogFileNumber number);
 
   // In this order. When the disk refuses, it is tried again with the next call.
   void retire(LogFileNumber number) { put_away({number, true}); }
@@ -52,6 +56,8 @@ class LogFilePreparer : public LogFileSource {
   void make(std::unique_lock<std::mutex>& lock);
   bool rest();
   void tidy(std::unique_lock<std::mutex>& lock);
+  void record_next(std::unique_lock<std::mutex>& lock);
+  StorageResult<void> remove_from_inventory(LogFileNumber number);
   std::uint32_t make_salt(LogFileNumber number) const;
 
   LogFiles files_;  // the thread's
@@ -64,6 +70,8 @@ class LogFilePreparer : public LogFileSource {
   bool waited_for_ = false;
   bool first_ = true;
   std::optional<StorageResult<LogFiles::Created>> ready_;
+  std::uint64_t newest_bytes_ = 0;  // The size of the last file that was given out.
+  std::deque<InventoryEntry> unrecorded_;
   std::deque<Unneeded> unneeded_;
   bool tidy_ = true;  // false: the disk refused, do not try the same again for now
   bool is_tidying_ = false;

@@ -213,7 +213,7 @@ StorageResult<void> DirectoryReader::read_file(const FoundFile& file, const Foun
   if (known_end && log_format::align(scan.end, kPageBytes) < end) {
     scan.gaps.push_back({scan.end, end, 0});
   }
-  LogFileReport report{file.number, end, 0, 0};
+  LogFileReport report{file.number, end, 0, 0, bytes->size()};
   visit(content, scan, end, report);
   report_.files.push_back(report);
   report_.history.files.push_back(file.number);

@@ -48,6 +48,7 @@ struct LogFileReport {
   std::uint64_t bytes = 0;  // that count
   std::uint64_t blocks = 0;
   std::uint64_t records = 0;
+  std::uint64_t size = 0;  // Including the unused space.
 };
 
 struct LogReport {
@@ -56,9 +57,10 @@ struct LogReport {
   std::uint64_t records = 0;
   std::uint64_t torn_bytes = 0;  // cut off the end, at least
   std::uint64_t bad_blocks = 0;
-  std::uint64_t lost_records = 0;       // in bad blocks, as far as they can be counted
-  std::uint64_t open_transactions = 0;  // that were left out
-  BodyId last_body{};                   // the highest ids seen
+  std::vector<std::string> incomplete_files;  // See persistence/recovery/missing_logs.h.
+  std::uint64_t lost_records = 0;             // in bad blocks, as far as they can be counted
+  std::uint64_t open_transactions = 0;        // that were left out
+  BodyId last_body{};                         // the highest ids seen
   TxId last_tx{};
   std::vector<std::string> problems;  // a sentence for each bad block and each file with a fault
   LogFileNumber last_problem{};       // the newest file with one

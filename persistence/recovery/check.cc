@@ -96,6 +96,7 @@ class Checking {
              std::to_string(segments.damaged_bytes) + " bytes, at least " +
              std::to_string(segments.damaged_messages) + " messages");
     }
+    for (const std::string& loss : segments.incomplete_files) damage(loss);
     for (const std::string& write : segments.unfinished) text_ << "  " << write << '\n';
     for (const StorageError& error : segments.errors) {
       // A file that cannot be read; what is corrupt was counted.

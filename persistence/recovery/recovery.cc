@@ -10,6 +10,7 @@
 #include "persistence/recovery/group_merge.h"
 #include "persistence/recovery/lost_queues.h"
 #include "persistence/recovery/missing_chunks.h"
+#include "persistence/recovery/missing_logs.h"
 #include "persistence/recovery/position_set.h"
 #include "persistence/segments/chunk.h"
 #include "persistence/segments/segment_directory.h"
@@ -305,7 +306,7 @@ class Recovering {
     if (!report) return report.error();
     recovery_.groups = merge.finish_groups();
     recovery_.log = std::move(*report);
-    return {};
+    return find_missing_logs(files_, paths_, recovery_.log);
   }
 
   RecoveredQueue finish(StoredQueueId id, Building& building, const DeliveryMap* marks) {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "persistence/file/write_again.h"
+#include "persistence/inventory/inventory.h"
 #include "persistence/segments/quarantine.h"
 #include "persistence/segments/segment_directory.h"
 
@@ -19,6 +20,7 @@ struct ScannedFile {
   std::shared_ptr<SegmentFile> file;  // nullptr when it could not be read
   SegmentDirectory chunks;
   SegmentScanReport report;
+  std::uint64_t end = UINT64_MAX;       // Of its last chunk, if the file could be read.
   bool was_open = false;                // when its process ended
   std::optional<StorageError> failure;  // The node must not start.
 };
@@ -41,6 +43,7 @@ class FileScan {
     auto contents = read_segment(**file, number_, options_.read_everything);
     if (!contents) return fail(contents.error());
     report(*contents);
+    if (!contents->unreadable) result_.end = std::min(contents->end, contents->size);
     if (options_.repair) repair(**file, *contents);
     if (contents->unreadable && contents->chunks.empty()) return std::move(result_);
     give(std::move(*contents));
@@ -185,6 +188,8 @@ StorageResult<SegmentScan> scan_segments(FileSystem& files, const DataDirectoryP
                                          SegmentScanOptions options) {
   const auto names = files.list(paths.segments_path());
   if (!names) return names.error();
+  const auto inventory = Inventory::read(files, paths, Inventory::Part::kSegments);
+  if (!inventory) return inventory.error();
   std::vector<SegmentNumber> numbers;
   for (const std::string& name : *names) {
     if (auto number = parse_segment_name(name)) numbers.push_back(*number);
@@ -194,7 +199,12 @@ StorageResult<SegmentScan> scan_segments(FileSystem& files, const DataDirectoryP
   in_parallel(numbers.size(), options.threads, [&](std::size_t i) {
     results[i] = FileScan(files, paths, numbers[i], options).run();
   });
+  Inventory::Lengths ends;
+  for (std::size_t i = 0; i != numbers.size(); ++i) ends[segment_name(numbers[i])] = results[i].end;
   SegmentScan scan;
+  for (const Inventory::Loss& loss : inventory->losses(ends)) {
+    scan.report.incomplete_files.push_back(loss.sentence);
+  }
   bool names_are_new = false;
   for (ScannedFile& one : results) {
     if (one.failure) return *one.failure;

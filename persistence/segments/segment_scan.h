@@ -31,6 +31,8 @@ struct SegmentScanReport {
   // A sentence for each fault behind the file's last synced mark. A crash leaves such; damage to
   // the last chunks of a file that was not closed looks the same.
   std::vector<std::string> unfinished;
+  // A sentence for each file that has vanished, or has lost synced chunks at its end.
+  std::vector<std::string> incomplete_files;
 };
 
 struct SegmentScan {

@@ -15,10 +15,26 @@ StorageResult<void> remove_segments(FileSystem& files, const std::filesystem::pa
   auto names = files.list(directory);
   if (!names) return names.error();
   for (const std::string& name : *names) {
-    if (!parse_segment_name(name)) continue;
+    if (!parse_segment_name(name) || name == Inventory::kSeal) continue;
     if (auto removed = files.remove(directory / name); !removed) return removed;
   }
   return {};
+}
+
+// The scan has reported the losses, so the inventory now lists the files as they are.
+StorageResult<void> update_inventory(Inventory& inventory, const SegmentScan& scan) {
+  Inventory::Lengths found;
+  for (const StoredChunk& chunk : scan.chunks) {
+    found[segment_name(chunk.ref.file->number())] =
+        std::uint64_t{chunk.ref.offset} + chunk.ref.length;
+  }
+  for (const Inventory::Loss& loss : inventory.losses(found)) {
+    if (auto removed = inventory.remove(loss.file); !removed) return removed;
+  }
+  for (const auto& [file, bytes] : found) {
+    if (auto recorded = inventory.record({file, bytes}); !recorded) return recorded;
+  }
+  return inventory.sync();
 }
 
 }  // namespace
@@ -26,12 +42,13 @@ StorageResult<void> remove_segments(FileSystem& files, const std::filesystem::pa
 class SegmentStore::State {
  public:
   State(FileSystem& files, const DataDirectoryPaths& paths, SegmentNumber next,
-        const SegmentScan& found, CompactionSink& compaction, SegmentOptions options)
+        const SegmentScan& found, Inventory inventory, CompactionSink& compaction,
+        SegmentOptions options)
       : durable({files, paths.segments_path(), SegmentStream::kDurable, next, random_salt(),
-                 options, compaction},
+                 options, compaction, std::move(inventory)},
                 found.files),
         spill({files, paths.spill_path(), SegmentStream::kSpill, SegmentNumber{1}, random_salt(),
-               options, compaction},
+               options, compaction, std::nullopt},
               {}),
         reader(files, paths, durable.unsynced(), compaction) {}
 
@@ -63,8 +80,11 @@ StorageResult<std::unique_ptr<SegmentStore>> SegmentStore::open(FileSystem& file
   }
   auto next = next_segment_number(files, paths);
   if (!next) return next.error();
-  return std::unique_ptr<SegmentStore>(
-      new SegmentStore(std::make_unique<State>(files, paths, *next, found, compaction, options)));
+  auto inventory = Inventory::open(files, paths, Inventory::Part::kSegments);
+  if (!inventory) return inventory.error();
+  if (auto done = update_inventory(*inventory, found); !done) compaction.trouble(done.error());
+  return std::unique_ptr<SegmentStore>(new SegmentStore(std::make_unique<State>(
+      files, paths, *next, found, std::move(*inventory), compaction, options)));
 }
 
 SegmentStore::SegmentStore(std::unique_ptr<State> state) : state_(std::move(state)) {}

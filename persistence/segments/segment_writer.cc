@@ -188,6 +188,11 @@ StorageResult<void> SegmentWriter::sync_segment(OpenSegment& segment) {
     segment.named = true;
   }
   unsynced_.forget(segment.file()->number());
+  if (context_.inventory) {
+    const auto recorded =
+        context_.inventory->record({segment_name(segment.file()->number()), segment.end()});
+    if (!recorded) context_.compaction.trouble(recorded.error());
+  }
   return {};
 }
 
@@ -252,20 +257,33 @@ void SegmentWriter::consider(const FilePtr& file) {
 void SegmentWriter::remove(const FilePtr& file) {
   sync_open();
   if (!everything_synced(file)) return try_again(file);
-  if (auto removed = context_.files.remove(file->path()); !removed) {
-    context_.compaction.trouble(removed.error());
-    return try_again(file);
+  if (!context_.inventory ||
+      check_removal(file, context_.inventory->remove(segment_name(file->number())))) {
+    removals_.insert(file);
   }
-  removed_.insert(file);
 }
 
-// One sync of the directory for all.
+// Returns whether the step has succeeded. Otherwise the removal begins again later.
+bool SegmentWriter::check_removal(const FilePtr& file, const StorageResult<void>& step) {
+  if (step) return true;
+  context_.compaction.trouble(step.error());
+  try_again(file);
+  return false;
+}
+
+// Each directory is synced once for all files, and the inventory comes first.
 void SegmentWriter::finish_removals() {
-  if (removed_.empty()) return;
+  if (removals_.empty()) return;
   StorageResult<void> synced;
-  if (durable()) synced = context_.files.sync_directory(context_.directory);
+  if (context_.inventory) synced = context_.inventory->sync();
+  if (synced) {
+    std::erase_if(removals_, [this](const FilePtr& file) {
+      return !check_removal(file, context_.files.remove(file->path()));
+    });
+    if (durable()) synced = context_.files.sync_directory(context_.directory);
+  }
   if (!synced) context_.compaction.trouble(synced.error());
-  for (const FilePtr& file : std::exchange(removed_, {})) {
+  for (const FilePtr& file : std::exchange(removals_, {})) {
     if (synced) {
       forget(file);
     } else {

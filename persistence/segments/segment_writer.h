@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "persistence/file/file.h"
+#include "persistence/inventory/inventory.h"
 #include "persistence/segments/open_segment.h"
 #include "persistence/segments/segment_store.h"
 #include "persistence/segments/segment_table.h"
@@ -60,6 +61,7 @@ class SegmentWriter {
     std::uint32_t salt;  // see ChunkHeader
     SegmentOptions options;
     CompactionSink& compaction;
+    std::optional<Inventory> inventory;  // Only the durable stream has one.
   };
 
   // Starts the thread. `found` are the files that are there already.
@@ -111,6 +113,7 @@ class SegmentWriter {
   void consider_all();
   void consider(const FilePtr& file);
   void remove(const FilePtr& file);
+  bool check_removal(const FilePtr& file, const StorageResult<void>& step);
   void finish_removals();
   void forget(const FilePtr& file);
   void offer_some();
@@ -134,7 +137,7 @@ class SegmentWriter {
   std::map<FilePtr, SegmentDirectory, ByNumber> given_up_;  // their sync failed
   std::vector<FilePtr> changed_;                            // to be considered
   std::set<FilePtr, ByNumber> postponed_;                   // to be considered again later
-  std::set<FilePtr, ByNumber> removed_;                     // but not yet for good
+  std::set<FilePtr, ByNumber> removals_;                    // for finish_removals()
   std::vector<FilePtr> candidates_;                         // to be offered
   std::set<FilePtr> offers_;                                // that the sink has
   std::optional<Clock::time_point> retry_at_;

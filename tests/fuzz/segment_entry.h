@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "persistence/inventory/inventory.h"
 #include "persistence/segments/segment_directory.h"
 #include "persistence/segments/segment_format.h"
 #include "tests/fuzz/check.h"
@@ -140,6 +141,11 @@ inline void damaged_segment(std::string_view shape, std::string_view damage, boo
 
 // Any bytes as a segment file; and a good segment of their making, damaged as they say.
 inline void segment(std::string_view input) {
+  for (const std::string& prefix : {std::string(), segment_name(SegmentNumber{1})}) {
+    const std::string name = prefix + std::string(input);
+    const auto entry = InventoryEntry::parse(name);
+    check(!entry || entry->name() == name, "an inventory entry has only one name");
+  }
   for (const bool everything : {false, true}) read_checked(std::string(input), everything);
   if (input.size() < 2) return;
   const auto chunks = static_cast<unsigned char>(input[0]) % 8u;

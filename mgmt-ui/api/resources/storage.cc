@@ -39,11 +39,9 @@ json::object log_of(const LogStatus& of) {
 }
 
 json::object damage(const DamageCounts& of) {
-  return {{"log_blocks", of.log_blocks},
-          {"log_records", of.log_records},
-          {"chunks", of.chunks},
-          {"chunk_bytes", of.chunk_bytes},
-          {"messages", of.messages}};
+  return {{"log_blocks", of.log_blocks}, {"log_records", of.log_records},
+          {"chunks", of.chunks},         {"chunk_bytes", of.chunk_bytes},
+          {"messages", of.messages},     {"incomplete_files", of.incomplete_files}};
 }
 
 // Those that have most, with their names; what was deleted meanwhile is left out.

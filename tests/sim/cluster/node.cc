@@ -72,6 +72,8 @@ void Node::read_log(std::string_view line) {
   if (line.starts_with("starting Coney")) asks_for_restart_ = has_used_detour_ = false;
   if (line.find("lost: a segment file was missing") != std::string_view::npos)
     has_reported_missing_segment_ = true;
+  if (line.find("but the inventory lists") != std::string_view::npos)
+    has_reported_incomplete_file_ = true;
   if (line.find("is reached through") != std::string_view::npos) has_used_detour_ = true;
   if (line.find("restart the node when") != std::string_view::npos) asks_for_restart_ = true;
 }

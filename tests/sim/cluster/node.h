@@ -82,6 +82,8 @@ class Node {
   bool was_contradicted() const { return was_contradicted_; }
   // Its log has said that messages are lost because a segment file was missing.
   bool has_reported_missing_segment() const { return has_reported_missing_segment_; }
+  // Its log has said at a start that a log or segment file is missing or too short.
+  bool has_reported_incomplete_file() const { return has_reported_incomplete_file_; }
   // In this run it has reached a node by way of another one.
   bool has_used_detour() const { return has_used_detour_; }
   // The log of this run has asked for a restart.
@@ -113,6 +115,7 @@ class Node {
   unsigned shards = 1;      // of the next start
   bool is_claimed = false;  // by a step that stops it or changes its disk
   bool has_lost_data = false;
+  bool has_damaged_files = false;
   Condition stalled;  // Its process or its disk stands still, so it cannot answer in time.
 
  private:
@@ -128,6 +131,7 @@ class Node {
   os::Process* process_ = nullptr;
   bool is_up_ = false, is_wanted_ = false, was_told_to_erase_ = false, asks_for_restart_ = false;
   bool was_contradicted_ = false, has_used_detour_ = false, has_reported_missing_segment_ = false;
+  bool has_reported_incomplete_file_ = false;
   unsigned starts_ = 0;
   Time up_since_{}, down_since_{};
 };

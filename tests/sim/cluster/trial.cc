@@ -40,6 +40,8 @@ void check_no_loss_was_reported(const World& world) {
   for (const Node& node : world.nodes) {
     if (node.has_reported_missing_segment())
       violate(2, "{} reports messages as lost with a segment file", node.name());
+    if (node.has_reported_incomplete_file() && !node.has_damaged_files)
+      violate(2, "{} reports an incomplete file, but none was damaged", node.name());
   }
 }
 

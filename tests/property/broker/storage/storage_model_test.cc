@@ -141,6 +141,7 @@ class World {
     options.queue_window = std::array{1 << 10, 4 << 10, 16 << 20}[below(3)];
     disk_.slow_down(std::chrono::microseconds(one_in(3) ? 500 : 0));
     broker_ = std::make_unique<SimulatedBroker>(directory_ / "data", options);
+    EXPECT_EQ(broker_->storage().space().damage.incomplete_files, 0u) << "life " << lives_;
     faults_before_ = disk_.faults();
     connect();
     call(kGetter, amqp::ExchangeDeclare{.exchange = kFan, .type = "fanout", .durable = true});

@@ -170,6 +170,24 @@ void lose_disk(World& world, Dice& dice) {
   let_it_last(world, dice);
 }
 
+// A node cannot miss a file whose inventory entry a power loss has taken, so such a file stays.
+void lose_log_files(World& world, Dice& dice) {
+  Node* const node = unclaimed_node(world, dice);
+  if (!node) return;
+  const Claim claim(world, *node);
+  bring_down(*node, dice);
+  node->has_lost_data = node->has_damaged_files = true;
+  os::Disk& disk = node->machine().disk;
+  const bool loses_all = dice.one_in(3);
+  for (const std::string& entry : disk.list("/data/inventory")) {
+    const std::string path = "/data/wal/" + entry.substr(0, entry.find('-'));
+    if (!disk.find(path) || (!loses_all && dice.one_in(2))) continue;
+    note("removes {} at {}", path, node->name());
+    disk.remove(path);
+  }
+  let_it_last(world, dice);
+}
+
 // The nodes notice a copy only if it is older than two seconds, and if they were in touch then.
 void restore_backup(World& world, Dice& dice) {
   Node* const node = unclaimed_node(world, dice);
@@ -219,6 +237,7 @@ constexpr Activity kFaults[] = {
     {"slow link", 1, kOfLinks, slow_link},
     {"upset a disk", 2, kOfNode, upset_disk},
     {"lose a disk", 2, kOfData, lose_disk},
+    {"lose log files", 2, kOfData, lose_log_files},
     {"restore a backup", 3, kOfData, restore_backup},
     {"step a clock", 1, kOfNode, step_clock},
 };

@@ -45,7 +45,7 @@ bool is_replicated(World& world, Listing& listing, const Chunk& chunk) {
 
 BitRot::BitRot(World& world, Dice dice) {
   if (world.nodes.size() == 1 || dice.one_in(2)) return;
-  const Node& node = world.any_node(dice);
+  Node& node = world.any_node(dice);
   const os::Disk& disk = node.machine().disk;
   if (disk.list("/data/segments").empty()) return;
   Listing listing = existing_queues(node);
@@ -63,6 +63,7 @@ BitRot::BitRot(World& world, Dice dice) {
     places_[dice.below(places_.size())] = places_.back();
     places_.pop_back();
   }
+  node.has_damaged_files |= !places_.empty();
   note("damages {} chunks at {}", places_.size(), node.name());
   flip();
 }

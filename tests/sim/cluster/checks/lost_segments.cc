@@ -1,5 +1,7 @@
 // A node starts without some of its segment files, and then leads their queues.
 
+#include <algorithm>
+
 #include "persistence/segments/chunk.h"
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/audit.h"
@@ -42,18 +44,22 @@ const Queue& add_full_queue(World& world, Dice& dice, Node& node) {
   return queue;
 }
 
-void restart_without_segments(World& world, Dice& dice, Node& node) {
+// Returns whether the node must notice the loss. A kill can leave the newest file unsynced.
+bool restart_without_segments(World& world, Dice& dice, Node& node) {
   const Claim claim(world, node);
-  dice.one_in(2) ? node.stop() : node.kill();
-  node.has_lost_data = true;
+  const bool is_clean = dice.one_in(2);
+  is_clean ? node.stop() : node.kill();
+  node.has_lost_data = node.has_damaged_files = true;
   os::Disk& disk = node.machine().disk;
-  for (const std::string& name : disk.list("/data/segments")) {
+  const auto names = disk.list("/data/segments");
+  for (const std::string& name : names) {
     if (dice.one_in(3)) continue;
     const std::string path = "/data/segments/" + name;
     const auto file = disk.find(path);
     note("removes or truncates {} at {}", path, node.name());
     dice.one_in(2) ? disk.remove(path) : disk.resize(*file, dice.between(0, file->cached.size));
   }
+  return is_clean && !names.empty() && !disk.find("/data/segments/" + std::ranges::max(names));
 }
 
 }  // namespace
@@ -67,12 +73,14 @@ void lose_segments(World& world, Dice& dice) {
   if (row.members.size() < 2 || !row.members.contains(node.name())) return;
   // An operator may have removed the other replicas of a queue.
   for (Queue& each : world.queues) each.was_single |= listing[each.name].members.size() == 1;
-  restart_without_segments(world, dice, node);
+  const bool must_notice = restart_without_segments(world, dice, node);
   sleep(15s);
   const auto leads = [&] {
     return bool(node.control({"transfer_leadership", queue.name, node.name()}));
   };
   if (!becomes_true(20s, leads, 1s)) violate(9, "{} cannot lead {}", node.name(), queue.name);
+  if (must_notice && !node.has_reported_incomplete_file())
+    violate(2, "{} has not noticed a missing segment file", node.name());
 }
 
 }  // namespace coney::sim::cluster

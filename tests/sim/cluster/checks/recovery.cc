@@ -48,7 +48,7 @@ void wipe_others(World& world, const Node& survivor) {
 
 void recover(Node& survivor, Dice& dice) {
   const bool keeps_process = survivor.is_up() && dice.one_in(2);
-  keeps_process ? void(survivor.control({"stop_app"})) : survivor.stop();
+  if (survivor.process()) keeps_process ? void(survivor.control({"stop_app"})) : survivor.stop();
   if (!survivor.control({"recover_majority", "--yes"})) violate(9, "recover_majority fails");
   keeps_process ? void(survivor.control({"start_app"})) : survivor.start();
   if (!becomes_true(30s, [&] { return survivor.is_up(); })) {
@@ -74,6 +74,30 @@ void forget_messages(Queue& queue) {
   queue.copies.clear();
   queue.progress.clear();
   queue.offsets.clear();
+}
+
+void lose_oldest_log_files(World& world, Node& node, Dice& dice) {
+  node.kill();
+  node.has_lost_data = node.has_damaged_files = true;
+  world.has_lost_only_log = true;
+  for (const std::string& name : node.machine().disk.list("/data/wal")) {
+    if (!name.ends_with(".wal")) continue;
+    note("removes {} at {}", name, node.name());
+    node.machine().disk.remove("/data/wal/" + name);
+    if (dice.one_in(2)) break;
+  }
+  for (Queue& queue : world.queues) forget_messages(queue);
+}
+
+// The final audit expects these messages, whatever the node has lost before.
+void confirm_and_restart(World& world, Node& node) {
+  const auto everything = [](const QueueRow&) { return true; };
+  sleep(10s);
+  probe_through(world, node, queues_where(world, existing_queues(node), everything));
+  node.kill();
+  node.start();
+  if (!becomes_true(30s, [&] { return node.is_up(); }))
+    violate(9, "{} does not start again", node.name());
 }
 
 }  // namespace
@@ -115,7 +139,10 @@ void lose_most_disks(World& world, Dice& dice) {
     start_empty_nodes(world, survivor, dice);
     wipe_others(world, survivor);
   }
+  const bool loses_log = dice.one_in(3);
+  if (loses_log) lose_oldest_log_files(world, survivor, dice);
   recover(survivor, dice);
+  if (loses_log) confirm_and_restart(world, survivor);
 }
 
 }  // namespace coney::sim::cluster

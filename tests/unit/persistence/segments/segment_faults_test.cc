@@ -64,6 +64,7 @@ bool run_with_fault(std::uint64_t operation, Fault fault) {
   disk.drop_unsynced(operation);
   EXPECT_TRUE(fixture.open());
   EXPECT_EQ(fixture.scan().report.damaged_chunks, 0u);
+  EXPECT_TRUE(fixture.scan().report.incomplete_files.empty());
   owner.recover();
   EXPECT_TRUE(owner.failed_found().empty());
   owner.check_all();
@@ -320,6 +321,7 @@ class RandomUse {
     disk_.drop_unsynced(random_() % 4 == 0 ? 0 : random_());
     ASSERT_TRUE(fixture_.open());
     EXPECT_EQ(fixture_.scan().report.damaged_chunks, 0u);
+    EXPECT_TRUE(fixture_.scan().report.incomplete_files.empty());
     owner_.recover();
     if (random_() % 8 == 0) owner_.check_all();
   }

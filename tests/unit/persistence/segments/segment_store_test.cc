@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "persistence/inventory/inventory.h"
 #include "persistence/segments/segment_format.h"
 #include "tests/unit/persistence/segments/segment_fixture.h"
 #include "tests/unit/persistence/temporary_directory.h"
@@ -28,7 +29,9 @@ class SegmentStoreTest : public ::testing::Test {
 
   std::size_t files_in(const char* name) {
     std::size_t count = 0;
-    for ([[maybe_unused]] const auto& file : fs::directory_iterator(directory / name)) ++count;
+    for (const auto& file : fs::directory_iterator(directory / name)) {
+      if (file.path().filename() != Inventory::kSeal) ++count;
+    }
     return count;
   }
   // The writer removes files after it has answered: so ask until it has.
