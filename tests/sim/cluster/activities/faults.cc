@@ -1,6 +1,7 @@
 // What goes wrong with machines, disks and the network. Each fault ends by itself.
 
 #include <deque>
+#include <optional>
 
 #include "tests/sim/cluster/activities/claim.h"
 
@@ -174,18 +175,24 @@ void lose_disk(World& world, Dice& dice) {
 void lose_log_files(World& world, Dice& dice) {
   Node* const node = unclaimed_node(world, dice);
   if (!node) return;
-  const Claim claim(world, *node);
+  std::optional<Claim> claim(std::in_place, world, *node);
   bring_down(*node, dice);
   node->has_lost_data = node->has_damaged_files = true;
   os::Disk& disk = node->machine().disk;
   const bool loses_all = dice.one_in(3);
+  bool has_removed = false;
   for (const std::string& entry : disk.list("/data/inventory")) {
     const std::string path = "/data/wal/" + entry.substr(0, entry.find('-'));
     if (!disk.find(path) || (!loses_all && dice.one_in(2))) continue;
     note("removes {} at {}", path, node->name());
     disk.remove(path);
+    has_removed = true;
   }
   let_it_last(world, dice);
+  claim.reset();
+  const bool is_back = becomes_true(5s, [&] { return node->is_up(); });
+  if (has_removed && is_back && !node->has_reported_incomplete_file())
+    violate(1, "{} serves without having noticed a missing log file", node->name());
 }
 
 // The nodes notice a copy only if it is older than two seconds, and if they were in touch then.
