@@ -34,6 +34,16 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "The disk of {{ $labels.name }} is filling up."}
+      - alert: ConeyLogFailing
+        expr: max without (instance, pod, severity) (coney_finding{kind="log_failing"})
+        for: 0s
+        labels: {severity: critical}
+        annotations: {summary: "The node {{ $labels.name }} cannot write to its disk."}
+      - alert: ConeyStorageDamaged
+        expr: max without (instance, pod, severity) (coney_finding{kind="storage_damaged"})
+        for: 0s
+        labels: {severity: critical}
+        annotations: {summary: "The node {{ $labels.name }} has found damage in its data directory."}
       - alert: ConeyDescriptorsLow
         expr: max without (instance, pod, severity) (coney_finding{kind="descriptors_low"})
         for: 5m

@@ -21,6 +21,8 @@ inline constexpr Kind kKinds[] = {{"node_down", Scope::kNamed},
                                   {"disk_alarm", Scope::kNamed},
                                   {"memory_low", Scope::kNamed},
                                   {"disk_low", Scope::kNamed},
+                                  {"log_failing", Scope::kNamed},
+                                  {"storage_damaged", Scope::kNamed},
                                   {"descriptors_low", Scope::kNamed},
                                   {"certificate_expiring", Scope::kNamed},
                                   {"login_backend_failing", Scope::kNamed},
@@ -58,6 +60,7 @@ using Findings = std::vector<Finding>;
 // Either may be missing. `now` is in milliseconds since 1970.
 void check_queue(Row queue, Row trend, Row oldest, Findings& found);
 void check_node(Row node, Row trend, Findings& found);
+void check_storage(Row health, Findings& found);
 void check_certificates(Row listeners, double now, Findings& found);
 void check_replicas(Row replication, Findings& found);
 void check_alarm(Row alarm, Row connections, Findings& found);

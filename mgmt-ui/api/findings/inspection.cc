@@ -25,6 +25,7 @@ constexpr std::pair<const char*, const char*> kSources[] = {
      "/api/connections?page=1&page_size=100&sort=state&columns=name,state,user_provided_name"},
     {"replication", "/api/coney/replication"},
     {"logins", "/api/coney/login/backends"},
+    {"storage", "/api/coney/storage/health"},
     {"alarms", "/api/coney/alarms"},
     {"unroutable", "/api/coney/unroutable?page=1&page_size=100"},
     {"mutes", "/api/coney/mutes"}};
@@ -140,6 +141,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     for (const Row& alarm : source("alarms").items())
       check_alarm(alarm, source("connections")["items"], found);
     for (const Row& node : source("nodes").items()) check_node(node, trends_[path_of(node)], found);
+    for (const Row& health : source("storage").items()) check_storage(health, found);
     check_login_backends(source("logins"), now, found);
     check_replicas(source("replication"), found);
     check_unroutable(source("unroutable")["items"], now, found);

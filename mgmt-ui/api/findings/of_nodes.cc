@@ -127,6 +127,32 @@ void check_node(Row node, Row trend, Findings& found) {
   check_disk(node, trend, found);
 }
 
+void check_storage(Row health, Findings& found) {
+  const std::string name = health["node"].text();
+  if (health["log"]["failing"].is(true)) {
+    found.push_back(
+        of_node("log_failing", name, 940, name + " cannot write to its disk",
+                "The node stores no persistent messages, so publishers may get nacks. The last "
+                "error was: " +
+                    health["log"]["error"].text(),
+                "Free up disk space or repair the disk. The node tries again every second."));
+  }
+  std::vector<std::string> parts;
+  for (const auto& [field, noun] : {std::pair{"incomplete_files", "missing or truncated file"},
+                                    {"log_blocks", "damaged log block"},
+                                    {"chunks", "damaged segment chunk"}}) {
+    if (const double amount = health["damage"][field].number(); amount > 0)
+      parts.push_back(plural(amount, noun));
+  }
+  if (parts.empty()) return;
+  found.push_back(
+      of_node("storage_damaged", name, 700, name + " has found damage in its data directory",
+              "Since its start, the node has found " + joined(parts, " and ") +
+                  ". Messages that no other replica has may be lost.",
+              "The node's log names the files. Check the disk, and any job that deletes files "
+              "there. Then mute this finding, which stays until the node restarts."));
+}
+
 // Ports of a node whose certificates expire at the same time share a certificate.
 void check_certificates(Row listeners, double now, Findings& found) {
   std::map<std::pair<std::string, double>, std::vector<Row>> certificates;

@@ -3,7 +3,9 @@
 
 #include "broker/storage/storage_space.h"
 #include "mgmt-ui/api/body/json_body.h"
+#include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 // GET /api/coney/storage: what the disk is used for, what keeps it from being given back, and what
 // was found damaged since the start.
@@ -75,6 +77,20 @@ Reply show_storage(Call& call) {
                                   {"queues", queues(call.directory.catalog(), space.queues)}});
 }
 
+// A node that is down, or that runs 0.2.0, has no row.
+Reply list_health(Call& call) {
+  const StorageSpace space = call.services.storage_space();
+  std::vector<json::object> rows = rows_in(call.others);
+  rows.push_back({{"node", call.config().node_name},
+                  {"log", log_of(space.log)},
+                  {"damage", damage(space.damage)}});
+  return list(call.request, std::move(rows));
+}
+
+NodeRequest whole_row(const Call& call) {
+  return get_request(call, call.request.path);
+}
+
 // For `coneyctl backup`, which reads the files itself; see persistence/backup/backup.h.
 Reply keep_log_files(Call& call) {
   constexpr std::int64_t kLongest = 600;
@@ -92,6 +108,8 @@ Reply keep_log_files(Call& call) {
 
 void add_storage(RouteTable& table) {
   table.add("/api/coney/storage/keep-log", {post(Need::kAdministrator, keep_log_files)});
+  table.add("/api/coney/storage/health",
+            {at_all_nodes(get(Need::kMonitoring, list_health), whole_row)});
   table.add("/api/coney/storage", {get(Need::kMonitoring, show_storage)});
 }
 

@@ -107,6 +107,24 @@ TEST(Findings, TheDaysThatADiskHasLeftComeFromItsTrend) {
   EXPECT_EQ(found.at(0).title, "The disk of n will be full in about 2d 7h");
 }
 
+TEST(Findings, OnlyALogThatStillFailsIsFound) {
+  Findings found;
+  check_storage(Row(parse(R"({"log":{"failing":false,"error":"old"},"damage":{"chunks":0}})")),
+                found);
+  check_storage(Row(parse(R"({"log":{"failing":true,"error":"No space left"}})")), found);
+  ASSERT_EQ(kinds_of(found), "log_failing");
+  EXPECT_THAT(found[0].reason, HasSubstr("No space left"));
+}
+
+TEST(Findings, AllDamageOfANodeIsOneFinding) {
+  Findings found;
+  check_storage(Row(parse(R"({"damage":{"incomplete_files":2,"log_blocks":0,"chunks":1}})")),
+                found);
+  ASSERT_EQ(kinds_of(found), "storage_damaged");
+  EXPECT_THAT(found[0].reason,
+              HasSubstr("2 missing or truncated files and 1 damaged segment chunk."));
+}
+
 TEST(Findings, CertificatesAreFoundFourWeeksAhead) {
   constexpr double kOneDay = 86'400'000;
   boost::json::value ports = boost::json::array();
