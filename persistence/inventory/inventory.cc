@@ -90,9 +90,10 @@ std::vector<Inventory::Loss> Inventory::losses(const Lengths& found) const {
 // The entry is remembered even if the call fails, because its file may exist all the same.
 StorageResult<void> Inventory::record(const InventoryEntry& entry) {
   const auto known = entries_.lower_bound(entry);
-  if (known != entries_.end() && known->file == entry.file) return {};
+  if (known != entries_.end() && known->file == entry.file && failed_ != entry) return {};
   entries_.insert(entry);
   const auto file = files_.open(folder_ / entry.name(), OpenMode::kCreate);
+  failed_ = file ? std::nullopt : std::optional(entry);
   if (!file) return file.error();
   return erase_before(entry);
 }

@@ -50,7 +50,8 @@ class Inventory {
   // The files that `found` lacks, or that are too short.
   std::vector<Loss> losses(const Lengths& found) const;
 
-  // Never lowers a length. REQUIRES: these bytes and the file's name are synced.
+  // Never lowers a length. A failed call can be repeated. REQUIRES: these bytes and the file's name
+  // are synced.
   StorageResult<void> record(const InventoryEntry& entry);
   // The file may be deleted after this call and sync() have succeeded.
   StorageResult<void> remove(const std::string& file) { return erase_before({file, UINT64_MAX}); }
@@ -65,7 +66,8 @@ class Inventory {
   FileSystem& files_;
   std::filesystem::path folder_;
   std::filesystem::path listed_folder_;
-  std::set<InventoryEntry> entries_;  // A crash or an error can leave several for one file.
+  std::set<InventoryEntry> entries_;      // A crash or an error can leave several for one file.
+  std::optional<InventoryEntry> failed_;  // The last call of record() has failed for this entry.
 };
 
 }  // namespace coney

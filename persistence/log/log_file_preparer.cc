@@ -70,7 +70,7 @@ void LogFilePreparer::keep_files_until(std::chrono::steady_clock::time_point tim
 void LogFilePreparer::run() {
   std::unique_lock lock(mutex_);
   while (true) {
-    if (!unrecorded_.empty()) {
+    if (has_to_record()) {
       record_next(lock);
     } else if (has_to_tidy()) {
       // What is put away may be what the next file is made of.
@@ -79,6 +79,8 @@ void LogFilePreparer::run() {
       return;
     } else if (has_to_make()) {
       make(lock);
+    } else if (!unrecorded_.empty()) {
+      changed_.wait_until(lock, records_from_);
     } else if (tidy_ && !unneeded_.empty()) {
       changed_.wait_until(lock, std::chrono::steady_clock::time_point(keeps_until_));
     } else {
@@ -87,13 +89,15 @@ void LogFilePreparer::run() {
   }
 }
 
-// If this fails, the next start records the file.
 void LogFilePreparer::record_next(std::unique_lock<std::mutex>& lock) {
-  const InventoryEntry entry = std::move(unrecorded_.front());
-  unrecorded_.pop_front();
+  const InventoryEntry entry = unrecorded_.front();
+  const bool is_last = unrecorded_.size() == 1;
   lock.unlock();
-  (void)options_.inventory->record(entry);
+  auto done = options_.inventory->record(entry);
+  if (done && is_last) done = options_.inventory->sync();
   lock.lock();
+  if (done) return unrecorded_.pop_front();
+  records_from_ = std::chrono::steady_clock::now() + options_.retry;
 }
 
 StorageResult<void> LogFilePreparer::remove_from_inventory(LogFileNumber number) {
@@ -105,6 +109,9 @@ StorageResult<void> LogFilePreparer::remove_from_inventory(LogFileNumber number)
 void LogFilePreparer::tidy(std::unique_lock<std::mutex>& lock) {
   Unneeded file = unneeded_.front();
   is_tidying_ = true;
+  std::erase_if(unrecorded_, [name = log_format::file_name(file.number)](const auto& entry) {
+    return entry.file == name;
+  });
   lock.unlock();
   auto done = remove_from_inventory(file.number);
   if (done)

@@ -49,6 +49,9 @@ class LogFilePreparer : public LogFileSource {
 
   void put_away(Unneeded file);
   void run();
+  bool has_to_record() const {
+    return !unrecorded_.empty() && std::chrono::steady_clock::now() >= records_from_;
+  }
   bool has_to_make() const { return wanted_ && !ready_; }
   bool has_to_tidy() const {
     return tidy_ && !unneeded_.empty() && std::chrono::steady_clock::now() >= keeps_until_;
@@ -72,6 +75,7 @@ class LogFilePreparer : public LogFileSource {
   std::optional<StorageResult<LogFiles::Created>> ready_;
   std::uint64_t newest_bytes_ = 0;  // The size of the last file that was given out.
   std::deque<InventoryEntry> unrecorded_;
+  std::chrono::steady_clock::time_point records_from_{};  // Set when the inventory has failed.
   std::deque<Unneeded> unneeded_;
   bool tidy_ = true;  // false: the disk refused, do not try the same again for now
   bool is_tidying_ = false;

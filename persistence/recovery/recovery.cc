@@ -306,6 +306,8 @@ class Recovering {
     if (!report) return report.error();
     recovery_.groups = merge.finish_groups();
     recovery_.log = std::move(*report);
+    // A new file with a lower number would count as written by the former member.
+    recovery_.log.history.next = std::max(recovery_.log.history.next, member_since_);
     return find_missing_logs(files_, paths_, recovery_.log);
   }
 

@@ -144,8 +144,14 @@ inline void segment(std::string_view input) {
   for (const std::string& prefix : {std::string(), segment_name(SegmentNumber{1})}) {
     const std::string name = prefix + std::string(input);
     const auto entry = InventoryEntry::parse(name);
-    check(!entry || entry->name() == name, "an inventory entry has only one name");
+    check(!entry || (name.starts_with(entry->file + "-") &&
+                     std::stoull(name.substr(entry->file.size() + 1)) == entry->bytes),
+          "an inventory entry has the length in its name");
   }
+  std::uint64_t number = 0;
+  for (const char byte : input) number = number << 8 | static_cast<unsigned char>(byte);
+  const InventoryEntry written{segment_name(SegmentNumber{number}), number};
+  check(InventoryEntry::parse(written.name()) == written, "every inventory entry can be read back");
   for (const bool everything : {false, true}) read_checked(std::string(input), everything);
   if (input.size() < 2) return;
   const auto chunks = static_cast<unsigned char>(input[0]) % 8u;
