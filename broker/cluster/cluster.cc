@@ -115,8 +115,8 @@ StorageResult<bool> Cluster::resign(LogFileNumber since) {
   return true;
 }
 
-bool Cluster::await_other_member(const WaitObserver& observer) const {
-  return coney::await_other_member(config_, place_, *store_, observer);
+bool Cluster::await_majority_of_others(const WaitObserver& observer) const {
+  return coney::await_majority_of_others(config_, place_, *store_, observer);
 }
 
 StandingReport Cluster::ask_standing() {
@@ -259,7 +259,8 @@ JoinAnswer Cluster::verify(const JoinRequest& request) {
   const bool is_known =
       std::ranges::find(nodes_, request.member, &NodeRecord::member) != nodes_.end();
   return {.kind = is_known ? JoinAnswer::Kind::kDone : JoinAnswer::Kind::kRefused,
-          .cluster = store_->identity().cluster};
+          .cluster = store_->identity().cluster,
+          .has_leader = has_current_definitions()};
 }
 
 void Cluster::handle_join(const JoinRequest& request, std::function<void(std::string)> answer) {

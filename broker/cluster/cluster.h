@@ -58,7 +58,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   // after stop().
   StorageResult<bool> resign(LogFileNumber since);
   // See broker/cluster/joining.h. REQUIRES: the cluster has not been started.
-  bool await_other_member(const WaitObserver& observer) const;
+  bool await_majority_of_others(const WaitObserver& observer) const;
   // Differs for each of 1,024 consecutive incarnations.
   std::uint32_t first_generation() const {
     return static_cast<std::uint32_t>(store_->identity().incarnation) << 22;

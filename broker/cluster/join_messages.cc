@@ -38,6 +38,7 @@ std::string encode(const JoinAnswer& answer) {
   visit_answer(fields, answer);
   fields(std::uint64_t{answer.nodes.size()});
   for (const NodeRecord& node : answer.nodes) visit_node(fields, node);
+  fields(answer.has_leader);
   return bytes;
 }
 
@@ -57,6 +58,7 @@ std::optional<JoinAnswer> decode_join_answer(std::string_view bytes) {
   if (count > fields.left()) return std::nullopt;
   answer.nodes.resize(count);
   for (NodeRecord& node : answer.nodes) visit_node(fields, node);
+  fields(answer.has_leader);
   return fields.ok() ? std::optional(answer) : std::nullopt;
 }
 

@@ -33,6 +33,9 @@ struct JoinAnswer {
   std::string reason{};             // With kRefused: the error text.
   std::uint64_t cluster = 0;        // Set in answer to kJoin and kVerify.
   std::vector<NodeRecord> nodes{};  // With kDone for kJoin: all nodes, including the new one.
+  // In answer to kVerify: the node has heard from a metadata leader within the last five seconds.
+  // A node of 0.2.0 does not send it.
+  bool has_leader = false;
 };
 
 std::string encode(const JoinRequest& request);

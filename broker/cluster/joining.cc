@@ -261,20 +261,32 @@ StandingReport ask_standing(const Config& config, const LinkSettings& place,
   return {standing_of(inquiry.answers(), others.size(), identity), inquiry.nodes()};
 }
 
-bool await_other_member(const Config& config, const LinkSettings& place, const MemberStore& store,
-                        const WaitObserver& observer) {
+// Counting the nodes is quick, but misses a majority that this node reaches only in part, or that
+// holds this node's votes. A leader proves that majority, once it cannot owe its lease to this
+// node.
+bool await_majority_of_others(const Config& config, const LinkSettings& place,
+                              const MemberStore& store, const WaitObserver& observer) {
+  constexpr auto kFormerLeaderIsForgotten = 10s;
+  const auto leaders_count_from = std::chrono::steady_clock::now() + kFormerLeaderIsForgotten;
   Inquiry inquiry(place, {Request::kVerify, config.node_name, store.identity().member});
+  inquiry.ask(others_in(store.nodes(), config.node_name));
   while (!observer.should_stop()) {
-    inquiry.ask(others_in(store.nodes(), config.node_name));
     inquiry.run(200ms);
+    std::vector<AwaitedNode> nodes = inquiry.nodes();
+    std::size_t running = 0;
     for (const auto& [name, answer] : inquiry.answers()) {
-      if (answer.kind != Answer::kUndecided && !is_of_other_cluster(answer, store.identity()))
-        return true;
+      if (is_of_other_cluster(answer, store.identity())) {
+        std::ranges::find(nodes, name, &AwaitedNode::name)->state = "it belongs to another cluster";
+      } else if (answer.kind != Answer::kUndecided) {
+        if (2 * ++running > store.nodes().size()) return true;
+        if (answer.has_leader && std::chrono::steady_clock::now() >= leaders_count_from)
+          return true;
+      }
     }
     observer.report(
-        {"waiting for a node with an undamaged log (if there is none, see 'coneyctl help "
-         "recover_majority')",
-         inquiry.nodes()});
+        {"waiting for the other nodes to form a majority, because its log is damaged (if they "
+         "cannot, put the log's files back, or see 'coneyctl help recover_majority')",
+         std::move(nodes)});
   }
   return false;
 }

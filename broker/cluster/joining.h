@@ -50,9 +50,9 @@ struct StandingReport {
 StandingReport ask_standing(const Config& config, const LinkSettings& place,
                             const NodeIdentity& identity, const std::vector<NodeRecord>& nodes);
 
-// Waits until another node answers as a member of this node's cluster. Returns false if the
-// observer has ended the wait.
-bool await_other_member(const Config& config, const LinkSettings& place, const MemberStore& store,
-                        const WaitObserver& observer);
+// Waits until the other nodes have a majority without this node, and so could admit it again.
+// Returns false if the observer has ended the wait.
+bool await_majority_of_others(const Config& config, const LinkSettings& place,
+                              const MemberStore& store, const WaitObserver& observer);
 
 }  // namespace coney

@@ -8,7 +8,6 @@
 #include <cstdlib>
 #include <future>
 #include <system_error>
-#include <thread>
 
 #include "broker/bridge/bridges.h"
 #include "broker/cluster/cluster.h"
@@ -90,17 +89,6 @@ Alarms make_alarms(const LiveValues& values, std::optional<std::uint64_t> total_
 double mebibytes(std::uint64_t bytes) {
   constexpr double kMiB = 1 << 20;
   return static_cast<double>(bytes) / kMiB;
-}
-
-// Waits a moment. The signal stays pending, so that no step of the start can swallow it.
-bool has_to_end() {
-  const auto is_pending = [] {
-    sigset_t pending;
-    sigpending(&pending);
-    return sigismember(&pending, SIGTERM) == 1 || sigismember(&pending, SIGINT) == 1;
-  };
-  if (!is_pending()) std::this_thread::sleep_for(std::chrono::milliseconds(50));
-  return is_pending();
 }
 
 std::string_view by_hand(const ResourceAlarm& alarm) {
@@ -266,7 +254,7 @@ std::optional<std::string> Server::start() {
   raise_file_limit();
   for (Step& step : steps()) {
     if (Failure failure = step.start()) {
-      if (std::exchange(starts_again_, false)) {
+      if (membership_.take_resignation()) {
         step.stop();
         stop();
         return start();
@@ -327,7 +315,8 @@ Server::Failure Server::open_cluster() {
                  "between nodes may be able to guess it",
                  kShortestSafeSecret);
   }
-  Failure failure = Cluster::open(context_.config, *data_directory_, wait_observer(), cluster_);
+  Failure failure =
+      Cluster::open(context_.config, *data_directory_, membership_.wait_observer(), cluster_);
   if (failure) return failure;
   context_.cluster = {cluster_->self(), cluster_->member(),           cluster_->incarnation(),
                       cluster_.get(),   cluster_->first_generation(), cluster_->lost()};
@@ -343,86 +332,7 @@ Server::Failure Server::join_cluster() {
   if (!cluster_) return std::nullopt;
   if (Failure failure = topology_->skip_queue_ids(storage_->last_queue())) return failure;
   if (Failure failure = cluster_->start(*topology_, context_.shards)) return failure;
-  for (unsigned tries = 1; !topology_->catch_up(); ++tries) {
-    constexpr unsigned kLong = 20;
-    if (cluster_->must_rejoin()) {
-      cluster_->stop();
-      return rejoin(storage_->first_file(), "this node's data is older than the cluster's");
-    }
-    if (Failure forgotten = tries % kLong == 0 ? report_missing_majority() : std::nullopt) {
-      if (topology_->last_entry() != 0) return forgotten;
-      // An earlier request of this node was carried out late. The node has nothing to lose yet.
-      cluster_->stop();
-      return rejoin(storage_->first_file(), "the cluster has withdrawn this node's admission");
-    }
-    if (should_stop_waiting())
-      return "the node was stopped while waiting for a majority of the cluster's nodes";
-  }
-  await_other_nodes();
-  forget_lost_nodes();
-  return std::nullopt;
-}
-
-WaitObserver Server::wait_observer() {
-  return {std::bind_front(&Server::should_stop_waiting, this),
-          std::bind_front(&Server::report_wait, this)};
-}
-
-bool Server::should_stop_waiting() const {
-  return has_to_end() || is_paused();
-}
-
-void Server::report_wait(const ClusterWait& wait) {
-  if (std::exchange(logged_wait_, wait) != wait) {
-    log::info(Category::kDefault, "the node is {}", to_string(wait));
-  }
-  if (wait_listener_) wait_listener_(wait);
-}
-
-Server::Failure Server::report_missing_majority() {
-  const StandingReport report = cluster_->ask_standing();
-  report_wait({"waiting for a majority of the cluster's nodes", report.nodes});
-  return check_standing(report);
-}
-
-// Of a node that has no majority.
-Server::Failure Server::check_standing(const StandingReport& report) {
-  const Standing standing = report.standing;
-  if (standing == Standing::kForgotten) {
-    return "the other nodes have removed this node from the cluster. Its data directory still "
-           "contains the queues that it hosted; to join again, the node needs an empty one";
-  }
-  if (standing == Standing::kOtherCluster && !std::exchange(told_of_other_cluster_, true)) {
-    log::error(Category::kDefault,
-               "the other nodes have bootstrapped a new, empty cluster, and this node may have the "
-               "only copy of the old cluster's data. Keep this node's data directory. To continue "
-               "with that data, stop this node, run 'coneyctl recover_majority', start the node, "
-               "and join the other nodes to it");
-  }
-  return std::nullopt;
-}
-
-// A majority is not all. Until a node has told of its queues they count as down, and what is
-// published to them as unroutable.
-void Server::await_other_nodes() {
-  using namespace std::chrono_literals;
-  const auto give_up = std::chrono::steady_clock::now() + 5s;
-  while (!topology_->finds_all_queues() && !has_to_end()) {
-    if (std::chrono::steady_clock::now() >= give_up) {
-      return log::warning(Category::kDefault, "starting without the queues of an unreachable node");
-    }
-    std::this_thread::sleep_for(2ms);
-  }
-}
-
-// Those that this one was made to go on without, unless it has done that already.
-void Server::forget_lost_nodes() {
-  for (const auto& [number, node] : topology_->catalog().nodes()) {
-    if (context_.cluster.is_lost(node->member)) {
-      log::notice(Category::kDefault, "removing lost node {} from the cluster", node->name);
-      topology_->submit({}, RemoveNode{node->name, node->member});
-    }
-  }
+  return membership_.catch_up(*cluster_, *topology_, storage_->first_file());
 }
 
 Server::Failure Server::make_shards() {
@@ -500,32 +410,10 @@ Server::Failure Server::open_storage() {
                                    next_queue_id_, member_since);
   if (!storage) return storage.error().message;
   storage_ = std::move(*storage);
-  if (Failure failure = cluster_ ? check_promises() : std::nullopt) return failure;
-  storage_->forget_missing_logs(*data_directory_);
-  return std::nullopt;
-}
-
-// Who has forgotten a vote or what it has confirmed must not take part as if it had not.
-Server::Failure Server::check_promises() {
-  const LogFileNumber damaged = storage_->damaged_before();
-  if (damaged == LogFileNumber{} || cluster_->is_alone()) return std::nullopt;
-  // If all nodes resigned, none could admit the others, and recover_majority would have no member.
-  if (!cluster_->await_other_member(wait_observer())) {
-    return "the node was stopped while waiting for a node with an undamaged log";
-  }
-  return rejoin(damaged, "the log was damaged");
-}
-
-Server::Failure Server::rejoin(LogFileNumber since, std::string_view reason) {
-  const auto resigned = cluster_->resign(since);
-  if (!resigned) return resigned.error().message;
-  if (!*resigned) return std::nullopt;
-  log::warning(Category::kStorage,
-               "{}: the node rejoins its cluster and copies the messages of replicated queues from "
-               "the other nodes",
-               reason);
-  starts_again_ = true;
-  return "the node has to rejoin the cluster";
+  if (cluster_ && storage_->has_damaged_log() && !cluster_->is_alone())
+    return membership_.rejoin_after_damage(*cluster_, storage_->first_file());
+  const auto started = storage_->start(*data_directory_);
+  return started ? Failure() : started.error().message;
 }
 
 Server::Failure Server::load_credentials() {
@@ -676,7 +564,7 @@ void Server::watch_cluster(unsigned checks) {
     return pause();
   }
   if (checks % kChecksPerStandingCheck != 0 || cluster_->has_current_definitions()) return;
-  if (const Failure failure = check_standing(cluster_->ask_standing())) {
+  if (const Failure failure = membership_.check_standing(cluster_->ask_standing())) {
     log::critical(Category::kDefault, "no longer serving clients: {}", *failure);
     pause();
   }

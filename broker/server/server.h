@@ -18,6 +18,7 @@
 #include "broker/config/tls_options.h"
 #include "broker/connection/connection_limits.h"
 #include "broker/server/alarms.h"
+#include "broker/server/membership.h"
 #include "broker/server/resource_status.h"
 #include "broker/server/server_extension.h"
 #include "broker/server/watchdog.h"
@@ -53,7 +54,6 @@ class Logins;
 class NodeStorage;
 class Shard;
 class Topology;
-struct StandingReport;
 
 class Server {
  public:
@@ -69,7 +69,7 @@ class Server {
   // start() calls `listener` about once a second while it waits for other nodes. The node has
   // locked its data directory by then. REQUIRES: before start().
   void tell_waits_to(std::function<void(const ClusterWait&)> listener) {
-    wait_listener_ = std::move(listener);
+    membership_.tell_waits_to(std::move(listener));
   }
 
   // Error: a sentence that says which step failed and why; everything is undone then.
@@ -142,20 +142,11 @@ class Server {
   Failure open_data_directory();
   Failure open_cluster();
   Failure join_cluster();
-  Failure check_standing(const StandingReport& report);
-  Failure report_missing_majority();
-  bool should_stop_waiting() const;
-  void report_wait(const ClusterWait& wait);
-  void await_other_nodes();
-  void forget_lost_nodes();
   Failure make_shards();
   Failure open_logins();
   Failure load_topology();
   Failure import_definitions();
   Failure open_storage();
-  Failure check_promises();
-  WaitObserver wait_observer();
-  Failure rejoin(LogFileNumber since, std::string_view reason);
   Failure complete_topology();
   Failure load_credentials();
   Failure open_listeners();
@@ -193,11 +184,9 @@ class Server {
   Alarms alarms_;
   SharedResourceStatus resource_status_;
   bool disk_unknown_ = false;  // and said so
-  bool told_of_other_cluster_ = false;
-  std::function<void(const ClusterWait&)> wait_listener_;
-  ClusterWait logged_wait_;
   std::atomic<bool> paused_{false};
-  bool starts_again_ = false;  // a step has found that the first ones have to be done anew
+  Membership membership_{paused_};
+  bool starts_again_ = false;  // The running node has found that it must rejoin its cluster.
   std::atomic<bool> lets_clients_in_{true};
   Watchdog watchdog_;
   std::chrono::steady_clock::time_point watched_at_{};

@@ -1,6 +1,7 @@
 #include "broker/storage/node_storage.h"
 
 #include <algorithm>
+#include <cassert>
 #include <unordered_map>
 
 #include "broker/log/log.h"
@@ -82,21 +83,29 @@ StorageResult<std::unique_ptr<NodeStorage>> NodeStorage::open(const StorageOptio
   storage->damage_ = damage_of(*recovery);
   const LogReport& log = recovery->log;
   storage->first_file_ = log.history.next;
-  storage->missing_logs_ = log.incomplete_files;
-  if (!log.problems.empty() && log.last_problem >= member_since) {
-    storage->damaged_before_ = log.history.next;
-  }
+  storage->has_damaged_log_ = !log.problems.empty() && log.last_problem >= member_since;
   storage->delivery_map_->keep_only(known);
-  storage->use_delivery_map(*recovery);
-  if (auto started = storage->start(directory, *recovery); !started) return started.error();
+  storage->recovery_ = std::make_unique<Recovery>(std::move(*recovery));
+  storage->queues_ = queues;
+  return storage;
+}
+
+StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory) {
+  const std::unique_ptr<Recovery> recovery = std::move(recovery_);
+  assert(recovery);
+  use_delivery_map(*recovery);
+  if (auto started = start_writers(directory, *recovery); !started) return started;
+  const auto forgotten =
+      forget_missing_logs(*options_.files, directory, recovery->log.incomplete_files);
+  if (!forgotten) trouble(forgotten.error());
   auto lanes = lanes_by_queue(*recovery);
-  for (const KnownQueue& queue : queues) {
+  for (const KnownQueue& queue : std::exchange(queues_, {})) {
     RestoreQueueMail mail{queue.id, std::move(lanes[queue.stored_id]), std::nullopt};
     const auto group = recovery->groups.find(queue.stored_id);
     if (group != recovery->groups.end()) mail.group = std::move(group->second);
-    storage->shards_[index_of(queue.id.shard)]->mail(std::move(mail));
+    shards_[index_of(queue.id.shard)]->mail(std::move(mail));
   }
-  return storage;
+  return {};
 }
 
 // After a power loss any message may have been delivered. A queue with other replicas knows better,
@@ -121,8 +130,8 @@ void NodeStorage::use_delivery_map(Recovery& recovery) {
   uses_delivery_map_ = bool(stored);
 }
 
-StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory,
-                                       const Recovery& recovery) {
+StorageResult<void> NodeStorage::start_writers(const DataDirectoryPaths& directory,
+                                               const Recovery& recovery) {
   std::vector<LogSink*> sinks;
   for (ShardStorage* shard : shards_) {
     shard->attach(*this);
@@ -141,15 +150,11 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory,
   log_options.directory = directory.wal_path();
   log_options.file_bytes = options_.log_file_bytes;
   log_options.closed_files = options_.closed_log_files;
+  log_options.has_damaged_history = !recovery.log.problems.empty();
   auto log = Log::open(*options_.files, log_options, recovery.log.history, std::move(sinks));
   if (!log) return log.error();
   log_ = std::move(*log);
   return {};
-}
-
-void NodeStorage::forget_missing_logs(const DataDirectoryPaths& directory) {
-  const auto done = coney::forget_missing_logs(*options_.files, directory, missing_logs_);
-  if (!done) trouble(done.error());
 }
 
 NodeStorage::~NodeStorage() {

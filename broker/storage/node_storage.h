@@ -29,7 +29,7 @@ class NodeStorage final : private CompactionSink {
     QueueId id;
   };
 
-  // Attaches itself to the shards' storages and mails what it has found to each of the queues.
+  // Reads the stored data. The log and the inventory stay as they are until start().
   // `next`: no queue has had this id or a higher one, as the definitions say. `member_since`: see
   // KnownQueues. Errors: those of the log and the segments.
   static StorageResult<std::unique_ptr<NodeStorage>> open(const StorageOptions& options,
@@ -38,6 +38,9 @@ class NodeStorage final : private CompactionSink {
                                                           const std::vector<KnownQueue>& queues,
                                                           StoredQueueId next,
                                                           LogFileNumber member_since = {});
+  // Begins a new log file, attaches itself to the shards' storages, and mails each queue its
+  // messages. A missing file cannot be put back after this. Call it once.
+  StorageResult<void> start(const DataDirectoryPaths& directory);
   // Everything that was handed over is written and synced.
   ~NodeStorage() override;
 
@@ -46,11 +49,8 @@ class NodeStorage final : private CompactionSink {
   DeliveryMap& delivery_map() { return *delivery_map_; }
   // The highest that was on disk when it was opened.
   StoredQueueId last_queue() const { return last_queue_; }
-  // Log files before this one were damaged, so that what the node has promised to groups may be
-  // lost. None: nothing is.
-  LogFileNumber damaged_before() const { return damaged_before_; }
-  // Until this call, each start reports the same missing log files again.
-  void forget_missing_logs(const DataDirectoryPaths& directory);
+  // The node may have forgotten votes or entries that it has promised to its Raft groups.
+  bool has_damaged_log() const { return has_damaged_log_; }
   // The first log file of this start.
   LogFileNumber first_file() const { return first_file_; }
 
@@ -84,7 +84,7 @@ class NodeStorage final : private CompactionSink {
         shard_spaces_(shards_.size()) {}
 
   void use_delivery_map(Recovery& recovery);
-  StorageResult<void> start(const DataDirectoryPaths& directory, const Recovery& recovery);
+  StorageResult<void> start_writers(const DataDirectoryPaths& directory, const Recovery& recovery);
 
   // CompactionSink
   void compact(std::shared_ptr<SegmentFile> file, std::vector<StoredChunk> chunks) override;
@@ -99,8 +99,10 @@ class NodeStorage final : private CompactionSink {
   std::atomic<std::uint64_t> queue_window_;
   std::atomic<std::int64_t> refused_bytes_{0};
   StoredQueueId last_queue_{};
-  LogFileNumber damaged_before_{}, first_file_{};
-  std::vector<std::string> missing_logs_;
+  LogFileNumber first_file_{};
+  bool has_damaged_log_ = false;
+  std::unique_ptr<Recovery> recovery_;  // Until start().
+  std::vector<KnownQueue> queues_;      // Until start().
   // Not on the way of any message: taken by shards every few seconds, and by who asks.
   mutable std::mutex space_mutex_;
   std::vector<std::vector<QueueSpace>> shard_spaces_;

@@ -1,6 +1,7 @@
 """Files of the write-ahead log that have vanished, for example because somebody wanted to free disk space."""
 
 import concurrent.futures
+import contextlib
 import functools
 import pathlib
 import re
@@ -9,8 +10,10 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
+from conformance.broker import free_port
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import cluster_of, drain, publish, restart
+from conformance.nodes.joining import PATIENCE, Node, cluster_of, drain, publish, restart
+from conformance.nodes.joining import nodes as started
 from conformance.waiting import until
 
 LOSSES = {
@@ -46,7 +49,7 @@ def replica(lose):
         lose(log_files(two))
         starts = [pool.submit(node.restart) for node in (two, three)]
         until("node two to notice the loss, or to serve",
-              lambda: "the log was damaged" in two.log.read_text() or starts[0].done())
+              lambda: has_noticed(two) or starts[0].done())
         if starts[0].done():
             until("a leader", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
         one.restart()
@@ -83,6 +86,101 @@ def all_nodes(lose):
         expect(drain(made[0], "q")[promised:], [b"third message"])
 
 
+def has_noticed(node):
+    """The node waits because of its log, and has heard from a running node."""
+    return re.search("its log is damaged.*it runs", node.log.read_text())
+
+
+@contextlib.contextmanager
+def ahead_of_the_last_node(size):
+    """Yields the crashed nodes that have both messages. In a cluster of three, the running node has neither."""
+    with concurrent.futures.ThreadPoolExecutor() as pool, cluster_of(size) as (*ahead, last):
+        declare(ahead[0], "quorum")
+        until("a complete replica", lambda: last.run("transfer_leadership", "q", last.name)[0] == 0)
+        if size == 3:
+            expect(last.terminate(), [])
+        publish(ahead[0], "q", b"first message")
+        for node in ahead:
+            node.crash()
+            node.restart()
+        publish(ahead[0], "q", b"second message")
+        for node in ahead:
+            node.crash()
+        if size == 3:
+            pool.submit(last.restart)
+        yield pool, ahead
+
+
+def start_damaged(pool, nodes, lose):
+    for node in nodes:
+        lose(log_files(node))
+    starts = [pool.submit(node.restart) for node in nodes]
+    until("the nodes to notice the loss", lambda: all(map(has_noticed, nodes)))
+    return starts
+
+
+def files_put_back(lose, size=3):
+    with ahead_of_the_last_node(size) as (pool, nodes):
+        copies = {path: path.read_bytes() for node in nodes for path in log_files(node)}
+        starts = start_damaged(pool, nodes, lose)
+        for node in nodes:
+            node.does("stop_app")
+        for path, content in copies.items():
+            path.write_bytes(content)
+        for node in nodes:
+            node.does("start_app")
+        for start in starts:
+            start.result()
+        expect(drain(nodes[0], "q"), [b"first message", b"second message"])
+
+
+@check("a node with a damaged log can continue alone, if the only undamaged node is behind")
+def damaged_node_recovers():
+    with ahead_of_the_last_node(3) as (pool, nodes):
+        starts = start_damaged(pool, nodes, LOSSES["its newest log file"])
+        for command in (["stop_app"], ["recover_majority", "--yes"], ["start_app"]):
+            nodes[0].does(*command)
+        starts[0].result()
+        expect(drain(nodes[0], "q"), [b"first message"])
+        until("the other node to tell why it waits", lambda: "to another cluster" in nodes[1].log.read_text())
+
+
+@check("a node of a pair that has handed over its votes rejoins, and the other node shows the damage")
+def pair_after_handover():
+    with cluster_of(2) as (one, two):
+        declare(one, "quorum")
+        until("a complete replica", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+        publish(one, "q", b"first message")
+        expect(two.terminate(), [])
+        log_files(two)[-1].unlink()
+        two.restart(patience=2 * PATIENCE)
+        until("the new leader", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+        expect(drain(two, "q"), [b"first message"])
+        expect(f"{two.name} has found damage" in one.does("list_findings"), True)
+
+
+@check("damage that a node has found while it was alone does not count against it in a cluster")
+def old_damage():
+    links = free_port()
+    with started(Node(1, links), Node(2, links)) as (one, two):
+        declare(one, "quorum")
+        publish(one, "q", b"first message")
+        restart(one)
+        one.crash()
+        (damaged,) = log_files(one)
+        damaged.write_bytes(damaged.read_bytes().replace(b"first message", b"wrong message"))
+        one.restart()
+        expect("has found damage" in one.does("list_findings"), True)
+        two.joins(one)
+        until("a complete replica", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+        publish(one, "q", b"second message")
+        until("the damaged file to go", lambda: not damaged.exists())
+        one.crash()
+        one.restart()
+        expect(drain(one, "q"), [b"second message"])
+        expect("has found damage" in one.does("list_findings"), False)
+
+
 def single_node(lose):
     with cluster_of(1) as (node,):
         declare(node, "classic")
@@ -104,5 +202,8 @@ for what, how in LOSSES.items():
     check(f"a replica that has lost {what} rejoins, and leads with all messages")(functools.partial(replica, how))
     check(f"if each node has lost {what}, all wait for recover_majority")(functools.partial(all_nodes, how))
     check(f"a single node that has lost {what} reports that, and keeps the rest")(functools.partial(single_node, how))
+    check(f"if two of three nodes have lost {what}, the files can be put back")(functools.partial(files_put_back, how))
+check("a crashed node of a pair waits, so that its files can be put back")(
+    functools.partial(files_put_back, LOSSES["its newest log file"], size=2))
 
 sys.exit(run_all())

@@ -53,7 +53,9 @@ struct LogOptions {
   std::chrono::milliseconds retry{1000};
   // With more closed files than this, the shards are asked to move what is in the oldest.
   std::size_t closed_files = 2;
-  std::uint32_t salt = 0;                  // of the first file; 0: a random one
+  std::uint32_t salt = 0;  // of the first file; 0: a random one
+  // The history's files are deleted as soon as possible, so that no later start finds their damage.
+  bool has_damaged_history = false;
   std::shared_ptr<Inventory> inventory{};  // The log lists its files there, unless this is null.
 };
 

@@ -18,6 +18,10 @@ LogCommitter::LogCommitter(FileSystem& files, LogOptions options, const LogHisto
       retention_(sinks_.size(), options_.closed_files),
       progress_(sinks_.size()) {
   for (LogFileNumber file : history.files) retention_.restored(file);
+  if (options_.has_damaged_history) {
+    retention_.retire_early(history.end.file);
+    suspect_.insert(history.files.begin(), history.files.end());
+  }
 }
 
 LogCommitter::~LogCommitter() {

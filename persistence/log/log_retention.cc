@@ -83,7 +83,9 @@ bool LogRetention::held_by_transaction() const {
 std::size_t LogRetention::allowed_files() const {
   double checkpoint_files = 0;
   for (const Shard& shard : shards_) checkpoint_files += shard.checkpoint_files;
-  return closed_files_ + static_cast<std::size_t>(2 * checkpoint_files);
+  const auto wanted = std::ranges::upper_bound(files_, last_unwanted_, {}, &ClosedFile::number);
+  return std::min(closed_files_ + static_cast<std::size_t>(2 * checkpoint_files),
+                  static_cast<std::size_t>(files_.end() - wanted));
 }
 
 bool LogRetention::transaction_holds(LogFileNumber file) const {

@@ -27,6 +27,8 @@ class LogRetention {
 
   // A file that was there before the log was opened. REQUIRES: before any closed(), ascending.
   void restored(LogFileNumber file) { files_.push_back({file, Label{1}, Label{1}}); }
+  // The files up to this one count as too many, however few files there are.
+  void retire_early(LogFileNumber last) { last_unwanted_ = last; }
   // A file is full, or given up with something in it that counts.
   void closed(LogFileNumber file);
 
@@ -75,6 +77,7 @@ class LogRetention {
   bool transaction_holds(LogFileNumber file) const;
 
   std::size_t closed_files_;
+  LogFileNumber last_unwanted_{};
   std::vector<Shard> shards_;
   std::deque<ClosedFile> files_;
   std::map<TxId, LogFileNumber> open_;  // transaction -> the first file with a part of it

@@ -37,6 +37,20 @@ TEST(LogRetention, AFileGoesWhenAllShardsHaveMovedWhatItMayHold) {
   EXPECT_EQ(retention.next_file(), std::nullopt);
 }
 
+TEST(LogRetention, DamagedFilesGoAlthoughThereAreFewFiles) {
+  LogRetention retention(1, 4);
+  retention.restored(file(1));
+  retention.closed(file(2));
+  settle_epochs(retention, 1);
+  EXPECT_EQ(retention.next_retire(), std::nullopt);
+  retention.retire_early(file(1));
+  EXPECT_EQ(retention.next_retire(), epoch(0));
+  EXPECT_EQ(retention.next_file(), std::nullopt);
+  retention.moved(0, epoch(0));
+  EXPECT_EQ(retention.next_file(), file(1));
+  EXPECT_EQ(retention.next_retire(), std::nullopt);
+}
+
 TEST(LogRetention, TheNextEpochWaitsForEveryShardToSeeTheLast) {
   LogRetention retention(2, 0);
   retention.closed(file(1));
