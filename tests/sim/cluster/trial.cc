@@ -74,6 +74,10 @@ void direct(World& world) {
              dice.one_in(6)) {
     lose_segments(world, dice);
     check_messages(world, dice, false);
+  } else if (world.nodes.size() > 1 && !world.has_lost_data() && dice.one_in(3)) {
+    run_drill(world, dice);
+    check_messages(world, dice, false);
+    check_convergence(world);
   }
   check_rest(world);
 }

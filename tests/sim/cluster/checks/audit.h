@@ -29,6 +29,10 @@ void restore_most_disks(World& world, Dice& dice);
 // Guarantee 2: fills a new replicated queue, removes or truncates segment files of one node, and
 // makes that node the leader. REQUIRES: all is calm, and the other queues have been drained.
 void lose_segments(World& world, Dice& dice);
+// Guarantees 1, 2 and 4: stages one fault at the moment at which it is most dangerous, which random
+// steps rarely hit. All nodes serve when it returns. REQUIRES: all is calm, there are several
+// nodes, and none has lost data.
+void run_drill(World& world, Dice& dice);
 // Guarantee 10: idle nodes are idle, and SIGTERM ends them.
 void check_rest(World& world);
 

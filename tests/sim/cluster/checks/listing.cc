@@ -2,6 +2,8 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 namespace coney::sim::cluster {
 namespace {
 
@@ -53,6 +55,14 @@ Listing existing_queues(const Node& node) {
   std::optional<Listing> listing = list_queues(node);
   if (!listing) violate(6, "{} cannot list the queues", node.name());
   return std::move(*listing);
+}
+
+bool shows_finding(const Node& asked, std::string_view kind, const Node& subject) {
+  const HttpAnswer answer = asked.get("/api/coney/findings");
+  return answer && std::ranges::any_of(answer.body.at("findings").as_array(), [&](const auto& row) {
+           return row.at("kind").as_string() == kind &&
+                  row.at("name").as_string() == subject.name();
+         });
 }
 
 }  // namespace coney::sim::cluster

@@ -20,5 +20,7 @@ using Listing = std::map<std::string, QueueRow>;
 std::optional<Listing> list_queues(const Node& node);
 // The same, of a node that has no reason to fail.
 Listing existing_queues(const Node& node);
+// Whether `asked` shows a finding of this kind about `subject`.
+bool shows_finding(const Node& asked, std::string_view kind, const Node& subject);
 
 }  // namespace coney::sim::cluster

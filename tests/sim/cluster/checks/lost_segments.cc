@@ -81,6 +81,8 @@ void lose_segments(World& world, Dice& dice) {
   if (!becomes_true(20s, leads, 1s)) violate(9, "{} cannot lead {}", node.name(), queue.name);
   if (must_notice && !node.has_reported_incomplete_file())
     violate(2, "{} has not noticed a missing segment file", node.name());
+  if (must_notice && !shows_finding(world.nodes.back(), "storage_damaged", node))
+    violate(9, "no finding tells of the missing segment file of {}", node.name());
 }
 
 }  // namespace coney::sim::cluster
