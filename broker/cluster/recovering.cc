@@ -30,9 +30,8 @@ OpenedStore open_store(const DataDirectoryPaths& data) {
 }
 
 // Returns how the entries that are not known to be committed change the queue's message count.
-// Recovery will commit them, unless the group has to bootstrap again.
+// Recovery will commit them.
 std::int64_t uncommitted_change(const GroupStart& group) {
-  if (group.newest_members().empty()) return 0;
   std::int64_t change = 0;
   for (const RaftEntry& entry : group.entries) {
     if (entry.kind != RaftEntry::Kind::kOperations || !entry.payload) continue;

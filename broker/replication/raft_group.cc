@@ -101,8 +101,7 @@ void RaftGroup::stand_alone(GroupStart& start) {
   assert(!engine_);
   ++start.term;
   start.vote = self_;
-  write(VoteRecord{start.term, start.vote});
-  vote_record_ = written_;
+  log_vote(start.term, start.vote);
 }
 
 RaftGroup::~RaftGroup() {
@@ -317,13 +316,7 @@ void RaftGroup::carry_out(int error, Given given, Milliseconds now) {
     used_at_ = now;
   }
   if (flags & kEngineVote) {
-    write(VoteRecord{term(), MemberId{coney_engine_vote(engine_)}});
-    vote_record_ = written_;
-    own_term_applied_ = false;
-    heard_by_.clear();
-    told_.clear();
-    sent_.clear();
-    handed_over_ = 0;
+    log_vote(term(), MemberId{coney_engine_vote(engine_)});
     if (hurry_ != 0) begin_fast_election(2 * hurry_);
   }
   if (flags & kEngineEntries) log_entries(given);
@@ -337,6 +330,16 @@ void RaftGroup::carry_out(int error, Given given, Milliseconds now) {
 void RaftGroup::begin_to_lead(Milliseconds now) {
   assert(leads() && !promise_);
   if (keeps(RaftRule::kNothing)) submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
+}
+
+void RaftGroup::log_vote(RaftTerm term, MemberId vote) {
+  write(VoteRecord{term, vote});
+  vote_record_ = written_;
+  own_term_applied_ = false;
+  heard_by_.clear();
+  told_.clear();
+  sent_.clear();
+  handed_over_ = 0;
 }
 
 void RaftGroup::log_entries(Given given) {

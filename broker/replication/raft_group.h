@@ -139,6 +139,12 @@ class RaftGroup {
   // Leader only: takes away another member's vote, so that the group can do without that member. It
   // keeps its log, and change_members() gives the vote back once it has caught up.
   Step demote(MemberId member, Milliseconds now);
+  // Makes this member the only member and the leader, without a majority. All its entries get
+  // committed. REQUIRES: may_continue_alone(), and no other voter ever takes part again.
+  void continue_alone(Milliseconds now);
+  bool may_continue_alone() const { return !leads() && !promise_ && synced_ == written_; }
+  // The committed membership followed by the uncommitted ones, so a member may occur repeatedly.
+  Members possible_members() const;
   MemberId other_voter() const;  // Any voter but this member; 0 if there is none.
   // Whether this member votes, and another member could do so in its place.
   bool has_vote_to_hand_over() const;
@@ -196,6 +202,7 @@ class RaftGroup {
   // Processes the engine's output after each event. `given` are the entries of that event.
   void carry_out(int error, Given given, Milliseconds now);
   bool breaks_promise(const RaftMessage& message, Milliseconds now) const;
+  void log_vote(RaftTerm term, MemberId vote);
   void log_entries(Given given);
   void send(RaftMessage message, Milliseconds now);
   void fill(RaftMessage& message);

@@ -100,6 +100,31 @@ RaftGroup::Step RaftGroup::demote(MemberId member, Milliseconds now) {
   return Step::kTaken;
 }
 
+// libraft takes the new entry for synced. It gets a term of its own, so that this member is no
+// established leader before a later entry has really been synced.
+void RaftGroup::continue_alone(Milliseconds now) {
+  assert(may_continue_alone());
+  const RaftTerm entry_term = term() + 1, own_term = term() + 2;
+  log_vote(own_term, self_);
+  entries_.push_back({entry_term, RaftEntry::Kind::kMembers, encode_members({{self_, true}})});
+  write(EntryRecord{last(), commit_, entries_.back()});
+  vote_record_ = written_;
+  for (; first_ <= snapshot_.index; ++first_) entries_.pop_front();
+  const std::vector<RaftEntry> tail(entries_.begin(), entries_.end());
+  start_engine(own_term, self_, snapshot_, tail, now);
+  end_fast_election();
+}
+
+Members RaftGroup::possible_members() const {
+  Members all = members_;
+  for (RaftIndex index = std::max(applied_ + 1, first_); index <= last(); ++index) {
+    if (at(index).kind != RaftEntry::Kind::kMembers) continue;
+    const Members later = decode_members(*at(index).payload).value_or(Members{});
+    all.insert(all.end(), later.begin(), later.end());
+  }
+  return all;
+}
+
 MemberId RaftGroup::other_voter() const {
   const auto other = std::ranges::find_if(
       members_, [this](const Member& member) { return member.votes && member.id != self_; });

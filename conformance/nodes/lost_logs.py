@@ -5,6 +5,7 @@ import contextlib
 import functools
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 
@@ -181,9 +182,23 @@ def old_damage():
         expect("has found damage" in one.does("list_findings"), False)
 
 
-def single_node(lose):
+def forgotten_partner(keeps_disk):
+    with cluster_of(2) as (one, two):
+        declare(two, "quorum")
+        publish(two, "q", b"first message")
+        two.crash()
+        log_files(two)[-1].unlink() if keeps_disk else shutil.rmtree(two.directory / "data")
+        until("node two to be forgotten", lambda: one.run("forget_cluster_node", two.name)[0] == 0)
+        until("the queue to go on", lambda: one.run("transfer_leadership", "q", one.name)[0] == 0)
+        publish(one, "q", b"second message")
+        two.restart(patience=2 * PATIENCE)
+        until("the new leader", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+        expect(drain(two, "q"), [b"first message", b"second message"])
+
+
+def single_node(lose, kind):
     with cluster_of(1) as (node,):
-        declare(node, "classic")
+        declare(node, kind)
         publish(node, "q", b"first message")
         restart(node)
         publish(node, "q", b"second message")
@@ -201,9 +216,14 @@ def single_node(lose):
 for what, how in LOSSES.items():
     check(f"a replica that has lost {what} rejoins, and leads with all messages")(functools.partial(replica, how))
     check(f"if each node has lost {what}, all wait for recover_majority")(functools.partial(all_nodes, how))
-    check(f"a single node that has lost {what} reports that, and keeps the rest")(functools.partial(single_node, how))
+    for queue_type in ("classic", "quorum"):
+        check(f"a single node that has lost {what} reports that, and keeps the rest of a {queue_type} queue")(
+            functools.partial(single_node, how, queue_type))
     check(f"if two of three nodes have lost {what}, the files can be put back")(functools.partial(files_put_back, how))
 check("a crashed node of a pair waits, so that its files can be put back")(
     functools.partial(files_put_back, LOSSES["its newest log file"], size=2))
+for what, keeps in (("its disk", False), ("a log file", True)):
+    check(f"a pair keeps its queues when the node that has lost {what} is forgotten")(
+        functools.partial(forgotten_partner, keeps))
 
 sys.exit(run_all())

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/log/log.h"
+#include "broker/queue/replicated/last_replica.h"
 
 namespace coney {
 namespace {
@@ -196,11 +197,30 @@ void Replica::begin_anew_if_lost(Milliseconds now) {
   begin(start_after_lost_disk(place_));
 }
 
+// If this replica has missed a change of members, the real leader gets some time to make contact.
+void Replica::continue_alone_if_last(Milliseconds now) {
+  const Milliseconds since = std::min(now, std::exchange(alone_since_, UINT64_MAX));
+  const MemberId leader = raft_->leader();
+  if (leader != MemberId{} && place_.links->member_of(node_of(leader)) == leader) return;
+  const bool has_everything = has_lost_only_partner(place_, raft_->possible_members());
+  if (has_everything) alone_since_ = since;
+  const bool is_due = (has_everything && now >= since + kAwaitOthers) || is_only_node(place_);
+  if (!is_due || place_.links->member_of(node_of(self())) != self() || !raft_->may_continue_alone())
+    return;
+  log::warning(
+      log::Category::kQueue,
+      "queue '{}' in vhost '{}' continues with this replica, because no other is left{}",
+      queue_.record().name, queue_.record().vhost,
+      has_everything ? "" : "; it may lack messages that were confirmed without this replica");
+  raft_->continue_alone(now);
+}
+
 void Replica::on_time() {
   const Milliseconds now = host_.uptime();
   if (!place_.links || now < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
   begin_anew_if_lost(now);
+  continue_alone_if_last(now);
   raft_->keep_at_most(std::min(RaftOptions().kept, kKeptByAll / place_.links->group_count()));
   const bool was_quiescent = raft_->is_quiescent();
   if (now >= raft_->next_tick()) raft_->tick(now);

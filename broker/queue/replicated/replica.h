@@ -128,6 +128,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   MemberId self() const { return place_.self(); }
   bool is_wanted(NodeNumber node) const;
   void begin(ReplicaStart start);
+  void continue_alone_if_last(Milliseconds now);
   void begin_anew_if_lost(Milliseconds now);
   RaftOptions options() const;
   void checkpoint();
@@ -166,6 +167,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::uint64_t checkpoint_turn_ = 0;  // The log's answers for earlier turns are ignored.
 
   std::tuple<RaftTerm, MemberId, std::size_t> logged_state_;  // see log_change_of_lead()
+  Milliseconds alone_since_ = UINT64_MAX;  // Since then has_lost_only_partner() has held.
   Milliseconds begun_at_ = 0;
   Milliseconds wakes_at_ = UINT64_MAX;
   Milliseconds members_at_ = 0;  // The time of the next look_after_members().

@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "broker/queue/replicated/last_replica.h"
 #include "broker/replication/raft_group.h"
 #include "persistence/groups/lost_members.h"
 
@@ -58,19 +59,34 @@ GroupStart bootstrap(const ReplicaPlacement& place) {
   return members.size() == 1 ? bootstrap_alone(place) : bootstrap_group(members);
 }
 
-// If no other node is left that could have the queue, the group bootstraps again with the local
-// messages, even if there are none. Returns whether it does.
+// Damage to the log, or an unfinished copy, has left a state with which a replica cannot lead.
+bool needs_leader(const GroupStart& start) {
+  return start.promise || start.newest_members().empty();
+}
+
+// No leader will come, so the replica continues alone with the messages and entries that it has.
+GroupStart continue_alone(const ReplicaPlacement& place, GroupStart found) {
+  GroupStart start = place.links ? bootstrap_again(place) : bootstrap_alone(place);
+  RaftSnapshot& snapshot = start.snapshot;
+  snapshot.index = std::max(snapshot.index, found.snapshot.index);
+  snapshot.term = std::max(snapshot.term, found.snapshot.term);
+  start.commit = snapshot.members_index = snapshot.index;
+  start.term = std::max(start.term, found.term);
+  start.entries = std::move(found.entries);
+  forget_members(start, place.self(), [&place](MemberId member) { return member != place.self(); });
+  return start;
+}
+
+// Returns whether all other nodes that could have the queue are lost.
 bool drop_lost_members(const ReplicaPlacement& place, GroupStart& start) {
+  if (!place.links || !place.links->has_lost()) return false;
   const GroupLinks& links = *place.links;
-  if (!links.has_lost()) return false;
   forget_members(start, place.self(), [&links](MemberId member) { return links.is_lost(member); });
-  const bool is_last = std::ranges::none_of(place.nodes, [&place, &links](MemberId member) {
-    const NodeNumber node = node_of(member);
-    return node != node_of(place.self()) && links.member_of(node) != MemberId{};
-  });
-  if (!is_last || place.nodes.size() < 2 || !start.newest_members().empty()) return false;
-  start = bootstrap_again(place);
-  return true;
+  return place.nodes.size() > 1 &&
+         std::ranges::none_of(place.nodes, [&place, &links](MemberId member) {
+           const NodeNumber node = node_of(member);
+           return node != node_of(place.self()) && links.member_of(node) != MemberId{};
+         });
 }
 
 // Whether the log belongs to this node's former member id and says that the replica was alone,
@@ -84,10 +100,15 @@ bool has_outlived_backup(const ReplicaPlacement& place, const GroupStart& start)
 
 // Makes up for lost disks, restored backups and failed writes.
 ReplicaStart corrected(const ReplicaPlacement& place, GroupStart start, bool is_new) {
-  if (place.links && drop_lost_members(place, start)) is_new = true;
-  // Damage to the log may have destroyed the membership record.
-  if (!place.links && start.newest_members().empty())
-    start.snapshot.members = {{place.self(), true}};
+  const bool are_others_lost = drop_lost_members(place, start);
+  if (needs_leader(start) && (are_others_lost || (!is_new && is_only_node(place)))) {
+    start = continue_alone(place, std::move(start));
+    is_new = true;
+  }
+  // Damage to the log may have destroyed the record of the latest term.
+  if (start.newest_members().size() == 1)
+    start.term = std::max(start.term,
+                          start.entries.empty() ? start.snapshot.term : start.entries.back().term);
   if (const auto gap = start.before_gap; gap && start.newest_members().size() > 1) {
     start = up_to_gap(std::move(start), *gap);
     is_new = true;
@@ -101,6 +122,8 @@ ReplicaStart corrected(const ReplicaPlacement& place, GroupStart start, bool is_
     if (members.front().id != place.self())
       start.term = std::max(start.term, bootstrap_again(place).term);
     start.snapshot.members = {{place.self(), true}};
+    // The copy was completed, but the record of that is damaged.
+    is_new |= std::exchange(start.promise, std::nullopt).has_value();
   }
   // Messages may be missing if the local data was written under another member id.
   const bool discards_messages = place.links && members.empty();
@@ -131,7 +154,8 @@ ReplicaStart start_from_log(const ReplicaPlacement& place, std::optional<GroupSt
   const bool is_the_only_one = place.links && place.is_only_here(place.nodes);
   const bool was_moved_here =
       is_the_only_one && place.bootstrap_count == 0 && place.nodes.front() == place.self();
-  if (!found && is_the_only_one && !was_moved_here) return start_after_lost_disk(place);
+  if (!found && is_the_only_one && (!was_moved_here || is_only_node(place)))
+    return start_after_lost_disk(place);
   return found ? corrected(place, std::move(*found), false) : first_start(place);
 }
 

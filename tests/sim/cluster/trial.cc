@@ -26,7 +26,12 @@ os::Thread& start_step(World& world, const Step& step) {
 void check_recovery(World& world, Dice& dice) {
   check_service(world, dice);
   sleep(5s);
-  dice.one_in(3) ? restore_most_disks(world, dice) : lose_most_disks(world, dice);
+  if (world.nodes.size() == 1 || dice.one_in(2)) {
+    world.nodes.size() == 2 ? replace_node_of_pair(world, dice)
+                            : damage_older_log_files(world, dice);
+  } else {
+    dice.one_in(3) ? restore_most_disks(world, dice) : lose_most_disks(world, dice);
+  }
   // A replica that contradicts its restored leader rests for ten seconds before it copies the
   // queue.
   if (world.has_restored_most_disks) sleep(10s);
@@ -68,7 +73,7 @@ void direct(World& world) {
   check_messages(world, dice);
   check_convergence(world);
   check_no_loss_was_reported(world);
-  if (world.nodes.size() > 1 && dice.one_in(8)) {
+  if (dice.one_in(world.nodes.size() < 3 ? 2 : 6)) {
     check_recovery(world, dice);
   } else if (world.nodes.size() > 1 && world.plan.storage.log_file_bytes < (1 << 20) &&
              dice.one_in(6)) {

@@ -80,7 +80,7 @@ struct World {
   unsigned disturbances = 0;
   bool has_restarted = false;
   bool has_restored_most_disks = false;
-  bool has_lost_only_log = false;  // The last node with data has lost some of its log files.
+  bool has_lost_only_log = false;  // The only node of some queues has lost a part of its log.
   bool has_failed_writes = false;
   bool has_moved_clocks = false;
   bool has_login_application = false;

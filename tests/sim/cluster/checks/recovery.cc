@@ -6,6 +6,7 @@
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/audit.h"
 #include "tests/sim/cluster/checks/probes.h"
+#include "tests/sim/cluster/publisher.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -76,17 +77,35 @@ void forget_messages(Queue& queue) {
   queue.offsets.clear();
 }
 
-void lose_oldest_log_files(World& world, Node& node, Dice& dice) {
-  node.kill();
-  node.has_lost_data = node.has_damaged_files = true;
-  world.has_lost_only_log = true;
-  for (const std::string& name : node.machine().disk.list("/data/wal")) {
-    if (!name.ends_with(".wal")) continue;
-    note("removes {} at {}", name, node.name());
-    node.machine().disk.remove("/data/wal/" + name);
-    if (dice.one_in(2)) break;
+// The zeros behind the records are spared, and so is the format version, which would end the start.
+void flip_bits(os::Inode& file, Dice& dice) {
+  constexpr std::size_t kMagicAndVersion = 16;
+  const unsigned percent = pick(dice, {2U, 10U, 50U});
+  for (const auto& [number, page] : file.cached.pages) {
+    const std::size_t end = std::string_view(page->data(), page->size()).find_last_not_of('\0') + 1;
+    if (end <= kMagicAndVersion || !dice.percent(percent)) continue;
+    file.cached.writable(number)[dice.between(kMagicAndVersion, end - 1)] ^= 1;
   }
-  for (Queue& queue : world.queues) forget_messages(queue);
+  file.durable = file.cached;
+}
+
+std::vector<std::string> log_files(const Node& node) {
+  std::vector<std::string> paths;
+  for (const std::string& name : node.machine().disk.list("/data/wal")) {
+    if (name.ends_with(".wal")) paths.push_back("/data/wal/" + name);
+  }
+  return paths;
+}
+
+void damage_log(World& world, Node& node, Dice& dice, const std::vector<std::string>& paths) {
+  node.has_damaged_files = world.has_lost_only_log = true;
+  os::Disk& disk = node.machine().disk;
+  const bool removes = dice.one_in(2);
+  for (const std::string& path : paths) {
+    if (!disk.find(path) || dice.one_in(3)) continue;
+    note("{} {} at {}", removes ? "removes" : "damages", path, node.name());
+    removes ? void(disk.remove(path)) : flip_bits(*disk.find(path), dice);
+  }
 }
 
 // The final audit expects these messages, whatever the node has lost before.
@@ -128,6 +147,59 @@ void restore_most_disks(World& world, Dice& dice) {
   for (Queue& queue : world.queues) forget_messages(queue);
 }
 
+// Each start begins a new log file, so the damage spares the messages that are confirmed after it.
+void damage_older_log_files(World& world, Dice& dice) {
+  Node& node = world.any_node(dice);
+  const Claim claim(world, node);
+  Listing listing = existing_queues(node);
+  const auto is_only_here = [&](const QueueRow& row) {
+    return row.members == std::set{node.name()};
+  };
+  const Queues exposed = queues_where(world, listing, is_only_here);
+  node.stop();
+  const std::vector<std::string> paths = log_files(node);
+  for (Queue* queue : exposed) forget_messages(*queue);
+  node.start();
+  sleep(10s);
+  probe_through(world, node, exposed);
+  node.kill();
+  damage_log(world, node, dice, paths);
+  node.start();
+  if (!becomes_true(30s, [&] { return node.is_up(); }))
+    violate(9, "{} does not start with a damaged log", node.name());
+  confirm_and_restart(world, node);
+}
+
+void replace_node_of_pair(World& world, Dice& dice) {
+  Node& survivor = world.any_node(dice);
+  Node& victim = other_node(world, dice, survivor);
+  excuse_queues_elsewhere(world, survivor);
+  const Queues shared = queues_where(world, existing_queues(survivor),
+                                     [](const QueueRow& row) { return row.members.size() == 2; });
+  const Claim claim(world, victim);
+  world.attempt(world.any_node(dice), [&](Client& client) {
+    Publisher publisher(world, client);
+    for (int n = pick(dice, {0, 20, 20}); n != 0; --n) {
+      for (Queue* queue : shared) publisher.publish(route_to(*queue), {});
+      client.serve(now() + 2ms);
+    }
+  });
+  note("{} dies for good", victim.name());
+  dice.one_in(2) ? victim.kill() : victim.cut_power();
+  victim.wipe();
+  sleep(pick<Time>(dice, {0s, 5s}));
+  const auto is_forgotten = [&] {
+    return bool(survivor.control({"forget_cluster_node", victim.name()}));
+  };
+  if (!becomes_true(30s, is_forgotten, 500ms)) violate(7, "{} cannot be forgotten", victim.name());
+  if (dice.one_in(3)) {
+    sleep(os::draw(dice, 0s, 2s));
+    survivor.cut_power();
+    survivor.start();
+  }
+  if (dice.one_in(2)) confirm_and_restart(world, survivor);
+}
+
 void lose_most_disks(World& world, Dice& dice) {
   Node& survivor = world.any_node(dice);
   note("all nodes but {} lose their disks", survivor.name());
@@ -139,8 +211,13 @@ void lose_most_disks(World& world, Dice& dice) {
     start_empty_nodes(world, survivor, dice);
     wipe_others(world, survivor);
   }
-  const bool loses_log = dice.one_in(3);
-  if (loses_log) lose_oldest_log_files(world, survivor, dice);
+  const bool loses_log = dice.one_in(2);
+  if (loses_log) {
+    survivor.kill();
+    survivor.has_lost_data = true;
+    damage_log(world, survivor, dice, log_files(survivor));
+    for (Queue& queue : world.queues) forget_messages(queue);
+  }
   recover(survivor, dice);
   if (loses_log) confirm_and_restart(world, survivor);
 }
