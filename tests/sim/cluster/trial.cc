@@ -26,12 +26,12 @@ os::Thread& start_step(World& world, const Step& step) {
 void check_recovery(World& world, Dice& dice) {
   check_service(world, dice);
   sleep(5s);
-  if (world.nodes.size() == 1 || dice.one_in(2)) {
-    world.nodes.size() == 2 ? replace_node_of_pair(world, dice)
-                            : damage_older_log_files(world, dice);
-  } else {
-    dice.one_in(3) ? restore_most_disks(world, dice) : lose_most_disks(world, dice);
-  }
+  std::vector<void (*)(World&, Dice&)> disasters;
+  if (world.nodes.size() > 1)
+    disasters = {restore_most_disks, lose_most_disks, lose_most_disks, replace_nodes,
+                 replace_nodes};
+  if (world.nodes.size() != 2) disasters.push_back(damage_older_log_files);
+  pick(dice, disasters)(world, dice);
   // A replica that contradicts its restored leader rests for ten seconds before it copies the
   // queue.
   if (world.has_restored_most_disks) sleep(10s);

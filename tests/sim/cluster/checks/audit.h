@@ -23,9 +23,9 @@ void check_convergence(World& world);
 // Guarantee 5: destroys all disks but one, and recovers as the manual says. The nodes are starting
 // when it returns. REQUIRES: all is calm, and there are several nodes.
 void lose_most_disks(World& world, Dice& dice);
-// Guarantees 1 and 7: one node of a pair dies under load and is forgotten. An empty node is
-// starting in its place when this returns. REQUIRES: all is calm.
-void replace_node_of_pair(World& world, Dice& dice);
+// Guarantees 1 and 7: replaces or removes several nodes in turn. Empty nodes are starting in their
+// places when this returns. REQUIRES: all is calm, and there are several nodes.
+void replace_nodes(World& world, Dice& dice);
 // Guarantee 1: damages old log files of one node. Queues without other replicas must keep their
 // later messages. REQUIRES: all is calm, and the cluster is no pair.
 void damage_older_log_files(World& world, Dice& dice);

@@ -6,7 +6,6 @@
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/audit.h"
 #include "tests/sim/cluster/checks/probes.h"
-#include "tests/sim/cluster/publisher.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -168,36 +167,6 @@ void damage_older_log_files(World& world, Dice& dice) {
   if (!becomes_true(30s, [&] { return node.is_up(); }))
     violate(9, "{} does not start with a damaged log", node.name());
   confirm_and_restart(world, node);
-}
-
-void replace_node_of_pair(World& world, Dice& dice) {
-  Node& survivor = world.any_node(dice);
-  Node& victim = other_node(world, dice, survivor);
-  excuse_queues_elsewhere(world, survivor);
-  const Queues shared = queues_where(world, existing_queues(survivor),
-                                     [](const QueueRow& row) { return row.members.size() == 2; });
-  const Claim claim(world, victim);
-  world.attempt(world.any_node(dice), [&](Client& client) {
-    Publisher publisher(world, client);
-    for (int n = pick(dice, {0, 20, 20}); n != 0; --n) {
-      for (Queue* queue : shared) publisher.publish(route_to(*queue), {});
-      client.serve(now() + 2ms);
-    }
-  });
-  note("{} dies for good", victim.name());
-  dice.one_in(2) ? victim.kill() : victim.cut_power();
-  victim.wipe();
-  sleep(pick<Time>(dice, {0s, 5s}));
-  const auto is_forgotten = [&] {
-    return bool(survivor.control({"forget_cluster_node", victim.name()}));
-  };
-  if (!becomes_true(30s, is_forgotten, 500ms)) violate(7, "{} cannot be forgotten", victim.name());
-  if (dice.one_in(3)) {
-    sleep(os::draw(dice, 0s, 2s));
-    survivor.cut_power();
-    survivor.start();
-  }
-  if (dice.one_in(2)) confirm_and_restart(world, survivor);
 }
 
 void lose_most_disks(World& world, Dice& dice) {

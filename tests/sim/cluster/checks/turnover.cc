@@ -1,0 +1,86 @@
+// A cluster moves to new machines, or shrinks. Only one node goes at a time, so a replicated queue
+// must keep its messages even if none of its first replicas is left in the end.
+
+#include <algorithm>
+#include <deque>
+
+#include "tests/sim/cluster/activities/claim.h"
+#include "tests/sim/cluster/checks/audit.h"
+#include "tests/sim/cluster/checks/probes.h"
+#include "tests/sim/cluster/publisher.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+// Returns the queues that have to survive the loss of `leaver`, and excuses the others.
+Queues surviving_queues(World& world, const Node& leaver) {
+  const Listing listing = existing_queues(leaver);
+  const auto is_doomed = [&](const QueueRow& row) {
+    return row.members == std::set{leaver.name()};
+  };
+  for (Queue* queue : queues_where(world, listing, is_doomed)) {
+    queue->was_single = true;
+    queue->home = nullptr;
+  }
+  return queues_where(world, listing, std::not_fn(is_doomed));
+}
+
+// The last messages are still on their way when this returns.
+void publish_for_a_moment(World& world, Dice& dice, Node& node, const Queues& queues) {
+  world.attempt(node, [&](Client& client) {
+    Publisher publisher(world, client);
+    for (int n = pick(dice, {0, 10, 10}); n != 0; --n) {
+      for (Queue* queue : queues) publisher.publish(route_to(*queue), {});
+      client.serve(now() + 2ms);
+    }
+  });
+}
+
+void insist_on(Node& node, const std::vector<std::string>& command) {
+  if (!becomes_true(
+          30s, [&] { return bool(node.control(command)); }, 500ms))
+    violate(7, "{} fails at {}", command.front(), node.name());
+}
+
+void take_out(Dice& dice, Node& leaver, Node& stayer, bool forgets) {
+  const bool resets = forgets && dice.one_in(3);
+  note("{} {}", leaver.name(), resets ? "leaves" : "goes for good");
+  if (resets) {
+    insist_on(leaver, {"stop_app"});
+    insist_on(leaver, {"reset"});
+  }
+  (leaver.*pick(dice, {&Node::kill, &Node::cut_power, &Node::stop}))();
+  leaver.wipe();
+  sleep(pick<Time>(dice, {0s, 5s}));
+  if (forgets && !resets) insist_on(stayer, {"forget_cluster_node", leaver.name()});
+  if (!dice.one_in(4)) return;
+  sleep(os::draw(dice, 0s, 2s));
+  note("cuts the power of {} for a moment", stayer.name());
+  stayer.cut_power();
+  stayer.start();
+}
+
+}  // namespace
+
+void replace_nodes(World& world, Dice& dice) {
+  world.has_changed_all_members = true;
+  for (Queue& queue : world.queues) queue.was_not_found = false;
+  std::erase_if(world.definitions, [](const auto& each) {
+    return each.second && each.first.starts_with("/api/queues/");
+  });
+  std::deque<Claim> claims;
+  for (Node& node : world.nodes) claims.emplace_back(world, node);
+  const bool shrinks = dice.one_in(2);
+  const std::size_t size = world.nodes.size(), first = dice.below(size);
+  for (std::size_t n = first; n != first + size - (shrinks ? 1 : 0); ++n) {
+    Node &leaver = world.nodes[n % size], &stayer = world.nodes[(n + 1) % size];
+    const Queues queues = surviving_queues(world, leaver);
+    publish_for_a_moment(world, dice, dice.one_in(2) ? leaver : stayer, queues);
+    take_out(dice, leaver, stayer, shrinks || size == 2 || dice.one_in(2));
+    if (!shrinks) leaver.start();
+    sleep(15s);
+    probe_all(world, queues);
+  }
+}
+
+}  // namespace coney::sim::cluster
