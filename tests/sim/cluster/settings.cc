@@ -39,7 +39,7 @@ const Values& values_of(std::string_view key) {
       {"dead-letter-routing-key", words({"dead"})},
       {"dead-letter-strategy",
        words({"at-least-once", "at-least-once", "at-least-once", "at-most-once"})},
-      {"delayed-retry-max", numbers({390, 1310})},
+      {"delayed-retry-max", numbers({520, 1310})},
       {"delayed-retry-min", numbers({130, 1130})},
       {"delayed-retry-type", words({"all", "failed", "returned"})},
       {"delivery-limit", numbers({-1, 0, 2})},
