@@ -230,7 +230,7 @@ void QueueStorage::changed(std::size_t lanes) {
     if (lane_.departures().empty()) break;
     take_departures();
   }
-  mark_delivered();
+  mark_delivered(lane_.next_fresh());
   if (journal_.exceeds_window(lane_, lanes) && !journal_.congested()) {
     pages_.page_out(journal_.queue_window() / lanes / 4);
   }
@@ -263,9 +263,9 @@ std::uint64_t QueueStorage::remove(const std::vector<ReadyMessage>& messages) {
 
 // Before the bytes leave. It never falls: after a restart what is delivered again stands in front
 // of it.
-void QueueStorage::mark_delivered() {
-  if (!logs() || lane_.next_fresh() <= marked_) return;
-  marked_ = lane_.next_fresh();
+void QueueStorage::mark_delivered(QueuePosition end) {
+  if (!logs() || end <= marked_) return;
+  marked_ = end;
   journal_.mark(mark_, marked_);
 }
 

@@ -60,6 +60,8 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void changed(std::size_t lanes);
   void take_departures();
   void restore(RecoveredQueue& recovered);
+  // After a restart, the messages before `end` are flagged as redelivered.
+  void mark_delivered(QueuePosition end);
   void deleted();
 
   // Of messages that were to be removed from the lane: those that are on disk alone. Says how many.
@@ -116,7 +118,6 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void say_returned(const PositionRun& run, DeliveryCounts counts);
   void label(LogEpoch epoch, QueuePosition position);
   void note_logged(const PositionRun& run);
-  void mark_delivered();
   OpenTransaction* open_transaction();
   void keep_published();
   QueuePosition end_of(LogEpoch up_to) const;

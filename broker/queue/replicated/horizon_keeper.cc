@@ -13,7 +13,7 @@ constexpr std::uint64_t kUnlimitedCredit = 32'768;
 
 // A mirrored queue has no horizon, and flags all its messages as RabbitMQ 3 does.
 void HorizonKeeper::begin_leading() {
-  if (!replica_.has_others()) return plan();
+  if (!replica_.has_others() && !replica_.has_lost_others()) return plan();
   core_.for_each_lane([this](QueueLevel level, const MessageLane& lane) {
     const QueuePosition delivered = horizon_.inherited(level).value_or(lane.end());
     seen_[level] = std::min(delivered, lane.end());

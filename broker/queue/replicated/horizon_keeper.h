@@ -36,6 +36,7 @@ class HorizonKeeper {
   // Moves the horizon back, so that the next leader flags only the messages that were delivered.
   void prepare_handover();
   bool was_seen(QueuePosition position) const;
+  const std::map<QueueLevel, QueuePosition>& seen() const { return seen_; }
   bool get_must_wait();
 
  private:

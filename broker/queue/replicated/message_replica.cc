@@ -148,6 +148,11 @@ void MessageReplica::end_turn() {
   horizon_.plan();
   queue_.end_turn_begins();
   replica_.end_turn();
+  // A lone replica inherits no horizon at its next start, and has only its own delivery marks.
+  if (!replica_.has_others()) {
+    for (const auto& [level, end] : horizon_.seen())
+      queue_.lanes().storage_of(level).mark_delivered(end);
+  }
   if (has_news_) tell_of_commits();
   if (replica_.serves()) leader_.answer_browses();
 }

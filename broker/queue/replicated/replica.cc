@@ -60,6 +60,7 @@ void Replica::begin(ReplicaStart start) {
   const bool is_new = start.is_new, is_alone = start.group.newest_members().size() == 1;
   const Milliseconds now = host_.uptime();
   begun_at_ = now;
+  has_lost_others_ = start.has_lost_others;
   raft_ = std::make_unique<RaftGroup>(self(), options(), *this, std::move(start.group), now);
   // The group's first record in the log must be a checkpoint.
   if (is_new) checkpoint();
@@ -212,6 +213,7 @@ void Replica::continue_alone_if_last(Milliseconds now) {
       "queue '{}' in vhost '{}' continues with this replica, because no other is left{}",
       queue_.record().name, queue_.record().vhost,
       has_everything ? "" : "; it may lack messages that were confirmed without this replica");
+  has_lost_others_ = true;
   raft_->continue_alone(now);
 }
 

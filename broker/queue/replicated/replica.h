@@ -74,6 +74,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   LogEpoch epoch() const { return entry_epochs_.of(applied()); }
   // If there are other replicas, they may have delivered the messages that a new leader finds.
   bool has_others() const { return raft_->members().size() > 1; }
+  // In this incarnation, the replica has dropped members that may have delivered its messages.
+  bool has_lost_others() const { return has_lost_others_; }
   // Sets the nodes that should have replicas from now on.
   void set_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count);
   // On the leader: a node that should have no replica is notified once it has left the group.
@@ -167,6 +169,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::uint64_t checkpoint_turn_ = 0;  // The log's answers for earlier turns are ignored.
 
   std::tuple<RaftTerm, MemberId, std::size_t> logged_state_;  // see log_change_of_lead()
+  bool has_lost_others_ = false;
   Milliseconds alone_since_ = UINT64_MAX;  // Since then has_lost_only_partner() has held.
   Milliseconds begun_at_ = 0;
   Milliseconds wakes_at_ = UINT64_MAX;

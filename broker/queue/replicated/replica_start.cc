@@ -100,6 +100,7 @@ bool has_outlived_backup(const ReplicaPlacement& place, const GroupStart& start)
 
 // Makes up for lost disks, restored backups and failed writes.
 ReplicaStart corrected(const ReplicaPlacement& place, GroupStart start, bool is_new) {
+  const bool was_alone = start.newest_members().size() == 1;
   const bool are_others_lost = drop_lost_members(place, start);
   if (needs_leader(start) && (are_others_lost || (!is_new && is_only_node(place)))) {
     start = continue_alone(place, std::move(start));
@@ -131,7 +132,7 @@ ReplicaStart corrected(const ReplicaPlacement& place, GroupStart start, bool is_
     start = without_entries(start);
     is_new = true;
   }
-  return {std::move(start), is_new, discards_messages};
+  return {std::move(start), is_new, discards_messages, !was_alone && members.size() == 1};
 }
 
 }  // namespace

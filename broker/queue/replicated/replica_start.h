@@ -32,6 +32,7 @@ struct ReplicaStart {
   GroupStart group;
   bool is_new = false;             // The log does not have this state, so a checkpoint must follow.
   bool discards_messages = false;  // The local messages may have gaps.
+  bool has_lost_others = false;  // The log names members that `group` no longer has, or names none.
 };
 
 // The state of a replica that has no data, and waits until the leader adds it to the group.

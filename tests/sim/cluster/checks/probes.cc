@@ -1,5 +1,6 @@
 #include "tests/sim/cluster/checks/probes.h"
 
+#include "tests/sim/cluster/consumer.h"
 #include "tests/sim/cluster/publisher.h"
 
 namespace coney::sim::cluster {
@@ -66,6 +67,19 @@ void probe_in_transaction(World& world, Node& node, const Queues& queues) try {
   publisher.commit();
 } catch (const Closed& closed) {
   violate(7, "{} does not commit a transaction: {} {}", node.name(), closed.code, closed.text);
+}
+
+void hold_messages(World& world, Node& node, const Queues& queues) {
+  for (Queue* queue : queues) {
+    if (queue->is_stream()) continue;
+    World::start_thread("holder", [&world, &node, queue] {
+      world.attempt(node, [&](Client& client) {
+        Consumer consumer(world, client, *queue, {.prefetch = 3});
+        client.serve(now() + 2s);
+      });
+    });
+  }
+  sleep(500ms);
 }
 
 void probe_all(World& world, const Queues& queues) {

@@ -175,6 +175,9 @@ void lose_most_disks(World& world, Dice& dice) {
   excuse_queues_elsewhere(world, survivor);
   std::deque<Claim> claims;
   for (Node& node : world.nodes) claims.emplace_back(world, node);
+  hold_messages(
+      world, other_node(world, dice, survivor),
+      queues_where(world, existing_queues(survivor), [](const QueueRow&) { return true; }));
   wipe_others(world, survivor);
   if (dice.one_in(2)) {
     start_empty_nodes(world, survivor, dice);

@@ -75,6 +75,7 @@ void replace_nodes(World& world, Dice& dice) {
   for (std::size_t n = first; n != first + size - (shrinks ? 1 : 0); ++n) {
     Node &leaver = world.nodes[n % size], &stayer = world.nodes[(n + 1) % size];
     const Queues queues = surviving_queues(world, leaver);
+    if (dice.one_in(2)) hold_messages(world, leaver, queues);
     publish_for_a_moment(world, dice, dice.one_in(2) ? leaver : stayer, queues);
     take_out(dice, leaver, stayer, shrinks || size == 2 || dice.one_in(2));
     if (!shrinks) leaver.start();
