@@ -65,7 +65,7 @@ SUITES = (
     Suite("nodes", "several nodes that are one broker, while some are killed or cut off, come and go",
           ((*PYTHON, "check.py"), (*PYTHON, "replicated.py"), (*PYTHON, "streams.py"), (*PYTHON, "guarantees.py"),
            (*PYTHON, "membership.py"), (*PYTHON, "formation.py"), (*PYTHON, "backups.py"), (*PYTHON, "damage.py"),
-           (*PYTHON, "lost_logs.py"),
+           (*PYTHON, "lost_logs.py"), (*PYTHON, "lost_majority.py"),
            (*PYTHON, "operating.py"), (*PYTHON, "incidents.py"), (*PYTHON, "upgrade.py"),
            (*PYTHON, "released.py"), (*PYTHON, "seen.py"), (*PYTHON, "crowd.py"), (*PYTHON, "kills.py")),
           INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv", "ip:iproute2"), own_brokers=True),

@@ -64,6 +64,11 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "Some queues have no majority."}
+      - alert: ConeyMajorityLost
+        expr: max without (instance, pod, severity) (coney_finding{kind="majority_lost"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Some queues have lost their majority for good, and may have lost messages."}
       - alert: ConeyTooFewReplicas
         expr: max without (instance, pod, severity) (coney_finding{kind="too_few_replicas"})
         for: 10m

@@ -150,6 +150,12 @@ void Cluster::tell_shards(const Told& mail) {
   }
 }
 
+bool Cluster::answers_surveys(NodeNumber node) const {
+  const std::lock_guard lock(mutex_);
+  const auto version = versions_.find(node);
+  return version != versions_.end() && version->second >= LinkGreeting::kWithSurveys;
+}
+
 void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
   tell_shards(
       {node, true, static_cast<unsigned>(peer.shards), peer.version >= LinkGreeting::kWithBatches});

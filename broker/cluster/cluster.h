@@ -94,6 +94,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   bool is_connected(NodeNumber node) const override {
     return connected_[static_cast<std::size_t>(node)].load(std::memory_order_relaxed);
   }
+  bool answers_surveys(NodeNumber node) const override;
   bool has_current_definitions() const override { return metadata_->is_current(); }
 
   // MeshEvents
@@ -130,7 +131,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   std::unique_ptr<MetadataLog> metadata_;
   std::optional<VoteHandover> handover_;  // From start() on.
 
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   std::vector<NodeRecord> nodes_;                 // guarded by mutex_
   std::map<NodeNumber, std::uint64_t> versions_;  // Of each latest link; guarded by mutex_.
   std::string alarm_;                             // guarded by mutex_

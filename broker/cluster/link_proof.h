@@ -18,6 +18,7 @@ struct LinkGreeting {
   static constexpr std::uint64_t kWithBatches = 3;  // One mail may carry a batch of messages.
   static constexpr std::uint64_t kWithTunnels = 4;
   static constexpr std::uint64_t kWithHandover = 4;  // See vote_handover.h.
+  static constexpr std::uint64_t kWithSurveys = 4;   // See replica_survey.h.
   static constexpr std::uint64_t kEncrypted = 4;     // Links use TLS even without certificates.
   std::uint64_t version = 4;
   std::uint64_t lane = 0;

@@ -259,6 +259,23 @@ void visit_parts(auto& fields, Is<RepairPart> auto& one) {
   fields(one.next);
   fields(one.is_whole);
 }
+void visit_parts(auto& fields, Is<ReplicaReport> auto& one) {
+  fields(one.state);
+  fields(one.votes);
+  fields(one.term);
+  fields(one.last_term);
+  fields(one.last);
+  fields(one.members);
+  fields(one.is_wanted);
+  fields(one.cluster);
+  fields(one.delivered);
+}
+void visit_parts(auto& fields, Is<SurveyMessage> auto& one) {
+  fields(one.from);
+  fields(one.round);
+  fields(one.is_answer);
+  fields(one.report);
+}
 
 template <typename Message>
 std::optional<Message> decode(std::string_view bytes, const Payload& whole) {

@@ -5,6 +5,7 @@
 
 #include "broker/replication/proxy_messages.h"
 #include "broker/replication/raft_types.h"
+#include "broker/replication/replica_report.h"
 
 namespace coney {
 
@@ -37,7 +38,15 @@ struct RepairPart {
   bool is_whole = false;   // The part lacks only messages that have left the queue.
 };
 
+// A node tells what it has of a queue without a leader, and may ask for the same in return.
+struct SurveyMessage {
+  MemberId from{};
+  std::uint64_t round = 0;  // An answer repeats the round of its question.
+  bool is_answer = false;
+  ReplicaReport report;
+};
+
 using GroupMessage = std::variant<RaftMessage, ProxyMessage, LeaderMessage, CopyRequest, CopyPart,
-                                  DroppedNotice, RepairRequest, RepairPart>;
+                                  DroppedNotice, RepairRequest, RepairPart, SurveyMessage>;
 
 }  // namespace coney

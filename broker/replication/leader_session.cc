@@ -72,15 +72,19 @@ void LeaderSession::disconnected(NodeNumber node) {
   messages_.clear();
 }
 
-// Attaches to the leader, and resends all unanswered requests in order.
-void LeaderSession::attach() {
-  messages_.clear();
+AttachRequest LeaderSession::attach_request() const {
   AttachRequest request{answered(), clients_.consumers(), held_.all(), latest_, true};
   for (const SettleRequest& settlement : settlements_) {
     for (std::uint64_t n = 0; n != settlement.count; ++n)
       request.held.push_back({settlement.first + n, 0});
   }
-  send(std::move(request));
+  return request;
+}
+
+// Attaches to the leader, and resends all unanswered requests in order.
+void LeaderSession::attach() {
+  messages_.clear();
+  send(attach_request());
   Sequence sequence = answered();
   for (const Publish& publish : publishes_)
     send(PublishRequest{++sequence, answered(), publish.message, publish.facts});

@@ -65,6 +65,8 @@ class LeaderSession {
   // Returns the messages for the leader. There are none while no leader is known.
   std::vector<ProxyMessage> take_messages() { return std::exchange(messages_, {}); }
   bool has_messages() const { return !messages_.empty(); }
+  // What the next leader would be told.
+  AttachRequest attach_request() const;
   NodeNumber leader() const { return leader_; }
   std::size_t unanswered() const { return publishes_.size(); }
   std::size_t unanswered_bytes() const { return bytes_; }

@@ -137,6 +137,7 @@ void ProxiedGroup::handle(const ProxyId& from, const AttachRequest& request) {
   attached.here = true;
   attached.takes_own = request.takes_own;
   attached.taken = std::max(attached.taken, request.answered);
+  for (const QueuePosition position : request.highest_positions()) skip_past(position);
   queue_.attach(from, request);
   waiting_.erase(from.node);
 }

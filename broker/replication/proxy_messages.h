@@ -32,6 +32,9 @@ struct AttachRequest {
   std::vector<HeldMessage> held;
   HeldMessage latest;      // The last message delivered through this proxy, settled or not.
   bool takes_own = false;  // The proxy understands OwnDeliveryNotice; older nodes do not.
+
+  // The highest position of each level among `held` and `latest`.
+  std::vector<QueuePosition> highest_positions() const;
 };
 struct PublishRequest {
   Sequence sequence = 0;

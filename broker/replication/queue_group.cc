@@ -1,5 +1,6 @@
 #include "broker/replication/queue_group.h"
 
+#include <algorithm>
 #include <cassert>
 
 namespace coney {
@@ -61,10 +62,18 @@ void QueueGroup::propose_pending(RaftGroup& group, Milliseconds now) {
 QueuePosition QueueGroup::publish(QueueLevel level, PublishOperation publish) {
   assert(leads());
   auto next = next_.find(level);
-  if (next == next_.end()) next = next_.emplace(level, queue_.end(level)).first;
+  if (next == next_.end())
+    next = next_.emplace(level, std::max(queue_.end(level), lowest_free_[level])).first;
   publish.position = next->second++;
   log(publish);
   return publish.position;
+}
+
+void QueueGroup::skip_past(QueuePosition delivered) {
+  QueuePosition& lowest = lowest_free_[level_of(delivered)];
+  lowest = std::max(lowest, delivered + 1);
+  const auto next = next_.find(level_of(delivered));
+  if (next != next_.end()) next->second = std::max(next->second, lowest);
 }
 
 // --- committed entries ---------------------------------------------------------------------------

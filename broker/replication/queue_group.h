@@ -75,6 +75,10 @@ class QueueGroup : public GroupMachine {
   RaftIndex applied() const { return applied_; }
   // Returns the last entry with decisions; 0 if some decisions are in no entry yet.
   RaftIndex written_in() const { return entry_ || !decided_.empty() ? 0 : last_entry_; }
+  // A consumer has got a message with this position, so no new message may have it or a lower one
+  // of its level. That matters only if the message was lost together with a majority of the
+  // replicas.
+  void skip_past(QueuePosition delivered);
   PublishSessions& sessions() { return sessions_; }
   PendingDecisions& decided() { return decided_; }
   // Submits the pending decisions to the group, even those that could wait.
@@ -89,6 +93,7 @@ class QueueGroup : public GroupMachine {
   GroupedQueue& queue_;
   PublishSessions sessions_;
   RaftIndex applied_ = 0;
+  std::map<QueueLevel, QueuePosition> lowest_free_;  // see skip_past()
 
   // The remaining fields are used only by the leader.
   RaftTerm term_ = 0;

@@ -26,6 +26,7 @@
 #include "broker/replication/engine_clock.h"
 #include "broker/replication/raft_rules.h"
 #include "broker/replication/raft_types.h"
+#include "broker/replication/replica_report.h"
 #include "persistence/groups/group_recovery.h"
 
 namespace coney {
@@ -140,11 +141,12 @@ class RaftGroup {
   // keeps its log, and change_members() gives the vote back once it has caught up.
   Step demote(MemberId member, Milliseconds now);
   // Makes this member the only member and the leader, without a majority. All its entries get
-  // committed. REQUIRES: may_continue_alone(), and no other voter ever takes part again.
-  void continue_alone(Milliseconds now);
-  bool may_continue_alone() const { return !leads() && !promise_ && synced_ == written_; }
-  // The committed membership followed by the uncommitted ones, so a member may occur repeatedly.
-  Members possible_members() const;
+  // committed. REQUIRES: report() says that it is complete, no election can succeed any more, and
+  // no node knows `fresh_term` or a later one.
+  void continue_alone(RaftTerm fresh_term, Milliseconds now);
+  // Fills in the fields that describe this member. Returns nullopt while it leads or has unsynced
+  // records.
+  std::optional<ReplicaReport> report() const;
   MemberId other_voter() const;  // Any voter but this member; 0 if there is none.
   // Whether this member votes, and another member could do so in its place.
   bool has_vote_to_hand_over() const;

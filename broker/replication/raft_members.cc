@@ -102,11 +102,11 @@ RaftGroup::Step RaftGroup::demote(MemberId member, Milliseconds now) {
 
 // libraft takes the new entry for synced. It gets a term of its own, so that this member is no
 // established leader before a later entry has really been synced.
-void RaftGroup::continue_alone(Milliseconds now) {
-  assert(may_continue_alone());
-  const RaftTerm entry_term = term() + 1, own_term = term() + 2;
+void RaftGroup::continue_alone(RaftTerm fresh_term, Milliseconds now) {
+  assert(report() && !promise_ && fresh_term > term());
+  const RaftTerm own_term = fresh_term + 1;
   log_vote(own_term, self_);
-  entries_.push_back({entry_term, RaftEntry::Kind::kMembers, encode_members({{self_, true}})});
+  entries_.push_back({fresh_term, RaftEntry::Kind::kMembers, encode_members({{self_, true}})});
   write(EntryRecord{last(), commit_, entries_.back()});
   vote_record_ = written_;
   for (; first_ <= snapshot_.index; ++first_) entries_.pop_front();
@@ -115,14 +115,21 @@ void RaftGroup::continue_alone(Milliseconds now) {
   end_fast_election();
 }
 
-Members RaftGroup::possible_members() const {
-  Members all = members_;
-  for (RaftIndex index = std::max(applied_ + 1, first_); index <= last(); ++index) {
-    if (at(index).kind != RaftEntry::Kind::kMembers) continue;
-    const Members later = decode_members(*at(index).payload).value_or(Members{});
-    all.insert(all.end(), later.begin(), later.end());
+std::optional<ReplicaReport> RaftGroup::report() const {
+  using State = ReplicaReport::State;
+  if (leads() || synced_ != written_) return std::nullopt;
+  if (promise_) {
+    const bool votes = promise_->index != kBlankPromise.index;
+    const State state = votes || installing_ ? State::kPartial : State::kBlank;
+    return ReplicaReport{state, votes, term(), promise_->term, promise_->index};
   }
-  return all;
+  Members newest = members_;
+  for (RaftIndex index = std::max(applied_ + 1, first_); index <= last(); ++index) {
+    if (at(index).kind == RaftEntry::Kind::kMembers)
+      newest = decode_members(*at(index).payload).value_or(Members{});
+  }
+  const State state = newest.empty() ? State::kPartial : State::kComplete;
+  return ReplicaReport{state, true, term(), term_of(last()), last(), newest};
 }
 
 MemberId RaftGroup::other_voter() const {

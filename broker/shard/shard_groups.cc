@@ -31,6 +31,18 @@ MemberId ShardGroups::member_of(NodeNumber node) const {
   return is_there ? found->second->member : MemberId{};
 }
 
+std::vector<MemberId> ShardGroups::whole_cluster() const {
+  const PeerLinks& links = *shard_.server().cluster.links;
+  if (!links.has_current_definitions() || member_of(self().node) != member()) return {};
+  std::vector<MemberId> members;
+  for (const auto& [number, node] : shard_.catalog().nodes()) {
+    const bool answers = nodes_.contains(number) && links.answers_surveys(number);
+    if (!answers && number != self().node) return {};
+    members.push_back(node->member);
+  }
+  return members;
+}
+
 bool ShardGroups::has_lost() const {
   return !shard_.server().cluster.lost.empty();
 }

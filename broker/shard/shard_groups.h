@@ -38,6 +38,7 @@ class ShardGroups final : public GroupLinks {
   MemberId member() const override;
   const std::set<NodeNumber>& nodes() const override { return nodes_; }
   MemberId member_of(NodeNumber node) const override;
+  std::vector<MemberId> whole_cluster() const override;
   bool is_drained(NodeNumber node) const override;
   NodeNumber stopping_node() const override { return stopping_node_; }
   std::size_t group_count() const override { return std::max<std::size_t>(queues_.size(), 1); }

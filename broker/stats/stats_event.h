@@ -52,6 +52,9 @@ struct QueueGauges {
   std::optional<ConsumerKey> active_consumer;  // of a queue with a single active consumer
   NodeNumber leader{};                         // of a queue that several nodes have; 0: of others
   NodeNumber behind{};  // of these, one that can be reached and lacks much of it; 0: none does
+  // When the queue last continued without a majority of its replicas, in milliseconds since 1970; 0
+  // if no such time is known.
+  std::uint64_t majority_lost_at = 0;
   // The rest is of quorum queues.
   std::uint64_t messages_dlx = 0;  // At-least-once dead letters that have not arrived.
   std::uint64_t message_bytes_dlx = 0;

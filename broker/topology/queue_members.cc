@@ -256,8 +256,12 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
   const auto forgotten =
       static_cast<std::size_t>(std::ranges::count_if(queue.members, is_forgotten));
   if (forgotten == 0 && queue.members.size() >= asked) return queue.members;
-  // Without a majority the group cannot add replicas, and a new list would only hide that.
-  if (forgotten != 0 && 2 * forgotten >= queue.members.size()) return queue.members;
+  // Without a majority the group cannot add replicas, and a new list would only hide that. A
+  // takeover restores the majority once all nodes run.
+  const auto is_down = [&states](const auto& node) { return !states.runs(node.first); };
+  if (forgotten != 0 && 2 * forgotten >= queue.members.size() &&
+      std::ranges::any_of(catalog.nodes(), is_down))
+    return queue.members;
 
   std::vector<MemberId> members = queue.members;
   if (members.empty()) {  // The queue is older than the cluster.

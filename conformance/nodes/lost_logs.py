@@ -9,8 +9,6 @@ import shutil
 import subprocess
 import sys
 
-import pika
-
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import free_port
@@ -196,21 +194,6 @@ def forgotten_partner(keeps_disk):
         two.restart(patience=2 * PATIENCE)
         until("the new leader", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
         expect(drain(two, "q"), [b"first message", b"second message"])
-
-
-@check("a message that a forgotten node has delivered is still flagged after a restart")
-def flag_after_restart():
-    with cluster_of(2) as (one, two):
-        declare(two, "quorum")
-        publish(two, "q", b"first message")
-        holder = pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", two.port))
-        expect(holder.channel().basic_get("q")[0].redelivered, False)
-        two.crash()
-        until("node two to be forgotten", lambda: one.run("forget_cluster_node", two.name)[0] == 0)
-        publish(one, "q", b"second message")
-        restart(one)
-        with one.channel() as channel:
-            expect([channel.basic_get("q")[0].redelivered for _ in range(2)], [True, False])
 
 
 def single_node(lose, kind):

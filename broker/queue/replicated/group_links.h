@@ -3,6 +3,7 @@
 // thread.
 
 #include <set>
+#include <vector>
 
 #include "broker/replication/group_message.h"
 #include "persistence/stored_ids.h"
@@ -20,6 +21,9 @@ class GroupLinks {
   // The node's current Raft member id, which changes when the node loses its disk. Returns 0 if the
   // node was removed from the cluster.
   virtual MemberId member_of(NodeNumber node) const = 0;
+  // The member ids of all nodes of the cluster. The list is empty if it may be outdated, or if a
+  // node has no link or runs 0.2.0.
+  virtual std::vector<MemberId> whole_cluster() const { return {}; }
   // Lost members date from before this node was forced to continue without the other nodes
   // (MemberStore::lost).
   virtual bool has_lost() const { return false; }

@@ -30,6 +30,13 @@ bool LocalReplica::is_wanted() const {
   return std::ranges::any_of(nodes_, [self](MemberId id) { return node_of(id) == self; });
 }
 
+std::optional<ReplicaReport> LocalReplica::report() const {
+  if (!is_ready_ || until_resigned_ != 0) return std::nullopt;
+  std::optional<ReplicaReport> own = replica() ? replica()->report() : ReplicaReport{};
+  if (own) own->is_wanted = is_wanted();
+  return own;
+}
+
 void LocalReplica::make(std::uint64_t bootstrap_count) {
   assert(!queue());
   current_ = make_(settings_, {&links_, nodes_, bootstrap_count});

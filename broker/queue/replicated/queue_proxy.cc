@@ -1,8 +1,10 @@
 #include "broker/queue/replicated/queue_proxy.h"
 
+#include <algorithm>
 #include <cassert>
 #include <utility>
 
+#include "broker/log/log.h"
 #include "broker/message/waiting_message.h"
 #include "broker/queue/wire/call_coding.h"
 
@@ -13,6 +15,7 @@ namespace {
 constexpr std::size_t kMostUnanswered = std::size_t{16} << 20;
 // An auto-delete queue waits this many milliseconds for the consumers of an unreachable node.
 constexpr std::uint64_t kUntilAbandoned = 10'000;
+constexpr std::uint64_t kBetweenSurveys = 1000;  // milliseconds
 
 // The leader reports each client with its node's number, but a node refers to itself as 0.
 void see_from(NodeNumber self, std::optional<ConsumerKey>& consumer) {
@@ -137,6 +140,7 @@ void QueueProxy::update_state() {
 void QueueProxy::on_time() {
   calls_.on_time();
   delete_if_abandoned();
+  survey_if_leaderless();
   local_.on_time();
 }
 
@@ -149,6 +153,7 @@ void QueueProxy::change_nodes(std::vector<MemberId> nodes, std::uint64_t bootstr
 
 void QueueProxy::receive(NodeNumber from, GroupMessage message) {
   if (const auto* said = std::get_if<LeaderMessage>(&message)) hear(from, *said);
+  if (const auto* survey = std::get_if<SurveyMessage>(&message)) hear(*survey);
   request_end_turn();
   Replica* const replica = local_.replica();
   if (!replica) return;
@@ -198,6 +203,47 @@ void QueueProxy::link_changed(NodeNumber node, bool is_linked) {
 
 void QueueProxy::nodes_changed() {
   if (Replica* replica = local_.replica()) replica->review_members();
+  request_end_turn();
+}
+
+// ---- without a majority ----
+
+std::optional<ReplicaReport> QueueProxy::survey_report() const {
+  std::optional<ReplicaReport> own = local_.report();
+  if (!own || is_being_deleted_) return std::nullopt;
+  own->cluster = links_.whole_cluster();
+  if (own->cluster.empty()) return std::nullopt;
+  own->term = std::max(own->term, term_);
+  own->delivered = session_.attach_request().highest_positions();
+  return own;
+}
+
+void QueueProxy::survey_if_leaderless() {
+  if (!local_.replica() || !local_.replica()->lacks_leader() || host_.uptime() < next_survey_at_)
+    return;
+  next_survey_at_ = host_.uptime() + kBetweenSurveys;
+  if (const auto own = survey_report()) act_on(survey_.begin(*own));
+}
+
+void QueueProxy::hear(const SurveyMessage& message) {
+  if (local_.replica() && message.report.state >= ReplicaReport::State::kPartial)
+    local_.replica()->note_other_copy();
+  if (const auto own = survey_report()) act_on(survey_.receive(message, *own));
+}
+
+void QueueProxy::act_on(const std::optional<ReplicaReports>& reports) {
+  const std::optional<Takeover> takeover = reports ? plan_takeover(*reports) : std::nullopt;
+  if (!takeover) return;
+  if (std::ranges::count(takeover->partial_copies, links_.member()) != 0) {
+    log::warning(
+        log::Category::kQueue,
+        "queue '{}' in vhost '{}' has lost its majority for good; this replica discards its "
+        "unfinished copy, and another replica continues",
+        record_->name, record_->vhost);
+    give_up_replica();
+  } else if (takeover->successor == links_.member() && takeover->partial_copies.empty()) {
+    local_.replica()->take_over(*takeover);
+  }
   request_end_turn();
 }
 
@@ -270,6 +316,9 @@ void QueueProxy::browse(const BrowseCall& call, BrowseThen then) {
 void QueueProxy::told(const StatisticsNotice& notice) {
   auto told = leads_here() ? std::nullopt : decode_statistics(*notice.statistics);
   if (!told) return;
+  // A leader that has restarted no longer knows of the loss.
+  told->gauges.majority_lost_at =
+      std::max(told->gauges.majority_lost_at, statistics_.gauges.majority_lost_at);
   statistics_ = *told;
   note_consumers();
   touched();
@@ -307,6 +356,8 @@ QueueUpdate QueueProxy::report() {
     QueueStatistics now{update.counters, update.gauges};
     now.gauges.leader = session_.leader();
     now.gauges.behind = local_.replica()->behind();
+    now.gauges.majority_lost_at =
+        std::max(statistics_.gauges.majority_lost_at, local_.replica()->majority_lost_at());
     if (!is_told_ || now != statistics_) {
       local_.replica()->tell_all({encode_statistics(now)});
       request_end_turn();

@@ -11,6 +11,7 @@
 #include "broker/queue/replicated/proxy_calls.h"
 #include "broker/queue/replicated/proxy_consumers.h"
 #include "broker/queue/replicated/proxy_publishes.h"
+#include "broker/queue/replicated/replica_survey.h"
 #include "broker/queue/wire/call_coding.h"
 #include "broker/replication/leader_session.h"
 
@@ -86,6 +87,10 @@ class QueueProxy final : public Queue, private SessionClients {
   void update_state();
   void wake_replica();
   void give_up_replica();
+  std::optional<ReplicaReport> survey_report() const;
+  void survey_if_leaderless();
+  void hear(const SurveyMessage& message);
+  void act_on(const std::optional<ReplicaReports>& reports);
   void measure(QueueGauges& gauges) override;
   void note_consumers();
   void delete_if_abandoned();
@@ -96,6 +101,8 @@ class QueueProxy final : public Queue, private SessionClients {
   ProxyConsumers consumers_{*this, session_};
   ProxyCalls calls_{*this, session_, consumers_};
   LocalReplica local_;
+  ReplicaSurvey survey_{links_, stored_id_};
+  std::uint64_t next_survey_at_ = 0;  // Milliseconds of QueueHost::uptime().
   const bool is_late_;          // Other nodes may have had the queue before this node knew of it.
   RaftTerm term_ = 0;           // The term of the last leader, or 0 if there was none.
   QueueStatistics statistics_;  // As the leader reports them.

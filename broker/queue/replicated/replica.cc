@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "broker/log/log.h"
-#include "broker/queue/replicated/last_replica.h"
 
 namespace coney {
 namespace {
@@ -184,45 +183,11 @@ void Replica::arm_timer() {
   host_.wake_queue_at_uptime(id_, next);
 }
 
-// Handles a queue whose only replica was on a disk that this node has lost. Replicas that were
-// about to be dropped may still have the queue, and get some time to make contact.
-void Replica::begin_anew_if_lost(Milliseconds now) {
-  const bool was_only_here = place_.is_only_here(place_.nodes) && place_.nodes.front() != self();
-  if (!was_only_here || !raft_->members().empty() || raft_->leader_heard_at(now) != 0) return;
-  if (now < begun_at_ + kAwaitOthers || copy_ || !turns_.empty()) return;
-  log::warning(log::Category::kQueue,
-               "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and starts "
-               "again without messages",
-               queue_.record().name, queue_.record().vhost);
-  records_ = 0;
-  begin(start_after_lost_disk(place_));
-}
-
-// If this replica has missed a change of members, the real leader gets some time to make contact.
-void Replica::continue_alone_if_last(Milliseconds now) {
-  const Milliseconds since = std::min(now, std::exchange(alone_since_, UINT64_MAX));
-  const MemberId leader = raft_->leader();
-  if (leader != MemberId{} && place_.links->member_of(node_of(leader)) == leader) return;
-  const bool has_everything = has_lost_only_partner(place_, raft_->possible_members());
-  if (has_everything) alone_since_ = since;
-  const bool is_due = (has_everything && now >= since + kAwaitOthers) || is_only_node(place_);
-  if (!is_due || place_.links->member_of(node_of(self())) != self() || !raft_->may_continue_alone())
-    return;
-  log::warning(
-      log::Category::kQueue,
-      "queue '{}' in vhost '{}' continues with this replica, because no other is left{}",
-      queue_.record().name, queue_.record().vhost,
-      has_everything ? "" : "; it may lack messages that were confirmed without this replica");
-  has_lost_others_ = true;
-  raft_->continue_alone(now);
-}
-
 void Replica::on_time() {
   const Milliseconds now = host_.uptime();
   if (!place_.links || now < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
   begin_anew_if_lost(now);
-  continue_alone_if_last(now);
   raft_->keep_at_most(std::min(RaftOptions().kept, kKeptByAll / place_.links->group_count()));
   const bool was_quiescent = raft_->is_quiescent();
   if (now >= raft_->next_tick()) raft_->tick(now);
@@ -390,6 +355,56 @@ bool Replica::hand_over(NodeNumber to) {
     return raft_->transfer(member.id, host_.uptime());
   }
   return false;
+}
+
+// ---- without a majority ----
+
+// Handles a queue whose only replica was on a disk that this node has lost. Unlike a takeover,
+// this works while other nodes are down. Replicas that were about to be dropped may still have the
+// queue, and get some time to make contact.
+void Replica::begin_anew_if_lost(Milliseconds now) {
+  const bool was_only_here = place_.is_only_here(place_.nodes) && place_.nodes.front() != self();
+  if (!was_only_here || !raft_->members().empty() || raft_->leader_heard_at(now) != 0) return;
+  if (now < begun_at_ + kAwaitOthers || knows_other_copy_ || copy_ || !turns_.empty()) return;
+  log::warning(log::Category::kQueue,
+               "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and starts "
+               "again without messages",
+               queue_.record().name, queue_.record().vhost);
+  majority_lost_at_ = host_.wall_time();
+  records_ = 0;
+  begin(start_after_lost_disk(place_));
+}
+
+bool Replica::lacks_leader() const {
+  if (raft_->leads() || raft_->is_quiescent()) return false;
+  const Milliseconds now = host_.uptime();
+  return now >= std::max(begun_at_, raft_->leader_heard_at(now)) + RaftOptions().election;
+}
+
+std::optional<ReplicaReport> Replica::report() const {
+  return turns_.empty() && !failed_ ? raft_->report() : std::nullopt;
+}
+
+void Replica::take_over(const Takeover& takeover) {
+  const std::optional<ReplicaReport> own = report();
+  assert(own && takeover.successor == self() && takeover.partial_copies.empty());
+  const bool is_complete = own->state == ReplicaReport::State::kComplete;
+  log::warning(log::Category::kQueue,
+               "queue '{}' in vhost '{}' has lost its majority for good, and continues with this "
+               "replica; {}",
+               queue_.record().name, queue_.record().vhost,
+               is_complete ? "any messages that were confirmed without this replica are lost"
+                           : "no node has a complete copy, so some or all messages are lost");
+  majority_lost_at_ = host_.wall_time();
+  for (const QueuePosition position : takeover.delivered) skip_past(position);
+  if (is_complete) {
+    has_lost_others_ = true;
+    raft_->continue_alone(takeover.term, host_.uptime());
+    return host_.end_turn_later(id_);
+  }
+  copy_.reset();
+  records_ = 0;
+  begin(start_without_log(place_, takeover.term, std::max(own->last, applied()) + 1));
 }
 
 // ---- other nodes ----

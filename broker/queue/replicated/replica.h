@@ -19,6 +19,7 @@
 #include "broker/queue/replicated/entry_epochs.h"
 #include "broker/queue/replicated/group_links.h"
 #include "broker/queue/replicated/replica_start.h"
+#include "broker/queue/replicated/takeover.h"
 #include "broker/replication/proxied_group.h"
 #include "persistence/definitions/records.h"
 
@@ -98,6 +99,17 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void repair(QueueLevel level, PositionRange positions, const StorageError& error,
               QueueJournal::ChunkThen then);
 
+  // ---- without a majority ----
+  bool lacks_leader() const;
+  // Returns nullopt while the replica leads or writes.
+  std::optional<ReplicaReport> report() const;
+  // Another node has messages of the queue, so this replica must not start again without them.
+  void note_other_copy() { knows_other_copy_ = true; }
+  // REQUIRES: this replica is the successor, and report() still returns what the plan is based on.
+  void take_over(const Takeover& takeover);
+  // See QueueGauges; covers only this incarnation of this replica.
+  std::uint64_t majority_lost_at() const { return majority_lost_at_; }
+
   // ---- from other nodes ----
   using ProxiedGroup::receive;
   // Returns false if the leader contradicts this replica, which must then resign() and not be used
@@ -130,7 +142,6 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   MemberId self() const { return place_.self(); }
   bool is_wanted(NodeNumber node) const;
   void begin(ReplicaStart start);
-  void continue_alone_if_last(Milliseconds now);
   void begin_anew_if_lost(Milliseconds now);
   RaftOptions options() const;
   void checkpoint();
@@ -170,7 +181,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
 
   std::tuple<RaftTerm, MemberId, std::size_t> logged_state_;  // see log_change_of_lead()
   bool has_lost_others_ = false;
-  Milliseconds alone_since_ = UINT64_MAX;  // Since then has_lost_only_partner() has held.
+  bool knows_other_copy_ = false;
+  std::uint64_t majority_lost_at_ = 0;
   Milliseconds begun_at_ = 0;
   Milliseconds wakes_at_ = UINT64_MAX;
   Milliseconds members_at_ = 0;  // The time of the next look_after_members().

@@ -4,12 +4,20 @@
 #include <span>
 #include <utility>
 
-#include "broker/queue/replicated/last_replica.h"
 #include "broker/replication/raft_group.h"
 #include "persistence/groups/lost_members.h"
 
 namespace coney {
 namespace {
+
+// The cluster has no other node, or there is no cluster.
+bool is_only_node(const ReplicaPlacement& place) {
+  for (unsigned node = 1; place.links && node <= UINT8_MAX; ++node) {
+    const MemberId member = place.links->member_of(static_cast<NodeNumber>(node));
+    if (member != MemberId{} && member != place.self()) return false;
+  }
+  return true;
+}
 
 // Drops entries whose predecessors have left the log, because with them the replica would appear to
 // have the messages. The replica asks for a snapshot instead.
@@ -147,6 +155,12 @@ ReplicaStart first_start(const ReplicaPlacement& place) {
 
 ReplicaStart start_after_lost_disk(const ReplicaPlacement& place) {
   return corrected(place, bootstrap_again(place), true);
+}
+
+ReplicaStart start_without_log(const ReplicaPlacement& place, RaftTerm term, RaftIndex index) {
+  GroupStart start =
+      continue_alone(place, {.term = term, .snapshot = {.index = index, .term = term}});
+  return {.group = std::move(start), .is_new = true, .has_lost_others = true};
 }
 
 // A queue can be moved to a node before that node has logged any of it. The list of nodes then

@@ -42,6 +42,9 @@ GroupStart blank_group();
 ReplicaStart first_start(const ReplicaPlacement& place);
 // For a queue whose only replica was on a disk that this node has lost. REQUIRES: place.links
 ReplicaStart start_after_lost_disk(const ReplicaPlacement& place);
+// For a replica that takes over with an unfinished copy, or with none. Its messages become the
+// snapshot with this term and index.
+ReplicaStart start_without_log(const ReplicaPlacement& place, RaftTerm term, RaftIndex index);
 // `found` is the recovered Raft state, or nullopt if the queue had no group.
 ReplicaStart start_from_log(const ReplicaPlacement& place, std::optional<GroupStart> found);
 

@@ -267,6 +267,7 @@ void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   fields(gauges.messages_delayed);
   fields(gauges.messages_ready_returned);
   fields(gauges.messages_by_priority);
+  if (!fields.at_end()) fields(gauges.majority_lost_at);
 }
 
 }  // namespace coney

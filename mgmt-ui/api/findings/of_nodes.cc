@@ -172,8 +172,20 @@ void check_replicas(Row replication, Findings& found) {
                      .title = queues_that(lost, "has", "have") + " no majority",
                      .reason = "Messages published to " + names_of(lost) +
                                " wait until a majority of replicas is online.",
-                     .fix = "Start the nodes that are down.",
+                     .fix = "Start the nodes that are down. If a node is permanently lost, remove "
+                            "it with forget_cluster_node.",
                      .page = {"nodes"}});
+  }
+  if (const Row lost = replication["majority_lost"]; lost["count"].number() > 0) {
+    found.push_back({.kind = "majority_lost",
+                     .weight = 700,
+                     .title = queues_that(lost, "may", "may") + " have lost messages",
+                     .reason = "At least half the replicas of " + names_of(lost) +
+                               " were lost for good. The newest remaining replica took over, and "
+                               "lacks any messages that were confirmed without it.",
+                     .fix = "Publish the messages from just before the failure again, if you can. "
+                            "Then mute this finding, which stays for a day.",
+                     .page = {"queues"}});
   }
   if (const Row few = replication["too_few_replicas"]; few["count"].number() > 0) {
     found.push_back(

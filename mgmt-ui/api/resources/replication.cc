@@ -46,12 +46,20 @@ bool is_meant_as_cluster(const Call& call) {
   return nodes != 0 && std::max({nodes, cluster.nodes.size(), cluster.size_hint}) > 1;
 }
 
+bool has_lost_majority_lately(const Call& call, const CatalogQueue& queue) {
+  constexpr std::int64_t kDay = 86'400'000;
+  const QueueStats* stats = call.services.statistics().tables().find(queue.id);
+  const auto time = static_cast<std::int64_t>(stats ? stats->gauges.majority_lost_at : 0);
+  return time != 0 && call.services.wall_milliseconds() - kDay < time;
+}
+
 Reply show_replication(Call& call) {
-  AffectedQueues without_majority, too_few_replicas;
+  AffectedQueues without_majority, majority_lost, too_few_replicas;
   LaggingNodes lagging;
   for (const auto& [vhost_name, vhost] : call.catalog().vhosts()) {
     for (const auto& [name, queue] : vhost->queues) {
       look_at(call, *queue, lagging);
+      if (has_lost_majority_lately(call, *queue)) majority_lost.add(*queue->record);
       const std::size_t asked =
           replicas_asked_for(call.catalog(), *queue->record, queue->settings->type);
       if (queue_state(call, *queue) == "minority") {
@@ -69,6 +77,7 @@ Reply show_replication(Call& call) {
                                  {"behind", node.behind.take()}});
   }
   return json_answer(json::object{{"without_majority", without_majority.take()},
+                                  {"majority_lost", majority_lost.take()},
                                   {"too_few_replicas", too_few_replicas.take()},
                                   {"lagging_nodes", std::move(nodes)}});
 }

@@ -48,7 +48,7 @@ void Consumer::check_offset(const Delivery& delivery, MessageId id) {
   // A message that was refused because of a failed write has used up an offset all the same.
   const bool may_have_holes =
       (queue_.was_single && world_.has_failed_writes && world_.has_restarted) ||
-      world_.has_lost_only_log;
+      world_.has_lost_only_log || queue_.has_lost_majority;
   const bool may_begin_later = !options_.first_offset || queue_.purged_at >= 0s;
   const bool may_skip =
       queue_.limits.any() || is_filtered || may_have_holes || (may_begin_later && expected == 0);

@@ -59,10 +59,6 @@ void Publisher::await_confirms(std::size_t most) {
     if (now() < began + 10s || !world_.is_calm_since(now() - 2s)) continue;
     const MessageId id = unanswered_.begin()->second;
     const std::vector<Queue*>& queues = world_.ledger[id].queues;
-    const auto is_stuck = [this](const Queue* queue) {
-      return world_.may_be_stuck(*queue) && !queue->is_deleted;
-    };
-    if (std::ranges::any_of(queues, is_stuck)) continue;
     violate(7, "{} does not confirm message {} for {}", client_.node().name(), id,
             queues.empty() ? "a new queue" : queues.front()->name);
   }

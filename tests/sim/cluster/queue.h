@@ -48,8 +48,8 @@ struct Queue {
   Limits limits{};
   // These stay true when the reason has passed.
   bool may_expire = false;
-  bool was_single = false;          // It had only one replica at some time.
-  bool was_reconfigured = false;    // Its policy was changed.
+  bool was_single = false;  // It had only one replica at some time.
+  bool has_lost_majority = false;
   bool has_unknown_policy = false;  // A change of its policy has failed, and may still happen.
   bool has_changed_members = false;
   bool had_auto_ack = false;

@@ -85,7 +85,6 @@ void grow_into_cluster(World& world, Dice& dice) {
   });
   const Disturbance disturbance(world);
   world.has_restarted = true;
-  for (Queue& queue : world.queues) queue.was_reconfigured = queue.settings.is_replicated();
   note("{} becomes the first node of a cluster", first.name());
   first.stop();
   first.configure(configuration(world.plan));

@@ -31,6 +31,8 @@ void check_recovery(World& world, Dice& dice) {
     disasters = {restore_most_disks, lose_most_disks, lose_most_disks, replace_nodes,
                  replace_nodes};
   if (world.nodes.size() != 2) disasters.push_back(damage_older_log_files);
+  if (world.nodes.size() > 2)
+    disasters.insert(disasters.end(), world.nodes.size() > 4 ? 12 : 1, lose_majority_of_queues);
   pick(dice, disasters)(world, dice);
   // A replica that contradicts its restored leader rests for ten seconds before it copies the
   // queue.
@@ -73,7 +75,7 @@ void direct(World& world) {
   check_messages(world, dice);
   check_convergence(world);
   check_no_loss_was_reported(world);
-  if (dice.one_in(world.nodes.size() < 3 ? 2 : 6)) {
+  if (dice.one_in(world.nodes.size() < 3 || world.nodes.size() > 4 ? 2 : 6)) {
     check_recovery(world, dice);
   } else if (world.nodes.size() > 1 && world.plan.storage.log_file_bytes < (1 << 20) &&
              dice.one_in(6)) {

@@ -20,8 +20,7 @@ bool World::may_be_gone(const Queue& queue) const {
 void World::judge(const Closed& closed, Time session_began, const Queue* queue) const {
   constexpr int kRefused = 403, kNotFound = 404, kPreconditionFailed = 406, kInternalError = 541;
   // No request waits for a majority that has been there for a while.
-  const auto is_stuck = [this](const Queue& each) { return may_be_stuck(each); };
-  const bool is_timeout = closed.code == kInternalError && std::ranges::none_of(queues, is_stuck);
+  const bool is_timeout = closed.code == kInternalError;
   if (!is_calm_since(is_timeout ? std::max(session_began, now() - 15s) : session_began)) return;
   if (closed.code == kNotFound && queue && may_be_gone(*queue)) return;
   if (closed.code == kRefused && closed.text.find("in exclusive use") != std::string::npos) return;

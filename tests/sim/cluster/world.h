@@ -38,11 +38,6 @@ struct World {
   // The queue's only replica may have been on a disk that was lost.
   bool may_have_lost(const Queue& queue) const;
   bool may_be_gone(const Queue& queue) const;
-  // The queue was shrinking to one replica, or growing from one, when a disk was lost. It may have
-  // lost its majority for good, and then it can only be deleted.
-  bool may_be_stuck(const Queue& queue) const {
-    return queue.was_reconfigured && may_have_lost(queue);
-  }
   // Sessions end with this. While all is calm, the cluster has no reason to close one.
   void judge(const Closed& closed, Time session_began, const Queue* queue) const;
 

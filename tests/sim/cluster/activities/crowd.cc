@@ -127,11 +127,7 @@ void be_member(World& world, Node& node, const std::vector<SharedQueue>& kinds, 
       }
       member.finish();
     } catch (const Closed& closed) {
-      // A mirrored queue may have lost its only replica while it got others. Every crowd reaches
-      // that queue through the fanout exchange.
-      const bool may_be_stuck = closed.code == 541 && world.has_lost_data();
-      if (closed.code != 404 && closed.code != 406 && !may_be_stuck)
-        world.judge(closed, began, nullptr);
+      if (closed.code != 404 && closed.code != 406) world.judge(closed, began, nullptr);
       if (closed.code == 0) sleep(200ms);
     }
     if (now() >= world.busy_until) return;

@@ -95,7 +95,7 @@ void change_policy(World& world, Dice& dice) {
   settings.policy = policy;
   note_settings(world, *queue);
   if (may_mirror) queue->home = nullptr;
-  queue->was_reconfigured = queue->has_unknown_policy = true;
+  queue->has_unknown_policy = true;
   Node& node = node_to_work_at(world, dice);
   const auto apply = [&] { return apply_policy(node, queue->name, policy); };
   if (keep_majority(world, node, *queue, apply)) queue->has_unknown_policy = false;

@@ -26,6 +26,10 @@ void lose_most_disks(World& world, Dice& dice);
 // Guarantees 1 and 7: replaces or removes several nodes in turn. Empty nodes are starting in their
 // places when this returns. REQUIRES: all is calm, and there are several nodes.
 void replace_nodes(World& world, Dice& dice);
+// Guarantees 1, 2 and 8: destroys as many nodes as the cluster can spare, which is too many for
+// some queues. Empty nodes are starting when it returns. REQUIRES: all is calm, and there are at
+// least three nodes.
+void lose_majority_of_queues(World& world, Dice& dice);
 // Guarantee 1: damages old log files of one node. Queues without other replicas must keep their
 // later messages. REQUIRES: all is calm, and the cluster is no pair.
 void damage_older_log_files(World& world, Dice& dice);

@@ -5,7 +5,7 @@
 
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/audit.h"
-#include "tests/sim/cluster/checks/probes.h"
+#include "tests/sim/cluster/checks/staging.h"
 #include "tests/sim/cluster/consumer.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
@@ -14,14 +14,6 @@ namespace coney::sim::cluster {
 namespace {
 
 using Health = os::Disk::Health;
-
-void declare_at(World& world, Node& node, Queue& queue) {
-  queue.settings.arguments.set("x-queue-leader-locator", amqp::Value::text("client-local"));
-  note("declares {} {} at {}", queue.name, to_json(queue.settings.arguments), node.name());
-  if (!world.attempt(node, [&](Client& client) { declare(client, queue); }))
-    violate(7, "{} cannot be declared at {}", queue.name, node.name());
-  queue.may_vanish = false;
-}
 
 // Unsynced writes pile up before the power fails, or the node is cut off, or its disk is full.
 void take_away(World& world, Dice& dice, Node& node) {

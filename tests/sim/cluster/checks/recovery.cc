@@ -64,7 +64,6 @@ void excuse_small_queues(World& world) {
     if (listing[queue.name].members.size() == world.nodes.size() && world.nodes.size() % 2 == 1)
       continue;
     queue.was_single = true;
-    queue.was_reconfigured = queue.settings.is_replicated();
   }
 }
 

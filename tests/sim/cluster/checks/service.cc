@@ -32,27 +32,11 @@ void await_all_nodes(World& world) {
   }
 }
 
-void delete_stuck_queues(World& world, Dice& dice) {
-  for (Queue& queue : world.queues) {
-    if (!world.may_be_stuck(queue) || queue.is_deleted) continue;
-    const Disturbance disturbance(world);
-    const auto is_deleted = [&] {
-      Node& node = world.any_node(dice);
-      return node.control({"delete_queue", queue.name}) ||
-             !existing_queues(node).contains(queue.name);
-    };
-    if (!becomes_true(20s, is_deleted, 2s)) violate(6, "{} cannot be deleted", queue.name);
-    // A node that starts declares the queues of its definitions file again.
-    (queue.name == "q.loaded" ? queue.may_vanish : queue.is_deleted) = true;
-  }
-}
-
 }  // namespace
 
 void check_service(World& world, Dice& dice) {
   if (world.disturbances != 0) {
     await_all_nodes(world);
-    delete_stuck_queues(world, dice);
     sleep(10s);
   }
   world.is_audited = true;

@@ -6,24 +6,11 @@
 
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/audit.h"
-#include "tests/sim/cluster/checks/probes.h"
+#include "tests/sim/cluster/checks/staging.h"
 #include "tests/sim/cluster/publisher.h"
 
 namespace coney::sim::cluster {
 namespace {
-
-// Returns the queues that have to survive the loss of `leaver`, and excuses the others.
-Queues surviving_queues(World& world, const Node& leaver) {
-  const Listing listing = existing_queues(leaver);
-  const auto is_doomed = [&](const QueueRow& row) {
-    return row.members == std::set{leaver.name()};
-  };
-  for (Queue* queue : queues_where(world, listing, is_doomed)) {
-    queue->was_single = true;
-    queue->home = nullptr;
-  }
-  return queues_where(world, listing, std::not_fn(is_doomed));
-}
 
 // The last messages are still on their way when this returns.
 void publish_for_a_moment(World& world, Dice& dice, Node& node, const Queues& queues) {
@@ -34,12 +21,6 @@ void publish_for_a_moment(World& world, Dice& dice, Node& node, const Queues& qu
       client.serve(now() + 2ms);
     }
   });
-}
-
-void insist_on(Node& node, const std::vector<std::string>& command) {
-  if (!becomes_true(
-          30s, [&] { return bool(node.control(command)); }, 500ms))
-    violate(7, "{} fails at {}", command.front(), node.name());
 }
 
 void take_out(Dice& dice, Node& leaver, Node& stayer, bool forgets) {
@@ -63,18 +44,13 @@ void take_out(Dice& dice, Node& leaver, Node& stayer, bool forgets) {
 }  // namespace
 
 void replace_nodes(World& world, Dice& dice) {
-  world.has_changed_all_members = true;
-  for (Queue& queue : world.queues) queue.was_not_found = false;
-  std::erase_if(world.definitions, [](const auto& each) {
-    return each.second && each.first.starts_with("/api/queues/");
-  });
   std::deque<Claim> claims;
   for (Node& node : world.nodes) claims.emplace_back(world, node);
   const bool shrinks = dice.one_in(2);
   const std::size_t size = world.nodes.size(), first = dice.below(size);
   for (std::size_t n = first; n != first + size - (shrinks ? 1 : 0); ++n) {
     Node &leaver = world.nodes[n % size], &stayer = world.nodes[(n + 1) % size];
-    const Queues queues = surviving_queues(world, leaver);
+    const Queues queues = surviving_queues(world, {&leaver});
     if (dice.one_in(2)) hold_messages(world, leaver, queues);
     publish_for_a_moment(world, dice, dice.one_in(2) ? leaver : stayer, queues);
     take_out(dice, leaver, stayer, shrinks || size == 2 || dice.one_in(2));

@@ -43,13 +43,19 @@ class Links final : public GroupLinks {
   MemberId member() const override { return test::member(node_); }
   const std::set<NodeNumber>& nodes() const override { return linked; }
   MemberId member_of(NodeNumber node) const override {
-    return test::member(static_cast<std::size_t>(node));
+    return forgotten.contains(node) ? MemberId{} : test::member(static_cast<std::size_t>(node));
+  }
+  std::vector<MemberId> whole_cluster() const override {
+    std::vector<MemberId> members;
+    for (const NodeNumber node : linked) members.push_back(member_of(node));
+    return linked.size() + forgotten.size() == kNodes ? members : std::vector<MemberId>{};
   }
   void send(NodeNumber to, StoredQueueId, const GroupMessage& message) override {
     if (linked.contains(to)) wire_.push_back({number(node_), to, message});
   }
 
   std::set<NodeNumber> linked{number(1), number(2), number(3)};
+  std::set<NodeNumber> forgotten;
 
  private:
   const std::size_t node_;

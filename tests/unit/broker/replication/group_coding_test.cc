@@ -85,6 +85,18 @@ TEST(GroupCoding, ProxiesAndLeadersAreUnderstood) {
       LeaderMessage{9, OwnDeliveryNotice{6, {70'000, true, {}, 4, false, {1, 2}}}},
       LeaderMessage{9, CallAnswer{8, text}},
       RepairRequest{7, 300},
+      SurveyMessage{MemberId{0x101},
+                    5,
+                    true,
+                    {ReplicaReport::State::kComplete,
+                     true,
+                     4,
+                     3,
+                     900,
+                     {{MemberId{0x102}, true}},
+                     true,
+                     {MemberId{0x101}},
+                     {7}}},
       RepairPart{{7, 300}, text, 200, true},
       CopyPart{1, text, false, 300}};
   for (const GroupMessage& message : all) {

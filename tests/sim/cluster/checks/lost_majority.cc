@@ -1,0 +1,118 @@
+// A minority of the nodes goes for good, and has the majority of some queues. These queues must
+// continue with the messages of their remaining replicas.
+
+#include <deque>
+
+#include "tests/sim/cluster/activities/claim.h"
+#include "tests/sim/cluster/checks/audit.h"
+#include "tests/sim/cluster/checks/staging.h"
+#include "tests/sim/cluster/consumer.h"
+#include "tests/sim/cluster/publisher.h"
+#include "tests/sim/cluster/setup.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+struct Cast {
+  Node& survivor;   // has a replica of the new queue
+  Node& bystander;  // has its clients
+  std::vector<Node*> victims;
+};
+
+Cast draw_cast(World& world, Dice& dice) {
+  const std::size_t size = world.nodes.size(), first = dice.below(size);
+  Cast cast{world.nodes[first], world.nodes[(first + 1) % size], {}};
+  for (std::size_t n = 0; n != (size - 1) / 2; ++n)
+    cast.victims.push_back(&world.nodes[(first + 2 + n) % size]);
+  return cast;
+}
+
+Queue& add_exposed_queue(World& world, Dice& dice, const Cast& cast) {
+  Queue& queue = new_queue(world, dice, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
+  queue.settings.arguments.set(
+      queue.is_stream() ? "x-initial-cluster-size" : "x-quorum-initial-group-size",
+      amqp::Value::int64(1));
+  declare_at(world, *cast.victims.front(), queue);
+  for (Node* node : {&cast.survivor, cast.victims.back()})
+    insist_on(*node, {"add_member", queue.name, node->name()});
+  sleep(10s);
+  probe_all(world, {&queue});
+  sleep(2s);
+  return queue;
+}
+
+// The survivor lacks these messages, so they may be lost although they are confirmed.
+void publish_doomed(World& world, Dice& dice, Node& node, Queue& queue) {
+  world.attempt(node, [&](Client& client) {
+    Publisher publisher(world, client);
+    for (int n = pick(dice, {1, 5, 600}); n != 0; --n)
+      queue.copies[publisher.publish(route_to(queue), {})].is_acked = true;
+    client.serve(now() + 1s);
+  });
+}
+
+void lose_victims(Dice& dice, const Cast& cast, std::optional<Cuts>& cuts) {
+  for (Node* node : cast.victims) {
+    note("{} goes for good", node->name());
+    node->cut_power();
+    node->wipe();
+  }
+  cuts.reset();
+  sleep(5s);
+  std::vector<Node*> returning;
+  for (Node* node : cast.victims) {
+    if (dice.one_in(2)) {
+      insist_on(cast.bystander, {"forget_cluster_node", node->name()});
+    } else {
+      returning.push_back(node);
+    }
+  }
+  for (Node* node : returning) node->start();
+}
+
+// A consumer acknowledges lost messages late, which must not remove any of the new ones.
+void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& client) {
+  Consumer consumer(world, client, queue, {.prefetch = 1000});
+  std::optional<Cuts> cuts(std::in_place);
+  if (!dice.one_in(3)) {
+    cuts->cut_both_ways(cast.survivor, *cast.victims.front());
+    publish_doomed(world, dice, cast.bystander, queue);
+  }
+  lose_victims(dice, cast, cuts);
+  client.serve(now() + os::draw(dice, 0s, 5s));
+  const bool restarts = dice.one_in(3);
+  if (restarts) {
+    note("cuts the power of {} for a moment", cast.survivor.name());
+    cast.survivor.cut_power();
+    cast.survivor.start();
+  }
+  client.serve(now() + 20s);
+  const std::size_t held = consumer.unsettled();
+  probe_all(world, {&queue});
+  if (!client.serve(now() + 3s, [&] { return consumer.unsettled() > held; }))
+    violate(8, "a consumer of {} gets no messages after the takeover", queue.name);
+  // The audit expects the messages that the survivor had.
+  for (const MessageId id : consumer.unsettled_messages())
+    queue.copies[id].is_acked ? consumer.settle(Consumer::Verdict::kAck) : consumer.set_aside();
+  client.close();
+  if (!restarts &&
+      cast.bystander.control({"list_findings"}).output.find("majority_lost") == std::string::npos)
+    violate(1, "no finding tells that {} may have lost messages", queue.name);
+}
+
+}  // namespace
+
+void lose_majority_of_queues(World& world, Dice& dice) {
+  const Cast cast = draw_cast(world, dice);
+  std::deque<Claim> claims;
+  for (Node& node : world.nodes) claims.emplace_back(world, node);
+  const Queues others = surviving_queues(world, cast.victims);
+  Queue& queue = add_exposed_queue(world, dice, cast);
+  queue.has_lost_majority = true;
+  const auto session = [&](Client& client) { outlast(world, dice, cast, queue, client); };
+  if (!world.attempt(cast.bystander, session))
+    violate(8, "a consumer of {} does not outlast the takeover", queue.name);
+  probe_all(world, others);
+}
+
+}  // namespace coney::sim::cluster
