@@ -31,7 +31,7 @@ constexpr Column kColumns[] = {{"name"},
                                {"effective_policy_definition"},
                                {"exclusive"},
                                {"owner_pid", "owner_pid_details"},
-                               {"pid", "name"},
+                               {"pid"},
                                {"exclusive_consumer_pid", "none"},
                                {"exclusive_consumer_tag", "exclusive_consumer_tag"},
                                {"single_active_consumer_pid", "none"},
@@ -99,6 +99,8 @@ Outcome list_queues(Context& context) {
   return list_rows(context, listing, [&columns](json::object& row) {
     ask_for(row, columns);
     count_from_nothing(row);
+    if (json::value* pid = row.if_contains("pid"))
+      *pid = pid_of(text_at(row, "node"), text_at(row, "name"));
     if (json::value* owner = row.if_contains("owner_pid_details"); owner && owner->is_object()) {
       *owner = pid_of(text_at(row, "node"),
                       std::string_view(field_at(owner->get_object(), "name").as_string()));
