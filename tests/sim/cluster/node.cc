@@ -74,6 +74,8 @@ void Node::read_log(std::string_view line) {
     has_reported_missing_segment_ = true;
   if (line.find("but the inventory lists") != std::string_view::npos)
     has_reported_incomplete_file_ = true;
+  if (line.find("lost its majority for good") != std::string_view::npos) has_taken_over_ = true;
+  if (line.find("copies its missing messages") != std::string_view::npos) last_copy_ = line;
   if (line.find("is reached through") != std::string_view::npos) has_used_detour_ = true;
   if (line.find("restart the node when") != std::string_view::npos) asks_for_restart_ = true;
 }
@@ -118,6 +120,7 @@ void Node::start() {
 }
 
 void Node::went_down() {
+  last_copy_.clear();
   is_wanted_ = false;
   if (std::exchange(process_, nullptr)) down_since_ = now();
 }

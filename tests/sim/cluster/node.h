@@ -84,6 +84,10 @@ class Node {
   bool has_reported_missing_segment() const { return has_reported_missing_segment_; }
   // Its log has said at a start that a log or segment file is missing or too short.
   bool has_reported_incomplete_file() const { return has_reported_incomplete_file_; }
+  // Its log has said that a queue continues without its majority.
+  bool has_taken_over() const { return has_taken_over_; }
+  // The latest line of this run's log which says that a replica begins a copy.
+  const std::string& last_copy() const { return last_copy_; }
   // In this run it has reached a node by way of another one.
   bool has_used_detour() const { return has_used_detour_; }
   // The log of this run has asked for a restart.
@@ -125,13 +129,14 @@ class Node {
 
   const std::string name_;
   std::string configuration_;
+  std::string last_copy_;
   std::string definitions_;  // of the file /definitions.json
   const StorageOptions storage_;
   os::Machine& machine_;
   os::Process* process_ = nullptr;
   bool is_up_ = false, is_wanted_ = false, was_told_to_erase_ = false, asks_for_restart_ = false;
   bool was_contradicted_ = false, has_used_detour_ = false, has_reported_missing_segment_ = false;
-  bool has_reported_incomplete_file_ = false;
+  bool has_reported_incomplete_file_ = false, has_taken_over_ = false;
   unsigned starts_ = 0;
   Time up_since_{}, down_since_{};
 };

@@ -68,11 +68,14 @@ void add_steps(Plan& plan, Dice& dice, std::span<const Activity> table, std::uin
     const Time start = os::draw(dice, 0s, is_early ? plan.duration / 10 : plan.duration);
     const std::uint64_t seed = dice.next();
     if ((activity.traits & excluded) != 0) continue;
-    if ((activity.traits & Activity::kLosesDisk) != 0) excluded |= Activity::kRemovesReplicas;
-    if ((activity.traits & (Activity::kLosesDisk | Activity::kRemovesReplicas)) != 0) {
-      excluded |= Activity::kLosesDisk;
-    }
     plan.steps.push_back({0, &activity, start, seed});
+    const auto count = [&plan](unsigned trait) {
+      return std::ranges::count_if(
+          plan.steps, [trait](const Step& step) { return (step.activity->traits & trait) != 0; });
+    };
+    const auto losses = count(Activity::kLosesDisk), removals = count(Activity::kRemovesReplicas);
+    if (losses != 0 || removals > 1) excluded |= Activity::kLosesDisk;
+    if (losses != 0 && removals != 0) excluded |= Activity::kRemovesReplicas;
   }
 }
 

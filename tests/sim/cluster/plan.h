@@ -19,8 +19,8 @@ struct World;
 struct Activity {
   enum Trait : unsigned {
     kNeedsCluster = 1,
-    // A plan has at most one step that loses a disk, and then none that removes replicas, so that
-    // every replicated queue keeps a majority of its disks.
+    // A plan has at most one step that loses a disk, and then at most one that removes replicas, so
+    // that every confirmed message of a queue with three replicas stays on some disk.
     kLosesDisk = 2,
     kRemovesReplicas = 4,
     kChangesReplicas = 8,  // The audit also does this while a minority is down.

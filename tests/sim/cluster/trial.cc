@@ -45,6 +45,8 @@ void check_recovery(World& world, Dice& dice) {
 // A crash must not make a replica take settled messages for lost ones.
 void check_no_loss_was_reported(const World& world) {
   for (const Node& node : world.nodes) {
+    if (node.has_taken_over() && !world.has_lost_data())
+      violate(1, "{} has taken a queue over, but no disk was lost", node.name());
     if (node.has_reported_missing_segment())
       violate(2, "{} reports messages as lost with a segment file", node.name());
     if (node.has_reported_incomplete_file() && !node.has_damaged_files)

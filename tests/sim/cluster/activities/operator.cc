@@ -41,7 +41,7 @@ bool keep_majority(World& world, Node& node, const Queue& queue,
   // One disturbance may end a node more than once.
   const auto count_events = [&world] {
     unsigned events = world.disturbances;
-    for (const Node& each : world.nodes) events += each.starts();
+    for (const Node& each : world.nodes) events += 2 * each.starts() + (each.process() ? 0 : 1);
     return events;
   };
   const unsigned events = count_events();
@@ -125,6 +125,9 @@ void remove_members(World& world, Dice& dice) {
   const Node& from = pick(dice, world.nodes);
   const bool shrinks_all = dice.one_in(4);
   note_change_of_members(world, *queue, shrinks_all);
+  for (Queue& each : world.queues) {
+    if (each.settings.is_replicated() && (shrinks_all || &each == queue)) each.home = nullptr;
+  }
   keep_majority(world, node, *queue, [&] {
     return shrinks_all ? node.control({"shrink", from.name()})
                        : node.control({"delete_member", queue->name, from.name()});
@@ -221,13 +224,11 @@ void replace_node(World& world, Dice& dice) {
   sleep(os::draw(dice, 0s, 5s));
 }
 
-constexpr unsigned kOfMembers = Activity::kRemovesReplicas | Activity::kChangesReplicas;
-
 constexpr Activity kOperations[] = {
     {"change a policy", 6, Activity::kChangesReplicas, change_policy},
     {"transfer leadership", 4, Activity::kNeedsCluster, transfer_leadership},
-    {"add members", 2, Activity::kNeedsCluster | kOfMembers, add_members},
-    {"remove members", 4, kOfMembers, remove_members},
+    {"add members", 2, Activity::kNeedsCluster | Activity::kChangesReplicas, add_members},
+    {"remove members", 4, Activity::kRemovesReplicas | Activity::kChangesReplicas, remove_members},
     {"purge", 2, 0, purge_queue},
     {"delete a queue", 2, 0, delete_queue},
     {"drain", 2, 0, drain_node},

@@ -41,14 +41,41 @@ Queue& add_exposed_queue(World& world, Dice& dice, const Cast& cast) {
   return queue;
 }
 
-// The survivor lacks these messages, so they may be lost although they are confirmed.
-void publish_doomed(World& world, Dice& dice, Node& node, Queue& queue) {
+// The survivor may lack these messages, so they may be lost although they are confirmed.
+void publish_doomed(World& world, Node& node, Queue& queue, int count, std::size_t size) {
   world.attempt(node, [&](Client& client) {
     Publisher publisher(world, client);
-    for (int n = pick(dice, {1, 5, 600}); n != 0; --n)
-      queue.copies[publisher.publish(route_to(queue), {})].is_acked = true;
+    for (int n = count; n != 0; --n)
+      queue.copies[publisher.publish(route_to(queue), {.size = size})].is_acked = true;
     client.serve(now() + 1s);
   });
+}
+
+// The copy is probably unfinished when this returns.
+void await_copy(Dice& dice, const Node& node, const Queue& queue) {
+  becomes_true(
+      20s, [&] { return node.last_copy().find(queue.name) != std::string::npos; }, 1ms);
+  sleep(os::draw(dice, 0ms, 30ms));
+}
+
+// The survivor misses so much that it needs a snapshot.
+void begin_to_catch_up(World& world, Dice& dice, const Cast& cast, Queue& queue) {
+  queue.purged_at = now();
+  cast.survivor.kill();
+  publish_doomed(world, cast.bystander, queue, 300, 20'000);
+  // A node that restarts forgets the entries that it has kept for the survivor.
+  for (Node* node : cast.victims) {
+    node->stop();
+    node->start();
+  }
+  cast.survivor.start();
+  await_copy(dice, cast.survivor, queue);
+}
+
+void begin_to_grow(World& world, Dice& dice, const Cast& cast, Queue& queue) {
+  publish_doomed(world, cast.bystander, queue, 300, 20'000);
+  insist_on(cast.bystander, {"add_member", queue.name, cast.bystander.name()});
+  await_copy(dice, cast.bystander, queue);
 }
 
 void lose_victims(Dice& dice, const Cast& cast, std::optional<Cuts>& cuts) {
@@ -74,9 +101,14 @@ void lose_victims(Dice& dice, const Cast& cast, std::optional<Cuts>& cuts) {
 void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& client) {
   Consumer consumer(world, client, queue, {.prefetch = 1000});
   std::optional<Cuts> cuts(std::in_place);
-  if (!dice.one_in(3)) {
+  const bool grows = !queue.is_stream() && dice.one_in(3);
+  if (grows) {
+    begin_to_grow(world, dice, cast, queue);
+  } else if (cast.victims.size() > 1 && !queue.is_stream() && dice.one_in(2)) {
+    begin_to_catch_up(world, dice, cast, queue);
+  } else if (!dice.one_in(3)) {
     cuts->cut_both_ways(cast.survivor, *cast.victims.front());
-    publish_doomed(world, dice, cast.bystander, queue);
+    publish_doomed(world, cast.bystander, queue, pick(dice, {1, 5, 600}), 100);
   }
   lose_victims(dice, cast, cuts);
   client.serve(now() + os::draw(dice, 0s, 5s));
@@ -95,7 +127,8 @@ void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& c
   for (const MessageId id : consumer.unsettled_messages())
     queue.copies[id].is_acked ? consumer.settle(Consumer::Verdict::kAck) : consumer.set_aside();
   client.close();
-  if (!restarts &&
+  // A queue that has grown in time has kept its majority.
+  if (!restarts && !grows &&
       cast.bystander.control({"list_findings"}).output.find("majority_lost") == std::string::npos)
     violate(1, "no finding tells that {} may have lost messages", queue.name);
 }
