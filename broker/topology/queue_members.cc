@@ -259,7 +259,9 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
   // Without a majority the group cannot add replicas, and a new list would only hide that. A
   // takeover restores the majority once all nodes run.
   const auto is_down = [&states](const auto& node) { return !states.runs(node.first); };
-  if (forgotten != 0 && 2 * forgotten >= queue.members.size() &&
+  const auto running =
+      std::ranges::count_if(queue.members, [&](MemberId id) { return runs(catalog, states, id); });
+  if (forgotten != 0 && 2 * running <= std::ssize(queue.members) &&
       std::ranges::any_of(catalog.nodes(), is_down))
     return queue.members;
 

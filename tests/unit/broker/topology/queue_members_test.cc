@@ -212,9 +212,12 @@ TEST_F(QueueMembersTest, AForgottenNodeIsReplacedAsSoonAsAnotherRuns) {
   EXPECT_EQ(replicas({1, 2, 3}, 3), (std::vector{1, 2, 3}));
 }
 
-TEST_F(QueueMembersTest, AQueueWhoseMajorityWasForgottenGetsNoNewNames) {
-  for (const int node : {2, 3}) catalog_.apply(NodeRemoved{NodeNumber(node)});
+TEST_F(QueueMembersTest, AQueueWithoutAMajorityGetsNewNodesOnlyWhenNoNodeIsDown) {
+  stop({2, 3});
+  catalog_.apply(NodeRemoved{NodeNumber{2}});
   EXPECT_EQ(replicas({1, 2, 3}, 3), (std::vector{1, 2, 3}));
+  catalog_.apply(NodeRemoved{NodeNumber{3}});
+  EXPECT_EQ(replicas({1, 2, 3}, 3), (std::vector{1, 4, 5}));
 }
 
 class QueueOfOneNode : public testing::Test {
