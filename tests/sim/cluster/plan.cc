@@ -69,11 +69,11 @@ void add_steps(Plan& plan, Dice& dice, std::span<const Activity> table, std::uin
     const std::uint64_t seed = dice.next();
     if ((activity.traits & excluded) != 0) continue;
     plan.steps.push_back({0, &activity, start, seed});
-    const auto count = [&plan](unsigned trait) {
+    const auto tally = [&plan](unsigned trait) {
       return std::ranges::count_if(
           plan.steps, [trait](const Step& step) { return (step.activity->traits & trait) != 0; });
     };
-    const auto losses = count(Activity::kLosesDisk), removals = count(Activity::kRemovesReplicas);
+    const auto losses = tally(Activity::kLosesDisk), removals = tally(Activity::kRemovesReplicas);
     if (losses != 0 || removals > 1) excluded |= Activity::kLosesDisk;
     if (losses != 0 && removals != 0) excluded |= Activity::kRemovesReplicas;
   }
