@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(coney VERSION 0.3.0 LANGUAGES C CXX
+project(coney VERSION 0.4.0 LANGUAGES C CXX
         DESCRIPTION "AMQP 0-9-1 broker that replaces RabbitMQ without a change to its clients")
 set(coney_version ${PROJECT_VERSION}-dev)  # A release drops the suffix.
 

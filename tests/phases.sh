@@ -40,7 +40,7 @@ further_phases=(
   "nodes-tsan      the multi-node suites under ThreadSanitizer"
   "fuzz            a minute for each fuzzer"
 )
-last_release=7431a2d  # 0.2.0
+last_release=508d7f83  # 0.3.0
 
 source tests/runner/runner.sh
 
