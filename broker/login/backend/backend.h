@@ -18,6 +18,7 @@ struct Credentials {
   std::optional<std::string> password;
   // The identity is established already, for example by a certificate or by another backend.
   bool is_vouched_for = false;
+  std::optional<std::string> vhost{};  // The vhost that a request of the HTTP API is about.
 };
 
 // What a backend lets one user do.

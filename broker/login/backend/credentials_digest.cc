@@ -24,9 +24,11 @@ Salt draw_salt() {
 
 std::string digest_of(const Credentials& credentials) {
   static const Salt kSalt = draw_salt();
-  const std::string text =
-      fmt::format("{:d}{:d}{}:{}{}", credentials.is_vouched_for, credentials.password.has_value(),
-                  credentials.user.size(), credentials.user, credentials.password.value_or(""));
+  std::string text = credentials.is_vouched_for ? "+" : "-";
+  for (const auto& part :
+       {std::optional(credentials.user), credentials.password, credentials.vhost}) {
+    text += part ? fmt::format("{}:{}", part->size(), *part) : "-";
+  }
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
   if (!HMAC(EVP_sha256(), kSalt.data(), kSalt.size(),
             reinterpret_cast<const unsigned char*>(text.data()), text.size(),

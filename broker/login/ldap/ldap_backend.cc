@@ -136,6 +136,7 @@ class LdapBackend final : public Backend {
     LoginAnswer answer{Verdict::allowed(fmt::format("the user is '{}'", user["user_dn"])),
                        credentials.user};
     BoundDirectory directory(session, account, is_as_user);
+    if (credentials.vhost) user["vhost"] = *credentials.vhost;
     for (const auto& [tag, query] : queries_->tags) {
       const Verdict verdict = query.evaluate(user, directory);
       if (verdict.has_failed()) return {verdict};
