@@ -28,20 +28,6 @@ bool is_key_character(char c) {
          std::string_view("._-\\@/:%+").find(c) != std::string_view::npos;
 }
 
-// Whatever a system ends its lines with.
-std::string with_line_feeds(std::string_view text) {
-  std::string plain;
-  plain.reserve(text.size());
-  for (std::size_t at = 0; at != text.size(); ++at) {
-    if (text[at] != '\r') {
-      plain += text[at];
-    } else if (!text.substr(at + 1).starts_with('\n')) {
-      plain += '\n';
-    }
-  }
-  return plain;
-}
-
 class ConfParser {
  public:
   ConfParser(std::string_view text, std::string_view name)
@@ -50,6 +36,7 @@ class ConfParser {
   ConfFile parse() {
     while (!left_.empty() && !is_foreign_) {
       ++line_;
+      if (result_.errors.size() >= kMostErrors || result_.settings.size() > kMostSettings) break;
       const std::size_t end = std::min(left_.find('\n'), left_.size());
       parse_line(left_.substr(0, end));
       skip_to(std::min(end + 1, left_.size()));
@@ -70,6 +57,7 @@ class ConfParser {
     const size_t equals = line.find('=');
     const std::string_view key = trimmed(line.substr(0, equals));
     if (equals == line.npos || key.empty()) return error("expected: key = value");
+    if (key.size() > kLongestConfigKey) return error("the key is too long");
     if (!std::all_of(key.begin(), key.end(), is_key_character)) {
       return error(fmt::format("'{}' is not a valid key", key));
     }
@@ -181,6 +169,11 @@ class ConfParser {
 std::string to_string(const Diagnostic& diagnostic) {
   if (diagnostic.where.empty()) return diagnostic.message;
   return diagnostic.where + ": " + diagnostic.message;
+}
+
+std::string variable_in(const Environment& environment, std::string_view name) {
+  const auto found = environment.find(name);
+  return found == environment.end() ? "" : found->second;
 }
 
 ConfFile parse_conf(std::string_view text, std::string_view name) {

@@ -27,6 +27,12 @@ std::string to_string(const Diagnostic& diagnostic);
 
 using Environment = std::map<std::string, std::string, std::less<>>;
 
+// Returns an empty text if the variable is not set.
+std::string variable_in(const Environment& environment, std::string_view name);
+
+// Reading ends at these limits, so that a wrong file is refused quickly.
+inline constexpr std::size_t kMostSettings = 20'000, kMostErrors = 100, kLongestConfigKey = 1000;
+
 struct Setting {
   enum class Kind : unsigned char {
     kPlain,
@@ -47,6 +53,11 @@ struct ConfFile {
   std::vector<Diagnostic> errors;
   std::map<std::string, amqp::Table> shovels;  // From advanced.config; see Config::static_shovels.
   std::map<std::string, erlang::Term> ldap_queries;  // From advanced.config.
+  // By key. Each is an error if its backend turns out to be in use, and otherwise a warning.
+  std::vector<std::pair<std::string, Diagnostic>> backend_faults;
+  erlang::Term decoder;  // The term `config_entry_decoder`; see encrypted_value.h.
+  // The place of the Erlang argument that asks for TLS between nodes, or empty.
+  std::string asks_for_link_tls;
 };
 
 // `name` is for messages only.

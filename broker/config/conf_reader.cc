@@ -4,22 +4,19 @@
 #include <glob.h>
 
 #include <algorithm>
-#include <array>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <memory>
 
 #include "broker/config/advanced/advanced_config.h"
+#include "broker/config/advanced/erlang_arguments.h"
+#include "broker/config/config_key.h"
 #include "broker/config/plain_text.h"
+#include "broker/config/text_file.h"
 
 namespace coney {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::size_t kMostText = 16 << 20;
 
 std::vector<std::string> files_of(const std::string& pattern) {
   glob_t found{};
@@ -28,42 +25,58 @@ std::vector<std::string> files_of(const std::string& pattern) {
   return {found.gl_pathv, found.gl_pathv + found.gl_pathc};
 }
 
-bool has_settings(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = trimmed(text.substr(0, end));
-    if (!line.empty() && line.front() != '#') return true;
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return false;
+// Whether the file has lines, but none that sets a key of the broker.
+bool is_of_another_program(const fs::path& path) {
+  if (path.filename() == "rabbitmq.conf" || path.filename() == "coney.conf") return false;
+  const ConfFile file = parse_conf(read_text_file(path.string()).text, "");
+  const auto is_ours = [](const Setting& each) {
+    return each.kind == Setting::Kind::kInclude || find_key(each.key);
+  };
+  return !(file.settings.empty() && file.errors.empty()) &&
+         std::ranges::none_of(file.settings, is_ours);
+}
+
+// Only a regular file can be read twice. A file with the ending .config may also have keys.
+bool holds_terms(const fs::path& path) {
+  std::error_code error;
+  if (path.extension() == ".conf" || !fs::is_regular_file(path, error)) return false;
+  const std::string text = read_value_file(path.string()).text;
+  const std::string_view start = after_comments(text, '#');
+  return start.starts_with('[') || start.starts_with('%');
 }
 
 }  // namespace
 
-FileText read_text_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
+void ConfReader::read(const ConfigPlaces& places) {
   std::error_code error;
-  if (!file) return {{}, std::strerror(errno)};
-  if (fs::is_directory(path, error)) return {{}, std::strerror(EISDIR)};
-  FileText read;
-  std::array<char, 65'536> part{};
-  while (file.read(part.data(), part.size()) || file.gcount() > 0) {
-    read.text.append(part.data(), static_cast<std::size_t>(file.gcount()));
-    if (read.text.size() > kMostText) return {{}, "the file is too large"};
+  if (fs::is_directory(places.main, error)) {
+    read_directory(places.main, places.is_named_by_rabbitmq);
+  } else if (!places.main.empty()) {
+    holds_terms(places.main) ? read_terms(places.main) : read_file(places.main);
   }
-  if (file.bad()) return {{}, "the file cannot be read"};
-  return read;
+  if (const std::string more = places.find("conf.d"); fs::is_directory(more, error))
+    read_directory(more);
+  if (const auto more = variable_in(environment_, "RABBITMQ_CONFIG_FILES"); !more.empty())
+    read_all(more);
+  read_terms(places.classic);
+  const std::string named = variable_in(environment_, "RABBITMQ_ADVANCED_CONFIG_FILE");
+  const bool lacks_ending = !is_present(named) && is_present(named + ".config");
+  read_terms(named.empty()  ? places.find("advanced.config")
+             : lacks_ending ? named + ".config"
+                            : named);
+  report_unread(places);
 }
 
-void ConfReader::read(const std::string& path) {
+bool ConfReader::is_new(const std::string& path) {
   std::error_code error;
-  const bool is_directory = fs::is_directory(path, error);
-  if (is_directory) {
-    read_directory(path);
-  } else {
-    read_file(path);
-  }
-  look_beside(is_directory ? path : fs::path(path).parent_path().string());
+  const fs::path real = fs::canonical(path, error);
+  return seen_.insert(error ? path : real.string()).second;
+}
+
+void ConfReader::read_terms(const std::string& path) {
+  if (path.empty() || !is_new(path)) return;
+  all_.paths.push_back(path);
+  terms_.push_back(advanced::read_term_file(path, all_.errors));
 }
 
 void ConfReader::read_all(const std::string& pattern) {
@@ -72,12 +85,24 @@ void ConfReader::read_all(const std::string& pattern) {
   for (const std::string& file : files_of(pattern)) read_file(file);
 }
 
-void ConfReader::read_directory(const std::string& path) {
+void ConfReader::read_directory(const std::string& path, bool is_shared) {
+  if (!is_new(path)) return;
   std::vector<std::string> files;
   std::error_code error;
   for (fs::directory_iterator entry(path, error), end; !error && entry != end;
        entry.increment(error)) {
-    if (entry->path().extension() == ".conf") files.push_back(entry->path().string());
+    const std::string name = entry->path().filename().string();
+    if (name == "rabbitmq-env.conf" || name == "rabbitmqadmin.conf") continue;
+    if (entry->path().extension() != ".conf") {
+      if (fs::path(path).filename() == "conf.d" && !name.starts_with('.') &&
+          !name.ends_with(".json"))
+        warn(entry->path().string(),
+             "this file is not read, because its name does not end in .conf");
+    } else if (is_shared && is_of_another_program(entry->path())) {
+      warn(entry->path().string(), "this file is not read, because it sets no key of the broker");
+    } else {
+      files.push_back(entry->path().string());
+    }
   }
   if (error) return fail(path, error.message());
   std::sort(files.begin(), files.end());
@@ -85,9 +110,7 @@ void ConfReader::read_directory(const std::string& path) {
 }
 
 void ConfReader::read_file(const std::string& path) {
-  std::error_code error;
-  const fs::path real = fs::canonical(path, error);
-  if (!error && !seen_.insert(real.string()).second) return;
+  if (!is_new(path)) return;
   const FileText read = read_text_file(path);
   if (!read.error.empty()) {
     return fail(path, fmt::format("the file cannot be read: {}", read.error));
@@ -98,6 +121,9 @@ void ConfReader::read_file(const std::string& path) {
 
 void ConfReader::add_text(std::string_view text, const std::string& name) {
   ConfFile file = parse_conf(text, name);
+  if (all_.settings.size() + file.settings.size() > kMostSettings) {
+    return fail(name, fmt::format("the configuration has more than {} settings", kMostSettings));
+  }
   std::ranges::move(file.warnings, std::back_inserter(all_.warnings));
   std::ranges::move(file.errors, std::back_inserter(all_.errors));
   for (Setting& setting : file.settings) {
@@ -120,30 +146,25 @@ void ConfReader::include(const Setting& setting, const std::string& from) {
   for (const std::string& file : files) read_all(file);
 }
 
-// RabbitMQ reads these without being told.
-void ConfReader::look_beside(const std::string& directory) {
-  const fs::path place(directory);
-  std::error_code error;
-  if (const fs::path more = place / "conf.d"; fs::is_directory(more, error)) {
-    read_directory(more.string());
+// RabbitMQ reads these files without being told.
+void ConfReader::report_unread(const ConfigPlaces& places) {
+  std::vector<std::string> usual;
+  for (const char* name : {"rabbitmq.conf", "rabbitmq.config", "advanced.config"}) {
+    for (const std::string& directory : places.directories)
+      usual.push_back(fs::path(directory) / name);
   }
-  if (const fs::path terms = place / "advanced.config"; fs::exists(terms, error)) {
-    use_terms(terms.string());
+  if (places.main.empty() || places.main == kDefaultConfigFile) {
+    std::ranges::move(files_of("/etc/rabbitmq/*conf*"), std::back_inserter(usual));
   }
-  const std::string variables = (place / "rabbitmq-env.conf").string();
-  if (fs::exists(variables, error) && has_settings(read_text_file(variables).text)) {
-    warn(variables, "this file is not read; set the variables in the broker's own environment");
+  for (const std::string& path : usual) {
+    if (!is_present(path) || !is_new(path)) continue;
+    warn(path, "this file is not read; --config with its directory would read RabbitMQ's files");
   }
 }
 
 ConfFile ConfReader::take() {
-  if (terms_.empty()) return std::move(all_);
-  const FileText read = read_text_file(terms_);
-  if (read.error.empty()) {
-    add_advanced_config(read.text, terms_, all_);
-  } else {
-    fail(terms_, read.error);
-  }
+  advanced::read_erlang_arguments(environment_, terms_, all_);
+  advanced::add_terms(terms_, all_);
   return std::move(all_);
 }
 

@@ -8,29 +8,33 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/config/advanced/term_source.h"
 #include "broker/config/conf_file.h"
+#include "broker/config/config_places.h"
 
 namespace coney {
 
 class ConfReader {
  public:
-  // A file, or a directory whose *.conf are read in name order; with what lies beside it.
-  void read(const std::string& path);
-  // Files that a pattern of the shell names; of a directory as read().
-  void read_all(const std::string& pattern);
+  explicit ConfReader(const Environment& environment) : environment_(environment) {}
+
+  // Reads the main file, what lies beside it, and the files that RabbitMQ's variables name.
+  void read(const ConfigPlaces& places);
   // As if the file `name` held the text.
   void add_text(std::string_view text, const std::string& name);
-  // Names advanced.config, in place of the one that lies beside the files.
-  void use_terms(std::string path) { terms_ = std::move(path); }
-
-  // Reads advanced.config last, because it takes precedence.
+  // Adds Erlang's terms and arguments last, because they take precedence.
   ConfFile take();
 
  private:
   void read_file(const std::string& path);
-  void read_directory(const std::string& path);
+  // Reads the *.conf in name order. `is_shared`: other programs have their files there, too.
+  void read_directory(const std::string& path, bool is_shared = false);
+  // Files that a pattern of the shell names, or those of a directory.
+  void read_all(const std::string& pattern);
+  void read_terms(const std::string& path);
+  bool is_new(const std::string& path);
   void include(const Setting& setting, const std::string& from);
-  void look_beside(const std::string& directory);
+  void report_unread(const ConfigPlaces& places);
   void fail(std::string where, std::string message) {
     all_.errors.push_back({std::move(where), std::move(message)});
   }
@@ -38,16 +42,10 @@ class ConfReader {
     all_.warnings.push_back({std::move(where), std::move(message)});
   }
 
+  const Environment& environment_;
   std::set<std::string> seen_;  // files are read once, whoever names them
-  std::string terms_;           // The path of advanced.config; empty if there is none.
+  std::vector<advanced::TermSource> terms_;
   ConfFile all_;
 };
-
-// What a file holds. Error: the reason. Files without an end are cut off with an error.
-struct FileText {
-  std::string text;
-  std::string error;
-};
-FileText read_text_file(const std::string& path);
 
 }  // namespace coney

@@ -5,30 +5,43 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "broker/config/conf_reader.h"
 #include "broker/config/plain_text.h"
+#include "broker/config/text_file.h"
 
 namespace coney {
 namespace {
 
 constexpr std::string_view kFile = "$(<";
+constexpr std::size_t kMostExpandedBytes = std::size_t{64} << 20;  // Of all values together.
 constexpr int kMostNames = 500;  // in one value, those of other keys in it too
 
 class Expansion {
  public:
   Expansion(std::span<const Setting> settings, const Environment& environment)
-      : settings_(settings), environment_(environment) {}
+      : environment_(environment) {
+    for (const Setting& setting : settings) settings_[setting.key] = &setting;
+  }
 
-  ExpandedValue expand(const Setting& setting) {
-    const std::string_view text = setting.value;
-    if (setting.kind == Setting::Kind::kLiteral) return {setting.value, {}};
-    if (text.starts_with(kFile) && text.ends_with(')')) {
-      return of_file(setting, trimmed(text.substr(kFile.size(), text.size() - kFile.size() - 1)));
-    }
-    return with_names(setting);
+  ExpandedValue run(const Setting& setting) {
+    names_left_ = kMostNames;
+    return expand(setting);
   }
 
  private:
+  ExpandedValue expand(const Setting& setting) {
+    const std::string_view text = setting.value;
+    if (bytes_ > kMostExpandedBytes) return {{}, "the $( ) substitutions produce too much text"};
+    bytes_ += text.size();
+    if (setting.kind == Setting::Kind::kLiteral) return {setting.value, {}};
+    const bool is_file = text.starts_with(kFile) && text.ends_with(')');
+    ExpandedValue expanded =
+        is_file
+            ? of_file(setting, trimmed(text.substr(kFile.size(), text.size() - kFile.size() - 1)))
+            : with_names(setting);
+    bytes_ += expanded.value.size();
+    return expanded;
+  }
+
   static ExpandedValue of_file(const Setting& setting, std::string_view name) {
     const std::filesystem::path file(setting.where.substr(0, setting.where.rfind(':')));
     const std::string path = (file.parent_path() / name).string();
@@ -65,24 +78,28 @@ class Expansion {
     if (--names_left_ < 0) return {{}, "a $( ) substitution refers to itself"};
     const auto variable = environment_.find(name);
     if (variable != environment_.end()) return {variable->second, {}};
-    const auto setting = std::find_if(settings_.rbegin(), settings_.rend(),
-                                      [&](const Setting& other) { return other.key == name; });
-    if (setting == settings_.rend()) return {{}, std::string(kNotSet)};
-    return expand(*setting);
+    const auto setting = settings_.find(name);
+    if (setting == settings_.end()) return {{}, std::string(kNotSet)};
+    return expand(*setting->second);
   }
 
   static constexpr std::string_view kNotSet = "not set";
 
-  std::span<const Setting> settings_;
+  std::map<std::string_view, const Setting*> settings_;  // The last one of each key.
+  std::size_t bytes_ = 0;
   const Environment& environment_;
   int names_left_ = kMostNames;
 };
 
 }  // namespace
 
-ExpandedValue expand_value(const Setting& setting, std::span<const Setting> settings,
-                           const Environment& environment) {
-  return Expansion(settings, environment).expand(setting);
+std::vector<ExpandedValue> expand_values(std::span<const Setting> settings,
+                                         const Environment& environment) {
+  Expansion expansion(settings, environment);
+  std::vector<ExpandedValue> values;
+  values.reserve(settings.size());
+  for (const Setting& setting : settings) values.push_back(expansion.run(setting));
+  return values;
 }
 
 }  // namespace coney

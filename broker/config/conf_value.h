@@ -5,6 +5,7 @@
 
 #include <span>
 #include <string>
+#include <vector>
 
 #include "broker/config/conf_file.h"
 
@@ -15,8 +16,8 @@ struct ExpandedValue {
   std::string error;  // a sentence; empty: none
 };
 
-// `settings`: all that there are.
-ExpandedValue expand_value(const Setting& setting, std::span<const Setting> settings,
-                           const Environment& environment);
+// Returns a value for each setting. `settings` must be all that there are.
+std::vector<ExpandedValue> expand_values(std::span<const Setting> settings,
+                                         const Environment& environment);
 
 }  // namespace coney

@@ -159,6 +159,9 @@ struct ManagementConfig {
   std::chrono::seconds cors_max_age{1'800};
   std::chrono::minutes login_session_timeout{480};
   bool disable_stats = false;
+  // `management.restrictions.*`. They do not apply to coneyctl on the node itself.
+  bool forbids_operator_policy_changes = false, forbids_replica_changes = false;
+  bool reference_needs_login = false;
   // In bytes; 0 switches the file off.
   std::int64_t history_size = 1'000'000'000, audit_size = 250'000'000;
   std::chrono::days audit_retention{90};
@@ -211,12 +214,14 @@ struct Config {
   std::string alternative_name_type = "dns";
   unsigned alternative_name_index = 0;
   std::string anonymous_user;  // empty: ANONYMOUS is refused
-  std::string anonymous_password;
+  std::string anonymous_password = "guest";
   std::vector<std::string> loopback_users = {"guest"};
   LoginConfig logins;
   DefaultDefinitions defaults;
   VhostDefaults vhost_defaults;
   std::string load_definitions;  // a definitions file, or a directory of them; empty: none
+  std::string definitions_url;   // Definitions are also imported from there, unless it is empty.
+  TlsConfig definitions_tls{.verify = TlsConfig::Verify::kPeer};
 
   // Limits and queues
   ResourceLimit memory_high_watermark{std::nullopt, 0.6};

@@ -22,7 +22,7 @@ later source overrides an earlier one:
 2. The configuration file: `--config PATH`, otherwise `$CONEY_CONFIG`, otherwise
    `$RABBITMQ_CONFIG_FILE`, otherwise `/etc/coney/coney.conf` if it exists. If the path is a
    directory, its `*.conf` files are read in the order of their names. After the file, Coney reads
-   `conf.d/*.conf` next to it.
+   `conf.d/*.conf` next to it, and [RabbitMQ's other files](rabbitmq-files.md).
 3. The environment: first RabbitMQ's variables (see [running.md](running.md)), then Coney's own.
    Their names are `CONEY_` followed by the key in upper case with `_` for every dot, such as
    `CONEY_FRAME_MAX` or `CONEY_LISTENERS_TCP_DEFAULT`.
@@ -44,14 +44,9 @@ In the keys below, `$name` stands for a name of your choice. Write a dot in such
 An unknown key or an invalid value is an error: the broker reports all errors and does not start. A
 RabbitMQ key that has no effect in Coney causes a warning, unless the key controls access or
 encryption, in which case it is [refused](#not-supported-and-refused). `coney --check-config` also
-reads certificates and definitions, and reports anything that would keep the broker from starting.
-Settings take effect when the broker starts.
-
-Coney also reads `advanced.config`, next to the configuration file or where
-`RABBITMQ_ADVANCED_CONFIG_FILE` names it. Its Erlang terms stand for the keys below, and for
-[static shovels](shovels.md). As in RabbitMQ, they take precedence over the configuration file. The
-log names each term that has no effect. The broker refuses to start if such a term concerns access
-or encryption, as `verify_fun` does, or if the file has a syntax error or a `fun`.
+opens the login backends, reads certificates and definitions, and reports anything that would keep
+the broker from starting. It does not read messages; `coney --fsck` does. Settings take effect when
+the broker starts. A file may have 4 MiB, and all files together 20,000 settings.
 
 Keys marked *Coney* do not exist in RabbitMQ.
 )";

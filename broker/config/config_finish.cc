@@ -62,7 +62,9 @@ class Finish {
   void run() {
     finish_listeners();
     finish_access();
-    config_.logins = read_login_settings(draft_, std::bind_front(&Finish::fail, this));
+    config_.logins = read_login_settings(draft_, std::bind_front(&Finish::fail, this),
+                                         std::bind_front(&Finish::warn, this));
+    finish_definitions();
     finish_limits();
     finish_node();
     finish_cluster();
@@ -155,6 +157,22 @@ class Finish {
     }
   }
 
+  // A node that overlooked its definitions would create guest instead.
+  void finish_definitions() {
+    const std::string url = "definitions.https.url", backend = "definitions.import_backend";
+    if (!draft_.imports_by_https) {
+      if (has("definitions.tls."))
+        warn("definitions.tls.", "definitions.tls has no effect without " + backend + " = https");
+      if (std::exchange(config_.definitions_url, {}).empty()) return;
+      const std::string message = url + " needs " + backend + " = https";
+      return config_.load_definitions.empty() ? fail(url, message) : warn(url, message);
+    }
+    if (config_.definitions_url.empty()) fail(backend, backend + " = https needs " + url);
+    if (config_.definitions_url.starts_with("http:"))
+      warn(url, url + ": the URL is not https, so whoever controls the network can add users");
+    config_.definitions_tls = finish_tls(std::move(draft_.definitions_tls), "definitions.tls.");
+  }
+
   void finish_limits() {
     set_limit(config_.memory_high_watermark, draft_.memory_high_watermark,
               "vm_memory_high_watermark");
@@ -203,6 +221,12 @@ class Finish {
     }
     check_cluster_nodes();
     cluster.tls = finish_tls(std::move(draft_.cluster_tls), kLinks);
+    if (!draft_.asks_for_link_tls.empty() && cluster.tls.certificate_file.empty()) {
+      return loaded_.errors.push_back(
+          {draft_.asks_for_link_tls,
+           "-proto_dist asks for TLS between the nodes, which needs a certificate in "
+           "-ssl_dist_optfile or cluster.ssl_options.certfile"});
+    }
     if (cluster.tls == TlsConfig()) return;
     cluster.tls.verify = TlsConfig::Verify::kPeer;
     cluster.tls.fail_if_no_peer_certificate = true;

@@ -103,6 +103,9 @@ struct ConfigDraft {
   std::string node_finder;  // classic_config when not set
   std::uint32_t first_ordinal = 0;
   TlsDraft cluster_tls;
+  std::string asks_for_link_tls;  // See ConfFile.
+  bool imports_by_https = false;
+  TlsDraft definitions_tls{.config = {.verify = TlsConfig::Verify::kPeer}};
   std::map<std::string, amqp::Table> advanced_shovels;
   Numbered<std::string> client_tls_versions;
 };

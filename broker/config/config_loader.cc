@@ -6,12 +6,15 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "broker/config/advanced/encrypted_value.h"
+#include "broker/config/advanced/term_values.h"
 #include "broker/config/conf_reader.h"
 #include "broker/config/conf_value.h"
 #include "broker/config/config_finish.h"
 #include "broker/config/config_key.h"
 #include "broker/config/enabled_plugins.h"
 #include "broker/config/login_settings.h"
+#include "broker/config/rabbitmq_environment.h"
 #include "broker/config/rabbitmq_variables.h"
 
 namespace coney {
@@ -30,13 +33,16 @@ class ConfigLoader {
 
   // Of files, the settings of all before any is looked at: they may refer to each other.
   void add_files(ConfFile files) {
-    draft_.config.files = std::move(files.paths);
     draft_.advanced_shovels = std::move(files.shovels);
     draft_.advanced_queries = std::move(files.ldap_queries);
-    append(result_.warnings, std::move(files.warnings));
-    append(result_.errors, std::move(files.errors));
-    for (const Setting& setting : files.settings) {
-      ExpandedValue expanded = expand_value(setting, files.settings, environment_);
+    draft_.asks_for_link_tls = std::move(files.asks_for_link_tls);
+    backend_faults_ = std::move(files.backend_faults);
+    decoder_ = std::move(files.decoder);
+    add_report(files);
+    std::vector<ExpandedValue> values = expand_values(files.settings, environment_);
+    for (std::size_t n = 0; n != values.size() && result_.errors.size() < kMostErrors; ++n) {
+      const Setting& setting = files.settings[n];
+      ExpandedValue& expanded = values[n];
       if (!expanded.error.empty()) {
         fail(setting.where, fmt::format("{}: {}", setting.key, expanded.error));
         continue;
@@ -45,15 +51,30 @@ class ConfigLoader {
     }
   }
 
-  void add_rabbitmq_variables() {
+  void add_report(ConfFile& report) {
+    std::ranges::move(report.paths, std::back_inserter(draft_.config.files));
+    append(result_.warnings, std::move(report.warnings));
+    append(result_.errors, std::move(report.errors));
+  }
+
+  // `process` has the variables without those of rabbitmq-env.conf.
+  void add_rabbitmq_variables(const Environment& process) {
     const bool has_listener = std::ranges::any_of(result_.settings, [](const auto& setting) {
       return std::string_view(setting.key).starts_with("listeners.tcp");
     });
     keep_earlier_volume();
     ConfFile variables = rabbitmq_variables(environment_, has_listener);
-    append(result_.warnings, std::move(variables.warnings));
-    append(result_.errors, std::move(variables.errors));
-    for (const Setting& setting : variables.settings) add_setting(setting);
+    add_report(variables);
+    for (const Setting& setting : variables.settings) {
+      const std::string kept = process.contains(setting.where) ? "" : established(setting.key);
+      if (kept.empty() || kept == setting.value) {
+        add_setting(setting);
+      } else {
+        warn(setting.where,
+             fmt::format("the value in rabbitmq-env.conf is ignored, because {} is already {}",
+                         setting.key, kept));
+      }
+    }
   }
 
   void add_environment() {
@@ -76,11 +97,16 @@ class ConfigLoader {
 
   LoadedConfig finish() {
     finish_config(std::move(draft_), environment_, result_);
-    for (auto& [key, fault] : login_faults_) {
-      const bool matters = is_in_effect(result_.config.logins, key);
-      (matters ? result_.errors : result_.warnings).push_back(std::move(fault));
+    for (auto& [key, fault] : backend_faults_) {
+      (matters(result_.config, key) ? result_.errors : result_.warnings)
+          .push_back(std::move(fault));
     }
     read_enabled_plugins(environment_, result_);
+    result_.environment = environment_;
+    if (result_.errors.size() >= kMostErrors) {
+      result_.errors.resize(kMostErrors);
+      fail("", "there are too many errors to list them all");
+    }
     return std::move(result_);
   }
 
@@ -91,13 +117,29 @@ class ConfigLoader {
   void fail(std::string where, std::string message) {
     result_.errors.push_back({std::move(where), std::move(message)});
   }
-  // Whether the fault of a login key matters is known only when all keys have been read.
+  static bool matters(const Config& config, std::string_view key) {
+    if (key.starts_with("definitions.tls.")) return !config.definitions_url.empty();
+    return is_essential(config.logins, key);
+  }
+  // Whether the fault of a backend's key matters is known only when all keys have been read.
   void refuse(const KeyMatch& match, std::string where, std::string message) {
-    if (is_in_effect(LoginConfig{}, match.key)) return fail(std::move(where), std::move(message));
-    login_faults_.push_back({match.key, {std::move(where), std::move(message)}});
+    if (matters(Config{}, match.key)) return fail(std::move(where), std::move(message));
+    backend_faults_.push_back({match.key, {std::move(where), std::move(message)}});
   }
   void warn(std::string where, std::string message) {
     result_.warnings.push_back({std::move(where), std::move(message)});
+  }
+
+  // Release 0.3.0 did not read rabbitmq-env.conf, so that file must not take a node away from its
+  // data or its name. Returns the value that has to stay, or an empty text.
+  std::string established(const std::string& key) const {
+    if (key != "data_dir" && key != "nodename") return {};
+    for (auto each = result_.settings.rbegin(); each != result_.settings.rend(); ++each) {
+      if (each->key == key && each->where != "RABBITMQ_MNESIA_BASE") return each->value;
+    }
+    const std::string& chosen = draft_.config.data_dir;
+    const std::string directory = chosen.empty() ? default_data_dir(environment_) : chosen;
+    return key == "data_dir" && is_present(directory + "/format") ? directory : "";
   }
 
   // The image of 0.2.0 kept its data at the top of the volume, whatever the files said.
@@ -136,16 +178,22 @@ class ConfigLoader {
     apply(matches[0], variable, value);
   }
 
-  void apply(const KeyMatch& match, const std::string& where, const std::string& value) {
+  void apply(const KeyMatch& match, const std::string& where, std::string value) {
     if (!match.row) {
       return warn(where, fmt::format("{}: this RabbitMQ key has no effect in Coney", match.key));
     }
     const ConfigKey& row = *match.row;
-    if (row.secret && value.starts_with("encrypted:")) {
-      return refuse(match, where,
-                    fmt::format("{}: encrypted values are not supported: Coney has no "
-                                "passphrase to decrypt them; use the plain value or $(<FILE)",
-                                match.key));
+    constexpr std::string_view kEncrypted = "encrypted:";
+    if (row.secret && value.starts_with(kEncrypted)) {
+      const auto plain = advanced::decrypt_value(value.substr(kEncrypted.size()), decoder_);
+      if (!plain) return refuse(match, where, match.key + ": " + plain.error().reason);
+      value = advanced::plain_value(*plain).value_or("");
+    }
+    // OpenSSL would wait for ever.
+    if (std::error_code error;
+        (match.key.ends_with("certfile") || match.key.ends_with("keyfile")) &&
+        fs::is_fifo(value, error)) {
+      return refuse(match, where, fmt::format("{}: {} is a pipe, not a file", match.key, value));
     }
     if (const std::optional<Value> parsed = parse_value(row.value, value)) {
       result_.settings.push_back({&row, match.key, row.secret ? "" : value, where});
@@ -166,38 +214,12 @@ class ConfigLoader {
   const Environment& environment_;
   ConfigDraft draft_;
   LoadedConfig result_;
-  std::vector<std::pair<std::string, Diagnostic>> login_faults_;  // by key
+  std::vector<std::pair<std::string, Diagnostic>> backend_faults_;  // by key
+  erlang::Term decoder_;
 };
 
-std::string first_that_exists(std::initializer_list<std::string> files) {
-  std::error_code error;
-  for (const std::string& file : files) {
-    if (fs::exists(file, error)) return file;
-  }
-  return {};
-}
-
-// RabbitMQ's variable may leave out the ending.
-std::string config_file(const ConfigSources& sources, const RabbitMqFiles& files) {
-  if (!sources.file.empty()) return sources.file;
-  const auto named = sources.environment.find("CONEY_CONFIG");
-  if (named != sources.environment.end() && !named->second.empty()) return named->second;
-  if (files.main.empty()) return first_that_exists({std::string(kDefaultConfigFile)});
-  const std::string file = first_that_exists({files.main, files.main + ".conf"});
-  return file.empty() ? files.main : file;
-}
-
-ConfFile read_files(const ConfigSources& sources) {
-  const RabbitMqFiles files = rabbitmq_files(sources.environment);
-  ConfReader reader;
-  if (const std::string file = config_file(sources, files); !file.empty()) reader.read(file);
-  if (!files.more.empty()) reader.read_all(files.more);
-  if (!files.terms.empty()) reader.use_terms(files.terms);
-  return reader.take();
-}
-
 LoadedConfig finish_loading(ConfigLoader& loader, const ConfigSources& sources) {
-  loader.add_rabbitmq_variables();
+  loader.add_rabbitmq_variables(sources.environment);
   loader.add_environment();
   for (const std::string& text : sources.overrides) loader.add_override(text);
   return loader.finish();
@@ -206,14 +228,19 @@ LoadedConfig finish_loading(ConfigLoader& loader, const ConfigSources& sources) 
 }  // namespace
 
 LoadedConfig load_config(const ConfigSources& sources) {
-  ConfigLoader loader(sources.environment);
-  loader.add_files(read_files(sources));
+  ConfFile env_file;
+  const Environment environment = rabbitmq_environment(sources.file, sources.environment, env_file);
+  ConfReader reader(environment);
+  reader.read(ConfigPlaces(sources.file, environment));
+  ConfigLoader loader(environment);
+  loader.add_files(reader.take());
+  loader.add_report(env_file);
   return finish_loading(loader, sources);
 }
 
 LoadedConfig load_config_text(std::string_view text, const ConfigSources& sources) {
   ConfigLoader loader(sources.environment);
-  ConfReader reader;
+  ConfReader reader(sources.environment);
   reader.add_text(text, sources.file);
   loader.add_files(reader.take());
   return finish_loading(loader, sources);

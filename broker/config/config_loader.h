@@ -13,9 +13,6 @@
 
 namespace coney {
 
-// The file that is read when none is named and it exists.
-inline constexpr std::string_view kDefaultConfigFile = "/etc/coney/coney.conf";
-
 struct ConfigSources {
   std::string file;         // a file, or a directory whose *.conf are read in name order
   Environment environment;  // CONEY_<KEY> in upper case with dots as underscores, and $(NAME)
@@ -37,12 +34,13 @@ struct LoadedConfig {
   std::vector<AppliedSetting> settings;  // of two of one key the later counts
   std::vector<Diagnostic> warnings;
   std::vector<Diagnostic> errors;
+  Environment environment;  // With the variables of rabbitmq-env.conf.
 
   bool ok() const { return errors.empty(); }
 };
 
 // Reads `sources.file`, or CONEY_CONFIG when that is empty, or RABBITMQ_CONFIG_FILE, or
-// kDefaultConfigFile when that exists, with what lies beside it (conf_reader.h).
+// /etc/coney/coney.conf when that exists, with what lies beside it (conf_reader.h).
 LoadedConfig load_config(const ConfigSources& sources);
 
 // The same with the file's text given; `sources.file` is its name in messages.

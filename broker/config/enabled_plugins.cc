@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "broker/config/conf_reader.h"
+#include "broker/config/text_file.h"
 
 namespace coney {
 namespace {

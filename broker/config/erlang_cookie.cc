@@ -1,8 +1,9 @@
 #include "broker/config/erlang_cookie.h"
 
 #include <algorithm>
-#include <fstream>
 #include <sstream>
+
+#include "broker/config/text_file.h"
 
 namespace coney {
 namespace {
@@ -11,9 +12,8 @@ constexpr std::string_view kErlangArguments[] = {"SERVER_ADDITIONAL_ERL_ARGS", "
                                                  "SERVER_START_ARGS"};
 
 std::string cookie_in_directory(const std::string& directory) {
-  std::ifstream file(directory + "/.erlang.cookie");
-  std::string cookie;
-  std::getline(file, cookie);
+  std::string cookie = read_text_file(directory + "/.erlang.cookie").text;
+  cookie = cookie.substr(0, cookie.find('\n'));
   while (cookie.ends_with('\r') || cookie.ends_with(' ')) cookie.pop_back();
   return cookie;
 }
@@ -35,8 +35,7 @@ std::string cookie_in_arguments(const std::string& arguments) {
 std::string find_erlang_cookie(const std::string& data_dir, const Environment& environment,
                                bool expects_cluster) {
   const auto variable = [&environment](const std::string& name) {
-    const auto found = environment.find(name);
-    return found == environment.end() ? std::string() : found->second;
+    return variable_in(environment, name);
   };
   std::string cookie = cookie_in_directory(data_dir);
   for (const std::string_view name : kErlangArguments) {
@@ -48,10 +47,6 @@ std::string find_erlang_cookie(const std::string& data_dir, const Environment& e
     if (cookie.empty() && !directory.empty()) cookie = cookie_in_directory(directory);
   }
   return cookie;
-}
-
-bool holds_erlang_arguments(std::string_view variable) {
-  return std::ranges::find(kErlangArguments, variable) != std::end(kErlangArguments);
 }
 
 }  // namespace coney

@@ -14,7 +14,4 @@ namespace coney {
 std::string find_erlang_cookie(const std::string& data_dir, const Environment& environment,
                                bool expects_cluster);
 
-// Whether the variable, without its prefix RABBITMQ_, may contain `-setcookie`.
-bool holds_erlang_arguments(std::string_view variable);
-
 }  // namespace coney

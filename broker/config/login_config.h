@@ -28,6 +28,9 @@ inline std::string_view to_string(BackendKind kind) {
 struct ChainEntry {
   BackendKind authn = BackendKind::kInternal;
   BackendKind authz = BackendKind::kInternal;
+  std::vector<BackendKind> further_authz{};  // These have to allow an operation, too.
+
+  bool names(BackendKind kind) const;
 
   bool operator==(const ChainEntry&) const = default;
 };
@@ -101,6 +104,7 @@ struct OauthProviderConfig {
   std::string default_key = "default";
   std::vector<std::string> algorithms;  // Empty: every algorithm that fits the key.
   bool verifies_issuer = false;
+  bool allows_http = false;
   BackendTls tls;
 
   bool operator==(const OauthProviderConfig&) const = default;
@@ -112,6 +116,7 @@ struct ResourceServerConfig {
   std::string provider;                     // Empty: the keys directly below `auth_oauth2`.
   std::optional<std::string> scope_prefix;  // Unset: the id and a dot.
   std::string additional_scopes_key;
+  std::string type;  // Of the authorization_details that count. If it is empty, none counts.
   std::map<std::string, std::string> scope_aliases;
   std::vector<std::string> username_claims = {"sub", "client_id"};
   bool verifies_audience = true;

@@ -32,9 +32,10 @@ class Branch {
   std::string text() const { return value() ? value()->text : ""; }
   std::set<std::string, ByPosition> names() const {
     std::set<std::string, ByPosition> found;
-    for (const auto& [key, value] : all_) {
-      if (key.size() > prefix_.size() && std::equal(prefix_.begin(), prefix_.end(), key.begin()))
-        found.insert(key[prefix_.size()]);
+    for (auto each = all_.upper_bound(prefix_); each != all_.end(); ++each) {
+      const std::vector<std::string>& key = each->first;
+      if (std::ranges::mismatch(prefix_, key).in1 != prefix_.end()) break;
+      found.insert(key[prefix_.size()]);
     }
     return found;
   }
@@ -87,6 +88,11 @@ ChainEntry entry_of(const Branch& setting) {
   entry.authz = entry.authn;
   read_backend(setting, entry.authz);
   read_backend(setting["authz"], entry.authz);
+  bool has_authz = setting["authz"].value() != nullptr;
+  for (const std::string& name : setting["authz"].names()) {
+    read_backend(setting["authz"].child(name),
+                 std::exchange(has_authz, true) ? entry.further_authz.emplace_back() : entry.authz);
+  }
   return entry;
 }
 
@@ -103,6 +109,7 @@ BackendTls tls_of(const Branch& settings) {
   settings["password"].read(tls.files.key_password);
   settings["depth"].read(tls.files.depth);
   settings["versions"].read(tls.files.versions);
+  settings["ciphers"].read(tls.files.ciphers);
   for (const char* key : {"peer_verification", "verify"}) {
     if (const Value* verify = settings[key].value())
       tls.files.verify = static_cast<TlsConfig::Verify>(verify->choice);
@@ -176,6 +183,7 @@ OauthProviderConfig provider_of(const Branch& settings) {
   OauthProviderConfig provider{.tls = tls_of(settings["https"])};
   settings["issuer"].read(provider.issuer);
   settings["verify_iss"].read(provider.verifies_issuer);
+  settings["allow_http"].read(provider.allows_http);
   settings["jwks_url"].read(provider.jwks_uri);
   settings["jwks_uri"].read(provider.jwks_uri);
   settings["authorization_endpoint"].read(provider.authorization_endpoint);
@@ -194,6 +202,7 @@ void read_claims(const Branch& settings, ResourceServerConfig& server) {
   settings["scope_prefix"].read_text(server.scope_prefix);
   settings["additional_scopes_key"].read(server.additional_scopes_key);
   settings["preferred_username_claims"].read(server.username_claims);
+  settings["resource_server_type"].read(server.type);
   settings["verify_aud"].read(server.verifies_audience);
   settings["require_exp"].read(server.requires_expiry);
   const Branch aliases = settings["scope_aliases"];
@@ -234,21 +243,33 @@ void read_client(const Branch& settings, DashboardLoginConfig& login) {
 }
 
 std::vector<DashboardLoginConfig> dashboard_logins_of(const Branch& settings,
-                                                      const OauthConfig& oauth) {
+                                                      const OauthConfig& oauth,
+                                                      const ReportFault& warn) {
   std::vector<DashboardLoginConfig> logins;
   const Branch servers = settings["oauth_resource_servers"];
   for (const ResourceServerConfig& server : oauth.resource_servers) {
     DashboardLoginConfig login{.resource_server = server.id};
     bool is_disabled = server.id.empty();
+    std::string logon_type = settings["oauth_initiated_logon_type"].text();
     read_client(settings, login);
     for (const std::string& name : servers.names()) {
       const Branch own = servers.child(name);
       if ((own["id"].value() ? own["id"].text() : name) != server.id) continue;
       read_client(own, login);
+      own["oauth_initiated_logon_type"].read(logon_type);
       own["label"].read(login.label);
       own["disabled"].read(is_disabled);
     }
-    if (!is_disabled && !login.client_id.empty()) logins.push_back(std::move(login));
+    if (is_disabled) continue;
+    if (logon_type != "idp_initiated" && !login.client_id.empty()) {
+      logins.push_back(std::move(login));
+      continue;
+    }
+    warn("management.oauth_",
+         fmt::format("the dashboard offers no OAuth login for '{}': {}", server.id,
+                     logon_type == "idp_initiated"
+                         ? "Coney does not support oauth_initiated_logon_type = idp_initiated"
+                         : "management.oauth_client_id is not set"));
   }
   return logins;
 }
@@ -278,36 +299,33 @@ void check_oauth(const OauthConfig& oauth, const ReportFault& fail) {
   }
 }
 
-void check_dashboard(const LoginConfig& config, const ReportFault& fail) {
-  const std::string key = "management.oauth_enabled";
-  if (!config.uses(BackendKind::kOauth2)) return fail(key, key + " needs the backend oauth2");
-  if (config.dashboard_logins.empty()) fail(key, key + " needs management.oauth_client_id");
-}
-
 }  // namespace
+
+bool ChainEntry::names(BackendKind kind) const {
+  return authn == kind || authz == kind || std::ranges::count(further_authz, kind) != 0;
+}
 
 bool LoginConfig::uses(BackendKind kind) const {
   const auto is_named = [this](BackendKind wanted) {
-    const auto names = [wanted](ChainEntry each) {
-      return each.authn == wanted || each.authz == wanted;
-    };
+    const auto names = [wanted](const ChainEntry& each) { return each.names(wanted); };
     return std::ranges::any_of(chain, names) || std::ranges::any_of(api_chain, names);
   };
-  const bool is_cached = cache.cached.authn == kind || cache.cached.authz == kind;
-  return is_named(kind) || (is_cached && is_named(BackendKind::kCache));
+  return is_named(kind) || (cache.cached.names(kind) && is_named(BackendKind::kCache));
 }
 
-bool is_in_effect(const LoginConfig& config, std::string_view key) {
+bool is_essential(const LoginConfig& config, std::string_view key) {
   if (key.starts_with("auth_http.")) return config.uses(BackendKind::kHttp);
+  if (key.starts_with("auth_ldap.ssl_options.") && !config.ldap.uses_ssl &&
+      !config.ldap.uses_starttls)
+    return false;
   if (key.starts_with("auth_ldap.")) return config.uses(BackendKind::kLdap);
   if (key.starts_with("auth_oauth2.")) return config.uses(BackendKind::kOauth2);
   if (key.starts_with("auth_cache.")) return config.uses(BackendKind::kCache);
-  const bool is_of_dashboard =
-      key.starts_with("management.oauth_") && key != "management.oauth_enabled";
-  return !is_of_dashboard || !config.dashboard_logins.empty();
+  return !key.starts_with("management.oauth_") || key == "management.oauth_enabled";
 }
 
-LoginConfig read_login_settings(const ConfigDraft& draft, const ReportFault& fail) {
+LoginConfig read_login_settings(const ConfigDraft& draft, const ReportFault& fail,
+                                const ReportFault& warn) {
   const Branch all(draft.login_settings);
   LoginConfig config{.http = http_of(all["auth_http"]),
                      .cache = {.cached = entry_of(all["auth_cache.cached_backend"])},
@@ -321,10 +339,7 @@ LoginConfig read_login_settings(const ConfigDraft& draft, const ReportFault& fai
   all["management.oauth_disable_basic_auth"].read(config.hides_password_form);
   all["management.disable_basic_auth"].read(config.api_refuses_passwords);
 
-  const ChainEntry cached = config.cache.cached;
-  const bool caches_itself =
-      cached.authn == BackendKind::kCache || cached.authz == BackendKind::kCache;
-  if (caches_itself && is_in_effect(config, "auth_cache."))
+  if (config.cache.cached.names(BackendKind::kCache) && is_essential(config, "auth_cache."))
     fail("auth_cache.cached_backend", "auth_cache.cached_backend cannot be the cache itself");
   if (config.uses(BackendKind::kLdap)) {
     read_queries(all["auth_ldap.queries"], config.ldap, fail);
@@ -332,9 +347,13 @@ LoginConfig read_login_settings(const ConfigDraft& draft, const ReportFault& fai
     check_ldap(config.ldap, fail);
   }
   if (config.uses(BackendKind::kOauth2)) check_oauth(config.oauth, fail);
-  if (const Value* enabled = all["management.oauth_enabled"].value(); enabled && enabled->boolean) {
-    config.dashboard_logins = dashboard_logins_of(all["management"], config.oauth);
-    check_dashboard(config, fail);
+  const Branch enabled = all["management.oauth_enabled"];
+  if (!enabled.value() || !enabled.value()->boolean) return config;
+  if (config.uses(BackendKind::kOauth2)) {
+    config.dashboard_logins = dashboard_logins_of(all["management"], config.oauth, warn);
+  } else {
+    warn(enabled.key(),
+         "the dashboard offers no OAuth login: " + enabled.key() + " needs the backend oauth2");
   }
   return config;
 }

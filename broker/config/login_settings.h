@@ -12,9 +12,11 @@ namespace coney {
 using ReportFault = std::function<void(const std::string& key, std::string message)>;
 
 // Only the settings of backends that are in use can be at fault.
-LoginConfig read_login_settings(const ConfigDraft& draft, const ReportFault& fail);
+LoginConfig read_login_settings(const ConfigDraft& draft, const ReportFault& fail,
+                                const ReportFault& warn);
 
-// Is false for the keys of a backend, or of the dashboard's OAuth login, that is not in use.
-bool is_in_effect(const LoginConfig& config, std::string_view key);
+// Whether a fault in this key stops the start. It does not for a backend that is not in use, nor
+// for the dashboard's OAuth login, which lets nobody in whom the backend refuses.
+bool is_essential(const LoginConfig& config, std::string_view key);
 
 }  // namespace coney

@@ -7,7 +7,8 @@
 #include <array>
 #include <iterator>
 
-#include "broker/config/erlang_cookie.h"
+#include "broker/config/advanced/erlang_arguments.h"
+#include "broker/config/text_file.h"
 #include "broker/log/log_config.h"
 
 namespace coney {
@@ -60,19 +61,19 @@ class Variables {
  private:
   void take(std::string_view name, const std::string& value) {
     constexpr std::array kElsewhere = {
-        "CONFIG_FILE",     "CONFIG_FILES",         "ADVANCED_CONFIG_FILE",
-        "NODE_PORT",       "NODE_IP_ADDRESS",      "USE_LONGNAME",
-        "ENABLED_PLUGINS", "ENABLED_PLUGINS_FILE", "ERLANG_COOKIE"};
+        "CONFIG_FILE",     "CONFIG_FILES", "ADVANCED_CONFIG_FILE", "NODE_PORT",
+        "NODE_IP_ADDRESS", "USE_LONGNAME", "ENABLED_PLUGINS",      "ENABLED_PLUGINS_FILE",
+        "ERLANG_COOKIE",   "CONF_ENV_FILE"};
     if (is_of_a_service(name) || std::ranges::count(kElsewhere, name)) return;
     const auto setting = std::ranges::find(kSettings, name, &Variable::name);
     if (setting != kSettings.end()) return set(setting->key, value);
     if (name == "NODENAME") return set("nodename", node_name(value));
     if (name == "LOGS") return set_log(value);
     if (name == "LOG") return set_levels(value);
-    if (holds_erlang_arguments(name) && value.find("-setcookie") != value.npos) {
-      const bool has_more = std::ranges::count(value, ' ') > 1;
-      if (has_more) warn("only -setcookie in this variable has an effect in Coney");
-    } else if (turns_on_tls(name)) {
+    if (name == "DEFAULT_USER_FILE") return set_from_file("default_user", "DEFAULT_USER", value);
+    if (name == "DEFAULT_PASS_FILE") return set_from_file("default_pass", "DEFAULT_PASS", value);
+    if (advanced::holds_erlang_arguments(variable_)) return;
+    if (turns_on_tls(name)) {
       result_.errors.push_back(
           {variable_,
            "this variable is not supported; set the corresponding key in the configuration file"});
@@ -81,14 +82,23 @@ class Variables {
     }
   }
 
+  // A fault stops the start, because the broker would otherwise create guest.
+  void set_from_file(std::string_view key, std::string_view plain, const std::string& path) {
+    if (!value_of(plain).empty())
+      return warn(fmt::format("{}{} takes precedence", kRabbitMq, plain));
+    FileText read = read_value_file(path);
+    if (!read.text.empty()) return set(key, std::move(read.text));
+    result_.errors.push_back(
+        {variable_, path + ": " + (read.error.empty() ? "the file is empty" : read.error)});
+  }
+
   void set(std::string_view key, std::string value) {
     result_.settings.push_back({variable_, std::string(key), std::move(value)});
   }
   void warn(std::string message) { result_.warnings.push_back({variable_, std::move(message)}); }
 
   std::string value_of(std::string_view name) const {
-    const auto found = environment_.find(std::string(kRabbitMq).append(name));
-    return found == environment_.end() ? "" : found->second;
+    return variable_in(environment_, std::string(kRabbitMq).append(name));
   }
 
   std::string node_name(const std::string& value) const {
@@ -120,14 +130,17 @@ class Variables {
         set(fmt::format("log.{}.level", category), std::string(one.substr(equals + 1)));
       } else if (std::ranges::count(log::kLevelNames, one)) {
         set("log.default.level", std::string(one));
+      } else {
+        warn(fmt::format("'{}' has no effect in Coney", one));
       }
     }
   }
 
   void add_listener() {
     const std::string port = value_of("NODE_PORT"), address = value_of("NODE_IP_ADDRESS");
-    if (has_listener_ || (port.empty() && address.empty())) return;
+    if (port.empty() && address.empty()) return;
     variable_ = std::string(kRabbitMq) + (port.empty() ? "NODE_IP_ADDRESS" : "NODE_PORT");
+    if (has_listener_) return warn("the configured listeners.tcp take precedence");
     const std::string number = port.empty() ? "5672" : port;
     set("listeners.tcp.default", address.empty() ? number : address + ":" + number);
   }
@@ -142,14 +155,6 @@ class Variables {
 
 bool is_of_a_service(std::string_view name) {
   return name.starts_with("SERVICE_") || name == "PORT" || name.starts_with("PORT_");
-}
-
-RabbitMqFiles rabbitmq_files(const Environment& environment) {
-  const auto value = [&](std::string_view name) {
-    const auto found = environment.find(std::string(kRabbitMq).append(name));
-    return found == environment.end() ? std::string() : found->second;
-  };
-  return {value("CONFIG_FILE"), value("CONFIG_FILES"), value("ADVANCED_CONFIG_FILE")};
 }
 
 ConfFile rabbitmq_variables(const Environment& environment, bool has_listener) {

@@ -1,6 +1,6 @@
 #pragma once
 // RABBITMQ_* environment variables, which containers and init scripts set, as the settings that
-// they stand for. Pure; any thread.
+// they stand for. Reads the files of RABBITMQ_DEFAULT_USER_FILE and RABBITMQ_DEFAULT_PASS_FILE.
 
 #include <string>
 #include <string_view>
@@ -10,18 +10,11 @@
 
 namespace coney {
 
-// Those that name files of settings: RABBITMQ_CONFIG_FILE, _CONFIG_FILES and _ADVANCED_CONFIG_FILE
-// are empty when they are not set.
-struct RabbitMqFiles {
-  std::string main, more, terms;
-};
-RabbitMqFiles rabbitmq_files(const Environment& environment);
-
 // Without its prefix: what Kubernetes and Docker tell every container about a service that has the
 // broker's name. No setting.
 bool is_of_a_service(std::string_view name);
 
-// All others. The port and address are for a node whose files name no listener: `has_listener`.
+// The port and address are for a node whose files name no listener: `has_listener`.
 // Variables that mean nothing to Coney give a warning, those that would turn on TLS an error.
 ConfFile rabbitmq_variables(const Environment& environment, bool has_listener);
 

@@ -1,12 +1,10 @@
 #include "broker/definitions/definition_sources.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <stdexcept>
+
+#include "broker/config/text_file.h"
 
 namespace coney {
 
@@ -34,13 +32,9 @@ SourceResult<std::vector<std::string>> definition_files(const std::string& path)
 }
 
 SourceResult<std::string> read_file(const std::string& path) {
-  std::error_code error;
-  if (fs::is_directory(path, error)) return SourceFault{path + ": " + std::strerror(EISDIR)};
-  errno = 0;
-  std::ifstream file(path, std::ios::binary);
-  std::string text(std::istreambuf_iterator<char>(file), {});
-  if (file.is_open() && !file.bad()) return {boost::system::in_place_value, std::move(text)};
-  return SourceFault{path + ": " + std::strerror(errno)};
+  FileText read = read_text_file(path, kLongestDefinitions);
+  if (read.error.empty()) return {boost::system::in_place_value, std::move(read.text)};
+  return SourceFault{path + ": " + read.error};
 }
 
 }  // namespace coney

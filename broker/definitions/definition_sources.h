@@ -8,6 +8,8 @@
 
 namespace coney {
 
+inline constexpr std::size_t kLongestDefinitions = std::size_t{1} << 30;  // In bytes.
+
 struct SourceFault {
   std::string message;  // "/etc/coney/definitions.json: Permission denied"
 };

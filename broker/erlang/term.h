@@ -3,6 +3,7 @@
 // literals, lists, tuples, maps, binaries, variables and matches, calls of functions, sums. Pure.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -51,5 +52,9 @@ struct SyntaxFault {
 
 // Expressions with commas in between; the dot at the end may be missing.
 std::variant<std::vector<Term>, SyntaxFault> parse_expressions(std::string_view text);
+
+// Reads the result of Erlang's term_to_binary(), if it consists of atoms, integers of 32 bits,
+// strings, binaries, lists, tuples and maps.
+std::optional<Term> decode_external(std::string_view bytes);
 
 }  // namespace coney::erlang

@@ -13,6 +13,7 @@ namespace coney::erlang {
 namespace {
 
 constexpr int kMaxDepth = 64;
+constexpr int kMaxTerms = 100'000;
 
 bool is_digit(char c) {
   return c >= '0' && c <= '9';
@@ -110,6 +111,7 @@ class Parser {
 
   std::optional<Term> operand() {
     skip_spaces();
+    if (++terms_ > kMaxTerms) return fault("the text has too many terms");
     const std::size_t start = at_;
     auto term = unplaced_operand();
     if (term) term->position = start;
@@ -239,7 +241,10 @@ class Parser {
     bool real = false;
     if (end + 1 < text_.size() && text_[end] == '.' && is_digit(text_[end + 1])) {
       real = true;
-      for (++end; end < text_.size() && is_digit(text_[end]);) ++end;
+      double ignored = 0;  // The number may have an exponent.
+      const char* const last = text_.data() + text_.size();
+      end = static_cast<std::size_t>(std::from_chars(text_.data() + end, last, ignored).ptr -
+                                     text_.data());
     }
     Term term{.kind = real ? Term::Kind::kFloat : Term::Kind::kInteger};
     std::string digits(text_.substr(at_, end - at_));
@@ -255,7 +260,7 @@ class Parser {
 
   const std::string_view text_;
   std::size_t at_ = 0;
-  int depth_ = 0;
+  int depth_ = 0, terms_ = 0;
   SyntaxFault fault_;
 };
 

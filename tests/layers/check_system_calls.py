@@ -25,6 +25,9 @@ HARMLESS = {
     "Only main(), configuration files and the text log use them, and the simulator has none of these.": """
         __environ __fprintf_chk daemon environ fprintf getenv glob globfree isatty localtime_r mktime
         stderr strptime""",
+    "They run rabbitmq-env.conf, which no simulated node has.": """
+        killpg pipe2 posix_spawn posix_spawn_file_actions_adddup2 posix_spawn_file_actions_destroy
+        posix_spawn_file_actions_init posix_spawnattr_destroy posix_spawnattr_init posix_spawnattr_setflags waitpid""",
     "Asio is compiled as a whole, and the broker does not use these parts.": """
         cfgetospeed cfmakeraw cfsetspeed epoll_create if_indextoname if_nametoindex pause pipe readv recvfrom
         select sendto socketpair tcgetattr tcsetattr writev""",

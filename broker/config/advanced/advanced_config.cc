@@ -2,137 +2,42 @@
 
 #include <set>
 
+#include "broker/config/advanced/cipher_suite.h"
+#include "broker/config/advanced/encrypted_value.h"
 #include "broker/config/advanced/login_terms.h"
 #include "broker/config/advanced/static_shovel.h"
+#include "broker/config/advanced/term_keys.h"
 #include "broker/config/advanced/term_values.h"
 #include "broker/config/config_key.h"
-#include "broker/config/text_encoding.h"
 
 namespace coney::advanced {
 namespace {
 
-using Renaming = std::pair<std::string_view, std::string_view>;
-
-// The prefix of the keys that correspond to an application's terms.
-constexpr Renaming kApplications[] = {{"rabbit", ""},
-                                      {"kernel", ""},
-                                      {"ssl", "ssl."},
-                                      {"amqp_client", "amqp_client."},
-                                      {"rabbitmq_auth_backend_cache", "auth_cache."},
-                                      {"rabbitmq_auth_backend_http", "auth_http."},
-                                      {"rabbitmq_auth_backend_ldap", "auth_ldap."},
-                                      {"rabbitmq_auth_backend_oauth2", "auth_oauth2."},
-                                      {"rabbitmq_event_exchange", "event_exchange."},
-                                      {"rabbitmq_management", "management."},
-                                      {"rabbitmq_prometheus", "prometheus."},
-                                      {"rabbitmq_shovel", "shovel."},
-                                      {"rabbitmq_trust_store", "trust_store."},
-                                      {"rabbitmq_web_dispatch", "http_dispatch."}};
-
-// Terms whose key in rabbitmq.conf has another name.
-constexpr Renaming kRenamedTerms[] = {
-    {"tcp_listeners", "listeners.tcp"},
-    {"ssl_listeners", "listeners.ssl"},
-    {"cluster_nodes", "cluster_formation.classic_config.nodes"},
-    {"disk_free_limit.mem_relative", "disk_free_limit.relative"},
-    {"amqp_client.ssl_options.server_name_indication", "amqp_client.ssl_options.sni"},
-    {"auth_http.ssl_hostname_verification", "auth_http.ssl_options.hostname_verification"},
-    {"auth_http.ssl_options.server_name_indication", "auth_http.ssl_options.sni"},
-    {"auth_ldap.pool_size", "auth_ldap.connection_pool_size"},
-    {"auth_ldap.resource_access_query", "auth_ldap.queries.resource_access"},
-    {"auth_ldap.ssl_hostname_verification", "auth_ldap.ssl_options.hostname_verification"},
-    {"auth_ldap.ssl_options.server_name_indication", "auth_ldap.ssl_options.sni"},
-    {"auth_ldap.tag_queries", "auth_ldap.queries.tags"},
-    {"auth_ldap.topic_access_query", "auth_ldap.queries.topic_access"},
-    {"auth_ldap.vhost_access_query", "auth_ldap.queries.vhost_access"},
-    {"auth_oauth2.cacertfile", "auth_oauth2.https.cacertfile"},
-    {"auth_oauth2.crl_check", "auth_oauth2.https.crl_check"},
-    {"auth_oauth2.depth", "auth_oauth2.https.depth"},
-    {"auth_oauth2.extra_scopes_source", "auth_oauth2.additional_scopes_key"},
-    {"auth_oauth2.hostname_verification", "auth_oauth2.https.hostname_verification"},
-    {"auth_oauth2.key_config", "auth_oauth2"},
-    {"auth_oauth2.peer_verification", "auth_oauth2.https.peer_verification"},
-    {"auth_oauth2.verify", "auth_oauth2.https.verify"},
-    {"management.cors_allow_origins", "management.cors.allow_origins"},
-    {"management.cors_max_age", "management.cors.max_age"},
-    {"management.disable_management_stats", "management.disable_stats"},
-    {"management.tcp_config", "management.tcp"},
-    {"management.ssl_config", "management.ssl"},
-    {"management.ssl.ssl_opts", "management.ssl"},
-    {"prometheus.tcp_config", "prometheus.tcp"},
-    {"prometheus.ssl_config", "prometheus.ssl"},
-    {"prometheus.ssl.ssl_opts", "prometheus.ssl"}};
-
-// A key with one of these parts says who gets in or what is encrypted, unless it has one of the
-// harmless parts, too.
-constexpr std::string_view kGuardingParts[] = {
-    "ssl",          "tls",          "auth_backends",       "auth_mechanisms",   "authentication",
-    "listeners",    ".ip",          "loopback_users",      "trust_store",       "anonymous_login",
-    "default_user", "default_pass", "default_permissions", "validation_backend"};
-constexpr std::string_view kHarmlessParts[] = {
-    "honor_cipher_order",      "honor_ecc_order", "_renegotiat",
-    "reuse_sessions",          ".log_",           ".dh",
-    "hibernate_after",         "pem_cache",       "cowboy_opts",
-    "num_ssl_acceptors",       "ssl.session_",    "customize_hostname_check",
-    "ssl_allow_poodle_attack", "ssl_apps",        "ipv6_v6only"};
-
-// Without these terms of a login backend, Coney is at least as strict as with them.
-constexpr std::string_view kHarmlessLoginTerms[] = {
-    "cache_module", "cache_module_args", "fail_if_no_peer_cert",
-    "depth",        "anon_auth",         "resource_server_type"};
-
-bool is_harmless(std::string_view key) {
-  return std::ranges::any_of(kHarmlessParts,
-                             [key](auto part) { return key.find(part) != key.npos; });
-}
-
-// Returns the login backend that the key configures, or nothing.
-std::string_view backend_of(std::string_view key) {
-  for (const std::string_view backend : {"cache", "http", "ldap", "oauth"}) {
-    if (key.starts_with(fmt::format("auth_{}", backend))) return backend;
-  }
-  return {};
-}
-
-bool guards_access(std::string_view key) {
-  const auto is_in_key = [key](std::string_view part) { return key.find(part) != key.npos; };
-  // Erlang's own application `ssl` has no such setting, although many files give it.
-  if (key.starts_with("ssl.versions")) return false;
-  return std::ranges::any_of(kGuardingParts, is_in_key) && !is_harmless(key);
+void move_to_position(Term& term, std::size_t position) {
+  term.position = position;
+  for (Term& each : term.elements) move_to_position(each, position);
 }
 
 class Translator {
  public:
-  Translator(std::string_view text, const std::string& name, ConfFile& files)
-      : text_(text), name_(name), files_(files) {
-    for (std::size_t at = 0; (at = text.find('\n', at)) != text.npos; ++at)
-      line_ends_.push_back(at);
-  }
+  Translator(const TermSource& source, ConfFile& files) : source_(source), files_(files) {}
 
   void run() {
-    if (const auto fault = encoding_fault(text_)) return fail(fault->offset, fault->message);
-    if (has_only_comments()) return;
-    const auto parsed = erlang::parse_expressions(text_);
-    if (const auto* fault = std::get_if<erlang::SyntaxFault>(&parsed)) {
-      return fail(fault->position, "syntax error: " + fault->what);
+    for (const Term& application : source_.applications.elements) add_application(application);
+    if (const Setting* earlier = source_.yields ? find_conflict() : nullptr) {
+      return warn(source_.applications,
+                  fmt::format("{}: {} takes precedence", earlier->key, earlier->where));
     }
-    const auto& terms = std::get<std::vector<Term>>(parsed);
-    if (terms.size() != 1 || !is_list(terms[0])) {
-      return fail(terms.back().position, "expected one list of applications");
-    }
-    for (const Term& application : terms[0].elements) add_application(application);
-    report_login_terms();
     std::erase_if(files_.settings, [this](const Setting& each) { return is_replaced(each.key); });
     std::ranges::move(settings_, std::back_inserter(files_.settings));
   }
 
  private:
-  bool has_only_comments() const {
-    for (std::size_t at = 0; (at = text_.find_first_not_of(" \t\r\n", at)) != text_.npos;) {
-      if (text_[at] != '%') return false;
-      at = text_.find('\n', at);
-    }
-    return true;
+  const Setting* find_conflict() const {
+    const auto found = std::ranges::find_if(files_.settings, [this](const Setting& each) {
+      return is_replaced(each.key) || std::ranges::count(settings_, each.key, &Setting::key) != 0;
+    });
+    return found == files_.settings.end() ? nullptr : &*found;
   }
 
   bool is_replaced(const std::string& key) const {
@@ -142,39 +47,38 @@ class Translator {
     return replaced_.contains(key);
   }
 
-  std::string place(std::size_t position) const {
-    const auto line = std::ranges::lower_bound(line_ends_, position) - line_ends_.begin() + 1;
-    return fmt::format("{}:{}", name_, line);
-  }
   void fail(std::size_t position, std::string message) {
-    files_.errors.push_back({place(position), std::move(message)});
+    files_.errors.push_back({source_.place(position), std::move(message)});
   }
   void warn(const Term& term, std::string message) {
-    files_.warnings.push_back({place(term.position), std::move(message)});
+    files_.warnings.push_back({source_.place(term.position), std::move(message)});
   }
 
   void cannot_honour(const std::string& key, const Term& term) {
-    if (!backend_of(key).empty()) return login_terms_.push_back({key, &term});
-    report(key, term, guards_access(key));
+    const auto encrypted = undecrypted_.find(term.position);
+    const bool guards = guards_access(key);
+    const std::string why =
+        encrypted != undecrypted_.end() ? encrypted->second
+        : guards ? "Coney cannot honour this term, which concerns access or encryption"
+                 : "this term has no effect in Coney";
+    Diagnostic fault{source_.place(term.position), key + ": " + why};
+    if (guards && is_of_a_backend(key)) return void(files_.backend_faults.emplace_back(key, fault));
+    (guards ? files_.errors : files_.warnings).push_back(std::move(fault));
   }
 
-  void report(const std::string& key, const Term& term, bool is_error) {
-    if (!is_error) return warn(term, key + ": this term has no effect in Coney");
-    fail(term.position,
-         key + ": Coney cannot honour this term, which concerns access or encryption");
-  }
-
-  // The section of a backend that is not in use may be a leftover, and does not stop the start.
-  void report_login_terms() {
-    for (const auto& [key, term] : login_terms_) {
-      const auto names_backend = [backend = backend_of(key)](const Setting& each) {
-        return each.key.find("_backend") != each.key.npos &&
-               each.value.find(backend) != each.value.npos;
-      };
-      const bool is_used = std::ranges::any_of(settings_, names_backend) ||
-                           std::ranges::any_of(files_.settings, names_backend);
-      const bool is_known = std::ranges::count(kHarmlessLoginTerms, split_key(key).back()) != 0;
-      report(key, *term, is_used && !is_known && !is_harmless(key));
+  // A value that cannot be decrypted becomes a term that no key accepts.
+  void decrypt_within(Term& term) {
+    const std::size_t position = term.position;
+    if (is_property(term) && term.elements[0].text == "encrypted" && is_text(term.elements[1])) {
+      const auto plain = decrypt_value(term.elements[1].text, files_.decoder);
+      if (!plain) undecrypted_[position] = plain.error().reason;
+      term = plain ? *plain : Term{.kind = Term::Kind::kVariable};
+      return move_to_position(term, position);
+    }
+    for (Term& each : term.elements) {
+      decrypt_within(each);
+      if (undecrypted_.contains(each.position))
+        undecrypted_[position] = undecrypted_[each.position];
     }
   }
 
@@ -184,14 +88,15 @@ class Translator {
     }
     const std::string& name = application.elements[0].text;
     const std::vector<Term>& terms = application.elements[1].elements;
-    const auto* known = std::ranges::find(kApplications, name, &Renaming::first);
-    if (known == std::end(kApplications)) {
+    const auto prefix = prefix_of_application(name);
+    if (!prefix) {
       if (!terms.empty()) warn(application, name + ": this application has no effect in Coney");
       return;
     }
-    for (const Term& term : terms) {
+    for (Term term : terms) {
       if (is_property(term)) {
-        add(std::string(known->second) + escape_segment(term.elements[0].text), term.elements[1]);
+        decrypt_within(term.elements[1]);
+        add(std::string(*prefix) + escape_segment(term.elements[0].text), term.elements[1]);
       } else {
         fail(term.position, "expected {name, value}");
       }
@@ -201,8 +106,12 @@ class Translator {
   void add(std::string key, const Term& term) {
     constexpr std::size_t kLongestKey = 300;
     if (key.size() > kLongestKey) return fail(term.position, "the name of this term is too long");
-    const auto* renamed = std::ranges::find(kRenamedTerms, key, &Renaming::first);
-    if (renamed != std::end(kRenamedTerms)) key = renamed->second;
+    key = key_of_term(std::move(key));
+    if (key == "config_entry_decoder") return;  // add_terms() has read it.
+    // RabbitMQ would let nobody in, while the defaults would.
+    if ((key == "auth_backends" || key == "auth_mechanisms") && term == erlang::list({}))
+      return cannot_honour(key, term);
+    if (key.ends_with(".ciphers")) return add_ciphers(key, term);
     if (key == "listeners.tcp" || key == "listeners.ssl") return add_listeners(key, term);
     if (key.ends_with("auth_backends")) return add_backends(key, term);
     if (key == "loopback_users" || key == "default_user_tags") return add_names(key, term);
@@ -231,12 +140,32 @@ class Translator {
     if (!match || !match->row) return cannot_honour(key, term);
     const ConfigKey& row = *match->row;
     if (row.value.infinity && (value == "undefined" || value == "false")) value = "infinity";
-    if (!parse_value(row.value, value) && !backend_of(key).empty()) return cannot_honour(key, term);
+    if (means_unset(row, term)) return;
+    if (value.starts_with("http://")) allow_http(key, term);
+    if (!parse_value(row.value, value) && is_of_a_backend(key)) return cannot_honour(key, term);
     if (!parse_value(row.value, value) && row.refusal.empty() && !guards_access(key)) {
       return warn(term, fmt::format("{}: the term is ignored; expected {}", key,
                                     accepted_values(row.value)));
     }
-    settings_.push_back({place(term.position), key, std::move(value), Setting::Kind::kLiteral});
+    settings_.push_back(
+        {source_.place(term.position), key, std::move(value), Setting::Kind::kLiteral});
+  }
+
+  // These values are RabbitMQ's defaults of optional settings.
+  static bool means_unset(const ConfigKey& row, const Term& term) {
+    if (!row.fallback.empty() || row.value.type != ValueType::kText || row.value.may_be_empty)
+      return false;
+    return term == erlang::atom("undefined") ||
+           (term == erlang::binary("") && is_of_a_backend(row.key)) ||
+           (term == erlang::atom("none") && row.section == Section::kDefinitions);
+  }
+
+  // RabbitMQ demands https of an identity provider only in rabbitmq.conf.
+  void allow_http(const std::string& key, const Term& term) {
+    constexpr std::array kUrls{".issuer", ".jwks_uri", ".jwks_url", ".token_endpoint"};
+    if (std::ranges::none_of(kUrls, [&key](auto name) { return key.ends_with(name); })) return;
+    warn(term, key + ": the URL is not https, so whoever controls the network can forge tokens");
+    set(key.substr(0, key.rfind('.')) + ".allow_http", "true", term);
   }
 
   // Properties become nested keys, and other elements become numbered keys.
@@ -244,7 +173,7 @@ class Translator {
     if (!is_list(list)) return cannot_honour(key, list);
     unsigned number = 0;
     for (const Term& element : list.elements) {
-      if (is_property(element) || (list.kind == Term::Kind::kMap && is_text(element.elements[0]))) {
+      if (is_tuple(element, 2) && is_text(element.elements[0])) {
         add(key + "." + escape_segment(element.elements[0].text), element.elements[1]);
         continue;
       }
@@ -268,17 +197,27 @@ class Translator {
       if (!is_tuple(listener, 2)) return add_value(numbered, listener);
       const auto host = plain_value(listener.elements[0]), port = plain_value(listener.elements[1]);
       if (!host || !port) return cannot_honour(numbered, listener);
-      set(numbered, *host + ":" + *port, listener);
+      const std::string address = *host == "localhost" ? "127.0.0.1" : *host;
+      set(numbered, *host == "auto" ? *port : address + ":" + *port, listener);
     });
     if (list == erlang::list({})) set(key, "none", list);
   }
 
-  // A backend is a module, or {Authentication, Authorisation}.
+  void add_ciphers(const std::string& key, const Term& list) {
+    replace_list(key, list, [this](const std::string& numbered, const Term& suite) {
+      const auto name = cipher_suite_name(suite);
+      name ? set(numbered, *name, suite) : cannot_honour(numbered, suite);
+    });
+  }
+
+  // A backend is a module, or {Authentication, Authorisation}. The latter may be a list.
   void add_backends(const std::string& key, const Term& list) {
     replace_list(key, list, [this](const std::string& numbered, const Term& backend) {
       if (!is_tuple(backend, 2)) return add_value(numbered, backend);
       add_value(numbered + ".authn", backend.elements[0]);
-      add_value(numbered + ".authz", backend.elements[1]);
+      const Term& authz = backend.elements[1];
+      authz.elements.empty() ? add_value(numbered + ".authz", authz)
+                             : add_list(numbered + ".authz", authz);
     });
   }
 
@@ -335,20 +274,25 @@ class Translator {
     files_.shovels[name] = std::get<amqp::Table>(std::move(read));
   }
 
-  const std::string_view text_;
-  const std::string& name_;
+  const TermSource& source_;
   ConfFile& files_;
-  std::vector<std::size_t> line_ends_;
   std::vector<Setting> settings_;
-  std::vector<std::pair<std::string, const Term*>> login_terms_;  // That cannot be honoured.
+  std::map<std::size_t, std::string> undecrypted_;  // The reasons, by the positions of the terms.
   std::set<std::string>
       replaced_;  // Keys whose earlier settings, and those below them, are dropped.
 };
 
 }  // namespace
-}  // namespace coney::advanced
 
-void coney::add_advanced_config(std::string_view text, const std::string& name, ConfFile& files) {
-  std::string buffer;
-  advanced::Translator(without_mark(text, buffer), name, files).run();
+void add_terms(std::span<const TermSource> sources, ConfFile& files) {
+  for (const TermSource& source : sources) {
+    for (const Term& application : source.applications.elements) {
+      if (!is_property(application) || application.elements[0].text != "rabbit") continue;
+      const Term* decoder = find_property(application.elements[1], "config_entry_decoder");
+      if (decoder && !(source.yields && is_list(files.decoder))) files.decoder = *decoder;
+    }
+  }
+  for (const TermSource& source : sources) Translator(source, files).run();
 }
+
+}  // namespace coney::advanced

@@ -1,17 +1,16 @@
 #pragma once
-// Translates the Erlang terms of advanced.config into the settings that they stand for, so that the
-// configuration table checks them like any others. A term without such a setting gives a warning,
-// or an error if it concerns access or encryption. No message repeats a value. Pure.
+// Translates Erlang terms, as advanced.config has them, into the settings that they stand for, so
+// that the configuration table checks them like any others. A term without such a setting gives a
+// warning, or an error if it concerns access or encryption. No message repeats a value.
 
-#include <string>
-#include <string_view>
+#include <span>
 
-#include "broker/config/conf_file.h"
+#include "broker/config/advanced/term_source.h"
 
-namespace coney {
+namespace coney::advanced {
 
-// Adds the file's content to `files`. As in RabbitMQ, it takes precedence over what `files` has,
-// and a list replaces the whole list. `name` is for messages only.
-void add_advanced_config(std::string_view text, const std::string& name, ConfFile& files);
+// Adds the sources to `files` in order. As in RabbitMQ, a term takes precedence over what `files`
+// has, and a list replaces the whole list. An encrypted value may need the passphrase's file.
+void add_terms(std::span<const TermSource> sources, ConfFile& files);
 
-}  // namespace coney
+}  // namespace coney::advanced

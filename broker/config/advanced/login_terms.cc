@@ -74,6 +74,8 @@ std::optional<KeysAndValues> login_settings_of(const std::string& key, const Ter
   }
   if (!is_list(term) || !(key.starts_with("auth_oauth2.") || key.starts_with("management.oauth_")))
     return std::nullopt;
+  if (const auto paths = words_of(term); paths && key.ends_with(".additional_scopes_key"))
+    return paths->empty() ? KeysAndValues() : KeysAndValues{{key, *paths}};
   if (key.ends_with(kKeys)) return signing_keys_of(key.substr(0, key.size() - kKeys.size()), term);
   if (key.ends_with(".scope_aliases") || key.ends_with("_params")) return named_words_of(key, term);
   return std::nullopt;

@@ -26,6 +26,14 @@ inline bool is_property(const Term& term) {
   return is_tuple(term, 2) && term.elements[0].kind == Term::Kind::kAtom;
 }
 
+// Returns the value of the list's first {name, Value}, or null.
+inline const Term* find_property(const Term& list, std::string_view name) {
+  for (const Term& each : list.elements) {
+    if (is_property(each) && each.elements[0].text == name) return &each.elements[1];
+  }
+  return nullptr;
+}
+
 inline bool is_text(const Term& term) {
   using enum Term::Kind;
   return term.kind == kAtom || term.kind == kString || term.kind == kBinary;

@@ -1,5 +1,6 @@
 #include "broker/config/keys/keys.h"
 #include "broker/config/keys/setting.h"
+#include "broker/config/keys/tls_options.h"
 
 namespace coney {
 namespace {
@@ -26,7 +27,8 @@ constexpr ConfigKey kAccessKeys[] = {
                const Value& v) { d.config.anonymous_user = v.text == "none" ? "" : v.text; }},
     {.key = "anonymous_login_pass",
      .section = Section::kAccess,
-     .help = "Password of `anonymous_login_user`.",
+     .fallback = "guest",
+     .help = "Password of `anonymous_login_user`. It is checked at each anonymous login.",
      .secret = true,
      .set = [](Draft& d, const Name&, const Value& v) { d.config.anonymous_password = v.text; }},
     {.key = "loopback_users.$user",
@@ -90,6 +92,22 @@ constexpr ConfigKey kDefinitionKeys[] = {
      .help = "Definitions to import at every start: a file in RabbitMQ's JSON format, or a "
              "directory whose `*.json` files are read in the order of their names.",
      .set = set_load_definitions},
+    {.key = "definitions.import_backend",
+     .section = Section::kDefinitions,
+     .value = {.type = Type::kChoice,
+               .choices = "local_filesystem|https|local|http|rabbit_definitions_import_local_"
+                          "filesystem|rabbitmq_definitions_import_local_filesystem|rabbit_"
+                          "definitions_import_https|rabbitmq_definitions_import_https"},
+     .fallback = "local_filesystem",
+     .help = "With `https`, definitions are imported from `definitions.https.url` at every start.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.imports_by_https = v.text.find("http") != v.text.npos; }},
+    {.key = "definitions.https.url",
+     .section = Section::kDefinitions,
+     .help = "URL of a definitions file. The broker does not start unless it gets the file within "
+             "a minute.",
+     .secret = true,
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.definitions_url = v.text; }},
     {.key = "definitions.local.path",
      .section = Section::kDefinitions,
      .help = "Alias of `load_definitions`.",
@@ -107,7 +125,19 @@ std::span<const ConfigKey> access_keys() {
 }
 
 std::span<const ConfigKey> definition_keys() {
-  return kDefinitionKeys;
+  static const std::vector<ConfigKey> kRows = [] {
+    std::vector<ConfigKey> rows(std::begin(kDefinitionKeys), std::end(kDefinitionKeys));
+    add_rows<&Draft::definitions_tls, kTlsOptions>(rows,
+                                                   {.prefix = "definitions.tls.",
+                                                    .section = Section::kDefinitions,
+                                                    .like = "auth_http.ssl_options.",
+                                                    .whose = "the server with the definitions"});
+    // Here the broker is the client.
+    std::erase_if(rows, [](const ConfigKey& row) { return row.key.ends_with("_peer_cert"); });
+    std::ranges::find(rows, "definitions.tls.verify", &ConfigKey::key)->fallback = "verify_peer";
+    return rows;
+  }();
+  return kRows;
 }
 
 }  // namespace coney

@@ -21,7 +21,8 @@ struct Row {
 };
 
 constexpr ValueRules kFlag{.type = Type::kBoolean};
-constexpr ValueRules kMilliseconds{.type = Type::kInteger, .minimum = 1, .maximum = kInt32Max};
+constexpr ValueRules kMilliseconds{
+    .type = Type::kInteger, .minimum = 1, .maximum = kInt32Max, .infinity = true};
 constexpr ValueRules kDepth{.type = Type::kInteger, .minimum = 0, .maximum = 255};
 constexpr ValueRules choice(std::string_view choices) {
   return {.type = Type::kChoice, .choices = choices};
@@ -37,6 +38,8 @@ constexpr Row kChain[] = {
      "first that accepts a login provides its permissions."},
     {"$n.authn", kBackend, "", "The backend of this entry that checks the password."},
     {"$n.authz", kBackend, "", "The backend of this entry that provides the permissions."},
+    {"$n.authz.$m", kBackend, "", "One of several backends that must all allow an operation.",
+     false, true},
 };
 
 constexpr Row kCache[] = {
@@ -67,8 +70,10 @@ constexpr Row kHttp[] = {
      {},
      "http://localhost:8000/auth/topic",
      "The URL that checks a routing key of a topic exchange."},
-    {"request_timeout", kMilliseconds, "15000", "Milliseconds that a request may take."},
-    {"connection_timeout", kMilliseconds, "15000", "Milliseconds that connecting may take."},
+    {"request_timeout", kMilliseconds, "15000",
+     "Milliseconds that a request may take. `infinity` means the default."},
+    {"connection_timeout", kMilliseconds, "15000",
+     "Milliseconds that connecting may take. `infinity` means the default."},
     {"authorization_failure_disclosure", kFlag, "false",
      "Whether a client is told the reason that follows `deny`."},
     {"ssl_options.password", {}, "", "Password of the private key.", true},
@@ -99,6 +104,12 @@ constexpr Row kClientTls[] = {
     {"keyfile", {}, "", "PEM file with that certificate's private key."},
     {"versions.$n", choice("tlsv1.3|tlsv1.2|tlsv1.1|tlsv1"), "tlsv1.3, tlsv1.2",
      "TLS versions to offer, one per key."},
+    {"ciphers.$n",
+     {},
+     "",
+     "Cipher suites to offer, by their OpenSSL names, one per key.",
+     false,
+     true},
 };
 
 constexpr Row kLdap[] = {
@@ -106,9 +117,7 @@ constexpr Row kLdap[] = {
     {"port", {.type = Type::kInteger, .minimum = 1, .maximum = 65'535}, "389", "Their port."},
     {"use_ssl", kFlag, "false", "Whether a connection begins with TLS."},
     {"use_starttls", kFlag, "false", "Whether a connection switches to TLS with StartTLS."},
-    {"timeout",
-     {.type = Type::kInteger, .minimum = 1, .maximum = kInt32Max, .infinity = true},
-     "15000",
+    {"timeout", kMilliseconds, "15000",
      "Milliseconds that one server may take for a login or a check. `infinity` means the default."},
     {"idle_timeout",
      {.type = Type::kInteger, .minimum = 0, .maximum = kInt32Max, .infinity = true},
@@ -165,6 +174,7 @@ constexpr Row kClaims[] = {
     {"scope_aliases.$n.alias", {}, "", "An alias whose name cannot be part of a key."},
     {"scope_aliases.$n.scope", {}, "", "The scopes that this alias stands for."},
     {"preferred_username_claims.$n", {}, "sub, client_id", "The claims that name the user."},
+    {"resource_server_type", {}, "", "The type of the `authorization_details` that grant rights."},
     {"verify_aud", kFlag, "true", "Whether `aud` must contain the resource server's id."},
     {"require_exp", kFlag, "true", "Whether a token must have an expiry."},
 };
@@ -172,6 +182,9 @@ constexpr Row kClaims[] = {
 constexpr Row kProvider[] = {
     {"issuer", {}, "", "The provider's https URL, below which its discovery document is found."},
     {"verify_iss", kFlag, "false", "Whether a token's `iss` must equal `issuer`.", false, true},
+    {"allow_http", kFlag, "false",
+     "Whether the provider's URLs may be http URLs. Such a URL in `advanced.config` sets this key.",
+     false, true},
     {"jwks_uri", {}, "", "The https URL of the signing keys, in place of discovery."},
     {"discovery_endpoint_path",
      {},
@@ -191,13 +204,13 @@ constexpr Row kProviderTls[] = {
     kAuthorities,
     kVerifies,
     kWildcards,
+    {"peer_verification", kVerify, "", "The older name of `verify`."},
     {"depth", kDepth, "10", "Maximum number of intermediate certificates."},
 };
 
 constexpr Row kOauth[] = {
     {"resource_server_id", {}, "", "The audience of the tokens that are meant for this broker."},
     {"jwks_url", {}, "", "The older name of `auth_oauth2.jwks_uri`."},
-    {"https.peer_verification", kVerify, "", "The older name of `auth_oauth2.https.verify`."},
     {"default_oauth_provider", {}, "", "The provider of resource servers that name none."},
     {"resource_servers.$name.id", {}, "", "A further audience; its name when not set."},
     {"resource_servers.$name.oauth_provider_id", {}, "", "The provider of that audience."},
@@ -221,8 +234,8 @@ constexpr Row kDashboardClient[] = {
     {"oauth_authorization_endpoint_params.$param", {}, "", "A parameter of the login request."},
     {"oauth_token_endpoint_params.$param", {}, "", "A parameter of the token request."},
     {"oauth_response_type", choice("code"), "code", "Only the code flow is supported."},
-    {"oauth_initiated_logon_type", choice("sp_initiated"), "sp_initiated",
-     "Only logins that begin at the dashboard are supported."},
+    {"oauth_initiated_logon_type", choice("sp_initiated|idp_initiated"), "sp_initiated",
+     "With `idp_initiated`, the dashboard does not offer this login, and the log says so."},
 };
 
 void collect(Draft& draft, const Name& /*name*/, const Value& value) {

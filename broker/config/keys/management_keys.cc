@@ -106,6 +106,31 @@ constexpr ConfigKey kManagementKeys[] = {
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.management.disable_stats = v.boolean; }},
 
+    {.key = "management.restrictions.operator_policy_changes.disabled",
+     .section = Section::kManagement,
+     .value = {.type = Type::kBoolean},
+     .fallback = "false",
+     .help = "Whether the HTTP API refuses to set or delete an operator policy. `coneyctl` on the "
+             "node still can.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.management.forbids_operator_policy_changes = v.boolean;
+         }},
+    {.key = "management.restrictions.quorum_queue_replica_operations.disabled",
+     .section = Section::kManagement,
+     .value = {.type = Type::kBoolean},
+     .fallback = "false",
+     .help = "Whether the HTTP API refuses to add or remove replicas. `coneyctl` on the node still "
+             "can.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.management.forbids_replica_changes = v.boolean; }},
+    {.key = "management.require_auth_for_api_reference",
+     .section = Section::kManagement,
+     .value = {.type = Type::kBoolean},
+     .fallback = "false",
+     .help = "Whether the description of the HTTP API needs a login.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.management.reference_needs_login = v.boolean; }},
     {.key = "prometheus.tcp.port",
      .section = Section::kManagement,
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = 65'535},

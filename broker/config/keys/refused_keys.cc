@@ -14,8 +14,6 @@ constexpr std::string_view kNothing;  // no value is accepted
 
 constexpr std::string_view kOnlyFiles = "certificates and keys are read from PEM files";
 constexpr std::string_view kNoRevocation = "certificate revocation lists are not checked";
-constexpr std::string_view kNoRemoteFiles =
-    "definitions are read from this machine: fetch the file and name it in load_definitions";
 constexpr std::string_view kNoTrustStore =
     "client certificates are verified only against the authorities in ssl_options.cacertfile";
 
@@ -32,11 +30,7 @@ constexpr ConfigKey refused(std::string_view key, std::string_view accepted, std
 constexpr ConfigKey kRefusedKeys[] = {
     refused("credential_validator.validation_backend",
             "rabbit_credential_validator_accept_everything", "every password is accepted"),
-    refused("definitions.https.url", kNothing, kNoRemoteFiles),
-    refused("definitions.import_backend",
-            "local_filesystem|local|rabbit_definitions_import_local_filesystem|"
-            "rabbitmq_definitions_import_local_filesystem",
-            kNoRemoteFiles),
+    refused("definitions.tls.crl_check", "false", kNoRevocation),
     refused("ssl_options.cert", kNothing, kOnlyFiles),
     refused("ssl_options.cacerts.$name", kNothing, kOnlyFiles),
     refused("ssl_options.key.$type", kNothing, kOnlyFiles),
@@ -44,6 +38,10 @@ constexpr ConfigKey kRefusedKeys[] = {
     refused("management.listener.ssl_opts.cert", kNothing, kOnlyFiles),
     refused("management.listener.ssl_opts.key.$type", kNothing, kOnlyFiles),
     refused("management.listener.ssl_opts.crl_check", "false", kNoRevocation),
+    refused("management.ssl.crl_check", "false", kNoRevocation),
+    refused("prometheus.ssl.crl_check", "false", kNoRevocation),
+    refused("auth_ldap.queries.$name", kNothing,
+            "the queries are vhost_access, resource_access, topic_access and tags"),
     refused("auth_http.ssl_options.crl_check", "false", kNoRevocation),
     refused("auth_ldap.ssl_options.crl_check", "false", kNoRevocation),
     refused("auth_ldap.ssl_options.password", kNothing, "libldap needs a key without a password"),

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "broker/bridge/bridge_plan.h"
+#include "broker/config/advanced/encrypted_value.h"
 #include "broker/config/config_loader.h"
 #include "tests/fuzz/advanced_config_entry.h"
 #include "tests/unit/persistence/fuzz_seeds.h"
@@ -105,8 +106,9 @@ TEST_F(AdvancedConfig, ALeftoverSectionOfAnUnusedLoginBackendOnlyWarns) {
 TEST_F(AdvancedConfig, WhatGuardsAccessAndCannotBeHonouredStopsTheStart) {
   for (const char* terms :
        {"{auth_backends, [{rabbit_auth_backend_amqp, rabbit_auth_backend_internal}]}",
-        "{auth_backends, [{internal, [internal, ldap]}]}",
-        "{ssl_options, [{verify_fun, {secret, f}}]}", "{ssl_options, [{crl_check, true}]}",
+        "{auth_backends, [{internal, []}]}", "{auth_backends, []}", "{auth_mechanisms, []}",
+        "{load_definitions, [1]}", "{ssl_options, [{verify_fun, {secret, f}}]}",
+        "{ssl_options, [{crl_check, true}]}",
         "{ssl_options, [{ciphers, [{secret, aes_256_gcm, aead, sha384}]}]}",
         "{ssl_options, [{verify_fun, fun secret:f/3}]}", "{tcp_listeners, [{\"a.host\", 5672}]}",
         "{loopback_users, secret}", "{default_pass, {encrypted, <<\"secret\">>}}"}) {
@@ -115,6 +117,67 @@ TEST_F(AdvancedConfig, WhatGuardsAccessAndCannotBeHonouredStopsTheStart) {
     EXPECT_THAT(loaded.errors[0].message, Not(HasSubstr("secret")));
   }
   EXPECT_FALSE(load_both(R"([{rabbitmq_trust_store, [{directory, "/x"}]}].)").ok());
+}
+
+// RabbitMQ 4.3.6 has encrypted these values.
+TEST_F(AdvancedConfig, EncryptedValuesNeedTheirPassphrase) {
+  const std::string password = R"({default_pass, {encrypted, <<"BehX2tZ5AgZJ7OKtiCuonRmMhgOcO63D"
+      "2jb0rImpyDzKSe9fmNGc/OZkzBWyhToBYALq34rOhKJvozte5y+MFg==">>}}, )";
+  const auto decoder = [](const std::string& rest) {
+    return "{config_entry_decoder, [{passphrase, " + rest + "}]}";
+  };
+  std::ofstream(directory_ / "phrase") << "phrase\r\n";
+  const Config config =
+      config_of(password + decoder("{file, \"" + (directory_ / "phrase").string() + "\"}"),
+                "anonymous_login_pass = "
+                "encrypted:73mjJZtcwbp06krlocAcNAP6oLd+8tATDYS+2Rnh+in3fv4nt3+rVbjIqJ3T9Ty4");
+  EXPECT_EQ(config.defaults.password, "open sesame");
+  EXPECT_EQ(config.anonymous_password, "open sesame");
+  for (const char* wrong : {"<<\"other\">>", "prompt", "{file, \"/absent\"}",
+                            "\"phrase\"}, {cipher, none", "\"phrase\"}, {iterations, 0"}) {
+    const LoadedConfig loaded = load_rabbit(password + decoder(wrong));
+    ASSERT_THAT(loaded.errors, SizeIs(1)) << wrong;
+    EXPECT_THAT(loaded.errors[0].message, HasSubstr("default_pass: the value cannot be decrypted"));
+  }
+}
+
+TEST(EncryptedValue, MayBeAnyTermInAStreamCipher) {
+  const auto terms = std::get<0>(erlang::parse_expressions(
+      R"([{passphrase, "phrase"}, {cipher, aes_256_cfb8}, {hash, sha3_256}, {iterations, 50}],
+         [<<"ann">>, {bob, 300}, "x"])"));
+  const auto plain = advanced::decrypt_value(
+      "viGSXfADuFn/sg8N/95zHoR5xpBwBCjgtqQnJfsmW/YRi4Z7C/gTsgBEuet+YzPhyUVV85sMr0ziJDQ9G68Mpw==",
+      terms[0]);
+  EXPECT_TRUE(plain && *plain == terms[1]);
+}
+
+TEST_F(AdvancedConfig, TheShapesOfClassicFilesAreUnderstood) {
+  const Config config = config_of(R"({tcp_listeners, [{"localhost", 1}, {"auto", 2}]},
+      {vm_memory_high_watermark, 4.0e-1}, {load_definitions, none},
+      {definitions, [{import_backend, rabbit_definitions_import_https}, {url, "https://a/b"}]},
+      {ssl_options, [{ciphers, [{ecdhe_rsa, aes_256_gcm, aead, sha384}, {rsa, aes_128_cbc, sha},
+          #{key_exchange => any, cipher => aes_128_gcm, mac => aead, prf => sha256}]}]})");
+  EXPECT_THAT(config.tcp_listeners,
+              ElementsAre(Listener{"1", "127.0.0.1", 1}, Listener{"2", "", 2}));
+  EXPECT_EQ(config.memory_high_watermark.relative, 0.4);
+  EXPECT_EQ(config.load_definitions, "");
+  EXPECT_EQ(config.definitions_url, "https://a/b");
+  EXPECT_THAT(config.tls.ciphers,
+              ElementsAre("ECDHE-RSA-AES256-GCM-SHA384", "AES128-SHA", "TLS_AES_128_GCM_SHA256"));
+}
+
+TEST_F(AdvancedConfig, ATermOfABackendStopsTheStartOnlyIfItCouldRestrictAccess) {
+  const auto starts = [this](const std::string& backend, const std::string& terms) {
+    return load_both("[{rabbitmq_auth_backend_" + backend + ", [" + terms + "]}].",
+                     "auth_ldap.servers.1 = a\nauth_backends.1 = " + backend)
+        .ok();
+  };
+  EXPECT_TRUE(starts("cache", "{cache_module_args, [1]}"));
+  EXPECT_TRUE(starts("http", "{connection_timeout, infinity}"));
+  EXPECT_TRUE(starts("ldap", "{chatty, true}, {ssl_options, [{verify_fun, {a, b}}]}"));
+  EXPECT_FALSE(starts("ldap", "{use_ssl, true}, {ssl_options, [{verify_fun, {a, b}}]}"));
+  EXPECT_FALSE(starts("ldap", "{user_dn_pattern, [\"a\", \"b\"]}"));
+  EXPECT_FALSE(starts("ldap", "{other_bind, {\"cn=a\", {encrypted, <<\"AAAA\">>}}}"));
 }
 
 TEST_F(AdvancedConfig, SyntaxErrorHasItsLine) {
