@@ -51,6 +51,7 @@ Question topic_question(ChannelClient& client, Access access, std::string_view e
 
 bool restricts_keys(ChannelClient& client, const ExchangeRecord& exchange) {
   if (exchange.type != "topic") return false;
+  if (!client.principal().further.empty()) return true;
   if (const auto& rights = client.principal().rights)
     return !rights->allows_every_key(topic_question(client, Access::kWrite, exchange.name, ""));
   return client.catalog().find_topic_permission(client.user(), exchange.vhost, exchange.name) !=

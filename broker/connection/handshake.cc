@@ -295,7 +295,7 @@ std::variant<Credentials, std::string> Handshake::credentials_of(const SaslStep&
     return "the client certificate does not contain the name that ssl_cert_login_from selects";
   }
   if (config.anonymous_user.empty()) return "no anonymous user is configured";
-  return Credentials{config.anonymous_user, config.anonymous_password, true};
+  return Credentials{config.anonymous_user, config.anonymous_password};
 }
 
 HandshakeOutcome Handshake::end_login(LoginOutcome outcome, std::string& out) {

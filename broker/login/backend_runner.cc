@@ -16,7 +16,8 @@ BackendRunner::BackendRunner(std::shared_ptr<Backend> backend, const Options& op
       options_(options),
       cache_(options.cache.ttl, kMostCached),
       health_{.backend = options.kind},
-      workers_(fmt::format("coney-{}", to_string(options.kind)), options.limits) {}
+      workers_(fmt::format("coney-{}", to_string(options.kind)), options.limits),
+      other_workers_(fmt::format("coney-{}", to_string(options.kind)), options.limits) {}
 
 std::optional<LoginAnswer> BackendRunner::find_cached(const std::string& key) {
   if (key.empty()) return std::nullopt;
@@ -45,8 +46,10 @@ void BackendRunner::log_in(Credentials credentials, std::string cache_key,
       then(std::move(answer));
     };
   }
-  run([given = std::move(credentials)](Backend& backend) { return backend.log_in(given); },
-      std::move(cache_key), std::move(then));
+  const auto work = [given = std::move(credentials), asked = Clock::now()](Backend& backend) {
+    return backend.log_in(given, asked);
+  };
+  run(workers_, work, std::move(cache_key), std::move(then));
 }
 
 void BackendRunner::ask(std::shared_ptr<const Rights> rights, std::string question_key,
@@ -64,15 +67,17 @@ void BackendRunner::ask(std::shared_ptr<const Rights> rights, std::string questi
   const auto work = [rights = std::move(rights), asked = std::move(question_key)](Backend&) {
     return LoginAnswer{rights->ask_server(Question::from_key(asked))};
   };
-  run(work, std::move(key), tell);
+  run(workers_, work, std::move(key), tell);
 }
 
 void BackendRunner::run(std::function<Verdict()> request, std::function<void()> then) {
-  run([request = std::move(request)](Backend&) { return LoginAnswer{request()}; }, "",
-      [then = std::move(then)](const LoginAnswer&) { then(); });
+  run(
+      other_workers_, [request = std::move(request)](Backend&) { return LoginAnswer{request()}; },
+      "", [then = std::move(then)](const LoginAnswer&) { then(); });
 }
 
-void BackendRunner::run(Work work, std::string cache_key, std::function<void(LoginAnswer)> then) {
+void BackendRunner::run(Workers& workers, Work work, std::string cache_key,
+                        std::function<void(LoginAnswer)> then) {
   const auto finish = [this, began = Clock::now(), key = std::move(cache_key),
                        then = std::move(then)](LoginAnswer answer) {
     note(answer, Clock::now() - began, key);
@@ -87,7 +92,7 @@ void BackendRunner::run(Work work, std::string cache_key, std::function<void(Log
     }
     return Workers::Report([finish, answer = std::move(answer)] { finish(answer); });
   };
-  if (!workers_.submit(job)) finish({Verdict::failed("too many requests are waiting")});
+  if (!workers.submit(job)) finish({Verdict::failed("too many requests are waiting")});
 }
 
 void BackendRunner::note(const LoginAnswer& answer, Clock::duration took,
@@ -120,7 +125,9 @@ void BackendRunner::note(const LoginAnswer& answer, Clock::duration took,
 
 void BackendRunner::tick() {
   if (backend_->tick(Clock::now()))
-    run([](Backend& backend) { return LoginAnswer{backend.refresh()}; }, "", [](const auto&) {});
+    run(
+        workers_, [](Backend& backend) { return LoginAnswer{backend.refresh()}; }, "",
+        [](const auto&) {});
   const std::lock_guard lock(mutex_);
   cache_.expire(Clock::now());
 }
@@ -131,7 +138,7 @@ void BackendRunner::clear_cache() {
 }
 
 BackendHealth BackendRunner::health() const {
-  const std::size_t waiting = workers_.waiting();
+  const std::size_t waiting = workers_.waiting() + other_workers_.waiting();
   const std::lock_guard lock(mutex_);
   BackendHealth copy = health_;
   copy.waiting = waiting;

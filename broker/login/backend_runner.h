@@ -24,7 +24,10 @@ class BackendRunner {
   };
 
   BackendRunner(std::shared_ptr<Backend> backend, const Options& options);
-  ~BackendRunner() { workers_.stop(); }
+  ~BackendRunner() {
+    workers_.stop();
+    other_workers_.stop();
+  }
 
   // `cache_key` identifies the credentials. If it is empty, the cache is not used.
   std::optional<LoginAnswer> log_in_at_once(const Credentials& credentials,
@@ -33,7 +36,8 @@ class BackendRunner {
               std::function<void(LoginAnswer)> then);
   void ask(std::shared_ptr<const Rights> rights, std::string question_key,
            const std::string& cache_key, std::function<void(Verdict)> then);
-  // Runs another request to the backend's server, which has to own what it uses.
+  // Runs another request to the backend's server, which has to own what it uses. These requests
+  // have their own threads, so they and the logins cannot hold each other up.
   void run(std::function<Verdict()> request, std::function<void()> then);
 
   void tick();
@@ -45,7 +49,8 @@ class BackendRunner {
   using Work = std::function<LoginAnswer(Backend&)>;
 
   std::optional<LoginAnswer> find_cached(const std::string& key);
-  void run(Work work, std::string cache_key, std::function<void(LoginAnswer)> then);
+  void run(Workers& workers, Work work, std::string cache_key,
+           std::function<void(LoginAnswer)> then);
   void note(const LoginAnswer& answer, Clock::duration took, const std::string& cache_key);
 
   const std::shared_ptr<Backend> backend_;
@@ -54,6 +59,7 @@ class BackendRunner {
   ExpiringMap<LoginAnswer> cache_;
   BackendHealth health_;
   Workers workers_;
+  Workers other_workers_;
 };
 
 }  // namespace coney

@@ -59,7 +59,8 @@ class Logins {
   // Returns the outcome, or nullopt if a server has to be asked: `then` gets the outcome later.
   std::optional<LoginOutcome> log_in(Request request, Then then);
   // REQUIRES: the principal cannot decide at once. `then` is called on any thread, maybe at once.
-  void ask(const Principal& principal, std::string question_key, std::function<void(Verdict)> then);
+  void ask(const Principal& principal, const std::string& question_key,
+           const std::function<void(Verdict)>& then);
 
   // Call this a few times a second.
   void tick();

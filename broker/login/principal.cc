@@ -8,9 +8,8 @@ namespace coney {
 namespace {
 
 const User* internal_user_of(const Principal& principal, const Catalog& catalog) {
-  const bool has_part = principal.backends.authn == BackendKind::kInternal ||
-                        principal.backends.authz == BackendKind::kInternal;
-  return has_part ? catalog.find_user(principal.name) : nullptr;
+  return principal.backends.names(BackendKind::kInternal) ? catalog.find_user(principal.name)
+                                                          : nullptr;
 }
 
 }  // namespace
@@ -32,9 +31,17 @@ bool Principal::has_tag(const Catalog& catalog, std::string_view tag) const {
 
 std::optional<bool> Principal::decide_at_once(const Catalog& catalog, const Question& question,
                                               std::string* reason) const {
-  if (rights) return rights->decide_at_once(question, reason);
-  if (reason) *reason = explain_internally(catalog, name, question);
-  return decide_internally(catalog, name, question);
+  const auto decide = [&](const Rights* own) -> std::optional<bool> {
+    if (own) return own->decide_at_once(question, reason);
+    if (reason) *reason = explain_internally(catalog, name, question);
+    return decide_internally(catalog, name, question);
+  };
+  std::optional<bool> decision = decide(rights.get());
+  for (const Authorizer& each : further) {
+    if (decision == false) break;
+    if (const auto next = decide(each.rights.get()); next != true) decision = next;
+  }
+  return decision;
 }
 
 std::string refusal_detail(const Principal& principal, const Verdict& verdict) {

@@ -14,6 +14,13 @@
 
 namespace coney {
 
+// A backend that has a say in what a user may do. The fields are those of Principal.
+struct Authorizer {
+  BackendKind backend = BackendKind::kInternal;
+  std::shared_ptr<const Rights> rights{};
+  std::string cache_key{};
+};
+
 struct Principal {
   std::string name;
   ChainEntry backends{};                   // Those behind the cache.
@@ -21,6 +28,8 @@ struct Principal {
   std::shared_ptr<const Rights> rights{};  // Null if the catalog has the permissions.
   std::optional<std::chrono::system_clock::time_point> expires_at{};
   std::string cache_key{};  // Empty unless the answers about this user are cached.
+  // These have to allow an operation, too. If there are any, `rights` is not null.
+  std::vector<Authorizer> further{};
 
   bool is_internal() const { return backends == ChainEntry{}; }
   // The internal user's tags count as they are now.

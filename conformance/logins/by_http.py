@@ -12,7 +12,7 @@ from conformance.checks import check, expect
 from conformance.waiting import until
 
 from . import stage
-from .servers import WebServer
+from .servers import WebServer, redirect
 from .stage import SHARED, allows, bind, declare, outcome, publish
 
 
@@ -280,3 +280,33 @@ def cache_time():
         until("a refusal from the cache", lambda: not node.admits("ann", "x") and not server.take())
         server.answer = lambda _: "allow"
         until("the refusal to expire", lambda: node.admits("ann", "x"), pause=0.2)
+
+
+@check("a backend that only authorizes is told the user's tags, and adds none")
+def tags_of_authz():
+    with WebServer(lambda request: "allow administrator" if request.path == "/user" else "allow") as server:
+        for authz in ("http", "cache"):
+            with stage.node("auth_backends.1.authn = internal", f"auth_backends.1.authz = {authz}",
+                            "auth_cache.cached_backend = http", *server.backend_settings()) as node:
+                for tag in ("monitoring", "management"):
+                    node.ctl("set_user_tags", "guest", tag)
+                    server.take()
+                    assert node.admits("guest", "guest")
+                    expect(server.take()[-1].fields["tags"], tag)
+                    expect(node.api("GET", "/whoami")[1]["tags"], [tag])
+
+
+@check("redirects are followed on the same host, and not to plain HTTP or in circles")
+def redirects():
+    with WebServer(rules, tls=True) as server, WebServer(rules) as plain, stage.node(
+            "auth_backends.1 = http", "auth_http.http_method = post", *server.backend_settings(),
+            f"auth_http.user_path = {server.url}/old/user",
+            f"auth_http.ssl_options.cacertfile = {stage.folder()}/ca.pem") as node:
+        for status, location, wanted in (
+                (307, "../user", True), (308, f"{server.url}/user", True),
+                (302, "/user?username=ann&password=ann!", True), (307, "/old/user", False),
+                (307, f"{plain.url}/user", False), (307, f"https://127.0.0.1:{server.server_port}/user", False)):
+            moved = redirect(status, location)
+            server.answer = lambda request, moved=moved: moved if request.path == "/old/user" else rules(request)
+            assert node.admits("ann", "ann!") == wanted, location
+        expect(plain.requests, [])

@@ -7,7 +7,7 @@ import socket
 from conformance.checks import check, expect
 
 from . import stage
-from .servers import Slapd
+from .servers import Slapd, WebServer
 from .stage import SHARED, allows, declare, publish
 
 BASE = "dc=example,dc=com"
@@ -164,3 +164,32 @@ def unknown_query():
     for terms in ("{resource_access_query, allow_all}", "{vhost_acess_query, {constant, false}}"):
         advanced = f"[{{rabbitmq_auth_backend_ldap, [{terms}]}}]."
         assert "auth_ldap." in stage.refusal_to_start(*settings(), advanced=advanced)
+
+
+@check("of a list of authz backends, each has to allow an operation")
+def several_authorizers():
+    terms = """[{rabbit, [{auth_backends, [{rabbit_auth_backend_ldap,
+        [rabbit_auth_backend_http, rabbit_auth_backend_internal, rabbit_auth_backend_ldap]}]}]},
+        {rabbitmq_auth_backend_ldap, [{resource_access_query, {'not', {equals, "${name}", "q.ldap"}}}]}]."""
+    with WebServer(lambda request: "deny" if request.fields.get("name") == "q.http" else "allow") as server, stage.node(
+            *settings(), BY_PATTERN, ADMINS, *server.backend_settings(), advanced=terms) as node:
+        node.ctl("add_user", "ann", "unused")
+        node.ctl("set_permissions", "ann", "^q", ".*", ".*")
+        node.ctl("set_topic_permissions", "ann", "amq.topic", "^open", ".*")
+        assert not node.admits("bob", "bob-password")
+        names, login = ("q", "q.ldap", "q.http", "internal"), ("ann", "ann-password")
+        with node.connect(*login) as connection:
+            expect([allows(connection, declare(name)) for name in names], [True, False, False, False])
+            expect([allows(connection, publish("amq.topic", key)) for key in ("open", "shut")], [True, False])
+        expect(server.take()[-1].fields["tags"], "administrator")
+        expect([node.api("PUT", f"/queues/%2F/{name}", {"durable": True}, login)[0] for name in names],
+               [204, 401, 401, 401])
+
+
+@check("only the listed cipher suites are offered to the directory")
+def ciphers():
+    for suite, wanted in (("ECDHE-RSA-AES256-GCM-SHA384", True), ("ECDHE-ECDSA-AES256-GCM-SHA384", False)):
+        terms = f"""[{{rabbitmq_auth_backend_ldap, [{{use_ssl, true}},
+            {{ssl_options, [{{verify, verify_none}}, {{versions, ['tlsv1.2']}}, {{ciphers, ["{suite}"]}}]}}]}}]."""
+        with stage.node(*settings(slapd().tls_port), BY_PATTERN, advanced=terms) as node:
+            expect(node.admits("ann", "ann-password"), wanted)

@@ -1,9 +1,11 @@
 """The backend oauth2."""
 
 import base64
+import concurrent.futures
 import functools
 import hmac
 import json
+import threading
 import time
 
 import jwt
@@ -25,6 +27,7 @@ ALGORITHMS = ("RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES
 def shared():
     node = SHARED.enter_context(stage.node(
         *OAUTH, f"auth_oauth2.signing_keys.one = {KEY.file()}", "auth_oauth2.default_key = one",
+        "auth_oauth2.resource_server_type = broker",
         "auth_oauth2.additional_scopes_key = realm_access.roles roles permissions by_server",
         "auth_oauth2.scope_aliases.developer = rabbitmq.configure:*/dev* rabbitmq.tag:management",
         "auth_oauth2.scope_aliases.1.alias = api://broker/all",
@@ -254,3 +257,72 @@ def refused():
             ([], "needs auth_oauth2.issuer"), (["auth_oauth2.jwks_uri = http://localhost/"], "no https URL"),
             ([f"auth_oauth2.signing_keys.a = {stage.folder()}/server.key"], "cannot read a public key")):
         assert message in stage.refusal_to_start(*OAUTH, *settings), message
+
+
+@check("authorization details grant what their type, cluster and location say")
+def authorization_details():
+    def granted(location, kind="broker"):
+        details = [{"type": kind, "locations": [location], "actions": "configure"}]
+        return may("rabbitmq.read:*/*", declare("a1"), declare("b"), authorization_details=details)
+
+    expect(granted("cluster:rabbit*"), [True, True])
+    expect(granted("vrn/cluster:rabbitmq/vhost:%2F/queue:a*"), [True, False])
+    for location in ("cluster:other", "vhost:*", "cluster:*/vhost:team", "cluster:*/queue:a1/exchange:b"):
+        expect(granted(location), [False, False])
+    expect(granted("cluster:rabbitmq", "database"), [False, False])
+    details = [{"type": "broker", "locations": "cluster:rabbitmq", "actions": ["monitoring", "impersonator"]}]
+    expect(shared().api("GET", "/whoami", login=KEY.token(authorization_details=details))[1]["tags"], ["monitoring"])
+
+
+@check("a token must name its resource server if several do not verify the audience")
+def ambiguous_audience():
+    with stage.node(*OAUTH, f"auth_oauth2.signing_keys.one = {KEY.file()}", "auth_oauth2.verify_aud = false",
+                    "auth_oauth2.resource_servers.1.id = second") as node:
+        expect([node.admits("", KEY.token(aud=aud)) for aud in ("rabbitmq", "third", None)], [True, False, False])
+
+
+@check("a token that only authorizes adds no tag")
+def tags_of_authz():
+    token = KEY.token("rabbitmq.tag:administrator")
+    with stage.node(*OAUTH, "auth_backends.1.authn = internal", f"auth_oauth2.signing_keys.one = {KEY.file()}") as node:
+        node.api("PUT", "/users/ann", {"password": token, "tags": "management"})
+        expect(node.api("GET", "/whoami", login=("ann", token))[1]["tags"], ["management"])
+
+
+@check("a discovery document has to name the issuer, which advanced.config may reach by plain HTTP")
+def discovered_issuer():
+    with Provider(KEY, tls=False) as provider:
+        own, provider.issuer = provider.issuer, f"{provider.url}/other"
+        with stage.node(*OAUTH, advanced=f'[{{rabbitmq_auth_backend_oauth2, [{{issuer, "{own}"}}]}}].') as node:
+            assert "the URL is not https" in node.log()
+            assert "names another issuer" in node.explain("", KEY.token())[0][3]
+            provider.issuer = own + "/"
+            assert node.admits("", KEY.token())
+
+
+@check("tokens of an unknown key share their fetches, and do not hold up the dashboard's login")
+def retired_key():
+    token, released = Key("retired").token(), threading.Event()
+    with Provider(KEY) as provider, concurrent.futures.ThreadPoolExecutor(40) as pool, stage.node(
+            *OAUTH, *provider.settings(), "management.oauth_enabled = true", "management.oauth_client_id = ui",
+            "management.oauth_client_secret = hush", "handshake_timeout = 60000") as node:
+        assert node.admits("", KEY.token())
+        answer = provider.answer
+        provider.answer = lambda request: (request.path != "/keys" or released.wait()) and answer(request)
+        logins = [pool.submit(node.admits, "", token) for _ in range(40)]
+        until("all logins to wait", lambda: node.api("GET", "/coney/login/backends")[1][0]["waiting"] >= 32)
+        expect(node.api("POST", "/coney/login/token/rabbitmq", b"grant_type=refresh_token", None)[0], 200)
+        provider.take()
+        released.set()
+        assert not any(each.result() for each in logins)
+        assert sum(each.path == "/keys" for each in provider.take()) <= 2
+
+
+@check("a dashboard login that cannot be offered leaves the broker and the password form working")
+def no_dashboard_login():
+    for more in ([], ["management.oauth_client_id = ui", "management.oauth_initiated_logon_type = idp_initiated"]):
+        with stage.node(*OAUTH, f"auth_oauth2.signing_keys.one = {KEY.file()}", "management.oauth_enabled = true",
+                        *more) as node:
+            assert "the dashboard offers no OAuth login" in node.log()
+            expect(node.api("GET", "/coney/login/options")[1], {"passwords": True, "providers": []})
+            assert node.admits("", KEY.token())

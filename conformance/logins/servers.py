@@ -81,6 +81,10 @@ class WebServer(http.server.ThreadingHTTPServer):
         return taken
 
 
+def redirect(status, location):
+    return f"HTTP/1.1 {status} Moved\r\nLocation: {location}\r\nConnection: close\r\n\r\n".encode()
+
+
 class Key:
     def __init__(self, name, algorithm="RS256"):
         self.name, self.algorithm = name, algorithm
@@ -114,15 +118,16 @@ class Key:
 class Provider(WebServer):
     """Publishes a discovery document and `keys`, which are JSON Web Keys."""
 
-    def __init__(self, *keys):
-        super().__init__(self._answer, tls=True)
+    def __init__(self, *keys, tls=True):
+        super().__init__(self._answer, tls)
+        self.issuer = f"{self.url}/realm"
         self.keys, self.is_down = [key.jwk() for key in keys], False
 
     def _answer(self, request):
         if self.is_down:
             return 503, ""
         if request.path == "/realm/.well-known/openid-configuration":
-            return json.dumps({"issuer": f"{self.url}/realm", "jwks_uri": f"{self.url}/keys",
+            return json.dumps({"issuer": self.issuer, "jwks_uri": f"{self.url}/keys",
                                "token_endpoint": f"{self.url}/token"})
         return json.dumps({"keys": self.keys} if request.path == "/keys" else {"access_token": "given"})
 

@@ -12,6 +12,7 @@ namespace coney::fuzz {
 inline void token_claims(const boost::json::object& claims) {
   const ResourceServerConfig server{.id = "r",
                                     .additional_scopes_key = "roles a.b.c",
+                                    .type = "t",
                                     .scope_aliases = {{"all", "r.read:*/*"}},
                                     .requires_expiry = false};
   resource_server_of(claims, {.resource_servers = {server}});
@@ -59,8 +60,10 @@ inline void login(std::string_view input) {
   ldap_name(input);
   check(!read_http_answer(input).verdict.is_allowed() || input.find_first_of("aA") != input.npos,
         "only the word allow allows");
-  if (const auto url = HttpUrl::parse(input))
-    check(url->target.find_first_of(" \r\n") == input.npos, "a URL cannot add to a request");
+  for (const auto& url :
+       {HttpUrl::parse(input), HttpUrl::parse("http://a/b")->redirected_to(input)})
+    check(!url || url->target.find_first_of(" \r\n") == input.npos,
+          "a URL cannot add to a request");
   const Question question{.vhost = input, .name = input.substr(input.size() / 2), .client = input};
   check(Question::from_key(question.key()).key() == question.key(), "a key is its question");
 }

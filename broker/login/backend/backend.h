@@ -19,6 +19,8 @@ struct Credentials {
   // The identity is established already, for example by a certificate or by another backend.
   bool is_vouched_for = false;
   std::optional<std::string> vhost{};  // The vhost that a request of the HTTP API is about.
+  // If the backend only provides permissions: the tags that other backends have given the user.
+  std::optional<std::vector<std::string>> tags{};
 };
 
 // What a backend lets one user do.
@@ -54,8 +56,8 @@ class Backend {
 
   // Returns nullopt if the server has to be asked.
   virtual std::optional<LoginAnswer> log_in_at_once(const Credentials& credentials) = 0;
-  // May wait.
-  virtual LoginAnswer log_in(const Credentials& credentials) = 0;
+  // May wait. The login has been waiting for a thread since `asked`.
+  virtual LoginAnswer log_in(const Credentials& credentials, Clock::time_point asked) = 0;
 
   // Is called a few times a second, and must not wait. Returns whether refresh() is due.
   virtual bool tick(Clock::time_point /*now*/) { return false; }

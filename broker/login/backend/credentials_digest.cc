@@ -29,6 +29,7 @@ std::string digest_of(const Credentials& credentials) {
        {std::optional(credentials.user), credentials.password, credentials.vhost}) {
     text += part ? fmt::format("{}:{}", part->size(), *part) : "-";
   }
+  if (credentials.tags) text += fmt::format("+{}", fmt::join(*credentials.tags, " "));
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
   if (!HMAC(EVP_sha256(), kSalt.data(), kSalt.size(),
             reinterpret_cast<const unsigned char*>(text.data()), text.size(),

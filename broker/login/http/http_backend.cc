@@ -25,7 +25,7 @@ class HttpBackend final : public Backend, public std::enable_shared_from_this<Ht
   std::optional<LoginAnswer> log_in_at_once(const Credentials& /*credentials*/) override {
     return std::nullopt;
   }
-  LoginAnswer log_in(const Credentials& credentials) override;
+  LoginAnswer log_in(const Credentials& credentials, Clock::time_point asked) override;
   bool tick(Clock::time_point now) override {
     client_->close_idle(now);
     return false;
@@ -98,7 +98,7 @@ class HttpRights final : public Rights {
   const std::string user_, tags_;
 };
 
-LoginAnswer HttpBackend::log_in(const Credentials& credentials) {
+LoginAnswer HttpBackend::log_in(const Credentials& credentials, Clock::time_point /*asked*/) {
   FormFields fields{{"username", credentials.user}};
   if (credentials.password) fields.emplace_back("password", *credentials.password);
   LoginAnswer answer = ask(urls_.user, fields);
@@ -109,6 +109,7 @@ LoginAnswer HttpBackend::log_in(const Credentials& credentials) {
     answer.verdict.reason += ": " + said;
   if (!answer.verdict.is_allowed()) return answer;
   answer.user = credentials.user;
+  if (credentials.tags) answer.tags = *credentials.tags;
   answer.rights = std::make_shared<HttpRights>(shared_from_this(), answer);
   return answer;
 }

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 #include <poll.h>
 
+#include <boost/algorithm/string/predicate.hpp>
 #include <boost/beast/core/detail/base64.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <boost/url/encode.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
+#include <boost/url/url.hpp>
 
 #include "broker/config/tls_options.h"
 #include "broker/transport/tcp_transport.h"
@@ -79,7 +81,8 @@ class RoundTrip {
     while (!parser_.is_done()) {
       if (auto error = receive()) return *error;
     }
-    return HttpReply{parser_.get().result_int(), std::move(parser_.get().body())};
+    return HttpReply{parser_.get().result_int(), std::move(parser_.get().body()),
+                     std::string(parser_.get()[beast_http::field::location])};
   }
 
   bool has_heard() const { return has_heard_; }
@@ -150,6 +153,19 @@ HttpUrl HttpUrl::with_query(const FormFields& fields) const {
   return url;
 }
 
+std::optional<HttpUrl> HttpUrl::redirected_to(std::string_view location) const {
+  const std::string own = shown();
+  const auto base = boost::urls::parse_uri(own);
+  const auto reference = boost::urls::parse_uri_reference(location);
+  boost::urls::url resolved;
+  if (!base || !reference || !boost::urls::resolve(*base, *reference, resolved))
+    return std::nullopt;
+  std::optional<HttpUrl> next = parse(resolved.buffer());
+  if (next && next->authorization.empty() && boost::iequals(next->host, host))
+    next->authorization = authorization;
+  return next;
+}
+
 std::string HttpUrl::shown() const {
   return fmt::format("{}://{}{}", is_tls ? "https" : "http", authority,
                      target.substr(0, target.find('?')));
@@ -164,13 +180,31 @@ SetupResult<std::unique_ptr<HttpClient>> HttpClient::open(const BackendTls& tls,
 
 SetupResult<HttpReply> HttpClient::request(const HttpUrl& url,
                                            const std::optional<std::string>& form) {
-  auto reply = try_request(url, request_text(url, form));
-  if (reply) return reply;
-  return SetupError{fmt::format("{}: {}", url.shown(), reply.error().reason)};
+  constexpr int kMostRedirects = 5;
+  constexpr std::array kRedirects{301U, 302U, 303U, 307U, 308U};
+  const Deadline deadline = Deadline::clock::now() + limits_.request;
+  const auto failure = [&url](std::string_view why) {
+    return SetupError{fmt::format("{}: {}", url.shown(), why)};
+  };
+  HttpUrl current = url;
+  std::optional<std::string> body = form;
+  for (int redirects = 0; redirects <= kMostRedirects; ++redirects) {
+    auto reply = try_request(current, request_text(current, body), deadline);
+    if (!reply) return failure(reply.error().reason);
+    if (reply->location.empty() || std::ranges::count(kRedirects, reply->status) == 0) return reply;
+    const auto next = current.redirected_to(reply->location);
+    if (!next) return failure("the server redirects to an invalid URL");
+    if (current.is_tls && !next->is_tls) return failure("the server redirects from https to http");
+    if (!limits_.may_leave_host && !boost::iequals(next->host, url.host))
+      return failure("the server redirects to another host");
+    if (reply->status < 307) body.reset();  // Only 307 and 308 keep the method (RFC 9110, 15.4).
+    current = *next;
+  }
+  return failure("the server redirects too often");
 }
 
-SetupResult<HttpReply> HttpClient::try_request(const HttpUrl& url, const std::string& text) {
-  const Deadline deadline = Deadline::clock::now() + limits_.request;
+SetupResult<HttpReply> HttpClient::try_request(const HttpUrl& url, const std::string& text,
+                                               Deadline deadline) {
   const std::string origin = fmt::format("{} {}", url.is_tls, url.authority);
   for (std::unique_ptr<Transport> transport = take_idle(origin);; transport.reset()) {
     const bool is_reused = transport != nullptr;

@@ -1,7 +1,8 @@
 #pragma once
 // HTTP and HTTPS requests of a backend, over connections that are kept open. It waits, so it is for
-// the threads of a BackendRunner, any number of them at once. It follows no redirects and uses no
-// proxy. An error names the server, but never a URL's query, which may hold a password.
+// the threads of a BackendRunner, any number of them at once. It uses no
+// proxy, and follows up to five redirects on the same host, but none from https to http. An error
+// names the server, but never a URL's query, which may hold a password.
 
 #include <chrono>
 #include <map>
@@ -36,6 +37,8 @@ struct HttpUrl {
   // Returns nullopt unless the text is an http or https URL with a host.
   static std::optional<HttpUrl> parse(std::string_view text);
   HttpUrl with_query(const FormFields& fields) const;
+  // Resolves the header Location. The user and the password stay with their host.
+  std::optional<HttpUrl> redirected_to(std::string_view location) const;
   // For messages: without password and query.
   std::string shown() const;
 };
@@ -43,6 +46,7 @@ struct HttpUrl {
 struct HttpReply {
   unsigned status = 0;
   std::string body;
+  std::string location{};
 };
 
 class HttpClient {
@@ -51,6 +55,7 @@ class HttpClient {
     std::chrono::milliseconds connect{15'000};
     std::chrono::milliseconds request{15'000};  // Including the connection.
     std::size_t body = std::size_t{1} << 20;
+    bool may_leave_host = false;  // By a redirect.
   };
 
   // Reads the TLS files.
@@ -69,7 +74,8 @@ class HttpClient {
     Deadline since;
   };
 
-  SetupResult<HttpReply> try_request(const HttpUrl& url, const std::string& text);
+  SetupResult<HttpReply> try_request(const HttpUrl& url, const std::string& text,
+                                     Deadline deadline);
   SetupResult<std::unique_ptr<Transport>> connect(const HttpUrl& url, Deadline deadline) const;
   std::unique_ptr<Transport> take_idle(const std::string& origin);
 

@@ -124,7 +124,7 @@ class LdapBackend final : public Backend {
     return LoginAnswer{Verdict::denied("a login without a password needs auth_ldap.other_bind")};
   }
 
-  LoginAnswer log_in(const Credentials& credentials) override {
+  LoginAnswer log_in(const Credentials& credentials, Clock::time_point /*asked*/) override {
     LdapServers::Session session(*servers_);
     LdapVariables user = variables_of_user(credentials.user);
     user["user_dn"] = fill_dn(config_.user_dn_pattern, user);

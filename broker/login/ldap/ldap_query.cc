@@ -156,18 +156,24 @@ class QueryEvaluation {
     return missing;
   }
 
-  // An attribute may have several values, and one pair that fits is enough.
-  Result compare(const LdapQuery& query) {
-    const bool is_match = query.kind == Kind::kMatch;
-    Texts left, right;
-    if (auto missing = values_of(query.parts[0], false, left)) return *missing;
-    if (auto missing = values_of(query.parts[1], is_match, right)) return *missing;
-    const bool fits = std::ranges::any_of(right, [&](const std::string& other) {
+  // If one side has several values, one that fits is enough. As in RabbitMQ, two such lists never
+  // match, and are equal only as a whole.
+  static bool values_fit(const Texts& left, const Texts& right, bool is_match) {
+    if (left.size() > 1 && right.size() > 1) return !is_match && left == right;
+    return std::ranges::any_of(right, [&](const std::string& other) {
       if (!is_match) return std::ranges::count(left, other) != 0;
       const auto pattern = Pattern::compile(other);
       return pattern &&
              std::ranges::any_of(left, [&](const auto& text) { return pattern->matches(text); });
     });
+  }
+
+  Result compare(const LdapQuery& query) {
+    const bool is_match = query.kind == Kind::kMatch;
+    Texts left, right;
+    if (auto missing = values_of(query.parts[0], false, left)) return *missing;
+    if (auto missing = values_of(query.parts[1], is_match, right)) return *missing;
+    const bool fits = values_fit(left, right, is_match);
     // The values of attributes may be secrets, and reasons are logged.
     const auto shown = [](const LdapQuery& operand, const Texts& values) {
       return operand.kind == Kind::kString ? fmt::format("'{}'", values.front())

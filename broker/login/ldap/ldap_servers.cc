@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "broker/login/ldap/tls_priorities.h"
+
 namespace coney {
 namespace {
 
@@ -23,16 +25,13 @@ constexpr const char* kSystemAuthorities = "/etc/ssl/certs/ca-certificates.crt";
 bool set_up_tls(const TlsConfig& tls) {
   const bool verifies = tls.verify == TlsConfig::Verify::kPeer;
   const int demand = verifies ? LDAP_OPT_X_TLS_HARD : LDAP_OPT_X_TLS_NEVER, as_server = 0;
-  std::string priorities = "NORMAL:-VERS-ALL";  // In the syntax of GnuTLS, which libldap uses.
-  for (const std::string& version : tls.versions)
-    priorities += ":+VERS-TLS" + (version == "tlsv1" ? "1.0" : version.substr(4));
   const auto set_text = [](int option, const std::string& text) {
     return ldap_set_option(nullptr, option, text.empty() ? nullptr : text.c_str()) ==
            LDAP_OPT_SUCCESS;
   };
   const bool needs_system = verifies && tls.ca_certificate_file.empty();
   return ldap_set_option(nullptr, LDAP_OPT_X_TLS_REQUIRE_CERT, &demand) == LDAP_OPT_SUCCESS &&
-         set_text(LDAP_OPT_X_TLS_CIPHER_SUITE, priorities) &&
+         set_text(LDAP_OPT_X_TLS_CIPHER_SUITE, tls_priorities(tls)) &&
          set_text(LDAP_OPT_X_TLS_CACERTDIR, "") &&
          set_text(LDAP_OPT_X_TLS_CACERTFILE,
                   needs_system ? kSystemAuthorities : tls.ca_certificate_file) &&
@@ -78,7 +77,9 @@ SetupResult<std::unique_ptr<LdapServers>> LdapServers::open(const LdapConfig& co
   if (ldap_initialize(&made, nullptr) != LDAP_SUCCESS) return SetupError{"cannot set libldap up"};
   const std::unique_ptr<LDAP, Unbind> handle(made);
   if ((config.uses_ssl || config.uses_starttls) && !set_up_tls(config.tls.files))
-    return SetupError{"auth_ldap.ssl_options: cannot read the certificates or the key"};
+    return SetupError{
+        "auth_ldap.ssl_options: cannot read the certificates or the key, or none of the cipher "
+        "suites is supported"};
   return std::make_unique<LdapServers>(config);
 }
 

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <boost/json.hpp>
+#include <set>
 
 #include "broker/login/backend/words.h"
+#include "broker/login/oauth/authorization_details.h"
 #include "broker/login/oauth/scopes.h"
 #include "broker/login/oauth/token.h"
 
@@ -38,19 +40,25 @@ class ScopeCollector {
     }
   }
 
-  // Aliases are expanded once, and then the prefix selects.
-  Words finish() const {
+  // Aliases are expanded once, `more` is added, and then the prefix selects.
+  Words finish(const Words& more) const {
     const std::string prefix = server_.scope_prefix.value_or(server_.id + ".");
     Words scopes;
+    std::set<std::string> seen;
+    const auto select = [&](const std::string& scope) {
+      if (scope.starts_with(prefix) && seen.insert(scope).second)
+        scopes.push_back(scope.substr(prefix.size()));
+    };
     for (const std::string& word : found_) {
+      select(word);
       const auto alias = server_.scope_aliases.find(word);
-      const bool is_alias = alias != server_.scope_aliases.end();
-      for (const std::string& scope : is_alias ? words_of(alias->second) : Words{word}) {
-        if (scope.starts_with(prefix)) scopes.push_back(scope.substr(prefix.size()));
-      }
+      if (alias != server_.scope_aliases.end())
+        std::ranges::for_each(words_of(alias->second), select);
     }
+    std::ranges::for_each(more, select);
     return scopes;
   }
+
   const Words& found() const { return found_; }
 
  private:
@@ -118,16 +126,19 @@ std::variant<const ResourceServerConfig*, Verdict> resource_server_of(
   const Words audiences = words_in(claims.if_contains("aud"));
   const ResourceServerConfig *named = nullptr, *lenient = nullptr;
   Words ids;
+  bool has_several_lenient = false;
   for (const ResourceServerConfig& server : config.resource_servers) {
     if (server.id.empty()) continue;
     ids.push_back(server.id);
     if (!server.verifies_audience && !lenient) lenient = &server;
+    has_several_lenient |= !server.verifies_audience && lenient->id != server.id;
     if (std::ranges::count(audiences, server.id) == 0) continue;
     if (named && named->id != server.id)
       return Verdict::denied("the token's aud names more than one resource server");
     named = &server;
   }
-  if (named || lenient) return named ? named : lenient;
+  if (named) return named;
+  if (lenient && !has_several_lenient) return lenient;
   return Verdict::denied(fmt::format("the token's aud lacks '{}'", fmt::join(ids, "' or '")));
 }
 
@@ -137,12 +148,16 @@ LoginAnswer read_claims(const boost::json::object& claims, const ResourceServerC
     return {Verdict::denied(*fault)};
   if (provider.verifies_issuer && text_field(claims, "iss") != provider.issuer)
     return {Verdict::denied(fmt::format("the token's iss is not '{}'", provider.issuer))};
+  if (const boost::json::value* scope = claims.if_contains("scope"); scope && scope->is_object())
+    return {Verdict::denied("the token's scope is neither a text nor a list")};
   ScopeCollector collector(server);
   collector.add(claims, "scope");
   collector.add(claims, "authorization.permissions.scopes");
   for (const std::string& path : words_of(server.additional_scopes_key))
     collector.add(claims, path);
-  const Words scopes = collector.finish();
+  const Words scopes = collector.finish(scopes_in_details(claims, server));
+  constexpr std::size_t kMostScopes = 2048;  // As in RabbitMQ.
+  if (scopes.size() > kMostScopes) return {Verdict::denied("the token has too many scopes")};
   const std::string reason =
       !scopes.empty()
           ? fmt::format("the token is valid, with the scopes {}", fmt::join(scopes, " "))

@@ -42,7 +42,7 @@ SetupResult<std::shared_ptr<OauthBackend>> OauthBackend::open(const OauthConfig&
 }
 
 std::optional<LoginAnswer> OauthBackend::verify(const Credentials& credentials,
-                                                bool may_wait) const {
+                                                std::optional<Clock::time_point> asked) const {
   const auto token = Token::parse(credentials.password.value_or(""));
   if (!token) return LoginAnswer{Verdict::denied("the password is no JSON Web Token")};
   const auto found = resource_server_of(token->claims, config_);
@@ -58,8 +58,9 @@ std::optional<LoginAnswer> OauthBackend::verify(const Credentials& credentials,
   const std::string id = token->key_id.value_or(provider.config().default_key);
   std::vector<SigningKey> keys = provider.find_keys(id);
   if (keys.empty() && provider.publishes_keys()) {
-    if (!may_wait) return std::nullopt;
-    if (Verdict fetched = provider.fetch_keys(); fetched.has_failed()) return LoginAnswer{fetched};
+    if (!asked) return std::nullopt;
+    if (Verdict fetched = provider.fetch_keys(*asked); fetched.has_failed())
+      return LoginAnswer{fetched};
     keys = provider.find_keys(id);
   }
   if (keys.empty())
@@ -78,7 +79,8 @@ Verdict OauthBackend::refresh() {
   Verdict outcome = Verdict::allowed("");
   for (const auto& [name, provider] : providers_) {
     if (!provider->publishes_keys()) continue;
-    if (Verdict fetched = provider->fetch_keys(); fetched.has_failed()) outcome = fetched;
+    if (Verdict fetched = provider->fetch_keys(Clock::now()); fetched.has_failed())
+      outcome = fetched;
   }
   return outcome;
 }

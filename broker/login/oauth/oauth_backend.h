@@ -19,9 +19,11 @@ class OauthBackend final : public Backend {
       : config_(std::move(config)), providers_(std::move(providers)) {}
 
   std::optional<LoginAnswer> log_in_at_once(const Credentials& credentials) override {
-    return verify(credentials, false);
+    return verify(credentials, std::nullopt);
   }
-  LoginAnswer log_in(const Credentials& credentials) override { return *verify(credentials, true); }
+  LoginAnswer log_in(const Credentials& credentials, Clock::time_point asked) override {
+    return *verify(credentials, asked);
+  }
   bool tick(Clock::time_point now) override;
   Verdict refresh() override;
 
@@ -29,7 +31,9 @@ class OauthBackend final : public Backend {
   Provider& provider_of(std::string_view resource_server) const;
 
  private:
-  std::optional<LoginAnswer> verify(const Credentials& credentials, bool may_wait) const;
+  // Waits for the provider's keys only if it is told when the login has arrived.
+  std::optional<LoginAnswer> verify(const Credentials& credentials,
+                                    std::optional<Clock::time_point> asked) const;
 
   const OauthConfig config_;
   const Providers providers_;  // Those that a resource server uses.

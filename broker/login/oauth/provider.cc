@@ -7,6 +7,8 @@
 #include <fstream>
 #include <thread>
 
+#include "broker/login/backend/words.h"
+
 namespace coney {
 namespace {
 
@@ -15,9 +17,18 @@ constexpr std::chrono::seconds kRetryAfter{10};
 constexpr std::chrono::seconds kBetweenFetches{2};
 constexpr std::chrono::seconds kRequestTimeout{5};  // A client's handshake has ten.
 
-std::optional<HttpUrl> https_url(std::string_view text) {
+std::optional<HttpUrl> usable_url(const OauthProviderConfig& config, std::string_view text) {
   auto url = HttpUrl::parse(text);
-  return url && url->is_tls ? url : std::nullopt;
+  return url && (url->is_tls || config.allows_http) ? url : std::nullopt;
+}
+
+// OpenID Connect Discovery, section 4.3. A last slash makes no difference, and Entra's document for
+// several tenants has a placeholder for one segment.
+bool is_same_issuer(std::string_view announced, std::string_view configured) {
+  return std::ranges::equal(words_of(announced, "/"), words_of(configured, "/"),
+                            [](const auto& theirs, const auto& ours) {
+                              return theirs == ours || theirs == "{tenantid}";
+                            });
 }
 
 std::string content_of(const std::string& file) {
@@ -69,7 +80,7 @@ SetupResult<std::unique_ptr<Provider>> Provider::open(const OauthProviderConfig&
   for (const auto& [key, url] :
        {std::pair("issuer", discovery), std::pair("jwks_uri", config.jwks_uri),
         std::pair("token_endpoint", config.token_endpoint)}) {
-    if (!url.empty() && !https_url(url))
+    if (!url.empty() && !usable_url(config, url))
       return SetupError{fmt::format("{}{} is no https URL", prefix, key)};
   }
   if (config.verifies_issuer && config.issuer.empty())
@@ -118,14 +129,24 @@ bool Provider::tick(Clock::time_point now) {
   return true;
 }
 
-Verdict Provider::fetch_keys() {
-  const Clock::time_point asked = Clock::now();
-  const std::lock_guard fetching(fetching_);
-  if (fetch_began_ && *fetch_began_ >= asked) return last_fetch_;
-  if (fetch_began_) std::this_thread::sleep_until(*fetch_began_ + kBetweenFetches);
-  fetch_began_ = Clock::now();
-  auto keys = download_keys();
-  const std::lock_guard lock(mutex_);
+Verdict Provider::fetch_keys(Clock::time_point asked) {
+  std::unique_lock lock(mutex_);
+  has_fetched_.wait(lock, [&] { return !is_fetching_ || fetch_began_ >= asked; });
+  if (fetch_began_ >= asked) return last_fetch_;
+  is_fetching_ = true;
+  const Clock::time_point begins = std::max(Clock::now(), fetch_began_ + kBetweenFetches);
+  lock.unlock();
+  std::this_thread::sleep_until(begins);
+  SetupResult<Keys> keys = SetupError{"an internal error has ended the request"};
+  try {
+    keys = download_keys();
+  } catch (const std::exception&) {
+    // The waiting logins get the error above.
+  }
+  lock.lock();
+  is_fetching_ = false;
+  fetch_began_ = begins;
+  has_fetched_.notify_all();
   refresh_at_ = Clock::now() + (keys ? Clock::duration(kRefreshEvery) : kRetryAfter);
   if (keys) published_keys_ = std::move(*keys);
   return last_fetch_ = keys ? Verdict::allowed("") : Verdict::failed(keys.error().reason);
@@ -139,12 +160,18 @@ SetupResult<std::string> Provider::get(const HttpUrl& url) {
 }
 
 SetupResult<HttpUrl> Provider::discover(const std::string& address, std::string_view field) {
-  const auto place = https_url(address);
+  const auto place = usable_url(config_, address);
   if (!place) return SetupError{fmt::format("the provider has no issuer and no {}", field)};
   const auto text = get(*place);
   if (!text) return text.error();
   const auto document = parse_json_object(*text);
-  const auto url = https_url(document ? text_field(*document, field).value_or("") : "");
+  const std::string issuer = document ? text_field(*document, "issuer").value_or("") : "";
+  if (document && !config_.issuer.empty() && !is_same_issuer(issuer, config_.issuer)) {
+    return SetupError{
+        fmt::format("{} names another issuer, '{:.200}'; if the provider has two names, set {}",
+                    place->shown(), issuer, field)};
+  }
+  const auto url = usable_url(config_, document ? text_field(*document, field).value_or("") : "");
   if (url) return *url;
   return SetupError{fmt::format("{} has no https URL as {}", place->shown(), field)};
 }
@@ -152,7 +179,7 @@ SetupResult<HttpUrl> Provider::discover(const std::string& address, std::string_
 SetupResult<Provider::Keys> Provider::download_keys() {
   const SetupResult<HttpUrl> url =
       config_.jwks_uri.empty() ? discover(discovery_url(config_, config_.issuer), "jwks_uri")
-                               : *https_url(config_.jwks_uri);
+                               : *usable_url(config_, config_.jwks_uri);
   const SetupResult<std::string> text = url ? get(*url) : url.error();
   if (!text) return text.error();
   if (auto keys = read_key_set(*text)) return std::move(*keys);

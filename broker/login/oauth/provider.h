@@ -3,6 +3,7 @@
 // publishes. Published keys are fetched at the start, every five minutes, and when a token names an
 // unknown key, but at most every two seconds. If a fetch fails, the last keys stay. Any thread.
 
+#include <condition_variable>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -33,9 +34,11 @@ class Provider {
   bool tick(Clock::time_point now);
 
   // These may wait.
-  // Gets keys that are no older than this call. Callers that come together share one request.
-  Verdict fetch_keys();
-  // Returns a URL of the discovery document at `address`, such as `token_endpoint`.
+  // Gets keys that are no older than `asked`. So one request answers all the logins that have
+  // arrived before it began, however many they are.
+  Verdict fetch_keys(Clock::time_point asked);
+  // Returns a URL of the discovery document at `address`, such as `token_endpoint`. The document
+  // must name the configured issuer.
   SetupResult<HttpUrl> discover(const std::string& address, std::string_view field);
   HttpClient& client() { return *client_; }
 
@@ -47,10 +50,11 @@ class Provider {
   const Keys own_keys_;
   const std::unique_ptr<HttpClient> client_;
 
-  std::mutex fetching_;  // Is held during a fetch, and guards the next two.
-  std::optional<Clock::time_point> fetch_began_;
+  mutable std::mutex mutex_;  // Guards the remaining fields.
+  std::condition_variable has_fetched_;
+  bool is_fetching_ = false;
+  Clock::time_point fetch_began_ = Clock::time_point::min();  // Of the last fetch that has ended.
   Verdict last_fetch_;
-  mutable std::mutex mutex_;  // Guards the next two.
   Keys published_keys_;
   Clock::time_point refresh_at_{};
 };

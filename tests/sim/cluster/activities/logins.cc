@@ -19,6 +19,11 @@ constexpr std::string_view kSigningSecret = "of this simulated provider";
 // Returns the reply, or nothing if the connection is to be closed.
 std::string reply_to(std::string_view request, Dice& dice) {
   const auto has = [request](std::string_view part) { return request.find(part) != request.npos; };
+  if (constexpr std::string_view kMoved = "GET /moved"; request.starts_with(kMoved)) {
+    const std::string_view rest = request.substr(kMoved.size());
+    return fmt::format("HTTP/1.1 307 Moved\r\nLocation: {}\r\nContent-Length: 0\r\n\r\n",
+                       rest.substr(0, rest.find(' ')));
+  }
   std::string status = "200 OK", body = has("forbidden") ? "deny" : "allow";
   if (has("username=unlucky") && dice.one_in(4)) {
     sleep(pick<Time>(dice, {0s, 300ms, 5s}));
@@ -155,16 +160,22 @@ std::span<const Activity> login_activities() {
 }
 
 std::string login_configuration(Dice& dice) {
+  const std::string_view backend = pick(dice, {"http", "cache"});
   std::string text = fmt::format(
       "auth_backends.1 = internal\nauth_backends.2 = oauth2\nauth_backends.3 = {}\n"
       "auth_cache.cached_backend = http\nauth_http.request_timeout = 2000\n"
       "auth_oauth2.resource_server_id = r\n"
       R"(auth_oauth2.inline_signing_keys.default = {{"kty": "MAC", "value": "{}"}})"
       "\n",
-      pick(dice, {"http", "cache"}), kSigningSecret);
+      backend, kSigningSecret);
   for (const char* path : {"user", "vhost", "resource", "topic"})
     text += fmt::format("auth_http.{0}_path = http://10.0.0.1:{1}/{0}\n", path, kPort);
-  return text;
+  if (backend == "http") return text;
+  // A token's user also needs the consent of the application, which has moved one of its paths.
+  return text + fmt::format(
+                    "auth_backends.2.authz.1 = oauth2\nauth_backends.2.authz.2 = cache\n"
+                    "auth_http.vhost_path = http://10.0.0.1:{}/moved/vhost\n",
+                    kPort);
 }
 
 }  // namespace coney::sim::cluster

@@ -385,6 +385,10 @@ TEST_F(HandshakeTest, AnonymousIsTheConfiguredUser) {
   config_.anonymous_user = "noperm";
   begin();
   header();
+  EXPECT_EQ(start_ok("ANONYMOUS", "noperm").next, Next::kCloseWithError);
+  config_.anonymous_password = "noperm";
+  begin();
+  header();
   EXPECT_EQ(start_ok("ANONYMOUS", "trace").next, Next::kMore);
   EXPECT_EQ(identity_.user, "noperm");
   config_.anonymous_user = "nobody";

@@ -2,14 +2,18 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/login/backend/words.h"
+
 namespace coney {
 namespace {
 
-// Has no entry `cn=missing`, fails for `cn=down`, and finds nothing in any other.
+// Has no entry `cn=missing`, fails for `cn=down`, has the letters of
+// `values=...` as its values, and finds nothing in any other entry.
 class SparseDirectory final : public LdapDirectory {
  public:
   SetupResult<Found> search(const LdapSearch& search) override {
     if (search.base == "cn=down") return SetupError{"down"};
+    if (search.base.starts_with("values=")) return Found(words_of(search.base.substr(7)));
     return search.base == "cn=missing" ? Found() : Found(std::in_place);
   }
 };
@@ -30,6 +34,21 @@ TEST(LdapQuery, ANegationGrantsNothingOnTheGroundOfAFailureOrAMissingGroup) {
   EXPECT_EQ(outcome_of(R"({'not', {'or', [{in_group, "cn=down"}, {constant, false}]}})"), kFailed);
   EXPECT_EQ(outcome_of(R"({'not', {equals, "a", {attribute, "cn=down", "cn"}}})"), kFailed);
   EXPECT_EQ(outcome_of(R"({'or', [{in_group, "cn=down"}, {constant, true}]})"), kAllowed);
+}
+
+TEST(LdapQuery, TwoListsDoNotFitBecauseTheyShareAValue) {
+  const auto fits = [](const std::string& how, const char* left, const char* right) {
+    return outcome_of("{" + how + R"(, {attribute, "values=)" + left +
+                      R"(", "x"}, {attribute, "values=)" + right + R"(", "x"}})") ==
+           Verdict::Outcome::kAllowed;
+  };
+  for (const char* how : {"equals", "match"}) {
+    EXPECT_TRUE(fits(how, "a b", "b"));
+    EXPECT_TRUE(fits(how, "b", "a b"));
+    EXPECT_FALSE(fits(how, "a b", "b c"));
+  }
+  EXPECT_TRUE(fits("equals", "a b", "a b"));
+  EXPECT_FALSE(fits("match", "a b", "a b"));
 }
 
 TEST(LdapQuery, AUserNameIsNoRegularExpression) {
