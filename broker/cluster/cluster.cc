@@ -41,13 +41,7 @@ std::optional<std::string> Cluster::open(const Config& config, const DataDirecto
                  "does not look for other nodes. Nodes without data can join it; for nodes with "
                  "data, see 'coneyctl help join_cluster'");
   }
-  // Other nodes reach this node by its name, so only a lone node may change it.
-  const MemberId member = store.identity().member;
-  const auto own = std::ranges::find(store.nodes(), member, &NodeRecord::member);
-  if (!is_alone && own != store.nodes().end() && own->name != config.node_name) {
-    return "the node is " + own->name + " in its cluster, and cannot be renamed to " +
-           config.node_name;
-  }
+  if (auto failure = check_node_name(config, store.fixed_name())) return failure;
   auto place = place_of(config);
   if (!place) return place.error().reason;
   cluster.reset(new Cluster(config, std::move(*place), std::move(*opened)));

@@ -195,11 +195,19 @@ SetupResult<LinkSettings> place_of(const Config& config) {
 
 std::optional<std::string> check_discovery(const Config& config, const DataDirectoryPaths& data) {
   std::error_code error;
-  const bool has_data = std::filesystem::exists(data.definitions_path(), error) ||
-                        std::filesystem::exists(data.cluster_path(), error);
+  const bool is_member = std::filesystem::exists(data.cluster_path(), error);
+  if (is_member && config.cluster.secret.empty())
+    return "the node belongs to a cluster, but cluster.secret is not set";
+  const bool has_data = is_member || std::filesystem::exists(data.definitions_path(), error);
   if (config.cluster.discovery_fault.empty() || has_data) return std::nullopt;
   return "the node is configured for a cluster, but would serve alone: " +
          config.cluster.discovery_fault;
+}
+
+std::optional<std::string> check_node_name(const Config& config, const std::string& fixed_name) {
+  if (fixed_name.empty() || fixed_name == config.node_name) return std::nullopt;
+  return "the node is " + fixed_name + " in its cluster, and cannot be renamed to " +
+         config.node_name;
 }
 
 std::optional<std::string> find_cluster(const Config& config, bool is_new, MemberStore& store,

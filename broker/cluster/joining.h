@@ -17,8 +17,12 @@ namespace coney {
 SetupResult<LinkSettings> place_of(const Config& config);
 
 // Refuses the first start of a node whose peer discovery cannot work, because it would serve as a
-// broker of its own. A node with data may start, as it could with earlier releases.
+// broker of its own. A node with data may start, as it could with earlier releases. Also refuses a
+// member of a cluster that has no secret.
 std::optional<std::string> check_discovery(const Config& config, const DataDirectoryPaths& data);
+
+// Refuses a name other than MemberStore::fixed_name().
+std::optional<std::string> check_node_name(const Config& config, const std::string& fixed_name);
 
 // Joins or bootstraps a cluster, and blocks until that is done or the observer stops it.
 // - A node that had to resign looks for the nodes of its former cluster.

@@ -12,18 +12,16 @@
 #include "broker/bridge/bridges.h"
 #include "broker/cluster/cluster.h"
 #include "broker/connection/connection.h"
-#include "broker/definitions/definition_sources.h"
-#include "broker/definitions/definitions_file.h"
 #include "broker/log/log.h"
 #include "broker/login/logins.h"
 #include "broker/server/acceptor.h"
 #include "broker/server/disk_monitor.h"
+#include "broker/server/initial_definitions.h"
 #include "broker/server/memory_monitor.h"
 #include "broker/server/notify.h"
 #include "broker/server/processors.h"
 #include "broker/shard/shard.h"
 #include "broker/storage/node_storage.h"
-#include "broker/topology/own_parameters.h"
 #include "broker/topology/topology.h"
 #include "persistence/definitions/definition_store.h"
 #include "persistence/recovery/missing_definitions.h"
@@ -53,26 +51,10 @@ void raise_file_limit() {
   }
 }
 
-std::string faults_text(const std::string& path, const JsonErrors& errors) {
-  std::string faults = path;
-  for (const auto& [pointer, message] : errors.all()) {
-    faults += (pointer.empty() ? ": " : "\n  " + pointer + ": ") + message;
-  }
-  return faults;
-}
-
-// None: all of it is there.
-std::optional<std::string> import_file(const std::string& path, Topology& topology) {
-  const auto text = read_file(path);
-  if (!text) return text.error().message;
-  auto read = parse_definitions(*text);
-  if (!read) return faults_text(path, read.error());
-  for (const std::string& warning : read->warnings) {
-    log::warning(Category::kTopology, "{}: {}", path, warning);
-  }
-  if (auto failure = topology.import(read->definitions)) return path + ": " + *failure;
-  log::info(Category::kTopology, "imported definitions from {}", path);
-  return std::nullopt;
+void log_import(const std::string& source, const std::vector<std::string>& warnings) {
+  for (const std::string& each : warnings)
+    log::warning(Category::kTopology, "{}: {}", source, each);
+  log::info(Category::kTopology, "imported definitions from {}", source);
 }
 
 SocketOptions socket_options(const TcpListenConfig& config) {
@@ -304,10 +286,7 @@ Server::Failure Server::open_cluster() {
                  "THIS NODE CANNOT FIND OTHER NODES, and starts only because it has data: {}",
                  fault);
   }
-  if (context_.config.cluster.secret.empty()) {
-    if (!std::filesystem::exists(data_directory_->cluster_path())) return std::nullopt;
-    return "the node belongs to a cluster, but cluster.secret is not set";
-  }
+  if (context_.config.cluster.secret.empty()) return std::nullopt;
   constexpr std::size_t kShortestSafeSecret = 16;
   if (context_.config.cluster.secret.size() < kShortestSafeSecret) {
     log::warning(Category::kDefault,
@@ -377,20 +356,7 @@ Server::Failure Server::complete_topology() {
   if (!cluster_) {
     if (Failure failure = topology_->skip_queue_ids(storage_->last_queue())) return failure;
   }
-  if (Failure failure = topology_->import(missing_own_parameters(topology_->catalog())))
-    return failure;
-  // As with RabbitMQ, a definitions file brings its own users and vhosts.
-  if (!context_.config.load_definitions.empty()) return import_definitions();
-  return topology_->create_defaults(context_.config.defaults);
-}
-
-Server::Failure Server::import_definitions() {
-  const auto files = definition_files(context_.config.load_definitions);
-  if (!files) return files.error().message;
-  for (const std::string& file : *files) {
-    if (auto failure = import_file(file, *topology_)) return failure;
-  }
-  return std::nullopt;
+  return add_initial_definitions(context_.config, *topology_, log_import);
 }
 
 Server::Failure Server::open_storage() {

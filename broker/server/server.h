@@ -145,7 +145,6 @@ class Server {
   Failure make_shards();
   Failure open_logins();
   Failure load_topology();
-  Failure import_definitions();
   Failure open_storage();
   Failure complete_topology();
   Failure load_credentials();

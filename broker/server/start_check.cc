@@ -11,14 +11,15 @@
 
 #include "broker/bridge/bridge_plan.h"
 #include "broker/cluster/joining.h"
-#include "broker/config/conf_reader.h"
-#include "broker/definitions/definitions_file.h"
+#include "broker/login/logins.h"
+#include "broker/server/initial_definitions.h"
 #include "broker/server/server.h"
 #include "broker/topology/topology.h"
 #include "broker/transport/listen_socket.h"
 #include "broker/transport/tls_context.h"
 #include "persistence/data_directory.h"
 #include "persistence/definitions/definition_store.h"
+#include "persistence/recovery/missing_definitions.h"
 
 namespace coney {
 namespace {
@@ -41,11 +42,9 @@ class StartCheck {
     const ManagementConfig& management = config_.management;
     check_data_directory();
     check_definitions();
-    if (const auto fault = check_discovery(config_, DataDirectoryPaths(config_.data_dir))) {
-      fail("cluster_formation", *fault);
-    }
-    if (!config_.cluster.tls.certificate_file.empty())
-      check_tls("cluster.ssl_options", config_.cluster.tls);
+    if (const auto logins = Logins::open(config_.logins); !logins)
+      fail("auth_backends", logins.error().reason);
+    check_cluster();
     if (const auto fault = check_static_shovels(config_)) fail("shovel.static", *fault);
     if (!config_.tls_listeners.empty()) check_tls("ssl_options", config_.tls);
     if (management.tls_listener) check_tls("management", management.tls);
@@ -83,46 +82,51 @@ class StartCheck {
     if (fs::exists(directory / "format", error)) {
       const auto found = DataDirectory::inspect(directory);
       if (!found) fail("data_dir", found.error().message);
+      const auto missing =
+          find_missing_definitions(real_file_system(), DataDirectoryPaths(directory));
+      if (missing) fail("data_dir", missing->message);
     }
     fs::path nearest = fs::absolute(directory, error);
     while (!fs::exists(nearest, error) && nearest.has_relative_path()) {
       nearest = nearest.parent_path();
     }
-    if (::access(nearest.c_str(), W_OK) != 0) {
+    if (!fs::is_directory(nearest, error)) {
+      fail("data_dir", nearest.string() + " is not a directory");
+    } else if (::access(nearest.c_str(), W_OK) != 0) {
       fail("data_dir", fmt::format("{}: {}", nearest.string(), std::strerror(errno)));
     }
   }
 
-  void check_definitions() {
-    const std::string& path = config_.load_definitions;
-    if (path.empty()) return;
-    const FileText file = read_text_file(path);
-    if (!file.error.empty()) {
-      return fail("load_definitions", fmt::format("{}: {}", path, file.error));
-    }
-    auto read = parse_definitions(file.text);
-    if (!read) {
-      const JsonErrors errors = read.error();
-      for (const auto& [pointer, message] : errors.all()) {
-        fail("load_definitions",
-             fmt::format("{}: {}{}", path, pointer.empty() ? "" : pointer + ": ", message));
-      }
-      return;
-    }
-    if (auto fault = import(read->definitions)) {
-      fail("load_definitions", fmt::format("{}: {}", path, *fault));
-    }
+  void check_cluster() {
+    const DataDirectoryPaths data(config_.data_dir);
+    if (const auto fault = check_discovery(config_, data)) fail("cluster_formation", *fault);
+    if (config_.cluster.secret.empty()) return;
+    const auto place = place_of(config_);
+    place ? check("cluster", {"", place->listen_host, place->port})
+          : fail("cluster.ssl_options", place.error().reason);
+    if (std::error_code error; !fs::exists(data.cluster_path(), error)) return;
+    const auto name = MemberStore::read_fixed_name(data.cluster_path());
+    if (!name) return fail("data_dir", name.error().message);
+    if (const auto fault = check_node_name(config_, *name)) fail("nodename", *fault);
   }
 
-  // On top of what the data directory has: vhosts and users that the file speaks of.
-  std::optional<std::string> import(const Definitions& definitions) const {
+  // On top of what the data directory has: vhosts and users that the files speak of.
+  void check_definitions() {
     NoShards sink;
     Topology topology(nullptr, 1, sink);
     if (const auto directory = DataDirectory::inspect(config_.data_dir)) {
       const auto stored = DefinitionStore::read(directory->definitions_path());
-      if (stored && topology.import(stored->definitions)) return std::nullopt;
+      std::error_code error;
+      if (!stored && fs::exists(directory->definitions_path(), error))
+        fail("data_dir", stored.error().message);
+      if (stored && topology.import(stored->definitions)) return;
     }
-    return topology.import(definitions);
+    topology.set_vhost_defaults(config_.vhost_defaults);
+    const auto warn = [this](const std::string& source, const std::vector<std::string>& warnings) {
+      for (const std::string& each : warnings) loaded_.warnings.push_back({source, each});
+    };
+    if (const auto fault = add_initial_definitions(config_, topology, warn))
+      fail(config_.load_definitions.empty() ? "definitions" : "load_definitions", *fault);
   }
 
   void check_tls(std::string_view key, const TlsConfig& tls) {

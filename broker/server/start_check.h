@@ -1,6 +1,6 @@
 #pragma once
 // What would keep a broker from starting with a configuration that reads well: files, certificates,
-// addresses, definitions. Nothing is changed, and a broker may be running with it.
+// addresses, login backends, definitions. Nothing is changed, and a broker may be running with it.
 
 #include "broker/config/config_loader.h"
 

@@ -150,6 +150,11 @@ std::uint64_t next_run(std::uint64_t last) {
   return std::max(counted, earlier_runs() << kCountBits | counted % (1U << kCountBits));
 }
 
+std::string name_among(const std::vector<NodeRecord>& nodes, MemberId member) {
+  const auto own = std::ranges::find(nodes, member, &NodeRecord::member);
+  return nodes.size() < 2 || own == nodes.end() ? "" : own->name;
+}
+
 }  // namespace
 
 class MemberStore::Session {
@@ -368,6 +373,18 @@ StorageResult<void> MemberStore::lose(std::span<const MemberId> members) {
     lost_.push_back(member);
   }
   return {};
+}
+
+std::string MemberStore::fixed_name() const {
+  return name_among(nodes_, identity_.member);
+}
+
+StorageResult<std::string> MemberStore::read_fixed_name(const std::filesystem::path& path) {
+  auto copy = Database::copy_of(path, nullptr);
+  if (!copy) return copy.error();
+  Statement row(*copy, "SELECT member, nodes FROM node");
+  if (row.next() != SQLITE_ROW) return std::string();
+  return name_among(decode_nodes(row.blob(1)), MemberId{coney::number(row, 0)});
 }
 
 StorageResult<std::optional<GroupStart>> MemberStore::load() {

@@ -40,6 +40,8 @@ class MemberStore {
   // Opens or creates the file and begins an incarnation. Fails as DefinitionStore::open() does.
   static StorageResult<std::unique_ptr<MemberStore>> open(const std::filesystem::path& path);
   ~MemberStore();
+  // Returns fixed_name() without changing the file, which a running broker may be using.
+  static StorageResult<std::string> read_fixed_name(const std::filesystem::path& path);
 
   const NodeIdentity& identity() const { return identity_; }
   // `nodes` are all nodes of the cluster, from the answer to the join request. The list is empty if
@@ -51,6 +53,9 @@ class MemberStore {
   // The last known nodes of the cluster.
   const std::vector<NodeRecord>& nodes() const { return nodes_; }
   StorageResult<void> keep(std::vector<NodeRecord> nodes);
+  // The name by which other nodes reach this node. It is empty for a lone node, which may be
+  // renamed.
+  std::string fixed_name() const;
   // The member ids that an operator has declared lost (broker/cluster/recovering.h). They are kept
   // forever, because ids are never reused.
   const std::vector<MemberId>& lost() const { return lost_; }

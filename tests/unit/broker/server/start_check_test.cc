@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "persistence/groups/member_store.h"
 #include "tests/unit/broker/transport/test_certificates.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
@@ -67,6 +68,28 @@ TEST_F(StartCheckTest, DefinitionsAreRead) {
   EXPECT_THAT(faults(text), ElementsAre(HasSubstr("nowhere")));
   write("d.json", R"({"vhosts": [{"name": "/"}]})");
   EXPECT_THAT(faults(text), IsEmpty());
+}
+
+TEST_F(StartCheckTest, DefinitionsMayBeADirectory) {
+  write("1.json", R"({"vhosts": [{"name": "a"}]})");
+  EXPECT_THAT(faults("load_definitions = " + path("")), IsEmpty());
+}
+
+TEST_F(StartCheckTest, EveryLoginBackendIsOpened) {
+  EXPECT_THAT(faults("auth_backends.1 = http\nauth_http.user_path = nowhere\n"
+                     "auth_backends.2 = oauth2\nauth_oauth2.resource_server_id = a"),
+              ElementsAre(testing::AllOf(HasSubstr("user_path"), HasSubstr("signing_keys"))));
+}
+
+TEST_F(StartCheckTest, AMemberOfAClusterNeedsItsSecretAndItsName) {
+  std::filesystem::create_directory(path("data"));
+  std::vector<NodeRecord> nodes(2);
+  nodes[0].member = MemberId{1};
+  nodes[0].name = "a@here";
+  ASSERT_TRUE(MemberStore::open(path("data/cluster.sqlite")).value()->join(1, MemberId{1}, nodes));
+  EXPECT_THAT(faults(""), ElementsAre(HasSubstr("cluster.secret is not set")));
+  EXPECT_THAT(faults("cluster.secret = s\nnodename = b@here"), ElementsAre(HasSubstr("renamed")));
+  EXPECT_THAT(faults("cluster.secret = s\nnodename = a@here"), IsEmpty());
 }
 
 TEST_F(StartCheckTest, AddressHasToBeOfThisMachine) {
