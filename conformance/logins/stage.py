@@ -92,9 +92,13 @@ def node(*settings, advanced=None):
 
 
 def refusal_to_start(*settings, advanced=None):
+    """Also expects that --check-config foresees the refusal."""
+    broker = make_broker(settings, advanced)
+    checked = subprocess.run([*broker.command(), "--check-config"], capture_output=True, check=False)
     try:
-        make_broker(settings, advanced).start().kill()
+        broker.start().kill()
     except BrokerFailed as failure:
+        assert checked.returncode == 1, f"--check-config has missed this: {failure}"
         return str(failure)
     raise AssertionError("the broker has started")
 
