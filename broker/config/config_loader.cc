@@ -207,7 +207,7 @@ class ConfigLoader {
     }
     refuse(match, where,
            fmt::format("{}: {}expected {}", match.key,
-                       row.secret ? "" : fmt::format("'{}' is not valid, ", value),
+                       row.secret ? "" : fmt::format("'{:.200}' is not valid, ", value),
                        accepted_values(row.value)));
   }
 

@@ -214,7 +214,12 @@ void read_claims(const Branch& settings, ResourceServerConfig& server) {
   }
 }
 
-OauthConfig oauth_of(const Branch& settings) {
+OauthConfig oauth_of(const Branch& settings, const ReportFault& fail) {
+  constexpr std::size_t kMostServers = 256;  // Each has a copy of the general settings.
+  if (const Branch servers = settings["resource_servers"]; servers.names().size() > kMostServers) {
+    fail(servers.key(), fmt::format("{} has more than {} entries", servers.key(), kMostServers));
+    return {};
+  }
   ResourceServerConfig root{.id = settings["resource_server_id"].text(),
                             .provider = settings["default_oauth_provider"].text()};
   read_claims(settings, root);
@@ -330,7 +335,7 @@ LoginConfig read_login_settings(const ConfigDraft& draft, const ReportFault& fai
   LoginConfig config{.http = http_of(all["auth_http"]),
                      .cache = {.cached = entry_of(all["auth_cache.cached_backend"])},
                      .ldap = ldap_of(all["auth_ldap"]),
-                     .oauth = oauth_of(all["auth_oauth2"])};
+                     .oauth = oauth_of(all["auth_oauth2"], fail)};
   read_chain(all["auth_backends"], config.chain);
   config.api_chain = config.chain;
   read_chain(all["http_dispatch.auth_backends"], config.api_chain);

@@ -86,6 +86,7 @@ class StartCheck {
           find_missing_definitions(real_file_system(), DataDirectoryPaths(directory));
       if (missing) fail("data_dir", missing->message);
     }
+    if (error == std::errc::filename_too_long) return fail("data_dir", error.message());
     fs::path nearest = fs::absolute(directory, error);
     while (!fs::exists(nearest, error) && nearest.has_relative_path()) {
       nearest = nearest.parent_path();

@@ -212,7 +212,10 @@ constexpr Row kOauth[] = {
     {"resource_server_id", {}, "", "The audience of the tokens that are meant for this broker."},
     {"jwks_url", {}, "", "The older name of `auth_oauth2.jwks_uri`."},
     {"default_oauth_provider", {}, "", "The provider of resource servers that name none."},
-    {"resource_servers.$name.id", {}, "", "A further audience; its name when not set."},
+    {"resource_servers.$name.id",
+     {},
+     "",
+     "A further audience, of at most 256; its name when not set."},
     {"resource_servers.$name.oauth_provider_id", {}, "", "The provider of that audience."},
 };
 
