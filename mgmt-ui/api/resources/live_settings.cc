@@ -85,10 +85,14 @@ Reply change_settings(Call& call) {
   read_limit(*body, "vm_memory_high_watermark", 1, values.memory_high_watermark);
   read_limit(*body, "disk_free_limit", kMostMemories, values.disk_free_limit);
   if (body->faults().any()) return bad_request(body->faults());
-  log::notice(log::Category::kDefault, "{} changes settings until the node restarts: {}",
-              who(call.caller, call.request.peer), json::serialize(body->object()));
   const auto shown = [&call] { return json::parse(std::get<Answer>(show_settings(call)).body); };
   const json::value before = shown();
+  json::object known;
+  for (const auto& field : body->object()) {
+    if (before.get_object().contains(field.key())) known[field.key()] = field.value();
+  }
+  log::notice(log::Category::kDefault, "{} changes settings until the node restarts: {}",
+              who(call.caller, call.request.peer), json::serialize(known));
   call.services.change_settings(values);
   call.services.audit({.actor = call.actor(),
                        .kind = "node",

@@ -11,8 +11,12 @@ constexpr AuditedRequest kAuditedRequests[] = {
     {Method::kPost, "/api/coney/queues/{vhost}/{name}/pause", "queue", "paused"},
     {Method::kPost, "/api/coney/queues/{vhost}/{name}/resume", "queue", "resumed"},
     {Method::kPost, "/api/coney/queues/{vhost}/{name}/replays/cancel", "queue", "replay_cancelled"},
-    {Method::kPost, "/api/coney/queues/{vhost}/{name}/leader", "queue", "leader_moved", true},
-    {Method::kPost, "/api/queues/{vhost}/{name}/get", "queue", "messages_fetched", true},
+    {Method::kPost, "/api/coney/queues/{vhost}/{name}/leader", "queue", "leader_moved", {"node"}},
+    {Method::kPost,
+     "/api/queues/{vhost}/{name}/get",
+     "queue",
+     "messages_fetched",
+     {"count", "ackmode", "encoding", "truncate"}},
     {Method::kDelete, "/api/consumers/{vhost}/{name}/{tag}", "queue", "consumer_cancelled"},
     {Method::kDelete, "/api/connections/{name}", "connection", "closed"},
     {Method::kDelete, "/api/connections/username/{user}", "user", "connections_closed"},
@@ -21,7 +25,7 @@ constexpr AuditedRequest kAuditedRequests[] = {
      "restarted"},
     {Method::kPut, "/api/coney/alarms/{resource}", "alarm", "held"},
     {Method::kDelete, "/api/coney/alarms/{resource}", "alarm", "released"},
-    {Method::kPost, "/api/coney/log-level", "node", "log_level_set", true},
+    {Method::kPost, "/api/coney/log-level", "node", "log_level_set", {"level"}},
     {Method::kPost, "/api/coney/stop", "node", "stop_requested"},
     {Method::kPost, "/api/coney/stop-app", "node", "stop_requested"},
     {Method::kPost, "/api/coney/drain", "node", "drained"},
@@ -46,6 +50,19 @@ std::string object_name(const Call& call) {
 
 std::string pattern_text(const Route& route) {
   return fmt::format("/{}", fmt::join(route.pattern, "/"));
+}
+
+// Any other field may hold a secret that was meant for another request.
+boost::json::value audited_fields(const AuditedRequest& audited, const std::string& body) {
+  boost::system::error_code ignored;
+  const boost::json::value given = boost::json::parse(body, ignored);
+  if (!given.is_object()) return nullptr;
+  boost::json::object known;
+  for (const auto& field : given.get_object()) {
+    const std::string_view key = field.key();
+    if (!key.empty() && std::ranges::count(audited.fields, key) != 0) known[key] = field.value();
+  }
+  return known;
 }
 
 }  // namespace
@@ -92,10 +109,10 @@ void audit_request(const Route& route, const Call& call, const Answer& answer) {
   if (event.name.empty()) event.name = call.config().node_name;
   // Scripts poll queues in this way.
   if (event.action == "messages_fetched") event.category = AuditCategory::kTemporary;
-  if (audited->has_harmless_body) {
-    event.add_details = [body = call.request.body.substr(0, 1024)](boost::json::object& details) {
-      boost::system::error_code ignored;
-      details["request"] = boost::json::parse(body, ignored);
+  if (!audited->fields.front().empty()) {
+    event.add_details = [audited,
+                         body = call.request.body.substr(0, 1024)](boost::json::object& details) {
+      details["request"] = audited_fields(*audited, body);
     };
   }
   call.services.audit(event);

@@ -2,6 +2,7 @@
 // The audit entries of HTTP requests that are refused, or that change something other than the
 // definitions. The topology reports changes of definitions, and handlers those of messages.
 
+#include <array>
 #include <span>
 
 #include "mgmt-ui/api/routing/route_table.h"
@@ -11,7 +12,7 @@ namespace coney::management {
 struct AuditedRequest {
   Method method;
   std::string_view pattern, kind, action;
-  bool has_harmless_body = false;  // The body becomes a part of the entry.
+  std::array<std::string_view, 4> fields{};  // These fields of the body go into the entry.
 };
 std::span<const AuditedRequest> audited_requests();
 
