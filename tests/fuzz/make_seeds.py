@@ -488,6 +488,8 @@ def http():
                        b"Expect: 100-continue\r\nContent-Length: 16\r\n\r\n"
                        b'{"password":"p"}')
     yield "stranger", b"\x7fPOST /api/definitions HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\n{}{}{"
+    yield "forwarded", (b"\x30GET /api/whoami HTTP/1.1\r\n" + login + b"X-Forwarded-For: 192.0.2.1:80, ::1\r\n"
+                        b'Forwarded: for=192.0.2.1;proto=http, for="[::1]:80"\r\n\r\n')
     yield "events", b"\x30GET /api/events HTTP/1.1\r\n" + login + b"\r\n"
 
 

@@ -5,8 +5,8 @@
 
 namespace coney::management {
 
-void ApiLogins::log_in(Credentials credentials, const std::string& address, Then then) {
-  const Attempt attempt{digest_of(credentials) + address, credentials.user, address};
+void ApiLogins::log_in(Credentials credentials, const Peer& peer, Then then) {
+  const Attempt attempt{digest_of(credentials) + peer.socket_address(), credentials.user, peer};
   if (const std::shared_ptr<KnownUser>* known = recent_.find(attempt.key, Clock::now())) {
     const auto& expires_at = (*known)->principal.expires_at;
     return then({expires_at && *expires_at <= services_.wall_time() ? nullptr : *known});
@@ -26,7 +26,7 @@ void ApiLogins::take(const Attempt& attempt, LoginOutcome outcome, bool has_wait
   if (!outcome.principal) {
     if (outcome.steps.size() > 1 || outcome.steps.front().backend != BackendKind::kInternal) {
       log::warning(log::Category::kConnection, "HTTP: login of user '{}' from {} refused: {}",
-                   attempt.user, attempt.address, outcome.refusal());
+                   attempt.user, attempt.peer.address, outcome.refusal());
     }
     return finish(attempt, {nullptr, outcome.has_failure()}, has_waited);
   }
@@ -34,7 +34,8 @@ void ApiLogins::take(const Attempt& attempt, LoginOutcome outcome, bool has_wait
   Permits::Questions questions;
   if (user->principal.rights && !user->principal.has_tag(directory_.catalog(), "administrator")) {
     for (const Vhost* vhost : directory_.vhosts()) {
-      const Question question{.vhost = vhost->record->name, .client = attempt.address};
+      const Question question{.vhost = vhost->record->name,
+                              .client = attempt.peer.socket_address()};
       if (!user->principal.decide_at_once(directory_.catalog(), question))
         questions.push_back(question.key());
     }

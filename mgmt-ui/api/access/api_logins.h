@@ -32,14 +32,15 @@ class ApiLogins {
       : directory_(directory), services_(services) {}
 
   // `then` may be called at once.
-  void log_in(Credentials credentials, const std::string& address, Then then);
+  void log_in(Credentials credentials, const Peer& peer, Then then);
   void forget_answers() { recent_.clear(); }
   // Lets go of the requests that wait.
   void stop() { waiting_.clear(); }
 
  private:
   struct Attempt {
-    std::string key, user, address;
+    std::string key, user;
+    Peer peer;
   };
 
   void take(const Attempt& attempt, LoginOutcome outcome, bool has_waited);

@@ -124,7 +124,7 @@ void Gate::check(Credentials credentials, const Request& request, Clock::time_po
                        then](const ApiLogins::Outcome& outcome) {
     then(outcome.user ? admit(outcome, request, now) : refuse(request, user, now));
   };
-  logins_.log_in(std::move(credentials), request.peer.address, finish);
+  logins_.log_in(std::move(credentials), request.peer, finish);
 }
 
 // A session outlives a failure of its backend, and its expiry is no failed attempt.
@@ -139,7 +139,7 @@ void Gate::check_session(const Request& request, Clock::time_point now, const Th
       return then(no_credentials(request));
     return then(admit({.name = user->record->name, .tags = user->record->tags}, request));
   }
-  logins_.log_in({session->user, password}, request.peer.address,
+  logins_.log_in({session->user, password}, request.peer,
                  [this, request, ended = no_credentials(request), now,
                   then](const ApiLogins::Outcome& outcome) {
                    if (outcome.user) return then(admit(outcome, request, now));
@@ -150,7 +150,7 @@ void Gate::check_session(const Request& request, Clock::time_point now, const Th
 Gate::Checked Gate::admit(const ApiLogins::Outcome& outcome, const Request& request,
                           Clock::time_point now) {
   const Principal& principal = outcome.user->principal;
-  if (!is_allowed_from(principal.name, request.peer.address,
+  if (!is_allowed_from(principal.name, request.peer.socket_address(),
                        services_.live_settings().loopback_users)) {
     log::warning(Category::kConnection, "HTTP: user '{}' may only log in from localhost",
                  principal.name);

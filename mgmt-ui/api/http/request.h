@@ -17,6 +17,11 @@ struct Peer {
   std::string address;  // numeric; empty for a local socket
   // A local socket's: the operating system vouches for its user, who may do everything.
   std::optional<std::string> local_user{};
+  // If a trusted proxy has named the client in `address`, this is the proxy's own address.
+  std::string proxy{};
+
+  // Rights depend on this address alone, as in RabbitMQ, so no header can add to them.
+  const std::string& socket_address() const { return proxy.empty() ? address : proxy; }
 };
 
 // Names and values, percent-decoded, in the order of the request.

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "broker/log/log.h"
+#include "mgmt-ui/api/access/forwarded_client.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/routing/passed_grants.h"
 #include "mgmt-ui/api/routing/request_audit.h"
@@ -93,6 +94,7 @@ void Api::admit(Request head, const std::function<void(Admission)>& then) {
     return then(std::move(answer));
   }
   if (!strip_prefix(head)) return then(no_such_object());
+  head.peer = forwarded_client(head, services_.config().proxy_trusted_sources);
   const Route* route = routes_.find(head.path);
   if (!route) {
     Answer answer = outside(head);

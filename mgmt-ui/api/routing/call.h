@@ -72,7 +72,7 @@ struct Call {
     return may({Question::Kind::kExchange, vhost, access, permission_name_of_exchange(name)});
   }
   Question vhost_question(std::string_view vhost) const {
-    return {.vhost = vhost, .client = request.peer.address};
+    return {.vhost = vhost, .client = request.peer.socket_address()};
   }
   // Bind::topic_permit, for a binding of the caller.
   std::optional<bool> topic_permit(const BindingRecord& binding) const;

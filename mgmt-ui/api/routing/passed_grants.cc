@@ -28,8 +28,10 @@ void pass_grants_on(const Call& call, Request& request) {
   if (!call.caller.user || !call.caller.user->principal.rights) return;
   std::vector<std::string> keys(call.granted.begin(), call.granted.end());
   for (const Vhost* vhost : call.directory.vhosts()) {
-    const Question question = call.vhost_question(vhost->record->name);
-    if (call.caller.user->find(call.catalog(), question) == true) keys.push_back(question.key());
+    Question question = call.vhost_question(vhost->record->name);
+    if (call.caller.user->find(call.catalog(), question) != true) continue;
+    question.client = request.peer.address;  // The other node does not learn of a proxy.
+    keys.push_back(question.key());
   }
   std::string bytes;
   FieldWriter fields(bytes);

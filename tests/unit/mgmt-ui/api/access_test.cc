@@ -197,5 +197,19 @@ TEST_F(AccessTest, LocalSocketNeedsNoUser) {
   EXPECT_EQ(put("/api/vhosts/v").status, 201u);
 }
 
+TEST_F(AccessTest, ClientsOfAProxyFailSeparatelyAndNeverBecomeLocal) {
+  headers_ = {{"x-forwarded-for", "192.0.2.1"}};
+  as("guest", "wrong");
+  while (get("/api/whoami").status == 401u) continue;
+  as_guest();
+  EXPECT_EQ(get("/api/whoami").status, 429u);
+  headers_ = {{"x-forwarded-for", "192.0.2.2"}};
+  EXPECT_EQ(get("/api/whoami").status, 200u);
+  changeable_config().proxy_trusted_sources = {{{10, 0, 0, 0}, 8}};
+  peer_.address = "10.0.0.1";
+  headers_ = {{"x-forwarded-for", "127.0.0.1"}};
+  EXPECT_EQ(get("/api/whoami").status, 401u);
+}
+
 }  // namespace
 }  // namespace coney::management
