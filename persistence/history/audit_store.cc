@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <array>
 
+#include "persistence/history/audit_shares.h"
+
 namespace coney {
 namespace {
 
+// Only release 0.3.0 reads the table `categories`. It stays current for a downgrade.
 constexpr const char* kAuditSchema = R"(
 CREATE TABLE entries (origin INTEGER, sequence INTEGER, time INTEGER, category INTEGER, bytes INTEGER,
   node TEXT, user TEXT, address TEXT, client TEXT, route TEXT, kind TEXT, action TEXT, vhost TEXT,
@@ -27,6 +30,10 @@ std::int64_t stored_size(const AuditEntry& entry) {
   constexpr std::int64_t kIndexes = 170;
   return kIndexes + std::ssize(entry.name) + std::ssize(entry.related) +
          with_texts(entry, [](const auto&... texts) { return (std::ssize(texts) + ...); });
+}
+
+AuditShare share_of(const AuditEntry& entry) {
+  return audit_share_of(entry.category, entry.actor, entry.action, entry.vhost);
 }
 
 auto appending_to(std::vector<AuditEntry>& entries) {
@@ -87,14 +94,48 @@ void AuditStore::insert(const AuditEntry& entry) {
       category, bytes);
 }
 
-// The largest category loses its oldest entries.
+// This reads the whole file, so it chooses many entries at once.
+void AuditStore::choose_surplus() {
+  constexpr std::int64_t kParts = 16;
+  const auto each_entry = [this](const auto& visit) {
+    database_.each_row(
+        "SELECT time, origin, sequence, category, bytes, user, address, action, vhost FROM entries "
+        "ORDER BY time",
+        [&visit](const sqlite::Statement& row) {
+          AuditEntry entry;
+          std::int64_t category = 0, bytes = 0;
+          row.read(entry.time, entry.origin, entry.sequence, category, bytes, entry.actor.user,
+                   entry.actor.address, entry.action, entry.vhost);
+          entry.category = static_cast<AuditCategory>(category);
+          visit(entry, std::clamp<std::int64_t>(bytes, 1, INT32_MAX));
+        });
+  };
+  AuditShares shares;
+  each_entry(
+      [&](const AuditEntry& entry, std::int64_t bytes) { shares.add(share_of(entry), bytes); });
+  shares.plan(shares.bytes() / kParts);
+  each_entry([&](const AuditEntry& entry, std::int64_t bytes) {
+    if (shares.take(share_of(entry), bytes))
+      surplus_.push_back({entry.time, entry.origin, entry.sequence});
+  });
+}
+
+// Returns false if the entries have all gone before.
+bool AuditStore::delete_some_surplus() {
+  constexpr int kAtOnce = 16;
+  std::int64_t deleted = 0;
+  for (; deleted != kAtOnce && !surplus_.empty(); surplus_.pop_front()) {
+    deleted += database_.run("DELETE FROM entries WHERE origin = ? AND sequence = ? RETURNING 1",
+                             surplus_.front().origin, surplus_.front().sequence);
+  }
+  return deleted != 0;
+}
+
 void AuditStore::make_room() {
   while (database_.is_full()) {
-    const std::int64_t has_deleted = database_.run(
-        "DELETE FROM entries WHERE rowid IN (SELECT rowid FROM entries WHERE category = "
-        "(SELECT category FROM categories ORDER BY bytes DESC LIMIT 1) ORDER BY time LIMIT 16) "
-        "RETURNING 1");
-    if (has_deleted == 0) return database_.report_damage();
+    if (delete_some_surplus()) continue;
+    choose_surplus();
+    if (!delete_some_surplus()) return database_.report_damage();
   }
 }
 
@@ -128,11 +169,18 @@ StorageResult<void> AuditStore::expire(std::int64_t time) {
 
 StorageResult<std::vector<AuditEntry>> AuditStore::find(const AuditQuery& query) {
   std::vector<AuditEntry> entries;
+  std::map<AuditShare, std::int64_t> counts;
+  const auto take = [&](const sqlite::Statement& row) {
+    appending_to(entries)(row);
+    if (query.limits_each_share && ++counts[share_of(entries.back())] > query.limit)
+      entries.pop_back();
+  };
+  const std::int64_t limit = query.limits_each_share ? INT64_MAX : query.limit;
   const auto result = database_.transact([&] {
-    database_.each_row(statement_for(query), appending_to(entries), query.from, query.before.time,
-                       query.before.origin, query.before.sequence, query.limit, query.kinds,
-                       query.vhosts, query.name, query.user, query.action, query.text,
-                       query.shows_clients, query.shows_routine);
+    database_.each_row(statement_for(query), take, query.from, query.before.time,
+                       query.before.origin, query.before.sequence, limit, query.kinds, query.vhosts,
+                       query.name, query.user, query.action, query.text, query.shows_clients,
+                       query.shows_routine);
   });
   if (!result) return result.error();
   for (AuditEntry& entry : entries) {

@@ -2,6 +2,7 @@
 // audit.sqlite: the audit entries of this node, and copies of those of the other nodes. After an
 // error the store can be used again. Used by one thread at a time.
 
+#include <deque>
 #include <span>
 
 #include "persistence/history/audit_entry.h"
@@ -25,6 +26,7 @@ struct AuditQuery {
   std::string text{};         // Is searched in all texts; the case of ASCII letters is ignored.
   bool shows_clients = true;  // Otherwise addresses and clients are neither searched nor returned.
   bool shows_routine = true;  // Otherwise temporary objects and changes of leader are left out.
+  bool limits_each_share = false;  // `limit` applies to each AuditShare, and not to the sum.
 };
 
 class AuditStore {
@@ -45,9 +47,12 @@ class AuditStore {
 
  private:
   void insert(const AuditEntry& entry);
+  void choose_surplus();
+  bool delete_some_surplus();
   void make_room();
 
   ExpendableDatabase database_;
+  std::deque<AuditPosition> surplus_;  // The entries that go next when the file is full.
 };
 
 }  // namespace coney

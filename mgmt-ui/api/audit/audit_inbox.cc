@@ -5,6 +5,8 @@
 #include <chrono>
 #include <utility>
 
+#include "mgmt-ui/api/work/shared_limit.h"
+
 namespace coney::management {
 namespace {
 
@@ -31,13 +33,18 @@ void AuditInbox::push(AuditEvent event) {
 
 void AuditInbox::record(AuditEvent event) {
   const auto category = static_cast<std::size_t>(event.category);
+  const std::uint64_t burst = kAllowances.at(category).burst;
+  const AuditShare share = audit_share_of(event.category, *event.actor, event.action, event.vhost);
   const std::lock_guard lock(mutex_);
   Counts& counts = counts_.at(category);
-  if (std::max(counts.spent, counts.waiting) >= kAllowances.at(category).burst) {
+  const auto known = counts.spent_by.find(share);
+  const std::uint64_t own = known == counts.spent_by.end() ? 1 : known->second + 1;
+  if (!fits_shared_limit(burst, std::max(counts.spent, counts.waiting) + 1, own)) {
     ++counts.omitted;
     return;
   }
   ++counts.spent;
+  counts.spent_by[share] = std::min(own, burst / kSharesOfReserve);
   push(std::move(event));
 }
 
@@ -47,6 +54,9 @@ void AuditInbox::tick() {
     Counts& counts = counts_[category];
     const Allowance& allowance = kAllowances[category];
     counts.spent -= std::min(counts.spent, allowance.per_second);
+    for (auto& [share, spent] : counts.spent_by)
+      spent -= std::min(spent, allowance.per_second / kSharesOfReserve);
+    std::erase_if(counts.spent_by, [](const auto& each) { return each.second == 0; });
     if (counts.omitted == 0 || counts.waiting > allowance.burst) continue;
     push({.category = static_cast<AuditCategory>(category),
           .kind = "audit",

@@ -1,12 +1,14 @@
 #pragma once
 // Audit events on their way to the disk. Each category has an allowance, so a flood costs little
-// time and memory. The events beyond it are only counted. Any thread may call it.
+// time and memory. Beyond it, the events of those who flood are only counted. Any thread may call
+// it.
 
 #include <array>
 #include <deque>
 #include <mutex>
 
 #include "broker/trace/audit_event.h"
+#include "persistence/history/audit_shares.h"
 
 namespace coney::management {
 
@@ -26,6 +28,7 @@ class AuditInbox final : public AuditReceiver {
  private:
   struct Counts {
     std::uint64_t spent = 0, waiting = 0, omitted = 0;
+    std::map<AuditShare, std::uint64_t> spent_by;
   };
   void push(AuditEvent event);
 

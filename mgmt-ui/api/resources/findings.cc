@@ -53,7 +53,8 @@ Reply list_mutes(Call& call) {
   const AuditQuery query{
       .from = call.services.wall_milliseconds() - 1000 * longest_mute(call.config()),
       .limit = kMostMuteEntries,
-      .kinds = R"(["finding"])"};
+      .kinds = R"(["finding"])",
+      .limits_each_share = true};
   return Later([&call, query](const Respond& respond) {
     call.services.audit_log()->find({query}, [&call, respond](const auto& found) {
       respond(found ? mutes_in(call, *found) : store_unavailable());

@@ -100,5 +100,18 @@ TEST_F(AuditStoreTest, ReadsTheGoldenFile) {
   EXPECT_EQ(names({.user = "guest", .action = "created"}), "orders");
 }
 
+TEST_F(AuditStoreTest, AFloodPushesOutOnlyTheEntriesOfItsUserInItsVhost) {
+  add({.actor = {"ann"}, .vhost = "shop", .name = "a"});
+  add({.actor = {"bob"}, .vhost = "/", .name = "b"});
+  add({.actor = {"bob"}, .vhost = "shop", .name = "c", .reason = std::string(3000, 'x')}, 3000);
+  EXPECT_EQ(names({.before = {100}}), "ba");
+}
+
+TEST_F(AuditStoreTest, ALimitCanApplyToEachShare) {
+  add({.actor = {"ann"}, .name = "a"});
+  add({.actor = {"bob"}, .name = "b"}, 5);
+  EXPECT_EQ(names({.limit = 2, .limits_each_share = true}), "bba");
+}
+
 }  // namespace
 }  // namespace coney

@@ -69,5 +69,19 @@ TEST(TimeOptions, AreDurationsOrDates) {
     EXPECT_FALSE(cli::parse_time(wrong, 0)) << wrong;
 }
 
+TEST(AuditInbox, AFloodLeavesRoomForOtherUsersOfItsCategory) {
+  AuditInbox inbox;
+  const auto refuse = [&inbox](const std::string& user, const std::string& vhost) {
+    inbox.record({.actor = std::make_shared<Actor>(Actor{user}),
+                  .category = AuditCategory::kRefusals,
+                  .vhost = vhost});
+  };
+  for (int n = 0; n != 5000; ++n) refuse("bob", std::to_string(n));
+  refuse("ann", "/");
+  const auto taken = inbox.take(SIZE_MAX);
+  ASSERT_EQ(taken.size(), 2001U);
+  EXPECT_EQ(taken.back().event.actor->user, "ann");
+}
+
 }  // namespace
 }  // namespace coney::management
