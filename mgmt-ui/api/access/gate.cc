@@ -186,7 +186,8 @@ std::string Gate::open_session(const Caller& caller, const Credentials& credenti
   const User* user = caller.principal().is_internal() ? directory_.find_user(caller.name) : nullptr;
   const std::string token =
       user ? sessions_.open(caller.name, user->record->password_hash, now + lifetime)
-           : sessions_.open_with_password(credentials.user, *credentials.password, now + lifetime);
+           : sessions_.open_with_password(caller.name, credentials.user, *credentials.password,
+                                          now + lifetime);
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(lifetime).count();
   return cookie(token, "; Max-Age=" + std::to_string(seconds) + (secure ? "; Secure" : ""));
 }

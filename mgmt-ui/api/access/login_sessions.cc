@@ -46,17 +46,17 @@ void write_session(std::string& bytes, const std::string& digest,
 
 }  // namespace
 
-std::string LoginSessions::open(std::string user, std::string password_hash,
+std::string LoginSessions::open(const std::string& user, std::string password_hash,
                                 Clock::time_point until) {
   std::string token = random_token();
-  add(*changed_.insert(digest_of(token)).first, {std::move(user), std::move(password_hash), until});
+  add_own(token, {user, std::move(password_hash), until, false, user});
   return token;
 }
 
-std::string LoginSessions::open_with_password(std::string user, std::string_view password,
-                                              Clock::time_point until) {
+std::string LoginSessions::open_with_password(std::string owner, std::string user,
+                                              std::string_view password, Clock::time_point until) {
   std::string token = random_token();
-  add(*changed_.insert(digest_of(token)).first, {std::move(user), seal(password, token), until});
+  add_own(token, {std::move(user), seal(password, token), until, false, std::move(owner)});
   return token;
 }
 
@@ -64,14 +64,45 @@ std::optional<std::string> LoginSessions::Session::password(const std::string& t
   return unseal(password_hash, token);
 }
 
+void LoginSessions::add_own(const std::string& token, const Session& session) {
+  const std::string& digest = *changed_.insert(digest_of(token)).first;
+  open_by_owner_[session.owner].emplace(session.until, digest);
+  add(digest, session);
+  const auto own = open_by_owner_.find(session.owner);
+  if (own != open_by_owner_.end() && own->second.size() > kMaxPerOwner)
+    mark_closed(*changed_.insert(own->second.begin()->second).first);
+}
+
 void LoginSessions::add(const std::string& digest, Session session) {
   const bool is_closed = session.is_closed;
   const auto [known, is_new] = sessions_.try_emplace(digest, std::move(session));
-  known->second.is_closed |= is_closed;
   if (is_new) by_expiry_.emplace(known->second.until, digest);
-  if (sessions_.size() <= kMaxSessions) return;
-  sessions_.erase(by_expiry_.begin()->second);
-  by_expiry_.erase(by_expiry_.begin());
+  if (is_closed) mark_closed(digest);
+  if (sessions_.size() > kMaxSessions) forget_first(closed_.empty() ? by_expiry_ : closed_);
+}
+
+void LoginSessions::mark_closed(const std::string& digest) {
+  Session& session = sessions_.at(digest);
+  session.is_closed = true;
+  disown(*closed_.emplace(session.until, digest).first);
+}
+
+void LoginSessions::disown(const ByExpiry::value_type& key) {
+  const auto own = open_by_owner_.find(sessions_.at(key.second).owner);
+  if (own == open_by_owner_.end()) return;
+  own->second.erase(key);
+  if (own->second.empty()) open_by_owner_.erase(own);
+}
+
+void LoginSessions::forget_first(const ByExpiry& sessions) {
+  const auto first = by_expiry_.extract(*sessions.begin());
+  disown(first.value());
+  closed_.erase(first.value());
+  sessions_.erase(first.value().second);
+}
+
+void LoginSessions::expire(Clock::time_point now) {
+  while (!by_expiry_.empty() && by_expiry_.begin()->first <= now) forget_first(by_expiry_);
 }
 
 const LoginSessions::Session* LoginSessions::find(const std::string& token,
@@ -83,8 +114,8 @@ const LoginSessions::Session* LoginSessions::find(const std::string& token,
 
 void LoginSessions::close(const std::string& token) {
   const auto found = sessions_.find(digest_of(token));
-  if (found == sessions_.end() || std::exchange(found->second.is_closed, true)) return;
-  changed_.insert(found->first);
+  if (found == sessions_.end() || found->second.is_closed) return;
+  mark_closed(*changed_.insert(found->first).first);
 }
 
 std::string LoginSessions::encode_all(Clock::time_point now) const {
@@ -94,6 +125,7 @@ std::string LoginSessions::encode_all(Clock::time_point now) const {
 }
 
 std::string LoginSessions::take_news(Clock::time_point now) {
+  expire(now);
   std::string bytes;
   for (const std::string& digest : std::exchange(changed_, {})) {
     const auto found = sessions_.find(digest);
@@ -104,6 +136,7 @@ std::string LoginSessions::take_news(Clock::time_point now) {
 
 void LoginSessions::merge(std::string_view bytes, Clock::time_point now) {
   constexpr std::uint64_t kLongest = std::uint64_t{1} << 40;  // The clock must not overflow.
+  expire(now);
   for (FieldReader fields(bytes); fields.left() != 0;) {
     std::string digest;
     Session session;

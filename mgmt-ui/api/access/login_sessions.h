@@ -15,18 +15,23 @@ namespace coney::management {
 class LoginSessions {
  public:
   using Clock = std::chrono::steady_clock;
-  static constexpr std::size_t kMaxSessions = 10'000;  // The one that expires first goes.
+  // Beyond this, closed sessions go first, and then the session that expires first.
+  static constexpr std::size_t kMaxSessions = 10'000;
+  // A user who opens more at one node closes their own oldest session.
+  static constexpr std::size_t kMaxPerOwner = 1'000;
 
   // For an internal user. The session ends when the user's `password_hash` is another.
-  std::string open(std::string user, std::string password_hash, Clock::time_point until);
-  // For a user of another backend, which every node has to be able to ask again.
-  std::string open_with_password(std::string user, std::string_view password,
+  std::string open(const std::string& user, std::string password_hash, Clock::time_point until);
+  // For a user of another backend, which every node has to be able to ask again. `user` is the name
+  // that the client has sent, and `owner` is the name that the backend has given.
+  std::string open_with_password(std::string owner, std::string user, std::string_view password,
                                  Clock::time_point until);
   struct Session {
     std::string user;
     std::string password_hash;  // Or the password, sealed with the token.
     Clock::time_point until;
     bool is_closed = false;
+    std::string owner{};  // Only the node that has opened the session knows it.
 
     // Returns nullopt unless the session is from open_with_password().
     std::optional<std::string> password(const std::string& token) const;
@@ -43,10 +48,18 @@ class LoginSessions {
   void merge(std::string_view bytes, Clock::time_point now);
 
  private:
+  using ByExpiry = std::set<std::pair<Clock::time_point, std::string>>;
+
+  void add_own(const std::string& token, const Session& session);
   void add(const std::string& digest, Session session);
+  void mark_closed(const std::string& digest);
+  void disown(const ByExpiry::value_type& key);
+  void forget_first(const ByExpiry& sessions);
+  void expire(Clock::time_point now);
 
   std::map<std::string, Session> sessions_;  // By the digest of the token.
-  std::set<std::pair<Clock::time_point, std::string>> by_expiry_;
+  ByExpiry by_expiry_, closed_;
+  std::map<std::string, ByExpiry> open_by_owner_;
   std::set<std::string> changed_;
 };
 

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "mgmt-ui/api/events/json_delta.h"
+#include "mgmt-ui/api/work/shared_limit.h"
 
 namespace coney::management {
 
@@ -28,6 +29,10 @@ Request request_for(const Request& asked, const std::string& target) {
 
 }  // namespace
 
+struct LiveFeed::Usage {
+  std::size_t listeners = 0, kept = 0;
+};
+
 struct LiveFeed::View {
   std::string target;
   std::string shown;    // the answer that the listener has; empty: none
@@ -38,15 +43,18 @@ struct LiveFeed::View {
 
 class LiveFeed::Listener : public EventSubscription {
  public:
-  Listener(LiveRequest request, std::shared_ptr<std::size_t> kept)
+  Listener(LiveRequest request, std::shared_ptr<std::size_t> kept, std::shared_ptr<Usage> usage)
       : EventSubscription("events.left_out", 2 * kMaxAnswer),
         asked_(std::move(request.asked)),
         interval_(request.interval),
-        kept_(std::move(kept)) {
+        kept_(std::move(kept)),
+        usage_(std::move(usage)) {
+    ++usage_->listeners;
     for (std::string& target : request.views) views_.push_back({.target = std::move(target)});
   }
   ~Listener() {
-    for (const View& view : views_) *kept_ -= view.shown.size();
+    --usage_->listeners;
+    for (View& view : views_) keep(view, "");
   }
 
   std::vector<View>& views() { return views_; }
@@ -71,7 +79,8 @@ class LiveFeed::Listener : public EventSubscription {
     view.asked = false;
     complete_if_short(answer);
     const bool fits = !answer.rest && answer.body.size() <= kMaxAnswer &&
-                      *kept_ - view.shown.size() + answer.body.size() <= kMaxKept;
+                      fits_shared_limit(kMaxKept, *kept_ - view.shown.size() + answer.body.size(),
+                                        usage_->kept - view.shown.size() + answer.body.size());
     const bool is_json = answer.status == 200 && answer.content_type == "application/json";
     if (!is_json) {
       tell_status(number, answer.status == 200 ? 406 : answer.status);
@@ -84,8 +93,8 @@ class LiveFeed::Listener : public EventSubscription {
 
  private:
   void keep(View& view, std::string text) {
-    *kept_ += text.size();
-    *kept_ -= view.shown.size();
+    for (std::size_t* sum : {kept_.get(), &usage_->kept})
+      *sum = *sum - view.shown.size() + text.size();
     view.shown = std::move(text);
   }
 
@@ -120,6 +129,7 @@ class LiveFeed::Listener : public EventSubscription {
   const Request asked_;
   const std::chrono::seconds interval_;
   const std::shared_ptr<std::size_t> kept_;
+  const std::shared_ptr<Usage> usage_;
   std::vector<View> views_;
   Clock::time_point next_{}, not_before_{};
 };
@@ -128,8 +138,11 @@ LiveFeed::~LiveFeed() = default;
 
 std::shared_ptr<EventSubscription> LiveFeed::subscribe(LiveRequest request) {
   std::erase_if(listeners_, [](const auto& each) { return each.expired(); });
-  if (listeners_.size() >= kMaxListeners) return nullptr;
-  auto listener = std::make_shared<Listener>(std::move(request), kept_);
+  std::erase_if(usage_, [](const auto& each) { return each.second->listeners == 0; });
+  const auto& usage = usage_.try_emplace(request.user, std::make_shared<Usage>()).first->second;
+  if (!fits_shared_limit(kMaxListeners, listeners_.size() + 1, usage->listeners + 1))
+    return nullptr;
+  auto listener = std::make_shared<Listener>(std::move(request), kept_, usage);
   listeners_.push_back(listener);
   return listener;
 }

@@ -15,6 +15,7 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -29,10 +30,12 @@ struct LiveRequest {
   Request asked;                     // whose login the views are asked for with
   std::vector<std::string> views;    // targets below /api
   std::chrono::seconds interval{1};  // 0: only when the topology changes
+  std::string user{};
 };
 
 class LiveFeed {
  public:
+  // The users share kMaxListeners and kMaxKept; see work/shared_limit.h.
   static constexpr std::size_t kMaxListeners = 200;
   static constexpr std::size_t kMaxViews = 16;
   static constexpr std::size_t kMaxAnswer = std::size_t{1} << 20;  // bytes, of a view
@@ -61,6 +64,7 @@ class LiveFeed {
   std::size_t kept() const { return *kept_; }  // bytes
 
  private:
+  struct Usage;
   struct View;
   class Listener;
 
@@ -70,6 +74,7 @@ class LiveFeed {
   const Ask ask_;
   Clock::time_point (*const now_)();
   std::vector<std::weak_ptr<Listener>> listeners_;
+  std::map<std::string, std::shared_ptr<Usage>> usage_;  // By user.
   std::shared_ptr<std::size_t> kept_ = std::make_shared<std::size_t>(0);
 };
 

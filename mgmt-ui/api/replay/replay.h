@@ -25,6 +25,7 @@ class Replay : public std::enable_shared_from_this<Replay> {
   void cancel() { is_cancelled_ = true; }
 
   const std::string& id() const { return id_; }
+  const std::string& user() const { return call_.caller.name; }
   bool is_of(const Call& call) const {
     return call.name("vhost") == call_.name("vhost") && call.name("name") == call_.name("name");
   }

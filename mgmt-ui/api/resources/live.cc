@@ -15,7 +15,7 @@ bool is_view(std::string_view target) {
 
 Reply follow_views(Call& call) {
   Faults faults;
-  LiveRequest live{.asked = call.request};
+  LiveRequest live{.asked = call.request, .user = call.caller.name};
   live.interval =
       std::chrono::seconds(read_number(call.request, "interval", 1, 0, kLongestInterval, faults));
   for (const auto& [name, value] : call.request.query) {

@@ -203,5 +203,13 @@ TEST_F(LiveFeedTest, PrefixOfThePathsHoldsForViews) {
   EXPECT_EQ(told(*answer.events), "{\"view\":0,\"full\":[{\"name\":\"/\"}]}\n");
 }
 
+TEST_F(LiveFeedTest, OneUserCannotTakeThePlacesOfAllListeners) {
+  std::vector<std::shared_ptr<EventSubscription>> all;
+  while (auto events = get("/api/coney/live?view=/a").events) all.push_back(std::move(events));
+  add_user("other", {"management"});
+  as("other");
+  EXPECT_EQ(get("/api/coney/live?view=/a").status, 200u);
+}
+
 }  // namespace
 }  // namespace coney::management

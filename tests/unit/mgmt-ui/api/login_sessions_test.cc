@@ -38,9 +38,23 @@ TEST(LoginSessions, TheSessionThatExpiresFirstMakesRoom) {
   const std::string later = sessions.open("ann", "", kHere + 2min);
   const std::string sooner = sessions.open("ann", "", kHere + 1min);
   for (std::size_t n = 1; n != LoginSessions::kMaxSessions; ++n)
-    sessions.open("bob", "", kHere + 1h);
+    sessions.open(std::to_string(n), "", kHere + 1h);
   EXPECT_EQ(sessions.find(sooner, kHere), nullptr);
   EXPECT_NE(sessions.find(later, kHere), nullptr);
+}
+
+TEST(LoginSessions, ManyLoginsOfOneUserEndNoOtherUsersSessionAtAnyNode) {
+  LoginSessions here, there;
+  const std::string other = here.open("ann", "", kHere + 1min);
+  const std::string own = here.open("bob", "", kHere + 2min);
+  for (std::size_t n = 0; n != LoginSessions::kMaxSessions; ++n) {
+    here.open("bob", "", kHere + 1h);
+    there.merge(here.take_news(kHere), kHere);
+  }
+  for (const LoginSessions* node : {&here, &there}) {
+    EXPECT_NE(node->find(other, kHere), nullptr);
+    EXPECT_EQ(node->find(own, kHere), nullptr);
+  }
 }
 
 }  // namespace
