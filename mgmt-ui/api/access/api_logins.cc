@@ -4,8 +4,22 @@
 #include "broker/login/backend/credentials_digest.h"
 
 namespace coney::management {
+namespace {
+
+bool mentions_vhost(const erlang::Term& term) {
+  return term.text.find("${vhost}") != std::string::npos ||
+         std::ranges::any_of(term.elements, mentions_vhost);
+}
+
+bool tags_depend_on_vhost(const LoginConfig& config) {
+  const auto tags = config.ldap.queries.find("tags");
+  return tags != config.ldap.queries.end() && mentions_vhost(tags->second);
+}
+
+}  // namespace
 
 void ApiLogins::log_in(Credentials credentials, const Peer& peer, Then then) {
+  if (!tags_depend_on_vhost(services_.config().logins)) credentials.vhost.reset();
   const Attempt attempt{digest_of(credentials) + peer.socket_address(), credentials.user, peer};
   if (const std::shared_ptr<KnownUser>* known = recent_.find(attempt.key, Clock::now())) {
     const auto& expires_at = (*known)->principal.expires_at;

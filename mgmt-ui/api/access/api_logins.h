@@ -31,7 +31,7 @@ class ApiLogins {
   ApiLogins(const Directory& directory, const Services& services)
       : directory_(directory), services_(services) {}
 
-  // `then` may be called at once.
+  // `then` may be called at once. The vhost in the credentials counts only if tags depend on it.
   void log_in(Credentials credentials, const Peer& peer, Then then);
   void forget_answers() { recent_.clear(); }
   // Lets go of the requests that wait.

@@ -124,6 +124,7 @@ void Gate::check(Credentials credentials, const Request& request, Clock::time_po
                        then](const ApiLogins::Outcome& outcome) {
     then(outcome.user ? admit(outcome, request, now) : refuse(request, user, now));
   };
+  credentials.vhost = request.vhost;
   logins_.log_in(std::move(credentials), request.peer, finish);
 }
 
@@ -139,7 +140,8 @@ void Gate::check_session(const Request& request, Clock::time_point now, const Th
       return then(no_credentials(request));
     return then(admit({.name = user->record->name, .tags = user->record->tags}, request));
   }
-  logins_.log_in({session->user, password}, request.peer,
+  logins_.log_in({.user = session->user, .password = password, .vhost = request.vhost},
+                 request.peer,
                  [this, request, ended = no_credentials(request), now,
                   then](const ApiLogins::Outcome& outcome) {
                    if (outcome.user) return then(admit(outcome, request, now));

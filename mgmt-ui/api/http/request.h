@@ -35,6 +35,7 @@ struct Request {
   std::vector<std::pair<std::string, std::string>> headers;  // names in lower case
   std::string body;
   Peer peer;
+  std::optional<std::string> vhost{};  // The router sets it if the path names a vhost that exists.
 
   // Empty when there is none. `name` in lower case.
   std::string_view header(std::string_view name) const;

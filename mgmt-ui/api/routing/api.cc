@@ -34,6 +34,15 @@ void bind_names(const Route& route, Call& call) {
   }
 }
 
+std::optional<std::string> existing_vhost_in(const Route& route, const Request& request,
+                                             const Directory& directory) {
+  for (std::size_t i = 0; i < route.pattern.size(); ++i) {
+    if (route.pattern[i] == "{vhost}" && directory.find_vhost(request.path[i]))
+      return request.path[i];
+  }
+  return std::nullopt;
+}
+
 void add_default(Answer& answer, std::string_view name, std::string_view value) {
   for (const auto& header : answer.headers) {
     if (header.first == name) return;
@@ -101,6 +110,7 @@ void Api::admit(Request head, const std::function<void(Admission)>& then) {
     decorate(head, answer);
     return then(std::move(answer));
   }
+  head.vhost = existing_vhost_in(*route, head, directory_);
   const auto finish = [this, route, head, then](Gate::Checked checked) {
     Admission admission = admit_caller(*route, head, std::move(checked));
     if (auto* answer = std::get_if<Answer>(&admission)) {
