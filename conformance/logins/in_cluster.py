@@ -37,11 +37,13 @@ def sessions():
         expect([node.api("GET", "/whoami", login=None, headers=cookie)[0] for node in nodes], [401] * 3)
     nodes[0].api("POST", "/login", dict(zip(("username", "password"), VIEWER, strict=True)), None)
     cookie = nodes[0].cookie
-    for answer, status in (((500, ""), 503), ("deny", 401), ("allow management", 200)):
+    for answer, status in (((500, ""), 503), ("allow management", 200), ("deny", 401)):
         server.answer = lambda _, answer=answer: answer if _.path == "/user" else "allow"
         until(status,
               lambda status=status: nodes[2].api("GET", "/whoami", login=None, headers=cookie)[0] == status, 0.2)
     server.answer = rules
+    until("the end at every node",
+          lambda: {node.api("GET", "/whoami", login=None, headers=cookie)[0] for node in nodes} == {401}, 0.2)
 
 
 @check("a request that another node answers keeps the caller's permissions")

@@ -31,24 +31,34 @@ class ApiLogins {
   ApiLogins(const Directory& directory, const Services& services)
       : directory_(directory), services_(services) {}
 
-  // `then` may be called at once. The vhost in the credentials counts only if tags depend on it.
-  void log_in(Credentials credentials, const Peer& peer, Then then);
+  // Logs in from the request's peer, and with its vhost if tags depend on that. `then` may be
+  // called at once. Directories lock an account after a few refusals. So a request that has a login
+  // already goes only to the backend that has accepted it, and not if that has just refused the
+  // credentials.
+  void log_in(Credentials credentials, const Request& request, Then then);
   void forget_answers() { recent_.clear(); }
   // Lets go of the requests that wait.
   void stop() { waiting_.clear(); }
 
  private:
   struct Attempt {
+    std::string digest;  // Of the name and the password. The key begins with it.
     std::string key, user;
     Peer peer;
   };
 
+  std::optional<Outcome> recall(const std::string& key);
+  const std::vector<ChainEntry>& chain_for(const Request& request);
+  bool spare_backend(const Attempt& attempt, const std::function<void()>& try_again,
+                     const Then& then);
   void take(const Attempt& attempt, LoginOutcome outcome, bool has_waited);
   void finish(const Attempt& attempt, const Outcome& outcome, bool has_waited);
 
   const Directory& directory_;
   const Services& services_;
   ExpiringMap<std::shared_ptr<KnownUser>> recent_{std::chrono::seconds(5), 1000};
+  ExpiringMap<bool> is_refused_{std::chrono::seconds(30), 1000};  // By Attempt::digest.
+  std::map<BackendKind, std::vector<ChainEntry>> chains_;
   std::map<std::string, std::vector<Then>> waiting_;
 };
 

@@ -14,6 +14,7 @@ namespace {
 using log::Category;
 
 constexpr std::size_t kMaxCredentials = 16'384;
+constexpr std::string_view kSessionHeader = "x-coney-session";
 
 // Scripts of a page say that they are one: for them a browser is not to ask for the credentials.
 Answer no_credentials(const Request& request) {
@@ -98,6 +99,8 @@ void Gate::check(const Request& request, Clock::time_point now, const Then& then
     return then(
         Caller{.name = *request.peer.local_user, .tags = {"administrator"}, .is_local = true});
   }
+  if (request.login && request.login->has_ended) return then(wrong_credentials());
+  if (request.login && request.login->relayed) return then(check_relayed(request, now));
   const std::string_view header = request.header("authorization");
   if (starts_with_word(header, "basic")) return check_basic(request, header.substr(6), now, then);
   if (starts_with_word(header, "bearer") && services_.logins().oauth())
@@ -119,16 +122,18 @@ void Gate::check(Credentials credentials, const Request& request, Clock::time_po
                  const Then& then) {
   if (services_.config().logins.api_refuses_passwords && !credentials.user.empty())
     return then(passwords_disabled());
-  if (!failed_.may_try(request.peer.address, now)) return then(too_many_failures());
+  if (!request.login && !failed_.may_try(request.peer.address, now))
+    return then(too_many_failures());
   const auto finish = [this, request, user = credentials.user, now,
                        then](const ApiLogins::Outcome& outcome) {
+    if (request.login && outcome.has_failure) return then(backend_failure());
     then(outcome.user ? admit(outcome, request, now) : refuse(request, user, now));
   };
-  credentials.vhost = request.vhost;
-  logins_.log_in(std::move(credentials), request.peer, finish);
+  logins_.log_in(std::move(credentials), request, finish);
 }
 
-// A session outlives a failure of its backend, and its expiry is no failed attempt.
+// A session outlives a failure of its backend, and its expiry is no failed attempt. A refusal
+// closes it, or else each request would present the refused password again.
 void Gate::check_session(const Request& request, Clock::time_point now, const Then& then) {
   const std::string token = cookie_value(request.header("cookie"), kSessionCookie);
   const auto* session = token.empty() ? nullptr : sessions_.find(token, now);
@@ -138,33 +143,56 @@ void Gate::check_session(const Request& request, Clock::time_point now, const Th
     const User* user = directory_.find_user(session->user);
     if (!user || user->record->password_hash != session->password_hash)
       return then(no_credentials(request));
-    return then(admit({.name = user->record->name, .tags = user->record->tags}, request));
+    return then(admit({.name = user->record->name, .tags = user->record->tags}, request, now));
   }
-  logins_.log_in({.user = session->user, .password = password, .vhost = request.vhost},
-                 request.peer,
-                 [this, request, ended = no_credentials(request), now,
-                  then](const ApiLogins::Outcome& outcome) {
-                   if (outcome.user) return then(admit(outcome, request, now));
-                   then(outcome.has_failure ? backend_failure() : ended);
-                 });
+  const auto finish = [this, request, token, now, then](const ApiLogins::Outcome& outcome) {
+    if (outcome.user) return then(admit(outcome, request, now));
+    if (outcome.has_failure) return then(backend_failure());
+    sessions_.close(token);
+    then(no_credentials(request));
+  };
+  logins_.log_in({session->user, password}, request, finish);
+}
+
+void Gate::pass_session_on(const Request& request, Request& relayed) {
+  const std::string token = cookie_value(request.header("cookie"), kSessionCookie);
+  if (!token.empty() && request.header("authorization").empty())
+    relayed.headers.emplace_back(kSessionHeader, LoginSessions::digest_of(token));
+}
+
+std::shared_ptr<AdmittedLogin> Gate::relayed_login(const NodeRequest& asked) const {
+  const User* user = directory_.find_user(asked.user);
+  if (!user) return nullptr;
+  AdmittedLogin::Relayed relayed{asked.user, user->record->password_hash, asked.tags,
+                                 std::string(asked.request.header(kSessionHeader))};
+  for (const std::string& tag : user->record->tags) std::erase(relayed.given_tags, tag);
+  return std::make_shared<AdmittedLogin>(AdmittedLogin{.relayed = std::move(relayed)});
+}
+
+Gate::Checked Gate::check_relayed(const Request& request, Clock::time_point now) const {
+  const AdmittedLogin::Relayed& login = *request.login->relayed;
+  const User* user = directory_.find_user(login.user);
+  if (!user || user->record->password_hash != login.password_hash ||
+      (!login.session.empty() && !sessions_.find_by_digest(login.session, now)))
+    return wrong_credentials();
+  const Principal principal{.name = login.user, .given_tags = login.given_tags};
+  return Caller{login.user, principal.tags(directory_.catalog())};
 }
 
 Gate::Checked Gate::admit(const ApiLogins::Outcome& outcome, const Request& request,
                           Clock::time_point now) {
-  const Principal& principal = outcome.user->principal;
-  if (!is_allowed_from(principal.name, request.peer.socket_address(),
-                       services_.live_settings().loopback_users)) {
-    log::warning(Category::kConnection, "HTTP: user '{}' may only log in from localhost",
-                 principal.name);
-    return refuse(request, principal.name, now);
-  }
   if (outcome.has_failure) return backend_failure();
+  const Principal& principal = outcome.user->principal;
   return admit(
       {.name = principal.name, .tags = principal.tags(directory_.catalog()), .user = outcome.user},
-      request);
+      request, now);
 }
 
 Answer Gate::refuse(const Request& request, const std::string& user, Clock::time_point now) {
+  if (request.login) {
+    request.login->has_ended = true;
+    return wrong_credentials();
+  }
   const Peer& peer = request.peer;
   services_.audit(failed_login(user, request, "the credentials were refused"));
   ++attempts_.failed;
@@ -175,10 +203,17 @@ Answer Gate::refuse(const Request& request, const std::string& user, Clock::time
   return wrong_credentials();
 }
 
-Gate::Checked Gate::admit(Caller caller, const Request& request) {
-  ++attempts_.succeeded;
+Gate::Checked Gate::admit(Caller caller, const Request& request, Clock::time_point now) {
+  if (!is_allowed_from(caller.name, request.peer.socket_address(),
+                       services_.live_settings().loopback_users)) {
+    log::warning(Category::kConnection, "HTTP: user '{}' may only log in from localhost",
+                 caller.name);
+    return refuse(request, caller.name, now);
+  }
+  if (!request.login) ++attempts_.succeeded;
   if (caller.may_manage()) return caller;
-  services_.audit(failed_login(caller.name, request, refusal_text(Need::kManagement)));
+  if (!request.login)
+    services_.audit(failed_login(caller.name, request, refusal_text(Need::kManagement)));
   return not_authorised(refusal_text(Need::kManagement));
 }
 
@@ -197,6 +232,10 @@ std::string Gate::open_session(const Caller& caller, const Credentials& credenti
 std::string Gate::close_session(const Request& request) {
   sessions_.close(cookie_value(request.header("cookie"), kSessionCookie));
   return cookie("", "; Max-Age=0");
+}
+
+Answer login_refusal(LoginState state) {
+  return state == LoginState::kUnknown ? backend_failure() : wrong_credentials();
 }
 
 OriginAccess origin_access(const Request& request, const Config& config) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <variant>
 
+#include "mgmt-ui/api/access/admitted_login.h"
 #include "mgmt-ui/api/access/api_logins.h"
 #include "mgmt-ui/api/access/caller.h"
 #include "mgmt-ui/api/access/failed_logins.h"
@@ -30,13 +31,18 @@ class Gate {
       : directory_(directory), services_(services), logins_(directory, services) {}
 
   // The caller, who has some tag of the management; or why not, as RabbitMQ says it. `then` is
-  // called at once, unless a backend's server has to be asked.
+  // called at once, unless a backend's server has to be asked. A request that has a login already
+  // is no new attempt: it is neither counted nor held up by the failures of its address.
   using Checked = std::variant<Caller, Answer>;
   using Then = std::function<void(Checked)>;
   void check(const Request& request, Clock::time_point now, const Then& then);
   // The same for a name and a password. With a token as the password, the name may be empty.
   void check(Credentials credentials, const Request& request, Clock::time_point now,
              const Then& then);
+  // The first names the request's session in a request for another node, and the second makes that
+  // node's login. It returns null unless the user is in the catalog.
+  static void pass_session_on(const Request& request, Request& relayed);
+  std::shared_ptr<AdmittedLogin> relayed_login(const NodeRequest& asked) const;
   void forget_answers() { logins_.forget_answers(); }
   void stop() { logins_.stop(); }
 
@@ -59,8 +65,9 @@ class Gate {
   void check_basic(const Request& request, std::string_view credentials, Clock::time_point now,
                    const Then& then);
   void check_session(const Request& request, Clock::time_point now, const Then& then);
+  Checked check_relayed(const Request& request, Clock::time_point now) const;
   Checked admit(const ApiLogins::Outcome& outcome, const Request& request, Clock::time_point now);
-  Checked admit(Caller caller, const Request& request);
+  Checked admit(Caller caller, const Request& request, Clock::time_point now);
   Answer refuse(const Request& request, const std::string& user, Clock::time_point now);
 
   const Directory& directory_;
@@ -70,6 +77,9 @@ class Gate {
   LoginSessions sessions_;
   Attempts attempts_;
 };
+
+// The answer to a request whose login is no longer valid.
+Answer login_refusal(LoginState state);
 
 // Whose pages may use the API with a browser (management.cors.allow_origins). One that is named may
 // do so as the user who is logged in; where `*` stands for it, pages bring their own credentials.

@@ -25,13 +25,6 @@ std::string random_token() {
   return token;
 }
 
-std::string digest_of(const std::string& token) {
-  std::string digest(SHA256_DIGEST_LENGTH, '\0');
-  SHA256(reinterpret_cast<const unsigned char*>(token.data()), token.size(),
-         reinterpret_cast<unsigned char*>(digest.data()));
-  return digest;
-}
-
 // The nodes' clocks differ, so a session travels with the time that it has left.
 void write_session(std::string& bytes, const std::string& digest,
                    const LoginSessions::Session& session, LoginSessions::Clock::time_point now) {
@@ -45,6 +38,13 @@ void write_session(std::string& bytes, const std::string& digest,
 }
 
 }  // namespace
+
+std::string LoginSessions::digest_of(const std::string& token) {
+  std::string digest(SHA256_DIGEST_LENGTH, '\0');
+  SHA256(reinterpret_cast<const unsigned char*>(token.data()), token.size(),
+         reinterpret_cast<unsigned char*>(digest.data()));
+  return digest;
+}
 
 std::string LoginSessions::open(const std::string& user, std::string password_hash,
                                 Clock::time_point until) {
@@ -107,7 +107,12 @@ void LoginSessions::expire(Clock::time_point now) {
 
 const LoginSessions::Session* LoginSessions::find(const std::string& token,
                                                   Clock::time_point now) const {
-  const auto found = sessions_.find(digest_of(token));
+  return find_by_digest(digest_of(token), now);
+}
+
+const LoginSessions::Session* LoginSessions::find_by_digest(const std::string& digest,
+                                                            Clock::time_point now) const {
+  const auto found = sessions_.find(digest);
   const bool is_open = found != sessions_.end() && !found->second.is_closed;
   return is_open && now < found->second.until ? &found->second : nullptr;
 }

@@ -38,6 +38,9 @@ class LoginSessions {
   };
   // Null: there is none, or not any more.
   const Session* find(const std::string& token, Clock::time_point now) const;
+  // A digest names a session to other nodes.
+  static std::string digest_of(const std::string& token);
+  const Session* find_by_digest(const std::string& digest, Clock::time_point now) const;
   void close(const std::string& token);
 
   // These encode all sessions, and those that were opened or closed here since the last call. The

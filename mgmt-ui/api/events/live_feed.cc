@@ -15,15 +15,11 @@ using Clock = LiveFeed::Clock;
 
 // A request of the same user for what is below /api.
 Request request_for(const Request& asked, const std::string& target) {
-  Request request;
+  Request request = with_login_of(asked);
   const std::string_view own(asked.target);
   const std::size_t api = own.find("/api/coney/live");
   request.target = std::string(own.substr(0, api == own.npos ? 0 : api)) + "/api" + target;
-  for (const auto& [name, value] : asked.headers) {
-    if (name == "authorization" || name == "cookie") request.headers.emplace_back(name, value);
-  }
   request.headers.emplace_back("accept", "application/json");
-  request.peer = asked.peer;
   return request;
 }
 
@@ -52,7 +48,7 @@ class LiveFeed::Listener : public EventSubscription {
     ++usage_->listeners;
     for (std::string& target : request.views) views_.push_back({.target = std::move(target)});
   }
-  ~Listener() {
+  ~Listener() override {
     --usage_->listeners;
     for (View& view : views_) keep(view, "");
   }
@@ -89,6 +85,13 @@ class LiveFeed::Listener : public EventSubscription {
     } else {
       tell(number, answer.body);
     }
+  }
+
+  // The events that wait were each made by a request that the gate has let in.
+  std::string refuse(unsigned status) override {
+    for (std::size_t view = 0; view != views_.size(); ++view) tell_status(view, status);
+    make_due();
+    return EventSubscription::take();
   }
 
  private:

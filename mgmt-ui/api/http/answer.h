@@ -3,6 +3,7 @@
 
 #include <boost/json/fwd.hpp>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -25,6 +26,12 @@ class LongBody {
   virtual void keep() = 0;
 };
 
+// Whether a request that was admitted earlier would still be. That is unknown while the user's
+// login backend does not answer.
+enum class LoginState : std::uint8_t { kValid, kUnknown, kEnded };
+using ThenLogin = std::function<void(LoginState)>;
+using LoginCheck = std::function<void(const ThenLogin&)>;
+
 struct Answer {
   unsigned status = 200;
   std::string body;
@@ -36,6 +43,7 @@ struct Answer {
   // The body goes on with this.
   std::shared_ptr<LongBody> rest{};
   std::shared_ptr<const void> owner{};  // of what `rest` refers to
+  LoginCheck check_login{};             // Comes before each further part of `events` or `rest`.
 };
 
 // Handlers call this once, on the management's thread.

@@ -22,6 +22,7 @@ class EventSubscription {
   explicit EventSubscription(std::string_view left_out = "events.left_out",
                              std::size_t max_waiting = kMaxWaiting)
       : left_out_event_(left_out), max_waiting_(max_waiting) {}
+  virtual ~EventSubscription() = default;
 
   void add(std::string_view event);
   // Some of what should have come is gone.
@@ -35,6 +36,8 @@ class EventSubscription {
 
   // What has come since the last call, as the bytes of the stream; empty: nothing.
   std::string take();
+  // Takes the place of take() while the listener's request would be refused with this status.
+  virtual std::string refuse(unsigned /*status*/) { return {}; }
   // Called when something has come; replaces the one before.
   void on_news(std::function<void()> wake) { wake_ = std::move(wake); }
 

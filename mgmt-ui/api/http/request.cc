@@ -50,6 +50,14 @@ std::optional<std::string_view> Request::parameter(std::string_view name) const 
   return found->second;
 }
 
+Request with_login_of(const Request& request) {
+  Request other{.peer = request.peer, .vhost = request.vhost, .login = request.login};
+  for (const auto& [name, value] : request.headers) {
+    if (name == "authorization" || name == "cookie") other.headers.emplace_back(name, value);
+  }
+  return other;
+}
+
 std::optional<std::string> percent_decode(std::string_view text, bool form) {
   std::string decoded;
   decoded.reserve(text.size());

@@ -2,6 +2,7 @@
 // One HTTP request as handlers see it: plain values, nothing of the server that took it.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -27,6 +28,8 @@ struct Peer {
 // Names and values, percent-decoded, in the order of the request.
 using Query = std::vector<std::pair<std::string, std::string>>;
 
+struct AdmittedLogin;
+
 struct Request {
   Method method = Method::kGet;
   std::string target;                                        // as it came, with the query
@@ -36,6 +39,7 @@ struct Request {
   std::string body;
   Peer peer;
   std::optional<std::string> vhost{};  // The router sets it if the path names a vhost that exists.
+  std::shared_ptr<AdmittedLogin> login{};  // The router sets it once the gate has let the user in.
 
   // Empty when there is none. `name` in lower case.
   std::string_view header(std::string_view name) const;
@@ -44,6 +48,9 @@ struct Request {
   // "true"
   bool flag(std::string_view name) const { return parameter(name) == "true"; }
 };
+
+// A request that has only the peer, the credentials and the login of `request`.
+Request with_login_of(const Request& request);
 
 // Fills path and query from target; one slash at the end of the path counts for nothing. False:
 // the target is not well-formed (no leading slash, a broken % sequence, control characters).

@@ -176,8 +176,31 @@ std::shared_ptr<Call> Api::make_call(const Route& route, Request request, Caller
   auto call = std::make_shared<Call>(
       Call{std::move(request), std::move(caller), directory_, services_, gate_, snapshots_, {}});
   call->get_other = std::bind_front(&Api::get_other, this);
+  call->check_login =
+      std::bind_front(&Api::check_login, this, std::cref(*route.find(call->request.method)));
   bind_names(route, *call);
   return call;
+}
+
+void Api::check_login(const Operation& operation, Call& call, const ThenLogin& then) {
+  if (!call.request.login) return then(LoginState::kValid);
+  gate_.check(
+      with_login_of(call.request), now_(), [this, &operation, &call, then](Gate::Checked checked) {
+        if (const auto* refusal = std::get_if<Answer>(&checked))
+          return then(refusal->status == 503 ? LoginState::kUnknown : LoginState::kEnded);
+        call.caller = std::get<Caller>(std::move(checked));
+        call.granted.clear();
+        const bool is_valid =
+            call.caller.meets(need_of(operation, call.request)) && !hides_vhost(operation, call);
+        then(is_valid ? LoginState::kValid : LoginState::kEnded);
+      });
+}
+
+// The news are the sessions that the gate has closed by itself.
+void Api::tick() {
+  snapshots_.tick();
+  const std::string news = gate_.sessions().take_news(now_());
+  if (!news.empty()) services_.share_logins(news, [] {});
 }
 
 void Api::get_other(const Call& call, std::string target, const Respond& then) {
@@ -209,6 +232,10 @@ Api::Admission Api::admit_caller(const Route& route, const Request& request,
     return not_found("Not Found");
   }
   call->is_current = needs_current_statistics(operation, request);
+  if (need != Need::kNothing && !request.login) {
+    call->request.login =
+        std::make_shared<AdmittedLogin>(AdmittedLogin{call->caller.principal().backends.authn});
+  }
   return Admitted{std::move(call), &operation, operation.max_body, route.allow(), &route};
 }
 
@@ -219,6 +246,7 @@ void Api::answer_node(NodeRequest asked, Respond respond) {
     return respond(no_such_object());
   }
   auto user = user_with_passed_grants(asked);
+  if (!user) asked.request.login = gate_.relayed_login(asked);
   const bool is_local = asked.request.peer.local_user.has_value();
   auto call = make_call(*route, std::move(asked.request),
                         {std::move(asked.user), std::move(asked.tags), is_local, std::move(user)});
@@ -231,12 +259,13 @@ void Api::answer_node(NodeRequest asked, Respond respond) {
 
 void Api::carry_out(Admitted admitted, Respond respond) {
   Respond finish = [this, call = admitted.call, audited = admitted.audited,
-                    allow = std::move(admitted.allow),
+                    check = admitted.login_check(), allow = std::move(admitted.allow),
                     respond = std::move(respond)](Answer answer) {
     if (audited) audit_request(*audited, *call, answer);
     answer.headers.emplace_back("allow", allow);
     decorate(call->request, answer);
     if (answer.rest) answer.owner = call;
+    if (answer.rest || answer.events) answer.check_login = check;
     respond(std::move(answer));
   };
   if (is_for_another_node(admitted.call->request, services_.config())) {

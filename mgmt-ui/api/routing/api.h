@@ -30,6 +30,10 @@ class Api {
     std::size_t max_body;
     std::string allow;
     const Route* audited = nullptr;  // Is set at the node that a client has sent the request to.
+
+    LoginCheck login_check() const {
+      return [held = call](const ThenLogin& then) { held->check_login(*held, then); };
+    }
   };
   // Route, method, login, tags and vhost. `head`: all but path, query and body.
   // `then` is called at once, unless a login backend's server has to be asked.
@@ -40,7 +44,7 @@ class Api {
   void answer_node(NodeRequest asked, Respond respond);
 
   // Once a second.
-  void tick() { snapshots_.tick(); }
+  void tick();
 
   // Lets go of requests that wait for something of its own. REQUIRES: none comes any more.
   void stop() {
@@ -53,6 +57,7 @@ class Api {
 
  private:
   std::shared_ptr<Call> make_call(const Route& route, Request request, Caller caller);
+  void check_login(const Operation& operation, Call& call, const ThenLogin& then);
   void get_other(const Call& call, std::string target, const Respond& then);
   Need need_of(const Operation& operation, const Request& request) const;
   Admission admit_caller(const Route& route, const Request& request, Gate::Checked checked);

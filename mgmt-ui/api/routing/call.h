@@ -45,6 +45,9 @@ struct Call {
   // Answers a GET of the same caller; the target begins with "/api/". For handlers that combine
   // what other routes show.
   std::function<void(const Call& call, std::string target, const Respond& then)> get_other{};
+  // Checks the login, the tags and the vhost as for a new request, and brings `caller` up to date.
+  // The call has to live until `then` is called, which may be at once.
+  std::function<void(Call& call, const ThenLogin& then)> check_login{};
 
   ActorPtr actor() const { return actor_of(caller.name, request); }
   // What {name} in the pattern stands for. REQUIRES: it is in the pattern.

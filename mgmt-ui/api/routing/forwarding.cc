@@ -118,6 +118,7 @@ void relay(Call& call, const Respond& respond) {
   if (!node) return respond(bad_request(json::string("The cluster has no node " + name)));
   NodeRequest request = same_request(call);
   request.request.headers.emplace_back(kNodeHeader, name);
+  Gate::pass_session_on(call.request, request.request);
   request.request.headers.emplace_back("cache-control", call.request.header("cache-control"));
   call.services.ask_node(*node, request, [name, respond](std::optional<Answer> answer) {
     respond(answer ? std::move(*answer) : node_is_down(name));

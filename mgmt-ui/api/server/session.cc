@@ -17,11 +17,12 @@ using std::chrono::seconds;
 
 namespace {
 
-constexpr seconds kHead{15};              // of a head that has begun
-constexpr seconds kTurn{30};              // after which one looks whose turn it is
-constexpr seconds kQuiet{15};             // after which a client without events gets a sign of life
-constexpr std::size_t kRead = 4096;       // of a head
-constexpr std::size_t kReadBody = 65536;  // at most
+constexpr seconds kHead{15};         // of a head that has begun
+constexpr seconds kTurn{30};         // after which one looks whose turn it is
+constexpr seconds kQuiet{15};        // after which a client without events gets a sign of life
+constexpr seconds kLoginCheck{1};    // after which the login of a quiet stream is checked again
+constexpr std::size_t kRead = 4096;  // of a head
+constexpr std::size_t kReadBody = 65536;            // at most
 constexpr std::size_t kShortAnswer = 64 * 1024;     // that is written with its head in one go
 constexpr std::size_t kLongBody = 4 * 1024 * 1024;  // what a long list takes while it is written
 constexpr std::size_t kRefusedBody = 64 * 1024;     // read, so that the connection may go on
@@ -164,6 +165,8 @@ asio::awaitable<bool> Session::serve_one(RequestParser& parser) {
     answer = std::move(*refusal);
   } else {
     auto& call = std::get<Api::Admitted>(admitted);
+    const bool waits =
+        !parser.is_done() && parser.content_length().value_or(UINT64_MAX) > buffer_.size();
     const Body body = co_await read_body(parser, call.max_body, true);
     if (body == Body::kLost) co_return false;
     keep_alive = keep_alive && body == Body::kRead;
@@ -174,7 +177,7 @@ asio::awaitable<bool> Session::serve_one(RequestParser& parser) {
       answer = empty_answer(400);
     } else {
       call.call->request.body = std::move(parser.get().body());
-      answer = co_await answer_to(std::move(call));
+      answer = co_await answer_to(std::move(call), waits);
     }
   }
   if (answer.events) {
@@ -212,7 +215,18 @@ asio::awaitable<Api::Admission> Session::admit(Request head) {
   co_return co_await result_of<Api::Admission>(start);
 }
 
-asio::awaitable<Answer> Session::answer_to(Api::Admitted admitted) {
+asio::awaitable<LoginState> Session::check_login(const LoginCheck& check) {
+  auto start = [&check](auto then) { check(then); };
+  co_return co_await result_of<LoginState>(start);
+}
+
+// A client can hold its body back until its login has ended.
+asio::awaitable<Answer> Session::answer_to(Api::Admitted admitted, bool has_waited) {
+  if (has_waited) {
+    const LoginCheck check = admitted.login_check();
+    const LoginState login = co_await check_login(check);
+    if (login != LoginState::kValid) co_return login_refusal(login);
+  }
   auto start = [this, &admitted](auto then) { api_.carry_out(std::move(admitted), then); };
   co_return co_await result_of<Answer>(start);
 }
@@ -244,6 +258,8 @@ asio::awaitable<bool> Session::write_long(Answer answer, unsigned version, bool 
   if (!begun || is_head) co_return begun&& keep_alive;
   std::string piece = std::move(answer.body);
   for (bool more = true; more;) {
+    const LoginState login = co_await check_login(answer.check_login);
+    if (login != LoginState::kValid) co_return false;
     if (piece.empty()) more = co_await write_piece(*answer.rest, piece);
     if (piece.empty()) continue;
     const std::string text = chunked ? chunk_of(piece) : std::move(piece);
@@ -273,22 +289,30 @@ asio::awaitable<bool> Session::write_piece(LongBody& body, std::string& to) {
   co_return true;
 }
 
-// Until the client goes; what it does not read is dropped, not kept.
+// Until the client goes or its login ends; what it does not read is dropped, not kept.
 asio::awaitable<void> Session::write_events(Answer answer, unsigned version) {
   const auto events = std::move(answer.events);
   const std::string head = head_of(answer, BodyLength::kUntilEnd, version, false);
   bool there = co_await write_text(head, nullptr);
   asio::steady_timer news(stream_.executor());
   events->on_news([&news] { news.cancel(); });
+  auto written_at = std::chrono::steady_clock::now();
   while (there) {
-    std::string text = events->take();
+    const LoginState login = co_await check_login(answer.check_login);
+    std::string text =
+        login == LoginState::kValid ? events->take() : events->refuse(login_refusal(login).status);
+    if (login == LoginState::kEnded) text += ": the login has ended\n\n";
+    if (text.empty() && std::chrono::steady_clock::now() >= written_at + kQuiet)
+      text = ": quiet\n\n";
     if (text.empty()) {
-      news.expires_after(kQuiet);
+      news.expires_after(kLoginCheck);
       error_code woken;
       co_await news.async_wait(asio::redirect_error(asio::use_awaitable, woken));
-      if (!woken) text = ": quiet\n\n";
+      continue;
     }
-    if (!text.empty()) there = co_await write_text(text, nullptr);
+    const bool written = co_await write_text(text, nullptr);
+    there = written && login != LoginState::kEnded;
+    written_at = std::chrono::steady_clock::now();
   }
   events->on_news(nullptr);
 }

@@ -43,7 +43,8 @@ class Session {
   template <typename T, typename Start>
   awaitable<T> result_of(Start start);
   awaitable<Api::Admission> admit(Request head);
-  awaitable<Answer> answer_to(Api::Admitted admitted);
+  awaitable<LoginState> check_login(const LoginCheck& check);
+  awaitable<Answer> answer_to(Api::Admitted admitted, bool has_waited);
 
   // Writing; false: likewise.
   awaitable<bool> write(Answer answer, unsigned version, bool keep_alive, bool is_head);
