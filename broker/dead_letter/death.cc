@@ -166,7 +166,8 @@ MessageRef revived(const Message& dead, const LastDeath& death) {
   MessageBuilder builder(death.exchange, death.routing_key, dead.header(), dead.body().size(),
                          dead.persistent(), dead.blind_copies());
   builder.append(dead.body());
-  builder.mark_died(dead.has_one_key());
+  // A header that a client has written must not pass for the broker's afterwards.
+  if (dead.has_died()) builder.mark_died(dead.has_one_key());
   return builder.finish();
 }
 

@@ -237,7 +237,7 @@ def replayed():
         for wrong in ({"dryrun": True}, {"groups": [{"orign": "a"}]}, {"rate": 0}):
             expect(ask(second, REPLAYS, "POST", wrong), 400)
         add_tenant(first)
-        first.does("set_permissions", "ann", ".*", "^a$", ".*")
+        first.does("set_permissions", "ann", ".*", "^(a|amq.default)$", ".*")
         ask(second, REPLAYS, "POST", {}, "ann")
         until("the end", lambda: ask(first, REPLAYS)[0]["state"] == "finished")
         expect((drain(first, "a"), drain(first, "b")), (bodies, []))

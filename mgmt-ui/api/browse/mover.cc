@@ -32,6 +32,16 @@ void Mover::next_batch() {
     outcome_.scan_limited = at_ && outcome_.stopped.empty() && outcome_.matched < order_.count;
     return done_(outcome_);
   }
+  const bool is_repeated =
+      std::exchange(scanned_before_batch_, outcome_.scanned) == outcome_.scanned;
+  guard_(is_repeated, std::bind_front(&Mover::begin_batch, shared_from_this()));
+}
+
+void Mover::begin_batch(std::string_view stopped) {
+  if (!stopped.empty()) {
+    stop(stopped);
+    return next_batch();
+  }
   if (order_.dry_run) return look();
   services_.ask(source_, HoldCall{},
                 [self = shared_from_this()](const QueueAnswer& answer) { self->held(answer); });
@@ -77,6 +87,7 @@ void Mover::take(BrowseSlice slice) {
     const BrowsedMessage& each = slice.messages[i];
     const bool last = i + 1 == slice.messages.size();
     if (!visit(each)) {
+      if (outcome_.stopped.empty()) raise_questions(std::span(slice.messages).subspan(i + 1));
       at_ = each.place;
       break;
     }
@@ -88,6 +99,14 @@ void Mover::take(BrowseSlice slice) {
   publish();
 }
 
+// Routing notes the questions about a message, so that each does not take a batch of its own.
+void Mover::raise_questions(std::span<const BrowsedMessage> messages) {
+  for (const BrowsedMessage& each :
+       messages.first(std::min<std::size_t>(messages.size(), order_.count))) {
+    if (filter_.matches(each)) route_(each.message);
+  }
+}
+
 // False: this one is not to be moved, nor what is behind it.
 bool Mover::visit(const BrowsedMessage& browsed) {
   read_bytes_ += filter_.cost(*browsed.message);
@@ -96,8 +115,9 @@ bool Mover::visit(const BrowsedMessage& browsed) {
     return true;
   }
   MoveRoute route = route_(browsed.message);
+  if (route.fault == MoveRoute::Fault::kUndecided) return false;
   if (route.fault != MoveRoute::Fault::kNone) {
-    stop(route.fault == MoveRoute::Fault::kGone ? "destination_gone" : "access_refused");
+    stop(route.fault == MoveRoute::Fault::kGone ? "destination_gone" : kAccessRefused);
     return false;
   }
   ++outcome_.scanned;

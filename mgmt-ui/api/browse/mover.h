@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -18,7 +19,8 @@ namespace coney::management {
 
 // Where a message goes.
 struct MoveRoute {
-  enum class Fault : std::uint8_t { kNone, kGone, kRefused };
+  // After kUndecided, the guard asks a login backend, and the next batch begins with the message.
+  enum class Fault : std::uint8_t { kNone, kGone, kRefused, kUndecided };
   Fault fault = Fault::kNone;     // there is no such destination any more, or the mover may not
   MessageRef message{};           // as it is to arrive
   std::vector<QueueId> queues{};  // none: it stays
@@ -42,6 +44,11 @@ class Mover : public std::enable_shared_from_this<Mover> {
  public:
   using Route = std::function<MoveRoute(const MessageRef&)>;
   using Done = std::function<void(const MoveOutcome&)>;
+  // The guard runs before each batch. It gives the reason to stop, which is a literal, or an empty
+  // text. `is_repeated` means that the last batch has ended before its first message.
+  using GoOn = std::function<void(std::string_view stopped)>;
+  using Guard = std::function<void(bool is_repeated, const GoOn& then)>;
+  static constexpr std::string_view kAccessRefused = "access_refused";
   struct Order {
     MessagePlace from;
     std::uint64_t scan = 0;   // messages that may be looked at
@@ -52,11 +59,12 @@ class Mover : public std::enable_shared_from_this<Mover> {
 
   // `services` and `filter` outlive it.
   Mover(Services& services, QueueId source, const Order& order, const MessageFilter& filter,
-        Route route, Done done)
+        Guard guard, Route route, Done done)
       : services_(services),
         source_(source),
         order_(order),
         filter_(filter),
+        guard_(std::move(guard)),
         route_(std::move(route)),
         done_(std::move(done)),
         at_(order.from) {}
@@ -82,6 +90,8 @@ class Mover : public std::enable_shared_from_this<Mover> {
   };
 
   void next_batch();
+  void begin_batch(std::string_view stopped);
+  void raise_questions(std::span<const BrowsedMessage> messages);
   void stop_for(const QueueAnswer& answer);
   void held(const QueueAnswer& answer);
   void look();
@@ -100,6 +110,7 @@ class Mover : public std::enable_shared_from_this<Mover> {
   const QueueId source_;
   const Order order_;
   const MessageFilter& filter_;
+  const Guard guard_;
   const Route route_;
   const Done done_;
   // Small batches over slow links could keep the caller waiting for minutes.
@@ -107,6 +118,7 @@ class Mover : public std::enable_shared_from_this<Mover> {
       std::chrono::steady_clock::now() + std::chrono::seconds(30);
   MoveOutcome outcome_;
   std::optional<MessagePlace> at_;  // where the next batch begins; nullopt: that was all
+  std::optional<std::uint64_t> scanned_before_batch_;
   std::uint64_t hold_ = 0;
   std::uint64_t read_bytes_ = 0;
   bool tried_twice_ = false;

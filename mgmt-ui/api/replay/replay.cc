@@ -6,6 +6,7 @@
 #include <random>
 
 #include "broker/definitions/argument_json.h"
+#include "mgmt-ui/api/routing/message_rights.h"
 
 namespace coney::management {
 namespace {
@@ -26,7 +27,8 @@ Replay::Replay(Call call, const CatalogQueue& source, Order order)
     : call_(std::move(call)),
       source_(source.stored_id),
       order_(std::move(order)),
-      id_(new_replay_id()) {}
+      id_(new_replay_id()),
+      guard_(move_guard(call_, source.record->name)) {}
 
 void Replay::start() {
   count(std::nullopt);
@@ -48,7 +50,8 @@ std::optional<QueueId> Replay::source_or_end() {
 }
 
 void Replay::try_again(std::string_view why, const std::function<void()>& attempt) {
-  if (Clock::now() > progress_at_ + kReplayPatience) return end("stopped", why);
+  if (why == Mover::kAccessRefused || Clock::now() > progress_at_ + kReplayPatience)
+    return end("stopped", why);
   call_.services.run_after(std::chrono::seconds(1),
                            [self = shared_from_this(), attempt] { attempt(); });
 }
@@ -60,17 +63,25 @@ bool Replay::was_there(MessagePlace place) const {
 
 // ---- counting ----
 
-// It goes backward, so that new messages cannot keep it from ending.
 void Replay::count(std::optional<MessagePlace> from) {
+  if (!source_or_end()) return;
+  guard_(false, [this, self = shared_from_this(), from](std::string_view stopped) {
+    stopped.empty() ? count_part(from) : try_again(stopped, [this, from] { count(from); });
+  });
+}
+
+// It goes backward, so that new messages cannot keep it from ending.
+void Replay::count_part(std::optional<MessagePlace> from) {
   const auto source = source_or_end();
   if (!source) return;
   if (!from) counting_.clear();
+  claims_.clear();
   const auto done = [this, self = shared_from_this()](const BrowseOutcome& outcome) {
     if (outcome.gone || outcome.is_unanswered)
       return try_again("source_unavailable", [this] { count(std::nullopt); });
     if (counting_.size() > kMostOrigins) return end("stopped", "too_many_origins");
     progress_at_ = Clock::now();
-    outcome.next ? count(outcome.next) : counted();
+    count_refusals(outcome.next);
   };
   const BrowseOrder order{{.backward = true, .from = from, .unacked = false}, kScannedAtOnce};
   std::make_shared<Browser>(call_.services, *source, order, everything_,
@@ -82,10 +93,22 @@ bool Replay::count_one(const BrowsedMessage& browsed) {
   if (is_planned_ && !was_there(browsed.place)) return true;
   const LastDeath death = last_death(*browsed.message).value_or(LastDeath{});
   if (!order_.selection.contains(death)) return true;
-  ++counting_[death.queue];
+  ++counting_[death.queue].messages;
+  claims_[death.queue].add(call_, *browsed.message, death);
   QueuePosition& last = last_positions_[browsed.place.level];
   last = std::max(last, browsed.place.position);
   return true;
+}
+
+void Replay::count_refusals(std::optional<MessagePlace> next) {
+  const auto checks = [this] {
+    for (const auto& [origin, claims] : claims_) claims.refused(call_);
+  };
+  call_.decide(checks, [this, self = shared_from_this(), next] {
+    for (const auto& [origin, claims] : std::exchange(claims_, {}))
+      counting_[origin].refused += claims.refused(call_);
+    next ? count(next) : counted();
+  });
 }
 
 void Replay::counted() {
@@ -93,17 +116,16 @@ void Replay::counted() {
     left_ = std::move(counting_);
     return end("finished");
   }
-  Obstacles origins;
-  for (const auto& [origin, messages] : counting_) origins.try_emplace(origin);
-  find_obstacles(call_, std::move(origins), std::bind_front(&Replay::plan, shared_from_this()));
+  plan();
 }
 
-void Replay::plan(const Obstacles& obstacles) {
+void Replay::plan() {
   is_planned_ = true;
-  obstacles_ = obstacles;
   selected_ = std::move(counting_);
-  for (const auto& [origin, messages] : selected_)
-    total_ += obstacles_[origin].empty() ? messages : 0;
+  for (const auto& [origin, found] : selected_) {
+    obstacles_[origin] = obstacle_of(call_, origin);
+    total_ += obstacles_[origin].empty() ? found.messages - found.refused : 0;
+  }
   if (order_.dry_run || total_ == 0) return end("finished");
   audit("replay_started", total_);
   move({UINT8_MAX, 0});
@@ -118,11 +140,13 @@ bool Replay::should_move(const BrowsedMessage& browsed) {
       death && order_.selection.contains(*death) ? obstacles_.find(death->queue) : obstacles_.end();
   if (known == obstacles_.end()) return false;
   if (known->second.empty()) known->second = obstacle_of(call_, death->queue);
-  return known->second.empty();
+  return known->second.empty() &&
+         (may_replay(call_, *browsed.message, *death) || !call_.unanswered.empty());
 }
 
 // REQUIRES: should_move() has just accepted the message.
 MoveRoute Replay::route(const MessageRef& message) {
+  if (!call_.unanswered.empty()) return {MoveRoute::Fault::kUndecided};
   const LastDeath death = *last_death(*message);
   const QueueId target = call_.vhost()->find_queue(death.queue)->id;
   targets_.try_emplace(target, death.queue);
@@ -139,7 +163,7 @@ void Replay::move(MessagePlace from) {
     self->moved(outcome, began);
   };
   std::make_shared<Mover>(call_.services, *source, Mover::Order{from, kScannedAtOnce, most},
-                          movable_, std::bind_front(&Replay::route, this), done)
+                          movable_, guard_, std::bind_front(&Replay::route, this), done)
       ->start();
 }
 
@@ -167,6 +191,7 @@ void Replay::end(std::string_view state, std::string_view why) {
   ending_ = state;
   why_ = why;
   if (!order_.dry_run && total_ != 0) audit("replay_ended", moved_);
+  call_.request.headers.clear();  // They have the credentials.
 }
 
 void Replay::audit(std::string_view action, std::uint64_t messages) const {
@@ -181,12 +206,19 @@ void Replay::audit(std::string_view action, std::uint64_t messages) const {
 
 boost::json::object Replay::status() const {
   boost::json::array staying;
-  for (const auto& [origin, messages] : left_ ? *left_ : selected_) {
-    const std::string_view obstacle = obstacles_.contains(origin) ? obstacles_.at(origin) : "";
-    if (obstacle.empty() && !left_) continue;
-    staying.push_back(boost::json::object{{"origin", json_text(origin)},
-                                          {"messages", messages},
-                                          {"obstacle", obstacle.empty() ? "requeued" : obstacle}});
+  const auto add = [&staying](const std::string& origin, std::uint64_t messages,
+                              std::string_view obstacle) {
+    if (messages == 0) return;
+    staying.push_back(boost::json::object{
+        {"origin", json_text(origin)}, {"messages", messages}, {"obstacle", obstacle}});
+  };
+  for (const auto& [origin, found] : left_ ? *left_ : selected_) {
+    if (obstacles_.contains(origin) && !obstacles_.at(origin).empty()) {
+      add(origin, found.messages, obstacles_.at(origin));
+      continue;
+    }
+    add(origin, found.refused, Mover::kAccessRefused);
+    if (left_) add(origin, found.messages - found.refused, "requeued");
   }
   const std::string_view phase = is_planned_ ? "running" : "counting";
   return {{"id", id_},

@@ -34,14 +34,19 @@ class Replay : public std::enable_shared_from_this<Replay> {
 
  private:
   using Clock = std::chrono::steady_clock;
-  using Counts = std::map<std::string, std::uint64_t>;  // By origin.
+  struct Count {
+    std::uint64_t messages = 0, refused = 0;
+  };
+  using Counts = std::map<std::string, Count>;  // By origin.
 
   std::optional<QueueId> source_or_end();
   bool was_there(MessagePlace place) const;
   void count(std::optional<MessagePlace> from);
+  void count_part(std::optional<MessagePlace> from);
+  void count_refusals(std::optional<MessagePlace> next);
   bool count_one(const BrowsedMessage& browsed);
   void counted();
-  void plan(const Obstacles& obstacles);
+  void plan();
   bool should_move(const BrowsedMessage& browsed);
   MoveRoute route(const MessageRef& message);
   void move(MessagePlace from);
@@ -55,10 +60,12 @@ class Replay : public std::enable_shared_from_this<Replay> {
   const Order order_;
   const std::string id_;
   const std::int64_t started_at_ = call_.services.wall_milliseconds();
+  const Mover::Guard guard_;
   const MessageFilter everything_{};
   const MessageFilter movable_ = MessageFilter::of(std::bind_front(&Replay::should_move, this));
 
   std::map<QueueLevel, QueuePosition> last_positions_;  // Of the selection, at the start.
+  std::map<std::string, ReplayClaims> claims_;  // By origin, of the part that is being counted.
   Counts counting_, selected_;
   std::optional<Counts> left_;
   Obstacles obstacles_;

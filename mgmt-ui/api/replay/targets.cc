@@ -1,6 +1,50 @@
 #include "mgmt-ui/api/replay/targets.h"
 
+#include "broker/exchange/routed_message.h"
+#include "broker/message/message_draft.h"
+#include "mgmt-ui/api/routing/message_rights.h"
+
 namespace coney::management {
+namespace {
+
+bool routes_to_origin(const Call& call, const Message& message, const LastDeath& death,
+                      std::span<const std::string_view> keys) {
+  const Exchange* exchange = call.vhost()->find_exchange(death.exchange);
+  if (!exchange) return false;
+  const amqp::PropertyList list = property_list_of(message);
+  std::vector<QueueId> queues;
+  call.services.route(*call.vhost(), *exchange,
+                      {.keys = keys, .headers = list.headers.value_or(""), .properties = &list},
+                      queues);
+  return std::ranges::count(queues, call.vhost()->find_queue(death.queue)->id) != 0;
+}
+
+// Only the broker publishes to an internal exchange, so only its own header may name one.
+bool claims_internal_exchange(const Call& call, const Message& message, const LastDeath& death) {
+  const Exchange* exchange = call.vhost()->find_exchange(death.exchange);
+  if (!exchange || !exchange->record->internal) return false;
+  return !message.has_died() ||
+         (call.config().trust_publisher_deaths && !call.caller.is_administrator());
+}
+
+// Returns nullopt if no permission would allow the replay.
+std::optional<Permits::Questions> replay_questions(const Call& call, const Message& message,
+                                                   const LastDeath& death) {
+  const Vhost* vhost = call.vhost();
+  if (!vhost || !vhost->find_queue(death.queue) || claims_internal_exchange(call, message, death) ||
+      !may_keep_user_id(call, message, death.queue))
+    return std::nullopt;
+  std::vector<std::string_view> keys = routing_keys_of(message);
+  keys.front() = death.routing_key;
+  Permits::Questions questions = publish_questions(*vhost, death.exchange, keys);
+  questions.push_back(
+      Question{Question::Kind::kQueue, vhost->record->name, Access::kWrite, death.queue}.key());
+  if (!message.has_died() && !routes_to_origin(call, message, death, keys))
+    questions.push_back(publish_questions(*vhost, "").front());
+  return questions;
+}
+
+}  // namespace
 
 std::string_view obstacle_of(const Call& call, const std::string& origin) {
   if (origin.empty()) return "no_origin";
@@ -11,18 +55,20 @@ std::string_view obstacle_of(const Call& call, const std::string& origin) {
   return queue->id.valid() ? "" : "unavailable";
 }
 
-void find_obstacles(Call& call, Obstacles origins,
-                    const std::function<void(const Obstacles&)>& then) {
-  call.unanswered.clear();
-  for (auto& each : origins) {
-    const std::string& origin = each.first;
-    std::string_view& obstacle = each.second;
-    obstacle = obstacle_of(call, origin);
-    if (obstacle.empty() && !call.may_use_queue(call.name("vhost"), Access::kWrite, origin))
-      obstacle = "access_refused";
-  }
-  if (call.unanswered.empty()) return then(origins);
-  call.ask_backend([&call, origins, then] { find_obstacles(call, origins, then); });
+bool may_replay(const Call& call, const Message& message, const LastDeath& death) {
+  const auto questions = replay_questions(call, message, death);
+  return questions && call.may_all(*questions);
+}
+
+void ReplayClaims::add(const Call& call, const Message& message, const LastDeath& death) {
+  ++messages_[replay_questions(call, message, death)];
+}
+
+std::uint64_t ReplayClaims::refused(const Call& call) const {
+  std::uint64_t count = 0;
+  for (const auto& [questions, messages] : messages_)
+    count += questions && call.may_all(*questions) ? 0 : messages;
+  return count;
 }
 
 }  // namespace coney::management

@@ -2,6 +2,7 @@
 // Whether dead letters can go back to the queue that they came from. Used by the management's
 // thread.
 
+#include "broker/dead_letter/death.h"
 #include "mgmt-ui/api/routing/call.h"
 
 namespace coney::management {
@@ -13,8 +14,21 @@ using Obstacles = std::map<std::string, std::string_view>;
 
 // For the dead letter queue {name} in {vhost}. It does not check permissions.
 std::string_view obstacle_of(const Call& call, const std::string& origin);
-// Fills in the values, and asks the caller's login backend if that is needed.
-void find_obstacles(Call& call, Obstacles origins,
-                    const std::function<void(const Obstacles&)>& then);
+
+// Any client can write an x-death header. So the caller needs the rights to publish the message
+// with the exchange and the routing key that it gets back, and to write to its queue.
+bool may_replay(const Call& call, const Message& message, const LastDeath& death);
+
+// Answers may_replay() for many messages without keeping them, so a backend can be asked in
+// between.
+class ReplayClaims {
+ public:
+  void add(const Call& call, const Message& message, const LastDeath& death);
+  // The number of messages that may not go back. It is final once Call::decide() has run it.
+  std::uint64_t refused(const Call& call) const;
+
+ private:
+  std::map<std::optional<Permits::Questions>, std::uint64_t> messages_;
+};
 
 }  // namespace coney::management

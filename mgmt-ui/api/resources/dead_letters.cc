@@ -21,7 +21,7 @@ namespace {
 
 class DeadLetterGroups {
  public:
-  explicit DeadLetterGroups(std::int64_t period) : period_(period) {}
+  DeadLetterGroups(const Call& call, std::int64_t period) : call_(call), period_(period) {}
 
   // Returns false when the answer is full.
   bool add(const BrowsedMessage& browsed) {
@@ -30,6 +30,7 @@ class DeadLetterGroups {
     const LastDeath death = last_death(message).value_or(LastDeath{});
     Group& group = groups_[{death.queue, death.reason, died_at(death) / period_ * period_}];
     ++group.messages;
+    group.claims.add(call_, message, death);
     if (group.samples.size() < kSamples) {
       group.samples.push_back(message_to_json(message, false, kSampleBytes));
       sample_bytes_ += message.header().size() + kSampleBytes;
@@ -37,13 +38,15 @@ class DeadLetterGroups {
     return groups_.size() < kMostDeadLetterGroups && sample_bytes_ < kMostBytes;
   }
 
-  Obstacles origins() const {
-    Obstacles all;
-    for (const auto& [key, group] : groups_) all.try_emplace(std::get<0>(key));
-    return all;
+  void find_obstacles() {
+    for (auto& [key, group] : groups_) {
+      group.obstacle = obstacle_of(call_, std::get<0>(key));
+      if (group.obstacle.empty() && group.claims.refused(call_) == group.messages)
+        group.obstacle = Mover::kAccessRefused;
+    }
   }
 
-  Answer answer(const Obstacles& obstacles, const BrowseOutcome& outcome) const {
+  Answer answer(const BrowseOutcome& outcome) const {
     json::array rows;
     for (const auto& [key, group] : groups_) {
       const auto& [origin, reason, from] = key;
@@ -52,7 +55,7 @@ class DeadLetterGroups {
                                   {"from", from},
                                   {"to", from + period_},
                                   {"messages", group.messages},
-                                  {"obstacle", obstacles.at(origin)},
+                                  {"obstacle", group.obstacle},
                                   {"samples", group.samples}});
     }
     return json_answer(json::object{
@@ -65,8 +68,11 @@ class DeadLetterGroups {
   struct Group {
     std::uint64_t messages = 0;
     json::array samples;
+    ReplayClaims claims;
+    std::string_view obstacle;
   };
 
+  const Call& call_;
   const std::int64_t period_;  // Milliseconds.
   std::map<std::tuple<std::string, std::string, std::int64_t>, Group> groups_;
   std::size_t sample_bytes_ = 0;
@@ -83,17 +89,15 @@ Reply group_dead_letters(Call& call) {
   BrowseOrder order = read_order(call.request, faults);
   order.call = {.backward = true, .from = order.call.from, .unacked = false};
   const auto groups = std::make_shared<DeadLetterGroups>(
-      1000 * read_number(call.request, "period", 3600, 1, UINT32_MAX, faults));
+      call, 1000 * read_number(call.request, "period", 3600, 1, UINT32_MAX, faults));
   if (faults.any()) return bad_request(faults);
   return Later([&call, id = queue->id, order, groups](const Respond& respond) {
     static const MessageFilter kEverything{};
     const auto done = [&call, groups, respond](const BrowseOutcome& outcome) {
       if (outcome.gone || outcome.is_unanswered)
         return respond(outcome.gone ? no_such_object() : queue_unavailable());
-      find_obstacles(call, groups->origins(),
-                     [groups, outcome, respond](const Obstacles& obstacles) {
-                       respond(groups->answer(obstacles, outcome));
-                     });
+      call.decide([groups] { groups->find_obstacles(); },
+                  [groups, outcome, respond] { respond(groups->answer(outcome)); });
     };
     std::make_shared<Browser>(call.services, id, order, kEverything,
                               std::bind_front(&DeadLetterGroups::add, groups), done)

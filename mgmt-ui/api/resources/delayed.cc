@@ -1,9 +1,11 @@
 #include <boost/json.hpp>
 
 #include "mgmt-ui/api/listing/listing.h"
+#include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/move_messages.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/message_rights.h"
 
 // Delayed messages: how many wait for each exchange, and sending or cancelling those that match.
 // They are listed by browsing their queue.
@@ -33,11 +35,16 @@ Reply list_delayed(Call& call) {
   return list(call.request, std::move(rows));
 }
 
+bool may_send_delayed(const Call& call) {
+  return call.may_all(publish_questions(*call.vhost(), call.name("exchange")));
+}
+
 // One for a queue whose node is away stays.
 MoveRoute route_at_once(const Call& call, const MessageRef& message) {
   const Exchange* exchange =
       call.vhost() ? call.vhost()->find_exchange(call.name("exchange")) : nullptr;
   if (!exchange) return {.fault = MoveRoute::Fault::kGone};
+  if (!may_send_delayed(call)) return refused_route(call);
   const RelayRoute found = call.services.route_delayed(*exchange, *message);
   MoveRoute route{.message = found.message};
   for (const CatalogQueue* queue : found.queues) route.queues.push_back(queue->id);
@@ -52,13 +59,14 @@ Reply end_delays(Call& call) {
       call.vhost() ? call.vhost()->find_queue(QueuePurpose::kDelay, call.name("exchange"))
                    : nullptr;
   if (auto refusal = check_move_source(call, queue)) return std::move(*refusal);
+  if (sends && !may_send_delayed(call)) return access_refused();
   MoveRequest request = read_move(call, *body);
   if (body->faults().any()) return bad_request(body->faults());
   request.order.publishes = sends;
   const AuditEvent event{.kind = "exchange",
                          .action = sends ? "delayed_messages_sent" : "delayed_messages_cancelled",
                          .name = call.name("exchange")};
-  return start_move(call, queue->id, request, event, [&call](const MessageRef& message) {
+  return start_move(call, *queue, request, event, [&call](const MessageRef& message) {
     return sends ? route_at_once(call, message) : MoveRoute{.is_dropped = true};
   });
 }

@@ -13,6 +13,7 @@
 #include "mgmt-ui/api/resources/publishing.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/message_rights.h"
 
 // POST /api/coney/queues/{vhost}/{name}/move: ready messages that match go to another queue, or
 // are published to an exchange. A request moves a bounded number; `next` is where the following one
@@ -48,10 +49,17 @@ Destination read_destination(JsonBody& body) {
 
 // ---- where to ----
 
-MoveRoute route_to_queue(const Vhost& vhost, const Destination& destination,
+// An AMQP client reaches a queue of its choice through the default exchange.
+bool may_move_to(const Call& call, const std::string& queue) {
+  return call.may_all(publish_questions(*call.vhost(), "")) &&
+         call.may_use_queue(call.name("vhost"), Access::kWrite, queue);
+}
+
+MoveRoute route_to_queue(const Call& call, const Vhost& vhost, const Destination& destination,
                          const MessageRef& message) {
   const CatalogQueue* queue = vhost.find_queue(destination.queue);
   if (!queue) return {.fault = MoveRoute::Fault::kGone};
+  if (!may_move_to(call, destination.queue)) return refused_route(call);
   return {.message = message, .queues = {queue->id}};
 }
 
@@ -63,7 +71,8 @@ MessageRef published_to(const std::string& exchange, const std::string& key, con
   return builder.finish();
 }
 
-// As publishing it there would: the keys of CC and BCC count, unless one key is given for all.
+// As publishing it there would: the keys of CC and BCC count, unless one key is given for all. The
+// header CC stays in the message even then, so its keys have to be permitted.
 MoveRoute route_to_exchange(const Call& call, const Vhost& vhost, const Destination& destination,
                             const MessageRef& message) {
   const Exchange* exchange = vhost.find_exchange(destination.exchange);
@@ -75,16 +84,13 @@ MoveRoute route_to_exchange(const Call& call, const Vhost& vhost, const Destinat
   const std::string_view blind_copies =
       destination.routing_key ? std::string_view() : message->blind_copies();
   std::vector<std::string_view> keys{key};
-  if (!destination.routing_key && properties->headers) {
+  if (properties->headers) {
     const auto copies = read_carbon_copies(*properties->headers);
     if (copies) keys.insert(keys.end(), copies->routing_keys.begin(), copies->routing_keys.end());
   }
   append_routing_keys(blind_copies, keys);
-  for (std::string_view each : keys) {
-    if (check_publish(call, *exchange, std::string(each))) {
-      return {.fault = MoveRoute::Fault::kRefused};
-    }
-  }
+  if (check_publish(call, *exchange, keys)) return refused_route(call);
+  if (destination.routing_key) keys.resize(1);
   MoveRoute route;
   call.services.route(
       vhost, *exchange,
@@ -100,26 +106,27 @@ MoveRoute route_to_exchange(const Call& call, const Vhost& vhost, const Destinat
 MoveRoute route(const Call& call, const Destination& destination, const MessageRef& message) {
   const Vhost* vhost = call.vhost();
   if (!vhost) return {.fault = MoveRoute::Fault::kGone};
+  if (!may_keep_user_id(call, *message, destination.queue)) return refused_route(call);
   return destination.queue.empty() ? route_to_exchange(call, *vhost, destination, message)
-                                   : route_to_queue(*vhost, destination, message);
+                                   : route_to_queue(call, *vhost, destination, message);
 }
 
 std::optional<Answer> check_destination(const Call& call, const CatalogQueue& source,
                                         Destination& destination) {
-  const std::string& vhost = source.record->vhost;
   if (destination.queue.empty()) {
     destination.exchange = exchange_name(destination.exchange);
     const Exchange* exchange = call.vhost()->find_exchange(destination.exchange);
     if (!exchange) return not_found("exchange_not_found");
-    return check_publish(call, *exchange, destination.routing_key.value_or(""));
+    std::vector<std::string_view> keys;
+    if (destination.routing_key) keys.emplace_back(*destination.routing_key);
+    return check_publish(call, *exchange, keys);
   }
   if (destination.queue == source.record->name) {
     return bad_request("the destination is the same as the source queue");
   }
   const CatalogQueue* queue = call.vhost()->find_queue(destination.queue);
   if (!queue) return not_found("queue_not_found");
-  if (queue->is_of_exchange() || !call.may_use_queue(vhost, Access::kWrite, destination.queue))
-    return access_refused();
+  if (queue->is_of_exchange() || !may_move_to(call, destination.queue)) return access_refused();
   if (queue->owner.valid()) return locked(*queue);
   return std::nullopt;
 }
@@ -167,20 +174,16 @@ Reply move(Call& call) {
                          .action = "messages_moved",
                          .name = queue->record->name,
                          .related = destination.queue + destination.exchange};
-  return start_move(call, queue->id, request, event,
-                    [&call, destination](const MessageRef& message) {
-                      return route(call, destination, message);
-                    });
+  return start_move(call, *queue, request, event, [&call, destination](const MessageRef& message) {
+    return route(call, destination, message);
+  });
 }
 
 }  // namespace
 
 std::optional<Answer> check_move_source(const Call& call, const CatalogQueue* queue) {
   if (!queue) return no_such_object();
-  for (Access access : {Access::kRead, Access::kConfigure}) {
-    if (!call.may_use_queue(queue->record->vhost, access, queue->record->name))
-      return access_refused();
-  }
+  if (!may_move_from(call, queue->record->name)) return access_refused();
   if (queue->settings->type == QueueType::kStream) {
     return bad_request("messages of a stream cannot be moved");
   }
@@ -205,11 +208,16 @@ MoveRequest read_move(const Call& call, JsonBody& body) {
           std::make_shared<const MessageFilter>(MessageFilter::parse(call.request, body.faults()))};
 }
 
-Reply start_move(Call& call, QueueId source, const MoveRequest& request, const AuditEvent& event,
-                 const Mover::Route& route) {
-  return Later([&call, source, request, event, route](Respond respond) {
+MoveRoute refused_route(const Call& call) {
+  return {call.unanswered.empty() ? MoveRoute::Fault::kRefused : MoveRoute::Fault::kUndecided};
+}
+
+Reply start_move(Call& call, const CatalogQueue& source, const MoveRequest& request,
+                 const AuditEvent& event, const Mover::Route& route) {
+  const Mover::Guard guard = move_guard(call, source.record->name);
+  return Later([&call, id = source.id, guard, request, event, route](Respond respond) {
     std::make_shared<Mover>(
-        call.services, source, request.order, *request.filter, route,
+        call.services, id, request.order, *request.filter, guard, route,
         [&call, request, event, respond = std::move(respond)](const MoveOutcome& outcome) {
           if (!request.order.dry_run) audit_move(call, event, outcome);
           respond(outcome_answer(outcome));

@@ -16,8 +16,10 @@ struct MoveRequest {
 };
 // The query, and `count` and `dry_run` of the body, which gets the faults.
 MoveRequest read_move(const Call& call, JsonBody& body);
+// The route of a message that the caller may not move, or not until a backend has answered.
+MoveRoute refused_route(const Call& call);
 // If messages are moved, `event` goes to the audit log with the caller, the vhost and their number.
-Reply start_move(Call& call, QueueId source, const MoveRequest& request, const AuditEvent& event,
-                 const Mover::Route& route);
+Reply start_move(Call& call, const CatalogQueue& source, const MoveRequest& request,
+                 const AuditEvent& event, const Mover::Route& route);
 
 }  // namespace coney::management

@@ -11,6 +11,7 @@
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/publishing.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/message_rights.h"
 
 // Publishing one message: routed here, on the management's own copy of the bindings, and handed to
 // the queues' shards. Answered when it is as safe as a confirm would say. For trying things out,
@@ -68,28 +69,20 @@ Answer precondition(const std::string& text) {
 }  // namespace
 
 std::optional<Answer> check_publish(const Call& call, const Exchange& exchange,
-                                    const std::string& key) {
+                                    std::span<const std::string_view> keys) {
   const ExchangeRecord& record = *exchange.record;
-  const std::string_view name = permission_name_of_exchange(record.name);
-  if (!call.may_use(record.vhost)) {
-    return access_refused();
-  }
-  if (!call.may_use_exchange(record.vhost, Access::kWrite, name)) {
+  if (!call.may_use(record.vhost)) return access_refused();
+  for (const std::string& key : publish_questions(*call.vhost(), record.name,
+                                                  keys.first(record.internal ? 0 : keys.size()))) {
+    const Question question = Question::from_key(key);
+    if (call.may(question)) continue;
     return refused(ReplyCode::kAccessRefused, "ACCESS_REFUSED",
-                   "write access to exchange '" + std::string(name) + "' in vhost '" +
-                       record.vhost + "' refused for user '" + call.caller.name + "'");
+                   to_string(question) + " refused for user '" + call.caller.name + "'");
   }
   if (record.internal) {
     return refused(ReplyCode::kAccessRefused, "ACCESS_REFUSED",
                    "cannot publish to internal exchange '" + record.name + "' in vhost '" +
                        record.vhost + "'");
-  }
-  if (record.type == "topic" &&
-      !call.may({Question::Kind::kTopic, record.vhost, Access::kWrite, record.name, key})) {
-    return refused(ReplyCode::kAccessRefused, "ACCESS_REFUSED",
-                   "write access to topic '" + key + "' in exchange '" + record.name +
-                       "' in vhost '" + record.vhost + "' refused for user '" + call.caller.name +
-                       "'");
   }
   return std::nullopt;
 }
@@ -152,11 +145,8 @@ Reply send(Call& call, const Vhost& vhost, const Exchange& exchange, const Publi
       *amqp::PropertyList::decode(std::string_view(header).substr(amqp::kContentHeaderSize));
   std::vector<std::string_view> keys{wanted.routing_key};
   if (auto refusal = check_properties(call, list, keys)) return std::move(*refusal);
-  for (std::size_t copy = 1; copy < keys.size(); ++copy) {
-    if (auto refusal = check_publish(call, exchange, std::string(keys[copy]))) {
-      return std::move(*refusal);
-    }
-  }
+  if (auto refusal = check_publish(call, exchange, std::span(keys).subspan(1)))
+    return std::move(*refusal);
   std::vector<QueueId> queues;
   call.services.route(vhost, exchange,
                       {.keys = keys, .headers = list.headers.value_or(""), .properties = &list},
@@ -189,7 +179,8 @@ Reply publish(Call& call) {
                         " is larger than configured max size " +
                         std::to_string(call.config().max_message_size));
   }
-  if (auto refusal = check_publish(call, *exchange, wanted.routing_key)) {
+  if (auto refusal =
+          check_publish(call, *exchange, std::array{std::string_view(wanted.routing_key)})) {
     return std::move(*refusal);
   }
   return send(call, *vhost, *exchange, wanted, header);

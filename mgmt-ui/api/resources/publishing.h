@@ -2,14 +2,15 @@
 // What handlers that publish have in common.
 
 #include <optional>
-#include <string>
+#include <span>
+#include <string_view>
 
 #include "mgmt-ui/api/routing/call.h"
 
 namespace coney::management {
 
-// May the caller publish to the exchange with this routing key? The refusal is RabbitMQ's.
+// May the caller publish to the exchange with these routing keys? The refusal is RabbitMQ's.
 std::optional<Answer> check_publish(const Call& call, const Exchange& exchange,
-                                    const std::string& key);
+                                    std::span<const std::string_view> keys);
 
 }  // namespace coney::management

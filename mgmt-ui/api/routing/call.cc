@@ -38,6 +38,18 @@ void Call::ask_backend(const std::function<void()>& then) const {
                    services.suspension(), then);
 }
 
+void Call::decide(const std::function<void()>& checks, const std::function<void()>& then) const {
+  unanswered.clear();
+  checks();
+  unanswered.empty() ? then() : ask_backend([this, checks, then] { decide(checks, then); });
+}
+
+bool Call::may_all(const Permits::Questions& questions) const {
+  return std::ranges::count_if(questions, [this](const std::string& key) {
+           return !may(Question::from_key(key));
+         }) == 0;
+}
+
 std::optional<bool> Call::topic_permit(const BindingRecord& binding) const {
   if (!caller.user || !caller.user->principal.rights) return std::nullopt;
   const Vhost* place = directory.find_vhost(binding.vhost);

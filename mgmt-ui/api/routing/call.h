@@ -67,6 +67,10 @@ struct Call {
   bool may(const Question& question) const;
   // Calls `then` when may() has answers to the questions that are `unanswered`.
   void ask_backend(const std::function<void()>& then) const;
+  // Runs `checks` until may() has had an answer for each, and then calls `then`.
+  void decide(const std::function<void()>& checks, const std::function<void()>& then) const;
+  // Goes on after a refusal, so that a backend gets all questions at once.
+  bool may_all(const Permits::Questions& questions) const;
   bool may_use(std::string_view vhost) const { return may(vhost_question(vhost)); }
   bool may_use_queue(std::string_view vhost, Access access, std::string_view name) const {
     return may({Question::Kind::kQueue, vhost, access, name});

@@ -39,7 +39,8 @@ const kStops: Record<string, string> = {
   source_unavailable: 'The source queue has no leader or is unreachable.',
   alarm: 'An alarm is blocking publishers.',
   in_use: 'Another move from this queue is in progress.',
-  access_refused: 'You no longer have permission to publish to the destination.',
+  access_refused: 'Your permissions do not allow moving the next message.',
+  login_backend_failure: 'The login backend does not answer.',
 };
 
 function moveAction(queue: Queue, destination: Destination, more: Batch): Action {

@@ -36,7 +36,7 @@ export const kObstacles: Record<string, string> = {
   missing: 'the queue no longer exists',
   same_queue: 'they died in this queue',
   exclusive: 'the queue is exclusive',
-  access_refused: 'you may not write to the queue',
+  access_refused: 'you may not publish them to their exchange or queue',
   unavailable: 'the queue is down',
   rejected: 'the queue is full or did not confirm',
   requeued: 'a consumer held them during the replay',
@@ -58,7 +58,7 @@ export function ReplayForm({ queue, groups, close }: { queue: Queue; groups?: Se
   });
   return (
     <ActionForm submit="Start" cancel={close} done={close} action={action}>
-      <p class="wide">Each message goes to the queue that it died in, and leaves this queue once that one has stored it. The replay goes on if you close this page.</p>
+      <p class="wide">Each message goes to the queue that it died in, and leaves this queue once that one has stored it. The replay goes on if you close this page, and stops when your login ends.</p>
       <TextField label="Messages per second" type="number" value={rate} set={setRate} hint="Leave empty for no limit." />
       <CheckField label="Dry run" value={isDry} set={setDry} hint="Only counts the messages." />
     </ActionForm>
@@ -83,7 +83,7 @@ export function Replays({ queue, replays }: { queue: Queue; replays: Replay[] })
           { id: 'user', label: 'By', cell: (one) => one.user },
           { id: 'state', label: 'State', cell: (one) => <><Badge tone={kTones[one.state]}>{one.state}</Badge> {one.stopped.replaceAll('_', ' ')}</> },
           { id: 'progress', label: 'Progress', cell: (one) => <Progress replay={one} /> },
-          { id: 'staying', label: 'Staying here', cell: (one) => one.staying.map(({ origin, messages, obstacle }) => <div key={origin} class="wraps">{count(messages)}{origin && ` from ${origin}`}: {kObstacles[obstacle]}</div>) },
+          { id: 'staying', label: 'Staying here', cell: (one) => one.staying.map(({ origin, messages, obstacle }) => <div key={obstacle + origin} class="wraps">{count(messages)}{origin && ` from ${origin}`}: {kObstacles[obstacle]}</div>) },
         ]} />
     </Panel>
   );

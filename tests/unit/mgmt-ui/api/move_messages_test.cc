@@ -235,13 +235,25 @@ TEST_F(MoveApiTest, SourceMustBeReadableAndConfigurableAndTheDestinationWritable
   as("other");
   struct {
     const char *configure, *write, *read;
-  } const kLacking[] = {{"^$", "to", "q"}, {"q", "^$", "q"}, {"q", "to", "^$"}};
+  } const kLacking[] = {
+      {"^$", ".*", "q"}, {"q", "to", "q"}, {"q", "amq.default", "q"}, {"q", ".*", "^$"}};
   for (const auto& each : kLacking) {
     execute_now(SetPermissions{{"other", "/", each.configure, each.write, each.read}});
     EXPECT_EQ(refused(kToQueue).status, 401u) << each.configure << each.write << each.read;
   }
-  execute_now(SetPermissions{{"other", "/", "q", "to", "q"}});
+  execute_now(SetPermissions{{"other", "/", "q", "to|amq.default", "q"}});
   EXPECT_EQ(move(kToQueue).at("moved"), 1);
+}
+
+TEST_F(MoveApiTest, StopsAfterTheBatchInWhichItsLoginEnds) {
+  most_ = 1;
+  for (const char* body : {"a", "b"}) add("k", body);
+  take_published_ = [this](QueueId, std::uint64_t count) {
+    execute_now(SetTags{"guest", {}});
+    return PublishAnswer{.taken = count};
+  };
+  EXPECT_EQ(move(kToQueue).at("stopped"), "access_refused");
+  EXPECT_EQ(left(), "b ");
 }
 
 }  // namespace
