@@ -86,6 +86,29 @@ bool deletes_from_cluster(const Call& call) {
          call.request.path.at(1) != "connections";
 }
 
+// The rows of a long answer were chosen by what the caller saw at its start. `check` owns the call.
+LoginCheck while_caller_sees_as_much(const Call& call, const LoginCheck& check) {
+  if (!call.request.login) return check;
+  std::vector<std::string> vhosts;
+  for (const Vhost* vhost : call.directory.vhosts()) {
+    if (call.caller.is_administrator()) break;
+    if (call.sees(vhost->record->name)) vhosts.push_back(vhost->record->name);
+  }
+  const auto sees_as_much = [&call, before = call.caller, vhosts = std::move(vhosts)] {
+    for (const Need need : {Need::kMonitoring, Need::kAdministrator}) {
+      if (before.meets(need) && !call.caller.meets(need)) return false;
+    }
+    return std::ranges::all_of(vhosts, [&call](const std::string& vhost) {
+      return !call.directory.find_vhost(vhost) || call.sees(vhost);
+    });
+  };
+  return [check, sees_as_much](const ThenLogin& then) {
+    check([sees_as_much, then](LoginState login) {
+      then(sees_as_much() ? login : LoginState::kEnded);
+    });
+  };
+}
+
 }  // namespace
 
 Api::Api(const Directory& directory, Services& services, RouteTable routes, Now now)
@@ -265,7 +288,8 @@ void Api::carry_out(Admitted admitted, Respond respond) {
     answer.headers.emplace_back("allow", allow);
     decorate(call->request, answer);
     if (answer.rest) answer.owner = call;
-    if (answer.rest || answer.events) answer.check_login = check;
+    if (answer.rest) answer.check_login = while_caller_sees_as_much(*call, check);
+    if (answer.events) answer.check_login = check;
     respond(std::move(answer));
   };
   if (is_for_another_node(admitted.call->request, services_.config())) {

@@ -268,5 +268,26 @@ TEST_F(UnreadAnswersTest, WhoWasGivenUpIsToldOnce) {
   EXPECT_EQ(unread_.bytes(), 2 * kHalf);
 }
 
+TEST_F(SlowClientsTest, AListEndsWhenItsReaderLosesAVhost) {
+  execute_now(SetTags{"guest", {"management"}});
+  const FileDescriptor client = connect();
+  send_get(client, "/api/queues");
+  for (std::string head; head.empty();) ASSERT_TRUE(read_some(client, head));
+  execute_now(ClearPermissions{"guest", "/"});
+  EXPECT_EQ(read_until(client, kEnd).find(name_of(kQueues - 1)), std::string::npos);
+  EXPECT_FALSE(is_open(client));
+}
+
+TEST_F(SlowClientsTest, ABodyThatComesAfterTheEndOfItsLoginIsRefused) {
+  const FileDescriptor client = connect();
+  send(client, "PUT /api/vhosts/late HTTP/1.1\r\nHost: x\r\nAuthorization: " +
+                   basic("guest:guest") + "\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n");
+  ASSERT_TRUE(read_until(client, "\r\n\r\n").starts_with("HTTP/1.1 100"));
+  execute_now(DeleteUser{"guest"});
+  send(client, "{}");
+  EXPECT_TRUE(read_until(client, "}").starts_with("HTTP/1.1 401"));
+  EXPECT_EQ(directory_.find_vhost("late"), nullptr);
+}
+
 }  // namespace
 }  // namespace coney::management
