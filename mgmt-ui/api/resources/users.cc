@@ -33,6 +33,16 @@ const User* user_of(const Call& call) {
   return call.directory.find_user(call.name("user"));
 }
 
+// As in RabbitMQ, only the command line tool on a node changes or deletes such a user.
+bool is_protected_user(const Call& call, const std::string& name) {
+  const User* user = call.directory.find_user(name);
+  return !call.caller.is_local && user && std::ranges::count(user->record->tags, "protected") != 0;
+}
+
+Answer user_is_protected() {
+  return bad_request("Protected users cannot be modified via the HTTP API");
+}
+
 Reply show_user(Call& call) {
   const User* user = user_of(call);
   return user ? show(call.request, user_row(*user->record)) : no_such_object();
@@ -79,6 +89,7 @@ void read_first_permissions(JsonBody& body, PutUser& command) {
 }
 
 Reply put_user(Call& call) {
+  if (is_protected_user(call, call.name("user"))) return user_is_protected();
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
   PutUser command{.name = call.name("user")};
@@ -93,18 +104,20 @@ Reply put_user(Call& call) {
 }
 
 Reply delete_user(Call& call) {
+  if (is_protected_user(call, call.name("user"))) return user_is_protected();
   if (!user_of(call)) return no_such_object();
   return carry_out(call, DeleteUser{call.name("user")},
                    [](const TopologyAnswer&) { return no_content(); });
 }
 
-// Those that do not exist count for nothing.
+// Users who do not exist or are protected are skipped.
 Reply delete_users(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
   body->any("users");
   auto names = body->optional_words("users").value_or(std::vector<std::string>());
   if (body->faults().any()) return bad_request(body->faults());
+  std::erase_if(names, [&call](const std::string& name) { return is_protected_user(call, name); });
   if (names.empty()) return no_content();
   return Later([&call, names = std::move(names)](Respond respond) {
     const auto failure = std::make_shared<std::optional<ProtocolError>>();

@@ -211,5 +211,15 @@ TEST_F(AccessTest, ClientsOfAProxyFailSeparatelyAndNeverBecomeLocal) {
   EXPECT_EQ(get("/api/whoami").status, 401u);
 }
 
+TEST_F(AccessTest, AProtectedUserChangesOnlyThroughTheLocalSocket) {
+  add_user("kept", {"protected"});
+  EXPECT_EQ(put("/api/users/kept", R"({"password":"x","tags":""})").status, 400u);
+  EXPECT_EQ(remove("/api/users/kept").status, 400u);
+  EXPECT_EQ(post("/api/users/bulk-delete", R"({"users":["kept","mgr"]})").status, 204u);
+  EXPECT_EQ(directory_.find_user("mgr"), nullptr);
+  peer_ = Peer{"", "root"};
+  EXPECT_EQ(remove("/api/users/kept").status, 204u);
+}
+
 }  // namespace
 }  // namespace coney::management
