@@ -76,7 +76,7 @@ SUITES = (
           needs=("ps:procps",), servers=(RABBITMQ,), own_brokers=True),
     Suite("logins", "logins by HTTP, OAuth 2 and LDAP",
           ((*PYTHON, "check.py", "by_http", "in_cluster", "lasting", "publishing", "sharing"),
-           (*PYTHON, "check.py", "by_token", "by_ldap")),
+           (*PYTHON, "check.py", "by_token", "by_ldap", "image_layout")),
           INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), servers=(SLAPD,), own_brokers=True),
     Suite("go", "Go: streadway/amqp and amqp091-go", (("{cache}/bin/check",),),
           (("go", "build", "-o", "{cache}/bin/", "./..."),),

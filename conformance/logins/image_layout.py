@@ -112,6 +112,7 @@ def restrictions():
                     "management.require_auth_for_api_reference = true") as node:
         node.ctl("set_operator_policy", "cap", ".*", '{"max-length": 1}')
         for method, path in (("PUT", "/operator-policies/%2F/cap"), ("DELETE", "/operator-policies/%2F/cap"),
+                             ("DELETE", "/parameters/operator_policy/%2F/cap"),
                              ("POST", "/queues/quorum/%2F/q/replicas/add"),
                              ("DELETE", "/queues/quorum/%2F/q/replicas/delete"),
                              ("POST", "/queues/quorum/replicas/on/a/grow"),

@@ -73,7 +73,8 @@ constexpr ConfigKey kListenerKeys[] = {
      .section = Section::kListeners,
      .value = {.type = Type::kNetworks},
      .fallback = "127.0.0.0/8, ::1",
-     .help = "Networks from which PROXY protocol headers are trusted.",
+     .help = "Networks from which PROXY protocol headers, and the HTTP headers `X-Forwarded-For` "
+             "and `Forwarded`, are trusted.",
      .coneys_own = true,
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.proxy_trusted_sources = v.networks; }},

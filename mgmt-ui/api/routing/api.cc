@@ -7,6 +7,7 @@
 #include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/routing/passed_grants.h"
 #include "mgmt-ui/api/routing/request_audit.h"
+#include "mgmt-ui/api/routing/restrictions.h"
 
 namespace coney::management {
 namespace {
@@ -151,7 +152,9 @@ void Api::admit(Request head, const std::function<void(Admission)>& then) {
 }
 
 Need Api::need_of(const Operation& operation, const Request& request) const {
-  return is_for_another_node(request, services_.config()) ? Need::kAdministrator : operation.need;
+  if (is_for_another_node(request, services_.config())) return Need::kAdministrator;
+  return is_guarded_reference(request, services_.config().management) ? Need::kManagement
+                                                                      : operation.need;
 }
 
 bool Api::strip_prefix(Request& request) const {
@@ -247,6 +250,7 @@ Api::Admission Api::admit_caller(const Route& route, const Request& request,
     audit_refusal(route, *call);
     return not_authorised(refusal_text(need));
   }
+  if (auto refusal = check_restrictions(*call)) return std::move(*refusal);
   if (is_safe(request.method) && !accepts_json(request) && !operation.any_type) {
     return empty_answer(406);
   }

@@ -73,6 +73,7 @@ const char* reason_text(std::string_view stopped) {
   if (stopped == "source_gone") return "the source queue no longer exists";
   if (stopped == "source_unavailable") return "the source queue has no leader or is unreachable";
   if (stopped == "alarm") return "a memory or disk alarm is blocking publishers";
+  if (stopped == "login_backend_failure") return "the login backend does not answer";
   if (stopped == "in_use") return "another move from this queue is in progress";
   return "publishing to the destination is not permitted";
 }
