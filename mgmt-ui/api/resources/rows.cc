@@ -141,6 +141,8 @@ bool needs_node(const Call& call, const CatalogQueue& queue, NodeNumber node) {
     is_there = is_there || is_it;
     others += !is_it && has_replica(call, queue, node_of(member)) ? 1 : 0;
   }
+  // A leader that is no longer wanted stays until the wanted replicas have its messages.
+  if (!is_there && !queue.members.empty() && leader_of(call, queue) == node) return true;
   const bool hands_over = call.catalog().nodes().size() == 2;
   return is_there && others <= (hands_over ? 0 : replica_count(call, queue) / 2);
 }
