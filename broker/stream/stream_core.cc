@@ -324,7 +324,8 @@ void StreamCore::page_lost(ChunkNumber number) {
 
 // ---- retention ----
 
-std::vector<StreamCore::Dropped> StreamCore::trim(const StreamLimits& limits, std::uint64_t now) {
+std::vector<StreamCore::Dropped> StreamCore::trim(const StreamLimits& limits, std::uint64_t now,
+                                                  QueuePosition keeps_from) {
   std::vector<Dropped> dropped;
   while (chunks_.size() > (tail_.empty() ? 1u : 0u)) {
     const Chunk& first = chunks_.front();
@@ -332,7 +333,9 @@ std::vector<StreamCore::Dropped> StreamCore::trim(const StreamLimits& limits, st
     const bool too_many = limits.most_bytes && bytes() > *limits.most_bytes;
     const bool is_gone = first.count == 0;
     if (!too_many && limits.max_age && !is_gone && !first.times && !ask(0)) break;
-    const bool too_old = limits.max_age && first.times && first.times->last + *limits.max_age < now;
+    const bool too_old = limits.max_age && first.times &&
+                         first.times->last + *limits.max_age < now &&
+                         first.positions.last < keeps_from;
     if (!too_many && !too_old && !is_gone) break;
     dropped.push_back({number_of(0), first.positions});
     chunk_bytes_ -= first.bytes;

@@ -133,8 +133,9 @@ class StreamCore {
   // ---- retention ----
   // Takes chunks away that are too many or too old. The newest one stays when the tail is empty.
   // Asks for the first page when it has to know its age. Call page_lost() for each of them: a
-  // consumer may wait for it.
-  std::vector<Dropped> trim(const StreamLimits& limits, std::uint64_t now);
+  // consumer may wait for it. No message from `keeps_from` on counts as too old.
+  std::vector<Dropped> trim(const StreamLimits& limits, std::uint64_t now,
+                            QueuePosition keeps_from = UINT64_MAX);
 
   // All messages are gone; what comes next is placed at `end`, or behind it.
   void clear(QueuePosition end);

@@ -92,7 +92,9 @@ void StreamQueue::trim() {
   if (!storage_ || !has_retention()) return;
   // What goes has not gone with somebody's transaction.
   if (journal_.open_transaction() != TxId{}) return;
-  const auto dropped = core_.trim(limits_, host_.wall_time());
+  const bool follows = replica_ && !replica_->leads();
+  const auto dropped = core_.trim(limits_, host_.wall_time(),
+                                  follows ? replica_->leaders_first_offset() : core_.end());
   if (replica_ && !dropped.empty()) log_retention();
   for (const StreamCore::Dropped& each : dropped) storage_->dropped(each);
   for (const StreamCore::Dropped& each : dropped) core_.page_lost(each.number);

@@ -4,7 +4,8 @@
 //
 // All replicas of a stream have the same committed messages at the same offsets. The leader assigns
 // the offsets, and serves the consumers of all nodes. Each replica applies retention by itself, as
-// in RabbitMQ.
+// in RabbitMQ. But a follower deletes by age only what the leader has deleted, because its own
+// clock may be wrong.
 
 #include <memory>
 
@@ -69,7 +70,7 @@ class StreamQueue final : public Queue,
   // The stream has it already: see MessageReplica::restore().
   void restore(std::string_view /*snapshot*/) override {}
   QueuePosition end(QueueLevel) override { return core_.end(); }
-  void lead() override {}
+  void lead() override;
   void serve(bool) override {}  // what is committed may be read at any time
   void follow() override;
   Judgement judge(const PublishRequest& publish) override;

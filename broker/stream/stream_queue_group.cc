@@ -90,6 +90,13 @@ void StreamQueue::log_retention() {
 
 // ---- leadership ----
 
+// As a follower, the replica may have kept messages that are too old.
+void StreamQueue::lead() {
+  if (!limits_.max_age) return;
+  wakes_at_ = host_.uptime();
+  host_.wake_queue_at_uptime(id(), wakes_at_);
+}
+
 StreamQueue::Judgement StreamQueue::judge(const PublishRequest&) {
   count_publish();
   last_time_ = std::max({last_time_, core_.last_time(), host_.wall_time()});

@@ -25,6 +25,7 @@ from nodes.scene import (
     without,
 )
 
+from conformance.logins.stage import Node
 from conformance.waiting import PATIENCE
 
 STREAM = {"x-queue-type": "stream"}
@@ -185,6 +186,22 @@ def retention():
             got = read(channel, "limited", left)
             expect([(offset, int(body.rstrip(b"\0"))) for offset, body in got],
                    [(n, n) for n in range(count - left, count)])
+
+
+@check("followers delete the old messages of an idle stream, as its leader does")
+def followers_age():
+    def stored():
+        answers = [Node(each).api("GET", "/coney/storage")[1] for each in cluster.nodes]
+        return [sum(row["live_bytes"] for row in each["queues"] if row["name"] == "aged") for each in answers]
+
+    with channel_at(0) as channel:
+        channel.confirm_delivery()
+        channel.queue_declare("aged", durable=True, arguments=STREAM)
+        for _ in range(10):
+            channel.basic_publish("", "aged", bytes(1_000_000), PERSISTENT)
+    until("each replica to store the messages", lambda: min(stored()) > 5_000_000)
+    coneyctl("set_policy", "aged", "^aged$", '{"max-age": "1s"}')
+    until("each replica to delete them", lambda: max(stored()) < 5_000_000)
 
 
 sys.exit(run(run_all))

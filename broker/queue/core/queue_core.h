@@ -97,6 +97,8 @@ class QueueCore final : private LaneOwner {
   void change_settings(QueueSettingsPtr settings);
   // The time of all that follows, in milliseconds since 1970. Never falls. Messages expire by it.
   void set_time(std::uint64_t now) { now_ = std::max(now_, now); }
+  // Lets the next set_time() fall.
+  void forget_time() { now_ = 0; }
   // The same of a clock that nobody sets, in milliseconds since whenever: for what is delayed.
   void set_steady_time(std::uint64_t now) { steady_now_ = now; }
   // Time matters to messages that are there, or to this one.

@@ -95,6 +95,9 @@ void MessageReplica::retire() {
 void MessageReplica::lead() {
   assert(uncommitted_.size() == 0 && queue_.core().consumer_count() == 0);
   copier_.note_lead();
+  // The clock may have been ahead for a while, and a follower's clock must expire nothing.
+  queue_.core().forget_time();
+  queue_.set_time();
   queue_.used();  // This replica does not know when the queue was last used at the former leader.
   horizon_.begin_leading();
 }

@@ -320,6 +320,8 @@ void QueueProxy::told(const StatisticsNotice& notice) {
   told->gauges.majority_lost_at =
       std::max(told->gauges.majority_lost_at, statistics_.gauges.majority_lost_at);
   statistics_ = *told;
+  if (Replica* replica = local_.replica())
+    replica->note_leaders_first_offset(told->gauges.first_offset);
   note_consumers();
   touched();
 }

@@ -88,6 +88,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   GroupStatus status() const;
   // A reachable node that lacks much or all of the queue, or 0 if there is none.
   NodeNumber behind() const { return leads() ? behind_ : NodeNumber{}; }
+  // Of a stream: the first offset that the leader has last reported, or 0 before its first report.
+  QueuePosition leaders_first_offset() const { return leaders_first_offset_; }
+  void note_leaders_first_offset(QueuePosition offset) { leaders_first_offset_ = offset; }
   bool hand_over(NodeNumber to);
   bool has_vote_to_hand_over() const { return raft_->has_vote_to_hand_over(); }
   bool awaits_promotion_of(NodeNumber node) const;
@@ -187,6 +190,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   Milliseconds wakes_at_ = UINT64_MAX;
   Milliseconds members_at_ = 0;  // The time of the next look_after_members().
   NodeNumber behind_{};
+  QueuePosition leaders_first_offset_ = 0;
   std::set<NodeNumber> dropped_;  // The nodes that must be told that they have left the group.
   // During a copy: the outstanding request, and the time at which it is repeated.
   std::optional<CopyRequest> copy_;
