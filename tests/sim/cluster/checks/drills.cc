@@ -1,6 +1,7 @@
 // Each drill brings about one coincidence on purpose. The audit that follows finds what was lost.
 
 #include <algorithm>
+#include <boost/json/serialize.hpp>
 #include <deque>
 
 #include "tests/sim/cluster/activities/claim.h"
@@ -150,11 +151,59 @@ void notice_failing_disk(World& world, Dice& dice) {
   node.machine().disk.health = Health::kSound;
 }
 
+// The limits last longer than any run, so the ledger is not told of them and excuses no loss.
+void lead_after_wrong_clock(World& world, Dice& dice) {
+  Node &leader = pick(dice, world.nodes), &follower = other_node(world, dice, leader);
+  Queues queues{&new_queue(world, dice, QueueType::kQuorum),
+                &new_queue(world, dice, QueueType::kStream)};
+  const auto everywhere = amqp::Value::int64(std::ssize(world.nodes));
+  amqp::Table &quorum = queues[0]->settings.arguments, &stream = queues[1]->settings.arguments;
+  quorum.set("x-quorum-initial-group-size", everywhere);
+  quorum.set("x-message-ttl", amqp::Value::int64(30min / 1ms));
+  stream.set("x-initial-cluster-size", everywhere);
+  stream.set("x-max-age", amqp::Value::text("30m"));
+  stream.set("x-stream-max-segment-size-bytes", amqp::Value::int64(20'000));
+  for (Queue* queue : queues) declare_at(world, leader, *queue);
+  for (const Time step : {1h, -1h}) {
+    world.attempt(leader, [&](Client& client) {
+      Publisher publisher(world, client);
+      for (std::size_t n = 0; n != 8; ++n)
+        publisher.publish(route_to(*queues[n % 2]), {.size = 15'000});
+      publisher.await_confirms();
+    });
+    sleep(2s);
+    note("sets the clock of {} by {} s", follower.name(), seconds(step));
+    world.has_moved_clocks = true;
+    follower.machine().step_wall_clock(step);
+  }
+  for (Queue* queue : queues)
+    insist_on(leader, {"transfer_leadership", queue->name, follower.name()});
+}
+
+// The new replica cannot store the queue, so the node that should go has the only copy.
+void retire_node_during_copy(World& world, Dice& dice) {
+  if (world.nodes.size() < 3) return;  // The commands need a majority without the heir.
+  Node &leaver = pick(dice, world.nodes), &heir = other_node(world, dice, leaver);
+  Queue& queue = new_queue(world, dice, QueueType::kQuorum);
+  queue.settings.arguments.set("x-quorum-initial-group-size", amqp::Value::int64(1));
+  queue.was_single = queue.has_changed_members = true;
+  declare_at(world, leaver, queue);
+  probe_through(world, leaver, {&queue});
+  const Claim claim(world, heir);
+  heir.kill();
+  insist_on(leaver, {"add_member", queue.name, heir.name()});
+  insist_on(leaver, {"delete_member", queue.name, leaver.name(), "--force"});
+  const HttpAnswer check = leaver.get("/api/health/checks/node-is-quorum-critical");
+  if (boost::json::serialize(check.body).find('"' + queue.name + '"') == std::string::npos)
+    violate(5, "{} has the only copy of {}, but is not critical", leaver.name(), queue.name);
+}
+
 }  // namespace
 
 void run_drill(World& world, Dice& dice) {
   pick(dice, {lose_target_of_dead_letters, lose_target_of_dead_letters, delete_without_majority,
-              put_log_files_back, notice_failing_disk})(world, dice);
+              put_log_files_back, notice_failing_disk, lead_after_wrong_clock,
+              retire_node_during_copy})(world, dice);
   check_service(world, dice);
 }
 
