@@ -1,10 +1,14 @@
 """Backups of running nodes, and brokers that start from them."""
 
 import contextlib
+import itertools
+import json
 import pathlib
 import shutil
 import subprocess
 import sys
+import tarfile
+import tempfile
 
 import pika
 
@@ -15,6 +19,10 @@ from conformance.checks import check, expect, run_all
 from conformance.nodes.joining import PATIENCE, Node, cluster_of, drain, nodes, publish, restart
 from conformance.nodes.traffic import Traffic
 from conformance.waiting import until
+
+# Each backup lies beside the definitions that its node exported. Three queues got 40 messages, half of them before a
+# restart, and the first 5 were consumed.
+RELEASED = pathlib.Path(__file__).with_name("backups-0.3.0.tar.xz")
 
 
 class Restored(Node):
@@ -109,6 +117,32 @@ def from_cluster():
         with nodes(Restored(backup, 4, free_port(), ())) as (single,):
             expect(drain(single, "copied"), [b"a", b"b"])
         publish(one, "copied", b"The old cluster goes on.")
+
+
+def stored_in(node, queue):
+    """Returns the body and the headers of every message."""
+    arguments = {"x-stream-offset": "first"} if queue == "stream" else None
+    with node.channel() as channel:
+        count = channel.queue_declare(queue, passive=True).method.message_count
+        channel.basic_qos(prefetch_count=count)
+        messages = channel.consume(queue, arguments=arguments, inactivity_timeout=PATIENCE)
+        return [(body, properties.headers) for _, properties, body in itertools.islice(messages, count)]
+
+
+@check("the backups that release 0.3.0 took of a single node and of a cluster's node are restored whole")
+def released():
+    with tempfile.TemporaryDirectory() as folder, tarfile.open(RELEASED) as archive:
+        archive.extractall(folder)
+        for backup in (pathlib.Path(folder, "single"), pathlib.Path(folder, "member")):
+            with nodes(Restored(backup, 1, free_port(), is_alone=True)) as (node,):
+                exported = json.loads(node.does("export_definitions", "-"))
+                for kind, definitions in json.loads(backup.with_suffix(".json").read_text()).items():
+                    expect((kind, exported[kind]), (kind, definitions))
+                for queue, first in (("classic", 5), ("quorum", 5), ("stream", 0)):
+                    expect([(body, headers["number"]) for body, headers in stored_in(node, queue)],
+                           [(b"message %d" % number, number) for number in range(first, 40)])
+                node.does("authenticate_user", "ann", "secret")
+                expect(node.alarming_lines(), [])
 
 
 sys.exit(run_all())
