@@ -6,11 +6,24 @@
 #include "persistence/backup/file_copy.h"
 #include "persistence/definitions/sqlite.h"
 #include "persistence/file/crc32c.h"
+#include "persistence/system_error.h"
 
 namespace coney {
 namespace {
 
 namespace fs = std::filesystem;
+
+// A new volume is not quite empty: these folders belong to its file system.
+StorageResult<void> check_is_unused(const fs::path& target) {
+  std::error_code error;
+  for (fs::directory_iterator at(target, error), end; !error && at != end; at.increment(error)) {
+    const fs::path name = at->path().filename();
+    if (name == "lost+found" || name == ".snapshot" || name == ".zfs") continue;
+    return StorageError{StorageErrorCode::kCannotOpen, target.string() + " is not empty"};
+  }
+  if (!error || error == std::errc::no_such_file_or_directory) return {};
+  return system_error(error.value(), "cannot list", target);
+}
 
 class Backup {
  public:
@@ -40,10 +53,7 @@ class Backup {
   static constexpr std::chrono::seconds kLease{60};
 
   StorageResult<void> make_directories() {
-    std::error_code error;
-    if (fs::exists(target_.path(), error) && !fs::is_empty(target_.path(), error)) {
-      return StorageError{StorageErrorCode::kCannotOpen, target_.path().string() + " is not empty"};
-    }
+    if (auto unused = check_is_unused(target_.path()); !unused) return unused;
     for (const fs::path& folder : {target_.path(), target_.wal_path(), target_.segments_path()}) {
       if (auto made = files_.make_directory(folder); !made) return made;
     }

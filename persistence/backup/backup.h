@@ -21,8 +21,8 @@ namespace coney {
 // Calls Log::keep_files() in the broker.
 using KeepLogFiles = std::function<StorageResult<LogPosition>(std::chrono::seconds)>;
 
-// `target` must be empty or missing. `manifest` has no files yet; the complete one is returned.
-// Blocking. A failure leaves a directory without a manifest.
+// `target` must be missing, empty or a new volume. `manifest` has no files yet; the complete one is
+// returned. Blocking. A failure leaves a directory without a manifest.
 StorageResult<Manifest> take_backup(const DataDirectoryPaths& source,
                                     const std::filesystem::path& target, Manifest manifest,
                                     const KeepLogFiles& keep_log_files);
