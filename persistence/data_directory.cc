@@ -14,6 +14,7 @@
 #include <string>
 #include <utility>
 
+#include "persistence/file/file_kind.h"
 #include "persistence/system_error.h"
 
 namespace coney {
@@ -184,6 +185,26 @@ StorageResult<void> remove_all(std::initializer_list<fs::path> paths) {
   return {};
 }
 
+// A log or segment file is closed after 32 MiB and one more message, far below this size.
+constexpr std::uint64_t kLargestDataFile = std::uint64_t{2} << 30;
+
+// Recovery would take a FIFO for a missing file, and would read a huge file into memory.
+StorageResult<void> check_files(const DataDirectoryPaths& paths) {
+  std::vector<fs::path> files{paths.path() / "lock", paths.path() / "format",
+                              paths.deliveries_path()};
+  for (const fs::path& folder : {paths.wal_path(), paths.segments_path()}) {
+    std::error_code error;
+    for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+      const fs::path extension = at->path().extension();
+      if (extension == ".wal" || extension == ".seg") files.push_back(at->path());
+    }
+  }
+  for (const fs::path& file : files) {
+    if (auto checked = check_file_kind(file, kLargestDataFile); !checked) return checked;
+  }
+  return check_file_kind(paths.definitions_path());
+}
+
 StorageResult<fs::path> absolute_path(const fs::path& path) {
   if (path.empty()) {
     return StorageError{StorageErrorCode::kCannotOpen, "the data directory path is empty"};
@@ -201,6 +222,7 @@ StorageResult<DataDirectory> DataDirectory::open(const fs::path& path, FileSyste
   auto absolute = absolute_path(path);
   if (!absolute) return absolute.error();
   if (auto created = create_owner_only(files, *absolute); !created) return created.error();
+  if (auto checked = check_files(DataDirectoryPaths(*absolute)); !checked) return checked.error();
   auto lock = take_lock(*absolute);
   if (!lock) return lock.error();
   DataDirectory directory(std::move(*absolute), *lock);
@@ -227,6 +249,7 @@ StorageResult<void> DataDirectory::clear() {
 StorageResult<DataDirectoryPaths> DataDirectory::inspect(const fs::path& path) {
   auto absolute = absolute_path(path);
   if (!absolute) return absolute.error();
+  if (auto checked = check_files(DataDirectoryPaths(*absolute)); !checked) return checked.error();
   auto version = read_format(*absolute);
   if (!version) return version.error();
   if (!*version) {

@@ -31,10 +31,13 @@ StorageResult<void> read_checked(const fs::path& backup, const BackupFile& file,
   if (!opened) return restore_error("the backup is incomplete: " + opened.error().message);
   const auto size = (*opened)->size();
   if (!size) return size.error();
+  const auto damaged =
+      restore_error("the backup is damaged: " + file.name + " differs from the manifest");
+  if (*size != file.size) return damaged;
   const auto checksum = to.empty() ? checksum_of(**opened, *size) : copy_bytes(**opened, *size, to);
   if (!checksum) return checksum.error();
-  if (*size == file.size && *checksum == file.checksum) return {};
-  return restore_error("the backup is damaged: " + file.name + " differs from the manifest");
+  if (*checksum != file.checksum) return damaged;
+  return {};
 }
 
 // The cookie only lets the node run as a cluster of one, whose data it has.

@@ -5,6 +5,8 @@
 #include <cerrno>
 #include <utility>
 
+#include "persistence/file/file_kind.h"
+
 namespace coney::sqlite {
 namespace {
 
@@ -76,6 +78,9 @@ std::string_view view(const void* data, int size) {
 // `name` is SQLite's, `path` what errors say.
 StorageResult<Database> Database::open(const std::string& name, const std::filesystem::path& path,
                                        int flags, const char* vfs) {
+  for (const char* ending : {"", "-wal", "-shm", "-journal"}) {
+    if (auto checked = check_file_kind(path.string() + ending); !checked) return checked.error();
+  }
   sqlite3* handle = nullptr;
   int code = sqlite3_open_v2(name.c_str(), &handle, flags | SQLITE_OPEN_NOMUTEX, vfs);
   Database database(handle, path.string());

@@ -16,6 +16,7 @@
 
 #include "persistence/file/direct_write.h"
 #include "persistence/file/file.h"
+#include "persistence/file/file_kind.h"
 #include "persistence/file/io_figures.h"
 #include "persistence/system_error.h"
 
@@ -193,6 +194,7 @@ class PosixFile : public File {
 class PosixFileSystem : public FileSystem {
  public:
   StorageResult<std::unique_ptr<File>> open(const fs::path& path, OpenMode mode) override {
+    if (auto checked = check_file_kind(path); !checked) return checked.error();
     int flags = mode == OpenMode::kRead ? O_RDONLY : O_RDWR;
     if (mode == OpenMode::kCreate) flags |= O_CREAT;
     int descriptor = ::open(path.c_str(), flags | O_CLOEXEC, 0600);
