@@ -3,8 +3,8 @@
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
 
-// What tools ask for before they use a feature. There is nothing to switch: what is in the list is
-// there, and what is deprecated in RabbitMQ and works here is permitted.
+// What tools ask for before they use a feature. There is nothing to switch: every flag is
+// enabled, and what is deprecated in RabbitMQ and works here is permitted.
 
 namespace coney::management {
 
@@ -17,16 +17,41 @@ struct Feature {
   const char* description;
 };
 
+constexpr const char* kOnlyListed = "Listed for RabbitMQ's tools; it has no effect in Coney";
+
+// These are the flags of RabbitMQ 4.3.
 constexpr Feature kFeatures[] = {
+    {"classic_mirrored_queue_version", kOnlyListed},
+    {"classic_queue_type_delivery_support", kOnlyListed},
     {"detailed_queues_endpoint", "All fields of queues at /api/queues/detailed"},
     {"direct_exchange_routing_v2", "Direct exchanges route with a single lookup"},
     {"drop_unroutable_metric", "Dropped unroutable messages are counted"},
     {"empty_basic_get_metric", "Empty basic.get calls are counted"},
+    {"feature_flags_v2", kOnlyListed},
     {"implicit_default_bindings", "Bindings of the default exchange are not stored"},
+    {"khepri_db", kOnlyListed},
+    {"listener_records_in_ets", kOnlyListed},
+    {"maintenance_mode_status", "Nodes can be drained and revived"},
+    {"message_containers", kOnlyListed},
+    {"message_containers_deaths_v2", kOnlyListed},
     {"quorum_queue", "Queues of type quorum"},
+    {"quorum_queue_non_voters", kOnlyListed},
     {"rabbit_exchange_type_local_random", "Exchanges of type x-local-random"},
+    {"rabbitmq_4.0.0", kOnlyListed},
+    {"rabbitmq_4.1.0", kOnlyListed},
+    {"rabbitmq_4.2.0", kOnlyListed},
+    {"rabbitmq_4.3.0", kOnlyListed},
+    {"restart_streams", kOnlyListed},
     {"stream_filtering", "Streams are filtered by the broker"},
     {"stream_queue", "Queues of type stream"},
+    {"stream_sac_coordinator_unblock_group", kOnlyListed},
+    {"stream_single_active_consumer", kOnlyListed},
+    {"stream_update_config_command", kOnlyListed},
+    {"tie_binding_to_dest_with_keep_while_cond", kOnlyListed},
+    {"topic_binding_projection_v4", kOnlyListed},
+    {"topic_binding_projection_v5", kOnlyListed},
+    {"track_qq_members_uids", kOnlyListed},
+    {"tracking_records_in_ets", kOnlyListed},
     {"user_limits", "Limits of users' connections and channels"},
     {"virtual_host_metadata", "Virtual hosts with description, tags and default queue type"},
 };
