@@ -1,6 +1,7 @@
 #include "mgmt-ui/api/resources/binding_key.h"
 
 #include "broker/exchange/erlang_hash.h"
+#include "mgmt-ui/api/http/request.h"
 #include "persistence/file/crc32c.h"
 
 namespace coney::management {
@@ -49,6 +50,12 @@ bool has_key(const BindingRecord& binding, std::string_view key) {
   std::string arguments;
   amqp::encode_table(arguments, binding.arguments);
   return key == quote(binding.routing_key) + "~" + hash_text(crc32c(arguments));
+}
+
+bool has_unquoted_key(const BindingRecord& binding, std::string_view key) {
+  const std::string listed = binding_key(binding);
+  if (key == "~") return listed == key;
+  return percent_decode(listed, false) == key || percent_decode(listed, true) == key;
 }
 
 }  // namespace coney::management

@@ -252,8 +252,11 @@ Reply list_pair(Call& call) {
 }
 
 BindingPtr find_by_key(const Call& call, const Pair& pair) {
-  for (const BindingPtr& one : records_of(call, pair)) {
-    if (has_key(*one, call.name("key"))) return one;
+  const Records records = records_of(call, pair);
+  for (const auto matches : {has_key, has_unquoted_key}) {
+    for (const BindingPtr& one : records) {
+      if (matches(*one, call.name("key"))) return one;
+    }
   }
   return nullptr;
 }

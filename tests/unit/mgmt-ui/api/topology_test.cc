@@ -81,6 +81,16 @@ TEST_F(TopologyApiTest, QueueArgumentsAreChecked) {
   EXPECT_EQ(put("/api/queues/%2F/r", R"({"arguments":[]})").status, 201u);
 }
 
+TEST_F(TopologyApiTest, AnUnquotedKeyFindsABindingUnlessItIsTheKeyOfAnother) {
+  const std::string pair = "/api/bindings/%2F/e/x/q/q";
+  for (const char* key : {"#", "%23", "~"})
+    post(pair, json::serialize(json::object{{"routing_key", key}}));
+  EXPECT_EQ(body_of(pair + "/%2523").at("routing_key"), "#");
+  EXPECT_EQ(remove(pair + "/~").status, 404u);
+  EXPECT_EQ(remove(pair + "/%23").status, 204u);
+  EXPECT_EQ(remove(pair + "/%23").status, 404u);
+}
+
 TEST_F(TopologyApiTest, BindingIsKnownByItsKey) {
   const std::string pair = "/api/bindings/%2F/e/x/q/q";
   const Answer made = post(pair, R"({"routing_key":"a/b c~d?é"})");
