@@ -65,9 +65,11 @@ Reply authenticate(Call& call) {
   if (body->faults().any()) return bad_request(body->faults());
   return Later([&call, credentials](const Respond& respond) {
     log_in(call, call.config().logins.chain, credentials,
-           [respond, user = credentials.user](const LoginOutcome& outcome) {
-             respond(json_answer(
-                 json::object{{"user", user}, {"authenticated", outcome.principal.has_value()}}));
+           [&call, respond, user = credentials.user](const LoginOutcome& outcome) {
+             json::object answer{{"user", user}, {"authenticated", outcome.principal.has_value()}};
+             if (outcome.principal)
+               answer["tags"] = words_to_json(outcome.principal->tags(call.catalog()));
+             respond(json_answer(answer));
            });
   });
 }

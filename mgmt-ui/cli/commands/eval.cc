@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "mgmt-ui/cli/command/columns.h"
+#include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/erlang/environment_key.h"
 #include "mgmt-ui/cli/erlang/term.h"
@@ -67,6 +69,11 @@ Result<Term> set_env(Context& context, const std::vector<Term>& arguments) {
 
 Result<Term> get_env(Context& context, const std::vector<Term>& arguments) {
   if (arguments[0] != atom("rabbit")) return bad_argument("application:get_env", arguments);
+  // Puppet needs a path as a fact on every run. Coney loads nothing from RabbitMQ's default one.
+  if (arguments[1] == atom("plugins_dir")) {
+    const Term path{.kind = Kind::kString, .text = "/usr/lib/rabbitmq/plugins"};
+    return arguments.size() == 3 ? path : tuple({atom("ok"), path});
+  }
   const EnvironmentKey* key = find_environment_key(arguments[1].text);
   if (!key) return unknown_key(arguments[1]);
   auto settings = context.node.get("/api/coney/settings");
@@ -131,7 +138,58 @@ Result<Term> reached_target_size(Context& context, const std::vector<Term>&) {
   return atom(self->as_object()["reached_target_cluster_size"] == true ? "true" : "false");
 }
 
+// ---- what configuration management asks ----
+
+Result<Term> check_login(Context& context, const std::vector<Term>& arguments) {
+  const Term &user = arguments[0], &password = arguments[1];
+  if (user.kind != Kind::kBinary || password.kind != Kind::kBinary) {
+    return refused("badarg: the user and the password must be binaries");
+  }
+  auto reply = context.node.post("/api/coney/authenticate",
+                                 json::object{{"user", user.text}, {"password", password.text}});
+  if (!reply) return reply.error();
+  json::object& login = reply->as_object();
+  if (login["authenticated"] != true) {
+    const Term reason{.kind = Kind::kString, .text = "user '~ts' - invalid credentials"};
+    return tuple({atom("refused"), user, reason, list({user})});
+  }
+  Term tags = list({});
+  if (const json::array* names = login["tags"].if_array()) {
+    for (const json::value& name : *names) tags.elements.push_back(atom(name.as_string()));
+  }
+  return tuple({atom("ok"), tuple({atom("user"), user, std::move(tags), list({})})});
+}
+
+Result<Term> cluster_name(Context& context, const std::vector<Term>&) {
+  const auto cluster = context.node.get("/api/cluster-name");
+  if (!cluster) return cluster.error();
+  return binary(text_at(cluster->as_object(), "name"));
+}
+
+template <bool only_running>
+Result<Term> cluster_nodes(Context& context, const std::vector<Term>&) {
+  const auto rows = context.node.list("/api/nodes?columns=name,running");
+  if (!rows) return rows.error();
+  Term names = list({});
+  for (const json::object& row : *rows) {
+    if (only_running && field_at(row, "running") != true) continue;
+    names.elements.push_back(atom(text_at(row, "name")));
+  }
+  return names;
+}
+
+Result<Term> is_running(Context& context, const std::vector<Term>&) {
+  const auto self = context.node.get("/api/coney/node");
+  if (!self) return self.error();
+  return atom(text_at(self->as_object(), "state") == "running" ? "true" : "false");
+}
+
 // ---- what is done with a value ----
+
+Result<Term> list_to_binary(Context&, const std::vector<Term>& arguments) {
+  if (arguments[0].kind != Kind::kString) return bad_argument("list_to_binary", arguments);
+  return binary(arguments[0].text);
+}
 
 Result<Term> length(Context&, const std::vector<Term>& arguments) {
   if (arguments[0].kind != Kind::kList) return bad_argument("length", arguments);
@@ -158,6 +216,8 @@ constexpr Function kFunctions[] = {
     {"erlang", "node", 0, 0, node},
     {"", "length", 1, 1, length},
     {"", "element", 2, 2, element},
+    {"", "list_to_binary", 1, 1, list_to_binary},
+    {"erlang", "list_to_binary", 1, 1, list_to_binary},
     {"lists", "member", 2, 2, member},
     {"application", "get_env", 2, 3, get_env},
     {"application", "set_env", 3, 4, set_env},
@@ -165,7 +225,22 @@ constexpr Function kFunctions[] = {
     {"rabbit_alarm", "clear_alarm", 1, 1, clear_alarm},
     {"rabbit_alarm", "get_alarms", 0, 0, get_alarms},
     {"rabbit_nodes", "reached_target_cluster_size", 0, 0, reached_target_size},
+    {"rabbit_nodes", "cluster_name", 0, 0, cluster_name},
+    {"rabbit_nodes", "list_members", 0, 0, cluster_nodes<false>},
+    {"rabbit_nodes", "list_running", 0, 0, cluster_nodes<true>},
+    {"rabbit_nodes", "all_running", 0, 0, cluster_nodes<true>},
+    {"rabbit", "is_running", 0, 0, is_running},
+    {"rabbit_access_control", "check_user_pass_login", 2, 2, check_login},
 };
+
+std::string known_functions() {
+  std::string names;
+  for (const Function& function : kFunctions) {
+    names += fmt::format("{}{}{}{}", names.empty() ? "" : ", ", function.module,
+                         function.module.empty() ? "" : ":", function.name);
+  }
+  return names;
+}
 
 // Null: there is no such function.
 const Function* find_function(const Term& call) {
@@ -265,11 +340,8 @@ Outcome eval(Context& context) {
     if (const Term* unknown = unknown_call(expression)) {
       return refused(
           fmt::format("{} is not supported: Coney is not written in Erlang, and eval supports only "
-                      "application:set_env and get_env of {}, rabbit_alarm:set_alarm, clear_alarm "
-                      "and get_alarms, rabbit_nodes:reached_target_cluster_size, node(), length, "
-                      "element and lists:member. Nothing was "
-                      "evaluated. See '{} help' for an equivalent command.",
-                      to_text(*unknown), known_keys(), context.program));
+                      "{}. Nothing was evaluated. See '{} help' for an equivalent command.",
+                      to_text(*unknown), known_functions(), context.program));
     }
   }
   Evaluation evaluation(context);
@@ -285,7 +357,7 @@ Outcome eval(Context& context) {
 constexpr Command kCommands[] = {
     {.name = "eval",
      .usage = "<expression>",
-     .help = "Evaluates the few Erlang expressions that test suites use to reconfigure a node",
+     .help = "Evaluates the few Erlang expressions that test suites and deployment tools send",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = eval},

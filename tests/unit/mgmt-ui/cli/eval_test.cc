@@ -93,6 +93,24 @@ TEST_F(EvalTest, NumbersAreAdded) {
   refused("ok + 1.");
 }
 
+TEST_F(EvalTest, APasswordIsChecked) {
+  run_words({"rabbitmqctl", "add_user", "ann", R"(a"b\c%)"});
+  output_of("rabbitmqctl set_user_tags ann monitoring");
+  const std::string call = R"(rabbit_access_control:check_user_pass_login(<<"ann">>, )";
+  EXPECT_EQ(eval(call + R"(list_to_binary("a\"b\\c%")).)"),
+            "{ok,{user,<<\"ann\">>,[monitoring],[]}}\n");
+  EXPECT_TRUE(eval(call + R"(list_to_binary("")).)").starts_with("{refused,<<\"ann\">>,"));
+  EXPECT_EQ(refused(call + R"("secret").)").errors.find("secret"), std::string::npos);
+}
+
+TEST_F(EvalTest, TheFactsOfDeploymentToolsAreAnswered) {
+  output_of("rabbitmqctl set_cluster_name shop");
+  EXPECT_EQ(eval("rabbit_nodes:cluster_name()."), "<<\"shop\">>\n");
+  EXPECT_EQ(eval("rabbit_nodes:list_running()."), "[rabbit@test]\n");
+  EXPECT_EQ(eval("rabbit:is_running()."), "true\n");
+  EXPECT_TRUE(eval("application:get_env(rabbit, plugins_dir).").starts_with("{ok,\"/"));
+}
+
 TEST_F(EvalTest, AnythingElseIsRefusedAndDoesNothing) {
   const Ran ran = refused("application:set_env(rabbit, channel_max, 5), os:cmd(\"true\").");
   EXPECT_EQ(ran.code, ExitCode::kUnavailable);
