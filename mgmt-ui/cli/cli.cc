@@ -59,7 +59,8 @@ class Run {
                     .interactive = world_.interactive && !arguments.quiet(),
                     .program = program_,
                     .data_directory = data_directory_,
-                    .environment = world_.environment};
+                    .environment = world_.environment,
+                    .output_is_terminal = world_.output_is_terminal};
     if (command.announce && !arguments.quiet() && style_.is_for_people()) {
       const std::string text = command.announce(context);
       if (!text.empty()) world_.output << text << '\n' << std::flush;
@@ -100,6 +101,7 @@ class Run {
                                            const Arguments& arguments) {
     if (!node.has_link()) return std::nullopt;
     auto name = node.name();
+    if (!name && command.works_offline) return std::nullopt;
     if (!name) return name.error();
     const auto wanted = arguments.text("node");
     if (!wanted || is_meant(*wanted, *name)) return std::nullopt;

@@ -20,6 +20,7 @@ struct Surroundings {
   std::ostream& errors;
   Environment environment{};
   bool interactive = false;  // `errors` is a terminal
+  bool output_is_terminal = false;
   // Unset: HTTP to the node that the options and the environment name.
   std::function<std::unique_ptr<NodeLink>()> connect{};
 };

@@ -20,6 +20,7 @@ int main(int argc, char** argv) {
       .errors = std::cerr,
       .environment = coney::read_environment(environ),
       .interactive = ::isatty(STDERR_FILENO) != 0,
+      .output_is_terminal = ::isatty(STDOUT_FILENO) != 0,
   };
   try {
     const auto code = coney::cli::run(program, words, surroundings);

@@ -28,6 +28,7 @@ struct Context {
   // Of a node on this machine, for what can be done when it has ended; empty: it is elsewhere.
   std::string data_directory{};
   Environment environment{};
+  bool output_is_terminal = false;
 
   // REQUIRES: there is one (min_arguments).
   const std::string& argument(std::size_t index) const {
@@ -61,6 +62,7 @@ struct Command {
   // -n cannot reach another node with this command: a stopped node has no links, and they carry no
   // streams.
   bool needs_own_connection = false;
+  bool works_offline = false;  // The command uses the files of a node that does not answer.
 };
 
 }  // namespace coney::cli

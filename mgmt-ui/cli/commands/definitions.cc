@@ -152,10 +152,18 @@ Document comparisons_of(const std::vector<std::string>& answers) {
           fmt::format("{}", fmt::join(texts, "\n\n"))};
 }
 
+// Scripts that name no formatter get one line of JSON for each file.
+Outcome check_report(const Context& context, const std::vector<std::string>& answers) {
+  if (context.output_is_terminal || context.arguments.has("formatter")) {
+    return comparisons_of(answers);
+  }
+  return Message{fmt::format("{}", fmt::join(answers, "\n"))};
+}
+
 Outcome import_definitions(Context& context) {
   auto answers = is_from_input(context) ? import_input(context) : import_files(context);
   if (!answers) return answers.error();
-  if (context.arguments.has("check")) return comparisons_of(*answers);
+  if (context.arguments.has("check")) return check_report(context, *answers);
   for (const std::string& answer : *answers) print_warnings(context, answer);
   return Message{"Successfully imported the definitions"};
 }

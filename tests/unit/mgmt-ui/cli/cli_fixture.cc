@@ -37,9 +37,11 @@ Ran CliTest::run_words(std::vector<std::string> words, const std::string& input)
   std::ostringstream out, err;
   const std::string program = words.empty() ? "" : words.front();
   if (!words.empty()) words.erase(words.begin());
-  const Surroundings surroundings{.input = in, .output = out, .errors = err, .connect = [this] {
-                                    return std::make_unique<Link>(*this);
-                                  }};
+  const Surroundings surroundings{.input = in,
+                                  .output = out,
+                                  .errors = err,
+                                  .output_is_terminal = output_is_terminal_,
+                                  .connect = [this] { return std::make_unique<Link>(*this); }};
   const ExitCode code = cli::run(program, words, surroundings);
   return {code, out.str(), err.str()};
 }

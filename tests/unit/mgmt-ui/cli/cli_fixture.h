@@ -23,6 +23,8 @@ class CliTest : public management::ApiTest {
   // The output of a command that has to succeed, without what it says it will do.
   std::string output_of(const std::string& line);
 
+  bool output_is_terminal_ = false;
+
  private:
   class Link;
 };

@@ -110,7 +110,14 @@ TEST_F(CliTest, DefinitionsGoOutAndIn) {
   EXPECT_EQ(run("coneyctl import_definitions /nowhere/x.json").code, ExitCode::kNoInput);
 }
 
+TEST_F(CliTest, ACheckOfDefinitionsGivesAScriptJson) {
+  const std::string check = "coneyctl -q import_definitions --check";
+  EXPECT_EQ(boost::json::parse(run(check, "{}").output).at("differences"), boost::json::array());
+  EXPECT_EQ(run(check + " --formatter table", "{}").output, "The import would change nothing.\n");
+}
+
 TEST_F(CliTest, ACheckOfDefinitionsSaysWhatWouldChange) {
+  output_is_terminal_ = true;
   const std::string check = "coneyctl -q import_definitions --check";
   const std::string file = R"({"vhosts":[{"name":"v"}],"queues":[{"name":"q","vhost":"v"}]})";
   EXPECT_EQ(run(check, file).output,
