@@ -247,6 +247,7 @@ struct Config {
   // The names in RabbitMQ's file `enabled_plugins`. They switch nothing on, but some features take
   // a name as the operator's choice of a behaviour.
   std::set<std::string, std::less<>> enabled_plugins;
+  std::string plugins_file;  // It need not exist. The path is empty if a variable gives the names.
   std::optional<QueueDeduplication> queue_deduplication;  // See queue_deduplication_of().
 
   // Shovels and events

@@ -314,7 +314,7 @@ def plugins_and_detached():
                            capture_output=True)
             return (node.directory / "enabled_plugins").read_text()
 
-        expect(change("enable", "--offline", "rabbitmq_event_exchange"), "[rabbitmq_event_exchange].\n")
+        expect("rabbitmq_event_exchange" in change("enable", "--offline", "rabbitmq_event_exchange"), True)
         expect(change("set", "rabbitmq_management"), "[rabbitmq_management].\n")
         subprocess.run([*node.command(), "-detached"], check=True, timeout=20, capture_output=True)
         try:

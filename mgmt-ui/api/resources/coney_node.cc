@@ -39,21 +39,22 @@ json::value wait_to_json(const std::optional<ClusterWait>& wait) {
 Reply show_node(Call& call) {
   const Config& config = call.config();
   const AlarmState alarms = call.services.alarms();
-  return json_answer(
-      json::object{{"name", config.node_name},
-                   {"state", kStates[static_cast<std::size_t>(state_of(call.services))]},
-                   {"start_failure", call.services.start_failure()},
-                   {"waiting", wait_to_json(call.services.cluster_wait())},
-                   {"reached_target_cluster_size", has_target_cluster_size(call)},
-                   {"stalled", call.services.is_stalled()},
-                   {"mem_alarm", alarms.memory},
-                   {"disk_free_alarm", alarms.disk},
-                   {"pid", ::getpid()},
-                   {"rabbitmq_version", config.server_version},
-                   {"product_name", "Coney"},
-                   {"product_version", CONEY_VERSION},
-                   {"memory_high_watermark",
-                    limit_to_json(call.services.live_settings().memory_high_watermark)}});
+  json::object node{{"name", config.node_name},
+                    {"state", kStates[static_cast<std::size_t>(state_of(call.services))]},
+                    {"start_failure", call.services.start_failure()},
+                    {"waiting", wait_to_json(call.services.cluster_wait())},
+                    {"reached_target_cluster_size", has_target_cluster_size(call)},
+                    {"stalled", call.services.is_stalled()},
+                    {"mem_alarm", alarms.memory},
+                    {"disk_free_alarm", alarms.disk},
+                    {"pid", ::getpid()},
+                    {"rabbitmq_version", config.server_version},
+                    {"product_name", "Coney"},
+                    {"product_version", CONEY_VERSION},
+                    {"memory_high_watermark",
+                     limit_to_json(call.services.live_settings().memory_high_watermark)}};
+  if (call.caller.is_local) node["enabled_plugins_file"] = config.plugins_file;
+  return json_answer(node);
 }
 
 Reply set_log_level(Call& call) {

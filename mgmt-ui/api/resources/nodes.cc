@@ -2,11 +2,11 @@
 
 #include <boost/json.hpp>
 
+#include "broker/config/known_plugins.h"
 #include "broker/log/log.h"
 #include "broker/server/processors.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"
-#include "mgmt-ui/api/resources/built_in_plugins.h"
 #include "mgmt-ui/api/resources/node_facts.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
@@ -59,7 +59,7 @@ void put_facts(const Call& call, json::object& to) {
   to["config_files"] = json::array(config.files.begin(), config.files.end());
   json::array plugins;
   for (const KnownPlugin& plugin : known_plugins()) {
-    if (plugin.built_in) plugins.emplace_back(plugin.name);
+    if (is_built_in_plugin(plugin.name)) plugins.emplace_back(plugin.name);
   }
   to["enabled_plugins"] = std::move(plugins);
   to["ra_open_file_metrics"] = json::object{{"ra_log_wal", 0}, {"ra_log_segment_writer", 0}};

@@ -1,6 +1,7 @@
 #include <boost/json.hpp>
 
-#include "mgmt-ui/api/resources/built_in_plugins.h"
+#include "broker/config/enabled_plugins.h"
+#include "broker/config/known_plugins.h"
 #include "mgmt-ui/api/resources/resources.h"
 
 // RabbitMQ's plugins by name, for tools that look for them: what they do is built in, or it is not
@@ -13,11 +14,13 @@ namespace json = boost::json;
 namespace {
 
 Reply list_plugins(Call& call) {
+  const PluginList listed = current_plugin_list(call.config());
   json::array plugins;
   for (const KnownPlugin& plugin : known_plugins()) {
     plugins.push_back(json::object{{"name", plugin.name},
                                    {"version", call.config().server_version},
-                                   {"built_in", plugin.built_in}});
+                                   {"built_in", is_built_in_plugin(plugin.name)},
+                                   {"enabled", plugin_state_name(listed.state_of(plugin.name))}});
   }
   return json_answer(plugins);
 }

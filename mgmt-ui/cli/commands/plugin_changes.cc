@@ -5,19 +5,15 @@
 #include <fstream>
 
 #include "broker/config/enabled_plugins.h"
-#include "mgmt-ui/api/resources/built_in_plugins.h"
+#include "broker/config/known_plugins.h"
+#include "mgmt-ui/cli/command/plugin_lookup.h"
 #include "mgmt-ui/cli/commands/commands.h"
-#include "mgmt-ui/cli/node/unreachable.h"
 
-// rabbitmq-plugins enable, disable and set. What is built in always runs, but a few names select
-// RabbitMQ's behaviour, so these commands keep the file `enabled_plugins`. They need no running
-// node, because images are built with them.
+// rabbitmq-plugins enable, disable and set, which keep the file `enabled_plugins`. This process
+// writes the file, because the broker's user often may not.
 
 namespace coney::cli::plugin_changes {
 namespace {
-
-using management::KnownPlugin;
-using Names = std::set<std::string, std::less<>>;
 
 constexpr Option kOptions[] = {{"all", 0, Option::Kind::kFlag},
                                {"offline", 0, Option::Kind::kFlag},
@@ -25,83 +21,94 @@ constexpr Option kOptions[] = {{"all", 0, Option::Kind::kFlag},
 
 enum class Change : std::uint8_t { kEnable, kDisable, kSet };
 
-bool is_built_in(std::string_view name) {
-  return std::ranges::any_of(management::known_plugins(), [name](const KnownPlugin& plugin) {
-    return plugin.built_in && plugin.name == name;
-  });
-}
-
-Names names_given(const Context& context) {
+PluginNames names_given(const Context& context) {
   const std::vector<std::string>& words = context.arguments.positional();
-  Names names(words.begin(), words.end());
-  for (const KnownPlugin& plugin : management::known_plugins()) {
-    if (plugin.built_in && context.arguments.has("all")) names.emplace(plugin.name);
+  PluginNames names(words.begin(), words.end());
+  for (const KnownPlugin& plugin : known_plugins()) {
+    if (is_built_in_plugin(plugin.name) && context.arguments.has("all")) names.emplace(plugin.name);
   }
   return names;
 }
 
-// Returns the plugins that select a behaviour, and are in only one of the sets.
-std::vector<std::string_view> behaviours_between(const Names& one, const Names& other) {
+PluginList changed_list(const Context& context, Change change, PluginList list) {
+  if (change == Change::kSet) return {names_given(context)};
+  if (change == Change::kDisable && context.arguments.has("all")) return {};
+  for (const std::string& name : names_given(context)) {
+    change == Change::kDisable ? list.disable(name) : void(list.names.insert(name));
+  }
+  return list;
+}
+
+// Returns the plugins that select a behaviour, and are in only one of the lists.
+std::vector<std::string_view> behaviours_between(const PluginList& one, const PluginList& other) {
   std::vector<std::string_view> names;
-  for (const KnownPlugin& plugin : management::known_plugins()) {
-    if (plugin.selects_behaviour && one.contains(plugin.name) != other.contains(plugin.name)) {
+  for (const KnownPlugin& plugin : known_plugins()) {
+    if (plugin.support == PluginSupport::kSelectsBehaviour &&
+        one.state_of(plugin.name) != other.state_of(plugin.name)) {
       names.push_back(plugin.name);
     }
   }
   return names;
 }
 
-// Returns why the node will not find the names at its next start.
-std::optional<std::string> store(const Context& context, const Config& config, const Names& names) {
-  if (context.data_directory.empty()) return "the command has to run on the node's machine";
-  if (context.environment.contains("RABBITMQ_ENABLED_PLUGINS")) {
-    return "RABBITMQ_ENABLED_PLUGINS takes precedence over the file";
+// Stands in for the file where this process cannot reach it.
+PluginList reported_list(Context& context) {
+  const auto found = get_plugins(context);
+  PluginList list;
+  if (!found) return list;
+  for (const Plugin& plugin : found->plugins) {
+    if (plugin.state == PluginState::kEnabled) list.names.insert(plugin.name);
   }
-  const std::filesystem::path path = plugins_file(context.environment, config);
-  if (path.empty())
-    return "neither a configuration file nor RABBITMQ_ENABLED_PLUGINS_FILE is known";
+  return list;
+}
+
+// Returns the reason of a failure. A file that has not been understood is not overwritten. The file
+// is written in place, because it may be mounted into a container.
+std::optional<std::string> store(const std::string& path, const PluginList& before,
+                                 const PluginList& after) {
+  if (!before.fault.empty()) return fmt::format("{}: {}", path, before.fault);
   std::ofstream file(path);
-  file << fmt::format("[{}].\n", fmt::join(names, ",")) << std::flush;
-  if (!file) return fmt::format("{}: {}", path.string(), std::strerror(errno));
+  file << after.file_text() << std::flush;
+  if (!file) return fmt::format("{}: {}", path, std::strerror(errno));
   return std::nullopt;
 }
 
-Outcome apply(const Context& context, Change change, const Names& given) {
-  const Config config =
-      load_config({context.arguments.text_or("config", ""), context.environment, {}}).config;
-  Names names = change == Change::kSet ? given : config.enabled_plugins;
-  for (const std::string& name : given) {
-    change == Change::kDisable ? void(names.erase(name)) : void(names.insert(name));
+// A change that cannot be stored is an error only if the node would have behaved differently.
+Outcome apply(Context& context, Change change) {
+  const Message unchanged{"Plugin configuration unchanged."};
+  const auto file = get_plugins_file(context);
+  const PluginList before = file ? read_plugin_list(*file) : reported_list(context);
+  const PluginList after = changed_list(context, change, before);
+  if (after == before) return unchanged;
+  const auto behaviours = behaviours_between(before, after);
+  if (const auto failure = file ? store(*file, before, after) : file.error().text) {
+    const std::string text = "the list of enabled plugins cannot be stored: " + *failure;
+    if (!behaviours.empty()) return error(ExitCode::kCannotCreate, text);
+    context.progress << "Warning: " << text << '\n';
+    return unchanged;
   }
-  const auto changed = behaviours_between(names, config.enabled_plugins);
-  if (changed.empty()) return Message{"Plugin configuration unchanged."};
-  if (const auto failure = store(context, config, names)) {
-    return error(ExitCode::kCannotCreate,
-                 "the list of enabled plugins cannot be stored: " + *failure);
-  }
+  if (behaviours.empty()) return Message{fmt::format("The list in {} has been changed.", *file)};
   return Message{fmt::format("The change of {} takes effect when the node is restarted.",
-                             fmt::join(changed, " and "))};
+                             fmt::join(behaviours, " and "))};
 }
 
 template <Change change>
 Outcome run(Context& context) {
-  const auto wanted = context.arguments.text("node");
-  if (const auto name = context.node.name(); wanted && name && !is_meant(*wanted, *name)) {
-    return another_node(*wanted, *name);
-  }
-  const Names given = names_given(context);
   std::string notes;
-  for (const std::string& name : given) {
+  for (const std::string& name : names_given(context)) {
+    const PluginSupport support = support_of_plugin(name);
     if (change == Change::kDisable) {
-      if (is_built_in(name))
+      if (is_built_in_plugin(name))
         notes += "\n" + name + " is built in, and its features stay available.";
-    } else if (!is_built_in(name)) {
+    } else if (support == PluginSupport::kOnlyObserves) {
+      notes += "\nWarning: " + missing_plugin_warning(name) + ".";
+    } else if (support == PluginSupport::kMissing) {
       return error(
           ExitCode::kUnavailable,
           fmt::format("Coney has no plugins, and the functionality of {} is not built in", name));
     }
   }
-  Outcome outcome = apply(context, change, given);
+  Outcome outcome = apply(context, change);
   if (auto* message = std::get_if<Message>(&outcome)) message->text += notes;
   return outcome;
 }
@@ -123,16 +130,17 @@ constexpr Command command(std::string_view name, std::string_view help) {
           .run = run<change>,
           .announce = announce<change>,
           .options = kOptions,
-          .waits_for_node = true};
+          .needs_own_connection = true,
+          .works_offline = true};
 }
 
 constexpr Command kCommands[] = {
     command<Change::kDisable>("disable",
                               "Removes plugins from the list; what is built in stays available"),
     command<Change::kEnable>("enable",
-                             "Adds plugins to the list; fails for one that is not built in"),
+                             "Adds plugins to the list; fails for one that clients would miss"),
     command<Change::kSet>("set",
-                          "Replaces the list of plugins; fails for one that is not built in"),
+                          "Replaces the list of plugins; fails for one that clients would miss"),
 };
 
 }  // namespace

@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 
-#include "mgmt-ui/cli/command/node_report.h"
+#include "broker/config/known_plugins.h"
+#include "broker/pattern/pattern.h"
+#include "mgmt-ui/cli/command/plugin_lookup.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 // rabbitmq-plugins: what RabbitMQ has as plugins and Coney has built in.
@@ -19,96 +21,96 @@ constexpr Option kChangeOptions[] = {{"all", 0, Option::Kind::kFlag},
                                      {"offline", 0, Option::Kind::kFlag},
                                      {"online", 0, Option::Kind::kFlag}};
 
-struct Plugin {
-  std::string name, version;
-  bool built_in = false;
-};
-
-// By name, as the node has them.
-Result<std::vector<Plugin>> known_plugins(Context& context) {
-  auto rows = context.node.list("/api/coney/plugins");
-  if (!rows) return rows.error();
-  std::vector<Plugin> plugins;
-  for (const json::object& row : *rows) {
-    const json::value* built_in = row.if_contains("built_in");
-    plugins.push_back(
-        {text_at(row, "name"), text_at(row, "version"), built_in && *built_in == true});
-  }
-  return plugins;
-}
-
-const Plugin* find(const std::vector<Plugin>& plugins, std::string_view name) {
-  const auto found = std::ranges::find(plugins, name, &Plugin::name);
-  return found == plugins.end() ? nullptr : &*found;
-}
-
 std::string pattern_of(const Context& context) {
   return context.count() == 0 ? ".*" : context.argument(0);
 }
 
-Result<std::vector<Plugin>> selected(Context& context) {
-  auto plugins = known_plugins(context);
-  if (!plugins) return plugins;
-  const bool enabled_only =
-      context.arguments.has("enabled") || context.arguments.has("implicitly-enabled");
-  const std::string pattern = pattern_of(context);
-  std::erase_if(*plugins, [&](const Plugin& plugin) {
-    if (enabled_only && !plugin.built_in) return true;
-    return pattern != ".*" && plugin.name.find(pattern) == plugin.name.npos;
+Result<NodePlugins> selected(Context& context) {
+  const auto pattern = Pattern::compile(pattern_of(context));
+  if (!pattern) return error(ExitCode::kUsage, "invalid pattern: " + pattern.error().message);
+  auto found = get_plugins(context);
+  if (!found) return found;
+  PluginState least = PluginState::kNotEnabled;
+  if (context.arguments.has("implicitly-enabled")) least = PluginState::kImplicit;
+  if (context.arguments.has("enabled")) least = PluginState::kEnabled;
+  std::erase_if(found->plugins, [&](const Plugin& plugin) {
+    return plugin.state < least || !pattern->matches(plugin.name);
   });
-  return plugins;
+  return found;
 }
 
-json::object plugin_json(const Plugin& plugin) {
+bool runs(const NodePlugins& node, const Plugin& plugin) {
+  return node.is_running && plugin.built_in;
+}
+
+json::object plugin_json(const NodePlugins& node, const Plugin& plugin) {
   return {{"name", plugin.name},
-          {"enabled", plugin.built_in ? "enabled" : "not_enabled"},
-          {"running", plugin.built_in},
+          {"enabled", plugin_state_name(plugin.state)},
+          {"running", runs(node, plugin)},
           {"version", plugin.version},
-          {"running_version", plugin.built_in ? plugin.version : std::string()}};
+          {"running_version", runs(node, plugin) ? plugin.version : std::string()}};
 }
 
-std::string table_text(const Context& context, const std::vector<Plugin>& plugins) {
+std::string legend(const Context& context, const NodePlugins& node) {
+  if (context.arguments.quiet()) return "";
+  return fmt::format(
+      " Configured: E = explicitly enabled; e = implicitly enabled\n | Status: {}\n |/\n",
+      node.is_running ? "* = running on " + node_name(context)
+                      : "[failed to contact the node - status not shown]");
+}
+
+std::string table_text(const Context& context, const NodePlugins& node) {
+  constexpr std::string_view kStateLetters = " eE";
   std::size_t width = 0;
-  for (const Plugin& plugin : plugins) width = std::max(width, plugin.name.size());
-  std::string text = fmt::format(
-      " Configured: E = explicitly enabled; e = implicitly enabled\n"
-      " | Status: * = running on {}\n |/\n",
-      node_name(context));
-  for (const Plugin& plugin : plugins) {
-    text += fmt::format("[{}] {:<{}} {}\n", plugin.built_in ? "E*" : "  ", plugin.name, width,
-                        plugin.version);
+  for (const Plugin& plugin : node.plugins) width = std::max(width, plugin.name.size());
+  std::string text = legend(context, node);
+  for (const Plugin& plugin : node.plugins) {
+    text += fmt::format("[{}{}] {:<{}} {}\n", kStateLetters[static_cast<std::size_t>(plugin.state)],
+                        runs(node, plugin) ? '*' : ' ', plugin.name, width, plugin.version);
   }
   return text;
 }
 
 Outcome list(Context& context) {
-  const auto plugins = selected(context);
-  if (!plugins) return plugins.error();
+  const auto node = selected(context);
+  if (!node) return node.error();
   json::array rows;
   std::string names;
-  for (const Plugin& plugin : *plugins) {
-    rows.push_back(plugin_json(plugin));
+  for (const Plugin& plugin : node->plugins) {
+    rows.push_back(plugin_json(*node, plugin));
     names.append(plugin.name).append("\n");
   }
-  const json::object all{{"status", "running"}, {"format", "normal"}, {"plugins", std::move(rows)}};
-  return Document{all, context.arguments.has("minimal") ? names : table_text(context, *plugins)};
+  const json::object all{{"status", node->is_running ? "running" : "node_down"},
+                         {"format", "normal"},
+                         {"plugins", std::move(rows)}};
+  return Document{all, context.arguments.has("minimal") ? names : table_text(context, *node)};
+}
+
+// The check serves as a probe, so a plugin that clients would miss fails it even if it is listed.
+PluginNames usable_names(const NodePlugins& node) {
+  PluginNames names;
+  for (const Plugin& plugin : node.plugins) {
+    const bool is_usable =
+        plugin.built_in || support_of_plugin(plugin.name) == PluginSupport::kOnlyObserves;
+    if (is_usable && plugin.state != PluginState::kNotEnabled) names.insert(plugin.name);
+  }
+  return names;
 }
 
 Outcome is_enabled(Context& context) {
-  const auto plugins = known_plugins(context);
-  if (!plugins) return plugins.error();
+  const auto node = get_plugins(context);
+  if (!node) return node.error();
+  if (!node->is_running && !context.arguments.has("offline")) {
+    return error(ExitCode::kUnavailable, "no running node answers; --offline checks its files");
+  }
+  const PluginNames enabled = usable_names(*node);
   std::string text;
   for (const std::string& name : context.arguments.positional()) {
-    const Plugin* plugin = find(*plugins, name);
-    if (!plugin || !plugin->built_in) {
-      std::string enabled;
-      for (const Plugin& each : *plugins) {
-        if (each.built_in) enabled.append(enabled.empty() ? "" : ", ").append(each.name);
-      }
+    if (!enabled.contains(name)) {
       return error(ExitCode::kUnavailable,
                    fmt::format("Plugin {} is not enabled on node {}. Enabled plugins and "
                                "dependencies: {}",
-                               name, node_name(context), enabled));
+                               name, node_name(context), fmt::join(enabled, ", ")));
     }
     text += fmt::format("Plugin {} is enabled on node {}\n", name, node_name(context));
   }
@@ -136,22 +138,25 @@ constexpr Command kCommands[] = {
      .help = "Reports that Coney has no plugin directories",
      .run = directories,
      .announce = announce_directories,
-     .options = kChangeOptions},
+     .options = kChangeOptions,
+     .works_offline = true},
     {.name = "is_enabled",
      .usage = "<plugin1> [ <plugin2>] [--offline] [--online]",
-     .help = "Fails when a plugin is not built in",
+     .help = "Fails when a plugin is not enabled",
      .min_arguments = 1,
      .max_arguments = kAnyNumber,
      .run = is_enabled,
      .announce = announce_is_enabled,
-     .options = kChangeOptions},
+     .options = kChangeOptions,
+     .works_offline = true},
     {.name = "list",
      .usage = "[pattern] [--verbose] [--minimal] [--enabled] [--implicitly-enabled]",
-     .help = "Lists RabbitMQ's plugins and whether each is built in",
+     .help = "Lists RabbitMQ's plugins and whether each is enabled and running",
      .max_arguments = 1,
      .run = list,
      .announce = announce_list,
-     .options = kListOptions},
+     .options = kListOptions,
+     .works_offline = true},
 };
 
 }  // namespace

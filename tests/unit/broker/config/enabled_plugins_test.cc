@@ -18,8 +18,15 @@ class EnabledPlugins : public testing::Test {
 
   std::vector<std::string> plugins(Environment environment = {}) const {
     const LoadedConfig loaded = load_config({write("coney.conf", ""), std::move(environment), {}});
-    EXPECT_THAT(loaded.warnings, testing::IsEmpty());
+    EXPECT_EQ(loaded.warnings.size(), loaded.config.enabled_plugins.size()) << "none is built in";
     return {loaded.config.enabled_plugins.begin(), loaded.config.enabled_plugins.end()};
+  }
+
+  std::vector<std::string> warnings(Environment environment = {}) const {
+    const LoadedConfig loaded = load_config({write("coney.conf", ""), std::move(environment), {}});
+    std::vector<std::string> texts(loaded.warnings.size());
+    std::ranges::transform(loaded.warnings, texts.begin(), &Diagnostic::message);
+    return texts;
   }
 
  private:
@@ -40,6 +47,19 @@ TEST_F(EnabledPlugins, VariablesWinOverTheFile) {
   EXPECT_THAT(plugins({{"RABBITMQ_ENABLED_PLUGINS_FILE", write("other", "[named].")}}),
               testing::ElementsAre("named"));
   EXPECT_THAT(plugins({{"RABBITMQ_ENABLED_PLUGINS", "a,b"}}), testing::ElementsAre("a", "b"));
+}
+
+TEST_F(EnabledPlugins, EachOneThatIsMissingIsNamed) {
+  write("enabled_plugins", "[home_made,rabbitmq_management,rabbitmq_sharding].");
+  EXPECT_THAT(warnings(), testing::ElementsAre(testing::HasSubstr("home_made"),
+                                               testing::HasSubstr("rabbitmq_sharding")));
+}
+
+TEST_F(EnabledPlugins, AFileThatIsNoListIsReported) {
+  for (const std::string& file :
+       {write("large", std::string(1 << 20, ' ')), write("odd", "{}"), std::string("/dev/zero")}) {
+    EXPECT_EQ(warnings({{"RABBITMQ_ENABLED_PLUGINS_FILE", file}}).size(), 1U) << file;
+  }
 }
 
 }  // namespace

@@ -38,10 +38,12 @@ TEST_F(CliTest, StreamStatusShowsTheWriter) {
 }
 
 TEST_F(CliTest, PluginsAreThoseThatTheNodeNames) {
-  const auto enabled = boost::json::parse(output_of("rabbitmq-plugins list -E --formatter json"));
+  const auto enabled = boost::json::parse(output_of("rabbitmq-plugins list --formatter json"));
   const boost::json::value nodes = json_of(get("/api/nodes"));
   boost::json::array names;
-  for (const auto& plugin : enabled.at("plugins").as_array()) names.push_back(plugin.at("name"));
+  for (const auto& plugin : enabled.at("plugins").as_array()) {
+    if (plugin.at("running") == true) names.push_back(plugin.at("name"));
+  }
   EXPECT_EQ(names, nodes.as_array()[0].at("enabled_plugins").as_array());
   EXPECT_EQ(run("rabbitmq-plugins is_enabled rabbitmq_management").code, ExitCode::kOk);
   EXPECT_EQ(run("rabbitmq-plugins is_enabled rabbitmq_mqtt").code, ExitCode::kUnavailable);
