@@ -227,7 +227,7 @@ phase_clients() {
 phase_peers() {
   use release
   need procps
-  suites plugins logins rabbitmq rabbitmqadmin prometheus
+  suites plugins logins rabbitmq rabbitmqadmin ansible prometheus
   suites random --seeds "$CONEY_SEED-$((CONEY_SEED + 99))"
 }
 
