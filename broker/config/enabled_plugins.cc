@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
-#include "broker/config/text_file.h"
 #include "broker/config/known_plugins.h"
+#include "broker/config/text_file.h"
 
 namespace coney {
 namespace {

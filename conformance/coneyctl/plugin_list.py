@@ -28,7 +28,7 @@ def follows():
         plugins(node, "disable", "rabbitmq_shovel")
         node.output("start_app")
         expect(plugins(node, "list", "-e", "-m"), "")
-        expect(node.run("is_enabled", "rabbitmq_shovel", name="rabbitmq-plugins").returncode, 69)
+        plugins(node, "is_enabled", "rabbitmq_shovel")
 
 
 @check("a plugin that only observes is enabled without a node, and the check and the log name it")

@@ -86,13 +86,13 @@ Outcome list(Context& context) {
   return Document{all, context.arguments.has("minimal") ? names : table_text(context, *node)};
 }
 
-// The check serves as a probe, so a plugin that clients would miss fails it even if it is listed.
+// The check serves as a probe, so it goes by what clients find, whether or not it is listed.
 PluginNames usable_names(const NodePlugins& node) {
   PluginNames names;
   for (const Plugin& plugin : node.plugins) {
-    const bool is_usable =
-        plugin.built_in || support_of_plugin(plugin.name) == PluginSupport::kOnlyObserves;
-    if (is_usable && plugin.state != PluginState::kNotEnabled) names.insert(plugin.name);
+    const bool observes = support_of_plugin(plugin.name) == PluginSupport::kOnlyObserves;
+    if (plugin.built_in || (observes && plugin.state != PluginState::kNotEnabled))
+      names.insert(plugin.name);
   }
   return names;
 }
@@ -142,7 +142,7 @@ constexpr Command kCommands[] = {
      .works_offline = true},
     {.name = "is_enabled",
      .usage = "<plugin1> [ <plugin2>] [--offline] [--online]",
-     .help = "Fails when a plugin is not enabled",
+     .help = "Fails when a plugin is not available",
      .min_arguments = 1,
      .max_arguments = kAnyNumber,
      .run = is_enabled,
