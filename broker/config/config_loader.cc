@@ -102,7 +102,6 @@ class ConfigLoader {
           .push_back(std::move(fault));
     }
     read_enabled_plugins(environment_, result_);
-    result_.environment = environment_;
     if (result_.errors.size() >= kMostErrors) {
       result_.errors.resize(kMostErrors);
       fail("", "there are too many errors to list them all");
@@ -229,9 +228,11 @@ LoadedConfig finish_loading(ConfigLoader& loader, const ConfigSources& sources) 
 
 LoadedConfig load_config(const ConfigSources& sources) {
   ConfFile env_file;
-  const Environment environment = rabbitmq_environment(sources.file, sources.environment, env_file);
+  Environment environment = rabbitmq_environment(sources.file, sources.environment, env_file);
+  const ConfigPlaces places(sources.file, environment);
+  environment.try_emplace("RABBITMQ_ENABLED_PLUGINS_FILE", places.find("enabled_plugins"));
   ConfReader reader(environment);
-  reader.read(ConfigPlaces(sources.file, environment));
+  reader.read(places);
   ConfigLoader loader(environment);
   loader.add_files(reader.take());
   loader.add_report(env_file);

@@ -34,7 +34,6 @@ struct LoadedConfig {
   std::vector<AppliedSetting> settings;  // of two of one key the later counts
   std::vector<Diagnostic> warnings;
   std::vector<Diagnostic> errors;
-  Environment environment;  // With the variables of rabbitmq-env.conf.
 
   bool ok() const { return errors.empty(); }
 };

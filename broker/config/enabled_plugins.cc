@@ -30,7 +30,12 @@ bool is_absent_file(const std::string& file) {
 void take_plugin_list(PluginList list, const std::string& where, LoadedConfig& loaded) {
   if (!list.fault.empty()) loaded.warnings.push_back({where, list.fault});
   for (const std::string& name : list.names) {
-    if (!is_built_in_plugin(name)) loaded.warnings.push_back({where, missing_plugin_warning(name)});
+    if (name == "rabbitmq_trust_store" && !loaded.config.tls_listeners.empty()) {
+      loaded.errors.push_back(
+          {where, "Coney lacks the plugin " + name + ", which decides which TLS clients get in"});
+    } else if (!is_built_in_plugin(name)) {
+      loaded.warnings.push_back({where, missing_plugin_warning(name)});
+    }
   }
   loaded.config.enabled_plugins = std::move(list.names);
 }

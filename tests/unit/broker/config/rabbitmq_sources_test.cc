@@ -147,6 +147,15 @@ TEST_F(RabbitMqSources, ASecretFileHasTheFirstPasswordOrStopsTheStart) {
   }
 }
 
+TEST_F(RabbitMqSources, ATrustStoreStopsTheStartOfANodeWithTls) {
+  put("enabled_plugins", "[rabbitmq_trust_store].");
+  read();
+  EXPECT_EQ(errors_, "");
+  put("conf.d/tls.conf", "listeners.ssl.1 = 5671\nssl_options.certfile = /c");
+  read();
+  EXPECT_THAT(errors_, HasSubstr("rabbitmq_trust_store"));
+}
+
 TEST_F(RabbitMqSources, FilesPastALimitAreRefused) {
   const auto repeated = [](std::string_view part, int count) {
     std::string text;
