@@ -30,6 +30,11 @@ def tags_by_vhost():
             change(node, "PUT", "/vhosts/shop")
             for login, headers in ((ANN, {"x-vhost": "shop"}), (None, session_of(node, ANN))):
                 expect([node.api("GET", path, None, login, headers)[0] for path in paths], [200, 401, 401])
+            change(node, "POST", "/definitions/shop", {
+                "users": [{"name": "z", "password": "z", "tags": "administrator"}], "vhosts": [{"name": "z"}],
+                "global_parameters": [{"name": "z", "value": 1}], "queues": [{"name": "z", "vhost": "/"}]}, ANN)
+            kinds = ("users", "vhosts", "global-parameters", "queues/%2F", "queues/shop")
+            expect([node.api("GET", f"/{kind}/z")[0] for kind in kinds], [404, 404, 404, 404, 200])
         with directory_node(slapd, "{constant, true}") as node:
             change(node, "PUT", "/vhosts/shop")
             expect([node.api("GET", path, login=ANN)[0] for path in paths], [200] * 3)

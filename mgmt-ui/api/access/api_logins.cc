@@ -12,12 +12,12 @@ bool mentions_vhost(const erlang::Term& term) {
          std::ranges::any_of(term.elements, mentions_vhost);
 }
 
+}  // namespace
+
 bool tags_depend_on_vhost(const LoginConfig& config) {
   const auto tags = config.ldap.queries.find("tags");
   return tags != config.ldap.queries.end() && mentions_vhost(tags->second);
 }
-
-}  // namespace
 
 std::optional<ApiLogins::Outcome> ApiLogins::recall(const std::string& key) {
   const std::shared_ptr<KnownUser>* known = recent_.find(key, Clock::now());

@@ -62,4 +62,7 @@ class ApiLogins {
   std::map<std::string, std::vector<Then>> waiting_;
 };
 
+// Whether a tag of an LDAP user may hold only for the vhost of the request.
+bool tags_depend_on_vhost(const LoginConfig& config);
+
 }  // namespace coney::management

@@ -6,6 +6,7 @@
 #include "broker/topology/catalog_definitions.h"
 #include "broker/topology/cluster_name.h"
 #include "broker/topology/definitions_import.h"
+#include "mgmt-ui/api/access/api_logins.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/directory/snapshots.h"
@@ -170,6 +171,21 @@ void carry_in_and_tell(Call& call, const UploadedFile& want, Respond respond) {
   std::get<Later>(reply)(std::move(respond));
 }
 
+// The caller may be the administrator of this vhost alone.
+void confine_to_vhost(const Call& call, const std::string& vhost, DefinitionsFile& file) {
+  if (!call.caller.principal().backends.names(BackendKind::kLdap) ||
+      !tags_depend_on_vhost(call.config().logins))
+    return;
+  Definitions& all = file.definitions;
+  const std::size_t others =
+      std::erase_if(all.vhosts, [&vhost](const VhostRecord& each) { return each.name != vhost; });
+  if (others + all.users.size() + all.global_parameters.size() != 0)
+    file.warnings.emplace_back("users, global parameters and other vhosts are left out");
+  all.users.clear();
+  all.first_permissions.clear();
+  all.global_parameters.clear();
+}
+
 // A long document is read elsewhere, beside what others ask for.
 Reply import(Call& call, DefinitionsReadOptions options) {
   Faults faults;
@@ -180,10 +196,11 @@ Reply import(Call& call, DefinitionsReadOptions options) {
     auto read = std::make_shared<std::optional<Read>>();
     call.services.calculate(
         [&call, options, read] { read->emplace(definitions_in(call.request, options)); },
-        [&call, use, read, respond](bool done) {
+        [&call, use, read, respond, vhost = options.vhost](bool done) {
           if (!done) return respond(out_of_memory());
           Read& definitions = **read;
           if (!definitions) return respond(definitions.error());
+          if (vhost) confine_to_vhost(call, *vhost, *definitions);
           use(call, std::make_shared<const DefinitionsFile>(std::move(*definitions)), respond);
         });
   });
