@@ -25,12 +25,13 @@ std::vector<std::string> files_of(const std::string& pattern) {
   return {found.gl_pathv, found.gl_pathv + found.gl_pathc};
 }
 
-// Whether the file has lines, but none that sets a key of the broker.
+// Whether the file has lines, but none that sets a key of the broker, not even a misspelt one.
 bool is_of_another_program(const fs::path& path) {
   if (path.filename() == "rabbitmq.conf" || path.filename() == "coney.conf") return false;
   const ConfFile file = parse_conf(read_text_file(path.string()).text, "");
   const auto is_ours = [](const Setting& each) {
-    return each.kind == Setting::Kind::kInclude || find_key(each.key);
+    return each.kind == Setting::Kind::kInclude || find_key(each.key) ||
+           !similar_key(each.key).empty();
   };
   return !(file.settings.empty() && file.errors.empty()) &&
          std::ranges::none_of(file.settings, is_ours);

@@ -9,6 +9,7 @@
 #include "broker/config/erlang_cookie.h"
 #include "broker/config/login_settings.h"
 #include "broker/config/peer_discovery.h"
+#include "broker/transport/certificate_purpose.h"
 #include "broker/transport/tls_ciphers.h"
 #include "persistence/data_directory.h"
 
@@ -221,16 +222,28 @@ class Finish {
     }
     check_cluster_nodes();
     cluster.tls = finish_tls(std::move(draft_.cluster_tls), kLinks);
-    if (!draft_.asks_for_link_tls.empty() && cluster.tls.certificate_file.empty()) {
-      return loaded_.errors.push_back(
-          {draft_.asks_for_link_tls,
-           "-proto_dist asks for TLS between the nodes, which needs a certificate in "
-           "-ssl_dist_optfile or cluster.ssl_options.certfile"});
-    }
+    if (!draft_.asks_for_link_tls.empty() && !check_link_certificates(cluster.tls)) return;
     if (cluster.tls == TlsConfig()) return;
     cluster.tls.verify = TlsConfig::Verify::kPeer;
     cluster.tls.fail_if_no_peer_certificate = true;
     check_tls(cluster.tls, kLinks, kLinks);
+  }
+
+  // Erlang can do without a CA, and with a second certificate for the client's side.
+  bool check_link_certificates(const TlsConfig& tls) {
+    const char* lacks = tls.certificate_file.empty()      ? "a certfile"
+                        : tls.ca_certificate_file.empty() ? "a cacertfile"
+                        : is_only_for_servers(tls.certificate_file)
+                            ? "a certfile that is valid for clients, too,"
+                            : nullptr;
+    if (!lacks) return true;
+    loaded_.errors.push_back(
+        {draft_.asks_for_link_tls,
+         fmt::format(
+             "-proto_dist needs {} in the server's TLS options or in cluster.ssl_options; without "
+             "that argument, the nodes encrypt their links with the cluster's secret",
+             lacks)});
+    return false;
   }
 
   // In a container, scripts join nodes that have nothing but a cookie.

@@ -64,6 +64,12 @@ class ConfigLoader {
     });
     keep_earlier_volume();
     ConfFile variables = rabbitmq_variables(environment_, has_listener);
+    for (Diagnostic& each : variables.warnings) {
+      const std::string unprefixed = each.where.substr(each.where.find('_') + 1);
+      if (!process.contains(each.where) && environment_.contains(unprefixed))
+        each.where = unprefixed;
+      if (!process.contains(each.where)) each.where += " in rabbitmq-env.conf";
+    }
     add_report(variables);
     for (const Setting& setting : variables.settings) {
       const std::string kept = process.contains(setting.where) ? "" : established(setting.key);

@@ -85,7 +85,8 @@ Environment with_assignments(const Environment& process, const Environment& assi
                          advanced::holds_erlang_arguments(name);
     const std::string full_name = is_full ? name : "RABBITMQ_" + name;
     if (!is_full) merged.try_emplace(name, value);  // For $(NAME) in a configuration file.
-    if (!is_full && assigned.contains(full_name)) continue;
+    // SSL_CERT_FILE and its like are not the old image's RABBITMQ_SSL_* variables.
+    if (!is_full && (assigned.contains(full_name) || name.starts_with("SSL_"))) continue;
     if (const std::string why = why_ignored(process, name, full_name, value); !why.empty()) {
       report.warnings.push_back(
           {path, std::string(name).append(" is ignored, because ").append(why)});

@@ -31,8 +31,10 @@ constexpr std::array kSettings = {
     Variable{"MNESIA_DIR", "data_dir"},
 };
 
-// Of images before RabbitMQ 3.9; these refuse them today, too.
+// Of images before RabbitMQ 3.9; these refuse them today, too. A service such as rabbitmq-ssl has
+// variables with the same prefix.
 bool turns_on_tls(std::string_view name) {
+  if (name.find("_SERVICE_") != name.npos || name.find("SSL_PORT") != name.npos) return false;
   return name.starts_with("SSL_") || name.starts_with("MANAGEMENT_SSL_");
 }
 
@@ -73,7 +75,11 @@ class Variables {
     if (name == "DEFAULT_USER_FILE") return set_from_file("default_user", "DEFAULT_USER", value);
     if (name == "DEFAULT_PASS_FILE") return set_from_file("default_pass", "DEFAULT_PASS", value);
     if (advanced::holds_erlang_arguments(variable_)) return;
-    if (turns_on_tls(name)) {
+    if (name == "USERNAME" || name == "PASSWORD" || name == "PASSWORD_FILE") {
+      warn(
+          "this variable of Bitnami's image does not replace guest; set RABBITMQ_DEFAULT_USER and "
+          "RABBITMQ_DEFAULT_PASS");
+    } else if (turns_on_tls(name)) {
       result_.errors.push_back(
           {variable_,
            "this variable is not supported; set the corresponding key in the configuration file"});

@@ -20,6 +20,7 @@ namespace {
 // The output is the script's standard error, the variables and an empty entry, each ended by a NUL.
 // The script travels in a variable, because other users can read a command line.
 constexpr const char* kShellCommand =
+    R"(alias source=.; )"
     R"(exec 2>&1 </dev/null; run() { eval "$CONEY_SCRIPT"; }; set -a; run >/dev/null; )"
     R"(exec 2>/dev/null; unset CONEY_SCRIPT; printf '\0'; /usr/bin/env -0 && printf '\0')";
 constexpr std::string_view kEndOfVariables("\0\0", 2);

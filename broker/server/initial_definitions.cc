@@ -19,7 +19,7 @@ namespace {
 std::string faults_text(const std::string& path, const JsonErrors& errors) {
   std::string faults = path;
   for (const auto& [pointer, message] : errors.all()) {
-    faults += (pointer.empty() ? ": " : "\n  " + pointer + ": ") + message;
+    faults += fmt::format("{}{}: {}", pointer.empty() ? "" : "\n  ", pointer, message);
   }
   return faults;
 }

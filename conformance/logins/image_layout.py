@@ -59,7 +59,7 @@ def expect_only_owner(files, **variables):
 @check("rabbitmq.config and advanced.config replace guest, whatever their line ends")
 def terms():
     for name, end in (("rabbitmq.config", "\n"), ("rabbitmq.config", "\r\n"), ("advanced.config", "\r")):
-        expect_only_owner({name: f'%% ours{end}[{{rabbit, [{{load_definitions, "/etc/rabbitmq/definitions.json"}}]}}].'})
+        expect_only_owner({name: "% a" + end + '[{rabbit, [{load_definitions, "/etc/rabbitmq/definitions.json"}]}].'})
 
 
 @check("Erlang's arguments replace guest, from a variable and from rabbitmq-env.conf")
@@ -75,7 +75,8 @@ def secrets():
     expect_only_owner({"user": OWNER[0] + "\n", "password": OWNER[1]}, RABBITMQ_DEFAULT_USER_FILE="/etc/rabbitmq/user",
                       RABBITMQ_DEFAULT_PASS_FILE="/etc/rabbitmq/password")
     expect_only_owner({"rabbitmq.conf": "default_user = owner", "advanced.config": f"""[{{rabbit, [
-        {{default_pass, {{encrypted, <<"{ENCRYPTED}">>}}}}, {{config_entry_decoder, [{{passphrase, "phrase"}}]}}]}}]."""})
+        {{default_pass, {{encrypted, <<"{ENCRYPTED}">>}}}},
+        {{config_entry_decoder, [{{passphrase, "phrase"}}]}}]}}]."""})
 
 
 @check("definitions come from a URL whose server is trusted, or the broker does not start")
@@ -89,6 +90,19 @@ def url():
         expect_only_owner({"rabbitmq.conf": "\n".join(settings("latest"))})
         for wrong in (settings("page"), settings("gone"), settings("1", "stranger")):
             assert "hush" not in stage.refusal_to_start(*wrong)
+
+
+@check("TLS between nodes needs a certificate that a client may present")
+def link_certificate():
+    file = stage.folder() / "link.pem"
+    words = f"-setcookie c -proto_dist inet_tls -ssl_dist_opt server_certfile {file} server_cacertfile {file}"
+    for usage, code in (("serverAuth", 1), ("serverAuth,clientAuth", 0)):
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=node", "-out", file,
+                        "-keyout", file, "-addext", f"extendedKeyUsage={usage}"], check=True, capture_output=True)
+        broker = ImageBroker({}, {"RABBITMQ_SERVER_ERL_ARGS": words})
+        checked = subprocess.run([broker.program, "--check-config"], env=broker.environment, capture_output=True)
+        broker.kill()
+        expect((checked.returncode, b"valid for clients" in checked.stderr), (code, bool(code)))
 
 
 @check("a plugin that Coney lacks is named in the log")

@@ -25,8 +25,9 @@ class Translator {
   void run() {
     for (const Term& application : source_.applications.elements) add_application(application);
     if (const Setting* earlier = source_.yields ? find_conflict() : nullptr) {
-      return warn(source_.applications,
-                  fmt::format("{}: {} takes precedence", earlier->key, earlier->where));
+      return warn(source_.applications, fmt::format("an argument is ignored as a whole, as in "
+                                                    "RabbitMQ, because {} in {} takes precedence",
+                                                    earlier->key, earlier->where));
     }
     std::erase_if(files_.settings, [this](const Setting& each) { return is_replaced(each.key); });
     std::ranges::move(settings_, std::back_inserter(files_.settings));
@@ -61,7 +62,7 @@ class Translator {
         encrypted != undecrypted_.end() ? encrypted->second
         : guards ? "Coney cannot honour this term, which concerns access or encryption"
                  : "this term has no effect in Coney";
-    Diagnostic fault{source_.place(term.position), key + ": " + why};
+    Diagnostic fault{source_.place(term.position), key + ": " + why + advice_on(key)};
     if (guards && is_of_a_backend(key)) return void(files_.backend_faults.emplace_back(key, fault));
     (guards ? files_.errors : files_.warnings).push_back(std::move(fault));
   }
@@ -114,6 +115,9 @@ class Translator {
     if (key.ends_with(".ciphers")) return add_ciphers(key, term);
     if (key == "listeners.tcp" || key == "listeners.ssl") return add_listeners(key, term);
     if (key.ends_with("auth_backends")) return add_backends(key, term);
+    // To RabbitMQ, such a text is a list without any user's name.
+    if (key == "loopback_users" && (term.text == "none" || term.text == "[]"))
+      return add_names(key, erlang::list({}));
     if (key == "loopback_users" || key == "default_user_tags") return add_names(key, term);
     if (key == "default_permissions") return add_fields(key, {"configure", "write", "read"}, term);
     if (key == "default_consumer_prefetch") return add_fields(key, {"global", "count"}, term);
@@ -141,6 +145,9 @@ class Translator {
     const ConfigKey& row = *match->row;
     if (row.value.infinity && (value == "undefined" || value == "false")) value = "infinity";
     if (means_unset(row, term)) return;
+    // RabbitMQ lowers this one, too.
+    if (key == "max_message_size" && term.integer > row.value.maximum)
+      value = std::to_string(row.value.maximum);
     if (value.starts_with("http://")) allow_http(key, term);
     if (!parse_value(row.value, value) && is_of_a_backend(key)) return cannot_honour(key, term);
     if (!parse_value(row.value, value) && row.refusal.empty() && !guards_access(key)) {
@@ -191,10 +198,10 @@ class Translator {
     for (const Term& each : list.elements) add_element(fmt::format("{}.{}", key, ++number), each);
   }
 
-  // A listener is a port, or {Address, Port}.
+  // A listener is a port, {Address, Port} or {Address, Port, Family}.
   void add_listeners(const std::string& key, const Term& list) {
     replace_list(key, list, [this](const std::string& numbered, const Term& listener) {
-      if (!is_tuple(listener, 2)) return add_value(numbered, listener);
+      if (!is_tuple(listener, 2) && !is_tuple(listener, 3)) return add_value(numbered, listener);
       const auto host = plain_value(listener.elements[0]), port = plain_value(listener.elements[1]);
       if (!host || !port) return cannot_honour(numbered, listener);
       const std::string address = *host == "localhost" ? "127.0.0.1" : *host;

@@ -165,6 +165,7 @@ class ArgumentReader {
       return link_tls_.push_back(
           {where, "cluster.ssl_options." + option, std::string(value), Setting::Kind::kLiteral});
     }
+    if (value == "verify_peer" || (option == "fail_if_no_peer_cert" && value == "true")) return;
     const bool guards = option == "verify_fun" || (option == "crl_check" && value != "false");
     (guards ? files_.errors : files_.warnings)
         .push_back({where, name + ": this option has no effect in Coney, whose nodes always verify "

@@ -133,6 +133,15 @@ std::string key_of_term(std::string path) {
   return path;
 }
 
+std::string advice_on(std::string_view key) {
+  if (key.starts_with("inet_dist_listen_")) return "; the port of the links is cluster.port";
+  if (key.starts_with("ssl.") && key.find("version") != key.npos)
+    return "; set ssl_options.versions";
+  const auto match = find_key(key);
+  if (!match || !match->row || !match->row->refusal.empty() || match->row->secret) return {};
+  return "; the key of that name takes " + accepted_values(match->row->value);
+}
+
 bool is_of_a_backend(std::string_view key) {
   constexpr std::array kPrefixes{"auth_cache.", "auth_http.", "auth_ldap.", "auth_oauth2.",
                                  "definitions.tls."};

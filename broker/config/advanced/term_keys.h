@@ -13,6 +13,9 @@ std::optional<std::string_view> prefix_of_application(std::string_view name);
 // `path` is the key of the term's parent, a dot and the term's name.
 std::string key_of_term(std::string path);
 
+// Returns a clause to append that says what to write instead, or an empty text.
+std::string advice_on(std::string_view key);
+
 bool is_of_a_backend(std::string_view key);
 
 // Whether the broker could be more open than intended if it overlooked the term.

@@ -117,6 +117,21 @@ TEST_F(RabbitMqSources, ArgumentsOfRabbitYieldToFilesAndThoseOfPluginsDoNot) {
                                         Not(HasSubstr("hush"))));
 }
 
+TEST_F(RabbitMqSources, LooseValuesMeanWhatTheyMeanToRabbitMq) {
+  const Config config =
+      with_arguments(R"(-rabbit loopback_users "none" max_message_size 1073741824)");
+  EXPECT_EQ(errors_ + warnings_, "");
+  EXPECT_TRUE(config.loopback_users.empty());
+  EXPECT_EQ(config.max_message_size, 536'870'912U);
+}
+
+TEST_F(RabbitMqSources, TheEnvFileMayReadAnotherFileAndHaveVariablesOfItsOwn) {
+  put("rabbitmq-env.conf", "SSL_DIR=/a\nOWN=ann\nsource " + put("more", "DEFAULT_USER=$OWN"));
+  EXPECT_EQ(read().defaults.user, "ann");
+  EXPECT_EQ(errors_ + warnings_,
+            "OWN in rabbitmq-env.conf: this variable has no effect in Coney\n");
+}
+
 TEST_F(RabbitMqSources, ArgumentsNameFurtherFiles) {
   const std::string terms = put("more.config", "[{rabbit, [{heartbeat, 7}]}].");
   const std::string file = put("vm.args", "# -rabbit heartbeat 1\n-config " + terms);
