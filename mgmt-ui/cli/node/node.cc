@@ -104,6 +104,11 @@ std::string api_path(std::initializer_list<std::string_view> parts) {
 }
 
 Failure refusal(const NodeReply& reply) {
+  if (reply.status == 401 && reason_text(reply) == "Access refused.") {
+    return error(ExitCode::kNoPermission,
+                 "Access refused.\nThe user lacks a permission for a queue or an exchange. Sending "
+                 "to a queue also needs write on amq.default.");
+  }
   if (reply.status == 401) {
     return error(ExitCode::kNoPermission,
                  reason_text(reply) +
