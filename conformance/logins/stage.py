@@ -52,8 +52,8 @@ class Node:
             basic = isinstance(login, tuple) and base64.b64encode(":".join(login).encode()).decode()
             headers["authorization"] = f"Basic {basic}" if basic else f"Bearer {login}"
         data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
-        request = urllib.request.Request(f"http://127.0.0.1:{self.broker.management_port}/api{path}", data, headers,
-                                         method=method)
+        request = urllib.request.Request(f"http://{self.broker.host}:{self.broker.management_port}/api{path}", data,
+                                         headers, method=method)
         try:
             reply = urllib.request.urlopen(request, timeout=60)
         except urllib.error.HTTPError as error:
