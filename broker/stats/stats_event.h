@@ -12,6 +12,7 @@
 #include "amqp/table.h"
 #include "broker/ids.h"
 #include "broker/stats/counters.h"
+#include "broker/stats/replica_state.h"
 #include "broker/stats/shard_counters.h"
 #include "broker/stats/unroutable.h"
 #include "broker/transport/peer_identity.h"
@@ -51,7 +52,10 @@ struct QueueGauges {
   bool paused = false;
   std::optional<ConsumerKey> active_consumer;  // of a queue with a single active consumer
   NodeNumber leader{};                         // of a queue that several nodes have; 0: of others
-  NodeNumber behind{};  // of these, one that can be reached and lacks much of it; 0: none does
+  NodeNumber behind{};      // of these, one that can be reached and lacks much of it; 0: none does
+  bool votes_here = false;  // ReplicaCensus::votes_here(). It is not sent to other nodes.
+  // The last report of a leader. It is empty if there was none, or if the leader runs 0.3.0.
+  std::vector<ReplicaState> replicas{};
   // When the queue last continued without a majority of its replicas, in milliseconds since 1970; 0
   // if no such time is known.
   std::uint64_t majority_lost_at = 0;

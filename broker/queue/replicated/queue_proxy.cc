@@ -186,6 +186,7 @@ void QueueProxy::receive(NodeNumber from, GroupMessage message) {
 void QueueProxy::give_up_replica() {
   session_.disconnected(self());
   local_.leave();
+  touched();
 }
 
 void QueueProxy::link_changed(NodeNumber node, bool is_linked) {
@@ -358,6 +359,7 @@ QueueUpdate QueueProxy::report() {
     QueueStatistics now{update.counters, update.gauges};
     now.gauges.leader = session_.leader();
     now.gauges.behind = local_.replica()->behind();
+    now.gauges.replicas = local_.replica()->census().replicas();
     now.gauges.majority_lost_at =
         std::max(statistics_.gauges.majority_lost_at, local_.replica()->majority_lost_at());
     if (!is_told_ || now != statistics_) {
@@ -379,6 +381,7 @@ void QueueProxy::measure(QueueGauges& gauges) {
   const bool restoring = gauges.restoring || statistics_.gauges.leader == NodeNumber{};
   gauges = statistics_.gauges;
   gauges.restoring = restoring;
+  gauges.votes_here = local_.replica() && local_.replica()->census().votes_here();
   gauges.leader = has_stepped_down() ? NodeNumber{} : session_.leader();
   see_from(self(), gauges.active_consumer);
 }

@@ -14,7 +14,6 @@ constexpr Milliseconds kNextStep = 50;
 constexpr Milliseconds kAskAgain = 3000;
 constexpr Milliseconds kAwaitOthers = 4000;
 constexpr std::size_t kUnloggedParts = 4;
-constexpr RaftIndex kFarBehind = 256;  // Entries. Fewer than this are ever in flight to a node.
 // Thousands of groups have timers several times a second, so the times are rounded to coincide.
 constexpr Milliseconds kTimerStep = 100, kQuiescentTimerStep = 1000;
 // The bytes of entries that all groups of a shard together keep for absent replicas.
@@ -81,6 +80,7 @@ void Replica::end_turn() {
   if (needs_checkpoint_ && has_others()) checkpoint();
   flush_raft_output();
   arm_timer();
+  if (place_.links && census_.update(*raft_, host_.uptime())) host_.queue_changed(id_);
   if (log::enabled(log::Category::kRaft, log::Level::kDebug)) log_change_of_lead();
 }
 
@@ -208,7 +208,6 @@ void Replica::look_after_members() {
   const Milliseconds now = host_.uptime();
   members_at_ = now + kLookAfterMembers;
   if (relieve_stopping_node(now) || hand_over_if_drained()) return;
-  find_lagging_node();
   std::vector<MemberId> wanted;
   for (const MemberId node : place_.nodes) {
     const MemberId member = place_.links->member_of(node_of(node));
@@ -272,22 +271,14 @@ void Replica::review_members() {
   host_.end_turn_later(id_);
 }
 
-void Replica::find_lagging_node() {
-  assert(leads());
-  NodeNumber found{};
+NodeNumber Replica::behind() const {
+  if (!leads()) return {};
   for (const MemberId wanted : place_.nodes) {
     const NodeNumber node = node_of(wanted);
-    if (node == node_of(self()) || !place_.links->nodes().contains(node)) continue;
     const MemberId present = place_.links->member_of(node);  // Not the id from before a lost disk.
-    const auto is_there = [present](const Member& member) {
-      return member.id == present && member.votes;
-    };
-    const auto member = std::ranges::find_if(raft_->members(), is_there);
-    const bool has_most =
-        member != raft_->members().end() && raft_->match(member->id) + kFarBehind >= raft_->last();
-    if (!has_most) found = node;
+    if (place_.links->nodes().contains(node) && !census_.is_current_voter(present)) return node;
   }
-  if (std::exchange(behind_, found) != found) host_.queue_changed(id_);
+  return {};
 }
 
 // In maintenance, transfers the leadership to the most current replica. Returns false if this
@@ -298,8 +289,9 @@ bool Replica::hand_over_if_drained() {
   RaftIndex has = 0;
   for (const Member& member : raft_->members()) {
     const NodeNumber node = node_of(member.id);
-    const bool can_lead = member.votes && place_.links->nodes().contains(node) &&
-                          !place_.links->is_drained(node) && raft_->match(member.id) >= has;
+    const bool can_lead = census_.is_current_voter(member.id) &&
+                          place_.links->nodes().contains(node) && !place_.links->is_drained(node) &&
+                          raft_->match(member.id) >= has;
     if (!can_lead) continue;
     best = node;
     has = raft_->match(member.id);
@@ -414,6 +406,7 @@ bool Replica::receive(RaftMessage message) {
   const auto is_sender = [&message](const Member& member) { return member.id == message.from; };
   const bool is_member = std::ranges::any_of(raft_->members(), is_sender);
   if (message.kind == kEngineVoteRequest && !is_member) drop_if_unwanted(node_of(message.from));
+  census_.hear(message);
   try {
     raft_->receive(std::move(message), host_.uptime());
   } catch (const RaftContradiction& error) {

@@ -18,6 +18,7 @@
 #include "broker/queue/replicated/chunk_repairs.h"
 #include "broker/queue/replicated/entry_epochs.h"
 #include "broker/queue/replicated/group_links.h"
+#include "broker/queue/replicated/replica_census.h"
 #include "broker/queue/replicated/replica_start.h"
 #include "broker/queue/replicated/takeover.h"
 #include "broker/replication/proxied_group.h"
@@ -86,8 +87,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::size_t resign();
   // Meaningful on the leader.
   GroupStatus status() const;
+  const ReplicaCensus& census() const { return census_; }
   // A reachable node that lacks much or all of the queue, or 0 if there is none.
-  NodeNumber behind() const { return leads() ? behind_ : NodeNumber{}; }
+  NodeNumber behind() const;
   // Of a stream: the first offset that the leader has last reported, or 0 before its first report.
   QueuePosition leaders_first_offset() const { return leaders_first_offset_; }
   void note_leaders_first_offset(QueuePosition offset) { leaders_first_offset_ = offset; }
@@ -159,7 +161,6 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void look_after_members();
   bool hand_over_if_drained();
   bool relieve_stopping_node(Milliseconds now);
-  void find_lagging_node();
   std::vector<MemberId> absent_members() const;
   void ask_for_copy();
   void resume_copies();
@@ -189,7 +190,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   Milliseconds begun_at_ = 0;
   Milliseconds wakes_at_ = UINT64_MAX;
   Milliseconds members_at_ = 0;  // The time of the next look_after_members().
-  NodeNumber behind_{};
+  ReplicaCensus census_;
   QueuePosition leaders_first_offset_ = 0;
   std::set<NodeNumber> dropped_;  // The nodes that must be told that they have left the group.
   // During a copy: the outstanding request, and the time at which it is repeated.

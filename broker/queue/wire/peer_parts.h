@@ -231,6 +231,12 @@ void visit_parts(auto& fields, Part<PriorityCount> auto& one) {
   fields(one.messages);
 }
 
+void visit_parts(auto& fields, Part<ReplicaState> auto& one) {
+  fields(one.id);
+  fields(one.votes);
+  fields(one.progress);
+}
+
 void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   fields(gauges.messages_ready);
   fields(gauges.messages_unacknowledged);
@@ -268,6 +274,7 @@ void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   fields(gauges.messages_ready_returned);
   fields(gauges.messages_by_priority);
   if (!fields.at_end()) fields(gauges.majority_lost_at);
+  if (!fields.at_end()) fields(gauges.replicas);
 }
 
 }  // namespace coney
