@@ -49,6 +49,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "The node {{ $labels.name }} is running out of file descriptors."}
+      - alert: ConeyClockDiffers
+        expr: max without (instance, pod, severity) (coney_finding{kind="clock_differs"})
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "The clock of the node {{ $labels.name }} differs from the other nodes' clocks."}
       - alert: ConeyCertificateExpiring
         expr: max without (instance, pod, severity) (coney_finding{kind="certificate_expiring"})
         for: 0s

@@ -48,6 +48,12 @@ MessageRef begin_wait(const Message& message, QueuePurpose purpose, std::uint64_
   return StoredMessage::as_persistent(draft.finish());
 }
 
+MessageRef wait_until(const Message& waiting, std::uint64_t until) {
+  MessageDraft draft(waiting);
+  draft.headers.set(kUntilHeader, amqp::Value::int64(static_cast<std::int64_t>(until)));
+  return StoredMessage::as_persistent(draft.finish());
+}
+
 MessageRef wait_for_queue(const Message& waiting, std::string_view queue) {
   MessageDraft draft(waiting);
   draft.headers.set(kForHeader, amqp::Value::text(queue));

@@ -21,6 +21,7 @@ struct Wait {
 Wait wait_of(const Message& waiting);
 
 MessageRef begin_wait(const Message& message, QueuePurpose purpose, std::uint64_t now);
+MessageRef wait_until(const Message& waiting, std::uint64_t until);
 MessageRef wait_for_queue(const Message& waiting, std::string_view queue);
 // As it was published. After a delay x-delay is negative, as RabbitMQ's plugin has it.
 MessageRef end_wait(const Message& waiting, QueuePurpose purpose);

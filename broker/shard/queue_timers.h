@@ -21,7 +21,8 @@ class QueueTimers {
               const QueueTable& queues)
       : host_(host), made_at_(made_at), loop_(loop), queues_(queues) {}
 
-  // The times are milliseconds of QueueHost::wall_time() and of uptime().
+  // The times are milliseconds of QueueHost::wall_time() and of uptime(). A queue that waits for
+  // the wall clock is also woken when that clock is set back.
   void wake_at(QueueId queue, std::uint64_t time);
   void wake_at_uptime(QueueId queue, std::uint64_t time);
 
@@ -31,9 +32,13 @@ class QueueTimers {
     QueueId queue;
     bool operator>(const Wake& other) const { return time > other.time; }
   };
-  using Wakes = std::priority_queue<Wake, std::vector<Wake>, std::greater<>>;
+  struct Wakes : std::priority_queue<Wake, std::vector<Wake>, std::greater<>> {
+    const std::vector<Wake>& all() const { return c; }
+  };
 
   void start_timer();
+  std::int64_t clock_offset() const;
+  void notice_clock_set_back();
   void wake_queues();
   void wake_queues(Wakes& wakes, std::uint64_t now);
 
@@ -42,6 +47,7 @@ class QueueTimers {
   EventLoop& loop_;
   const QueueTable& queues_;
   Wakes wakes_, uptime_wakes_;
+  std::int64_t highest_offset_ = 0;       // Of clock_offset(), since the clock was last set back.
   std::uint64_t next_wake_ = UINT64_MAX;  // The uptime at which the timer fires.
 };
 

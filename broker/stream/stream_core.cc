@@ -40,8 +40,14 @@ std::uint64_t StreamCore::first_time() const {
 
 // ---- in ----
 
+void StreamCore::note_time(QueuePosition offset, std::uint64_t time) {
+  if (time + kClockTolerance < last_time_) [[unlikely]]
+    last_fall_ = {offset, last_time_, time};
+  last_time_ = time_after(last_time_, time);
+}
+
 QueuePosition StreamCore::append(MessageRef message, std::uint64_t time) {
-  last_time_ = std::max(last_time_, time);
+  note_time(end_, time);
   tail_bytes_ += stored_bytes(*message);
   tail_.messages.push_back({end_, last_time_, std::move(message)});
   ++count_;
@@ -50,7 +56,7 @@ QueuePosition StreamCore::append(MessageRef message, std::uint64_t time) {
 
 void StreamCore::place(StreamMessage message) {
   end_ = std::max(end_, message.offset + 1);
-  last_time_ = std::max(last_time_, message.time);
+  note_time(message.offset, message.time);
   tail_bytes_ += stored_bytes(*message.message);
   tail_.messages.push_back(std::move(message));
   ++count_;
@@ -83,9 +89,14 @@ std::optional<StreamCore::Sealed> StreamCore::seal(std::size_t chunk_bytes, Queu
   }
   tail_bytes_ -= bytes;
   Chunk chunk{{page->first(), page->last()}, static_cast<std::uint32_t>(count), bytes, {}, {}};
-  chunk.times = Times{page->messages.front().time, page->messages.back().time};
+  chunk.times = times_of(*page);
   add_chunk(std::move(chunk));
   return Sealed{number_of(chunks_.size() - 1), std::move(page)};
+}
+
+StreamCore::Times StreamCore::times_of(const StreamPage& page) {
+  return {page.messages.front().time,
+          std::ranges::max_element(page.messages, {}, &StreamMessage::time)->time};
 }
 
 void StreamCore::add_chunk(Chunk chunk) {
@@ -119,17 +130,26 @@ std::optional<StreamCore::ChunkPlace> StreamCore::chunk_before(QueuePosition off
 
 std::optional<QueuePosition> StreamCore::subscribe(const ConsumerKey& key,
                                                    const ConsumerOptions& options,
-                                                   const StreamReading& reading) {
+                                                   const StreamReading& reading,
+                                                   std::uint64_t now) {
   assert(!consumers_.contains(key));
   Consumer& consumer = consumers_[key];
   consumer.key = key;
   consumer.options = options;
   consumer.filter = reading.filter;
-  start(consumer, reading.start);
+  start(consumer, reading.start, now);
   return consumer.placed ? std::optional(consumer.next) : std::nullopt;
 }
 
-void StreamCore::start(Consumer& consumer, const StreamStart& start) const {
+// No message in front of the result has arrived at `time` or later. Times that still lie in the
+// future come from a clock that was ahead, and their messages arrived before it was corrected.
+QueuePosition StreamCore::first_candidate(std::uint64_t time, std::uint64_t now) const {
+  const bool was_ahead = last_fall_ && std::max(time, now) < last_fall_->from;
+  return was_ahead && last_fall_->to < time && time <= now + kClockTolerance ? last_fall_->offset
+                                                                             : 0;
+}
+
+void StreamCore::start(Consumer& consumer, const StreamStart& start, std::uint64_t now) const {
   switch (start.kind) {
     case StreamStart::Kind::kFirst:
       consumer.next = begin();
@@ -145,6 +165,7 @@ void StreamCore::start(Consumer& consumer, const StreamStart& start) const {
       return;
     case StreamStart::Kind::kTime:
       consumer.from_time = start.value;
+      consumer.next = first_candidate(start.value, now);
       consumer.timed_until = end_;
       consumer.placed = false;
       return;
@@ -205,7 +226,12 @@ void StreamCore::serve(Consumer& consumer) {
 // The chunk in which the time lies: the first whose last message did not come before it. False: a
 // page has to come first.
 bool StreamCore::place(Consumer& consumer) {
-  std::size_t low = 0, high = chunks_.size();
+  std::size_t low = chunk_at(consumer.next), high = low;
+  // The known times come first, because chunks from a clock that was behind mislead the search.
+  const auto is_late_enough = [&consumer](const Chunk& chunk) {
+    return chunk.times && chunk.times->latest >= consumer.from_time;
+  };
+  while (high != chunks_.size() && !is_late_enough(chunks_[high])) ++high;
   while (low < high) {
     const std::size_t middle = low + (high - low) / 2;
     std::size_t at = middle;
@@ -218,13 +244,14 @@ bool StreamCore::place(Consumer& consumer) {
       consumer.waits_for = number_of(at);
       return false;
     }
-    if (chunks_[at].times->last < consumer.from_time) {
+    if (chunks_[at].times->latest < consumer.from_time) {
       low = at + 1;
     } else {
       high = at;
     }
   }
-  consumer.next = low == chunks_.size() ? tail_first() : chunks_[low].positions.first;
+  consumer.next =
+      std::max(consumer.next, low == chunks_.size() ? tail_first() : chunks_[low].positions.first);
   consumer.placed = true;
   return true;
 }
@@ -272,7 +299,7 @@ StreamPagePtr StreamCore::ask(std::size_t index) {
   StreamPagePtr page = sink_.page(number_of(index));
   Chunk& chunk = chunks_[index];
   if (page && !chunk.times && !page->empty()) {
-    chunk.times = Times{page->messages.front().time, page->messages.back().time};
+    chunk.times = times_of(*page);
   }
   return page;
 }
@@ -325,7 +352,8 @@ void StreamCore::page_lost(ChunkNumber number) {
 // ---- retention ----
 
 std::vector<StreamCore::Dropped> StreamCore::trim(const StreamLimits& limits, std::uint64_t now,
-                                                  QueuePosition keeps_from) {
+                                                  QueuePosition keeps_from,
+                                                  QueuePosition aged_end) {
   std::vector<Dropped> dropped;
   while (chunks_.size() > (tail_.empty() ? 1u : 0u)) {
     const Chunk& first = chunks_.front();
@@ -333,9 +361,10 @@ std::vector<StreamCore::Dropped> StreamCore::trim(const StreamLimits& limits, st
     const bool too_many = limits.most_bytes && bytes() > *limits.most_bytes;
     const bool is_gone = first.count == 0;
     if (!too_many && limits.max_age && !is_gone && !first.times && !ask(0)) break;
-    const bool too_old = limits.max_age && first.times &&
-                         first.times->last + *limits.max_age < now &&
-                         first.positions.last < keeps_from;
+    const bool too_old =
+        limits.max_age && first.times &&
+        (first.times->latest + *limits.max_age < now || first.positions.last < aged_end) &&
+        first.positions.last < keeps_from;
     if (!too_many && !too_old && !is_gone) break;
     dropped.push_back({number_of(0), first.positions});
     chunk_bytes_ -= first.bytes;
@@ -351,6 +380,7 @@ void StreamCore::clear(QueuePosition end) {
   first_number_ += chunks_.size();
   chunks_.clear();
   tail_ = {};
+  last_fall_.reset();
   tail_bytes_ = chunk_bytes_ = count_ = 0;
   end_ = committed_ = end;
 }

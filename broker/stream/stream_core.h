@@ -81,8 +81,12 @@ class StreamCore {
   std::uint32_t consumer_count() const { return static_cast<std::uint32_t>(consumers_.size()); }
 
   // ---- in ----
-  // Returns its offset. `time` (ms since 1970) may go back: the message then has that of the one
-  // before it.
+  // The time of a message that arrives at `now`, behind one with the time `last` (ms since 1970).
+  // Times fall only if the clock has been set back by more than a second.
+  static std::uint64_t time_after(std::uint64_t last, std::uint64_t now) {
+    return now + kClockTolerance < last ? now : std::max(last, now);
+  }
+  // Returns its offset.
   QueuePosition append(MessageRef message, std::uint64_t time);
   // The message has its offset already. REQUIRES: it is not below end().
   void place(StreamMessage message);
@@ -117,7 +121,7 @@ class StreamCore {
   // REQUIRES: no consumer with this key. It gets nothing before the first resume(). Returns the
   // offset where it begins; nullopt: pages have to be seen first.
   std::optional<QueuePosition> subscribe(const ConsumerKey& key, const ConsumerOptions& options,
-                                         const StreamReading& reading);
+                                         const StreamReading& reading, std::uint64_t now = 0);
   // False when there is no such consumer.
   bool cancel(const ConsumerKey& key);
   void resume(const ConsumerKey& key);
@@ -133,9 +137,10 @@ class StreamCore {
   // ---- retention ----
   // Takes chunks away that are too many or too old. The newest one stays when the tail is empty.
   // Asks for the first page when it has to know its age. Call page_lost() for each of them: a
-  // consumer may wait for it. No message from `keeps_from` on counts as too old.
+  // consumer may wait for it. No message from `keeps_from` on counts as too old. The other messages
+  // in front of `aged_end` do, whatever their times say.
   std::vector<Dropped> trim(const StreamLimits& limits, std::uint64_t now,
-                            QueuePosition keeps_from = UINT64_MAX);
+                            QueuePosition keeps_from = UINT64_MAX, QueuePosition aged_end = 0);
 
   // All messages are gone; what comes next is placed at `end`, or behind it.
   void clear(QueuePosition end);
@@ -145,8 +150,15 @@ class StreamCore {
   void restored(QueuePosition end);
 
  private:
+  static constexpr std::uint64_t kClockTolerance = 1000;  // Milliseconds.
+
+  // The message at `offset` has an earlier time than the message before it.
+  struct Fall {
+    QueuePosition offset = 0;
+    std::uint64_t from = 0, to = 0;
+  };
   struct Times {
-    std::uint64_t first = 0, last = 0;
+    std::uint64_t first = 0, latest = 0;
   };
   struct Chunk {
     PositionRange positions;
@@ -184,7 +196,10 @@ class StreamCore {
   std::size_t chunk_at(QueuePosition offset) const;  // the first that ends there or later
   QueuePosition tail_first() const { return tail_.empty() ? end_ : tail_.first(); }
   void add_chunk(Chunk chunk);
-  void start(Consumer& consumer, const StreamStart& start) const;
+  static Times times_of(const StreamPage& page);
+  void note_time(QueuePosition offset, std::uint64_t time);
+  QueuePosition first_candidate(std::uint64_t time, std::uint64_t now) const;
+  void start(Consumer& consumer, const StreamStart& start, std::uint64_t now) const;
   void serve(Consumer& consumer);
   bool place(Consumer& consumer);
   bool serve_chunk(Consumer& consumer);
@@ -202,6 +217,7 @@ class StreamCore {
   QueuePosition end_ = 0;
   QueuePosition committed_ = 0;
   std::uint64_t last_time_ = 0;
+  std::optional<Fall> last_fall_;
   std::map<ConsumerKey, Consumer> consumers_;
 };
 

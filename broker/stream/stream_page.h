@@ -15,7 +15,7 @@ namespace coney {
 
 struct StreamMessage {
   QueuePosition offset = 0;
-  std::uint64_t time = 0;  // of its arrival, ms since 1970; never earlier than those before it
+  std::uint64_t time = 0;  // of its arrival, ms since 1970; see StreamCore::time_after()
   MessageRef message;
 };
 

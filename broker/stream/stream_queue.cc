@@ -32,6 +32,7 @@ void StreamQueue::set_limits(const QueueSettings& settings) {
     return value ? std::optional(static_cast<std::uint64_t>(*value)) : std::nullopt;
   };
   limits_.most_bytes = unsigned_of(settings.max_length_bytes);
+  if (limits_.max_age != unsigned_of(settings.max_age)) aged_end_ = 0;
   limits_.max_age = unsigned_of(settings.max_age);
   limits_.chunk_bytes = kStreamChunkBytes;
   if (settings.max_segment_bytes) {
@@ -93,11 +94,30 @@ void StreamQueue::trim() {
   // What goes has not gone with somebody's transaction.
   if (journal_.open_transaction() != TxId{}) return;
   const bool follows = replica_ && !replica_->leads();
-  const auto dropped = core_.trim(limits_, host_.wall_time(),
-                                  follows ? replica_->leaders_first_offset() : core_.end());
+  const auto dropped =
+      core_.trim(limits_, host_.wall_time(),
+                 follows ? replica_->leaders_first_offset() : core_.end(), aged_end_);
   if (replica_ && !dropped.empty()) log_retention();
   for (const StreamCore::Dropped& each : dropped) storage_->dropped(each);
   for (const StreamCore::Dropped& each : dropped) core_.page_lost(each.number);
+}
+
+// Ages are also measured by the monotonic clock. Otherwise messages would stay too long if this
+// node's clock is behind, or if the leader's clock was ahead when they arrived.
+void StreamQueue::note_age() {
+  if (!limits_.max_age) return;
+  const std::uint64_t now = host_.uptime();
+  while (!age_marks_.empty() && now - age_marks_.front().uptime > *limits_.max_age) {
+    aged_end_ = age_marks_.front().end;
+    age_marks_.erase(age_marks_.begin());
+  }
+  if (age_marks_.empty() || now - age_marks_.back().uptime >= *limits_.max_age / 16)
+    age_marks_.push_back({now, core_.committed()});
+}
+
+void StreamQueue::forget_ages() {
+  age_marks_.clear();
+  aged_end_ = 0;
 }
 
 void StreamQueue::arm_timer() {
@@ -113,6 +133,7 @@ void StreamQueue::on_time() {
   if (replica_) replica_->on_time();
   if (host_.uptime() < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
+  note_age();
   if (serves()) trim();
   arm_timer();
 }
@@ -164,8 +185,8 @@ QueueAnswer StreamQueue::counts() const {
 }
 
 QueueAnswer StreamQueue::answer(const SubscribeCall& call) {
-  const auto begin =
-      core_.subscribe(call.key, call.options, call.reading ? *call.reading : StreamReading{});
+  const auto begin = core_.subscribe(
+      call.key, call.options, call.reading ? *call.reading : StreamReading{}, host_.wall_time());
   return {.messages = begin.value_or(SubscribeCall::kNotPlaced),
           .consumers = core_.consumer_count()};
 }

@@ -101,6 +101,8 @@ class StreamQueue final : public Queue,
   bool has_retention() const { return limits_.most_bytes || limits_.max_age; }
   void trim();
   void log_retention();
+  void note_age();
+  void forget_ages();
   void arm_timer();
   QueueAnswer counts() const;
   QueueAnswer answer(const CountCall&) { return counts(); }
@@ -129,6 +131,13 @@ class StreamQueue final : public Queue,
   std::uint64_t last_time_ = 0;       // of what was published while it leads
   std::unique_ptr<StreamStorage> storage_;
   StreamLimits limits_;
+  // The stream had the messages in front of `end` at this uptime.
+  struct AgeMark {
+    std::uint64_t uptime = 0;
+    QueuePosition end = 0;
+  };
+  std::vector<AgeMark> age_marks_;       // The oldest first.
+  QueuePosition aged_end_ = 0;           // The messages in front of it have been here for max_age.
   std::uint64_t wakes_at_ = UINT64_MAX;  // an uptime
   Lifetime lifetime_;
 };

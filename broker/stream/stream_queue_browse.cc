@@ -12,16 +12,18 @@ void StreamQueue::browse_tail(const BrowseCall& call, QueuePosition from,
   const std::vector<StreamMessage>& messages = core_.tail().messages;
   const std::uint64_t now = host_.wall_time();
   std::size_t at = core_.tail().find(from);
+  std::uint64_t bytes = 0;
   while (call.backward ? at != 0 : at != messages.size()) {
     const StreamMessage& each = messages[call.backward ? --at : at++];
     if (each.offset >= core_.committed()) {
       if (call.backward) continue;
       return;
     }
-    if (slice.messages.size() >= call.most) {
+    if (slice.messages.size() >= call.most || bytes >= BrowseCall::kMostBytes) {
       slice.next = MessagePlace{0, call.backward ? each.offset + 1 : each.offset};
       return;
     }
+    bytes += each.message->size();
     const std::uint64_t age = now - std::min(now, each.time);
     slice.messages.push_back({.place = {0, each.offset},
                               .message = each.message,

@@ -99,7 +99,8 @@ void StreamQueue::lead() {
 
 StreamQueue::Judgement StreamQueue::judge(const PublishRequest&) {
   count_publish();
-  last_time_ = std::max({last_time_, core_.last_time(), host_.wall_time()});
+  const std::uint64_t now = StreamCore::time_after(core_.last_time(), host_.wall_time());
+  last_time_ = StreamCore::time_after(last_time_, now);
   return {.facts = {.time = last_time_}};
 }
 
@@ -185,6 +186,7 @@ void StreamQueue::begin_copy(std::string_view snapshot) {
     begin = state->live.empty() ? state->next : state->live.front().first;
     if (begin <= core_.end()) return;
   }
+  forget_ages();
   storage_->clear(begin);
 }
 

@@ -25,6 +25,11 @@ struct DelayStep {
   std::uint64_t until = 0;
 };
 
+// The longest time for which a message stays in this lane.
+inline std::uint64_t longest_delay_step(QueueLevel level) {
+  return DelayStep::kShortest << (std::max<int>(level, 2) - 2);
+}
+
 // `since` is the time at which the message arrived, or at which its last step was due to end.
 inline DelayStep next_delay_step(const Wait& wait, std::uint64_t since, std::uint64_t now) {
   const std::uint64_t begin = std::clamp(since, now - std::min(now, DelayStep::kSlack), now);

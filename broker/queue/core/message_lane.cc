@@ -10,6 +10,7 @@ void MessageLane::left(const PositionRun& run) {
     if (!entry) continue;
     if (entry->state() == State::kLeaving) {
       --leaving_;
+      leaving_bytes_ -= entry->message->size();
     } else {
       take_out(*entry);
     }
@@ -32,7 +33,7 @@ void MessageLane::start_over() {
   next_fresh_ = messages_.begin();
   fresh_ = paged_count_;
   ready_bytes_ = paged_bytes_;
-  resident_bytes_ = unacked_bytes_ = leaving_ = tracked_ = 0;
+  resident_bytes_ = unacked_bytes_ = leaving_ = leaving_bytes_ = tracked_ = 0;
   for (auto at = messages_.next(next_fresh_); at != messages_.end(); at = messages_.next(at + 1)) {
     Entry& entry = *messages_.find(at);
     entry.set_state(State::kFresh);
@@ -93,7 +94,8 @@ void MessageLane::clear() {
   departures_.clear();
   returned_ = {};
   arrivals_ = {};
-  fresh_ = ready_bytes_ = resident_bytes_ = unacked_bytes_ = tracked_ = leaving_ = 0;
+  fresh_ = ready_bytes_ = resident_bytes_ = unacked_bytes_ = tracked_ = leaving_ = leaving_bytes_ =
+      0;
   paged_count_ = paged_bytes_ = paged_tracked_ = 0;
   next_fresh_ = messages_.end();
 }

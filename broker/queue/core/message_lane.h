@@ -135,6 +135,8 @@ class MessageLane {
   std::uint64_t tracked_count() const { return tracked_ + paged_tracked_; }
   std::uint64_t paged_count() const { return paged_count_; }
   std::uint64_t paged_bytes() const { return paged_bytes_; }
+  // The memory of the messages whose removal is not committed yet.
+  std::uint64_t leaving_bytes() const { return leaving_bytes_; }
   // Some message has a time.
   bool is_timed() const { return timed_; }
 
@@ -329,7 +331,7 @@ class MessageLane {
   std::uint64_t tracked_ = 0;  // in memory
   bool timed_ = false;
   bool two_steps_ = false;
-  std::uint64_t leaving_ = 0;
+  std::uint64_t leaving_ = 0, leaving_bytes_ = 0;
   QueuePosition horizon_ = UINT64_MAX;
   Fifo<PagedRange> paged_;  // ascending
   std::uint64_t paged_count_ = 0, paged_bytes_ = 0, paged_tracked_ = 0;
@@ -391,6 +393,7 @@ inline void MessageLane::erase(QueuePosition position, Entry& entry) {
   if (two_steps_ && entry.on_disk()) [[unlikely]] {
     entry.set_state(State::kLeaving);
     ++leaving_;
+    leaving_bytes_ += entry.message->size();
     return;
   }
   messages_.erase(position);

@@ -26,6 +26,7 @@ QueueCore::QueueCore(QueueSink& sink, QueueSettingsPtr settings)
 
 void QueueCore::take_settings(QueueSettingsPtr settings) {
   settings_ = std::move(settings);
+  longest_ttl_ = std::max(longest_ttl_, settings_->message_ttl);
   limited_ = settings_->max_length || settings_->max_length_bytes;
   plain_ = !quorum_ && settings_->max_priority == 0 && !settings_->message_ttl;
   delivery_limit_ =
@@ -282,7 +283,7 @@ void QueueCore::dispatch() {
     // A TTL of 0 still lets a message go to who waits for it, however long its commit has taken.
     if (lane->is_timed() && now_ != 0 && is_expired(*lane, now_ - 1) &&
         arriving_ != at_level(lane_level(*lane), lane->peek())) {
-      let_die(*lane, DeathReason::kExpired);
+      if (!let_die(*lane, DeathReason::kExpired)) return;
     } else {
       deliver_next(*lane, *turns);
     }
@@ -343,10 +344,10 @@ void QueueCore::dispatch() {
 }
 
 std::optional<QueueDelivery> QueueCore::get(bool no_ack, bool even_paused) {
-  expire();
+  if (!defers_deaths_) expire();  // Otherwise the head could move past the horizon.
   if (idle_ || settings_->is_of_exchange() || (paused_ && !even_paused)) return std::nullopt;
   MessageLane* lane = next_lane();
-  if (!lane) return std::nullopt;
+  if (!lane || has_expired_head()) return std::nullopt;
   assert(!lane->is_at_horizon());
   QueueDelivery delivery;
   QueuePosition place;
@@ -587,6 +588,7 @@ void QueueCore::start_over() {
   active_ = kNobody;
   exclusive_ = false;
   dead_ = 0;
+  defers_deaths_ = false;
   delayed_ = {};
   for_each_lane([](Level, MessageLane& lane) { lane.start_over(); });
 }

@@ -74,6 +74,11 @@ class QueueSink {
                              QueuePosition /*first*/, MessageBatch&& /*messages*/) {}
   // Only while the settings name a dead letter exchange.
   virtual void dead_letter(DeadLetter letter) = 0;
+  // False keeps expired and surplus messages in the queue until QueueCore::resume_deaths().
+  // Rejected messages become dead letters regardless.
+  virtual bool has_room_for_dead_letter() { return true; }
+  // A lower bound of a message's age, in milliseconds of a monotonic clock.
+  virtual std::uint64_t least_age(std::optional<ArrivalTimes::Span> /*arrival*/) { return 0; }
 };
 
 struct QueueDelivery {
@@ -95,10 +100,17 @@ class QueueCore final : private LaneOwner {
   const QueueSettings& settings() const { return *settings_; }
   // What is new about length and delivery holds at once, a TTL for messages that come.
   void change_settings(QueueSettingsPtr settings);
-  // The time of all that follows, in milliseconds since 1970. Never falls. Messages expire by it.
-  void set_time(std::uint64_t now) { now_ = std::max(now_, now); }
-  // Lets the next set_time() fall.
-  void forget_time() { now_ = 0; }
+  // No message can have got a longer TTL than this, whatever the policies were.
+  void set_declared_ttl(std::optional<std::int64_t> ttl) { declared_ttl_ = ttl; }
+  // The time of all that follows, in milliseconds since 1970. Messages expire by it. It falls when
+  // the clock is set back.
+  void set_time(std::uint64_t now) {
+    if (now + kClockTolerance < now_) [[unlikely]] {
+      was_set_back_ = true;
+      plausible_time_ = 0;
+    }
+    now_ = now;
+  }
   // The same of a clock that nobody sets, in milliseconds since whenever: for what is delayed.
   void set_steady_time(std::uint64_t now) { steady_now_ = now; }
   // Time matters to messages that are there, or to this one.
@@ -228,6 +240,12 @@ class QueueCore final : private LaneOwner {
   // When expire() will have something to do, by either clock; nullopt: not by itself.
   std::optional<std::uint64_t> next_expiry();
   std::optional<std::uint64_t> next_retry() const;
+  // Messages that may not stay are still ready, because earlier ones take too much memory.
+  // Consumers get nothing while an expired message is at the head.
+  bool defers_deaths() const { return defers_deaths_; }
+  bool has_room_for_deaths();
+  void resume_deaths();
+  bool has_expired_head();
   // The keys of all consumers, in no order.
   std::vector<ConsumerKey> consumers() const;
   struct Subscription {
@@ -291,6 +309,8 @@ class QueueCore final : private LaneOwner {
   static constexpr std::uint32_t kDead = 0xFFFFFFFE;     // until release_dead()
   static constexpr std::uint32_t kDelayed = 0xFFFFFFFD;  // until it is tried again
 
+  static constexpr std::uint64_t kClockTolerance = 1000;  // Milliseconds.
+
   static bool is_nobodys(std::uint32_t holder) { return holder == kDead || holder == kDelayed; }
   static bool is_with_client(const Entry* entry) {
     return entry && entry->state() == State::kUnacked && !is_nobodys(entry->holder);
@@ -328,7 +348,9 @@ class QueueCore final : private LaneOwner {
   void take_settings(QueueSettingsPtr settings);
   std::uint64_t expiry_of(const Message& message) const;
   bool is_expired(MessageLane& lane, std::uint64_t by);
-  void let_die(MessageLane& lane, DeathReason reason);
+  std::uint64_t due_time(MessageLane& lane);
+  std::optional<std::uint64_t> longest_stay(const MessageLane& lane, const Message& message) const;
+  bool let_die(MessageLane& lane, DeathReason reason);
   void die(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason);
   bool is_full_for(std::size_t body_bytes) const;
   std::uint64_t beyond_credit(std::uint64_t count) const;
@@ -394,6 +416,12 @@ class QueueCore final : private LaneOwner {
   bool idle_ = false;     // held, or another leads
   bool stopped_ = false;  // idle or paused
   bool two_steps_ = false;
+  bool defers_deaths_ = false;
+
+  // For due_time().
+  bool was_set_back_ = false;
+  std::uint64_t plausible_time_ = 0;  // The last time of a message that has passed the check.
+  std::optional<std::int64_t> declared_ttl_, longest_ttl_;
 };
 
 template <typename Visit>

@@ -1,6 +1,8 @@
 #include <cassert>
+#include <utility>
 
 #include "broker/arguments/value_check.h"
+#include "broker/queue/core/delay_ladder.h"
 #include "broker/queue/core/queue_core.h"
 
 // Messages that may not stay, and those that have to wait before they are tried again.
@@ -16,12 +18,59 @@ bool QueueCore::is_expired(MessageLane& lane, std::uint64_t by) {
   return time != 0 && time <= by;
 }
 
-// REQUIRES: lane.has_next()
-void QueueCore::let_die(MessageLane& lane, DeathReason reason) {
+// A policy's TTL counts only after the clock was set back, because an earlier policy that this
+// replica never saw may have given the message a longer one.
+std::optional<std::uint64_t> QueueCore::longest_stay(const MessageLane& lane,
+                                                     const Message& message) const {
+  if (relays_) return longest_delay_step(lane_level(lane));
+  auto ttl = has_expiration(message) ? message_expiration(message) : std::nullopt;
+  if (!ttl && was_set_back_) ttl = longest_ttl_;
+  if (declared_ttl_ && (!ttl || *declared_ttl_ < *ttl)) ttl = declared_ttl_;
+  return ttl ? std::optional(static_cast<std::uint64_t>(*ttl)) : std::nullopt;
+}
+
+// When the lane's next message is to leave; UINT64_MAX: never. A time that lies further ahead than
+// the message can stay comes from a clock that was ahead, and would hold up the whole lane. Such a
+// message leaves by its age. REQUIRES: lane.has_next()
+std::uint64_t QueueCore::due_time(MessageLane& lane) {
+  const Entry& entry = *lane.find(lane.peek());
+  const std::uint64_t time = entry.time();
+  if (time == 0) return UINT64_MAX;
+  if (time <= now_ + kClockTolerance || time == plausible_time_) return time;
+  const auto stay = longest_stay(lane, *entry.message);
+  if (!stay || time <= now_ + *stay + kClockTolerance) return plausible_time_ = time;
+  return now_ + *stay - std::min(*stay, sink_.least_age(lane.arrivals().of(lane.peek())));
+}
+
+// A replicated queue keeps a message in memory until its removal is committed.
+bool QueueCore::has_room_for_deaths() {
+  constexpr std::uint64_t kMostLeavingBytes = std::uint64_t{16} << 20;
+  std::uint64_t leaving = 0;
+  for_each_lane([&leaving](Level, const MessageLane& lane) { leaving += lane.leaving_bytes(); });
+  if (leaving >= kMostLeavingBytes) return false;
+  return !settings_->dead_letter_exchange || sink_.has_room_for_dead_letter();
+}
+
+void QueueCore::resume_deaths() {
+  if (std::exchange(defers_deaths_, false)) serve_again();
+}
+
+bool QueueCore::has_expired_head() {
+  MessageLane* lane = defers_deaths_ ? next_lane() : nullptr;
+  return lane && is_expired(*lane, now_);
+}
+
+// False: the message has to stay for now. REQUIRES: lane.has_next()
+bool QueueCore::let_die(MessageLane& lane, DeathReason reason) {
   assert(lane.has_next());
+  if (!has_room_for_deaths()) {
+    defers_deaths_ = true;
+    return false;
+  }
   QueuePosition place;
   Entry& entry = lane.take(place);
   die(lane, place, entry, reason);
+  return true;
 }
 
 void QueueCore::die(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason) {
@@ -53,16 +102,16 @@ void QueueCore::expire() {
   if (idle_ || relays_) [[unlikely]]
     return;
   MessageLane* lane = next_lane();
-  for (; lane && lane->is_timed() && is_expired(*lane, now_); lane = next_lane()) {
-    let_die(*lane, DeathReason::kExpired);
+  for (; lane && lane->is_timed() && due_time(*lane) <= now_; lane = next_lane()) {
+    if (!let_die(*lane, DeathReason::kExpired)) return;
   }
 }
 
 std::optional<std::uint64_t> QueueCore::next_expiry() {
-  MessageLane* lane = idle_ || relays_ ? nullptr : next_lane();
+  MessageLane* lane = idle_ || relays_ || defers_deaths_ ? nullptr : next_lane();
   if (!lane || !lane->is_timed()) return std::nullopt;
-  const std::uint64_t time = lane->find(lane->peek())->time();
-  return time == 0 ? std::nullopt : std::optional(time);
+  const std::uint64_t time = due_time(*lane);
+  return time == UINT64_MAX ? std::nullopt : std::optional(time);
 }
 
 // ---- waiting to be passed on ----
@@ -73,7 +122,7 @@ MessageLane* QueueCore::first_due() {
   std::uint64_t earliest = UINT64_MAX;
   for_each_lane([&](Level, MessageLane& lane) {
     if (stopped_ || !lane.has_next()) return;
-    const std::uint64_t time = std::max(lane.find(lane.peek())->time(), now_);
+    const std::uint64_t time = std::max(due_time(lane), now_);
     if (time <= earliest) std::tie(first, earliest) = std::pair(&lane, time);
   });
   return first;
@@ -81,12 +130,12 @@ MessageLane* QueueCore::first_due() {
 
 std::optional<std::uint64_t> QueueCore::next_due() {
   MessageLane* lane = first_due();
-  return lane ? std::optional(lane->find(lane->peek())->time()) : std::nullopt;
+  return lane ? std::optional(due_time(*lane)) : std::nullopt;
 }
 
 std::optional<QueueDelivery> QueueCore::take_due() {
   MessageLane* lane = first_due();
-  if (!lane || !is_expired(*lane, now_)) return std::nullopt;
+  if (!lane || due_time(*lane) > now_) return std::nullopt;
   QueuePosition place = 0;
   Entry& entry = lane->take(place);
   lane->set_unacked(entry, kNobody);
@@ -140,7 +189,7 @@ void QueueCore::shorten() {
   if (!limited_ || !drops || idle_) return;
   while (is_too_long(ready_count(), ready_bytes())) {
     if (MessageLane* lane = next_lane()) {
-      let_die(*lane, DeathReason::kMaxLength);
+      if (!let_die(*lane, DeathReason::kMaxLength)) return;
     } else if (!drop_paged()) {
       return;
     }

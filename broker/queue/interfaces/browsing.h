@@ -29,6 +29,8 @@ struct MessagePlace {
 
 struct BrowseCall {
   static constexpr std::uint32_t kMost = 512;
+  // A slice ends with the message that makes it this large.
+  static constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 20;
 
   bool backward = false;
   // Forward begins at it, backward with what stands in front of it; nullopt: at the end that comes

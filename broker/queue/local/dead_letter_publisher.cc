@@ -5,13 +5,19 @@
 
 #include "broker/dead_letter/death.h"
 #include "broker/message/stored_message.h"
-#include "broker/queue/local/queue_storage.h"
+#include "broker/queue/local/queue_lanes.h"
 #include "broker/replication/queue_group.h"
 
 namespace coney {
 namespace {
 
 constexpr std::uint64_t kPause = 20;  // milliseconds
+
+// The window shrinks when the node is short of memory.
+std::uint64_t letter_window(const QueueJournal& journal) {
+  constexpr std::uint64_t kSmallest = std::uint64_t{256} << 10;
+  return std::clamp(journal.queue_window() / 2, kSmallest, PendingLetters::kMostOutBytes);
+}
 
 // The target queues of a dead letter, without those that would form an endless cycle.
 std::vector<QueueId> destinations(Catalog& catalog, const Vhost& vhost, const Exchange& exchange,
@@ -59,15 +65,35 @@ PendingLetters& DeadLetterPublisher::make_pending() {
   return *pending_;
 }
 
+void DeadLetterPublisher::take(DeadLetter letter) {
+  taken_memory_ += PendingLetters::memory_of(*letter.message);
+  letters_.push_back(std::move(letter));
+}
+
+// A letter must not overtake the pending ones.
+bool DeadLetterPublisher::has_room_to_send(const QueueJournal& journal) const {
+  if (pending_ && pending_->has_unsent()) return false;
+  return taken_memory_ + sent_memory_ < letter_window(journal);
+}
+
+bool DeadLetterPublisher::has_room_to_keep(const QueueJournal& journal) const {
+  const std::uint64_t uncommitted = pending_ ? pending_->uncommitted_memory() : 0;
+  return taken_memory_ + unsynced_memory_ + uncommitted < letter_window(journal) &&
+         !journal.congested();
+}
+
 void DeadLetterPublisher::send(const Source& from) {
   const bool must_arrive = from.core.settings().dead_letters_must_arrive();
+  taken_memory_ = 0;
   for (const DeadLetter& letter : std::exchange(letters_, {})) {
-    must_arrive ? keep(from, letter) : send_once(from, letter);
+    const bool waits =
+        must_arrive || (!has_room_to_send(from.journal) && from.lanes.may_keep_letters());
+    waits ? keep(from, letter) : send_once(from, letter);
   }
   if (pending_) send_pending(from);
 }
 
-// ---- at most once ----
+// ---- straight to the targets ----
 
 void DeadLetterPublisher::send_once(const Source& from, const DeadLetter& letter) {
   std::vector<QueueId> queues;
@@ -78,48 +104,56 @@ void DeadLetterPublisher::send_once(const Source& from, const DeadLetter& letter
     dead = after_death(*letter.message, death);
     queues = destinations(from.host.catalog(), *vhost, *exchange, *dead, death);
   }
-  const QueueId source = letter.kept ? from.id : QueueId{};
+  const QueuePosition position = letter.kept ? letter.position : ++last_ticket_;
+  if (queues.empty()) return from.core.release_dead(position);
   for (QueueId to : queues) {
-    from.host.send_dead_letter({to, dead, facts_of(letter.facts), source, letter.position});
+    from.host.send_dead_letter({to, dead, facts_of(letter.facts), from.id, position});
   }
-  if (!letter.kept) return;
-  if (queues.empty()) return from.core.release_dead(letter.position);
-  unanswered_.emplace(letter.position, static_cast<std::uint32_t>(queues.size()));
+  const std::uint64_t memory = PendingLetters::memory_of(*letter.message) * queues.size();
+  if (unanswered_.emplace(position, Unanswered{queues.size(), memory}).second)
+    sent_memory_ += memory;
 }
 
 void DeadLetterPublisher::arrived(QueueCore& core, QueuePosition position, QueueId by,
                                   bool accepted, std::uint64_t now) {
   if (pending_ && level_of(position) == PendingLetters::kLevel) {
-    return pending_->answered(place_of(position), by, accepted, now);
+    const bool is_done = accepted || !core.settings().dead_letters_must_arrive();
+    return pending_->answered(place_of(position), by, is_done, now);
   }
   const auto at = unanswered_.find(position);
-  if (at == unanswered_.end() || --at->second != 0) return;
+  if (at == unanswered_.end() || --at->second.answers != 0) return;
+  (at->second.awaits_log ? unsynced_memory_ : sent_memory_) -= at->second.memory;
   unanswered_.erase(at);
   core.release_dead(position);
 }
 
-// ---- at least once ----
+// ---- pending letters ----
 
 // The message is logged as a pending dead letter before the queue releases it.
 void DeadLetterPublisher::keep(const Source& from, const DeadLetter& letter) {
   const MessageRef dead = after_death(*letter.message, death_of(from, letter.reason));
   const MessageFacts facts = facts_of(letter.facts);
+  QueueStorage* const storage = from.lanes.letter_storage();
   if (from.group) {
     const StoredMessage stored(*dead);
     from.group->publish(PendingLetters::kLevel, {0, {}, facts, stored.prefix(), stored.data()});
     make_pending().expect(*dead);
   } else {
-    const QueuePosition place = make_pending().add(dead, facts, from.letters != nullptr);
-    if (from.letters) from.letters->published(place, dead, {});
-    if (from.letters && letter.kept) return release_when_synced(from, letter.position);
+    const bool logs = storage && (letter.message->persistent() ||
+                                  from.core.settings().type == QueueType::kQuorum);
+    const QueuePosition place = make_pending().add(dead, facts, logs);
+    if (logs) storage->published(place, dead, {});
+    if (logs && letter.kept) return release_when_synced(from, letter);
   }
   if (letter.kept) from.core.release_dead(letter.position);
 }
 
 // Releasing the message may delete its segment file at once, so the log has to have the dead letter
 // first. A replicated queue needs no such wait, because it deletes nothing before the commit.
-void DeadLetterPublisher::release_when_synced(const Source& from, QueuePosition position) {
-  unanswered_.emplace(position, 1);
+void DeadLetterPublisher::release_when_synced(const Source& from, const DeadLetter& letter) {
+  const QueuePosition position = letter.position;
+  const std::uint64_t memory = PendingLetters::memory_of(*letter.message);
+  if (unanswered_.emplace(position, Unanswered{1, memory, true}).second) unsynced_memory_ += memory;
   from.journal.call_when(Durability::kFsync, [&host = from.host, id = from.id, position](bool) {
     host.answer_dead_letter(id, position, id, true);
   });
@@ -131,24 +165,25 @@ void DeadLetterPublisher::send_pending(const Source& from) {
   const Exchange* exchange = dead_letter_exchange(from, vhost);
   const Death death = death_of(from, {});
   paused_until_ = 0;
-  while (pending_->has_next(from.now) && !must_pause(from)) {
+  pending_->set_window(must_arrive ? PendingLetters::kMostOut : SIZE_MAX,
+                       letter_window(from.journal));
+  while (pending_->has_next(from.now) && !(must_arrive && must_pause(from))) {
     const PendingLetters::Letter letter = pending_->next(from.now);
     std::vector<QueueId> queues;
     bool misses_queue = false;
     if (exchange) {
       queues = destinations(from.host.catalog(), *vhost, *exchange, *letter.message, death);
-      misses_queue = !from.host.catalog().last_missed().empty();
+      misses_queue = must_arrive && !from.host.catalog().last_missed().empty();
     }
     DeadLetterMail mail{{},
                         letter.message,
                         facts_of(letter.facts),
                         from.id,
                         at_level(PendingLetters::kLevel, letter.place),
-                        true};
-    if (must_arrive) {
+                        must_arrive};
+    if (must_arrive || !queues.empty()) {
       queues = pending_->route(letter.place, std::move(queues), from.now, misses_queue);
-    } else {  // The strategy has changed meanwhile.
-      mail.source = {};
+    } else {
       pending_->give_up(letter.place);
     }
     for (QueueId to : queues) {
@@ -175,6 +210,7 @@ void DeadLetterPublisher::try_again() {
 void DeadLetterPublisher::start_over() {
   letters_.clear();
   unanswered_.clear();
+  taken_memory_ = sent_memory_ = unsynced_memory_ = 0;
   paused_until_ = 0;
   if (pending_) pending_->start_over();
 }

@@ -3,6 +3,10 @@
 // shard. A dead letter that is on disk stays in its queue until all targets have logged it, so a
 // crash may duplicate it but cannot lose it. At-least-once dead letters are kept separately; see
 // pending_letters.h. Used on the queue's shard.
+//
+// The letters that their targets have not answered fill a window of bytes. Beyond it, messages
+// either stay in the queue (see has_room_to_send()) or join the pending letters. Both are paged. A
+// target answers regardless of its own window, so a cycle of queues cannot deadlock.
 
 #include <cstdint>
 #include <memory>
@@ -20,7 +24,7 @@
 namespace coney {
 
 class QueueGroup;
-class QueueStorage;
+class QueueLanes;
 
 class DeadLetterPublisher {
  public:
@@ -31,15 +35,17 @@ class DeadLetterPublisher {
     QueueId id;
     const QueueRecord& record;
     QueueCore& core;
-    QueueStorage* letters;  // Stores the pending dead letters. Null: they are only in memory.
-    QueueGroup* group;      // Null: the queue is not replicated.
-    std::uint64_t now;      // Milliseconds of QueueHost::uptime(), like all times in this class.
+    QueueLanes& lanes;
+    QueueGroup* group;  // Null: the queue is not replicated.
+    std::uint64_t now;  // Milliseconds of QueueHost::uptime(), like all times in this class.
   };
 
   // Accepts a dead letter from the core. A call of send() follows.
-  void take(DeadLetter letter) { letters_.push_back(std::move(letter)); }
-  // The at-least-once dead letters, which are kept even after the strategy has changed. May be
-  // null.
+  void take(DeadLetter letter);
+  // Whether another letter could go straight to its targets, or else to the pending letters.
+  bool has_room_to_send(const QueueJournal& journal) const;
+  bool has_room_to_keep(const QueueJournal& journal) const;
+  // May be null.
   PendingLetters* pending() { return pending_.get(); }
   PendingLetters& make_pending();
 
@@ -65,15 +71,24 @@ class DeadLetterPublisher {
   void tell_of_room(QueueHost& host);
 
  private:
+  struct Unanswered {
+    std::size_t answers = 0;
+    std::uint64_t memory = 0;
+    bool awaits_log = false;  // The log answers, and not a target.
+  };
+
   void keep(const Source& from, const DeadLetter& letter);
-  void release_when_synced(const Source& from, QueuePosition position);
+  void release_when_synced(const Source& from, const DeadLetter& letter);
   void send_pending(const Source& from);
   bool must_pause(const Source& from);
   void send_once(const Source& from, const DeadLetter& letter);
 
   std::vector<DeadLetter> letters_;
-  // The number of answers that are missing.
-  std::unordered_map<QueuePosition, std::uint32_t> unanswered_;
+  std::unordered_map<QueuePosition, Unanswered> unanswered_;
+  // The memory of letters_, and of the two kinds in unanswered_.
+  std::uint64_t taken_memory_ = 0, sent_memory_ = 0, unsynced_memory_ = 0;
+  // Identifies a letter that the queue does not keep. No lane reaches these positions.
+  QueuePosition last_ticket_ = at_level(1, 0) / 2;
   std::unique_ptr<PendingLetters> pending_;
   bool awaits_changes_ = false;     // Waits for a change of the topology.
   std::uint64_t paused_until_ = 0;  // The pause lets the log catch up. 0: there is no pause.

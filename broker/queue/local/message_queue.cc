@@ -15,6 +15,8 @@ MessageQueue::MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
     : Queue(host, journal, id, std::move(record), stored_id), core_(*this, std::move(settings)) {
   if (core_.settings().relays()) relay_ = std::make_unique<MessageRelay>(*this);
   duplicates_ = make_duplicate_filter();
+  if (const amqp::Value* ttl = record_->arguments.find("x-message-ttl"))
+    core_.set_declared_ttl(ttl->as_integer());
   last_used_ = host_.uptime();
   arm_timer();
 }
@@ -163,6 +165,10 @@ void MessageQueue::set_time() {
   core_.set_time(host_.wall_time());
 }
 
+std::uint64_t MessageQueue::least_age(std::optional<ArrivalTimes::Span> arrival) {
+  return age_of(arrival, host_.uptime()).least;
+}
+
 void MessageQueue::on_time() {
   if (replication_) replication_->on_time();
   const std::uint64_t uptime = host_.uptime();
@@ -172,8 +178,13 @@ void MessageQueue::on_time() {
   set_time();
   core_.set_steady_time(uptime);
   if (core_.is_held() && uptime >= held_until_) let_go();
+  const bool had_deferred = core_.defers_deaths();
+  core_.resume_deaths();
   core_.expire();
   if (!core_.leads()) return changed();
+  // Deleting the queue would lose the dead letters that wait for their target.
+  if (had_deferred || core_.defers_deaths() || has_unsent_letters()) used();
+  if (had_deferred) serve_calls();
   if (relay_) relay_->pass_on_due();
   if (is_unused() && uptime >= last_used_ + expiry()) {
     is_being_deleted_ = true;
@@ -197,7 +208,7 @@ std::uint64_t MessageQueue::expiry() const {
 
 void MessageQueue::arm_timer() {
   if (!core_.is_timed() && !core_.settings().expires && !lanes_.find_dead_letters() &&
-      !core_.is_held()) [[likely]]
+      !core_.is_held() && !core_.defers_deaths()) [[likely]]
     return;
   if (is_being_deleted_) return;
   if (const auto next = relay_ ? relay_->next_due() : core_.next_expiry();
@@ -210,10 +221,11 @@ void MessageQueue::arm_timer() {
 
 // Only the leader expires the queue and sends dead letters. Another replica must not ask to be
 // woken for these, because it would let the time pass and ask again at once.
-std::uint64_t MessageQueue::next_uptime_event() const {
+std::uint64_t MessageQueue::next_uptime_event() {
   std::uint64_t next = core_.next_retry().value_or(UINT64_MAX);
   if (core_.is_held()) next = std::min(next, held_until_);
   if (!core_.leads()) return next;
+  if (core_.defers_deaths()) next = std::min(next, next_try_of_deaths());
   if (is_unused()) next = std::min(next, last_used_ + expiry());
   const DeadLetterPublisher* letters = lanes_.find_dead_letters();
   if (letters) next = std::min(next, letters->next_retry().value_or(UINT64_MAX));
@@ -235,6 +247,36 @@ void MessageQueue::dead_letter(DeadLetter letter) {
   ++host_.counters().dead_lettered[type][reason];
   ++counters_.dead_letters[reason];
   lanes_.dead_letters().take(std::move(letter));
+}
+
+// Dead letters that cannot be sent yet are written to disk again only if they are in the way: of
+// clients that want the messages behind them, or of a length limit.
+bool MessageQueue::sets_letters_aside() const {
+  const QueueSettings& settings = core_.settings();
+  const bool are_in_way = core_.consumer_count() != 0 || !waiting_calls_.empty() ||
+                          settings.max_length || settings.max_length_bytes;
+  return settings.dead_letters_must_arrive() || (are_in_way && lanes_.may_keep_letters());
+}
+
+bool MessageQueue::has_room_for_dead_letter() {
+  const DeadLetterPublisher& letters = lanes_.dead_letters();
+  if (!core_.settings().dead_letters_must_arrive() && letters.has_room_to_send(journal_))
+    return true;
+  return sets_letters_aside() && letters.has_room_to_keep(journal_);
+}
+
+// At-least-once dead letters do not count, because they may wait for ever.
+bool MessageQueue::has_unsent_letters() {
+  const PendingLetters* letters = lanes_.pending_letters();
+  return letters && letters->has_unsent() && !core_.settings().dead_letters_must_arrive();
+}
+
+// Answers and commits lead to changed(), but the end of the disk's congestion does not.
+std::uint64_t MessageQueue::next_try_of_deaths() {
+  constexpr std::uint64_t kBetweenTries = 20;  // Milliseconds.
+  if (core_.has_room_for_deaths()) return host_.uptime();
+  return sets_letters_aside() || !waiting_calls_.empty() ? host_.uptime() + kBetweenTries
+                                                         : UINT64_MAX;
 }
 
 void MessageQueue::dead_letter_arrived(QueuePosition position, QueueId by, bool accepted) {
@@ -283,6 +325,8 @@ void MessageQueue::delete_if_forgotten() {
 
 bool MessageQueue::may_be_replicated() {
   if (relay_ && core_.unacked_count() != 0) return false;
+  const PendingLetters* letters = lanes_.pending_letters();
+  if (letters && letters->count() != 0 && core_.settings().type != QueueType::kQuorum) return false;
   const auto is_open = [](const QueueLanes::LaneStorage& lane) {
     return lane.storage->has_open_transactions();
   };
@@ -311,7 +355,7 @@ bool MessageQueue::is_idle() {
       wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX || is_unused();
   const PendingLetters* letters = lanes_.pending_letters();
   return !waits_for_time && waiting_calls_.empty() && !core_.is_stalled() &&
-         !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
+         !core_.defers_deaths() && !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
          (!letters || letters->count() == 0);
 }
 
@@ -430,6 +474,8 @@ std::optional<QueueAnswer> MessageQueue::call_from(NodeNumber proxy, const Queue
     const QueueReplication::Progress progress = replication_progress();
     WaitingCall waiting{*about_messages, {}, progress.committed + progress.uncommitted, proxy};
     if (must_wait(waiting)) {
+      constexpr std::uint64_t kPatience = 10'000;  // Milliseconds.
+      waiting.patient_until = host_.uptime() + kPatience;
       waiting.caller = std::move(caller);
       waiting_calls_.push_back(std::move(waiting));
       changed();
@@ -490,6 +536,7 @@ bool MessageQueue::must_wait(const WaitingCall& call) {
     lanes_.store_changes();
     if (core_.is_stalled()) return true;
   }
+  if (core_.has_expired_head()) return host_.uptime() < call.patient_until;
   // Only now is the next message known, which may lie beyond the horizon.
   return replication_ && replication_->get_awaits_horizon();
 }
@@ -531,6 +578,10 @@ void MessageQueue::measure(QueueGauges& gauges) {
     gauges.active_consumer = client_of(*active);
   if (const Message* head = core_.head()) gauges.head_message_timestamp = timestamp_of(*head);
   measure_lanes(gauges);
+  if (const PendingLetters* letters = lanes_.pending_letters()) {
+    gauges.messages_dlx = letters->count();
+    gauges.message_bytes_dlx = letters->bytes();
+  }
   if (core_.settings().type == QueueType::kQuorum) measure_quorum(gauges);
 }
 
@@ -540,10 +591,6 @@ void MessageQueue::measure_quorum(QueueGauges& gauges) {
     if (lane.fresh_count() != 0) gauges.messages_by_priority.push_back({level, lane.fresh_count()});
   });
   gauges.messages_delayed = core_.delayed_count();
-  if (const PendingLetters* letters = lanes_.pending_letters()) {
-    gauges.messages_dlx = letters->count();
-    gauges.message_bytes_dlx = letters->bytes();
-  }
   gauges.messages_persistent += gauges.messages_held();
   gauges.message_bytes_persistent += gauges.message_bytes_dlx;
 }
@@ -639,7 +686,7 @@ QueueAnswer MessageQueue::answer(const PurgeCall&) {
 
 QueueAnswer MessageQueue::answer(const DeleteCall& call) {
   QueueAnswer answer = counts();
-  if (call.if_empty && answer.messages != 0) {
+  if (call.if_empty && (answer.messages != 0 || has_unsent_letters())) {
     answer.status = QueueStatus::kNotEmpty;
   } else if (call.if_unused && answer.consumers != 0) {
     answer.status = QueueStatus::kInUse;

@@ -107,6 +107,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
     QueueCaller caller;
     std::uint64_t behind = 0;  // so many publishes to the group
     NodeNumber proxy{};        // The node that has forwarded the call, in a replicated queue.
+    // The uptime at which a basic.get stops waiting for expired messages to leave.
+    std::uint64_t patient_until = UINT64_MAX;
   };
 
   bool admit(const ConsumerOptions& consumer) override;
@@ -116,6 +118,11 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void deliver_batch(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition first,
                      MessageBatch&& messages) override;
   void dead_letter(DeadLetter letter) override;
+  bool has_room_for_dead_letter() override;
+  std::uint64_t least_age(std::optional<ArrivalTimes::Span> arrival) override;
+  bool sets_letters_aside() const;
+  bool has_unsent_letters();
+  std::uint64_t next_try_of_deaths();
   void measure(QueueGauges& gauges) override;
   void measure_lanes(QueueGauges& gauges);
   void measure_quorum(QueueGauges& gauges);
@@ -127,7 +134,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   std::uint32_t batchable_count(std::span<const MessageRef> messages);
   std::unique_ptr<DuplicateFilter> make_duplicate_filter();
   void arm_timer();
-  std::uint64_t next_uptime_event() const;
+  std::uint64_t next_uptime_event();
   void arm_uptime_timer();
   bool is_unused() const;
   std::uint64_t expiry() const;

@@ -37,7 +37,9 @@ void MessageRelay::let_wait(const MessageRef& waiting, std::uint64_t since) {
   QueueCore& core = queue_.core();
   const QueueLevel level = core.judge(*waiting, facts);
   QueueStorage& storage = queue_.lanes().storage_of(level);
-  storage.published(place_of(core.place(level, waiting, facts)), waiting, {});
+  const QueuePosition position = core.place(level, waiting, facts);
+  queue_.note_arrival(position);
+  storage.published(place_of(position), waiting, {});
 }
 
 // ---- out of the queue ----
@@ -48,14 +50,19 @@ bool MessageRelay::has_room() const {
          sent_bytes_ + progress.uncommitted_bytes < kMostRelayedBytes && !queue_.host().is_ending();
 }
 
+// A pause ends if the clock is set back.
+bool MessageRelay::is_paused(std::uint64_t now) const {
+  return now < paused_until_ && paused_until_ <= now + kUntilBound;
+}
+
 std::optional<std::uint64_t> MessageRelay::next_due() {
   const auto due = has_room() ? queue_.core().next_due() : std::nullopt;
-  return due ? std::optional(std::max(*due, paused_until_)) : std::nullopt;
+  return due && *due < paused_until_ && is_paused(queue_.host().wall_time()) ? paused_until_ : due;
 }
 
 void MessageRelay::pass_on_due() {
   const std::uint64_t now = queue_.host().wall_time();
-  if (now < paused_until_ && paused_until_ <= now + kUntilBound) return;
+  if (is_paused(now)) return;
   const Exchange* exchange = queue_.own_exchange();
   // An exchange that has been declared again is given time to get its bindings.
   const bool awaits_bindings = std::exchange(misses_exchange_, !exchange) || !exchange;
@@ -65,10 +72,14 @@ void MessageRelay::pass_on_due() {
   QueueCore& core = queue_.core();
   std::uint64_t bytes = 0;
   for (std::size_t n = 0; n != kRelayedInTurn && bytes < kMostRelayedBytes && has_room(); ++n) {
-    const auto due = core.take_due();
+    auto due = core.take_due();
     if (!due) return;
     bytes += due->message->size();
-    const Wait wait = wait_of(*due->message);
+    Wait wait = wait_of(*due->message);
+    if (due->facts.time > now) {  // The step has begun by a clock that was so far ahead.
+      wait.until -= std::min(wait.until, due->facts.time - now);
+      due->message = wait_until(*due->message, wait.until);
+    }
     if (queue_.deduplicates() || wait.queue ||
         next_delay_step(wait, due->facts.time, now).level == 0) {
       pass_on(*exchange, *due);
@@ -85,8 +96,9 @@ void MessageRelay::pass_on(const Exchange& exchange, const QueueDelivery& due) {
       route_after_wait(host.catalog(), exchange, queue_.core().settings().purpose, *due.message);
   if (route.queues.empty()) return queue_.core().acknowledge(due.position, 1);
   const std::uint64_t number = ++last_sent_;
-  sent_.emplace(number, Sent{due, route.queues.size()});
-  sent_bytes_ += due.message->size();
+  const std::uint64_t bytes = due.message->size() * route.queues.size();
+  sent_.emplace(number, Sent{due, route.queues.size(), bytes});
+  sent_bytes_ += bytes;
   for (const CatalogQueue* target : route.queues) {
     host.publish_to(target->id, {route.message},
                     lifetime_.guard([this, number, to = target->record](PublishAnswer answer) {
@@ -106,7 +118,7 @@ void MessageRelay::passed_on(std::uint64_t number, const std::string& target, bo
   if (--sent->second.answers == 0) {
     queue_.core().acknowledge(waiting.position, 1);
     ++queue_.counters().deliveries.ack;
-    sent_bytes_ -= waiting.message->size();
+    sent_bytes_ -= sent->second.bytes;
     sent_.erase(sent);
   }
   queue_.changed();

@@ -32,10 +32,12 @@ class MessageRelay {
   struct Sent {
     QueueDelivery waiting;
     std::size_t answers = 0;  // The number of answers that are missing.
+    std::uint64_t bytes = 0;  // Each target may need its own copy.
   };
 
   void let_wait(const MessageRef& waiting, std::uint64_t since);
   bool has_room() const;
+  bool is_paused(std::uint64_t now) const;
   void pass_on(const Exchange& exchange, const QueueDelivery& due);
   void passed_on(std::uint64_t number, const std::string& target, bool is_taken);
 

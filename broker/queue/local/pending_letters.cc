@@ -12,12 +12,15 @@ QueuePosition PendingLetters::add(MessageRef message, const MessageFacts& facts,
 
 void PendingLetters::expect(const Message& letter) {
   ++uncommitted_;
+  uncommitted_memory_ += memory_of(letter);
   uncommitted_bytes_ += letter.body().size();
 }
 
 void PendingLetters::add_committed(MessageRef message, const MessageFacts& facts) {
   if (uncommitted_ != 0) {
     --uncommitted_;
+    uncommitted_memory_ -= std::min(uncommitted_memory_, memory_of(*message));
+    if (uncommitted_ == 0) uncommitted_memory_ = 0;
     uncommitted_bytes_ -= message->body().size();
   }
   add(std::move(message), facts, true);
@@ -26,13 +29,15 @@ void PendingLetters::add_committed(MessageRef message, const MessageFacts& facts
 void PendingLetters::start_over() {
   out_.clear();
   waiting_.clear();
+  out_memory_ = uncommitted_memory_ = 0;
   out_bytes_ = uncommitted_ = uncommitted_bytes_ = 0;
   lane_.start_over();
 }
 
 bool PendingLetters::has_next(std::uint64_t now) {
   if (!waiting_.empty() && waiting_.begin()->until <= now) return true;
-  return out_.size() < kMostOut && lane_.has_next();
+  return out_.size() < most_out_ && out_memory_ + lane_.leaving_bytes() < most_out_memory_ &&
+         lane_.has_next();
 }
 
 PendingLetters::Letter PendingLetters::next(std::uint64_t now) {
@@ -60,6 +65,9 @@ std::vector<QueueId> PendingLetters::route(QueuePosition place, std::vector<Queu
     return std::find(out.reached.begin(), out.reached.end(), queue) != out.reached.end();
   });
   out.awaited = queues;
+  out_memory_ -= out.memory;
+  out.memory = memory_of(*lane_.find(place)->message) * std::max<std::size_t>(queues.size(), 1);
+  out_memory_ += out.memory;
   if (queues.empty()) all_answered(place, out, now);
   return queues;
 }
@@ -85,6 +93,7 @@ void PendingLetters::all_answered(QueuePosition place, Out& out, std::uint64_t n
 
 // Only one that is not waiting.
 void PendingLetters::give_up(QueuePosition place) {
+  out_memory_ -= out_.at(place).memory;
   out_.erase(place);
   MessageLane::Entry& entry = *lane_.find(place);
   out_bytes_ -= entry.message->body().size();

@@ -1,9 +1,9 @@
 #pragma once
-// The dead letters of a queue that must arrive (dead-letter-strategy at-least-once) and have not
-// yet, in the order in which they died. They have left the queue's own lanes for one that is paged
-// and kept on disk like those, so that what no queue takes fills no memory, does not come back to
-// consumers after a restart, and only a few are out at once. It decides who is sent when, and sends
-// nothing itself. Pure; used on the queue's shard.
+// The dead letters of a queue that must arrive (dead-letter-strategy at-least-once) or that wait
+// for a slow target, in the order in which they died. They have left the queue's own lanes for one
+// that is paged and kept on disk like those, so that what no queue takes fills no memory, does not
+// come back to consumers after a restart, and only a few are out at once. It decides who is sent
+// when, and sends nothing itself. Pure; used on the queue's shard.
 
 #include <compare>
 #include <cstdint>
@@ -19,10 +19,11 @@ namespace coney {
 
 class PendingLetters final : private LaneOwner {
  public:
-  // Of a lane that no quorum queue has for a priority, and others have no such letters.
+  // A classic queue that needs this lane for a priority has no pending letters.
   static constexpr QueueLevel kLevel = 255;
   // Sent and not answered, or waiting to be sent again.
   static constexpr std::size_t kMostOut = 64;
+  static constexpr std::uint64_t kMostOutBytes = std::uint64_t{8} << 20;
   // What was refused is sent again after this, then after twice as long, and so on.
   static constexpr std::uint64_t kFirstRetry = 50, kLongestRetry = 10'000;  // milliseconds
 
@@ -34,7 +35,17 @@ class PendingLetters final : private LaneOwner {
 
   PendingLetters() : lane_(static_cast<LaneOwner&>(*this)) {}
 
+  // The memory that a letter takes on its way to one queue, with its bookkeeping.
+  static std::uint64_t memory_of(const Message& letter) { return letter.size() + 256; }
+  // No further letter goes out once so many are out, or once they take so much memory.
+  void set_window(std::size_t count, std::uint64_t bytes) {
+    most_out_ = count;
+    most_out_memory_ = bytes;
+  }
+
   MessageLane& lane() { return lane_; }
+  bool has_unsent() const { return lane_.ready_count() + uncommitted_ != 0; }
+  std::uint64_t uncommitted_memory() const { return uncommitted_memory_; }
   std::uint64_t count() const { return lane_.ready_count() + lane_.unacked_count() + uncommitted_; }
   // Of the bodies.
   std::uint64_t bytes() const { return lane_.ready_bytes() + out_bytes_ + uncommitted_bytes_; }
@@ -72,6 +83,7 @@ class PendingLetters final : private LaneOwner {
     bool refused = false;          // by one of the queues, or there was none
     std::uint64_t retry_after = kFirstRetry;
     std::vector<QueueId> reached;
+    std::uint64_t memory = 0;
   };
   struct Waiting {
     std::uint64_t until = 0;
@@ -86,6 +98,9 @@ class PendingLetters final : private LaneOwner {
   std::unordered_map<QueuePosition, Out> out_;
   std::uint64_t out_bytes_ = 0;
   std::uint64_t uncommitted_ = 0, uncommitted_bytes_ = 0;
+  std::uint64_t out_memory_ = 0, uncommitted_memory_ = 0;
+  std::size_t most_out_ = kMostOut;
+  std::uint64_t most_out_memory_ = kMostOutBytes;
   std::set<Waiting> waiting_;
 };
 

@@ -40,6 +40,7 @@ bool QueueBrowser::look_at(const LaneCursor& at, QueuePosition position) {
       message.consumer = queue_.client_of(*consumer);
   }
   message.age = age_of(at.lane->arrivals().of(position), queue_.host().uptime());
+  bytes_ += entry.message->size();
   slice_.messages.push_back(std::move(message));
   return true;
 }

@@ -25,7 +25,9 @@ class QueueBrowser {
  private:
   struct LaneCursor;
 
-  bool is_full() const { return slice_.messages.size() + slice_.passed >= call_.most; }
+  bool is_full() const {
+    return slice_.messages.size() + slice_.passed >= call_.most || bytes_ >= BrowseCall::kMostBytes;
+  }
   bool look_forward(LaneCursor& at);
   bool look_backward(LaneCursor& at);
   bool look_at(const LaneCursor& at, QueuePosition position);
@@ -35,6 +37,7 @@ class QueueBrowser {
   const BrowseCall& call_;
   const Purpose purpose_;
   BrowseSlice slice_;
+  std::uint64_t bytes_ = 0;  // Of the messages in slice_.
 };
 
 }  // namespace coney

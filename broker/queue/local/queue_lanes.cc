@@ -100,7 +100,14 @@ DeadLetterPublisher& QueueLanes::dead_letters() {
 }
 
 bool QueueLanes::keeps_letters(QueueLevel level) const {
-  return level == PendingLetters::kLevel && core_.settings().type == QueueType::kQuorum;
+  return level == PendingLetters::kLevel &&
+         (core_.settings().type == QueueType::kQuorum || core_.settings().max_priority < level);
+}
+
+bool QueueLanes::may_keep_letters() const {
+  if (core_.settings().type == QueueType::kQuorum) return true;
+  return keeps_letters(PendingLetters::kLevel) &&
+         (!replication_ || replication_->all_keep_dead_letters());
 }
 
 // The loop repeats because store_letters() may page in the next pending dead letters.
@@ -109,28 +116,34 @@ void QueueLanes::send_dead_letters() {
   QueueGroup* const group = replication_ ? &replication_->group() : nullptr;
   const std::uint64_t now = host.uptime();
   do {
-    dead_letters_->send({host, queue_.journal(), queue_.id(), queue_.record(), core_,
-                         letter_storage(), group, now});
+    dead_letters_->send(
+        {host, queue_.journal(), queue_.id(), queue_.record(), core_, *this, group, now});
     store_changes();
     store_letters();
   } while (dead_letters_->has_more(now));
   if (dead_letters_->has_turned_away() && !core_.refuses(0)) dead_letters_->tell_of_room(host);
 }
 
-// Returns null if pending dead letters are kept in memory only.
 QueueStorage* QueueLanes::letter_storage() {
-  const bool needed = dead_letters_->pending() || core_.settings().dead_letters_must_arrive();
-  return needed && queue_.logs() ? &storage_of(PendingLetters::kLevel) : nullptr;
+  assert(may_keep_letters());
+  return queue_.logs() ? &storage_of(PendingLetters::kLevel) : nullptr;
 }
 
 void QueueLanes::store_letters() {
   PendingLetters* pending = dead_letters_->pending();
   if (!pending) return;
-  core_.set_pending_letters(pending->count(), pending->bytes());
-  const std::size_t lanes = core_.lane_count() + 1;
+  const bool counts = core_.settings().dead_letters_must_arrive();
+  core_.set_pending_letters(counts ? pending->count() : 0, counts ? pending->bytes() : 0);
+  // No consumer waits for these messages, so they get only a small part of the queue's memory.
+  const std::size_t lanes = 8 * (core_.lane_count() + 1);
   QueueStorage* storage = find_storage(PendingLetters::kLevel);
   if (!storage && !queue_.journal().exceeds_window(pending->lane(), lanes)) return;
-  (storage ? *storage : storage_of(PendingLetters::kLevel)).changed(lanes);
+  // Letters arrive by the window, and one call pages out only one chunk.
+  std::uint64_t paged = 0;
+  do {
+    paged = pending->lane().paged_count();
+    storage_of(PendingLetters::kLevel).changed(lanes);
+  } while (pending->lane().paged_count() > paged);
 }
 
 }  // namespace coney

@@ -1,6 +1,6 @@
 #pragma once
 // All lanes of a message queue with their storage: the core's lane for each priority, and one lane
-// for at-least-once dead letters. Used on the queue's shard.
+// for pending dead letters. Used on the queue's shard.
 
 #include <memory>
 #include <vector>
@@ -49,6 +49,10 @@ class QueueLanes {
   DeadLetterPublisher& dead_letters();
   PendingLetters* pending_letters() { return dead_letters_ ? dead_letters_->pending() : nullptr; }
   bool keeps_letters(QueueLevel level) const;
+  // Whether a dead letter may be added to the pending letters.
+  bool may_keep_letters() const;
+  // Null if the pending letters do not outlive the broker. REQUIRES: may_keep_letters()
+  QueueStorage* letter_storage();
   // These methods are called after every change. The leader sends dead letters, and a follower only
   // stores them. REQUIRES: find_dead_letters()
   void send_dead_letters();
@@ -56,7 +60,6 @@ class QueueLanes {
 
  private:
   void store_lanes();
-  QueueStorage* letter_storage();
 
   Queue& queue_;
   QueueCore& core_;

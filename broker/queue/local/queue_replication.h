@@ -27,6 +27,9 @@ class QueueReplication {
   virtual LogEpoch epoch() const = 0;
   // The queue has changed, and may have logged decisions that have to go into an entry.
   virtual void changed() = 0;
+  // Whether every replica of a classic queue knows the lane of dead letters. Up to 0.3.0, a replica
+  // takes that lane for a priority.
+  virtual bool all_keep_dead_letters() const { return false; }
   // See Replica::repair().
   virtual void repair(QueueLevel level, PositionRange positions, const StorageError& error,
                       QueueJournal::ChunkThen then) = 0;

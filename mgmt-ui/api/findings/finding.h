@@ -24,6 +24,7 @@ inline constexpr Kind kKinds[] = {{"node_down", Scope::kNamed},
                                   {"log_failing", Scope::kNamed},
                                   {"storage_damaged", Scope::kNamed},
                                   {"descriptors_low", Scope::kNamed},
+                                  {"clock_differs", Scope::kNamed},
                                   {"certificate_expiring", Scope::kNamed},
                                   {"login_backend_failing", Scope::kNamed},
                                   {"no_majority", Scope::kCluster},
@@ -61,6 +62,8 @@ using Findings = std::vector<Finding>;
 // Either may be missing. `now` is in milliseconds since 1970.
 void check_queue(Row queue, Row trend, Row oldest, Findings& found);
 void check_node(Row node, Row trend, Findings& found);
+// The nodes have read their clocks at some moments within a span of `uncertainty` milliseconds.
+void check_clocks(Row nodes, double uncertainty, Findings& found);
 void check_storage(Row health, Findings& found);
 void check_certificates(Row listeners, double now, Findings& found);
 void check_replicas(Row replication, Findings& found);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "broker/steady_time.h"
 #include "mgmt-ui/api/findings/finding.h"
 
 namespace coney::management::findings {
@@ -20,7 +21,6 @@ constexpr std::array kQueueOrders{"messages", "messages_details.rate",
                                   "message_stats.dead_letter_details.rate",
                                   "messages_unacknowledged"};
 constexpr std::pair<const char*, const char*> kSources[] = {
-    {"nodes", "/api/nodes"},
     {"connections",
      "/api/connections?page=1&page_size=100&sort=state&columns=name,state,user_provided_name"},
     {"replication", "/api/coney/replication"},
@@ -62,6 +62,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     call_.services.run_after(kPatience, [weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->finish();
     });
+    read("nodes", "/api/nodes", &Inspection::take_nodes);
     for (const auto& [key, target] : kSources) read(key, target);
     if (call_.caller.is_monitoring()) read("overview", "/api/overview?columns=listeners");
     for (const char* order : kQueueOrders) {
@@ -113,6 +114,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
       if (--left == 0) return;
     }
   }
+  void take_nodes(Row /*nodes*/) { nodes_took_ = steady_time() - began_at_; }
   void take_queue(Row queue) {
     if (queue.exists()) queues_.try_emplace(path_of(queue), queue);
   }
@@ -142,6 +144,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
       check_alarm(alarm, source("connections")["items"], found);
     for (const Row& node : source("nodes").items()) check_node(node, trends_[path_of(node)], found);
     for (const Row& health : source("storage").items()) check_storage(health, found);
+    check_clocks(source("nodes"), static_cast<double>(nodes_took_), found);
     check_login_backends(source("logins"), now, found);
     check_replicas(source("replication"), found);
     check_unroutable(source("unroutable")["items"], now, found);
@@ -174,7 +177,9 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
 
   const Call& call_;
   Respond respond_;
-  std::size_t awaited_ = 1;  // start() counts as one.
+  const std::uint64_t began_at_ = steady_time();
+  std::uint64_t nodes_took_ = 0;  // Milliseconds.
+  std::size_t awaited_ = 1;       // start() counts as one.
   std::map<std::string, json::value> answers_;
   std::map<std::string, Row> queues_, trends_;  // By path_of().
 };

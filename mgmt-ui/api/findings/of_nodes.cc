@@ -1,5 +1,7 @@
 #include <fmt/chrono.h>
 
+#include <algorithm>
+#include <cmath>
 #include <map>
 
 #include "mgmt-ui/api/findings/finding.h"
@@ -125,6 +127,29 @@ void check_node(Row node, Row trend, Findings& found) {
         "connections."));
   }
   check_disk(node, trend, found);
+}
+
+// The node with the median time is taken to be right.
+void check_clocks(Row nodes, double uncertainty, Findings& found) {
+  constexpr double kTolerance = 2000;  // Milliseconds.
+  const auto time_of = [](Row node) { return node["system_time"].number(); };
+  std::vector<Row> known = nodes.items();
+  std::erase_if(known, [](Row node) { return !node["system_time"].exists(); });
+  std::ranges::stable_sort(known, {}, time_of);
+  for (const Row& node : known) {
+    const Row median = known[(known.size() - 1) / 2];
+    const double ahead = time_of(node) - time_of(median);
+    if (std::abs(ahead) <= kTolerance + uncertainty) continue;
+    const std::string name = node["name"].text();
+    found.push_back(
+        of_node("clock_differs", name, 520,
+                fmt::format("The clock of {} is {} {} the clock of {}", name,
+                            duration(std::round(std::abs(ahead) / 1000) * 1000),
+                            ahead > 0 ? "ahead of" : "behind", median["name"].text()),
+                "Expiry, delays and stream retention follow the clock of a queue's leader. "
+                "Messages may leave too early when a node with a wrong clock leads.",
+                "Synchronize the clocks of all nodes, for example with NTP."));
+  }
 }
 
 void check_storage(Row health, Findings& found) {

@@ -37,6 +37,8 @@ class World : public QueueSink {
     positions.push_back(position);
     counts.push_back(facts.counts);
   }
+  bool has_room_for_dead_letter() override { return has_room; }
+  std::uint64_t least_age(std::optional<ArrivalTimes::Span>) override { return age; }
   void dead_letter(DeadLetter letter) override {
     log_.push_back(std::string(letter.message->body()) + " " + std::string(name_of(letter.reason)));
     letters.push_back(std::move(letter));
@@ -83,6 +85,8 @@ class World : public QueueSink {
   }
   Log take_log() { return std::exchange(log_, {}); }
 
+  bool has_room = true;
+  std::uint64_t age = 0;
   QueueCore core;
   std::vector<QueuePosition> positions;
   std::vector<DeliveryCounts> counts;
@@ -265,11 +269,45 @@ TEST(QueueCoreTtl, NewOneHoldsForNewMessagesOnly) {
   EXPECT_EQ(queue.get_all(), "a");
 }
 
-TEST(QueueCoreTtl, TimeNeverFalls) {
+TEST(QueueCoreTtl, TimeFallsWithTheClock) {
   World queue({.message_ttl = 100});
   queue.core.set_time(500);
   queue.publish("a");
-  EXPECT_EQ(queue.core.next_expiry(), 1100u);
+  EXPECT_EQ(queue.core.next_expiry(), 600u);
+}
+
+TEST(QueueCoreTtl, MessageFromAClockThatWasAheadExpiresByItsAge) {
+  World queue({.message_ttl = 100});
+  queue.core.set_time(9'000'000);
+  queue.publish("a");
+  queue.core.set_time(1000);
+  queue.age = 60;
+  EXPECT_EQ(queue.core.next_expiry(), 1040u);
+  queue.age = 100;
+  EXPECT_EQ(queue.get_all(), "");
+}
+
+TEST(QueueCoreTtl, LoweredTtlIsNotTakenForAWrongClock) {
+  World queue({.message_ttl = 900'000});
+  queue.publish("a");
+  queue.core.change_settings(std::make_shared<QueueSettings>(QueueSettings{.message_ttl = 10}));
+  queue.age = 5000;
+  EXPECT_EQ(queue.get_all(), "a");
+}
+
+TEST(QueueCoreTtl, ExpiredMessageWaitsForRoomAndIsNotDelivered) {
+  World queue({.dead_letter_exchange = "x"});
+  queue.publish_with_expiration("a", "10");
+  queue.publish("b");
+  queue.has_room = false;
+  queue.core.set_time(2000);
+  EXPECT_EQ(queue.get(), "");
+  queue.consume(1);
+  EXPECT_EQ(queue.take_log(), Log{});
+  EXPECT_EQ(queue.core.next_expiry(), std::nullopt);
+  queue.has_room = true;
+  queue.core.resume_deaths();
+  EXPECT_EQ(queue.take_log(), (Log{"a expired", "1:b"}));
 }
 
 // ---- length ----

@@ -87,7 +87,15 @@ TEST_F(StreamCoreTest, TimeIsLookedForInChunksOnceTheirPagesAreThere) {
   EXPECT_EQ(deliveries(), (Log{"1:1", "1:2", "1:3"}));
 }
 
-TEST_F(StreamCoreTest, TimeNeverGoesBack) {
+TEST_F(StreamCoreTest, TimeFollowsAClockThatIsCorrected) {
+  now = 9'000'000;
+  publish("a");
+  now = 20;
+  publish("b");
+  EXPECT_EQ(core.tail().messages[1].time, 20u);
+}
+
+TEST_F(StreamCoreTest, TimeIgnoresSmallStepsBack) {
   now = 50;
   publish("a");
   now = 20;

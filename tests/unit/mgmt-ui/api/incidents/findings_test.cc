@@ -38,6 +38,17 @@ std::string dying(const std::string& reason) {
          reason + R"(":{"rate":3}})";
 }
 
+TEST(Findings, AClockDiffersOnlyBeyondTheTimeThatTheAnswersTook) {
+  const auto nodes = parse(R"([{"name":"a","system_time":9000},{"name":"b","system_time":4000},
+                               {"name":"c","system_time":9100},{"name":"old"}])");
+  Findings found;
+  check_clocks(Row(nodes), 3500, found);
+  EXPECT_EQ(kinds_of(found), "");
+  check_clocks(Row(nodes), 100, found);
+  ASSERT_EQ(kinds_of(found), "clock_differs");
+  EXPECT_EQ(found[0].title, "The clock of b is 5s behind the clock of a");
+}
+
 TEST(Findings, AConsumerThatHangsIsOneFinding) {
   const Findings found = of_queue(
       acking(0) + R"(,"oldest_ready_age_ms":900000)", "null",
