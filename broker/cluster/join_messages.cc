@@ -5,10 +5,30 @@
 namespace coney {
 namespace {
 
+void visit_loss(auto& fields, auto& loss) {
+  fields(loss.vhost);
+  fields(loss.name);
+  fields(loss.kind);
+}
+
+void visit_losses(FieldWriter& fields, const QueueLosses& losses) {
+  fields(std::uint64_t{losses.size()});
+  for (const QueueLoss& loss : losses) visit_loss(fields, loss);
+}
+
+void visit_losses(FieldReader& fields, QueueLosses& losses) {
+  std::uint64_t count = 0;
+  fields(count);
+  if (count > fields.left()) return fields.fail();
+  losses.resize(count);
+  for (QueueLoss& loss : losses) visit_loss(fields, loss);
+}
+
 void visit_request(auto& fields, auto& request) {
   fields(request.kind);
   fields(request.name);
   fields(request.member);
+  visit_losses(fields, request.losses);
 }
 
 void visit_answer(auto& fields, auto& answer) {
@@ -39,6 +59,7 @@ std::string encode(const JoinAnswer& answer) {
   fields(std::uint64_t{answer.nodes.size()});
   for (const NodeRecord& node : answer.nodes) visit_node(fields, node);
   fields(answer.has_leader);
+  visit_losses(fields, answer.losses);
   return bytes;
 }
 
@@ -59,6 +80,7 @@ std::optional<JoinAnswer> decode_join_answer(std::string_view bytes) {
   answer.nodes.resize(count);
   for (NodeRecord& node : answer.nodes) visit_node(fields, node);
   fields(answer.has_leader);
+  visit_losses(fields, answer.losses);
   return fields.ok() ? std::optional(answer) : std::nullopt;
 }
 

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/topology/queue_loss.h"
 #include "persistence/definitions/records.h"
 
 namespace coney {
@@ -17,10 +18,12 @@ struct JoinRequest {
     kJoin = 1,
     kLeave,
     kVerify,  // Asks whether the sender is still a member.
+    kAssess,  // Asks what the queues would lose without the sender. A node of 0.3.0 refuses.
   };
   Kind kind{};
   std::string name;
   MemberId member{};
+  QueueLosses losses{};  // With kLeave, for the audit log.
 };
 
 struct JoinAnswer {
@@ -36,6 +39,7 @@ struct JoinAnswer {
   // In answer to kVerify: the node has heard from a metadata leader within the last five seconds.
   // A node of 0.2.0 does not send it.
   bool has_leader = false;
+  QueueLosses losses{};  // With kDone for kAssess.
 };
 
 std::string encode(const JoinRequest& request);

@@ -243,7 +243,8 @@ std::optional<std::string> join_cluster(const Config& config, DataDirectory& dat
   return enter(answer, name, **store);
 }
 
-std::optional<std::string> leave_cluster(const Config& config, const DataDirectoryPaths& data) {
+std::optional<std::string> leave_cluster(const Config& config, const DataDirectoryPaths& data,
+                                         const QueueLosses& losses) {
   if (!std::filesystem::exists(data.cluster_path())) return std::nullopt;
   auto store = MemberStore::open(data.cluster_path());
   if (!store) return store.error().message;
@@ -251,7 +252,7 @@ std::optional<std::string> leave_cluster(const Config& config, const DataDirecto
   if (others.empty()) return std::nullopt;
   auto place = place_of(config);
   if (!place) return place.error().reason;
-  Inquiry inquiry(*place, {Request::kLeave, config.node_name, (*store)->identity().member});
+  Inquiry inquiry(*place, {Request::kLeave, config.node_name, (*store)->identity().member, losses});
   inquiry.ask(others);
   JoinAnswer answer;
   auto failure = ask(inquiry, answer);

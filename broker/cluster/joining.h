@@ -8,6 +8,7 @@
 #include "broker/cluster/cluster_wait.h"
 #include "broker/cluster/link.h"
 #include "broker/config/config.h"
+#include "broker/topology/queue_loss.h"
 #include "persistence/data_directory.h"
 #include "persistence/groups/member_store.h"
 
@@ -37,8 +38,10 @@ std::optional<std::string> find_cluster(const Config& config, bool is_new, Membe
 std::optional<std::string> join_cluster(const Config& config, DataDirectory& data,
                                         const std::string& node);
 // Has the other nodes forget this node. Does nothing if the node is in no cluster or alone in it.
+// They record `losses` in the audit log.
 // REQUIRES: no file in the directory is open.
-std::optional<std::string> leave_cluster(const Config& config, const DataDirectoryPaths& data);
+std::optional<std::string> leave_cluster(const Config& config, const DataDirectoryPaths& data,
+                                         const QueueLosses& losses);
 
 // What a majority of the other nodes says about this node's membership.
 enum class Standing : std::uint8_t {

@@ -221,6 +221,22 @@ void ChangeAudit::describe_completed_deletion(const std::string& vhost, const st
                            false);
 }
 
+void ChangeAudit::describe_losses(const std::string& node, const QueueLosses& losses) {
+  if (!actor_) return;
+  for (const QueueLoss& loss : losses) events_.push_back(loss_event(actor_, node, loss));
+}
+
+AuditEvent loss_event(const ActorPtr& actor, const std::string& node, const QueueLoss& loss) {
+  return {.actor = actor,
+          .category = AuditCategory::kOperators,
+          .kind = "queue",
+          .action = loss.kind == QueueLoss::Kind::kLastCopy ? "last_copy_lost" : "majority_lost",
+          .vhost = loss.vhost,
+          .name = loss.name,
+          .related = node,
+          .reason = "node " + node + " was given up"};
+}
+
 void log_deletion(const AuditEvent& event) {
   if (event.action != "deleted" || (event.kind != "queue" && event.kind != "exchange")) return;
   const log::Level level =

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "broker/topology/catalog.h"
+#include "broker/topology/queue_loss.h"
 #include "broker/trace/audit_event.h"
 
 namespace coney {
@@ -24,6 +25,7 @@ class ChangeAudit {
   void count_last(std::uint64_t messages);
   // Records that the actor has deleted a queue, whose removal somebody else has completed.
   void describe_completed_deletion(const std::string& vhost, const std::string& name);
+  void describe_losses(const std::string& node, const QueueLosses& losses);
   std::vector<AuditEvent> take() { return std::exchange(events_, {}); }
 
  private:
@@ -33,6 +35,8 @@ class ChangeAudit {
   ActorPtr actor_;
   std::vector<AuditEvent> events_;
 };
+
+AuditEvent loss_event(const ActorPtr& actor, const std::string& node, const QueueLoss& loss);
 
 // Writes the deletion of an exchange, or of a queue by the broker, to the text log. Whoever deletes
 // a queue for a user logs that.

@@ -244,6 +244,7 @@ TopologyAnswer Execution::operator()(const RemoveNode& command) {
                 Refusal{Refusal::Kind::kNotFound, "The node selected is not in the cluster."}};
   }
   const NodeNumber number = node->first;
+  state_.audit().describe_losses(command.name, command.losses);
   // A queue stays if one of the remaining nodes has a replica.
   const auto remains = [this, number](MemberId member) {
     return node_of(member) != number && catalog_.nodes().contains(node_of(member));
@@ -290,6 +291,9 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
   const auto is_it = [&command](MemberId member) { return node_of(member) == command.node; };
   const bool is_member = std::ranges::any_of(members, is_it);
   if (command.add == is_member) return {.existed = true};
+  // The reconciler would give the place of a forgotten node to the node that is removed here.
+  const auto is_forgotten = [this](MemberId id) { return !catalog_.nodes().contains(node_of(id)); };
+  if (!command.add) std::erase_if(members, is_forgotten);
   if (command.add) {
     members.push_back(node->second->member);
   } else if (members.size() == 1) {
@@ -306,6 +310,8 @@ TopologyAnswer Execution::operator()(const ChangeReplica& command) {
                      "those that are down first, or use force");
     }
   }
+  if (policy_reverses(catalog_, *queue, state_.node_states(), members, node->second->member))
+    return refused(Refusal::Kind::kInvalid, std::string(kPlacedByPolicy));
   // A bootstrap count of 0 keeps the reconciler from giving back the replica that is removed here.
   const bool keeps_bootstrap_count = command.add || state_.needs_bootstrap_node(*queue);
   const std::uint64_t bootstrap_count =

@@ -237,6 +237,20 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
   return is_safe ? chosen : queue.members;
 }
 
+bool policy_reverses(const Catalog& catalog, const CatalogQueue& queue, const NodeStates& states,
+                     const std::vector<MemberId>& members, MemberId node) {
+  if (queue.settings->type != QueueType::kClassic) return false;
+  CatalogQueue changed;
+  changed.record = queue.record;
+  changed.stored_id = queue.stored_id;
+  changed.members = members;
+  // The choice depends on the node that reconciles, which may be any.
+  return std::ranges::any_of(catalog.nodes(), [&](const auto& each) {
+    return contains(choose_mirrors(catalog, each.first, changed, states), node) !=
+           contains(members, node);
+  });
+}
+
 std::size_t replicas_asked_for(const Catalog& catalog, const QueueRecord& queue, QueueType type) {
   const std::string_view key = size_key_of(type);
   if (key.empty()) return 0;

@@ -26,6 +26,13 @@ NodeNumber choose_home(const Catalog& catalog, NodeNumber self, const QueueRecor
 std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
                                      const CatalogQueue& queue, const NodeStates& states = {});
 
+// The reconciler would at once undo the change that gives a mirrored queue these members, by adding
+// or removing `node`.
+bool policy_reverses(const Catalog& catalog, const CatalogQueue& queue, const NodeStates& states,
+                     const std::vector<MemberId>& members, MemberId node);
+inline constexpr std::string_view kPlacedByPolicy =
+    "the queue's policy places its mirrors, and would undo the change; change the policy instead";
+
 // How many replicas a quorum queue or stream asks for; 0 for a classic queue.
 std::size_t replicas_asked_for(const Catalog& catalog, const QueueRecord& queue, QueueType type);
 

@@ -24,6 +24,7 @@
 #include "broker/topology/catalog.h"
 #include "broker/topology/change_log.h"
 #include "broker/topology/protocol_error.h"
+#include "broker/topology/queue_loss.h"
 #include "broker/trace/audit_event.h"
 #include "broker/trace/broker_event.h"
 #include "persistence/definitions/definition_store.h"
@@ -89,6 +90,7 @@ struct AddNode {
 struct RemoveNode {
   std::string name;
   std::optional<MemberId> member{};  // none: whoever has this name
+  QueueLosses losses{};              // For the audit log.
 };
 
 // A node is in maintenance, or is not any more: its next start ends it, too.

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import pathlib
 import socket
 import struct
@@ -59,6 +60,35 @@ def join_and_forget():
         two.does("reset")
         two.does("start_app")
         expect(two.members(), [two.name])
+
+
+def at_terminal(node: Node, answer: bytes, *words: str) -> int:
+    keyboard, terminal = os.openpty()
+    try:
+        os.write(keyboard, answer)
+        return subprocess.run([*node.tool("coneyctl"), *words], stdin=terminal, stdout=terminal, stderr=terminal,
+                              timeout=PATIENCE, check=False).returncode
+    finally:
+        os.close(keyboard)
+        os.close(terminal)
+
+
+@check("commands that erase a node name its queues, ask on a terminal, and refuse with --if-safe")
+def announced_losses():
+    links = free_port()
+    with nodes(Node(1, links), Node(2, links)) as (one, two):
+        for command in (["force_reset"], ["join_cluster", one.name], ["reset"]):
+            with two.channel() as channel:
+                channel.queue_declare("orders", durable=True)
+            two.does("stop_app")
+            expect(at_terminal(two, b"no\n", *command), 64)
+            code, text = two.run(*command, "--if-safe")
+            expect((code, "queue 'orders' in vhost '/': loses its last copy" in text), (69, True))
+            expect(at_terminal(two, b"yes\n", *command), 0)
+            two.does("start_app")
+            expect("orders" in two.does("list_audit", "--action", "last_copy_lost"), True)
+        two.does("stop_app")
+        expect(two.does("reset", "--if-safe"), "")
 
 
 @check("one of two leaves, and the other goes on")

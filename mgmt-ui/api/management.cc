@@ -22,6 +22,7 @@
 #include "broker/storage/node_storage.h"
 #include "broker/topology/topology.h"
 #include "broker/transport/tls_credentials.h"
+#include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/cluster/other_nodes.h"
 #include "mgmt-ui/api/local/local_door.h"
 #include "mgmt-ui/api/prometheus/metrics.h"
@@ -112,6 +113,11 @@ class Management final : public ServerExtension, private Services, private NodeL
  private:
   void link_changed(NodeNumber node, bool is_linked) override {
     mailbox_->post([=, this] { others_->link_changed(node, is_linked); });
+  }
+  void assess_loss_of(NodeNumber node, std::function<void(QueueLosses)> then) override {
+    mailbox_->post([this, node, then = std::move(then)] {
+      ClusterCopies::survey_losses(*this, directory_.catalog(), node, then);
+    });
   }
   void received(NodeNumber node, std::string message) override {
     mailbox_->post([this, node, message = std::move(message)] { others_->receive(node, message); });

@@ -60,7 +60,8 @@ class Run {
                     .program = program_,
                     .data_directory = data_directory_,
                     .environment = world_.environment,
-                    .output_is_terminal = world_.output_is_terminal};
+                    .output_is_terminal = world_.output_is_terminal,
+                    .can_ask = world_.input_is_terminal && world_.interactive};
     if (command.announce && !arguments.quiet() && style_.is_for_people()) {
       const std::string text = command.announce(context);
       if (!text.empty()) world_.output << text << '\n' << std::flush;

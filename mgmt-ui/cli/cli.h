@@ -21,6 +21,7 @@ struct Surroundings {
   Environment environment{};
   bool interactive = false;  // `errors` is a terminal
   bool output_is_terminal = false;
+  bool input_is_terminal = false;
   // Unset: HTTP to the node that the options and the environment name.
   std::function<std::unique_ptr<NodeLink>()> connect{};
 };

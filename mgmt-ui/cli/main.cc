@@ -21,6 +21,7 @@ int main(int argc, char** argv) {
       .environment = coney::read_environment(environ),
       .interactive = ::isatty(STDERR_FILENO) != 0,
       .output_is_terminal = ::isatty(STDOUT_FILENO) != 0,
+      .input_is_terminal = ::isatty(STDIN_FILENO) != 0,
   };
   try {
     const auto code = coney::cli::run(program, words, surroundings);

@@ -104,4 +104,20 @@ void AuditLog::add_copies(AuditEntries entries, const ThenStored<void>& then) {
   thread_.run<void>([this, entries = std::move(entries)] { return store_.add(entries); }, then);
 }
 
+StorageResult<void> audit_while_stopped(const Config& config, const std::vector<AuditEvent>& events,
+                                        std::int64_t time) {
+  if (events.empty() || config.management.audit_size == 0) return {};
+  const std::int64_t origin = draw_origin();
+  AuditEntries entries;
+  for (const AuditEvent& event : events) {
+    AuditEntry& entry = entries.emplace_back(entry_of(event));
+    entry.origin = origin;
+    entry.sequence = std::ssize(entries);
+    entry.time = time;
+    entry.node = config.node_name;
+  }
+  return AuditStore(DataDirectoryPaths(config.data_dir).audit_path(), config.management.audit_size)
+      .add(entries);
+}
+
 }  // namespace coney::management

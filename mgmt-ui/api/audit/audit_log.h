@@ -53,4 +53,9 @@ class AuditLog {
   StoreThread thread_;
 };
 
+// Writes to the audit file of a node that has no AuditLog now. `time` is in milliseconds since
+// 1970.
+StorageResult<void> audit_while_stopped(const Config& config, const std::vector<AuditEvent>& events,
+                                        std::int64_t time);
+
 }  // namespace coney::management

@@ -56,6 +56,7 @@ void OtherNodes::link_changed(NodeNumber node, bool is_linked) {
   ++changes_[node];
   if (is_linked) return send(node, Kind::kListens);
   listening_.erase(node);
+  unread_news_.erase(node);
   ports_.listens(node, false);
   telling_.erase(node);
   shared_.forget(node);
@@ -101,16 +102,41 @@ void OtherNodes::tick() {
 void OtherNodes::welcome(NodeNumber node) {
   listening_.insert(node);
   send(node, Kind::kLogins, ports_.all_logins());
+  send_state(node);
+  ports_.listens(node, true);
+}
+
+void OtherNodes::send_state(NodeNumber node) {
   send(node, Kind::kBegins);
   for (const std::string& part : shared_.state()) send(node, Kind::kState, part);
   send(node, Kind::kSums, shared_.sums());
-  ports_.listens(node, true);
 }
 
 void OtherNodes::share(std::span<const StatsEvent> events) {
   const std::string news = shared_.news_of(events);
   if (news.empty()) return;
-  for (const NodeNumber node : listening_) send(node, Kind::kNews, news);
+  for (const NodeNumber node : listening_) send_news(node, news);
+}
+
+// News must not pile up on a slow link. The answer to a question shows that the node has read the
+// news before it. A node that is too far behind gets no news, and later the whole state instead.
+void OtherNodes::send_news(NodeNumber node, const std::string& news) {
+  UnreadNews& unread = unread_news_[node];
+  if (unread.bytes >= kMostUnreadNews && unread.is_asked) {
+    unread.has_gap = true;
+    return;
+  }
+  send(node, Kind::kNews, news);
+  unread.bytes += news.size();
+  if (unread.bytes < kMostUnreadNews / 8 || std::exchange(unread.is_asked, true)) return;
+  const auto on_read = [this, node, bytes = unread.bytes](const std::optional<Answer>& answer) {
+    if (!answer) return;  // The link has ended.
+    UnreadNews& rest = unread_news_.at(node);
+    const bool has_gap = rest.has_gap;
+    rest = {.bytes = rest.bytes - bytes};
+    if (has_gap) send_state(node);
+  };
+  ask(node, Kind::kRefresh, {}, on_read, UINT64_MAX);
 }
 
 // A node sends its latest events before its answer.
@@ -137,11 +163,13 @@ void OtherNodes::ask(NodeNumber node, const NodeRequest& request, ThenNode then)
   ask(node, Kind::kRequest, request, std::move(then));
 }
 
-void OtherNodes::ask(NodeNumber node, Kind kind, const NodeRequest& request, ThenNode then) {
+void OtherNodes::ask(NodeNumber node, Kind kind, const NodeRequest& request, ThenNode then,
+                     std::optional<std::uint64_t> until) {
   const bool is_quick =
       request.request.method == Method::kGet && request.request.header(kNodeHeader).empty();
   const unsigned patience = is_quick ? kPatienceToRead : kPatienceToChange;
-  questions_.emplace(++last_question_, Question{node, ticks_ + patience, std::move(then)});
+  questions_.emplace(++last_question_,
+                     Question{node, until.value_or(ticks_ + patience), std::move(then)});
   std::string bytes;
   FieldWriter fields(bytes);
   fields(last_question_);

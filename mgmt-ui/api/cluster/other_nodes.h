@@ -17,6 +17,7 @@ class OtherNodes {
  public:
   // The ticks to wait for an answer, so that a paused node does not block the dashboard.
   static constexpr unsigned kPatienceToRead = 2, kPatienceToChange = 30;
+  static constexpr std::size_t kMostUnreadNews = std::size_t{8} << 20;  // Bytes for each node.
 
   struct Ports {
     std::function<void(NodeNumber, const std::string&)> send;
@@ -65,6 +66,10 @@ class OtherNodes {
     kLogins,
     kRecorder,
   };
+  struct UnreadNews {
+    std::size_t bytes = 0;
+    bool is_asked = false, has_gap = false;
+  };
   struct Question {
     NodeNumber node{};
     std::uint64_t until = 0;  // The deadline, in ticks.
@@ -72,8 +77,11 @@ class OtherNodes {
   };
 
   void send(NodeNumber to, Kind kind, const std::string& bytes = {}) const;
-  void ask(NodeNumber node, Kind kind, const NodeRequest& request, ThenNode then);
+  void ask(NodeNumber node, Kind kind, const NodeRequest& request, ThenNode then,
+           std::optional<std::uint64_t> until = {});
   void welcome(NodeNumber node);
+  void send_state(NodeNumber node);
+  void send_news(NodeNumber node, const std::string& news);
   void answer(NodeNumber from, Kind kind, std::string_view bytes);
   void take_answer(std::string_view bytes);
   void give_up(const std::function<bool(const Question&)>& should_fail);
@@ -87,6 +95,7 @@ class OtherNodes {
   std::map<NodeNumber, std::uint64_t> changes_;
   std::map<std::uint64_t, Question> questions_;
   std::uint64_t last_question_ = 0, ticks_ = 0;
+  std::map<NodeNumber, UnreadNews> unread_news_;
 };
 
 }  // namespace coney::management

@@ -5,8 +5,11 @@
 #include <boost/asio/executor_work_guard.hpp>
 
 #include "broker/cluster/joining.h"
+#include "broker/cluster/reset_losses.h"
 #include "broker/log/log.h"
 #include "broker/server/server.h"
+#include "broker/topology/change_audit.h"
+#include "mgmt-ui/api/audit/audit_log.h"
 #include "mgmt-ui/api/local/idle_api.h"
 #include "mgmt-ui/api/local/local_door.h"
 #include "persistence/data_directory.h"
@@ -63,9 +66,16 @@ class StoppedNode::State final : private Services {
     starting_ = true;
     api_.loop().stop();
   }
-  std::optional<std::string> join_cluster(const std::string& node) override {
+  std::variant<QueueLosses, std::string> losses_of_join() override {
     if (!data_) return "the node could not open its data directory";
-    return coney::join_cluster(config_, *data_, node);
+    return coney::losses_of_join(*data_);
+  }
+  std::optional<std::string> join_cluster(const std::string& node, const ActorPtr& actor) override {
+    if (!data_) return "the node could not open its data directory";
+    const auto found = losses_of_join();
+    if (auto failure = coney::join_cluster(config_, *data_, node)) return failure;
+    if (const auto* losses = std::get_if<QueueLosses>(&found)) record_losses(actor, *losses);
+    return std::nullopt;
   }
   std::variant<MajorityLoss, std::string> look_at_majority() override {
     if (!data_) return "the node could not open its data directory";
@@ -75,14 +85,29 @@ class StoppedNode::State final : private Services {
     if (!data_) return "the node could not open its data directory";
     return coney::recover_majority(*data_);
   }
-  std::optional<std::string> reset(bool force) override {
+  std::variant<QueueLosses, std::string> losses_of_reset() override {
+    if (!data_) return "the node could not open its data directory";
+    return coney::losses_of_reset(config_, *data_);
+  }
+  std::optional<std::string> reset(bool force, const ActorPtr& actor,
+                                   const QueueLosses& losses) override {
     if (!data_) return "the node could not open its data directory";
     if (!force) {
-      if (auto failure = leave_cluster(config_, *data_)) return failure;
+      if (auto failure = leave_cluster(config_, *data_, losses)) return failure;
     }
     auto cleared = data_->clear();
     if (!cleared) return cleared.error().message;
+    record_losses(actor, losses);
     return std::nullopt;
+  }
+
+  // These become the first entries of the erased node's audit log.
+  void record_losses(const ActorPtr& actor, const QueueLosses& losses) const {
+    std::vector<AuditEvent> events;
+    for (const QueueLoss& loss : losses)
+      events.push_back(loss_event(actor, config_.node_name, loss));
+    if (const auto written = audit_while_stopped(config_, events, wall_milliseconds()); !written)
+      log::error(Category::kStorage, "{}", written.error().message);
   }
 
   const Config& config_;

@@ -8,6 +8,7 @@
 #include "mgmt-ui/api/resources/node_facts.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
+#include "mgmt-ui/api/resources/surveyed.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 
 // Health checks: 200 when all is well, 503 with the reason when not.
@@ -170,19 +171,30 @@ json::array replicated_queues(const Call& call, Wanted&& wanted) {
 }
 
 // Queues that would have no majority without this node.
+json::array critical_queues(const Call& call, const ClusterCopies& copies) {
+  return replicated_queues(call, [&](const CatalogQueue& queue) {
+    return std::ranges::any_of(call.catalog().nodes(), [&](const auto& node) {
+      return node.second->name == call.config().node_name && copies.needs_node(queue, node.first);
+    });
+  });
+}
+
+// The check waits a moment for queues that are new or have a new leader.
 Reply check_quorum(Call& call) {
   if (call.catalog().nodes().size() < 2) {
     return json_answer(json::object{{"status", "ok"}, {"reason", "single node cluster"}});
   }
-  json::array critical = replicated_queues(call, [&call](const CatalogQueue& queue) {
-    return std::ranges::any_of(call.catalog().nodes(), [&](const auto& node) {
-      return node.second->name == call.config().node_name && needs_node(call, queue, node.first);
-    });
-  });
-  if (critical.empty()) return healthy();
-  return unhealthy({{"queues", std::move(critical)}},
-                   "There are quorum queues that would lose their quorum if the target node is "
-                   "shut down");
+  const auto is_well = [&call](const ClusterCopies& copies) {
+    return critical_queues(call, copies).empty();
+  };
+  const auto judge = [&call](const ClusterCopies& copies) {
+    json::array critical = critical_queues(call, copies);
+    if (critical.empty()) return healthy();
+    return unhealthy({{"queues", std::move(critical)}},
+                     "There are quorum queues that would lose their quorum if the target node is "
+                     "shut down");
+  };
+  return after_survey(call, std::chrono::milliseconds(300), is_well, judge);
 }
 
 Reply check_connection_limit(Call& call) {

@@ -5,6 +5,7 @@
 #include "mgmt-ui/api/body/majority_loss.h"
 #include "mgmt-ui/api/resources/meant_node.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/resources/surveyed.h"
 #include "mgmt-ui/api/routing/change_log.h"
 
 // Stopping and starting a node: its process, or what RabbitMQ calls its app, which is all that
@@ -54,12 +55,28 @@ Answer answer_to(const std::optional<std::string>& failure) {
   return failure ? error_answer(500, "internal_error", json::string(*failure)) : no_content();
 }
 
+// A node whose files are damaged must still be able to reset, so that is no error.
+template <auto find_losses>
+Reply show_losses(Call& call) {
+  if (auto answer = is_in_use(call)) return std::move(*answer);
+  const auto found = (call.services.*find_losses)();
+  if (const auto* losses = std::get_if<QueueLosses>(&found)) return losses_answer(*losses);
+  return json_answer(json::object{{"unknown", std::get<std::string>(found)}});
+}
+
 Reply reset_node(Call& call) {
   if (auto answer = another_is_meant(call)) return std::move(*answer);
   if (auto answer = is_in_use(call)) return std::move(*answer);
-  tell(call, "resets the node");
   auto body = JsonBody::parse(call.request);
-  return answer_to(call.services.reset(body && body->flag("force", false)));
+  const bool if_safe = body && body->flag("if_safe", false);
+  if (body && body->faults().any()) return bad_request(body->faults());
+  const auto found = call.services.losses_of_reset();
+  const auto* failure = std::get_if<std::string>(&found);
+  if (if_safe && failure) return answer_to(*failure);
+  const QueueLosses losses = failure ? QueueLosses() : std::get<QueueLosses>(found);
+  if (if_safe && !losses.empty()) return refusal_of_losses(losses);
+  tell(call, "resets the node");
+  return answer_to(call.services.reset(body && body->flag("force", false), call.actor(), losses));
 }
 
 Reply join_cluster(Call& call) {
@@ -70,7 +87,7 @@ Reply join_cluster(Call& call) {
   const std::string member = body->text("member");
   if (body->faults().any()) return bad_request(body->faults());
   tell(call, "joins the node to the cluster of " + member);
-  return answer_to(call.services.join_cluster(member));
+  return answer_to(call.services.join_cluster(member, call.actor()));
 }
 
 Reply show_majority(Call& call) {
@@ -93,8 +110,11 @@ void add_node_life(RouteTable& table) {
   table.add("/api/coney/stop", {post(Need::kAdministrator, stop_node)});
   table.add("/api/coney/stop-app", {post(Need::kAdministrator, stop_app)});
   table.add("/api/coney/start-app", {post(Need::kAdministrator, start_app)});
-  table.add("/api/coney/reset", {post(Need::kAdministrator, reset_node)});
-  table.add("/api/coney/join-cluster", {post(Need::kAdministrator, join_cluster)});
+  table.add("/api/coney/reset", {get(Need::kAdministrator, show_losses<&Services::losses_of_reset>),
+                                 post(Need::kAdministrator, reset_node)});
+  table.add("/api/coney/join-cluster",
+            {get(Need::kAdministrator, show_losses<&Services::losses_of_join>),
+             post(Need::kAdministrator, join_cluster)});
   table.add("/api/coney/majority", {get(Need::kAdministrator, show_majority),
                                     post(Need::kAdministrator, recover_majority)});
 }

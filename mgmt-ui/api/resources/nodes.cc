@@ -10,6 +10,7 @@
 #include "mgmt-ui/api/resources/node_facts.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/resources/surveyed.h"
 #include "mgmt-ui/api/routing/change_log.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/stats/message_stats.h"
@@ -76,6 +77,7 @@ void put_limits(const Call& call, json::object& to) {
   to["disk_free_limit"] = node.resources.disk_free_limit;
   to["disk_free_alarm"] = call.services.alarms().disk;
   to["uptime"] = statistics(call).uptime();
+  to["system_time"] = call.services.wall_milliseconds();
   to["run_queue"] = node.run_queue;
 }
 
@@ -297,18 +299,10 @@ Reply show_tables(Call& call) {
   return show(call.request, {{"ets_tables_memory", json::object{{"total", 0}}}});
 }
 
-// One that runs would go on as if nothing had happened.
-Reply forget_node(Call& call) {
-  auto body = JsonBody::parse(call.request);
-  if (!body) return body.error();
-  const std::string name = body->text("node");
-  if (body->faults().any()) return bad_request(body->faults());
-  const auto other = name == call.config().node_name ? std::nullopt : other_node_row(call, name);
-  if (other && !other->at("running").as_bool()) {
-    log::notice(log::Category::kDefault, "{} removes node {} from the cluster",
-                who(call.caller, call.request.peer), name);
-    return carry_out(call, RemoveNode{name}, without_content);
-  }
+// A node that runs would go on as if nothing had happened.
+std::optional<Answer> refusal_to_forget(const Call& call, const std::string& name) {
+  const auto other = other_node(call, name);
+  if (other && !call.services.is_connected(*other)) return std::nullopt;
   if (!other && name != call.config().node_name) {
     return error_answer(404, "not_found", "The node selected is not in the cluster.");
   }
@@ -318,10 +312,42 @@ Reply forget_node(Call& call) {
                                    "stop_app' there before it can be removed"));
 }
 
+Reply with_losses_of(Call& call, const std::string& name,
+                     const std::function<Reply(const QueueLosses&)>& reply) {
+  if (auto refusal = refusal_to_forget(call, name)) return std::move(*refusal);
+  return Later([&call, name, reply, node = *other_node(call, name)](const Respond& respond) {
+    const auto go_on = [&call, name, reply, respond](const QueueLosses& losses) {
+      if (auto refusal = refusal_to_forget(call, name)) return respond(std::move(*refusal));
+      respond_with([&] { return reply(losses); }, respond);
+    };
+    ClusterCopies::survey_losses(call.services, call.catalog(), node, go_on);
+  });
+}
+
+Reply show_forgetting(Call& call) {
+  return with_losses_of(call, std::string(call.request.parameter("node").value_or("")),
+                        losses_answer);
+}
+
+Reply forget_node(Call& call) {
+  auto body = JsonBody::parse(call.request);
+  if (!body) return body.error();
+  const std::string name = body->text("node");
+  const bool if_safe = body->flag("if_safe", false);
+  if (body->faults().any()) return bad_request(body->faults());
+  return with_losses_of(call, name, [&call, name, if_safe](const QueueLosses& losses) -> Reply {
+    if (if_safe && !losses.empty()) return refusal_of_losses(losses);
+    log::notice(log::Category::kDefault, "{} removes node {} from the cluster",
+                who(call.caller, call.request.peer), name);
+    return carry_out(call, RemoveNode{.name = name, .losses = losses}, without_content);
+  });
+}
+
 }  // namespace
 
 void add_nodes(RouteTable& table) {
-  table.add("/api/coney/forget-node", {post(Need::kAdministrator, forget_node)});
+  table.add("/api/coney/forget-node",
+            {get(Need::kAdministrator, show_forgetting), post(Need::kAdministrator, forget_node)});
   table.add("/api/nodes", {at_all_nodes(get(Need::kMonitoring, list_nodes))});
   table.add("/api/nodes/{node}",
             {at_named_node(get(Need::kMonitoring, show_node), show_silent_node)});

@@ -2,12 +2,14 @@
 #include <boost/json.hpp>
 #include <map>
 
+#include "broker/definitions/argument_json.h"
 #include "broker/pattern/pattern.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
+#include "mgmt-ui/api/resources/surveyed.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 
 // The nodes that have a replicated queue. What RabbitMQ tells of its log beside that is null.
@@ -17,6 +19,10 @@ namespace coney::management {
 namespace json = boost::json;
 
 namespace {
+
+// A replica that is new, or whose node has just started, gets this long to catch up.
+constexpr std::chrono::seconds kToCatchUp{3};
+constexpr std::chrono::seconds kToTakeLead{10};
 
 // Or could be.
 bool is_replicated(const CatalogQueue& queue) {
@@ -85,6 +91,42 @@ Reply show_status(Call& call) {
   });
 }
 
+// ---- whether a replica may go ----
+
+// Empty if the change is safe. The topology has further rules, but knows only which nodes run.
+std::string_view danger_of(const Call& call, const ClusterCopies& all,
+                           const ChangeReplica& change) {
+  const Vhost* vhost = call.catalog().find_vhost(change.vhost);
+  const CatalogQueue* queue = vhost ? vhost->find_queue(change.queue) : nullptr;
+  if (change.add || change.force || !queue || !is_wanted_on(*queue, change.node)) return {};
+  const std::size_t remaining = replica_count(call, *queue) - 1;
+  if (remaining == 0) return {};
+  const QueueCopies copies = all.of(*queue);
+  if (copies.loss_without(change.node) == QueueLoss::Kind::kLastCopy) {
+    return "the node has the only finished copy; wait until another replica has caught up, or use "
+           "force";
+  }
+  const auto sound = std::ranges::count_if(queue->members, [&](MemberId member) {
+    return node_of(member) != change.node && copies.at(node_of(member)).counts();
+  });
+  if (!copies.at(change.node).counts() || 2 * static_cast<std::size_t>(sound) > remaining)
+    return {};
+  return "the remaining replicas would have no running majority that has the messages and can "
+         "write; wait for them, remove those that are down first, or use force";
+}
+
+Reply when_safe_or_late(Call& call, const std::vector<ChangeReplica>& changes,
+                        const SurveyedReply& reply) {
+  if (std::ranges::all_of(changes, [](const auto& change) { return change.add || change.force; }))
+    return reply(ClusterCopies(call.services, call.catalog()));
+  const auto are_safe = [&call, changes](const ClusterCopies& copies) {
+    return std::ranges::all_of(changes, [&](const ChangeReplica& change) {
+      return danger_of(call, copies, change).empty();
+    });
+  };
+  return after_survey(call, kToCatchUp, are_safe, reply);
+}
+
 // ---- one queue ----
 
 // `present`: what the answer is when there is no other node.
@@ -101,8 +143,12 @@ Reply change_replica(Call& call, bool add, std::string_view present) {
   if (is_alone && name == call.config().node_name) return bad_request(json::string(present));
   if (node == NodeNumber{}) return bad_request("Node is not a cluster member");
   const bool force = call.request.parameter("force") == "true";
-  return carry_out(call, ChangeReplica{queue->record->vhost, queue->record->name, node, add, force},
-                   without_content);
+  const ChangeReplica change{queue->record->vhost, queue->record->name, node, add, force};
+  return when_safe_or_late(call, {change}, [&call, change](const ClusterCopies& copies) -> Reply {
+    const std::string_view danger = danger_of(call, copies, change);
+    if (!danger.empty()) return bad_request(json::string(danger));
+    return carry_out(call, change, without_content);
+  });
 }
 
 Reply add_replica(Call& call) {
@@ -110,6 +156,34 @@ Reply add_replica(Call& call) {
 }
 Reply delete_replica(Call& call) {
   return change_replica(call, false, "The last replica of a queue cannot be deleted");
+}
+
+QueueCopies copies_of_path(Call& call, const ClusterCopies& copies) {
+  const CatalogQueue* queue = queue_of_path(call);
+  return queue ? copies.of(*queue) : QueueCopies{};
+}
+
+Answer cannot_lead() {
+  return bad_request("The node has no replica that can become the leader now");
+}
+
+// The leader answers when it begins the transfer, which may still fail.
+Reply await_lead(Call& call, NodeNumber node) {
+  const auto leads = [&call, node](const ClusterCopies& copies) {
+    return copies_of_path(call, copies).leader == node;
+  };
+  return after_survey(call, kToTakeLead, leads, [leads](const ClusterCopies& copies) {
+    return leads(copies) ? no_content() : bad_request("The node has not become the leader in time");
+  });
+}
+
+Reply transfer_lead(Call& call, QueueId queue, NodeNumber node) {
+  return Later([&call, queue, node](const Respond& respond) {
+    call.services.ask(queue, TransferCall{node}, [&call, node, respond](const QueueAnswer& answer) {
+      if (answer.status != QueueStatus::kOk) return respond(cannot_lead());
+      respond_with([&] { return await_lead(call, node); }, respond);
+    });
+  });
 }
 
 Reply move_leader(Call& call) {
@@ -121,13 +195,18 @@ Reply move_leader(Call& call) {
   if (body->faults().any()) return bad_request(body->faults());
   if (node == NodeNumber{}) return bad_request("Node is not a cluster member");
   if (call.catalog().nodes().at(node)->drained) return bad_request("Node is in maintenance");
-  return Later([&call, id = queue->id, node](Respond respond) {
-    call.services.ask(id, TransferCall{node}, [respond](const QueueAnswer& answer) {
-      respond(answer.status == QueueStatus::kOk
-                  ? no_content()
-                  : bad_request("The node has no replica that can become the leader now"));
-    });
-  });
+  if (!is_online(call, node)) return bad_request("Node is not running");
+  if (!is_wanted_on(*queue, node)) return cannot_lead();
+  const auto can_lead = [&call, node](const ClusterCopies& all) {
+    const QueueCopies copies = copies_of_path(call, all);
+    return copies.leader != NodeNumber{} && copies.at(node).is_current &&
+           !all.has_failing_log(node);
+  };
+  return after_survey(call, kToCatchUp, can_lead,
+                      [&call, node, can_lead](const auto& copies) -> Reply {
+                        return can_lead(copies) ? transfer_lead(call, queue_of_path(call)->id, node)
+                                                : cannot_lead();
+                      });
 }
 
 // ---- all queues ----
@@ -149,23 +228,33 @@ void for_each_replicated(const Call& call, const QueueChoice& wanted, Visit&& vi
   }
 }
 
+json::object result_row(const ChangeReplica& change, std::string_view fault) {
+  return {{"vhost", json_text(change.vhost)},
+          {"name", json_text(change.queue)},
+          {"result", fault.empty() ? "ok" : fault}};
+}
+
 // Answers when all are carried out: a list of the queues, with what became of each.
-Reply change_all(Call& call, std::vector<ChangeReplica> changes) {
+Reply change_all(Call& call, std::vector<ChangeReplica> changes, const ClusterCopies& copies) {
   struct Progress {
     std::size_t left = 0;
     json::array done;
   };
-  return Later([&call, changes = std::move(changes)](const Respond& respond) {
-    auto progress = std::make_shared<Progress>(Progress{changes.size(), {}});
-    if (changes.empty()) return respond(json_answer(json::array()));
+  const auto progress = std::make_shared<Progress>();
+  std::erase_if(changes, [&](const ChangeReplica& change) {
+    const std::string_view danger = danger_of(call, copies, change);
+    if (!danger.empty()) progress->done.push_back(result_row(change, danger));
+    return !danger.empty();
+  });
+  if (changes.empty()) return json_answer(std::move(progress->done));
+  progress->left = changes.size();
+  return Later([&call, progress, changes = std::move(changes)](const Respond& respond) {
     for (const ChangeReplica& change : changes) {
       submit_logged(call, change, [progress, respond, change](const TopologyAnswer& answer) {
         const std::string fault = answer.refused ? answer.refused->text
                                   : answer.error ? answer.error->text
                                                  : "";
-        progress->done.push_back(json::object{{"vhost", change.vhost},
-                                              {"name", change.queue},
-                                              {"result", fault.empty() ? "ok" : fault}});
+        progress->done.push_back(result_row(change, fault));
         if (--progress->left == 0) respond(json_answer(std::move(progress->done)));
       });
     }
@@ -183,14 +272,14 @@ Reply change_node(Call& call, bool add) {
   if (!queues) return bad_request(json::string(queues.error().message));
   const NodeNumber node = node_of_name(call, call.name("node"));
   if (node == NodeNumber{}) return no_such_object();
+  const bool force = call.request.parameter("force") == "true";
   std::vector<ChangeReplica> changes;
   for_each_replicated(call, {*vhosts, *queues, strategy == "even"}, [&](const CatalogQueue& queue) {
-    const bool is_member = std::ranges::any_of(
-        queue.members, [node](MemberId member) { return node_of(member) == node; });
+    const bool is_member = queue.members.empty() ? queue.home == node : is_wanted_on(queue, node);
     if (is_member == add) return;
-    changes.push_back({queue.record->vhost, queue.record->name, node, add});
+    changes.push_back({queue.record->vhost, queue.record->name, node, add, force});
   });
-  return change_all(call, std::move(changes));
+  return when_safe_or_late(call, changes, std::bind_front(change_all, std::ref(call), changes));
 }
 
 Reply grow(Call& call) {
@@ -201,7 +290,8 @@ Reply shrink(Call& call) {
 }
 
 // Each node is to lead as many queues as the others. Who is asked to may still refuse.
-void spread_leaders(Call& call, const std::vector<const CatalogQueue*>& queues) {
+void spread_leaders(Call& call, const ClusterCopies& all,
+                    const std::vector<const CatalogQueue*>& queues) {
   std::map<NodeNumber, std::size_t> leads;
   for (const auto& [number, node] : call.catalog().nodes()) {
     if (is_online(call, number) && !node->drained) leads[number] = 0;
@@ -214,7 +304,9 @@ void spread_leaders(Call& call, const std::vector<const CatalogQueue*>& queues) 
     const auto from = leads.find(leader_of(call, *queue));
     if (from == leads.end()) continue;
     auto to = from;
+    const QueueCopies copies = all.of(*queue);
     for (const MemberId member : queue->members) {
+      if (!copies.at(node_of(member)).counts()) continue;
       const auto other = leads.find(node_of(member));
       if (other != leads.end() && other->second < to->second) to = other;
     }
@@ -225,7 +317,7 @@ void spread_leaders(Call& call, const std::vector<const CatalogQueue*>& queues) 
   }
 }
 
-Reply rebalance(Call& call) {
+Answer rebalance_by(Call& call, const ClusterCopies& copies) {
   const std::string_view type = call.request.parameter("type").value_or("all");
   const auto vhosts = Pattern::compile(call.request.parameter("vhost_pattern").value_or(""));
   const auto queues = Pattern::compile(call.request.parameter("queue_pattern").value_or(""));
@@ -238,8 +330,25 @@ Reply rebalance(Call& call) {
   for_each_replicated(call, {*vhosts, *queues}, [&](const CatalogQueue& queue) {
     if (type == "all" || type == queue.record->type) chosen.push_back(&queue);
   });
-  spread_leaders(call, chosen);
+  spread_leaders(call, copies, chosen);
   return no_content();
+}
+
+// Scripts rebalance as soon as a node has returned, when its replicas may still be catching up.
+Reply rebalance(Call& call) {
+  const auto have_caught_up = [&call](const ClusterCopies& copies) {
+    const auto lags = [&call](const QueueCopy& copy) {
+      return is_online(call, copy.node) && !copy.is_current;
+    };
+    for (const auto& [vhost_name, vhost] : call.catalog().vhosts()) {
+      for (const auto& [name, queue] : vhost->queues) {
+        if (std::ranges::any_of(copies.of(*queue).members, lags)) return false;
+      }
+    }
+    return true;
+  };
+  return after_survey(call, kToCatchUp, have_caught_up,
+                      std::bind_front(rebalance_by, std::ref(call)));
 }
 
 Reply reset_statistics(Call& call) {

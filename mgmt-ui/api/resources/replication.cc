@@ -2,6 +2,7 @@
 #include <map>
 
 #include "broker/topology/queue_members.h"
+#include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/resources/affected.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
@@ -23,17 +24,17 @@ struct Lagging {
 
 using LaggingNodes = std::map<NodeNumber, Lagging>;
 
-Lag lag_of(const Call& call, const QueueStats* queue, NodeNumber node) {
+Lag lag_of(const Call& call, const QueueCopies& copies, NodeNumber node) {
   if (!is_online(call, node)) return Lag::kDown;
-  return queue && queue->gauges.behind == node ? Lag::kBehind : Lag::kNone;
+  return copies.leader != NodeNumber{} && !copies.at(node).is_current ? Lag::kBehind : Lag::kNone;
 }
 
 void look_at(const Call& call, const CatalogQueue& queue, LaggingNodes& lagging) {
-  const QueueStats* stats = call.services.statistics().tables().find(queue.id);
+  const QueueCopies copies = ClusterCopies(call.services, call.catalog()).of(queue);
   for (const MemberId member : queue.members) {
     const NodeNumber node = node_of(member);
     if (call.catalog().node_name(node).empty()) continue;  // it has left the cluster for good
-    const Lag lag = lag_of(call, stats, node);
+    const Lag lag = lag_of(call, copies, node);
     if (lag == Lag::kNone) continue;
     (lag == Lag::kDown ? lagging[node].down : lagging[node].behind).add(*queue.record);
   }

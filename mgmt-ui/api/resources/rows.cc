@@ -6,6 +6,7 @@
 #include "broker/definitions/argument_json.h"
 #include "broker/definitions/policy_json.h"
 #include "broker/policy/explanation.h"
+#include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/resources/binding_key.h"
 #include "mgmt-ui/api/resources/json_parts.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
@@ -25,6 +26,7 @@ json::string text(std::string_view bytes) {
 void add_members(const Call& call, const QueueEntry& entry, const std::string& home,
                  json::object& row) {
   const CatalogQueue& queue = *entry.queue;
+  const QueueCopies copies = ClusterCopies(call.services, call.catalog()).of(queue);
   json::array members, online, mirrors, synchronised;
   for (const MemberId member : queue.members) {
     const std::string name(call.catalog().node_name(node_of(member)));
@@ -34,7 +36,7 @@ void add_members(const Call& call, const QueueEntry& entry, const std::string& h
     online.emplace_back(name);
     if (name == home) continue;
     mirrors.emplace_back(name);
-    if (has_replica(call, queue, node_of(member))) synchronised.emplace_back(name);
+    if (copies.at(node_of(member)).is_current) synchronised.emplace_back(name);
   }
   if (queue.record->type == "classic") {
     if (queue.members.empty()) return;
@@ -126,25 +128,6 @@ std::string_view queue_state(const Call& call, const CatalogQueue& queue) {
   // The Raft group counts a forgotten node until a leader has removed it.
   const std::size_t voters = leader != NodeNumber{} ? known : queue.members.size();
   return queue.members.empty() || 2 * online > voters ? "running" : "minority";
-}
-
-bool has_replica(const Call& call, const CatalogQueue& queue, NodeNumber node) {
-  const QueueStats* stats = call.services.statistics().tables().find(queue.id);
-  return is_online(call, node) && (!stats || stats->gauges.behind != node);
-}
-
-bool needs_node(const Call& call, const CatalogQueue& queue, NodeNumber node) {
-  std::size_t others = 0;
-  bool is_there = false;
-  for (const MemberId member : queue.members) {
-    const bool is_it = node_of(member) == node;
-    is_there = is_there || is_it;
-    others += !is_it && has_replica(call, queue, node_of(member)) ? 1 : 0;
-  }
-  // A leader that is no longer wanted stays until the wanted replicas have its messages.
-  if (!is_there && !queue.members.empty() && leader_of(call, queue) == node) return true;
-  const bool hands_over = call.catalog().nodes().size() == 2;
-  return is_there && others <= (hands_over ? 0 : replica_count(call, queue) / 2);
 }
 
 json::object queue_row(const Call& call, const QueueEntry& entry, const Columns& columns) {

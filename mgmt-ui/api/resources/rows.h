@@ -21,10 +21,6 @@ NodeNumber leader_of(const Call& call, const CatalogQueue& queue);
 // The nodes that have the queue. A forgotten node does not count.
 std::size_t replica_count(const Call& call, const CatalogQueue& queue);
 bool is_online(const Call& call, NodeNumber node);
-// The node can be reached and has what the others have, so that it counts for a majority.
-bool has_replica(const Call& call, const CatalogQueue& queue, NodeNumber node);
-// The replicated queue would have no majority after an orderly stop of the node.
-bool needs_node(const Call& call, const CatalogQueue& queue, NodeNumber node);
 boost::json::object queue_row(const Call& call, const QueueEntry& entry, const Columns& columns);
 // Of a quorum queue: "disabled", "all", ...
 std::string_view delayed_retry_text(const QueueSettings& settings);

@@ -3,6 +3,7 @@
 
 #include "broker/storage/storage_space.h"
 #include "mgmt-ui/api/body/json_body.h"
+#include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/forwarding.h"
@@ -84,11 +85,17 @@ Reply list_health(Call& call) {
   rows.push_back({{"node", call.config().node_name},
                   {"log", log_of(space.log)},
                   {"damage", damage(space.damage)}});
+  if (call.request.parameter("replicas") == "true") {
+    const json::object report = ClusterCopies(call.services, call.catalog()).own_report();
+    rows.back().insert(report.begin(), report.end());
+  }
   return list(call.request, std::move(rows));
 }
 
 NodeRequest whole_row(const Call& call) {
-  return get_request(call, call.request.path);
+  return get_request(
+      call, call.request.path,
+      {{"replicas", std::string(call.request.parameter("replicas").value_or("false"))}});
 }
 
 // For `coneyctl backup`, which reads the files itself; see persistence/backup/backup.h.

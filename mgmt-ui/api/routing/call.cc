@@ -59,6 +59,13 @@ std::optional<bool> Call::topic_permit(const BindingRecord& binding) const {
               binding.routing_key});
 }
 
+void respond_with(const std::function<Reply()>& make, const Respond& respond) {
+  Reply reply = error_answer(500, "internal_error", "The request could not be carried out.");
+  attempt([&] { reply = make(); });
+  if (auto* made = std::get_if<Answer>(&reply)) return respond(std::move(*made));
+  std::get<Later>(reply)(respond);
+}
+
 void submit_logged(Call& call, TopologyCommand command, Services::Then then) {
   call.services.submit_for(
       call.actor(), command, [&call, command, then = std::move(then)](TopologyAnswer answer) {

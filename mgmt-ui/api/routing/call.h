@@ -91,6 +91,9 @@ using Reply = std::variant<Answer, Later>;
 // The call outlives the answer.
 using Handler = Reply (*)(Call& call);
 
+// Responds with the reply that `make` returns, or with 500 if it throws.
+void respond_with(const std::function<Reply()>& make, const Respond& respond);
+
 // Services::submit() for the caller: what is changed in users, permissions, vhosts, policies and
 // the like is logged with who did it and from where.
 void submit_logged(Call& call, TopologyCommand command, Services::Then then);

@@ -11,10 +11,7 @@ namespace json = boost::json;
 namespace {
 
 void respond_by(Handler handler, Call& call, const Respond& respond) {
-  Reply reply = error_answer(500, "internal_error", "The request could not be carried out.");
-  attempt([&] { reply = handler(call); });
-  if (auto* made = std::get_if<Answer>(&reply)) return respond(std::move(*made));
-  std::get<Later>(reply)(respond);
+  respond_with([&] { return handler(call); }, respond);
 }
 
 Answer node_is_down(const std::string& name) {

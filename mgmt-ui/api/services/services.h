@@ -154,9 +154,14 @@ class Services {
   virtual void start_app() {}
   // Leaves its cluster and forgets everything that is stored. `force`: without telling the other
   // nodes. Error: a sentence, below too. REQUIRES: App::kStopped, below too.
-  virtual std::optional<std::string> reset(bool /*force*/) { return "the node is running"; }
+  virtual std::optional<std::string> reset(bool /*force*/, const ActorPtr&, const QueueLosses&) {
+    return "the node is running";
+  }
+  // See broker/cluster/reset_losses.h. reset() records these losses in the audit log.
+  virtual std::variant<QueueLosses, std::string> losses_of_reset() { return "the node is running"; }
+  virtual std::variant<QueueLosses, std::string> losses_of_join() { return "the node is running"; }
   // Into the cluster of `node`; what is stored goes.
-  virtual std::optional<std::string> join_cluster(const std::string& /*node*/) {
+  virtual std::optional<std::string> join_cluster(const std::string& /*node*/, const ActorPtr&) {
     return "the node is running";
   }
   // See broker/cluster/recovering.h.

@@ -22,13 +22,14 @@ struct Context {
   Node& node;
   std::istream& input;
   std::ostream& output;    // of what is printed while the command still runs
-  std::ostream& progress;  // stderr, for people; nothing is written when quiet
+  std::ostream& progress;  // stderr, for people; only warnings are written when quiet
   bool interactive;        // a terminal is at the other end of `progress`
   std::string_view program;
   // Of a node on this machine, for what can be done when it has ended; empty: it is elsewhere.
   std::string data_directory{};
   Environment environment{};
   bool output_is_terminal = false;
+  bool can_ask = false;  // Both `input` and `progress` are a terminal.
 
   // REQUIRES: there is one (min_arguments).
   const std::string& argument(std::size_t index) const {

@@ -3,6 +3,11 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
+#include <algorithm>
+#include <set>
+
+#include "broker/stats/replica_state.h"
+#include "mgmt-ui/cli/command/node_replicas.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
@@ -20,10 +25,68 @@ void allow_many_files() {
   ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
+struct Gaps {
+  std::set<QueueName> checked;
+  QueueTroubles missing, unverified;
+};
+
+// Waits a few seconds for each replica to have the messages that were confirmed before this call.
+Result<Gaps> await_replicas(Context& context) {
+  constexpr std::chrono::milliseconds kLongestLag(ReplicaState::kLongestLag);
+  const auto began = std::chrono::steady_clock::now();
+  Gaps gaps;
+  const auto have_caught_up = [&](const NodeReplicas& replicas) {
+    const auto waited = std::chrono::steady_clock::now() - began;
+    for (const auto& [queue, replica] : replicas) {
+      const bool has_all =
+          replica.state == "complete" || (replica.is_current() && waited > kLongestLag);
+      if (has_all && replica.is_wanted && replica.has_leader) gaps.checked.insert(queue);
+    }
+    return waited > 2 * kLongestLag || std::ranges::all_of(replicas, [&](const auto& each) {
+             return gaps.checked.contains(each.first);
+           });
+  };
+  const auto replicas = watch_replicas(context, node_name(context), {}, have_caught_up);
+  if (!replicas) return replicas.error();
+  for (const auto& [queue, replica] : *replicas) {
+    if (gaps.checked.contains(queue)) continue;
+    if (!replica.is_wanted) {
+      gaps.missing[queue] =
+          "the replica is being removed from this node, and would not be restored";
+    } else if (!replica.is_current()) {
+      gaps.missing[queue] = "this node's replica has not caught up";
+    } else {
+      gaps.checked.insert(queue);
+      gaps.unverified[queue] = "there is no leader to tell whether this node's replica is current";
+    }
+  }
+  return gaps;
+}
+
+// A replica may have begun a new copy while its files were read.
+std::optional<Failure> report_gaps(Context& context, Gaps gaps) {
+  const auto replicas =
+      watch_replicas(context, node_name(context), {}, [](const auto&) { return true; });
+  if (!replicas) return replicas.error();
+  for (const auto& [queue, replica] : *replicas) {
+    if (replica.state == "copying" && gaps.checked.contains(queue))
+      gaps.missing[queue] = "this node's replica began a new copy during the backup";
+  }
+  warn_of(context, "The backup may be incomplete:", gaps.unverified);
+  if (gaps.missing.empty()) return std::nullopt;
+  return error(
+      ExitCode::kTemporary,
+      troubles_text(
+          "The backup was written, but is incomplete. Take another one later, or on another node.",
+          gaps.missing));
+}
+
 Outcome take(Context& context) {
   if (context.data_directory.empty()) {
     return error(ExitCode::kUsage, "backup has to run on the node's machine, without --url");
   }
+  auto gaps = await_replicas(context);
+  if (!gaps) return gaps.error();
   allow_many_files();
   std::optional<Failure> refusal;
   const auto keep_log_files = [&](std::chrono::seconds time) -> StorageResult<LogPosition> {
@@ -43,6 +106,7 @@ Outcome take(Context& context) {
     const std::string& reason = manifest.error().message;
     return reason.empty() && refusal ? *refusal : error(ExitCode::kCannotCreate, reason);
   }
+  if (auto failure = report_gaps(context, std::move(*gaps))) return *failure;
   return Document{
       boost::json::object{
           {"result", "ok"}, {"files", manifest->files.size()}, {"bytes", manifest->bytes()}},

@@ -5,6 +5,7 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/cli/command/node_replicas.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/wait_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
@@ -203,8 +204,14 @@ Outcome check_quorum_critical(Context& context) {
       nodes->size() > 1 ? "reported no queues/streams with minimum quorum"
                         : "seems to be the only one in a single node cluster, the check does not "
                           "apply";
-  return health(context, "node-is-quorum-critical",
-                fmt::format("Node {} {}", node_name(context), result));
+  Outcome outcome = health(context, "node-is-quorum-critical",
+                           fmt::format("Node {} {}", node_name(context), result));
+  if (auto* failure = std::get_if<Failure>(&outcome)) {
+    const auto departure =
+        context.node.get(api_path({"coney", "nodes", node_name(context), "departure"}));
+    if (departure) failure->text += '\n' + critical_queues_text(departure->as_object());
+  }
+  return outcome;
 }
 
 std::string unit_of(const Context& context) {

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/cli/command/giving_up.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/commands/stopping.h"
@@ -12,11 +14,14 @@ namespace json = boost::json;
 
 namespace {
 
-constexpr Option kJoinOptions[] = {{"disc", 0, Option::Kind::kFlag}};  // all nodes are that
+constexpr Option kJoinOptions[] = {{"disc", 0, Option::Kind::kFlag},  // all nodes are that
+                                   kGivingUpOptions[0],
+                                   kGivingUpOptions[1]};
 
 Outcome join_stopped_node(Context& context) {
   auto name = context.node.name();
   if (!name) return name.error();
+  if (auto failure = announce_losses(context, "/api/coney/join-cluster")) return *failure;
   auto done = context.node.post("/api/coney/join-cluster",
                                 json::object{{"node", *name}, {"member", context.argument(0)}});
   if (!done) return done.error();
@@ -54,8 +59,11 @@ Outcome join(Context& context) {
 }
 
 Outcome forget(Context& context) {
-  auto done =
-      context.node.post("/api/coney/forget-node", json::object{{"node", context.argument(0)}});
+  const std::string path = "/api/coney/forget-node", &node = context.argument(0);
+  if (auto failure = announce_losses(context, path + "?node=" + management::percent_encode(node)))
+    return *failure;
+  auto done = context.node.post(
+      path, json::object{{"node", node}, {"if_safe", context.arguments.has("if-safe")}});
   if (!done) return done.error();
   return Done{};
 }
@@ -69,14 +77,15 @@ std::string announce_forget(const Context& context) {
 
 constexpr Command kCommands[] = {
     {.name = "forget_cluster_node",
-     .usage = "<existing_cluster_member_node>",
+     .usage = "[--if-safe] [--yes] <existing_cluster_member_node>",
      .help = "Removes a stopped node, and the queues on that node, from the cluster",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = forget,
-     .announce = announce_forget},
+     .announce = announce_forget,
+     .options = kGivingUpOptions},
     {.name = "join_cluster",
-     .usage = "[--disc] <existing_cluster_member>",
+     .usage = "[--disc] [--if-safe] [--yes] <existing_cluster_member>",
      .help =
          "Joins another node's cluster and deletes this node's data, unless it is a member already",
      .min_arguments = 1,

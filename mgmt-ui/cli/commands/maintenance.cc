@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "mgmt-ui/cli/command/columns.h"
+#include "mgmt-ui/cli/command/node_replicas.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
@@ -56,8 +57,11 @@ Outcome drain(Context& context) {
   do {
     auto now = departure(context);
     if (!now) return now.error();
-    led = number_at(*now, "other_leader.count");
-    if (led == 0) return Done{};
+    led = std::max(number_at(*now, "other_leader.count"), number_at(*now, "handovers"));
+    if (led == 0) {
+      context.progress << critical_queues_text(*now);
+      return Done{};
+    }
     std::this_thread::sleep_for(kPause);
   } while (Clock::now() < end);
   return error(
@@ -81,17 +85,19 @@ constexpr std::string_view kAlone =
 Outcome await_majorities(Context& context, std::string_view type, std::string_view late) {
   const auto end = end_of(patience(context, kQuorumPatience));
   auto well_since = Clock::now();
+  std::string critical;
   while (true) {
     auto found = departure(context, type);
     if (!found) return found.error();
     const auto now = Clock::now();
-    const bool is_well = number_at(*found, "without_majority.count") == 0;
+    critical = critical_queues_text(*found);
+    const bool is_well = critical.empty();
     if (!is_well) well_since = now;
     if (is_well && (now - well_since >= kSettled || now > end)) return Done{};
     if (now > end) break;
     std::this_thread::sleep_for(kPause);
   }
-  Failure failure = error(ExitCode::kSoftware, late);
+  Failure failure = error(ExitCode::kSoftware, fmt::format("{}\n{}", late, critical));
   failure.json = json::object{{"result", "error"}, {"node", node_name(context)}, {"message", late}};
   return failure;
 }

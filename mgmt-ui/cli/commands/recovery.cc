@@ -2,10 +2,11 @@
 #include <fmt/ranges.h>
 
 #include <filesystem>
-#include <istream>
+#include <ostream>
 
 #include "mgmt-ui/api/body/majority_loss.h"
 #include "mgmt-ui/cli/command/columns.h"
+#include "mgmt-ui/cli/command/giving_up.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
@@ -102,20 +103,13 @@ void print(std::ostream& out, const json::object& loss) {
   out << std::flush;
 }
 
-bool is_meant(Context& context) {
-  if (context.arguments.has("yes")) return true;
-  context.output << "\nType 'yes' to continue: " << std::flush;
-  std::string answer;
-  return std::getline(context.input, answer) && answer == "yes";
-}
-
 Outcome recover(Context& context) {
   auto survivor = Survivor::find(context);
   if (!survivor) return survivor.error();
   auto loss = survivor->look();
   if (!loss) return loss.error();
   if (!context.arguments.quiet()) print(context.output, *loss);
-  if (!is_meant(context)) return error(ExitCode::kUsage, "nothing was changed");
+  if (!is_confirmed(context, context.output)) return error(ExitCode::kUsage, "nothing was changed");
   if (auto failure = survivor->go_on_alone()) return *failure;
   return Message{survivor->is_running() ? "Done. Start the node with 'coneyctl start_app'."
                                         : "Done. Start the node."};

@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 
+#include "broker/pattern/pattern.h"
 #include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/cli/command/member_change.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 // Which nodes have a queue.
@@ -121,18 +123,23 @@ std::string path_of(const Context& context, std::string_view last) {
 }
 
 Outcome add_member(Context& context) {
+  MemberChange change(context, MemberChange::Kind::kAdd, context.argument(1));
   auto done =
       context.node.post(path_of(context, "add"), json::object{{"node", context.argument(1)}});
   if (!done) return done.error();
+  if (auto failure = change.await({context.vhost(), context.argument(0)})) return *failure;
   return Done{};
 }
 
 Outcome delete_member(Context& context) {
+  MemberChange change(context, MemberChange::Kind::kRemove, context.argument(1));
   auto done = context.node.remove(path_of(context, "delete") +
                                   "?node=" + management::percent_encode(context.argument(1)) +
                                   (context.arguments.has("force") ? "&force=true" : ""));
   if (!done) return done.error();
   if (!*done) return no_such_queue(context);
+  if (context.arguments.has("force")) return Done{};
+  if (auto failure = change.await({context.vhost(), context.argument(0)})) return *failure;
   return Done{};
 }
 
@@ -149,12 +156,19 @@ std::string path_of_node(const Context& context, std::string_view last) {
 }
 
 Outcome grow(Context& context) {
+  MemberChange change(context, MemberChange::Kind::kAdd, context.argument(0));
   auto done = context.node.post(
       path_of_node(context, "grow"),
       json::object{{"strategy", context.argument(1)},
                    {"vhost_pattern", context.arguments.text_or("vhost-pattern", ".*")},
                    {"queue_pattern", context.arguments.text_or("queue-pattern", ".*")}});
   if (!done) return done.error();
+  const auto vhosts = Pattern::compile(context.arguments.text_or("vhost-pattern", ".*"));
+  const auto queues = Pattern::compile(context.arguments.text_or("queue-pattern", ".*"));
+  const auto matches = [&](const QueueName& queue) {
+    return vhosts && queues && vhosts->matches(queue.first) && queues->matches(queue.second);
+  };
+  if (auto failure = change.await_all(*done, matches)) return *failure;
   Table table{.columns = {"vhost", "name", "result"}, .rows = {}};
   for (const json::value& row : done->is_array() ? done->get_array() : json::array()) {
     table.rows.push_back(row.as_object());
@@ -163,8 +177,17 @@ Outcome grow(Context& context) {
 }
 
 Outcome shrink(Context& context) {
-  auto done = context.node.remove(path_of_node(context, "shrink"));
+  MemberChange change(context, MemberChange::Kind::kRemove, context.argument(0));
+  const bool force = context.arguments.has("force");
+  const auto done =
+      context.node.remove_all(path_of_node(context, "shrink") + (force ? "?force=true" : ""));
   if (!done) return done.error();
+  if (done->is_null()) {
+    context.progress << "Node " << context.argument(0) << " is not a member of a cluster here.\n";
+    return Done{};
+  }
+  if (auto failure = change.await_all(*done, [force](const QueueName&) { return !force; }))
+    return *failure;
   return Done{};
 }
 
@@ -274,12 +297,13 @@ constexpr Command kCommands[] = {
      .announce = announce_rebalance,
      .options = kPatterns},
     {.name = "shrink",
-     .usage = "<node>",
+     .usage = "[--force] <node>",
      .help = "Removes the replicas of all queues from a node",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = shrink,
-     .announce = announce_shrink},
+     .announce = announce_shrink,
+     .options = kForceOption},
     {.name = "stream_status",
      .usage = "[--vhost <vhost>] [--tracking] <stream>",
      .help = "Shows the replicas and offsets of a stream",

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <thread>
 
+#include "mgmt-ui/cli/command/giving_up.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/node/unreachable.h"
 
@@ -27,13 +28,12 @@ constexpr Option kStopOptions[] = {{"idempotent", 0, Option::Kind::kFlag},
                                    {"wait", 0, Option::Kind::kFlag}};
 
 // It has to be named: a request that went to another does nothing.
-Result<json::value> ask(Context& context, const std::string& path, bool force = false) {
+Result<json::value> ask(Context& context, const std::string& path, json::object body = {}) {
   auto name = context.node.name();
   if (!name) return name.error();
   const auto wanted = context.arguments.text("node");
   if (wanted && !is_meant(*wanted, *name)) return another_node(*wanted, *name);
-  json::object body{{"node", *name}};
-  if (force) body["force"] = true;
+  body["node"] = *name;
   return context.node.post(path, std::move(body));
 }
 
@@ -115,15 +115,19 @@ Outcome start_app(Context& context) {
 
 namespace {
 
-Outcome reset(Context& context) {
-  auto done = ask(context, "/api/coney/reset");
+Outcome erase_node(Context& context, bool force) {
+  const std::string path = "/api/coney/reset";
+  if (auto failure = announce_losses(context, path)) return *failure;
+  auto done = ask(context, path, {{"force", force}, {"if_safe", context.arguments.has("if-safe")}});
   if (!done) return done.error();
   return Done{};
 }
+
+Outcome reset(Context& context) {
+  return erase_node(context, false);
+}
 Outcome force_reset(Context& context) {
-  auto done = ask(context, "/api/coney/reset", true);
-  if (!done) return done.error();
-  return Done{};
+  return erase_node(context, true);
 }
 
 std::string announce_stop(const Context& context) {
@@ -145,14 +149,18 @@ std::string announce_force_reset(const Context& context) {
 
 constexpr Command kCommands[] = {
     {.name = "force_reset",
+     .usage = "[--if-safe] [--yes]",
      .help = "Like reset, but does not notify the other nodes of the cluster",
      .run = force_reset,
      .announce = announce_force_reset,
+     .options = kGivingUpOptions,
      .needs_own_connection = true},
     {.name = "reset",
+     .usage = "[--if-safe] [--yes]",
      .help = "Leaves the cluster and deletes the node's data; run stop_app first",
      .run = reset,
      .announce = announce_reset,
+     .options = kGivingUpOptions,
      .needs_own_connection = true},
     {.name = "shutdown",
      .usage = "[--wait] [--timeout <timeout>]",

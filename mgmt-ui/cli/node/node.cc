@@ -11,7 +11,7 @@ namespace json = boost::json;
 
 namespace {
 
-constexpr unsigned kNotFound = 404;
+constexpr unsigned kNotFound = 404, kMethodNotAllowed = 405;
 
 json::value parse(const std::string& body) {
   boost::system::error_code error;
@@ -135,9 +135,21 @@ Result<NodeReply> Node::send(const NodeRequest& request) {
 }
 
 Result<json::value> Node::find(const std::string& path) {
-  auto reply = link_->send({.target = path});
+  return body_unless(kNotFound, {.target = path});
+}
+
+Result<json::value> Node::get_if_allowed(const std::string& path) {
+  return body_unless(kMethodNotAllowed, {.target = path});
+}
+
+Result<json::value> Node::remove_all(const std::string& path) {
+  return body_unless(kNotFound, {.method = "DELETE", .target = path});
+}
+
+Result<json::value> Node::body_unless(unsigned status, const NodeRequest& request) {
+  auto reply = link_->send(request);
   if (!reply) return reply.error();
-  if (reply->status == kNotFound) return json::value();
+  if (reply->status == status) return json::value();
   if (is_refused(*reply)) return refusal(*reply);
   return parse(reply->body);
 }

@@ -48,12 +48,16 @@ class Node {
   Result<boost::json::value> find(const std::string& path);
   // What is not there is a failure, too.
   Result<boost::json::value> get(const std::string& path);
+  // Null if the path has no GET in the node's version.
+  Result<boost::json::value> get_if_allowed(const std::string& path);
   Result<std::vector<boost::json::object>> list(const std::string& path);
   Result<void> put(const std::string& path, const boost::json::value& body);
   // The answer's body, null when it has none.
   Result<boost::json::value> post(const std::string& path, const boost::json::value& body);
   // False: there was no such thing.
   Result<bool> remove(const std::string& path, std::string_view reason = {});
+  // A DELETE whose answer has a body. Null: there was no such thing.
+  Result<boost::json::value> remove_all(const std::string& path);
   // Any answer below 300 as it came.
   Result<NodeReply> send(const NodeRequest& request);
 
@@ -69,6 +73,8 @@ class Node {
   Result<std::string> name();
 
  private:
+  Result<boost::json::value> body_unless(unsigned status, const NodeRequest& request);
+
   std::unique_ptr<NodeLink> link_;
   std::optional<std::string> name_;
 };

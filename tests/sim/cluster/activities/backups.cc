@@ -9,7 +9,7 @@ namespace {
 
 using Expected = std::map<std::string, std::vector<MessageId>>;  // By queue.
 
-// A replica may lag, so it is held only to older messages, and only while all is calm.
+// Only while all is calm is it certain which replicas the node has.
 Expected expected_in_backup(World& world, const Node& node, Listing& listing, Time began) {
   Expected expected;
   if (world.has_lost_data()) return expected;
@@ -20,7 +20,7 @@ Expected expected_in_backup(World& world, const Node& node, Listing& listing, Ti
     if (queue.home == &node) {
       expected[queue.name] = world.ledger.undelivered(queue, began);
     } else if (is_calm && listing[queue.name].members.contains(node.name())) {
-      expected[queue.name] = world.ledger.undelivered(queue, began - 3s);
+      expected[queue.name] = world.ledger.undelivered(queue, began);
     }
   }
   return expected;
@@ -76,7 +76,11 @@ void back_up_and_restore(World& world, Dice& dice) {
   const std::string backup = "/" + fresh_name(dice, "backup");
   const Time began = now();
   const CommandResult taken = node.control({"backup", backup});
-  if (!taken && world.is_calm_since(began)) violate(6, "a backup fails: {}", taken.errors);
+  const bool is_behind =
+      taken.errors.find("has not caught up") != std::string::npos &&
+      (world.flooded.first_held() <= now() || world.slow_confirm_at > began - 10s);
+  if (!taken && !is_behind && world.is_calm_since(began))
+    violate(6, "a backup fails: {}", taken.errors);
   if (!taken || node.has_lost_data) return;
   Node& spare = start_spare(world, dice, node, backup);
   try {

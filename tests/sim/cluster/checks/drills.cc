@@ -191,7 +191,7 @@ void retire_node_during_copy(World& world, Dice& dice) {
   probe_through(world, leaver, {&queue});
   const Claim claim(world, heir);
   heir.kill();
-  insist_on(leaver, {"add_member", queue.name, heir.name()});
+  begin_copy_to(heir, queue, leaver);
   insist_on(leaver, {"delete_member", queue.name, leaver.name(), "--force"});
   const HttpAnswer check = leaver.get("/api/health/checks/node-is-quorum-critical");
   if (boost::json::serialize(check.body).find('"' + queue.name + '"') == std::string::npos)

@@ -74,7 +74,7 @@ void begin_to_catch_up(World& world, Dice& dice, const Cast& cast, Queue& queue)
 
 void begin_to_grow(World& world, Dice& dice, const Cast& cast, Queue& queue) {
   publish_doomed(world, cast.bystander, queue, 300, 20'000);
-  insist_on(cast.bystander, {"add_member", queue.name, cast.bystander.name()});
+  begin_copy_to(cast.bystander, queue, cast.bystander);
   await_copy(dice, cast.bystander, queue);
 }
 

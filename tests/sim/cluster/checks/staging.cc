@@ -20,6 +20,15 @@ void insist_on(Node& node, const std::vector<std::string>& command) {
     violate(7, "{} fails at {}", command.front(), node.name());
 }
 
+void begin_copy_to(const Node& node, const Queue& queue, const Node& asked) {
+  const auto is_accepted = [&] {
+    return bool(asked.request("POST", "/api/queues/quorum/%2F/" + queue.name + "/replicas/add",
+                              boost::json::object{{"node", node.name()}}));
+  };
+  if (!becomes_true(30s, is_accepted, 500ms))
+    violate(7, "{} gets no replica on {}", queue.name, node.name());
+}
+
 Queues surviving_queues(World& world, const std::vector<Node*>& leavers) {
   world.has_changed_all_members = true;
   for (Queue& queue : world.queues) queue.was_not_found = false;

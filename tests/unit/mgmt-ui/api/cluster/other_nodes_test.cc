@@ -20,7 +20,10 @@ struct Node {
                 [this](NodeRequest request, Respond respond) {
                   asked.emplace_back(std::move(request), std::move(respond));
                 },
-                [](const std::function<void()>& then) { then(); }, [this] { return logins; },
+                [this](const std::function<void()>& then) {
+                  is_slow ? void(late_answer = then) : then();
+                },
+                [this] { return logins; },
                 [this](std::string_view bytes) { logins_of_others += bytes; }}) {
     statistics.join_cluster(self);
   }
@@ -34,6 +37,8 @@ struct Node {
   Catalog catalog;
   std::vector<std::pair<NodeRequest, Respond>> asked;
   std::string logins, logins_of_others;
+  bool is_slow = false;
+  std::function<void()> late_answer;
   OtherNodes others;
 };
 
@@ -85,6 +90,18 @@ TEST_F(OtherNodesTest, QueuesCountEverywhereWhileTheirNodeIsThere) {
   EXPECT_EQ(two_.statistics.own().node().totals[kReady], 0U);
   link(false);
   EXPECT_EQ(two_.total(kReady), 0U);
+}
+
+TEST_F(OtherNodesTest, ASlowNodeMissesNewsAndGetsTheStateLater) {
+  link(true);
+  two_.is_slow = true;
+  QueueUpdate update = holding(0);
+  update.record = std::make_shared<const QueueRecord>(
+      QueueRecord{.vhost = "/", .name = std::string(OtherNodes::kMostUnreadNews / 10, 'q')});
+  while (++update.gauges.messages_ready <= 20) one_.count(update);
+  EXPECT_EQ(two_.total(kReady), 10U);
+  two_.late_answer();
+  EXPECT_EQ(two_.total(kReady), 20U);
 }
 
 TEST_F(OtherNodesTest, AQueueThatGetsMirrorsCountsOnce) {
