@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "persistence/file/file_kind.h"
+#include "persistence/reserve/disk_reserve.h"
 #include "persistence/system_error.h"
 
 namespace coney {
@@ -106,8 +107,9 @@ StorageResult<int> take_lock(const fs::path& directory) {
                         "data directory " + directory.string() + " is in use by " + holder(path)};
   }
   std::string pid = std::to_string(::getpid()) + "\n";
-  if (::ftruncate(file.get(), 0) != 0 || !write_all(file.get(), pid)) {
-    return system_error(errno, "cannot write", path);
+  while (::ftruncate(file.get(), 0) != 0 || !write_all(file.get(), pid)) {
+    StorageError error = system_error(errno, "cannot write", path);
+    if (error.code != StorageErrorCode::kNoSpace || !release_reserve_piece(directory)) return error;
   }
   return file.release();
 }

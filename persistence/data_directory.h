@@ -8,6 +8,7 @@
 //   inventory/           which log and segment files there should be, and how long they are
 //   spill/               messages that memory has no room for; worthless after a restart
 //   quarantine/          what could not be read, kept for a person to look at
+//   reserve/             space for a full disk: see persistence/reserve/disk_reserve.h
 //   deliveries.map       how far each queue has delivered
 //   cluster.sqlite       in a cluster: see persistence/groups/member_store.h
 //   history.sqlite       expendable: see persistence/history/history_store.h
@@ -37,6 +38,7 @@ class DataDirectoryPaths {
   std::filesystem::path inventory_path() const { return path_ / "inventory"; }
   std::filesystem::path spill_path() const { return path_ / "spill"; }
   std::filesystem::path quarantine_path() const { return path_ / "quarantine"; }
+  std::filesystem::path reserve_path() const { return path_ / "reserve"; }
   std::filesystem::path cluster_path() const { return path_ / "cluster.sqlite"; }
   std::filesystem::path history_path() const { return path_ / "history.sqlite"; }
   std::filesystem::path audit_path() const { return path_ / "audit.sqlite"; }
@@ -63,7 +65,7 @@ class DataDirectory : public DataDirectoryPaths {
   static StorageResult<DataDirectoryPaths> inspect(const std::filesystem::path& path);
 
   // Removes everything that a node has stored: afterwards the directory is as a new one is. What is
-  // in quarantine stays. REQUIRES: nothing in it is open. Errors: kIo.
+  // in quarantine stays, and so does the reserve. REQUIRES: nothing in it is open. Errors: kIo.
   StorageResult<void> clear();
 
   DataDirectory(DataDirectory&& other) noexcept;

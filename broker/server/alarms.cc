@@ -20,8 +20,8 @@ AlarmTransition MemoryAlarm::update(std::uint64_t used) {
   return change(on || limit() == 0);
 }
 
-AlarmTransition DiskAlarm::update(std::uint64_t free) {
-  return change(free < (measured() ? with_margin(limit()) : limit()));
+AlarmTransition DiskAlarm::update(std::uint64_t free, bool is_full) {
+  return change(is_full || free < (measured() ? with_margin(limit()) : limit()));
 }
 
 std::string_view Alarms::reason() const {

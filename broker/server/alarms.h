@@ -54,10 +54,11 @@ class MemoryAlarm : public ResourceAlarm {
 // Goes off at 105 % of the limit.
 class DiskAlarm : public ResourceAlarm {
  public:
-  // A limit of 0 never raises the alarm.
+  // With a limit of 0, only a full disk raises the alarm.
   explicit DiskAlarm(std::uint64_t limit) : ResourceAlarm(limit) {}
 
-  AlarmTransition update(std::uint64_t free);
+  // `is_full`: the disk has hardly more room than the node's reserve.
+  AlarmTransition update(std::uint64_t free, bool is_full = false);
   // While the free space is not known: only what is done by hand counts.
   AlarmTransition update() { return change(measured()); }
 };

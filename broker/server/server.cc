@@ -32,6 +32,7 @@ namespace {
 using log::Category;
 
 constexpr std::chrono::milliseconds kCheckInterval{250};
+constexpr int kQuickChecks = 10;  // in one interval, while the disk is near its limit
 constexpr unsigned kChecksPerCertificateCheck = 12;
 constexpr unsigned kChecksPerStandingCheck = 8;
 
@@ -505,7 +506,7 @@ Server::End Server::run() {
 void Server::serve() {
   for (unsigned checks = 1; !paused_.load(std::memory_order_relaxed); ++checks) {
     // 0 when it is time to look at memory, disk and certificates.
-    const int signal = wait_for_signal(kCheckInterval);
+    const int signal = await_next_check();
     if (signal == SIGTERM || signal == SIGINT) {
       log::info(Category::kDefault, "stopping: {}", signal == SIGTERM ? "SIGTERM" : "SIGINT");
       paused_.store(false, std::memory_order_relaxed);
@@ -520,6 +521,21 @@ void Server::serve() {
     if (cluster_) watch_cluster(checks);
     const bool reload = signal == SIGHUP || checks % kChecksPerCertificateCheck == 0;
     if (context_.tls && reload) reload_credentials();
+  }
+}
+
+// Returns the signal that has ended the wait, or 0. Publishers can write several times the default
+// disk_free_limit in one interval, so a disk that is near the limit is checked more often.
+int Server::await_next_check() {
+  const ResourceStatus status = resources();
+  const std::uint64_t headroom =
+      status.disk_free - std::min(status.disk_free, status.disk_free_limit);
+  if (headroom > 8 * storage_options_.reserve_bytes || status.disk_alarm)
+    return wait_for_signal(kCheckInterval);
+  for (int checks = 1;; ++checks) {
+    const int signal = wait_for_signal(kCheckInterval / kQuickChecks);
+    if (signal != 0 || checks == kQuickChecks) return signal;
+    check_alarms();
   }
 }
 
@@ -620,6 +636,7 @@ bool Server::check_memory() {
 }
 
 bool Server::check_disk() {
+  storage_->look_after_disk(alarms_.disk.limit());
   const std::filesystem::path& directory = data_directory_->path();
   const std::optional<std::uint64_t> free = probe_.free_disk_space(directory);
   if (!std::exchange(disk_unknown_, !free) && !free) {
@@ -631,7 +648,8 @@ bool Server::check_disk() {
 }
 
 bool Server::check_disk_space(std::optional<std::uint64_t> known, const std::string& directory) {
-  const AlarmTransition transition = known ? alarms_.disk.update(*known) : alarms_.disk.update();
+  const AlarmTransition transition =
+      known ? alarms_.disk.update(*known, storage_->is_disk_full()) : alarms_.disk.update();
   const std::uint64_t free = known.value_or(resource_status_.read().disk_free);
   announce_alarm("disk", transition);
   resource_status_.set_disk(free, alarms_.disk);

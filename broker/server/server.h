@@ -159,6 +159,7 @@ class Server {
   bool check_disk();
   bool check_disk_space(std::optional<std::uint64_t> free, const std::string& directory);
   void serve();
+  int await_next_check();
   void watch_cluster(unsigned checks);
   void watch_shards();
 

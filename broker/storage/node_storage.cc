@@ -68,7 +68,8 @@ StorageResult<std::unique_ptr<NodeStorage>> NodeStorage::open(const StorageOptio
                                                               const std::vector<KnownQueue>& queues,
                                                               StoredQueueId next,
                                                               LogFileNumber member_since) {
-  std::unique_ptr<NodeStorage> storage(new NodeStorage(options, std::move(shards)));
+  std::unique_ptr<NodeStorage> storage(new NodeStorage(options, directory, std::move(shards)));
+  (void)storage->reserve_.claim(DiskUse::kStart, 0);  // Recovery makes small writes.
   auto marks =
       DeliveryMap::open(*options.files, directory.deliveries_path(), directory.quarantine_path());
   if (!marks) return marks.error();
@@ -139,6 +140,7 @@ StorageResult<void> NodeStorage::start_writers(const DataDirectoryPaths& directo
   }
   SegmentOptions segment_options;
   segment_options.segment_bytes = options_.segment_bytes;
+  segment_options.reserve = &reserve_;
   auto segments =
       SegmentStore::open(*options_.files, directory, recovery.segments, *this, segment_options);
   if (!segments) return segments.error();
@@ -147,6 +149,7 @@ StorageResult<void> NodeStorage::start_writers(const DataDirectoryPaths& directo
   if (!inventory) return inventory.error();
   LogOptions log_options;
   log_options.inventory = std::make_shared<Inventory>(std::move(*inventory));
+  log_options.reserve = &reserve_;
   log_options.directory = directory.wal_path();
   log_options.file_bytes = options_.log_file_bytes;
   log_options.closed_files = options_.closed_log_files;
@@ -179,8 +182,27 @@ void NodeStorage::memory_used(std::uint64_t used, std::uint64_t limit) {
   queue_window_.store(window, std::memory_order_relaxed);
 }
 
+void NodeStorage::look_after_disk(std::uint64_t free_limit) {
+  constexpr std::chrono::milliseconds kShrinkInterval{200};
+  reserve_.set_free_limit(free_limit);
+  reserve_.restore();
+  const auto now = std::chrono::steady_clock::now();
+  if (now < shrinks_at_ || !reserve_.is_disk_low()) return;
+  shrinks_at_ = now + kShrinkInterval;
+  log_->shrink();
+  segments_->shrink();
+}
+
+StorageResult<DeliverySlot> NodeStorage::delivery_slot(StoredQueueId queue) {
+  auto slot = delivery_map_->slot(queue);
+  if (slot || slot.error().code != StorageErrorCode::kNoSpace) return slot;
+  (void)reserve_.claim(DiskUse::kStart, 0);
+  return delivery_map_->slot(queue);
+}
+
 bool NodeStorage::congested() const {
-  return log_->pending_bytes() > kMostPending || segments_->bytes_in_flight() > kMostPending ||
+  return is_disk_full() || log_->pending_bytes() > kMostPending ||
+         segments_->bytes_in_flight() > kMostPending ||
          refused_bytes_.load(std::memory_order_relaxed) > std::int64_t{kMostPending};
 }
 

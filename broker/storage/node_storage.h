@@ -4,6 +4,7 @@
 // between any thread may use what it gives out.
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -16,6 +17,7 @@
 #include "persistence/deliveries/delivery_map.h"
 #include "persistence/log/log.h"
 #include "persistence/recovery/recovery.h"
+#include "persistence/reserve/disk_reserve.h"
 #include "persistence/segments/segment_store.h"
 
 namespace coney {
@@ -65,7 +67,15 @@ class NodeStorage final : private CompactionSink {
   std::uint64_t queue_window() const { return queue_window_.load(std::memory_order_relaxed); }
   void memory_used(std::uint64_t used, std::uint64_t limit);
 
-  // More is on its way to the disk than should wait in memory: publishers should.
+  // Restores the reserve, and gives space back if little more than `free_limit` is free. Call it
+  // several times a second, from one thread at a time. REQUIRES: started.
+  void look_after_disk(std::uint64_t free_limit);
+  // The disk has hardly more room than the reserve.
+  bool is_disk_full() const { return reserve_.is_needed(); }
+  // As DeliveryMap::slot(), but it uses the reserve on a full disk.
+  StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue);
+
+  // Publishers should wait, because the disk is full or too much is on its way there.
   bool congested() const;
   // So many bytes more (or fewer) of chunks wait in memory for the disk to take them.
   void refused(std::int64_t bytes) { refused_bytes_.fetch_add(bytes, std::memory_order_relaxed); }
@@ -77,9 +87,11 @@ class NodeStorage final : private CompactionSink {
  private:
   static constexpr std::uint64_t kMostPending = 24 * 1024 * 1024;  // bytes on their way to the disk
 
-  NodeStorage(const StorageOptions& options, std::vector<ShardStorage*> shards)
+  NodeStorage(const StorageOptions& options, const DataDirectoryPaths& directory,
+              std::vector<ShardStorage*> shards)
       : options_(options),
         shards_(std::move(shards)),
+        reserve_(directory.path(), options.reserve_bytes),
         queue_window_(options.queue_window),
         shard_spaces_(shards_.size()) {}
 
@@ -92,6 +104,8 @@ class NodeStorage final : private CompactionSink {
 
   const StorageOptions options_;
   const std::vector<ShardStorage*> shards_;
+  DiskReserve reserve_;
+  std::chrono::steady_clock::time_point shrinks_at_{};
   std::unique_ptr<DeliveryMap> delivery_map_;
   bool uses_delivery_map_ = false;  // Its marks are not those of an earlier boot.
   std::unique_ptr<SegmentStore> segments_;

@@ -47,7 +47,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   void call_when(Durability durability, Done then) override;
   void joins_transaction(TxId id, QueueId queue) override { joined_[id].push_back(queue); }
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue) override {
-    return node_->delivery_map().slot(queue);
+    return node_->delivery_slot(queue);
   }
   void release_delivery_slot(StoredQueueId queue) override { node_->delivery_map().release(queue); }
   void write(const LaneId& lane, ChunkNumber number, std::shared_ptr<const Chunk> chunk) override;

@@ -125,22 +125,20 @@ def ask(node, method, path, **body):
 
 
 def full_disk(cluster, chance):
-    """Until the log cannot be written. It makes do with the files that it has unless there are messages that stay."""
+    """Another program takes all space until the node blocks its publishers, and the node lives on its reserve for a while."""
     node = cluster.nodes[-1]
     said, filling = node.listen(), small_disk(cluster) / "filling"
-    ask(node, "PUT", "queues/%2F/backlog", durable=True)
     with open(filling, "wb", buffering=0) as file:
-        def fails():
+        def has_alarm():
             fill(file)
-            ask(node, "POST", "exchanges/%2F/amq.default/publish", routing_key="backlog", payload="x" * (4 << 20),
-                payload_encoding="string", properties={"delivery_mode": 2})
-            return "the log cannot be written" in said()
+            return "disk alarm:" in said()
 
-        until("a write of the log that fails", fails)
+        until("a disk alarm", has_alarm)
+        ask(node, "PUT", "queues/%2F/backlog", durable=True)
         time.sleep(3 * chance.random())
         file.truncate(0)
     filling.unlink()
-    until("a log that works again", lambda: "the log is written again" in said())
+    until("the end of the disk alarm", lambda: "disk alarm cleared" in said())
     ask(node, "DELETE", "queues/%2F/backlog")
 
 

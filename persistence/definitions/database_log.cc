@@ -13,7 +13,8 @@
 namespace coney::sqlite {
 namespace {
 
-constexpr sqlite3_int64 kPiece = 1 << 20;
+// SQLite's largest page. Its VFS cuts a write of 128 KiB or more short, and reports a full disk.
+constexpr sqlite3_int64 kPiece = 64 << 10;
 
 class LogFile {
  public:

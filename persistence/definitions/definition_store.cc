@@ -10,6 +10,9 @@
 #include "persistence/definitions/index_room.h"
 #include "persistence/definitions/schema.h"
 #include "persistence/definitions/sqlite.h"
+#include "persistence/file/file.h"
+#include "persistence/reserve/disk_reserve.h"
+#include "persistence/reserve/reserve_vfs.h"
 
 namespace coney {
 namespace {
@@ -36,6 +39,15 @@ int note_log_pages(void* pages, sqlite3*, const char*, int count) {
 
 StorageError no_room(const std::string& path) {
   return {StorageErrorCode::kNoSpace, "definitions database " + path + ": the disk is full"};
+}
+
+bool make_room_for_index(const std::filesystem::path& directory) {
+  while (!has_room_for_index(directory)) {
+    if (!release_reserve_piece(directory)) return false;
+    // These file systems may show the freed space only after a sync.
+    (void)real_file_system().sync_directory(directory);
+  }
+  return true;
 }
 
 StorageResult<void> configure(Database& database) {
@@ -145,7 +157,7 @@ class DefinitionStore::Session {
 
   StorageResult<void> begin() {
     if (broken_) return *broken_;
-    if (!has_room_for_index(directory_)) return no_room(database_.path());
+    if (!make_room_for_index(directory_)) return no_room(database_.path());
     if (int code = statements_.begin.run(); code != SQLITE_OK) {
       return database_.error(code, "writing");
     }
@@ -226,9 +238,9 @@ DefinitionStore::~DefinitionStore() = default;
 
 StorageResult<std::unique_ptr<DefinitionStore>> DefinitionStore::open(
     const std::filesystem::path& path, const char* vfs) {
-  if (!has_room_for_index(path.parent_path())) return no_room(path.string());
+  if (!make_room_for_index(path.parent_path())) return no_room(path.string());
   if (auto written = sqlite::write_log_again(path, vfs); !written) return written.error();
-  auto database = Database::open(path, vfs);
+  auto database = Database::open(path, vfs ? vfs : sqlite::reserve_vfs());
   if (!database) return database.error();
   if (auto migrated = migrate(*database, definition_migrations()); !migrated) {
     return migrated.error();

@@ -11,6 +11,7 @@
 #include "persistence/definitions/database_log.h"
 #include "persistence/definitions/sqlite.h"
 #include "persistence/fields.h"
+#include "persistence/reserve/reserve_vfs.h"
 
 namespace coney {
 namespace {
@@ -210,7 +211,7 @@ MemberId draw_member(NodeNumber number) {
 
 StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesystem::path& path) {
   if (auto written = sqlite::write_log_again(path, nullptr); !written) return written.error();
-  auto database = Database::open(path, nullptr);
+  auto database = Database::open(path, sqlite::reserve_vfs());
   if (!database) return database.error();
   const auto wrong = [&path](std::string text) {
     return StorageError{StorageErrorCode::kCannotOpen, path.string() + ": " + std::move(text)};

@@ -26,6 +26,7 @@
 
 namespace coney {
 
+class DiskReserve;
 class Inventory;
 
 // What the shard waits for with a batch.
@@ -57,6 +58,7 @@ struct LogOptions {
   // The history's files are deleted as soon as possible, so that no later start finds their damage.
   bool has_damaged_history = false;
   std::shared_ptr<Inventory> inventory{};  // The log lists its files there, unless this is null.
+  DiskReserve* reserve = nullptr;          // May be null. It outlives the log.
 };
 
 struct LogStatus {
@@ -97,6 +99,10 @@ class Log {
   // Bytes submitted and not yet written: who submits more than the disk takes should wait.
   virtual std::uint64_t pending_bytes() const = 0;
   virtual LogStatus status() const = 0;
+
+  // For a disk that is low: deletes the spare files, and begins to give back the oldest file.
+  // Repeated calls leave only a small file, if the shards can move their messages to segments.
+  virtual void shrink() = 0;
 
   // For a backup: gives back no file for this long, whatever an earlier call has asked for. Returns
   // a position before which the log is synced, and has everything that it has reported as synced.

@@ -64,6 +64,12 @@ void LogCommitter::moved(LogShard shard, LogEpoch up_to, std::uint64_t checkpoin
   wake(lock);
 }
 
+void LogCommitter::shrink() {
+  std::unique_lock lock(mutex_);
+  shrinks_ = true;
+  wake(lock);
+}
+
 // A call to the system only when the thread sleeps.
 void LogCommitter::wake(std::unique_lock<std::mutex>& lock) {
   bool sleeping = std::exchange(sleeping_, false);
@@ -98,6 +104,7 @@ void LogCommitter::run() {
     if (!work.batches.empty()) commit(work.batches);
     for (const Answer& answer : work.answers) hear(answer);
     do_what_is_due();
+    if (work.shrinks) give_back_space();
     look_after_files();
     publish_status();
     if (work.last) return finish();
@@ -108,7 +115,7 @@ void LogCommitter::wait_for(Work& work) {
   auto until = deadline();
   std::unique_lock lock(mutex_);
   auto something = [&] {
-    bool there = stop_ || !batches_.empty() || !answers_.empty();
+    bool there = stop_ || shrinks_ || !batches_.empty() || !answers_.empty();
     sleeping_ = !there;
     return there;
   };
@@ -120,6 +127,7 @@ void LogCommitter::wait_for(Work& work) {
   sleeping_ = false;
   work.batches.swap(batches_);
   work.answers.swap(answers_);
+  work.shrinks = std::exchange(shrinks_, false);
   work.last = stop_;
 }
 
@@ -144,6 +152,7 @@ void LogCommitter::commit(std::vector<Submission>& batches) {
   if (done) tell_written();
   if (done && (wish == LogWish::kSynced || writer_.has_left())) done = sync();
   if (!done) {
+    failed_bytes_ += bytes;
     fail(done.error(), batches);
   } else if (writer_.needs_sync() && !lazy_sync_at_) {
     lazy_sync_at_ = Clock::now() + options_.lazy_sync;
@@ -265,9 +274,11 @@ void LogCommitter::tell_synced() {
 
 void LogCommitter::hear(const Answer& answer) {
   if (!answer.moved) return retention_.seen(answer.shard, answer.epoch);
-  const auto file_bytes = static_cast<double>(options_.file_bytes);
+  const auto file_bytes = static_cast<double>(
+      preparer_.makes_small_files() ? preparer_.small_file_bytes() : options_.file_bytes);
   retention_.checkpointed(answer.shard, static_cast<double>(answer.checkpoint_bytes) / file_bytes);
   Progress& progress = progress_[answer.shard];
+  progress.has_moved = failure_.has_value();
   if (answer.sequence <= progress.synced) return retention_.moved(answer.shard, answer.epoch);
   progress.moved = answer;
 }
@@ -308,6 +319,7 @@ void LogCommitter::fail(StorageError error, const std::vector<Submission>& batch
   for (const Submission& submission : too_late) {
     break_transactions(submission.batch);
     pending_bytes_ -= submission.batch.bytes();
+    failed_bytes_ += submission.batch.bytes();
   }
   retention_.failed();
   for (LogShard shard = 0; shard < sinks_.size(); ++shard) {
@@ -322,7 +334,16 @@ void LogCommitter::fail(StorageError error, const std::vector<Submission>& batch
   if (first) try_again();
 }
 
+// A log that has used up its share of the reserve could never delete a file, because the shards
+// have to log their state first. So it gets more space when those records are all that is missing.
+void LogCommitter::make_room_for_checkpoints() {
+  if (std::ranges::all_of(progress_, &Progress::has_moved)) preparer_.allow_cleaning(failed_bytes_);
+  for (Progress& progress : progress_) progress.has_moved = false;
+  failed_bytes_ = 0;
+}
+
 void LogCommitter::try_again() {
+  make_room_for_checkpoints();
   auto begun = writer_.begin_file(told_synced_);
   if (begun) begun = writer_.mark();
   if (begun) begun = writer_.sync();
@@ -338,6 +359,26 @@ void LogCommitter::try_again() {
   retry_at_.reset();
   counts_.failing = false;
   for (LogSink* sink : sinks_) sink->recovered(retention_.doubtful());
+}
+
+// One file goes at a time, because its messages need room in segments first. The current file is
+// the last to go: its unused part is space that nobody else can take.
+void LogCommitter::give_back_space() {
+  const bool is_large = writer_.file_size() > 2 * preparer_.small_file_bytes();
+  if (!failure_ && is_large && retention_.closed_files() == 0) {
+    preparer_.prepare();
+    if (preparer_.is_prepared()) close_file();
+  }
+  preparer_.shrink();
+  retention_.retire_oldest();
+}
+
+void LogCommitter::close_file() {
+  auto done = sync();
+  if (done) done = writer_.begin_file(told_synced_);
+  if (done) done = writer_.mark();
+  if (done) done = writer_.sync();
+  done ? note_synced() : fail(done.error(), {});
 }
 
 void LogCommitter::look_after_files() {

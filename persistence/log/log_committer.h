@@ -31,6 +31,7 @@ class LogCommitter : public Log {
   void moved(LogShard shard, LogEpoch up_to, std::uint64_t checkpoint_bytes) override;
   std::uint64_t pending_bytes() const override { return pending_bytes_; }
   LogStatus status() const override;
+  void shrink() override;
   LogPosition keep_files(std::chrono::seconds time) override;
   StorageResult<void> close() override;
 
@@ -54,6 +55,7 @@ class LogCommitter : public Log {
   struct Work {
     std::vector<Submission> batches;
     std::vector<Answer> answers;
+    bool shrinks = false;
     bool last = false;
   };
   // The thread's view of a shard.
@@ -62,6 +64,7 @@ class LogCommitter : public Log {
     Sequence synced = 0;   // the last batch that is on disk, or failed
     bool tell_written = false;
     std::optional<Answer> moved;  // waits for a sync
+    bool has_moved = false;       // since the last try_again()
   };
 
   void wake(std::unique_lock<std::mutex>& lock);
@@ -76,6 +79,9 @@ class LogCommitter : public Log {
   void do_what_is_due();
   void fail(StorageError error, const std::vector<Submission>& batches);
   void try_again();
+  void make_room_for_checkpoints();
+  void give_back_space();
+  void close_file();
   void tell_written();
   void tell_synced();
   void note_synced();
@@ -97,6 +103,7 @@ class LogCommitter : public Log {
   std::vector<Answer> answers_;
   std::vector<Sequence> submitted_;  // per shard
   bool sleeping_ = false;
+  bool shrinks_ = false;
   bool stop_ = false;
   std::atomic<std::uint64_t> pending_bytes_{0};
   LogStatus status_;
@@ -112,7 +119,8 @@ class LogCommitter : public Log {
   std::set<TxId> broken_;            // transactions that were open when the log failed
   std::set<LogFileNumber> suspect_;  // files that the disk had trouble with
   std::optional<Clock::time_point> lazy_sync_at_, mark_at_, retry_at_;
-  bool has_tried_again_ = false;  // and failed, since the shards were last asked to retire files
+  bool has_tried_again_ = false;    // and failed, since the shards were last asked to retire files
+  std::uint64_t failed_bytes_ = 0;  // since the last try_again()
   LogStatus counts_;
   std::thread thread_;
 };

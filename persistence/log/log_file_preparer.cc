@@ -4,6 +4,8 @@
 #include <random>
 #include <utility>
 
+#include "persistence/reserve/disk_reserve.h"
+
 namespace coney {
 
 LogFilePreparer::LogFilePreparer(LogFiles files, LogFileNumber next, const LogOptions& options)
@@ -42,6 +44,53 @@ void LogFilePreparer::prepare() {
   changed_.notify_all();
 }
 
+bool LogFilePreparer::is_prepared() {
+  std::lock_guard lock(mutex_);
+  return ready_ && *ready_;
+}
+
+std::uint64_t LogFilePreparer::small_file_bytes() const {
+  constexpr std::uint64_t kSmallest = 2 * LogBatch::kBlockBytes;
+  return std::min(options_.file_bytes, std::max(options_.file_bytes / 32, kSmallest));
+}
+
+StorageResult<void> LogFilePreparer::claim(std::uint64_t bytes) {
+  if (!options_.reserve) return {};
+  auto claimed = options_.reserve->claim(DiskUse::kLog, bytes);
+  std::lock_guard lock(mutex_);
+  if (claimed || bytes > cleaning_bytes_) return claimed;
+  cleaning_bytes_ -= bytes;
+  return options_.reserve->claim(DiskUse::kCleaning, bytes);
+}
+
+void LogFilePreparer::allow_cleaning(std::uint64_t bytes) {
+  bytes += small_file_bytes();
+  if (!options_.reserve || !options_.reserve->allows(DiskUse::kCleaning, bytes)) return;
+  std::lock_guard lock(mutex_);
+  cleaning_bytes_ = bytes;
+}
+
+void LogFilePreparer::shrink() {
+  std::lock_guard lock(mutex_);
+  shrinks_ = tidy_ = true;
+  changed_.notify_all();
+}
+
+void LogFilePreparer::delete_unused(std::unique_lock<std::mutex>& lock) {
+  const LogFileNumber number = next_;
+  const bool is_large = ready_ && *ready_ && (*ready_)->bytes > small_file_bytes() && !waited_for_;
+  // A file that could not be made is tried again.
+  if (is_large || (ready_ && !*ready_ && !waited_for_)) ready_.reset();
+  shrinks_ = false;
+  is_tidying_ = true;
+  lock.unlock();
+  if (is_large) (void)files_.discard(number);
+  files_.delete_spares();
+  lock.lock();
+  is_tidying_ = false;
+  changed_.notify_all();
+}
+
 // An older file needs no length, because the header of its successor says where it ends.
 void LogFilePreparer::record(LogFileNumber number) {
   if (!options_.inventory) return;
@@ -77,6 +126,8 @@ void LogFilePreparer::run() {
       tidy(lock);
     } else if (stop_) {
       return;
+    } else if (has_to_shrink()) {
+      delete_unused(lock);
     } else if (has_to_make()) {
       make(lock);
     } else if (!unrecorded_.empty()) {
@@ -128,13 +179,30 @@ void LogFilePreparer::tidy(std::unique_lock<std::mutex>& lock) {
 
 void LogFilePreparer::make(std::unique_lock<std::mutex>& lock) {
   LogFileNumber number = next_;
-  std::uint64_t bytes = first_ ? options_.first_file_bytes : options_.file_bytes;
+  const bool is_first = first_;
   lock.unlock();
-  auto made =
-      files_.create(number, std::min(bytes, options_.file_bytes), [this] { return rest(); });
+  auto made = create(number, is_first);
   lock.lock();
   ready_ = std::move(made);
   changed_.notify_all();
+}
+
+StorageResult<LogFiles::Created> LogFilePreparer::create(LogFileNumber number, bool is_first) {
+  DiskReserve* const reserve = options_.reserve;
+  makes_small_files_ = reserve && reserve->is_disk_low();
+  std::uint64_t bytes = makes_small_files_ ? small_file_bytes() : options_.file_bytes;
+  if (is_first) bytes = std::min(bytes, options_.first_file_bytes);
+  if (auto spare = files_.reuse_spare(number)) return std::move(*spare);
+  // Another program may take the space that the reserve has just released.
+  constexpr int kAttempts = 4;
+  for (int attempt = 1;; ++attempt) {
+    const auto claimed =
+        reserve && is_first ? reserve->claim(DiskUse::kStart, bytes) : claim(bytes);
+    if (!claimed) return claimed.error();
+    auto made = files_.create(number, bytes, [this] { return rest(); });
+    const bool lacks_space = !made && made.error().code == StorageErrorCode::kNoSpace;
+    if (!lacks_space || !makes_small_files_ || attempt == kAttempts) return made;
+  }
 }
 
 // The disk is left to the log for most of the time, as long as the log can do without the file.

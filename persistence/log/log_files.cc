@@ -30,8 +30,7 @@ LogFiles::LogFiles(FileSystem& system, std::filesystem::path directory, std::uin
       file_bytes_(file_bytes),
       spares_(std::move(spare_names)) {}
 
-StorageResult<LogFiles::Created> LogFiles::create(LogFileNumber number, std::uint64_t new_bytes,
-                                                  const Rest& rest) {
+std::optional<LogFiles::Created> LogFiles::reuse_spare(LogFileNumber number) {
   std::string name = log_format::file_name(number);
   while (!spares_.empty()) {
     std::string spare = std::move(spares_.back());
@@ -39,6 +38,13 @@ StorageResult<LogFiles::Created> LogFiles::create(LogFileNumber number, std::uin
     if (auto file = create_from_spare(spare, name)) return Created{std::move(*file), file_bytes_};
     (void)system_.remove(path(spare));  // whatever is wrong with it
   }
+  return std::nullopt;
+}
+
+StorageResult<LogFiles::Created> LogFiles::create(LogFileNumber number, std::uint64_t new_bytes,
+                                                  const Rest& rest) {
+  if (auto spare = reuse_spare(number)) return std::move(*spare);
+  const std::string name = log_format::file_name(number);
   auto file = create_new(name, new_bytes, rest);
   if (file) return Created{std::move(*file), new_bytes};
   (void)system_.remove(path(name));  // a part of it would only take space
@@ -76,6 +82,11 @@ StorageResult<void> LogFiles::retire(LogFileNumber number) {
   if (!renamed) return renamed;
   spares_.push_back(std::move(spare));
   return system_.sync_directory(directory_);
+}
+
+// The next start finds a spare again that could not be deleted.
+void LogFiles::delete_spares() {
+  for (const std::string& spare : std::exchange(spares_, {})) (void)system_.remove(path(spare));
 }
 
 StorageResult<void> LogFiles::discard(LogFileNumber number) {

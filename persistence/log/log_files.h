@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,10 +35,13 @@ class LogFiles {
   StorageResult<Created> create(LogFileNumber number) {
     return create(number, file_bytes_, [] { return true; });
   }
+  // Like create(), but takes no new space. Returns nullopt if no spare file can be used.
+  std::optional<Created> reuse_spare(LogFileNumber number);
   // The file is not one of the log any more, for good.
   StorageResult<void> retire(LogFileNumber number);
   // The same for a file that the disk had trouble with: it is not used again.
   StorageResult<void> discard(LogFileNumber number);
+  void delete_spares();
 
  private:
   static constexpr std::size_t kMostSpares = 2;

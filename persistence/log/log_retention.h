@@ -8,6 +8,7 @@
 // found has label 0, and nothing new depends on it. Files go oldest first, so that no settle goes
 // before what it settles, and not while an open transaction has parts in them.
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -28,7 +29,10 @@ class LogRetention {
   // A file that was there before the log was opened. REQUIRES: before any closed(), ascending.
   void restored(LogFileNumber file) { files_.push_back({file, Label{1}, Label{1}}); }
   // The files up to this one count as too many, however few files there are.
-  void retire_early(LogFileNumber last) { last_unwanted_ = last; }
+  void retire_early(LogFileNumber last) { last_unwanted_ = std::max(last_unwanted_, last); }
+  void retire_oldest() {
+    if (!files_.empty()) retire_early(files_.front().number);
+  }
   // A file is full, or given up with something in it that counts.
   void closed(LogFileNumber file);
 

@@ -58,6 +58,13 @@ StorageResult<LogFileNumber> LogWriter::add(LogBlock& block) {
   if (end_ > kPageBytes && log_format::align(end_ + bytes, kPageBytes) > file_bytes_) {
     if (auto rolled = roll(); !rolled) return rolled.error();
   }
+  if (end_ + bytes > file_bytes_) {
+    auto claimed = source_.claim(end_ + bytes - file_bytes_);
+    // Otherwise another writer could take the space before the next flush().
+    if (claimed) claimed = file_->allocate(log_format::align(end_ + bytes, kPageBytes));
+    failed_ = !claimed;
+    if (failed_) return claimed.error();
+  }
   put_header(block.bytes.get(), block);
   pieces_.push_back({block.bytes.get(), block.size});
   if (!block.tail.empty()) pieces_.push_back(block.tail);

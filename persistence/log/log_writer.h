@@ -3,6 +3,7 @@
 // the log's thread; does what it is told and knows neither batches nor shards. After an error only
 // begin_file() helps, and everything behind synced() is lost.
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <string_view>
@@ -27,6 +28,8 @@ class LogFileSource {
  public:
   virtual ~LogFileSource() = default;
   virtual StorageResult<NewLogFile> next_file() = 0;
+  // Asks for the space by which a large block exceeds its file. Error: kNoSpace.
+  virtual StorageResult<void> claim(std::uint64_t /*bytes*/) { return {}; }
 };
 
 class LogWriter {
@@ -56,6 +59,7 @@ class LogWriter {
   // The log does not say yet how far it is synced.
   bool needs_mark() const { return noted_ < synced_; }
   LogFileNumber file() const { return number_; }
+  std::uint64_t file_size() const { return std::max(file_bytes_, end_); }
   // The next file will be needed before long.
   bool nearly_full() const { return end_ > file_bytes_ / 4; }
   std::uint64_t written_bytes() const { return written_bytes_; }

@@ -114,6 +114,11 @@ void SegmentStore::compaction_ended(const std::shared_ptr<SegmentFile>& file) {
   });
 }
 
+void SegmentStore::shrink() {
+  for (SegmentWriter* writer : {&state_->durable, &state_->spill})
+    writer->requests().post([](WriterWork& work) { work.shrinks = true; });
+}
+
 std::uint64_t SegmentStore::bytes_in_flight() const {
   return state_->durable.bytes_in_flight() + state_->spill.bytes_in_flight();
 }

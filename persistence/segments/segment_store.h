@@ -83,11 +83,14 @@ struct SpaceView {
   std::uint64_t given_up = 0;  // files whose sync failed and that are not yet empty
 };
 
+class DiskReserve;
+
 struct SegmentOptions {
   std::uint64_t segment_bytes = 32 << 20;       // a file of this size is closed
   std::uint64_t sync_bytes = 8 << 20;           // so much is synced without being asked
   std::uint64_t most_unsynced = 64 << 20;       // above this, writes fail while no sync succeeds
   std::chrono::milliseconds retry_after{1000};  // for what the disk refused, and unfinished offers
+  DiskReserve* reserve = nullptr;               // May be null. It outlives the store.
 };
 
 struct SegmentScan;
@@ -123,6 +126,10 @@ class SegmentStore {
   // Any thread. The offer of this file is done with, whatever could be moved. If the file is still
   // sparse it is offered again later.
   void compaction_ended(const std::shared_ptr<SegmentFile>& file);
+
+  // Any thread. For a disk that is low: removes or compacts every file of which a quarter is dead,
+  // including the files that are being written.
+  void shrink();
 
   // Of chunks handed over and not yet written. Any thread. A caller that is ahead of the disk
   // waits.

@@ -19,6 +19,17 @@ bool SegmentTable::has(const std::shared_ptr<SegmentFile>& file) const {
   return files_.contains(file);
 }
 
+std::vector<std::shared_ptr<SegmentFile>> SegmentTable::files_where(
+    bool (*holds)(const SegmentFile&)) const {
+  std::vector<std::shared_ptr<SegmentFile>> found;
+  std::lock_guard lock(mutex_);
+  for (const auto& file : files_) {
+    if (holds(*file)) found.push_back(file);
+  }
+  std::ranges::sort(found, {}, &SegmentFile::number);
+  return found;
+}
+
 SpaceView::Stream SegmentTable::space() const {
   SpaceView::Stream space;
   std::lock_guard lock(mutex_);

@@ -4,6 +4,7 @@
 #include <memory>
 #include <mutex>
 #include <set>
+#include <vector>
 
 #include "persistence/segments/segment_file.h"
 #include "persistence/segments/segment_store.h"
@@ -16,6 +17,8 @@ class SegmentTable {
   void remove(const std::shared_ptr<SegmentFile>& file);
   bool has(const std::shared_ptr<SegmentFile>& file) const;
   SpaceView::Stream space() const;
+  // The files that meet the condition, oldest first.
+  std::vector<std::shared_ptr<SegmentFile>> files_where(bool (*holds)(const SegmentFile&)) const;
 
  private:
   mutable std::mutex mutex_;

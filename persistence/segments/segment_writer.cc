@@ -52,6 +52,7 @@ void SegmentWriter::handle(WriterWork work) {
   for (const FilePtr& file : work.ended) end_offer(file);
   changed_.insert(changed_.end(), work.changed.begin(), work.changed.end());
   retry_what_is_due();
+  if (work.shrinks) shrink();
   consider_all();
   offer_some();
 }
@@ -68,8 +69,19 @@ void SegmentWriter::write_all(std::span<const WriteRequest> requests) {
     if (active_ && active_->end() >= context_.options.segment_bytes) leave_active();
     const auto group = requests.first(group_size(requests));
     requests = requests.subspan(group.size());
-    answer(group, write_group(group));
+    write_what_fits(group);
     if (durable() && unsynced_.bytes() >= context_.options.sync_bytes) sync_open();
+  }
+}
+
+void SegmentWriter::write_what_fits(std::span<const WriteRequest> group) {
+  std::uint64_t bytes = 0;
+  for (const WriteRequest& one : group) bytes += one.chunk->bytes().size();
+  if (room_.claim_free_space(bytes)) return answer(group, write_group(group));
+  for (const WriteRequest& one : group) {
+    const std::span alone(&one, 1);
+    const auto claimed = room_.claim(*one.chunk);
+    answer(alone, claimed ? write_group(alone) : claimed.error());
   }
 }
 
@@ -233,6 +245,17 @@ bool SegmentWriter::is_open(const FilePtr& file) const {
                      [&](const auto& segment) { return segment->file() == file; });
 }
 
+void SegmentWriter::shrink() {
+  const auto is_wasteful = [](const SegmentFile& file) {
+    return file.live_bytes() * 4 < file.chunk_bytes() * 3;
+  };
+  if (active_ && is_wasteful(*active_->file())) leave_active();
+  if (!offers_.empty() || !candidates_.empty()) return;
+  for (const FilePtr& file : table_.files_where(is_wasteful)) {
+    if (!is_open(file)) candidates_.push_back(file);
+  }
+}
+
 void SegmentWriter::consider_all() {
   while (!changed_.empty()) {
     const FilePtr file = std::move(changed_.back());
@@ -303,13 +326,15 @@ void SegmentWriter::forget(const FilePtr& file) {
 void SegmentWriter::offer_some() {
   while (offers_.size() < SegmentStore::kMostOffers && !candidates_.empty()) {
     const FilePtr file = candidates_.front();
+    if (!offers_.empty() && !room_.allows_compaction(*file)) return;
     candidates_.erase(candidates_.begin());
     if (table_.has(file) && file->live_bytes() != 0) offer(file);
   }
 }
 
 void SegmentWriter::offer(const FilePtr& file) {
-  const auto directory = directory_of(file);
+  if (!room_.allows_compaction(*file)) return try_again(file);
+  auto directory = directory_of(file);
   if (!directory) {
     context_.compaction.trouble(directory.error());
     return try_again(file);
@@ -321,6 +346,7 @@ void SegmentWriter::offer(const FilePtr& file) {
                       ChunkRef{file, entry.offset, entry.length}, entry.left_out});
   }
   offers_.insert(file);
+  room_.begin_compaction(*file, std::move(*directory));
   context_.compaction.compact(file, std::move(chunks));
 }
 
@@ -331,6 +357,7 @@ StorageResult<SegmentDirectory> SegmentWriter::directory_of(const FilePtr& file)
 }
 
 void SegmentWriter::end_offer(const FilePtr& file) {
+  room_.end_compaction(*file);
   if (offers_.erase(file) != 0) try_again(file);
 }
 

@@ -15,6 +15,7 @@
 #include "persistence/file/file.h"
 #include "persistence/inventory/inventory.h"
 #include "persistence/segments/open_segment.h"
+#include "persistence/segments/segment_room.h"
 #include "persistence/segments/segment_store.h"
 #include "persistence/segments/segment_table.h"
 #include "persistence/segments/unsynced_chunks.h"
@@ -39,8 +40,11 @@ struct WriterWork {
   std::vector<SyncRequest> syncs;
   std::vector<std::shared_ptr<SegmentFile>> changed;  // released
   std::vector<std::shared_ptr<SegmentFile>> ended;    // offers
+  bool shrinks = false;
 
-  bool empty() const { return writes.empty() && syncs.empty() && changed.empty() && ended.empty(); }
+  bool empty() const {
+    return writes.empty() && syncs.empty() && changed.empty() && ended.empty() && !shrinks;
+  }
 };
 
 // The files know it for as long as anybody knows them, longer than the store may be there.
@@ -92,6 +96,7 @@ class SegmentWriter {
   // Writing.
   void write_all(std::span<const WriteRequest> requests);
   StorageResult<std::vector<ChunkRef>> write_group(std::span<const WriteRequest> group);
+  void write_what_fits(std::span<const WriteRequest> group);
   std::size_t group_size(std::span<const WriteRequest> requests) const;
   void answer(std::span<const WriteRequest> group, StorageResult<std::vector<ChunkRef>> refs);
   StorageResult<void> make_active();
@@ -110,6 +115,7 @@ class SegmentWriter {
 
   // Space.
   bool is_open(const FilePtr& file) const;
+  void shrink();
   void consider_all();
   void consider(const FilePtr& file);
   void remove(const FilePtr& file);
@@ -132,6 +138,7 @@ class SegmentWriter {
   std::atomic<std::uint64_t> given_up_count_{0};
 
   // The thread's own.
+  SegmentRoom room_{context_.options.reserve};
   std::unique_ptr<OpenSegment> active_;
   std::vector<std::unique_ptr<OpenSegment>> closing_;       // full, or a write to it failed
   std::map<FilePtr, SegmentDirectory, ByNumber> given_up_;  // their sync failed

@@ -157,7 +157,10 @@ char* realpath(const char* path, char* into) noexcept {
 
 int statvfs(const char* path, struct statvfs* status) noexcept {
   PASS_ON(statvfs, path, status);
-  *status = {.f_bsize = kBlock, .f_frsize = kBlock, .f_bavail = disk().free_bytes() / kBlock};
+  *status = {.f_bsize = kBlock,
+             .f_frsize = kBlock,
+             .f_blocks = disk().capacity / kBlock,
+             .f_bavail = disk().free_bytes() / kBlock};
   return 0;
 }
 

@@ -14,6 +14,10 @@ std::string parent_of(const std::string& path) {
   return path.substr(0, std::max<std::size_t>(path.rfind('/'), 1));
 }
 
+std::uint64_t space_of(const Inode& file) {
+  return (file.cached.size + Inode::kPage - 1) / Inode::kPage * Inode::kPage;
+}
+
 std::string name_of(const std::string& path) {
   return path.substr(path.rfind('/') + 1);
 }
@@ -46,7 +50,20 @@ long Disk::refusal(bool needs_space) const {
 }
 
 std::uint64_t Disk::free_bytes() const {
-  return health == Health::kFull ? 0 : std::uint64_t{1} << 36;
+  if (health == Health::kFull) return 0;
+  return capacity == kBoundless ? capacity : capacity - std::min(capacity, used_bytes());
+}
+
+std::uint64_t Disk::used_bytes() const {
+  std::uint64_t bytes = 0;
+  for (const auto& [path, directory] : directories_) {
+    for (const auto& [name, file] : directory.cached) bytes += space_of(*file);
+  }
+  return bytes;
+}
+
+std::uint64_t Disk::largest_size(const Inode& file) const {
+  return space_of(file) + free_bytes();
 }
 
 void Disk::take_time() {
@@ -158,6 +175,12 @@ long Disk::read(const Inode& file, std::uint64_t offset, std::span<char> into) c
 
 long Disk::write(Inode& file, std::uint64_t offset, std::string_view bytes) const {
   if (const long error = refusal(offset + bytes.size() > file.cached.size)) return error;
+  if (offset + bytes.size() > space_of(file)) {
+    // As in Linux, the part that fits is written, and only the next write fails.
+    const std::uint64_t end = largest_size(file);
+    if (end <= offset) return -ENOSPC;
+    bytes = bytes.substr(0, end - offset);
+  }
   system().record(bytes);
   for (std::size_t done = 0; done != bytes.size();) {
     const std::uint64_t page = (offset + done) / Inode::kPage;
@@ -171,6 +194,7 @@ long Disk::write(Inode& file, std::uint64_t offset, std::string_view bytes) cons
 
 long Disk::resize(Inode& file, std::uint64_t size) const {
   if (const long error = refusal(size > file.cached.size)) return error;
+  if (size > largest_size(file)) return -ENOSPC;
   const auto& pages = file.cached.pages;
   for (auto page = pages.lower_bound(size / Inode::kPage); page != pages.end(); ++page) {
     file.dirty.insert(page->first);

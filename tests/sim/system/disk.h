@@ -55,6 +55,8 @@ class Disk {
   long write(Inode& file, std::uint64_t offset, std::string_view bytes) const;
   long resize(Inode& file, std::uint64_t size) const;
   std::uint64_t free_bytes() const;
+  // Every file counts with its length, in whole pages.
+  std::uint64_t used_bytes() const;
   // These two block the running thread. As in Linux, a file's failed sync loses its dirty pages.
   long sync(Inode& file);
   long sync_directory(const std::string& path);
@@ -63,7 +65,11 @@ class Disk {
   // What a snapshot of the volume would hold after a sync.
   Disk copy() const;
 
+  // A disk of this capacity does not count its files, and is always empty.
+  static constexpr std::uint64_t kBoundless = std::uint64_t{1} << 36;
+
   Health health = Health::kSound;
+  std::uint64_t capacity = kBoundless;
 
  private:
   using Names = std::map<std::string, std::shared_ptr<Inode>>;
@@ -76,6 +82,7 @@ class Disk {
   static void apply(Names& names, const Names& change);
   void change(const std::string& directory, Names names);
   long refusal(bool needs_space) const;
+  std::uint64_t largest_size(const Inode& file) const;
   void take_time();
 
   Dice dice_;
