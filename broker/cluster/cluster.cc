@@ -150,9 +150,20 @@ bool Cluster::answers_surveys(NodeNumber node) const {
   return version != versions_.end() && version->second >= LinkGreeting::kWithSurveys;
 }
 
+bool Cluster::all_keep_dead_letters() const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::all_of(nodes_, [this](const NodeRecord& node) {
+    const auto seen = versions_.find(node.number);
+    const std::uint64_t version =
+        seen == versions_.end() ? cluster_version_at_start_ : seen->second;
+    return node.number == self() || version >= LinkGreeting::kWithWaitingDeadLetters;
+  });
+}
+
 void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
-  tell_shards(
-      {node, true, static_cast<unsigned>(peer.shards), peer.version >= LinkGreeting::kWithBatches});
+  tell_shards({node, true, static_cast<unsigned>(peer.shards),
+               peer.version >= LinkGreeting::kWithBatches,
+               peer.version >= LinkGreeting::kWithPieces});
   metadata_->connected(node, peer);
   if (listener_) listener_->link_changed(node, true);
   std::lock_guard lock(mutex_);
@@ -162,6 +173,7 @@ void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
 }
 
 void Cluster::disconnected(NodeNumber node) {
+  shared_messages_.erase(node);
   tell_shards({node, false});
   metadata_->disconnected(node);
   handover_->link_lost();
@@ -219,13 +231,15 @@ void Cluster::received(NodeNumber node, Lane lane, Payload message) {
 // The second byte of a batch names the receiving shard.
 void Cluster::hand_to_shard(NodeNumber from, Payload batch) {
   if (batch->size() < 2) return;
+  SharedMessagesReader& shared = shared_messages_[from];
+  if (batch->starts_with(kSharedMessagesMark)) return shared.receive(*batch);
   const char to = (*batch)[1];
   if (to == kForListener && listener_)
     return listener_->received(from, std::string(batch->substr(2)));
   const auto shard = static_cast<std::uint8_t>(to);
   if (shard >= shards_.size()) return;
   std::vector<Mail> mail;
-  mail.emplace_back(PeerBatchMail{from, std::move(batch)});
+  mail.emplace_back(PeerBatchMail{from, std::move(batch), shared.messages()});
   shards_[shard]->deliver_mail(mail);
 }
 
@@ -250,6 +264,12 @@ void Cluster::asked(std::string question, std::function<void(std::string)> answe
       return handle_join(*request, std::move(answer));
     case JoinRequest::Kind::kLeave:
       return handle_leave(*request, std::move(answer));
+    case JoinRequest::Kind::kAssess:
+      if (!listener_ || verify(*request).kind != JoinAnswer::Kind::kDone)
+        return answer(refusal("the node is not a member of this cluster"));
+      return listener_->assess_loss_of(node_of(request->member), [answer](QueueLosses losses) {
+        answer(encode(JoinAnswer{.kind = JoinAnswer::Kind::kDone, .losses = std::move(losses)}));
+      });
   }
   answer(refusal("the request is not supported by this version"));
 }
@@ -284,7 +304,7 @@ void Cluster::handle_join(const JoinRequest& request, std::function<void(std::st
 
 // A node that the cluster does not know counts as having left.
 void Cluster::handle_leave(const JoinRequest& request, std::function<void(std::string)> answer) {
-  topology_->submit(RemoveNode{request.name, request.member},
+  topology_->submit(RemoveNode{request.name, request.member, request.losses},
                     [answer = std::move(answer)](const TopologyAnswer& removed) {
                       if (removed.error) return answer(refusal(removed));
                       answer(encode(JoinAnswer{JoinAnswer::Kind::kDone}));

@@ -21,6 +21,7 @@
 #include "broker/cluster/vote_handover.h"
 #include "broker/config/config.h"
 #include "broker/connection/connection_limits.h"
+#include "broker/queue/wire/shared_messages.h"
 #include "broker/shard/peer_links.h"
 #include "persistence/data_directory.h"
 
@@ -95,6 +96,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
     return connected_[static_cast<std::size_t>(node)].load(std::memory_order_relaxed);
   }
   bool answers_surveys(NodeNumber node) const override;
+  bool all_keep_dead_letters() const override;
   bool has_current_definitions() const override { return metadata_->is_current(); }
 
   // MeshEvents
@@ -126,6 +128,8 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   std::vector<Shard*> shards_;
   Topology* topology_ = nullptr;
   ConnectionLimits* limits_ = nullptr;
+  const std::uint64_t cluster_version_at_start_ = store_->cluster_version();
+  std::map<NodeNumber, SharedMessagesReader> shared_messages_;  // Used by MeshEvents.
   std::unique_ptr<Mesh> mesh_;
   NodeListener* listener_ = nullptr;
   std::unique_ptr<MetadataLog> metadata_;

@@ -20,7 +20,11 @@ struct LinkGreeting {
   static constexpr std::uint64_t kWithHandover = 4;  // See vote_handover.h.
   static constexpr std::uint64_t kWithSurveys = 4;   // See replica_survey.h.
   static constexpr std::uint64_t kEncrypted = 4;     // Links use TLS even without certificates.
-  std::uint64_t version = 4;
+  // Replication is paced (replication_lane.h), and mail shares messages (shared_messages.h).
+  static constexpr std::uint64_t kWithPieces = 5;
+  static constexpr std::uint64_t kWithWaitingDeadLetters = 5;
+
+  std::uint64_t version = 5;
   std::uint64_t lane = 0;
   MemberId member{};
   std::uint64_t incarnation = 0;

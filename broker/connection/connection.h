@@ -262,8 +262,9 @@ class Connection final : public ChannelHost {
   bool listed_ = false;       // ShardStats knows of a change
   bool told_opened_ = false;
   ConnectionCounters counters_;
-  std::string alarm_;            // reason while an alarm is on
-  std::string alarm_elsewhere_;  // where it publishes to
+  std::string alarm_;                   // reason while an alarm is on
+  std::string alarm_elsewhere_;         // where it publishes to
+  std::uint32_t alarms_elsewhere_ = 0;  // The number of nodes and queues that block it.
   // The content header that has blocked it.
   std::optional<std::pair<ChannelNumber, std::string>> blocked_header_;
   Shard::Clock::time_point deadline_{};  // of handshake or closing; zero: none

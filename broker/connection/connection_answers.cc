@@ -166,7 +166,8 @@ void Connection::on_alarm(const std::string& reason) {
     const bool publishes = std::any_of(channels_.begin(), channels_.end(), [](const auto& each) {
       return each.second->receives_content();
     });
-    if (publishes) block();
+    // A publisher that is not being read would never come to its next message.
+    if (publishes || waits_for_storage_ || publish_credit_used_ >= kPublishCredit) block();
     return;
   }
   unblock();
@@ -174,7 +175,8 @@ void Connection::on_alarm(const std::string& reason) {
 
 void Connection::on_alarm_elsewhere(const std::string& reason) {
   if (state_ == State::kClosing || state_ == State::kClosed) return;
-  alarm_elsewhere_ = reason;
+  reason.empty() ? --alarms_elsewhere_ : ++alarms_elsewhere_;
+  if (!reason.empty() || alarms_elsewhere_ == 0) alarm_elsewhere_ = reason;
   reason.empty() ? unblock() : block();
 }
 

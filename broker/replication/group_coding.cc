@@ -167,6 +167,7 @@ void visit_parts(auto& fields, Is<AttachRequest> auto& one) {
   fields(one.held);
   fields(one.latest);
   fields(one.takes_own);
+  if (!fields.at_end()) fields(one.takes_cancels);
 }
 void visit_parts(auto& fields, Is<PublishRequest> auto& one) {
   fields(one.sequence);
@@ -219,6 +220,9 @@ void visit_parts(auto& fields, Is<OwnDeliveryNotice> auto& one) {
   fields(one.delivery.consumer);
   fields(one.delivery.kept);
   fields(one.delivery.counts);
+}
+void visit_parts(auto& fields, Is<CancelNotice> auto& one) {
+  fields(one.consumer);
 }
 void visit_parts(auto& fields, Is<LostNotice> auto& one) {
   fields(one.position);

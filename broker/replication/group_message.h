@@ -16,6 +16,7 @@ struct CopyRequest {
   RaftIndex state = 0;  // Only a replica that has applied this entry may answer.
   // The copy starts with the lane of dead letters. A node of 0.2.0 expects these in the last part.
   bool dead_letters_first = false;
+  friend bool operator==(const CopyRequest&, const CopyRequest&) = default;
 };
 struct CopyPart {
   std::uint64_t copy = 0;

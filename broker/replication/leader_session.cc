@@ -73,7 +73,7 @@ void LeaderSession::disconnected(NodeNumber node) {
 }
 
 AttachRequest LeaderSession::attach_request() const {
-  AttachRequest request{answered(), clients_.consumers(), held_.all(), latest_, true};
+  AttachRequest request{answered(), clients_.consumers(), held_.all(), latest_, true, true};
   for (const SettleRequest& settlement : settlements_) {
     for (std::uint64_t n = 0; n != settlement.count; ++n)
       request.held.push_back({settlement.first + n, 0});
@@ -84,7 +84,9 @@ AttachRequest LeaderSession::attach_request() const {
 // Attaches to the leader, and resends all unanswered requests in order.
 void LeaderSession::attach() {
   messages_.clear();
-  send(attach_request());
+  AttachRequest request = attach_request();
+  if (request.is_large()) send(CreditRequest{});
+  send(std::move(request));
   Sequence sequence = answered();
   for (const Publish& publish : publishes_)
     send(PublishRequest{++sequence, answered(), publish.message, publish.facts});

@@ -30,6 +30,7 @@ class SessionClients {
   virtual void deliver(const DeliveryNotice& delivery) = 0;
   // The queue has given a delivered message to another consumer.
   virtual void lost(QueuePosition position) = 0;
+  virtual void cancelled(ProxyConsumer /*consumer*/) {}
   virtual void told(const StatisticsNotice& /*statistics*/) {}
   // Returns the consumers to report to the next leader.
   virtual std::vector<Payload> consumers() const { return {}; }
@@ -85,6 +86,7 @@ class LeaderSession {
   void receive(const DeliveryNotice& delivery);
   void receive(const OwnDeliveryNotice& own);
   void receive(const LostNotice& notice);
+  void receive(const CancelNotice& notice) { clients_.cancelled(notice.consumer); }
   void receive(const StatisticsNotice& notice) { clients_.told(notice); }
   void take_answer(Sequence sequence, bool stored);
   void answer_flushes();

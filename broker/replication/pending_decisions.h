@@ -4,6 +4,7 @@
 // trip and a sync on every replica. Pure.
 
 #include <cstdint>
+#include <vector>
 
 #include "broker/replication/raft_group.h"
 #include "persistence/groups/queue_operations.h"
@@ -18,6 +19,10 @@ class PendingDecisions {
 
   bool empty() const { return operations_.empty(); }
   void add(const QueueOperation& operation) {
+    if (const auto* publish = std::get_if<PublishOperation>(&operation)) {
+      if (bytes_ >= kFullEntry) full_.push_back(close_entry());
+      bytes_ += publish->data.size();
+    }
     operations_.add(operation);
     const auto* settle = defers_ ? std::get_if<SettleOperation>(&operation) : nullptr;
     if (settle) waiting_ += settle->count;
@@ -39,15 +44,30 @@ class PendingDecisions {
   // The end of the wait, or UINT64_MAX if nothing waits.
   Milliseconds due_at() const { return is_urgent_ ? UINT64_MAX : due_at_; }
 
+  // Returns the next entry. Only a very large transaction needs several.
   Payload take() {
+    if (!full_.empty()) {
+      Payload entry = std::move(full_.front());
+      full_.erase(full_.begin());
+      return entry;
+    }
     is_urgent_ = false;
     waiting_ = 0;
     due_at_ = UINT64_MAX;
-    return operations_.take();
+    return close_entry();
   }
 
  private:
+  static constexpr std::size_t kFullEntry = std::size_t{256} << 20;
+
+  Payload close_entry() {
+    bytes_ = 0;
+    return operations_.take();
+  }
+
+  std::vector<Payload> full_;
   OperationWriter operations_;
+  std::size_t bytes_ = 0;  // Of the messages in operations_.
   bool defers_ = false, is_urgent_ = false;
   std::uint64_t waiting_ = 0;  // messages
   Milliseconds due_at_ = UINT64_MAX;

@@ -4,19 +4,21 @@
 #include <cassert>
 #include <iterator>
 
+#include "broker/message/recent_messages.h"
 #include "broker/message/stored_message.h"
 
 namespace coney {
 namespace {
 
-constexpr Milliseconds kAttachWithin = 1000;
+// A new leader waits so long for a sign of each proxy, and for each step of a proxy's attaching.
+constexpr Milliseconds kAttachWithin = 1000, kAdvanceWithin = 8000;
 
 }  // namespace
 
 // --- leadership ----------------------------------------------------------------------------------
 
 void ProxiedGroup::began_to_lead(Milliseconds now) {
-  assert(attached_.empty() && settled_.empty() && while_waking_.empty());
+  assert(attached_.empty() && settled_.empty() && postponed_.empty());
   waiting_ = links_;
   wait_until_ = now + kAttachWithin;
   for (const NodeNumber node : links_) announce(node);
@@ -28,43 +30,70 @@ void ProxiedGroup::stopped_leading() {
   attached_.clear();
   settled_.clear();
   deferred_.clear();
-  while_waking_.clear();
+  postponed_.clear();
   last_stored_ = {};
 }
 
 // Until all proxies have attached, the queue could redeliver messages that their consumers hold.
 bool ProxiedGroup::knows_consumers(Milliseconds now) {
-  if (now >= wait_until_) waiting_.clear();
+  if (std::exchange(attaching_advances_, false)) advance_until_ = now + kAdvanceWithin;
+  if (now < wait_until_) return waiting_.empty();
+  std::erase_if(waiting_, [&](NodeNumber node) {
+    return now >= advance_until_ || !preparing_.contains(node);
+  });
+  wait_until_ = advance_until_;
   return waiting_.empty();
 }
 
 // A follower may have paged out messages that the former leader had delivered.
-bool ProxiedGroup::must_wait(const ProxyMessage& message) {
-  const auto* request = std::get_if<AttachRequest>(&message.what);
-  return request && waiting_.contains(message.from.node) && !queue_.prepare_to_attach(*request);
+bool ProxiedGroup::waits_for_reading(const ProxyMessage& message) {
+  const NodeNumber node = message.from.node;
+  if (!waiting_.contains(node) && !preparing_.contains(node)) return false;
+  Preparing& preparing = preparing_[node];
+  if (preparing.messages.empty()) {
+    attaching_advances_ = true;
+    const auto* request = std::get_if<AttachRequest>(&message.what);
+    if (!request) return true;  // The message announces a large request.
+    preparing.highest = AttachRequest{.held = request->held}.highest_positions();
+    preparing.unread = queue_.prepare_to_attach(preparing.highest);
+  }
+  if (preparing.unread == 0) {
+    preparing_.erase(node);
+    return false;
+  }
+  preparing.messages.push_back(message);
+  return true;
 }
 
 void ProxiedGroup::attach_prepared(Milliseconds now) {
+  for (auto& [node, preparing] : preparing_) {
+    const std::uint64_t unread = queue_.prepare_to_attach(preparing.highest);
+    attaching_advances_ |= unread < std::exchange(preparing.unread, unread);
+  }
   const bool is_late = knows_consumers(now);
   for (auto each = preparing_.begin(); each != preparing_.end();) {
-    if (!is_late && must_wait(each->second.front())) {
+    if (!is_late && (each->second.unread != 0 || each->second.messages.empty())) {
       ++each;
       continue;
     }
-    const std::vector<ProxyMessage> messages = std::move(each->second);
+    const std::vector<ProxyMessage> messages = std::move(each->second.messages);
+    waiting_.erase(each->first);
     each = preparing_.erase(each);
-    for (const ProxyMessage& message : messages) receive(message);
+    for (const ProxyMessage& message : messages) dispatch(message);
   }
 }
 
 void ProxiedGroup::end_turn(RaftGroup& group, Milliseconds now) {
   if (!preparing_.empty()) attach_prepared(now);
   if (!deferred_.empty()) decided().hurry();
-  if (leads() && (std::exchange(is_used_, false) || !queue_.is_idle())) group.stay_awake(now);
+  if (!waiting_.empty()) use();
+  if (leads() && (std::exchange(is_used_, false) || has_postponed() || !queue_.is_idle()))
+    group.stay_awake(now);
   QueueGroup::end_turn(group, now);
   was_quiescent_ = leads() && (group.is_quiescent() || (was_quiescent_ && !group.holds_lease(now)));
-  if (!was_quiescent_ && !while_waking_.empty()) {
-    for (const ProxyMessage& message : std::exchange(while_waking_, {})) receive(message);
+  if (!was_quiescent_ && !postponed_.empty()) {
+    for (; has_postponed() && !must_postpone(postponed_.front()); postponed_.pop_front())
+      dispatch(postponed_.front());
     QueueGroup::end_turn(group, now);
   }
   if (!leads()) return;
@@ -104,7 +133,7 @@ void ProxiedGroup::disconnected(NodeNumber node) {
   // node.
   std::erase_if(answers_, [node](const Outgoing& one) { return one.to == node; });
   last_stored_ = {};
-  std::erase_if(while_waking_, [node](const ProxyMessage& one) { return one.from.node == node; });
+  std::erase_if(postponed_, [node](const ProxyMessage& one) { return one.from.node == node; });
   links_.erase(node);
   waiting_.erase(node);
   preparing_.erase(node);
@@ -120,10 +149,18 @@ void ProxiedGroup::receive(const ProxyMessage& message) {
   if (leads() && message.term == 0) return announce(message.from.node);
   if (!leads() || message.term != term()) return;
   use();
-  if (was_quiescent_) return while_waking_.push_back(message);
-  if (!waiting_.empty() && (preparing_.contains(message.from.node) || must_wait(message))) {
-    return preparing_[message.from.node].push_back(message);
-  }
+  if (was_quiescent_ || has_postponed() || must_postpone(message))
+    return postponed_.push_back(message);
+  dispatch(message);
+}
+
+bool ProxiedGroup::must_postpone(const ProxyMessage& message) {
+  const auto* publish = std::get_if<PublishRequest>(&message.what);
+  return publish && publish->message->size() >= kLargeMessage && !admits(*publish->message);
+}
+
+void ProxiedGroup::dispatch(const ProxyMessage& message) {
+  if (waits_for_reading(message)) return;
   // Nodes of 0.2.0 may send a message over a new link that they wrote for the previous link.
   // Earlier messages are then missing, and the proxy resends all of them after it attaches again.
   if (!is_attached(message.from) && !std::holds_alternative<AttachRequest>(message.what)) return;
@@ -139,6 +176,7 @@ void ProxiedGroup::handle(const ProxyId& from, const AttachRequest& request) {
   attached.taken = std::max(attached.taken, request.answered);
   for (const QueuePosition position : request.highest_positions()) skip_past(position);
   queue_.attach(from, request);
+  was_called_ = true;
   waiting_.erase(from.node);
 }
 
@@ -159,7 +197,7 @@ void ProxiedGroup::take(const ProxyId& from, const PublishRequest& request) {
   const PublishOrigin origin{from, request.sequence, request.answered};
   // A refusal is replicated too, or the next leader could store a message that was refused.
   if (judgement.refused) return log(RefuseOperation{origin});
-  const StoredMessage stored(*request.message);
+  const StoredMessage stored(judgement.changed ? *judgement.changed : *request.message);
   queue_.taken(
       publish(judgement.level, {0, origin, judgement.facts, stored.prefix(), stored.data()}));
 }
@@ -176,6 +214,7 @@ void ProxiedGroup::handle(const ProxyId& from, const SettleRequest& request) {
 void ProxiedGroup::handle(const ProxyId& from, const CallRequest& request) {
   decided().hurry();
   queue_.call(from, request);
+  was_called_ = true;
 }
 
 bool ProxiedGroup::is_attached(const ProxyId& proxy) const {

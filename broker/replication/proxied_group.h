@@ -4,8 +4,10 @@
 
 #include <deque>
 #include <functional>
+#include <list>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -21,6 +23,7 @@ class LeaderQueue {
     bool refused = false;
     QueueLevel level = 0;
     MessageFacts facts;
+    MessageRef changed{};  // If this is set, it is stored in place of the published message.
   };
 
   virtual ~LeaderQueue() = default;
@@ -33,9 +36,10 @@ class LeaderQueue {
   virtual Judgement judge(const PublishRequest& publish) = 0;
   // The last judged publish was accepted, and has this position if it is ever committed.
   virtual void taken(QueuePosition /*position*/) {}
-  // Returns whether the messages that the proxy holds are in memory, as attach() requires. If they
-  // are not, the queue reads them, and keeps them until it serves or follows.
-  virtual bool prepare_to_attach(const AttachRequest& /*request*/) { return true; }
+  // attach() requires the messages that the proxy holds to be in memory. The queue reads each level
+  // up to its position in `highest`, and keeps the messages until it serves or follows. Returns the
+  // number of positions that are still to be read.
+  virtual std::uint64_t prepare_to_attach(std::span<const QueuePosition> /*highest*/) { return 0; }
   // The proxy has exactly these consumers, which hold exactly these messages. The queue must send a
   // LostNotice for each of the messages that it has given to another consumer.
   virtual void attach(const ProxyId& proxy, const AttachRequest& request) = 0;
@@ -80,9 +84,15 @@ class ProxiedGroup : public QueueGroup {
   void deliver(NodeNumber node, DeliveryNotice delivery);
   bool is_attached(const ProxyId& proxy) const;
   void tell_all(const StatisticsNotice& statistics);
+  // Whether the queue's consumers may have changed since this was last asked.
+  bool take_was_called() { return std::exchange(was_called_, false); }
 
  protected:
   void prepare_handover() { queue_.prepare_handover(); }
+  // Whether there is memory for an entry with this large message. If there is not, the proxies'
+  // messages wait, and each end_turn() asks again.
+  virtual bool admits(const Message& /*message*/) { return true; }
+  bool has_postponed() const { return !postponed_.empty(); }
 
  private:
   struct Attached {
@@ -102,6 +112,12 @@ class ProxiedGroup : public QueueGroup {
     NodeNumber node{};
     Sequence sequence = 0;
   };
+  // An AttachRequest for which the queue reads from disk, and the later messages of its node.
+  struct Preparing {
+    std::vector<ProxyMessage> messages;
+    std::vector<QueuePosition> highest;
+    std::uint64_t unread = 0;
+  };
   struct Deferred {
     RaftIndex index = 0;  // 0: the decisions are in no entry yet.
     std::function<void()> then;
@@ -112,7 +128,9 @@ class ProxiedGroup : public QueueGroup {
   bool knows_consumers(Milliseconds now) override;
   void noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) override;
 
-  bool must_wait(const ProxyMessage& message);
+  bool must_postpone(const ProxyMessage& message);
+  void dispatch(const ProxyMessage& message);
+  bool waits_for_reading(const ProxyMessage& message);
   void attach_prepared(Milliseconds now);
   void answer_committed();
   void announce(NodeNumber node) { messages_.push_back({node, {term(), LeadsNotice{}}}); }
@@ -129,9 +147,10 @@ class ProxiedGroup : public QueueGroup {
 
   // The remaining fields are used only by the leader.
   std::set<NodeNumber> waiting_;  // Nodes that have yet to attach, until wait_until_.
-  Milliseconds wait_until_ = 0;
-  // An AttachRequest for which the queue reads from disk, and the later messages of its node.
-  std::map<NodeNumber, std::vector<ProxyMessage>> preparing_;
+  Milliseconds wait_until_ = 0, advance_until_ = 0;
+  bool attaching_advances_ = false;  // Reset in each turn.
+  bool was_called_ = false;
+  std::map<NodeNumber, Preparing> preparing_;
   std::map<NodeNumber, Attached> attached_;
   std::deque<Settled> settled_;
   Fifo<Deferred> deferred_;
@@ -141,7 +160,7 @@ class ProxiedGroup : public QueueGroup {
   bool is_used_ = false;  // Reset in each turn.
   // After quiescence, the leader confirms its leadership, and proxies' messages wait for that.
   bool was_quiescent_ = false;
-  std::vector<ProxyMessage> while_waking_;
+  std::list<ProxyMessage> postponed_;  // See also admits().
 };
 
 }  // namespace coney

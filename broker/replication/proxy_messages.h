@@ -30,8 +30,12 @@ struct AttachRequest {
   std::vector<Payload> consumers;  // Encoded by the queue, as calls are.
   // Delivered messages whose settlement is not committed yet.
   std::vector<HeldMessage> held;
-  HeldMessage latest;      // The last message delivered through this proxy, settled or not.
-  bool takes_own = false;  // The proxy understands OwnDeliveryNotice; older nodes do not.
+  HeldMessage latest;          // The last message delivered through this proxy, settled or not.
+  bool takes_own = false;      // The proxy understands OwnDeliveryNotice; older nodes do not.
+  bool takes_cancels = false;  // The same for CancelNotice.
+
+  // The request may take long to arrive, so an empty CreditRequest announces it.
+  bool is_large() const { return held.size() > 1000; }
 
   // The highest position of each level among `held` and `latest`.
   std::vector<QueuePosition> highest_positions() const;
@@ -106,10 +110,14 @@ struct StatisticsNotice {
   Payload statistics;
 };
 
+// The leader has refused a consumer of an AttachRequest, because an exclusive one has its place.
+struct CancelNotice {
+  ProxyConsumer consumer = 0;
+};
 struct LeaderMessage {
   RaftTerm term = 0;
   std::variant<LeadsNotice, PublishedNotice, SettleAnswer, CallAnswer, DeliveryNotice, LostNotice,
-               StatisticsNotice, OwnDeliveryNotice>
+               StatisticsNotice, OwnDeliveryNotice, CancelNotice>
       what;
 };
 

@@ -24,8 +24,6 @@ coney_engine_snapshot for_engine(const RaftSnapshot& snapshot,
           {members.data(), static_cast<unsigned>(members.size()), snapshot.members_index}};
 }
 
-constexpr RaftIndex kKeptAlone = 16;
-
 bool from_leader(const RaftMessage& message) {
   return message.kind == kEngineAppend || message.kind == kEngineInstall;
 }
@@ -54,7 +52,6 @@ bool votes_alone(MemberId self, const GroupStart& start) {
 RaftGroup::RaftGroup(MemberId self, const RaftOptions& options, GroupMachine& machine,
                      GroupStart start, Milliseconds now)
     : self_(self), options_(options), machine_(machine), started_(now) {
-  assert(options.trailing > options.in_flight);
   if (keeps(RaftRule::kNewTerm) && votes_alone(self, start)) stand_alone(start);
   machine_.restore(start.snapshot.state);
   snapshot_ = std::move(start.snapshot);
@@ -65,6 +62,7 @@ RaftGroup::RaftGroup(MemberId self, const RaftOptions& options, GroupMachine& ma
   members_ = snapshot_.members;
   members_index_ = snapshot_.members_index;
   entries_ = std::move(start.entries);
+  for (const RaftEntry& entry : entries_) entry_bytes_ += bytes_of(entry);
   promise_ = start.promise;
   if (promise_) {
     vote_by_promise(start.term, start.vote, now);
@@ -113,7 +111,10 @@ RaftGroup::~RaftGroup() {
 void RaftGroup::receive(RaftMessage message, Milliseconds now) {
   message.peer = static_cast<std::uint64_t>(message.from);
   if (counts_on_blank_member(message, now)) return;
-  if (message.kind == kEngineAppendResult && message.rejected != 0) sent_.erase(message.from);
+  if (message.kind == kEngineAppendResult && message.rejected != 0) {
+    SendWindow& window = windows_[message.from];
+    window = {.large_snapshot_at = window.large_snapshot_at};
+  }
   if (is_stale(message)) return;
   if (!keeps(RaftRule::kVersion)) message.version = 1;
   if (message.kind == kEngineVoteRequest) hear_candidate(message, now);
@@ -132,7 +133,10 @@ void RaftGroup::receive(RaftMessage message, Milliseconds now) {
     carry_out(coney_engine_receive(engine_, clock_.at(now), &message, nullptr), {}, now);
   }
   received_ = nullptr;
-  if (message.kind == kEngineAppendResult) ask_successor(message, now);
+  if (message.kind == kEngineAppendResult) {
+    send_withheld(message.from, now);
+    ask_successor(message, now);
+  }
   if (message.kind == kEngineAppendResult && message.commit != 0) hear_promise(message, now);
   end_fast_election();
 }
@@ -338,7 +342,7 @@ void RaftGroup::log_vote(RaftTerm term, MemberId vote) {
   own_term_applied_ = false;
   heard_by_.clear();
   told_.clear();
-  sent_.clear();
+  windows_.clear();
   handed_over_ = 0;
 }
 
@@ -347,7 +351,7 @@ void RaftGroup::log_entries(Given given) {
   const unsigned count = coney_engine_entry_count(engine_);
   if (first <= applied_ || first > last() + 1 || count > std::max<std::size_t>(given.size(), 1))
     throw RaftContradiction("the Raft engine replaces committed entries, or leaves a gap");
-  entries_.resize(first - first_);
+  for (; last() >= first; entries_.pop_back()) entry_bytes_ -= bytes_of(entries_.back());
   if (keeps(RaftRule::kPersisted))
     for (Unsynced& unsynced : unsynced_) unsynced.last = std::min(unsynced.last, first - 1);
   if (given.empty()) {  // libraft's own no-op entry.
@@ -358,7 +362,7 @@ void RaftGroup::log_entries(Given given) {
   }
   for (RaftIndex index = first; index <= last(); ++index) {
     write(EntryRecord{index, commit_, at(index)});
-    logged_bytes_ += at(index).payload->size();
+    entry_bytes_ += bytes_of(at(index));
     // A member that has this entry cannot campaign any more, and would not vote for this member if
     // this member lost the entry in a crash. So the entry is synced here before it is sent.
     if (leads() && leaves_one_voter(at(index))) vote_record_ = written_;
@@ -373,6 +377,7 @@ void RaftGroup::apply(Milliseconds now) {
   while (applied_ < std::min(commit_, last())) {
     const RaftIndex index = ++applied_;
     const RaftEntry entry = at(index);
+    kept_bytes_ += bytes_of(entry);
     own_term_applied_ = entry.term == term();
     machine_.apply(index, entry);
     if (entry.kind == RaftEntry::Kind::kMembers) members_committed(index, entry, now);
@@ -382,66 +387,13 @@ void RaftGroup::apply(Milliseconds now) {
   if ((snapshot_.index < members_index_ || snapshot_.index == 1) && is_established_leader()) {
     return forget_applied(static_cast<unsigned>(applied_ - first_ + 1), now);
   }
-  // There is no other member that could need the applied entries.
-  if (members_.size() == 1 && applied_ >= first_ + kKeptAlone) return forget_applied(0, now);
-  if (logged_bytes_ > too_much_forgotten_at_ + options_.kept) forget_too_much(now);
-  if (options_.kept_when_shared != 0 &&
-      (logged_bytes_ > shared_forgotten_at_ + options_.kept_when_shared || is_quiescent()))
-    forget_shared(now);
-}
-
-RaftIndex RaftGroup::shared() const {
-  if (!leads()) return std::min(shared_, applied_);
-  RaftIndex least = applied_;
-  for (const Member& member : members_) least = std::min(least, match(member.id));
-  return least;
-}
-
-// Drops the entries that every member has, because no leader will need them. The last of them
-// stays, because sending the next entry requires its term.
-void RaftGroup::forget_shared(Milliseconds now) {
-  const RaftIndex last_shared = std::min(shared(), needed_from());
-  if (last_shared <= first_) return;
-  shared_forgotten_at_ = logged_bytes_;
-  forget_applied(static_cast<unsigned>(applied_ - last_shared + 1), now);
-}
-
-// Limits the kept entries by bytes, because one entry can hold all messages of a turn.
-void RaftGroup::forget_too_much(Milliseconds now) {
-  too_much_forgotten_at_ = logged_bytes_;
-  const RaftIndex needed = needed_from();
-  unsigned trailing = 0;
-  std::size_t bytes = 0;
-  for (RaftIndex index = applied_;
-       index >= first_ && (index >= needed || trailing < options_.trailing); --index) {
-    if (at(index).payload) bytes += at(index).payload->size();
-    const std::size_t most = index >= needed ? options_.kept_for_copies : options_.kept;
-    if (bytes > most && trailing > options_.in_flight) break;
-    ++trailing;
-  }
-  if (applied_ >= first_ + trailing) forget_applied(trailing, now);
-}
-
-// Returns the oldest entry to keep for members that are installing a snapshot. It is the last entry
-// that they have; without its term, libraft would send the snapshot again.
-RaftIndex RaftGroup::needed_from() {
-  RaftIndex needed = last();
-  for (auto copy = copying_.begin(); copy != copying_.end();) {
-    const RaftIndex reached = leads() ? match(copy->first) : last();
-    if (reached >= copy->second && reached + options_.in_flight >= last()) {
-      copy = copying_.erase(copy);
-    } else {
-      needed = std::min(needed, std::max(copy->second, reached));
-      ++copy;
-    }
-  }
-  return needed;
+  forget_unneeded(now);
 }
 
 void RaftGroup::forget_applied(unsigned trailing, Milliseconds now) {
   assert(!promise_ && first_ <= applied_ && applied_ <= last());
   snapshot_ = {applied_, at(applied_).term, members_index_, members_, nullptr};
-  for (; first_ + trailing <= applied_; ++first_) entries_.pop_front();
+  if (first_ + trailing <= applied_) drop_before(applied_ + 1 - trailing);
   const auto members = coney::for_engine(members_);
   const coney_engine_snapshot taken = coney::for_engine(snapshot_, members);
   carry_out(coney_engine_compacted(engine_, clock_.at(now), &taken, trailing), {}, now);
@@ -475,53 +427,21 @@ void RaftGroup::send(RaftMessage message, Milliseconds now) {
   const bool answers_beat =
       message.kind == kEngineAppendResult && received_ && received_->overtakes;
   message.overtakes = message.overtakes || is_vote || answers_beat;
-  fill(message);
+  if (message.kind == kEngineAppend) add_entries(message);
+  if (message.kind == kEngineInstall && keeps(RaftRule::kInstall) && !add_snapshot(message, now))
+    return;
   const bool refused = message.kind == kEngineVoteResult && message.pre_vote && !message.granted;
   // libraft echoes the candidate's term, so the member with the longest log would never learn of a
   // higher term.
   if (refused && keeps(RaftRule::kPreVoteTerm)) message.term = std::max(message.term, term());
+  post(std::move(message));
+}
+
+void RaftGroup::post(RaftMessage message) {
   if (vote_record_ > synced_ && keeps(RaftRule::kVoteFirst))
     held_.push_back({vote_record_, std::move(message)});
   else
     output_.messages.push_back(std::move(message));
-}
-
-void RaftGroup::fill(RaftMessage& message) {
-  if (message.kind == kEngineAppend) {
-    message.shared = shared();
-    message.quiescent = is_quiescent();
-    if (message.entries == 0) return;
-    if (message.index + 1 < first_ || message.index + message.entries > last())
-      throw std::runtime_error(
-          fmt::format("the Raft engine sends {} entries after {}, but the log has {} to {}",
-                      message.entries, message.index, first_, last()));
-    leave_out_sent(message);
-    const auto from = entries_.begin() + static_cast<std::ptrdiff_t>(message.index + 1 - first_);
-    message.list.assign(from, from + message.entries);
-  } else if (message.kind == kEngineInstall && keeps(RaftRule::kInstall)) {
-    message.members = message.index == snapshot_.index ? snapshot_.members : members_;
-    message.state = machine_.state();
-    copying_.try_emplace(message.to, message.index);
-  }
-}
-
-// libraft repeats unanswered entries with each heartbeat, which would jam a slow link. Links keep
-// their order, so the message can start after those entries instead. If they were lost after all,
-// the member rejects the message, and gets them with the next heartbeat.
-void RaftGroup::leave_out_sent(RaftMessage& message) {
-  constexpr std::size_t kCheapToRepeat = std::size_t{64} << 10;
-  const RaftIndex end = message.index + message.entries;
-  RaftIndex& sent = sent_[message.to];
-  const RaftIndex repeated = std::min(sent, end);
-  sent = std::max(sent, end);
-  std::size_t bytes = 0;
-  for (RaftIndex index = message.index + 1; index <= repeated; ++index) {
-    bytes += at(index).payload->size();
-  }
-  if (bytes <= kCheapToRepeat) return;
-  message.index = repeated;
-  message.index_term = term_of(repeated);
-  message.entries = static_cast<unsigned>(end - repeated);
 }
 
 void RaftGroup::write(GroupRecord record) {

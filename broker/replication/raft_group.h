@@ -27,6 +27,7 @@
 #include "broker/replication/raft_rules.h"
 #include "broker/replication/raft_types.h"
 #include "broker/replication/replica_report.h"
+#include "broker/replication/send_window.h"
 #include "persistence/groups/group_recovery.h"
 
 namespace coney {
@@ -46,16 +47,25 @@ class GroupMachine {
   virtual void restore(const Payload& state) = 0;
 };
 
+// Bytes of entries.
+struct RaftLimits {
+  // The applied entries that stay in memory for members that are away.
+  std::size_t kept = std::size_t{4} << 20;
+  // The limit for a member that answers but lags behind, or that installs a snapshot.
+  std::size_t kept_for_catching_up = std::size_t{256} << 20;
+  // A member is sent no further entry while so many are unanswered.
+  std::size_t window = std::size_t{8} << 20;
+};
+
 struct RaftOptions {
   unsigned heartbeat = 250;  // milliseconds
   unsigned election = 1500;
   unsigned install = 10'000;
   unsigned in_flight = 1024;  // The most unanswered entries that a member is sent.
-  unsigned trailing = 2048;   // Applied entries that stay in memory. REQUIRES: more than in_flight.
-  // Limits their bytes, once there are more than in_flight.
-  std::size_t kept = std::size_t{4} << 20;
-  // The limit while a member installs a snapshot, because it then needs all later entries.
-  std::size_t kept_for_copies = std::size_t{256} << 20;
+  unsigned trailing = 2048;   // The applied entries that a checkpoint leaves in memory.
+  RaftLimits limits;
+  // Unanswered entries of up to this many bytes are repeated with a heartbeat.
+  std::size_t repeated = std::size_t{64} << 10;
   // Entries that every member has are dropped after this many bytes; 0 keeps them like the others.
   std::size_t kept_when_shared = 0;
   // A leader that has been idle for this long makes its group quiescent; 0 means never. The
@@ -103,9 +113,12 @@ class RaftGroup {
   // lease.
   void stay_awake(Milliseconds now);
   bool is_quiescent() const { return clock_.slowdown() != 1; }
-  // Overrides RaftOptions::kept.
-  void keep_at_most(std::size_t bytes) { options_.kept = bytes; }
-
+  void set_limits(const RaftLimits& limits) { options_.limits = limits; }
+  // The memory that the applied entries take, and the memory that the others take.
+  std::size_t kept_bytes() const { return kept_bytes_; }
+  std::size_t unapplied_bytes() const { return entry_bytes_ - kept_bytes_; }
+  // The member has a new link, so the entries that it was sent before have not arrived.
+  void send_again_to(MemberId member) { windows_.erase(member); }
   // The link to a member has ended. If that member was the leader, an election starts without the
   // timeout. The member no longer counts towards the lease.
   void lost(MemberId member, Milliseconds now);
@@ -128,6 +141,8 @@ class RaftGroup {
   // The first `records` of all records from take_output() are synced.
   void logged(std::uint64_t records, Milliseconds now);
   void installed();
+  // Gives up the snapshot that is being installed, and asks the leader for a newer one.
+  void abandon_install();
   // Writes all records that are still needed again, so that the log can delete older files.
   void checkpoint(Milliseconds now);
 
@@ -207,15 +222,10 @@ class RaftGroup {
   void log_vote(RaftTerm term, MemberId vote);
   void log_entries(Given given);
   void send(RaftMessage message, Milliseconds now);
-  void fill(RaftMessage& message);
-  void leave_out_sent(RaftMessage& message);
+  void post(RaftMessage message);
   void begin_to_lead(Milliseconds now);
   void apply(Milliseconds now);
   void forget_applied(unsigned trailing, Milliseconds now);
-  void forget_too_much(Milliseconds now);
-  RaftIndex needed_from();
-  void forget_shared(Milliseconds now);
-  RaftIndex shared() const;
   void members_committed(RaftIndex index, const RaftEntry& entry, Milliseconds now);
 
   void receive_entries(RaftMessage message, Milliseconds now);
@@ -223,6 +233,17 @@ class RaftGroup {
   bool is_stale(const RaftMessage& message) const;
   void hear_leader(RaftMessage& message, Milliseconds now);
 
+  // raft_memory.cc
+  static std::size_t bytes_of(const RaftEntry& entry);
+  void forget_unneeded(Milliseconds now);
+
+  void drop_before(RaftIndex index);
+  RaftIndex needed_from();
+  RaftIndex shared() const;
+  // raft_sending.cc
+  void add_entries(RaftMessage& message);
+  bool add_snapshot(RaftMessage& message, Milliseconds now);
+  void send_withheld(MemberId to, Milliseconds now);
   // raft_timing.cc
   void begin_fast_election(unsigned election);
   void end_fast_election();
@@ -279,10 +300,8 @@ class RaftGroup {
   std::deque<Unsynced> unsynced_;
   Fifo<Held> held_;
 
-  std::uint64_t logged_bytes_ = 0;  // The total size of all entries logged so far.
-  std::uint64_t too_much_forgotten_at_ = 0, shared_forgotten_at_ = 0;  // Values of logged_bytes_.
-
-  RaftIndex shared_ = 0;  // The leader's latest RaftMessage::shared.
+  std::size_t entry_bytes_ = 0, kept_bytes_ = 0;  // Of all entries_, and of the applied ones.
+  RaftIndex shared_ = 0;                          // The leader's latest RaftMessage::shared.
 
   Milliseconds used_at_ = 0;   // Leader only: see stay_awake().
   Milliseconds looks_at_ = 0;  // Leader only: when look_at_members() is due.
@@ -294,7 +313,7 @@ class RaftGroup {
   Milliseconds leader_time_ = 0;   // The leader's clock at that time.
   std::map<MemberId, Milliseconds> heard_by_;  // Leader only: each follower's leader_time_.
   std::map<MemberId, RaftIndex> told_;         // The commit index last sent to each member.
-  std::map<MemberId, RaftIndex> sent_;         // The last entry that each member has or was sent.
+  std::map<MemberId, SendWindow> windows_;
   std::map<MemberId, RaftIndex> copying_;  // The members that install a snapshot, and its index.
   std::set<MemberId> demoted_;             // libraft still takes them for caught up.
   RaftIndex handed_over_ = 0;              // The last entry when a leadership transfer began.

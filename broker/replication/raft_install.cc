@@ -40,6 +40,7 @@ void RaftGroup::drop_log(const GroupPromise& promise, Milliseconds now) {
   assert(!promise_ && !installing_);
   promise_ = promise;
   entries_.clear();
+  entry_bytes_ = kept_bytes_ = 0;
   unsynced_.clear();
   snapshot_ = {};
   first_ = 1;
@@ -76,6 +77,14 @@ void RaftGroup::installed() {
   if (!installing_ || install_record_ != 0) return;
   write(SnapshotRecord{snapshot_});
   install_record_ = written_;
+}
+
+// The member is then in the state in which a restart would leave it.
+void RaftGroup::abandon_install() {
+  assert(installing_ && install_record_ == 0);
+  installing_ = false;
+  snapshot_ = {};
+  first_ = 1;
 }
 
 void RaftGroup::finish_install(Milliseconds now) {

@@ -109,7 +109,8 @@ void RaftGroup::continue_alone(RaftTerm fresh_term, Milliseconds now) {
   entries_.push_back({fresh_term, RaftEntry::Kind::kMembers, encode_members({{self_, true}})});
   write(EntryRecord{last(), commit_, entries_.back()});
   vote_record_ = written_;
-  for (; first_ <= snapshot_.index; ++first_) entries_.pop_front();
+  entry_bytes_ += bytes_of(entries_.back());
+  drop_before(snapshot_.index + 1);
   const std::vector<RaftEntry> tail(entries_.begin(), entries_.end());
   start_engine(own_term, self_, snapshot_, tail, now);
   end_fast_election();

@@ -50,7 +50,7 @@ void RaftGroup::tick(Milliseconds now) {
 void RaftGroup::lost(MemberId member, Milliseconds now) {
   heard_by_.erase(member);
   copying_.erase(member);
-  sent_.erase(member);
+  windows_.erase(member);
   // The leader timed out before its link ended, and the resulting election has found no leader.
   if (leader() == MemberId{} && heard_ != 0 && now - heard_ >= options_.election) {
     heard_ = 0;

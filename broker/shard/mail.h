@@ -189,10 +189,12 @@ struct PeerLinkMail {
   bool connected = false;
   unsigned shards = 0;  // of that node
   bool reads_batches = false;
+  bool reads_pieces = false;  // See LinkGreeting::kWithPieces.
 };
 struct PeerBatchMail {
   NodeNumber node{};
   Payload batch;
+  std::shared_ptr<const std::vector<MessageRef>> shared{};  // See shared_messages.h.
 };
 // Of a replicated queue that lives on another shard than other nodes think.
 struct GroupForwardMail {

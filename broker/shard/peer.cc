@@ -24,7 +24,8 @@ Peer::Peer(Shard& shard, PeerLinks& links, NodeNumber self, NodeNumber node)
 
 PeerWriter& Peer::batch_for(Batches& batches, ShardId to) {
   const auto shard = static_cast<std::uint8_t>(static_cast<std::uint16_t>(to));
-  PeerWriter& batch = batches.try_emplace(shard, self_).first->second;
+  PeerWriter& batch =
+      batches.try_emplace(shard, self_, reads_pieces_ ? &shared_ : nullptr).first->second;
   if (batch.empty()) batch.begin(static_cast<std::uint8_t>(index_of(shard_.id())), shard);
   return batch;
 }
@@ -34,7 +35,12 @@ void Peer::write(ShardId to, What&&... what) {
   if (!connected_) return;
   PeerWriter& batch = batch_for(outgoing_, to);
   write_peer_mail(batch, std::forward<What>(what)...);
-  if (batch.size() >= kFullBatch && open_parts_ == 0) full_.push_back(batch.take_parcel());
+  if (batch.size() >= kFullBatch && open_parts_ == 0) finish(batch);
+}
+
+void Peer::finish(PeerWriter& batch) {
+  shared_.flush();
+  full_.push_back(batch.take_parcel());
 }
 
 template <typename Kind>
@@ -43,17 +49,58 @@ void Peer::write_batch(ShardId to, const Kind& mail) {
   for (std::uint32_t n = 0; n != mail.messages.size(); ++n) write(to, mail.one(n));
 }
 
+// A transaction has to fit into one frame, so the messages of a large one travel outside of it.
+void Peer::write_publish(ShardId to, const PublishMail& mail) {
+  constexpr std::size_t kWorthSharing = 512;
+  const MessageRef& first = mail.messages.front();
+  if (mail.messages.bytes() >= kWorthSharing * mail.messages.size()) {
+    if (last_published_ && &*last_published_ == &*first) shared_.share_from(0);
+    last_published_ = first;
+  }
+  if (open_parts_ != 0 && batch_for(outgoing_, to).size() >= kFullBatch) shared_.share_from(0);
+  write_batch(to, mail);
+  shared_.share_from(kLargeMessage);
+}
+
+bool Peer::withholds_credit() const {
+  return !shard_.alarm_.empty() || shard_.storage().congested();
+}
+
+// Nothing slows down the senders of direct replies, events and traces, which arrive at most once.
+bool Peer::admits_without_credit(ShardId to, std::uint64_t bytes) {
+  if (!connected_ || !reads_pieces_) return true;
+  const std::uint64_t now = shard_.uptime();
+  if (without_credit_.needs_mark()) write(to, PeerMail(PeerMark{without_credit_.mark(now), false}));
+  if (!without_credit_.is_jammed(now)) {
+    drops_mail_ &= !without_credit_.is_open();
+    without_credit_.add(bytes);
+    return true;
+  }
+  if (!std::exchange(drops_mail_, true))
+    log::warning(log::Category::kDefault,
+                 "a link to another node is too slow; direct replies, events and traces for that "
+                 "node are dropped");
+  return false;
+}
+
 struct Peer::Posting {
   Peer& peer;
   const ShardId to;
 
+  void operator()(DirectReplyMail&& mail) {
+    if (peer.admits_without_credit(to, mail.message->size()))
+      peer.write(to, PeerMail(std::move(mail)));
+  }
   void operator()(PublishMail&& mail) {
+    if (!mail.id.connection.valid() && mail.id.sequence == 0 &&
+        !peer.admits_without_credit(to, mail.messages.bytes()))
+      return;
     peer.publish_credit_[mail.id.connection] += mail.messages.bytes();
     if (mail.id.sequence != 0) peer.publishes_.add(mail.id, mail.messages.size());
     if (!peer.connected_) return peer.end_publishes();
     if (!peer.alarm_.empty()) [[unlikely]]
       peer.block(mail.id.connection);
-    peer.write_batch(to, mail);
+    peer.write_publish(to, mail);
   }
   void operator()(QueueCallMail&& mail) {
     const bool nobody_waits = mail.caller.is_nobody();
@@ -116,7 +163,7 @@ struct Peer::Posting {
     peer.write_batch(to, mail);
   }
   void operator()(PublishCreditMail&& mail) {
-    if (peer.shard_.alarm_.empty()) return peer.write(to, mail);
+    if (!peer.withholds_credit()) return peer.write(to, mail);
     PublishCreditMail& held = peer.owed_to_publishers_.of({mail.publisher, to});
     held = {mail.publisher, held.bytes + mail.bytes, std::max(held.pace, mail.pace)};
   }
@@ -145,11 +192,28 @@ void Peer::post(ShardId to, DeliverMail&& mail) {
 }
 
 // On each node, the stored id of a replicated queue determines its shard.
+ShardId Peer::shard_for(StoredQueueId queue) const {
+  return shard_of(node_, shard_of_replicated(queue, shards_));
+}
+
 void Peer::post(StoredQueueId queue, const GroupMessage& message) {
-  const ShardId to = shard_of(node_, shard_of_replicated(queue, shards_));
+  if (!connected_) return;
+  const ShardId to = shard_for(queue);
   const auto* raft = std::get_if<RaftMessage>(&message);
-  if (!raft || !raft->overtakes) return write(to, queue, message);
-  if (connected_) write_peer_mail(batch_for(overtaking_, to), queue, message);
+  if (raft && raft->overtakes) return write_peer_mail(batch_for(overtaking_, to), queue, message);
+  const std::size_t limit = ReplicationMemory::most_kept(shard_.storage().queue_window());
+  if (reads_pieces_ && !lane_.offer(queue, message, limit)) return;
+  // The announcement of a large request is of use only in an earlier frame.
+  const auto* asked = std::get_if<ProxyMessage>(&message);
+  const auto* attach = asked ? std::get_if<AttachRequest>(&asked->what) : nullptr;
+  if (attach && attach->is_large() && open_parts_ == 0) finish(batch_for(outgoing_, to));
+  write(lane_shard_ = to, queue, message);
+  mark_if_due();
+}
+
+void Peer::mark_if_due() {
+  LinkWindow& window = lane_.window();
+  if (window.needs_mark()) write(lane_shard_, PeerMail(PeerMark{window.mark(shard_.uptime())}));
 }
 
 void Peer::limit(const DeliverMail& mail) {
@@ -163,13 +227,19 @@ void Peer::limit(const DeliverMail& mail) {
 void Peer::end_turn() {
   open_parts_ = 0;
   if (!readers_.empty()) give_back_room();
-  if (shard_.alarm_.empty()) {
+  if (!owed_to_publishers_.empty() && !withholds_credit()) {
     owed_to_publishers_.give_back(
         [this](const Account& to, const PublishCreditMail& credit) { write(to.second, credit); });
   }
-  for (auto& [shard, batch] : outgoing_) {
-    if (!batch.empty()) full_.push_back(batch.take_parcel());
+  while (const auto piece = lane_.next_piece()) {
+    write(lane_shard_ = shard_for(piece->queue), *piece);
+    mark_if_due();
   }
+  for (auto& [shard, batch] : outgoing_) {
+    if (!batch.empty()) finish(batch);
+  }
+  shared_.end_turn();
+  last_published_.reset();
   if (!full_.empty()) links_.send(node_, session_, std::exchange(full_, {}));
   for (auto& [shard, batch] : overtaking_) {
     if (!batch.empty()) links_.overtake(node_, session_, batch.take_parcel());
@@ -236,9 +306,16 @@ struct Peer::Receiving {
   Peer& peer;
   const ShardId from;
   const Payload& batch;
+  const bool has_shared_messages;
+  // The messages of the previous PublishMail, and their place in the log if they were repeated.
+  MessageRef published{};
+  BodyId body{};
 
   // Mail for queues on this node.
-  void operator()(PublishMail& mail) { peer.shard_.handle_publish(mail); }
+  void operator()(PublishMail& mail) {
+    if (has_shared_messages) log_once(mail);
+    peer.shard_.handle_publish(mail);
+  }
   void operator()(PeerCall& call) { peer.ask(from, std::move(call)); }
   void operator()(PeerRequest& request) {
     const auto then = [&peer = peer, from = from, number = request.number,
@@ -298,6 +375,19 @@ struct Peer::Receiving {
 
   void operator()(GroupMail& mail) { peer.shard_.groups().receive(peer.node_, mail, batch); }
 
+  void operator()(GroupPiece<std::string_view>& piece) {
+    if (const Payload whole = peer.pieces_.add(from, piece))
+      peer.shard_.groups().receive(peer.node_, {piece.queue, *whole}, whole);
+  }
+  void operator()(PeerMark& mail) {
+    if (!mail.is_echo)
+      return write_peer_mail(peer.batch_for(peer.overtaking_, from),
+                             PeerMark{mail.mark, mail.is_of_replication, true});
+    (mail.is_of_replication ? peer.lane_.window() : peer.without_credit_)
+        .echo(mail.mark, peer.shard_.uptime());
+    peer.mark_if_due();  // The window may have shrunk.
+  }
+
   // Mail for clients on this node.
   void operator()(PeerAnswer& mail) {
     auto call = peer.calls_.take(mail.number);
@@ -355,6 +445,18 @@ struct Peer::Receiving {
   }
 
  private:
+  void log_once(PublishMail& mail) {
+    const MessageRef& first = mail.messages.front();
+    const Queue* const queue = peer.shard_.find(mail.queue);
+    if (!first->persistent() || !queue || !queue->serves() || !queue->takes_bodies()) return;
+    if (!published || &*published != &*first) {
+      published = first;
+      body = {};
+      return;
+    }
+    if (body == BodyId{}) body = peer.shard_.storage().log_bodies(mail.messages);
+    mail.body = body;
+  }
   template <typename Then, typename Answer>
   void answer(std::uint64_t number, Answer given) {
     const auto call = peer.calls_.take(number);
@@ -364,12 +466,14 @@ struct Peer::Receiving {
   void handle(Mail mail) { peer.shard_.handle(mail); }
 };
 
-void Peer::receive(const Payload& batch) {
+void Peer::receive(const PeerBatchMail& received) {
+  const Payload& batch = received.batch;
   if (!connected_ || batch->size() < 2) return;
   const ShardId from = shard_of(node_, static_cast<std::uint8_t>(batch->front()));
-  PeerReader reader(batch->substr(2), self_);
+  PeerReader reader(batch->substr(2), self_, received.shared.get());
+  Receiving receiving{*this, from, batch, received.shared != nullptr};
   PeerMail mail;
-  while (read_peer_mail(reader, mail)) std::visit(Receiving{*this, from, batch}, mail);
+  while (read_peer_mail(reader, mail)) std::visit(receiving, mail);
   if (reader.ok()) return;
   log::error(
       log::Category::kDefault,
@@ -471,7 +575,11 @@ void Peer::lost() {
   limited_.clear();
   outgoing_.clear();
   overtaking_.clear();
+  shared_.end_turn();
   full_.clear();
+  lane_ = {};
+  pieces_ = {};
+  without_credit_ = {};
   owed_to_publishers_.forget_all();
   owed_to_queues_.forget_all();
   end_publishes();

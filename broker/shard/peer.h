@@ -31,11 +31,11 @@ class Peer {
   Peer(Shard& shard, PeerLinks& links, NodeNumber self, NodeNumber node);
 
   bool is_connected() const { return connected_; }
-  // `shards` is the other node's number of shards.
-  void connected(unsigned shards, bool reads_batches) {
-    reads_batches_ = reads_batches;
+  void connected(const PeerLinkMail& link) {
+    reads_batches_ = link.reads_batches;
+    reads_pieces_ = link.reads_pieces;
     connected_ = true;
-    shards_ = std::max(shards, 1u);
+    shards_ = std::max(link.shards, 1u);
   }
   void lost();
   // Fails the calls that the node has not answered in time. A node that waits for a majority at its
@@ -44,8 +44,6 @@ class Peer {
   // The other node has a memory or disk alarm, or none if `reason` is empty. Clients that publish
   // to its queues are told.
   void set_alarm(std::string reason);
-  bool has_alarm() const { return !alarm_.empty(); }
-  void block(ConnectionId connection);
 
   void post(ShardId to, Mail&& mail);
   void post(ShardId to, PublishMail&& mail);
@@ -54,7 +52,7 @@ class Peer {
   // Sends the mail that was posted in this turn.
   void end_turn();
   // Handles a batch of mail from one of the other node's shards.
-  void receive(const Payload& batch);
+  void receive(const PeerBatchMail& received);
 
  private:
   struct Posting;    // One function for each kind of outgoing mail.
@@ -101,6 +99,13 @@ class Peer {
   void write(ShardId to, What&&... what);
   template <typename Kind>
   void write_batch(ShardId to, const Kind& mail);
+  void write_publish(ShardId to, const PublishMail& mail);
+  void finish(PeerWriter& batch);
+  ShardId shard_for(StoredQueueId queue) const;
+  void mark_if_due();
+  bool withholds_credit() const;
+  bool admits_without_credit(ShardId to, std::uint64_t bytes);
+  void block(ConnectionId connection);
   void limit(const DeliverMail& mail);
   void give_back_room();
   void subscribe(ShardId to, const SubscribeCall& call);
@@ -117,11 +122,18 @@ class Peer {
   PeerLinks& links_;
   const NodeNumber self_, node_;
   bool connected_ = false;
-  bool reads_batches_ = false;
+  bool reads_batches_ = false, reads_pieces_ = false;
   unsigned shards_ = 1;
   std::uint64_t session_ = 0;  // Increases when the link is lost.
   Batches outgoing_, overtaking_;
   std::vector<Parcel> full_;  // The finished batches of this turn.
+  SharedMessagesWriter shared_{full_};
+  MessageRef last_published_;  // The first message of this turn's latest PublishMail.
+  ReplicationLane lane_;
+  ShardId lane_shard_{};  // The recipient of the lane's latest bytes.
+  GroupPieces pieces_;
+  LinkWindow without_credit_;
+  bool drops_mail_ = false;
 
   // ---- for clients of this shard ----
   OpenPublishes publishes_;
@@ -143,7 +155,7 @@ class Peer {
   std::map<std::pair<QueueId, QueuePosition>, Limited> limited_;
   TxId part_{};         // The part of a transaction that is being received.
   int open_parts_ = 0;  // Parts that are being sent; each stays in one batch.
-  // Held back while this node has a memory or disk alarm.
+  // Held back while this node has an alarm, or while its disk cannot keep up.
   OwedCredit<Account, PublishCreditMail> owed_to_publishers_;
 };
 

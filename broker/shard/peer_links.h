@@ -21,6 +21,9 @@ class PeerLinks {
   virtual bool is_connected(NodeNumber node) const = 0;
   // Returns false for a node of 0.2.0, which cannot decode a SurveyMessage.
   virtual bool answers_surveys(NodeNumber /*node*/) const { return true; }
+  // Returns false if a node may run 0.3.0 or older, whose classic queues have no lane for dead
+  // letters.
+  virtual bool all_keep_dead_letters() const { return true; }
   // Returns false if this node is cut off, and may lack queues and bindings that other nodes have.
   virtual bool has_current_definitions() const { return true; }
 };

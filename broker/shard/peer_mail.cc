@@ -34,7 +34,7 @@ void write_others(PeerWriter& fields, std::span<const MessageRef> batch) {
   fields(batch.size() - 1);
   for (std::size_t n = 1; n != batch.size(); ++n) {
     const Message &before = *batch[n - 1], &next = *batch[n];
-    const bool is_twin = has_twins(before) && has_twins(next) &&
+    const bool is_twin = has_twins(before) && has_twins(next) && !fields.shares(next) &&
                          before.persistent() == next.persistent() &&
                          before.envelope() == next.envelope();
     fields(is_twin);
@@ -188,6 +188,21 @@ template <typename Kind>
   read_others(fields, batch.mail.messages);
 }
 
+void visit_parts(auto& fields, Part<PeerMark> auto& one) {
+  fields(one.mark);
+  fields(one.is_of_replication);
+  fields(one.is_echo);
+}
+
+void visit_parts(PeerReader& fields, GroupPiece<std::string_view>& one) {
+  std::uint64_t size = 0;
+  fields(one.queue);
+  fields(one.number);
+  fields(one.rest);
+  fields(size);
+  one.bytes = fields.take(size);
+}
+
 // The length field has a fixed size, because the writer fills it in afterwards.
 void visit_parts(PeerReader& fields, GroupMail& one) {
   fields(one.queue);
@@ -197,6 +212,17 @@ void visit_parts(PeerReader& fields, GroupMail& one) {
 
 template <typename Kind>
 constexpr std::uint8_t kPlaceOf = boost::mp11::mp_find<PeerMail, Kind>::value;
+
+void write_peer_mail(PeerWriter& to, const GroupPiece<Parcel>& piece) {
+  std::uint64_t size = 0;
+  for (const Payload& bytes : piece.bytes) size += bytes->size();
+  to(kPlaceOf<GroupPiece<std::string_view>>);
+  to(piece.queue);
+  to(piece.number);
+  to(piece.rest);
+  to(size);
+  for (const Payload& bytes : piece.bytes) to.bytes().share(bytes);
+}
 
 void write_peer_mail(PeerWriter& to, StoredQueueId queue, const GroupMessage& message) {
   to(kPlaceOf<GroupMail>);
@@ -229,7 +255,9 @@ void write_peer_mail(PeerWriter& to, const PeerMail& mail) {
       [&to]<typename Kind>(const Kind& one) {
         if constexpr (std::is_same_v<Kind, PublishMail> || std::is_same_v<Kind, DeliverMail>) {
           write_peer_mail(to, one);
-        } else if constexpr (std::is_same_v<Kind, GroupMail> || requires { one.mail; }) {
+        } else if constexpr (std::is_same_v<Kind, GroupMail> ||
+                             std::is_same_v<Kind, GroupPiece<std::string_view>> ||
+                             requires { one.mail; }) {
           assert(!"it is only read as that");
         } else {
           to(kPlaceOf<Kind>);

@@ -10,6 +10,7 @@
 #include "broker/queue/wire/peer_fields.h"
 #include "broker/replication/group_message.h"
 #include "broker/shard/mail.h"
+#include "broker/shard/replication_lane.h"
 
 namespace coney {
 
@@ -70,6 +71,13 @@ struct GroupMail {
   std::string_view message;  // Encoded as in group_coding.h. A view into the received batch.
 };
 
+// See LinkWindow.
+struct PeerMark {
+  std::uint64_t mark = 0;
+  bool is_of_replication = true;  // Otherwise it counts the mail that has no credit.
+  bool is_echo = false;
+};
+
 // The decoded form of mail that carries a batch of several messages.
 template <typename Kind>
 struct PeerBatch {
@@ -83,12 +91,13 @@ using PeerMail =
                  DeadLetterMail, DeadLetterArrivedMail, DeadLetterRoomMail, DirectReplyMail,
                  PeerReplyQuery, TransactionMail, PeerPartEnded, PeerRequest, PeerRequestAnswer,
                  PeerBrowse, PeerSlice, PeerPrefetch, GroupMail, PeerBatch<PublishMail>,
-                 PeerBatch<DeliverMail>>;
+                 PeerBatch<DeliverMail>, GroupPiece<std::string_view>, PeerMark>;
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail);
 // Overloads for the most frequent mail, which avoid constructing a PeerMail.
 void write_peer_mail(PeerWriter& to, const PublishMail& mail);
 void write_peer_mail(PeerWriter& to, const DeliverMail& mail);
+void write_peer_mail(PeerWriter& to, const GroupPiece<Parcel>& piece);
 // The receiver reads this as a GroupMail.
 void write_peer_mail(PeerWriter& to, StoredQueueId queue, const GroupMessage& message);
 // Reads the next mail. Returns false at the end of the batch, or if the mail cannot be decoded,

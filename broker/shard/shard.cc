@@ -137,8 +137,10 @@ void Shard::tick() {
   for (const auto& peer : peers_) {
     if (peer) peer->tick();
   }
+  if (groups_) groups_->memory().recent.tick();
   plan_moves();
-  queues_.compact_some();
+  // During an alarm, each queue is asked for memory every second.
+  for (int n = alarm_.empty() ? 1 : 10; n != 0; --n) queues_.compact_some();
   storage_->tick();
   if (stats_) stats_->tick();
   if (!alarm_.empty()) release_free_memory();  // or the alarm would not see what was consumed

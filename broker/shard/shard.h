@@ -168,7 +168,7 @@ class Shard final : public QueueHost, private StorageHost {
   void tell_of_room(QueueId source) override;
   void answer_dead_letter(QueueId source, QueuePosition position, QueueId by,
                           bool accepted) override;
-  void publishes_to(NodeNumber node, ConnectionId publisher) override;
+
   void confirm(const ConfirmMail& confirm) override;
   void end_turn_later(QueueId queue) override { ending_turns_.push_back(queue); }
   void queue_changed(QueueId queue) override;
@@ -327,6 +327,8 @@ class Shard final : public QueueHost, private StorageHost {
   std::vector<RestoreQueueMail> restores_;
   std::uint32_t restoring_ = 0;  // queues
   std::vector<ConnectionId> waiting_for_storage_;
+  // Answers that would let more dead letters come while the disk cannot keep up.
+  std::vector<DeadLetterArrivedMail> answers_for_storage_;
 
   std::string alarm_;  // reason while an alarm is on
   Shutdown shutdown_;

@@ -32,7 +32,8 @@ class ShardClient : public QueueClient, public SocketHandler {
   // The node's queues have become unreachable, and take back the messages that they have delivered.
   virtual void on_node_lost(NodeNumber node) = 0;
   virtual void on_alarm(const std::string& reason) = 0;  // An empty reason ends the alarm.
-  // An alarm on a node whose queues the client publishes to. An empty reason ends the alarm.
+  // An alarm on a node whose queues the client publishes to. Each call with a reason is ended
+  // by one call with an empty reason.
   virtual void on_alarm_elsewhere(const std::string& reason) = 0;
   virtual void on_storage_ready() = 0;          // see Shard::wait_for_storage()
   virtual void on_committed(bool durable) = 0;  // The client's own transaction has ended.

@@ -43,6 +43,10 @@ std::vector<MemberId> ShardGroups::whole_cluster() const {
   return members;
 }
 
+bool ShardGroups::all_keep_dead_letters() const {
+  return shard_.server().cluster.links->all_keep_dead_letters();
+}
+
 bool ShardGroups::has_lost() const {
   return !shard_.server().cluster.lost.empty();
 }
@@ -96,6 +100,8 @@ void ShardGroups::receive(NodeNumber from, const GroupMail& mail, const Payload&
     return shard_.post(shard->second, GroupForwardMail{from, mail.queue, batch.part(mail.message)});
   }
   if (mail.queue <= last_) return;  // The queue was deleted.
+  // Before a proxy has attached, only entries and snapshots are large, and Raft sends those again.
+  if (mail.message.size() > kLargestEarly) return;
   early_.hold(mail.queue, {from, mail.queue, batch.part(mail.message)});
 }
 
@@ -112,6 +118,21 @@ void ShardGroups::nodes_changed() {
   for (const auto& [stored, proxy] : queues_) proxy->nodes_changed();
 }
 
+void ShardGroups::set_alarm(NodeNumber node, const std::string& reason) {
+  if (node == NodeNumber{}) node = self().node;
+  reason.empty() ? void(alarms_.erase(node)) : void(alarms_[node] = reason);
+  for (const auto& [stored, proxy] : queues_) proxy->alarms_changed();
+}
+
+// A publisher of another node is blocked by the proxy there.
+void ShardGroups::block(ConnectionId publisher, const std::string& reason) {
+  if (!publisher.valid() || node_of(publisher.shard) != NodeNumber{}) return;
+  Shard* const its = shard_.server().shards[index_of(publisher.shard)];
+  shard_.post(publisher.shard, TaskMail{[its, publisher, reason] {
+                if (ShardClient* client = its->find(publisher)) client->on_alarm_elsewhere(reason);
+              }});
+}
+
 void ShardGroups::set_stopping_node(NodeNumber node) {
   stopping_node_ = node;
   nodes_changed();
@@ -124,6 +145,7 @@ bool ShardGroups::has_votes_to_hand_over() const {
 
 void ShardGroups::link_changed(NodeNumber node, bool is_linked) {
   is_linked ? void(nodes_.insert(node)) : void(nodes_.erase(node));
+  if (!is_linked) alarms_.erase(node);
   if (!is_linked) early_.drop_if([node](const auto& each) { return each.from == node; });
   for (const auto& [stored, proxy] : queues_) proxy->link_changed(node, is_linked);
 }

@@ -30,6 +30,7 @@ class ShardGroups final : public GroupLinks {
   void receive(NodeNumber from, const GroupMail& mail, const Payload& batch);
   void link_changed(NodeNumber node, bool is_linked);
   void nodes_changed();
+  void set_alarm(NodeNumber node, const std::string& reason);  // See AlarmMail.
   void set_stopping_node(NodeNumber node);
   bool has_votes_to_hand_over() const;
 
@@ -43,12 +44,14 @@ class ShardGroups final : public GroupLinks {
   NodeNumber stopping_node() const override { return stopping_node_; }
   std::size_t group_count() const override { return std::max<std::size_t>(queues_.size(), 1); }
   void note_bootstrapped(StoredQueueId queue) override;
+  void block(ConnectionId publisher, const std::string& reason) override;
+  bool all_keep_dead_letters() const override;
   bool has_lost() const override;
   bool is_lost(MemberId member) const override;
   void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) override;
 
  private:
-  static constexpr std::size_t kMostEarly = 4096;
+  static constexpr std::size_t kMostEarly = 4096, kLargestEarly = 8192;
 
   static void hand_on(QueueProxy& proxy, NodeNumber from, std::string_view bytes,
                       const Payload& batch);

@@ -166,18 +166,19 @@ struct Shard::MailHandler {
   void operator()(ShutDownMail&) { shard.shut_down(); }
   void operator()(FarewellMail& mail) { shard.shutdown_.heard(mail.round); }
   void operator()(ForwardMail& mail) { shard.post(mail.to, std::move(mail.mail->mail)); }
-  void operator()(PeerBatchMail& mail) { shard.peer(mail.node).receive(mail.batch); }
+  void operator()(PeerBatchMail& mail) { shard.peer(mail.node).receive(mail); }
   void operator()(GroupForwardMail& mail) {
     shard.groups().receive(mail.from, {mail.queue, *mail.message}, mail.message);
   }
   void operator()(PeerLinkMail& mail) {
     Peer& peer = shard.peer(mail.node);
-    mail.connected ? peer.connected(mail.shards, mail.reads_batches) : peer.lost();
+    mail.connected ? peer.connected(mail) : peer.lost();
     shard.groups().link_changed(mail.node, mail.connected);
     if (mail.connected) return;
     shard.connections_.for_each([&mail](ShardClient& client) { client.on_node_lost(mail.node); });
   }
   void operator()(AlarmMail& mail) {
+    if (shard.groups_) shard.groups_->set_alarm(mail.node, mail.reason);
     if (mail.node != NodeNumber{}) return shard.peer(mail.node).set_alarm(std::move(mail.reason));
     shard.alarm_ = std::move(mail.reason);
     shard.connections_.for_each([this](ShardClient& client) { client.on_alarm(shard.alarm_); });
@@ -249,6 +250,8 @@ void Shard::handle_letter(DeadLetterMail& mail) {
     queue->turned_away(mail.source);
   }
   if (!mail.source.valid()) return;
+  if (outcome == PublishOutcome::kTaken && storage_->congested())
+    return answers_for_storage_.push_back({mail.source, mail.position, mail.queue, true});
   if (outcome != PublishOutcome::kLater) {
     return answer_dead_letter(mail.source, mail.position, mail.queue,
                               outcome == PublishOutcome::kTaken);

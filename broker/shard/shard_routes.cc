@@ -124,17 +124,6 @@ void Shard::visit_queues(const std::function<void(StoredQueue&)>& visit) {
   queues_.for_each([&visit](Queue& queue) { visit(queue.disk()); });
 }
 
-void Shard::publishes_to(NodeNumber node, ConnectionId publisher) {
-  if (node == NodeNumber{} || !publisher.valid() || !peer(node).has_alarm()) [[likely]]
-    return;
-  // The publisher's own node handles the alarm.
-  if (node_of(publisher.shard) != NodeNumber{}) return;
-  Shard* const its = server_.shards[index_of(publisher.shard)];
-  post(publisher.shard, TaskMail{[its, node, publisher] {
-         if (its->peer(node).has_alarm()) its->peer(node).block(publisher);
-       }});
-}
-
 void Shard::confirm(const ConfirmMail& confirm) {
   const ConnectionId publisher = confirm.first.connection;
   if (!publisher.valid()) {
@@ -151,7 +140,10 @@ void Shard::end_transaction(ShardId shard, TxId id) {
 }
 
 void Shard::storage_news() {
-  if (waiting_for_storage_.empty() || storage_->congested()) return;
+  if ((waiting_for_storage_.empty() && answers_for_storage_.empty()) || storage_->congested())
+    return;
+  for (const DeadLetterArrivedMail& answer : std::exchange(answers_for_storage_, {}))
+    post(answer.source.shard, answer);
   for (ConnectionId id : std::exchange(waiting_for_storage_, {})) {
     if (ShardClient* client = find(id)) client->on_storage_ready();
   }

@@ -200,10 +200,11 @@ StorageResult<DeliverySlot> NodeStorage::delivery_slot(StoredQueueId queue) {
   return delivery_map_->slot(queue);
 }
 
+// The limit shrinks with the queues' window when memory is short.
 bool NodeStorage::congested() const {
-  return is_disk_full() || log_->pending_bytes() > kMostPending ||
-         segments_->bytes_in_flight() > kMostPending ||
-         refused_bytes_.load(std::memory_order_relaxed) > std::int64_t{kMostPending};
+  const std::uint64_t most = std::clamp(3 * queue_window(), kMostPending / 16, kMostPending);
+  return is_disk_full() || log_->pending_bytes() > most || segments_->bytes_in_flight() > most ||
+         refused_bytes_.load(std::memory_order_relaxed) > static_cast<std::int64_t>(most);
 }
 
 // ---- what the disk is used for ----

@@ -80,7 +80,10 @@ inline void group(std::string_view input) {
 }
 
 inline void mail(std::string_view input) {
-  PeerReader reader(input, NodeNumber{1});
+  SharedMessagesReader shared;
+  shared.receive(std::string(kSharedMessagesMark) + '\0' + '\4');
+  if (input.starts_with(std::string(kSharedMessagesMark) + '\1')) shared.receive(input);
+  PeerReader reader(input, NodeNumber{1}, shared.messages().get());
   PeerMail next;
   while (read_peer_mail(reader, next)) {
     if (const auto* for_group = std::get_if<GroupMail>(&next)) group(for_group->message);

@@ -83,8 +83,6 @@ class QueueHost {
   // Tells `source` that there is room now for a dead letter that was refused.
   virtual void tell_of_room(QueueId source) = 0;
 
-  // Notes that the publisher uses a queue whose leader is on `node`, which may have its own alarm.
-  virtual void publishes_to(NodeNumber /*node*/, ConnectionId /*publisher*/) {}
   // Sends the confirm to the publisher, on any shard or node.
   virtual void confirm(const ConfirmMail& confirm) = 0;
 

@@ -295,6 +295,9 @@ void MessageQueue::compact() {
   // Whoever was to have the queue deleted may have failed, or have died before that.
   if (is_being_deleted_) host_.delete_queue(id_, {});
   core_.compact();
+  core_.for_each_lane([this](QueueLevel level, const MessageLane& lane) {
+    if (QueueStorage::takes_scarce_memory(journal_, lane)) lanes_.storage_of(level).free_memory();
+  });
   if (core_.settings().is_of_exchange()) delete_if_forgotten();
   if (PendingLetters* letters = lanes_.pending_letters()) letters->lane().compact();
 }

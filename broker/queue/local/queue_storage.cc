@@ -236,6 +236,16 @@ void QueueStorage::changed(std::size_t lanes) {
   }
 }
 
+bool QueueStorage::takes_scarce_memory(const QueueJournal& journal, const MessageLane& lane) {
+  constexpr std::uint64_t kShrunkWindow = std::uint64_t{1} << 20;
+  return journal.queue_window() <= kShrunkWindow && lane.resident_bytes() > 2 * kChunkTargetBytes;
+}
+
+void QueueStorage::free_memory() {
+  while (!journal_.congested() && pages_.page_out_backlog()) {
+  }
+}
+
 void QueueStorage::take_departures() {
   for (const PositionRun& run : lane_.departures()) {
     if (logs()) say_settled(run);

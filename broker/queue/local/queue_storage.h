@@ -58,6 +58,9 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   // After every change of the lane: logs what has left, pages in and out. The queue has that many
   // lanes, which share its window.
   void changed(std::size_t lanes);
+  // The windows of many queues may together be too much for a node that is short of memory.
+  static bool takes_scarce_memory(const QueueJournal& journal, const MessageLane& lane);
+  void free_memory();
   void take_departures();
   void restore(RecoveredQueue& recovered);
   // After a restart, the messages before `end` are flagged as redelivered.

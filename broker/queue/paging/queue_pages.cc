@@ -81,6 +81,17 @@ void QueuePages::page_out(std::uint64_t keep) {
   at->paged_count = lane_.last_paged().count;
 }
 
+bool QueuePages::page_out_backlog() {
+  const std::uint64_t before = lane_.resident_bytes();
+  page_out(kChunkTargetBytes);
+  if (lane_.resident_bytes() == before) return false;
+  if (ahead_bytes_ < kEnoughAhead && lane_.has_next()) {
+    ahead_.emplace_front(lane_.next_fresh(), kEnoughAhead);
+    ahead_bytes_ += kEnoughAhead;
+  }
+  return true;
+}
+
 // A follower's messages leave in the order in which the leader's consumers settle them. Those that
 // have left must not come back with the chunk, nor be counted when they are named again.
 void QueuePages::note_holes(Page& page, QueuePosition from) {
@@ -139,7 +150,9 @@ void QueuePages::read_ahead() {
   take_what_is_there();
   if (!needs_next_page()) return;
   auto at = at_or_behind(lane_.first_paged().first);
-  for (int n = 0; n != kReadsAtOnce && at != chunks_.end(); ++n, ++at) {
+  std::uint64_t bytes = 0;
+  for (int n = 0; n != kReadsAtOnce && bytes < kEnoughAhead && at != chunks_.end(); ++n, ++at) {
+    bytes += at->chunk.place().length;
     if (!at->paged_from || at->bytes() || at->chunk.has_failed() || at->corrupt) continue;
     if (at->chunk.ask()) disk_.read(at->number, at->chunk.place());
   }

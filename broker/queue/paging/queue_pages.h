@@ -55,6 +55,9 @@ class QueuePages {
 
   // Takes one chunk's worth out of memory, but nothing of the first `keep` bytes.
   void page_out(std::uint64_t keep);
+  // The same with all but the first chunk's worth. Nothing is read ahead before the next message
+  // has left. Returns false if there was nothing to take.
+  bool page_out_backlog();
   // Asks for what will be needed soon.
   void read_ahead();
   // Whether this message and all in front of it are in memory. If they are not, read_ahead() brings

@@ -2,9 +2,12 @@
 // Connects the proxies and replicas of this node with those of other nodes. Used on the shard's
 // thread.
 
+#include <map>
 #include <set>
+#include <string>
 #include <vector>
 
+#include "broker/queue/replicated/replication_memory.h"
 #include "broker/replication/group_message.h"
 #include "persistence/stored_ids.h"
 
@@ -34,11 +37,32 @@ class GroupLinks {
   virtual NodeNumber stopping_node() const { return {}; }
   // This node has heard from a leader of the queue for the first time.
   virtual void note_bootstrapped(StoredQueueId /*queue*/) {}
+  // See QueueReplication.
+  virtual bool all_keep_dead_letters() const { return true; }
   // The number of Raft groups on this shard, and at least 1.
   virtual std::size_t group_count() const { return 1; }
-  // Messages arrive in order, except for RaftMessage::overtakes, and are lost if there is no link.
+  // Messages are lost if there is no link, and Raft's also if the link is too slow. Those of
+  // clients
+  // keep their order, and so do Raft's except for RaftMessage::overtakes.
   // REQUIRES: `to` is another node.
   virtual void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) = 0;
+
+  // The reasons of the alarms that this node and the linked nodes have.
+  const std::map<NodeNumber, std::string>& alarms() const { return alarms_; }
+  bool has_disk_alarm(NodeNumber node) const {
+    const auto alarm = alarms_.find(node);
+    return alarm != alarms_.end() && alarm->second.find("disk") != std::string::npos;
+  }
+  // See ShardClient::on_alarm_elsewhere().
+  virtual void block(ConnectionId /*publisher*/, const std::string& /*reason*/) {}
+
+  ReplicationMemory& memory() { return memory_; }
+
+ protected:
+  std::map<NodeNumber, std::string> alarms_;
+
+ private:
+  ReplicationMemory memory_;
 };
 
 }  // namespace coney

@@ -26,6 +26,7 @@ class LocalReplica final : public StoredQueue {
   bool is_ready() const { return is_ready_; }
   // Whether the queue's list of nodes names this node.
   bool is_wanted() const;
+  const std::vector<MemberId>& nodes() const { return nodes_; }
   // Returns nullopt while the replica starts, leads, writes or leaves.
   std::optional<ReplicaReport> report() const;
   const QueueSettings& settings() const { return *settings_; }

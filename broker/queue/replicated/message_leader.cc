@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "broker/message/waiting_message.h"
 #include "broker/queue/wire/call_coding.h"
 
 namespace coney {
@@ -34,6 +35,12 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
     return {.refused = true};
   }
   Judgement judgement{.facts = publish.facts};
+  // A delay ends by the leader's clock, so it has to begin by that clock.
+  if (queue_.relays() && publish.facts.time != queue_.host().wall_time()) {
+    judgement.facts.time = queue_.host().wall_time();
+    message = judgement.changed =
+        begin_wait(*message, queue_.core().settings().purpose, judgement.facts.time);
+  }
   judgement.level = queue_.core().judge(*message, judgement.facts);
   queue_.lanes().storage_of(judgement.level);
   horizon_.plan_for(judgement.level);
@@ -52,13 +59,14 @@ void MessageLeader::taken(QueuePosition position) {
 
 // ---- consumers ----
 
-bool MessageLeader::prepare_to_attach(const AttachRequest& request) {
-  const auto is_in_memory = [this](const auto& held) {
-    const QueueLevel level = level_of(held.position);
-    QueueStorage* const storage = queue_.lanes().find_storage(level);
-    return !storage || storage->read_up_to(place_of(held.position));
-  };
-  return std::ranges::all_of(request.held, is_in_memory);
+std::uint64_t MessageLeader::prepare_to_attach(std::span<const QueuePosition> highest) {
+  std::uint64_t unread = 0;
+  for (const QueuePosition position : highest) {
+    QueueStorage* const storage = queue_.lanes().find_storage(level_of(position));
+    if (!storage || storage->read_up_to(place_of(position))) continue;
+    unread += place_of(position) + 1 - queue_.core().lane_of(position).first_paged().first;
+  }
+  return unread;
 }
 
 // A proxy attaches to a new leader, and again after its link was lost. Its consumers keep their
@@ -74,6 +82,8 @@ void MessageLeader::attach(const ProxyId& proxy, const AttachRequest& request) {
     QueueAnswer answer;
     auto& wanted = std::get<SubscribeCall>(*call);
     subscribe(proxy, wanted, answer);
+    if (answer.status != QueueStatus::kOk && request.takes_cancels)
+      replica_.send(proxy, CancelNotice{wanted.key.number});
     queue_.core().resume(wanted.key);
   }
   for (const auto& [position, consumer] : request.held) {

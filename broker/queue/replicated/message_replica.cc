@@ -95,8 +95,6 @@ void MessageReplica::retire() {
 void MessageReplica::lead() {
   assert(uncommitted_.size() == 0 && queue_.core().consumer_count() == 0);
   copier_.note_lead();
-  // The clock may have been ahead for a while, and a follower's clock must expire nothing.
-  queue_.core().forget_time();
   queue_.set_time();
   queue_.used();  // This replica does not know when the queue was last used at the former leader.
   horizon_.begin_leading();
@@ -219,6 +217,7 @@ bool MessageReplica::keep(const PublishOperation& publish) {
   if (!message) {
     const std::size_t size = publish.prefix.size() + publish.data.size();
     message = StoredMessage::decode({publish.prefix.data(), size}, true);
+    if (message) replica_.share(message);
   }
   if (!message) return false;
   if (lanes.keeps_letters(level)) {

@@ -47,6 +47,7 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   // ---- QueueReplication ----
   QueueGroup& group() override { return replica_; }
   LogEpoch epoch() const override { return replica_.epoch(); }
+  bool all_keep_dead_letters() const override { return replica_.all_keep_dead_letters(); }
   void changed() override { replica_.note_decisions(); }
   void repair(QueueLevel level, PositionRange positions, const StorageError& error,
               QueueJournal::ChunkThen then) override {

@@ -117,13 +117,18 @@ void ProxyConsumers::remove(ProxyConsumer number) {
 // A consumer whose subscription is still unanswered starts with the new leader.
 void ProxyConsumers::cancel_on_failover() {
   for (auto next = numbers_.begin(); next != numbers_.end();) {
-    const auto [key, number] = *next++;
-    const Consumer& consumer = consumers_.at(number);
-    if (!consumer.is_known || !consumer.options.cancel_on_failover) continue;
-    numbers_.erase(key);
-    remove(number);
-    proxy_.host().cancel_consumer(key);
+    const ProxyConsumer number = next++->second;
+    if (consumers_.at(number).options.cancel_on_failover) cancel(number);
   }
+}
+
+void ProxyConsumers::cancel(ProxyConsumer number) {
+  const auto consumer = consumers_.find(number);
+  if (consumer == consumers_.end() || !consumer->second.is_known) return;
+  const ConsumerKey key = consumer->second.key;
+  numbers_.erase(key);
+  remove(number);
+  proxy_.host().cancel_consumer(key);
 }
 
 void ProxyConsumers::cancel_all() {

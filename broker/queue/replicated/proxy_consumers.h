@@ -39,6 +39,8 @@ class ProxyConsumers {
   void remove(ProxyConsumer number);
   // Sends basic.cancel to the consumers with x-cancel-on-ha-failover.
   void cancel_on_failover();
+  // The same for one consumer, unless its client is cancelling it already.
+  void cancel(ProxyConsumer number);
   void cancel_all();
   // Clients of another node may have subscribed here before the queue was replicated.
   void node_lost(NodeNumber node);

@@ -3,14 +3,11 @@
 #include <cassert>
 #include <utility>
 
-#include "broker/message/stored_message.h"
-
 namespace coney {
 
 void ProxyPublishes::send(MessageRef message, const MessageFacts& facts,
                           const Publisher& publisher) {
-  const Sequence sequence =
-      session_.publish(StoredMessage::as_persistent(std::move(message)), facts);
+  const Sequence sequence = session_.publish(std::move(message), facts);
   if (publishers_.empty()) first_ = sequence;
   assert(sequence == first_ + publishers_.size());
   publishers_.emplace_back(publisher);

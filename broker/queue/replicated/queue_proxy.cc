@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/log/log.h"
+#include "broker/message/stored_message.h"
 #include "broker/message/waiting_message.h"
 #include "broker/queue/wire/call_coding.h"
 
@@ -22,6 +23,15 @@ void see_from(NodeNumber self, std::optional<ConsumerKey>& consumer) {
   if (!consumer || node_of(consumer->connection.shard) != self) return;
   ShardId& shard = consumer->connection.shard;
   shard = local_shard(static_cast<std::size_t>(shard) % kMaxShards);
+}
+
+MessageRef* message_in(GroupMessage& message) {
+  if (auto* asked = std::get_if<ProxyMessage>(&message)) {
+    if (auto* publish = std::get_if<PublishRequest>(&asked->what)) return &publish->message;
+  } else if (auto* said = std::get_if<LeaderMessage>(&message)) {
+    if (auto* delivery = std::get_if<DeliveryNotice>(&said->what)) return &delivery->message;
+  }
+  return nullptr;
 }
 
 }  // namespace
@@ -70,6 +80,7 @@ void QueueProxy::retire() {
   consumers_.cancel_all();
   calls_.fail_all();
   publishes_.confirm_all();
+  alarm_.unblock_all();
   local_.retire();
 }
 
@@ -83,10 +94,12 @@ void QueueProxy::end_turn() {
     while (exchange_messages()) {
     }
     if (local_.replica()) local_.queue()->end_turn();
+    if (record_->auto_delete && !has_had_consumers_) tell_of_first_consumer();
     publishes_.send_confirms();
     consumers_.send_gathered();
     consumers_.give_credit();
   } while (session_.has_messages() || (local_.replica() && local_.replica()->has_messages()));
+  alarm_.update(session_.leader(), local_.nodes());
   update_state();
 }
 
@@ -152,6 +165,7 @@ void QueueProxy::change_nodes(std::vector<MemberId> nodes, std::uint64_t bootstr
 }
 
 void QueueProxy::receive(NodeNumber from, GroupMessage message) {
+  if (MessageRef* const carried = message_in(message)) links_.memory().recent.share(*carried);
   if (const auto* said = std::get_if<LeaderMessage>(&message)) hear(from, *said);
   if (const auto* survey = std::get_if<SurveyMessage>(&message)) hear(*survey);
   request_end_turn();
@@ -207,6 +221,11 @@ void QueueProxy::nodes_changed() {
   request_end_turn();
 }
 
+void QueueProxy::alarms_changed() {
+  if (Replica* replica = local_.replica()) replica->alarms_changed();
+  request_end_turn();
+}
+
 // ---- without a majority ----
 
 std::optional<ReplicaReport> QueueProxy::survey_report() const {
@@ -258,6 +277,10 @@ void QueueProxy::pass_on(MessageRef message, MessageFacts facts,
     facts = {.time = host_.wall_time()};
     message = begin_wait(*message, local_.settings().purpose, facts.time);
   }
+  if (!message->persistent()) {
+    message = StoredMessage::as_persistent(std::move(message));
+    links_.memory().recent.share(message);
+  }
   publishes_.send(std::move(message), facts, publisher);
 }
 
@@ -266,7 +289,7 @@ PublishOutcome QueueProxy::publish(MessageRef message, const PublishId& id, Body
   host_.check_thread();
   if (is_being_deleted_) return PublishOutcome::kTaken;
   pass_on(std::move(message), facts, id);
-  if (session_.leader() != self()) host_.publishes_to(session_.leader(), id.connection);
+  alarm_.note_publisher(id.connection);
   return id.sequence == 0 ? PublishOutcome::kTaken : PublishOutcome::kLater;
 }
 
@@ -353,23 +376,30 @@ void QueueProxy::delete_if_abandoned() {
 }
 
 // The leader's statistics are those of the queue.
-QueueUpdate QueueProxy::report() {
-  if (leads_here() && local_.replica()) {
-    const QueueUpdate update = local_.queue()->report();
-    QueueStatistics now{update.counters, update.gauges};
-    now.gauges.leader = session_.leader();
-    now.gauges.behind = local_.replica()->behind();
-    now.gauges.replicas = local_.replica()->census().replicas();
-    now.gauges.majority_lost_at =
-        std::max(statistics_.gauges.majority_lost_at, local_.replica()->majority_lost_at());
-    if (!is_told_ || now != statistics_) {
-      local_.replica()->tell_all({encode_statistics(now)});
-      request_end_turn();
-    }
-    statistics_ = now;
-    note_consumers();
-    is_told_ = true;
+void QueueProxy::tell_statistics() {
+  const QueueUpdate update = local_.queue()->report();
+  QueueStatistics now{update.counters, update.gauges};
+  now.gauges.leader = session_.leader();
+  now.gauges.behind = local_.replica()->behind();
+  now.gauges.replicas = local_.replica()->census().replicas();
+  now.gauges.majority_lost_at =
+      std::max(statistics_.gauges.majority_lost_at, local_.replica()->majority_lost_at());
+  if (!is_told_ || now != statistics_) {
+    local_.replica()->tell_all({encode_statistics(now)});
+    request_end_turn();
   }
+  statistics_ = now;
+  note_consumers();
+  is_told_ = true;
+}
+
+// The regular statistics would miss a consumer that vanishes with its node soon after it came.
+void QueueProxy::tell_of_first_consumer() {
+  if (leads_here() && local_.replica() && local_.replica()->take_was_called()) tell_statistics();
+}
+
+QueueUpdate QueueProxy::report() {
+  if (leads_here() && local_.replica()) tell_statistics();
   QueueUpdate update = Queue::report();
   update.counters = statistics_.counters;
   update.replicated = stored_id_;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/queue/replicated/local_replica.h"
+#include "broker/queue/replicated/proxy_alarm.h"
 #include "broker/queue/replicated/proxy_calls.h"
 #include "broker/queue/replicated/proxy_consumers.h"
 #include "broker/queue/replicated/proxy_publishes.h"
@@ -33,6 +34,7 @@ class QueueProxy final : public Queue, private SessionClients {
   void link_changed(NodeNumber node, bool is_linked);
   // A node has joined or left the cluster, its maintenance begins or ends, or it is about to stop.
   void nodes_changed();
+  void alarms_changed();
   bool has_vote_to_hand_over() const {
     return local_.replica() && local_.replica()->has_vote_to_hand_over();
   }
@@ -74,6 +76,7 @@ class QueueProxy final : public Queue, private SessionClients {
   void flushed(Sequence number, bool is_whole) override { calls_.flushed(number, is_whole); }
   void deliver(const DeliveryNotice& delivery) override { consumers_.deliver(delivery); }
   void lost(QueuePosition /*position*/) override {}
+  void cancelled(ProxyConsumer consumer) override { consumers_.cancel(consumer); }
   void told(const StatisticsNotice& notice) override;
   std::vector<Payload> consumers() const override { return consumers_.subscriptions(); }
 
@@ -92,6 +95,8 @@ class QueueProxy final : public Queue, private SessionClients {
   void hear(const SurveyMessage& message);
   void act_on(const std::optional<ReplicaReports>& reports);
   void measure(QueueGauges& gauges) override;
+  void tell_statistics();
+  void tell_of_first_consumer();
   void note_consumers();
   void delete_if_abandoned();
 
@@ -100,6 +105,7 @@ class QueueProxy final : public Queue, private SessionClients {
   ProxyPublishes publishes_{*this, session_};
   ProxyConsumers consumers_{*this, session_};
   ProxyCalls calls_{*this, session_, consumers_};
+  ProxyAlarm alarm_{links_};
   LocalReplica local_;
   ReplicaSurvey survey_{links_, stored_id_};
   std::uint64_t next_survey_at_ = 0;  // Milliseconds of QueueHost::uptime().

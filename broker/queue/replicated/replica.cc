@@ -11,13 +11,11 @@ namespace {
 
 constexpr Milliseconds kLookAfterMembers = 1000;
 constexpr Milliseconds kNextStep = 50;
-constexpr Milliseconds kAskAgain = 3000;
+constexpr Milliseconds kAskAgain = 3000, kAskAgainWithoutDisk = 10'000;
 constexpr Milliseconds kAwaitOthers = 4000;
 constexpr std::size_t kUnloggedParts = 4;
 // Thousands of groups have timers several times a second, so the times are rounded to coincide.
 constexpr Milliseconds kTimerStep = 100, kQuiescentTimerStep = 1000;
-// The bytes of entries that all groups of a shard together keep for absent replicas.
-constexpr std::size_t kKeptByAll = std::size_t{64} << 20;
 
 }  // namespace
 
@@ -40,6 +38,7 @@ RaftOptions Replica::options() const {
   // The snapshot is resent after this time, as the replica may have been down.
   options.install = 2000;
   options.kept_when_shared = 4096;
+  options.repeated = 1024;
   options.quiesce_after = 2000;
   options.slowdown = 15;
   // The id is hashed, because the ids of a shard's queues all have the same remainder.
@@ -80,8 +79,33 @@ void Replica::end_turn() {
   if (needs_checkpoint_ && has_others()) checkpoint();
   flush_raft_output();
   arm_timer();
-  if (place_.links && census_.update(*raft_, host_.uptime())) host_.queue_changed(id_);
+  if (place_.links) account_for_memory();
+  if (place_.links && census_.update(*raft_, host_.uptime())) {
+    // Only a leader's queue is asked for its report, after which touched() works again.
+    leads() ? queue_.touched() : host_.queue_changed(id_);
+  }
   if (log::enabled(log::Category::kRaft, log::Level::kDebug)) log_change_of_lead();
+}
+
+// A group may keep what the shard's other groups leave unused, and at least its even share.
+void Replica::account_for_memory() {
+  kept_.set(raft_->kept_bytes());
+  uncommitted_.set(leads() ? raft_->unapplied_bytes() : 0);
+  if (!has_postponed()) uncommitted_.stop_waiting();
+  const std::size_t most = ReplicationMemory::most_kept(journal_.queue_window());
+  const std::size_t even = most / place_.links->group_count();
+  const RaftLimits usual;
+  raft_->set_limits(
+      {.kept = std::min(usual.kept, even / 2),
+       .kept_for_catching_up = std::max(even, most - std::min(most, kept_.of_others())),
+       .window = std::min(usual.window, most / 2)});
+}
+
+// Each queue copies a message into an entry, so the queues that share a large message take turns.
+bool Replica::admits(const Message& message) {
+  return uncommitted_.take(message.size(),
+                           ReplicationMemory::most_uncommitted(journal_.queue_window()),
+                           [this] { host_.wake_queue_at_uptime(id_, host_.uptime()); });
 }
 
 void Replica::note_decisions() {
@@ -122,6 +146,7 @@ void Replica::flush_raft_output() {
   encoding::Cursor bytes(state ? std::string_view(*state) : std::string_view("\0", 1));
   PublishSessions::read(bytes);
   copied_.begin_copy(bytes.bytes(bytes.left()));
+  copy_lacks_disk_ = false;
   copy_ = CopyRequest{host_.uptime(), copied_.lacks_from({}), raft_->state_index(), true};
   ask_for_copy();
 }
@@ -185,10 +210,10 @@ void Replica::arm_timer() {
 
 void Replica::on_time() {
   const Milliseconds now = host_.uptime();
+  if (has_postponed()) host_.end_turn_later(id_);
   if (!place_.links || now < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
   begin_anew_if_lost(now);
-  raft_->keep_at_most(std::min(RaftOptions().kept, kKeptByAll / place_.links->group_count()));
   const bool was_quiescent = raft_->is_quiescent();
   if (now >= raft_->next_tick()) raft_->tick(now);
   if (!was_quiescent && raft_->is_quiescent()) {
@@ -320,6 +345,8 @@ void Replica::drop_if_unwanted(NodeNumber node) {
 
 // Without this record, a restart would find a replica that appears to have all messages.
 std::size_t Replica::resign() {
+  kept_.give_up();
+  uncommitted_.give_up();
   write(
       EntryRecord{kBlankPromise.index, 0, {kBlankPromise.term, RaftEntry::Kind::kCopied, nullptr}});
   return turns_.size();
@@ -423,8 +450,12 @@ bool Replica::receive(RaftMessage message) {
 void Replica::node_linked(NodeNumber node) {
   connected(node);
   forget_promises_if_linked();
-  const auto is_there = [node](const Member& member) { return node_of(member.id) == node; };
-  if (std::ranges::any_of(raft_->members(), is_there)) raft_->linked(host_.uptime());
+  answered_copies_.erase(node);
+  for (const Member& member : raft_->members()) {
+    if (node_of(member.id) != node) continue;
+    raft_->send_again_to(member.id);
+    raft_->linked(host_.uptime());
+  }
 }
 
 // A replica that has missed a change of members may have followed a node that it does not list.
@@ -446,11 +477,27 @@ void Replica::node_lost(NodeNumber node) {
   host_.end_turn_later(id_);
 }
 
+// A link loses nothing while it is up, so a part that was sent is only slow to arrive.
 void Replica::receive(NodeNumber from, const CopyRequest& request) {
   if (!raft_->leads() || raft_->applied() < request.state) return;
+  const auto is_answered = [this, from, request] {
+    const auto answered = answered_copies_.find(from);
+    return answered != answered_copies_.end() && answered->second == request;
+  };
+  if (is_answered()) return;
   open_copies_[from] = request;
-  copied_.read_copy(request, [this, from](const CopyPart& part) {
+  const std::shared_ptr<void> room = place_.links->memory().reserve_copy_part(from);
+  if (!room) {
+    resume_copies_at_ = std::min(resume_copies_at_, host_.uptime() + kNextStep);
+    return;
+  }
+  copied_.read_copy(request, [=, this](CopyPart part) {
+    if (is_answered()) return;
+    answered_copies_[from] = request;
     open_copies_.erase(from);
+    using Owners = std::pair<Payload, std::shared_ptr<void>>;
+    if (part.messages)
+      part.messages = {std::make_shared<Owners>(part.messages, room), *part.messages};
     place_.links->send(from, stored_id_, part);
   });
 }
@@ -463,7 +510,13 @@ void Replica::resume_copies() {
 // Requests parts no faster than the disk writes them, or the whole queue would pile up in memory.
 void Replica::ask_for_copy() {
   assert(copy_ && !raft_->leads());
-  if (journal_.congested() || turns_.size() > kUnloggedParts) {
+  // A newer snapshot lets this replica delete the messages that have left the queue meanwhile.
+  if (std::exchange(copy_lacks_disk_, false)) {
+    copy_.reset();
+    return raft_->abandon_install();
+  }
+  const bool is_disk_slow = journal_.congested() && !place_.links->has_disk_alarm(node_of(self()));
+  if (is_disk_slow || turns_.size() > kUnloggedParts) {
     ask_again_at_ = host_.uptime() + 1;
     return;
   }
@@ -472,11 +525,22 @@ void Replica::ask_for_copy() {
   if (leader != NodeNumber{}) place_.links->send(leader, stored_id_, *copy_);
 }
 
+void Replica::alarms_changed() {
+  if (copy_ && copy_lacks_disk_) ask_for_copy();
+}
+
 void Replica::receive(const CopyPart& part) {
   if (!copy_ || part.copy != copy_->copy) return;
+  const bool is_small_rest = part.is_last && part.messages->size() < kLargeMessage;
+  copy_lacks_disk_ = !is_small_rest && place_.links->has_disk_alarm(node_of(self()));
+  if (copy_lacks_disk_) {
+    ask_again_at_ = host_.uptime() + kAskAgainWithoutDisk;
+    return;
+  }
   if (part.messages) {
     write(copied(part.messages));
     copied_.copy(part.messages);
+    queue_.compact();  // No memory alarm stops a copy.
   }
   if (part.is_last) {
     copy_.reset();

@@ -126,6 +126,14 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void receive(NodeNumber from, const RepairPart& part) { repairs_.receive(from, part); }
   void node_linked(NodeNumber node);
   void node_lost(NodeNumber node);
+  void alarms_changed();
+  bool all_keep_dead_letters() const {
+    return !place_.links || place_.links->all_keep_dead_letters();
+  }
+  // See RecentMessages.
+  void share(MessageRef& message) const {
+    if (place_.links) place_.links->memory().recent.share(message);
+  }
 
   // ---- DiskTenant ----
   bool logs() const override { return true; }
@@ -149,6 +157,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void begin(ReplicaStart start);
   void begin_anew_if_lost(Milliseconds now);
   RaftOptions options() const;
+  bool admits(const Message& message) override;
+  void account_for_memory();
   void checkpoint();
   void flush_raft_output();
   static GroupRecord copied(const Payload& messages) {
@@ -196,10 +206,15 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // During a copy: the outstanding request, and the time at which it is repeated.
   std::optional<CopyRequest> copy_;
   Milliseconds ask_again_at_ = 0;
+  bool copy_lacks_disk_ = false;
   // On the leader: the copy requests that have no answer yet. They are tried again soon after a
   // repair, when the new chunk has probably been written. Otherwise their senders repeat them.
   std::map<NodeNumber, CopyRequest> open_copies_;
   Milliseconds resume_copies_at_ = UINT64_MAX;
+  // The last request of each node that was answered over the present link.
+  std::map<NodeNumber, CopyRequest> answered_copies_;
+  SharedBudget::Share kept_{place_.links ? &place_.links->memory().kept : nullptr};
+  SharedBudget::Share uncommitted_{place_.links ? &place_.links->memory().uncommitted : nullptr};
   ChunkRepairs repairs_{place_.links, stored_id_};
   Lifetime lifetime_;
 };

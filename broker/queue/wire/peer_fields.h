@@ -15,6 +15,7 @@
 #include "broker/message/message.h"
 #include "broker/message/parcel.h"
 #include "broker/message/stored_message.h"
+#include "broker/queue/wire/shared_messages.h"
 #include "broker/slot_fields.h"
 #include "persistence/message_facts.h"
 
@@ -26,9 +27,13 @@ concept Number = std::integral<T> && !std::same_as<T, bool>;
 // The previous ids. The mail of a turn is mostly for the same queue, and from the same client.
 using PeerIds = std::tuple<QueueId, ConnectionId>;
 
+// Stands in the place of a message's persistence flag, and is followed by the message's number.
+inline constexpr std::uint8_t kSharedMessage = 2;
+
 class PeerWriter {
  public:
-  explicit PeerWriter(NodeNumber self) : self_(self) {}
+  explicit PeerWriter(NodeNumber self, SharedMessagesWriter* shared = nullptr)
+      : self_(self), shared_(shared) {}
   PeerWriter(const PeerWriter&) = delete;
   PeerWriter& operator=(const PeerWriter&) = delete;
 
@@ -38,6 +43,7 @@ class PeerWriter {
   static bool at_end() { return false; }  // See PeerReader.
   std::size_t size() const { return bytes_.size(); }
   ParcelWriter& bytes() { return bytes_; }
+  bool shares(const Message& message) const { return shared_ && shared_->shares(message); }
   // These methods return all written bytes, and reset the writer.
   Parcel take_parcel() {
     last_ = {};
@@ -73,6 +79,10 @@ class PeerWriter {
     (*this)(id.generation);
   }
   void operator()(const MessageRef& message) {
+    if (shares(*message)) {
+      (*this)(kSharedMessage);
+      return (*this)(shared_->number_of(message));
+    }
     (*this)(message->persistent());
     bytes_.message(message);
   }
@@ -88,13 +98,16 @@ class PeerWriter {
 
  private:
   const NodeNumber self_;
+  SharedMessagesWriter* const shared_;
   ParcelWriter bytes_;
   PeerIds last_;
 };
 
 class PeerReader {
  public:
-  PeerReader(std::string_view bytes, NodeNumber self) : fields_(bytes), self_(self) {}
+  PeerReader(std::string_view bytes, NodeNumber self,
+             const std::vector<MessageRef>* shared = nullptr)
+      : fields_(bytes), self_(self), shared_(shared) {}
 
   bool ok() const { return fields_.ok(); }
   bool at_end() const { return fields_.left() == 0; }
@@ -126,11 +139,14 @@ class PeerReader {
     last = id;
   }
   void operator()(MessageRef& message) {
-    bool persistent = false;
-    std::uint64_t size = 0;
-    fields_(persistent);
-    fields_(size);
-    message = StoredMessage::decode(fields_.take(size), persistent);
+    std::uint64_t form = 0, number = 0;
+    fields_(form);
+    fields_(number);
+    if (form == kSharedMessage) {
+      message = shared_ && number < shared_->size() ? (*shared_)[number] : MessageRef();
+    } else {
+      message = StoredMessage::decode(fields_.take(number), form != 0);
+    }
     if (!message) fields_.fail();
   }
   template <typename T>
@@ -148,6 +164,7 @@ class PeerReader {
  private:
   FieldReader fields_;
   const NodeNumber self_;
+  const std::vector<MessageRef>* const shared_;
   PeerIds last_;
 };
 

@@ -164,6 +164,35 @@ TEST_F(GroupOfThree, LargeEntriesAreSentAgainOnlyWhenTheyWereLost) {
   EXPECT_EQ(nodes_[2].words.text.size(), large.size());
 }
 
+TEST_F(GroupOfThree, SendsAMemberThatIsBehindAWindowOfBytesAtATime) {
+  const std::string large(100'000, 'x');
+  member(1).set_limits({.window = 150'000});
+  cut_off(3);
+  for (int n = 0; n != 20; ++n) member(1).submit(word(large.c_str()), now_);
+  pass(900);
+  std::size_t longest = 0, sent = 0;
+  is_held_ = [&](const RaftMessage& each) {
+    longest = std::max(longest, each.list.size());
+    sent += each.list.size();
+    return false;
+  };
+  pass(1000);
+  EXPECT_EQ(nodes_[2].words.text.size(), 20 * large.size());
+  EXPECT_EQ(longest, 2U);
+  EXPECT_EQ(sent, 20U);
+}
+
+TEST_F(GroupOfThree, KeepsNoMoreThanItsLimitForAMemberThatIsAway) {
+  const std::string large(100'000, 'x');
+  member(1).set_limits({.kept = 250'000});
+  cut_off(3);
+  member(1).lost(MemberId{3}, now_);
+  for (int n = 0; n != 20; ++n) member(1).submit(word(large.c_str()), now_);
+  pass(100);
+  EXPECT_EQ(member(1).kept_bytes() / large.size(), 2U);
+  EXPECT_EQ(member(1).unapplied_bytes(), 0U);
+}
+
 TEST_F(GroupOfThree, ALateRefusalDoesNotHoldUpLaterEntries) {
   for (const char* text : {"a", "b", "c"}) member(1).submit(word(text), now_);
   pass(10);

@@ -1,0 +1,102 @@
+#include "broker/shard/replication_lane.h"
+
+#include <algorithm>
+#include <cassert>
+
+#include "broker/message/recent_messages.h"
+#include "broker/replication/group_coding.h"
+
+namespace coney {
+namespace {
+
+std::size_t replicated_bytes(const GroupMessage& message) {
+  if (const auto* part = std::get_if<CopyPart>(&message)) return part->messages->size();
+  if (const auto* part = std::get_if<RepairPart>(&message)) return part->messages->size();
+  const auto* raft = std::get_if<RaftMessage>(&message);
+  if (!raft) return 0;
+  std::size_t bytes = raft->state->size();
+  for (const RaftEntry& entry : raft->list) bytes += entry.payload->size();
+  return bytes;
+}
+
+}  // namespace
+
+ReplicationLane::Flow ReplicationLane::flow_of(StoredQueueId queue, const GroupMessage& message) {
+  if (const auto* part = std::get_if<RepairPart>(&message))
+    return {queue, Flow::Kind::kRepair, part->request.first};
+  return {queue, std::holds_alternative<CopyPart>(message) ? Flow::Kind::kCopy : Flow::Kind::kRaft};
+}
+
+bool ReplicationLane::offer(StoredQueueId queue, const GroupMessage& message, std::size_t limit) {
+  if (std::holds_alternative<ProxyMessage>(message) ||
+      std::holds_alternative<LeaderMessage>(message))
+    return true;
+  const std::size_t bytes = replicated_bytes(message);
+  if (waiting_.empty() && window_.is_open() && bytes <= window_.size()) {
+    window_.add(bytes);
+    return true;
+  }
+  const Flow flow = flow_of(queue, message);
+  const auto found = waiting_.find(flow);
+  const std::size_t ahead = found == waiting_.end() ? 0 : found->second.size();
+  if (ahead == 0 && bytes == 0) return true;
+  if (!drops(message, ahead, limit)) hold(flow, message);
+  return false;
+}
+
+// A queue with little traffic is not made to pay for the others.
+bool ReplicationLane::drops(const GroupMessage& message, std::size_t ahead,
+                            std::size_t limit) const {
+  constexpr std::size_t kMostAhead = 256, kFew = 4;
+  if (std::holds_alternative<RepairPart>(message)) return ahead != 0;
+  const auto* raft = std::get_if<RaftMessage>(&message);
+  if (!raft) return false;
+  if (raft->kind == kEngineInstall && ahead != 0) return true;
+  if (raft_bytes_ < limit) return ahead >= kMostAhead;
+  return ahead >= kFew || replicated_bytes(message) >= kLargeMessage;
+}
+
+void ReplicationLane::hold(const Flow& flow, const GroupMessage& message) {
+  ParcelWriter bytes;
+  write_group_message(bytes, message);
+  if (flow.kind == Flow::Kind::kRaft) raft_bytes_ += bytes.size();
+  std::list<Waiting>& messages = waiting_[flow];
+  if (messages.empty()) turns_.push_back(flow);
+  messages.push_back({++last_number_, bytes.size(), bytes.take()});
+  std::ranges::reverse(messages.back().reversed);
+}
+
+std::optional<GroupPiece<Parcel>> ReplicationLane::next_piece() {
+  assert(turns_.size() == waiting_.size());
+  if (turns_.empty() || !window_.is_open()) return std::nullopt;
+  const Flow flow = turns_.front();
+  turns_.pop_front();
+  std::list<Waiting>& messages = waiting_.at(flow);
+  Waiting& message = messages.front();
+  const std::size_t size = std::min(message.rest, window_.size() / 4);
+  message.rest -= size;
+  GroupPiece<Parcel> piece{flow.queue, message.number, message.rest};
+  for (std::size_t missing = size; missing != 0;) {
+    Payload& next = message.reversed.back();
+    const std::size_t taken =
+        piece.bytes.emplace_back(next.owner(), next->substr(0, missing))->size();
+    missing -= taken;
+    next = {next.owner(), next->substr(taken)};
+    if (next->empty()) message.reversed.pop_back();
+  }
+  window_.add(size);
+  if (flow.kind == Flow::Kind::kRaft) raft_bytes_ -= size;
+  if (message.rest == 0) messages.pop_front();
+  messages.empty() ? void(waiting_.erase(flow)) : turns_.push_back(flow);
+  return piece;
+}
+
+Payload GroupPieces::add(ShardId from, const GroupPiece<std::string_view>& piece) {
+  constexpr std::uint64_t kMostReserved = std::uint64_t{1} << 30;
+  const auto [message, is_new] = begun_.try_emplace({from, piece.number});
+  if (is_new) message->second.reserve(std::min(piece.bytes.size() + piece.rest, kMostReserved));
+  message->second += piece.bytes;
+  return piece.rest == 0 ? Payload::of(std::move(begun_.extract(message).mapped())) : nullptr;
+}
+
+}  // namespace coney

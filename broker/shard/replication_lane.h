@@ -1,0 +1,72 @@
+#pragma once
+// The entries, snapshots and copies that one shard sends to another node. What does not fit into
+// the link's window waits here and leaves in pieces, for which the queues take turns. The requests
+// and deliveries of clients never wait here. Pure.
+
+#include <list>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "broker/fifo.h"
+#include "broker/message/parcel.h"
+#include "broker/replication/group_message.h"
+#include "broker/shard/link_window.h"
+
+namespace coney {
+
+// A part of an encoded GroupMessage. The parts of one message arrive in order.
+template <typename Bytes>
+struct GroupPiece {
+  StoredQueueId queue{};
+  std::uint64_t number = 0;  // Identifies the message among those of the sending shard.
+  std::uint64_t rest = 0;    // The bytes that follow in later pieces.
+  Bytes bytes{};
+};
+
+class ReplicationLane {
+ public:
+  // Returns true if the caller should send the message now. Otherwise the lane keeps the message,
+  // or drops it if its sender repeats it anyway. `limit` is for the bytes of Raft's messages.
+  bool offer(StoredQueueId queue, const GroupMessage& message, std::size_t limit);
+  // Returns nullopt if nothing waits, or if the window is closed.
+  std::optional<GroupPiece<Parcel>> next_piece();
+  LinkWindow& window() { return window_; }
+
+ private:
+  // The messages of a flow keep their order.
+  struct Flow {
+    enum class Kind : std::uint8_t { kRaft, kCopy, kRepair };
+    StoredQueueId queue{};
+    Kind kind = Kind::kRaft;
+    QueuePosition repair = 0;
+    friend auto operator<=>(const Flow&, const Flow&) = default;
+  };
+  struct Waiting {
+    std::uint64_t number = 0;
+    std::size_t rest = 0;
+    Parcel reversed;
+  };
+
+  static Flow flow_of(StoredQueueId queue, const GroupMessage& message);
+  bool drops(const GroupMessage& message, std::size_t ahead, std::size_t limit) const;
+  void hold(const Flow& flow, const GroupMessage& message);
+
+  LinkWindow window_;
+  std::map<Flow, std::list<Waiting>> waiting_;
+  Fifo<Flow> turns_;
+  std::size_t raft_bytes_ = 0;
+  std::uint64_t last_number_ = 0;
+};
+
+// Joins the pieces that the shards of one node send.
+class GroupPieces {
+ public:
+  // Returns the message with its last piece, and null before that.
+  Payload add(ShardId from, const GroupPiece<std::string_view>& piece);
+
+ private:
+  std::map<std::pair<ShardId, std::uint64_t>, std::string> begun_;
+};
+
+}  // namespace coney
