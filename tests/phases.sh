@@ -146,7 +146,8 @@ phase_simulator() {
   ctest_label gate simulator
   build/gate/bin/coney-sim --from "$CONEY_SEED" --seeds 400
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --twice
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 50 --list tests/sim/cluster/regressions.txt
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30 --list tests/sim/cluster/regressions.txt
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30 --shortage all
 }
 
 phase_crash() {
@@ -212,6 +213,7 @@ phase_simulator-long() {
   tests/sim/known_faults/find.py --compile
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --twice
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 300
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 200 --shortage all
 }
 
 phase_crash-long() {
@@ -274,6 +276,7 @@ phase_simulator-asan() {
   use asan-ubsan coney-sim coney_storage_model_tests
   sanitized ctest_label asan-ubsan simulator
   sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --no-shrink
+  sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30 --shortage all
 }
 
 phase_tsan() {

@@ -101,6 +101,9 @@ CLI::App* add_cluster_command(CLI::App& app, coney::sim::cluster::RunnerOptions&
       ->check(CLI::PositiveNumber);
   command->add_option("--nodes", options.nodes, "Run only seeds with so many nodes")
       ->check(CLI::Range(1, 5));
+  command->add_option(
+      "--shortage", options.shortages,
+      "Stage the shortages whose names begin so, or 'all', in place of random steps");
   command->add_option("--jobs", options.jobs, "Runs at once; by default one for each processor");
   command->add_option("--list", options.list, "Run the seeds of this file")
       ->check(CLI::ExistingFile);

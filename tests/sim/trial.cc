@@ -54,7 +54,9 @@ class Trial {
     world.options.install = 1000;
     world.options.in_flight = 16;
     world.options.trailing = 24;
-    world.options.kept = 300;
+    world.options.limits = {.kept = 2000, .kept_for_catching_up = 20'000};
+    if (options.seed % 2 == 0) world.options.limits.window = 400;
+    if (options.seed % 3 == 0) world.options.repeated = 0;
     world.options.kept_when_shared = world.dice.one_in(2) ? 20 : 0;
     world.options.quiesce_after = world.dice.one_in(2) ? 5 : 0;
     world.options.slowdown = 3;

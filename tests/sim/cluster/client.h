@@ -72,6 +72,7 @@ class Client : private coney::client::Handler {
 
   // Sends and receives until the deadline, or until `is_done` holds. Returns whether it does.
   bool serve(Time deadline, const std::function<bool()>& is_done = {});
+  bool is_blocked() const { return is_blocked_; }
   // The last moment at which the node had a reason not to answer.
   Time excused_until() const;
 

@@ -28,6 +28,7 @@ void avoid_overload(os::SystemOptions& options) {
 // With small files and windows, a few hundred messages reach what otherwise takes millions.
 StorageOptions draw_storage(Dice& dice) {
   StorageOptions options;
+  options.reserve_bytes = 8 << 20;
   options.log_file_bytes = pick<std::uint64_t>(dice, {128 << 10, 256 << 10, 1 << 20});
   options.segment_bytes = pick<std::uint64_t>(dice, {256 << 10, 1 << 20});
   options.queue_window = pick<std::uint64_t>(dice, {4 << 10, 16 << 10, 256 << 10, 16 << 20});
@@ -97,7 +98,7 @@ void draw_together(std::vector<Step>& steps, Dice& dice) {
 
 }  // namespace
 
-Plan::Plan(std::uint64_t seed) {
+Plan::Plan(std::uint64_t seed, std::string_view shortages) {
   Dice dice(Dice(seed).next());
   const bool is_calm = dice.one_in(8);
   nodes = pick<std::size_t>(dice, {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5});
@@ -121,6 +122,15 @@ Plan::Plan(std::uint64_t seed) {
   system_seed = dice.next();
   setup_seed = dice.next();
   audit_seed = dice.next();
+  if (!shortages.empty()) {
+    shortage = &shortage_of(shortages, seed);
+    nodes = 3;
+    begins_alone = false;
+    storage.queue_window = std::min<std::uint64_t>(storage.queue_window, 16 << 10);
+    avoid_overload(system);
+    configuration = draw_configuration(dice);
+    return;
+  }
 
   unsigned excluded = 0;
   if (nodes == 1) excluded |= Activity::kNeedsCluster;
@@ -145,6 +155,8 @@ Plan::Plan(std::uint64_t seed) {
   }
   if (!is_calm && dice.one_in(5))
     add_steps(*this, dice, incident_activities(), pick(dice, {1U, 3U}), excluded);
+  if (!is_calm && dice.one_in(4))
+    add_steps(*this, dice, scarcity_activities(), pick(dice, {1U, 3U}), excluded);
   std::ranges::stable_sort(steps, {}, &Step::start);
   for (std::size_t n = 0; n != steps.size(); ++n) steps[n].number = n + 1;
 }

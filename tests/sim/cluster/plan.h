@@ -9,6 +9,7 @@
 
 #include "broker/arguments/queue_type.h"
 #include "broker/storage/storage_options.h"
+#include "tests/sim/cluster/shortages/shortage.h"
 #include "tests/sim/cluster/trace.h"
 
 namespace coney::sim::cluster {
@@ -41,6 +42,7 @@ std::span<const Activity> operator_activities();
 std::span<const Activity> message_activities();
 std::span<const Activity> definition_activities();
 std::span<const Activity> fault_activities();
+std::span<const Activity> scarcity_activities();
 std::span<const Activity> backup_activities();
 std::span<const Activity> incident_activities();
 std::span<const Activity> login_activities();
@@ -56,7 +58,10 @@ struct Step {
 };
 
 struct Plan {
-  explicit Plan(std::uint64_t seed);
+  // With `shortages`, the run has no steps, and stages one scenario instead; see shortage_of().
+  explicit Plan(std::uint64_t seed, std::string_view shortages = {});
+
+  const Shortage* shortage = nullptr;
 
   std::size_t nodes = 3;
   // The first node is no cluster while the queues are declared. The others join it later.

@@ -53,7 +53,7 @@ void print_shrunk(std::uint64_t seed, const Plan& plan, const Outcome& outcome) 
 
 int run_one(const RunnerOptions& options) {
   const std::uint64_t seed = *options.seed;
-  Plan plan(seed);
+  Plan plan(seed, options.shortages);
   for (const std::size_t number : options.steps) {
     if (std::ranges::count(plan.steps, number, &Step::number) != 0) continue;
     throw std::invalid_argument(fmt::format("seed {} has no step {}", seed, number));
@@ -145,7 +145,7 @@ int run_many(const RunnerOptions& options) {
     while (jobs.size() < at_once && failures.size() < options.most_failures) {
       const std::optional<std::uint64_t> seed = seeds.next();
       if (!seed) break;
-      jobs.push_back({*seed, Child(Plan(*seed), Verbosity::kSilent)});
+      jobs.push_back({*seed, Child(Plan(*seed, options.shortages), Verbosity::kSilent)});
     }
     if (jobs.empty()) break;
     Job job = take_finished(jobs);
@@ -153,7 +153,8 @@ int run_many(const RunnerOptions& options) {
     sum.simulated_seconds += outcome.simulated_seconds;
     sum.confirmed_messages += outcome.confirmed_messages;
     if (options.twice && !job.first && outcome.failure.empty()) {
-      jobs.push_back({job.seed, Child(Plan(job.seed), Verbosity::kSilent, 5000), outcome});
+      jobs.push_back(
+          {job.seed, Child(Plan(job.seed, options.shortages), Verbosity::kSilent, 5000), outcome});
       continue;
     }
     if (job.first && job.first->digest != outcome.digest) outcome.failure = "the two runs differ";
@@ -166,7 +167,7 @@ int run_many(const RunnerOptions& options) {
   }
   fmt::print("{:.0f} simulated seconds and {} confirmed messages in {:.1f} processor seconds\n",
              sum.simulated_seconds, sum.confirmed_messages, processor_seconds());
-  if (!failures.empty() && options.shrinks.value_or(true)) {
+  if (!failures.empty() && options.shortages.empty() && options.shrinks.value_or(true)) {
     print_shrunk(failures[0].first, Plan(failures[0].first), failures[0].second);
   }
   fmt::print("{} passed, {} failed\n", passed, failures.size());

@@ -16,6 +16,7 @@ struct RunnerOptions {
   std::optional<double> seconds;
   std::string list;       // a file with a seed at the start of each line; '#' begins a comment
   std::size_t nodes = 0;  // Skips the seeds whose cluster has another size; 0 skips none.
+  std::string shortages;  // See Plan.
   unsigned jobs = 0;
   std::uint64_t most_failures = 1;
   bool twice = false;

@@ -54,10 +54,35 @@ void check_no_loss_was_reported(const World& world) {
   }
 }
 
+// The shortages set closer limits, because they know their traffic.
+void check_memory(const World& world) {
+  constexpr std::size_t kLimit = std::size_t{64} << 20;
+  for (const Node& node : world.nodes) {
+    const std::size_t peak = node.process() ? node.process()->peak_memory : 0;
+    note("{} has used up to {} KiB", node.name(), peak >> 10);
+    if (peak > kLimit) violate(13, "{} has used {} MiB of memory", node.name(), peak >> 20);
+  }
+}
+
+void stage_shortage(World& world) {
+  Dice dice(world.plan.audit_seed);
+  world.is_over = true;
+  check_service(world, dice);
+  world.clients_left_at = now();
+  note("the shortage '{}' begins", world.plan.shortage->name);
+  world.plan.shortage->run(world, dice);
+  note("the audit begins");
+  check_service(world, dice);
+  check_messages(world, dice, false);
+  check_convergence(world);
+  check_rest(world);
+}
+
 void direct(World& world) {
   os::scheduler().running()->name = "director";
   note("{} nodes", world.plan.nodes);
   set_up(world);
+  if (world.plan.shortage) return stage_shortage(world);
   world.busy_until = now() + world.plan.duration + 3s;
   std::vector<os::Thread*> passing, lingering;
   for (const Step& step : world.plan.steps) {
@@ -77,6 +102,7 @@ void direct(World& world) {
   check_messages(world, dice);
   check_convergence(world);
   check_no_loss_was_reported(world);
+  check_memory(world);
   if (dice.one_in(world.nodes.size() < 3 || world.nodes.size() > 4 ? 2 : 6)) {
     check_recovery(world, dice);
   } else if (world.nodes.size() > 1 && world.plan.storage.log_file_bytes < (1 << 20) &&

@@ -38,6 +38,7 @@ class Fault:
     fix: str
     edits: list[list[str]]
     counts: bool = True
+    shortage: bool = False
 
 
 @dataclass
@@ -113,8 +114,9 @@ def build() -> None:
     subprocess.run(["cmake", "--build", "build/gate", "--target", "coney-sim"], cwd=COPY, check=True, stdout=sys.stderr)
 
 
-def simulate(seed: int, faults: list[Fault]) -> Run:
+def simulate(seed: int, faults: list[Fault], shortage: bool) -> Run:
     command = [str(COPY / "build/gate/bin/coney-sim"), "cluster", "--no-shrink", f"--from={seed}", "--seeds=1"]
+    command += ["--shortage=all"] if shortage else []
     environment = os.environ | {"CONEY_KNOWN_FAULTS": "".join(f"<{fault.name}>" for fault in faults)}
     output = subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stdout
     seconds = re.search(r"in ([\d.]+) processor seconds", output)
@@ -126,7 +128,7 @@ def simulate(seed: int, faults: list[Fault]) -> Run:
 
 def culprits(seed: int, faults: list[Fault]) -> list[tuple[Fault, str]]:
     """Returns the faults that make the seed fail by themselves, each with its failure."""
-    failure = simulate(seed, faults).failure
+    failure = simulate(seed, faults, faults[0].shortage).failure
     if not failure:
         return []
     if len(faults) == 1:
@@ -139,11 +141,11 @@ def search(faults: list[Fault], seed: int, limit: float) -> list[Fault]:
     """Prints a row for each fault that it finds, and returns the others."""
     sought, spent = list(faults), 0.0
     while sought:
-        run = simulate(seed, sought)
+        run = simulate(seed, sought, faults[0].shortage)
         spent += run.seconds
         if spent > limit:
             break
-        if run.failure and simulate(seed, []).failure:
+        if run.failure and simulate(seed, [], faults[0].shortage).failure:
             print(f"seed {seed} also fails without a known fault", file=sys.stderr, flush=True)
         elif run.failure:
             for fault, failure in culprits(seed, sought):
@@ -159,6 +161,7 @@ def main() -> int:
     parser.add_argument("names", nargs="*", metavar="FAULT", help="only these faults")
     parser.add_argument("--from", dest="first", type=int, default=1, help="the first seed")
     parser.add_argument("--seconds", type=float, default=300, help="of processor time for each fault")
+    parser.add_argument("--shortages", action="store_true", help="only the faults that need a shortage")
     parser.add_argument("--check", action="store_true", help="only check that the edits fit the sources")
     parser.add_argument("--compile", action="store_true", help="only check that they also compile; needs build/gate")
     arguments = parser.parse_args()
@@ -172,8 +175,10 @@ def main() -> int:
     copy_sources(edited)
     build()
     chosen = [fault for fault in faults if fault.name in arguments.names or (fault.counts and not arguments.names)]
+    chosen = [fault for fault in chosen if fault.shortage or not arguments.shortages]
     print("| fault | fix | found after | seed | failure |\n|---|---|--:|--:|---|", flush=True)
-    missed = search(chosen, arguments.first, arguments.seconds)
+    kinds = [[fault for fault in chosen if fault.shortage == shortage] for shortage in (False, True)]
+    missed = [fault for kind in kinds for fault in search(kind, arguments.first, arguments.seconds)]
     for fault in missed:
         print(f"| {fault.name} | {fault.fix} | missed | | |")
     found = len(chosen) - len(missed)

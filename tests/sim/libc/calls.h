@@ -11,6 +11,10 @@
 
 #include "tests/sim/system/system.h"
 
+#define CONEY_JOINED(one, other) one##other
+#define CONEY_SYSTEM_CALL(number) \
+  const coney::sim::os::SystemCall CONEY_JOINED(system_call_, number)
+
 // Returns what the real function returns, if the condition holds.
 #define PASS_ON_IF(condition, name, ...)                                                     \
   do {                                                                                       \
@@ -19,7 +23,8 @@
       return real(__VA_ARGS__);                                                              \
     }                                                                                        \
     coney::sim::os::scheduler().count_system_call();                                         \
-  } while (false)
+  } while (false);                                                                           \
+  CONEY_SYSTEM_CALL(__COUNTER__)
 
 #define PASS_ON(name, ...) PASS_ON_IF(!coney::sim::os::is_simulated(), name, __VA_ARGS__)
 
@@ -28,6 +33,18 @@
   PASS_ON_IF(!coney::sim::os::is_simulated() || ((fd) >= 0 && (fd) <= 2), name, __VA_ARGS__)
 
 namespace coney::sim::os {
+
+// While this lives, the running thread allocates for the simulated system, and not for its process.
+class SystemCall {
+ public:
+  SystemCall() : thread_(*scheduler().running()) { ++thread_.system_call_depth; }
+  SystemCall(const SystemCall&) = delete;
+  SystemCall& operator=(const SystemCall&) = delete;
+  ~SystemCall() { --thread_.system_call_depth; }
+
+ private:
+  Thread& thread_;
+};
 
 // Turns a negative errno into the C library's -1.
 inline long result_of(long result) {

@@ -49,6 +49,9 @@ class Process {
 
   // The scheduler asks whether a thread may run now.
   bool admit(Thread& thread);
+  // The bytes of its large heap blocks (libc/memory.cc), now and at most.
+  std::size_t memory = 0, peak_memory = 0;
+
   // How often its threads were run.
   std::uint64_t slices() const { return slices_; }
   // In this second its threads were run far more often than its output to sockets explains.

@@ -118,7 +118,10 @@ void Socket::establish(Socket& listener) {
 // --- bytes ---------------------------------------------------------------------------------------
 
 std::size_t Socket::room() const {
-  const std::size_t window = network().options_.window;
+  std::size_t window = network().options_.window;
+  // Congestion control keeps the queue in front of a narrow link at about a tenth of a second.
+  if (const std::uint64_t bandwidth = network().route(machine_, peer_->machine_).bandwidth)
+    window = std::min(window, bandwidth / 10);
   return window - std::min(window, bytes_in_flight_ + peer_->inbox_.size());
 }
 
@@ -154,9 +157,9 @@ long Socket::peek(std::span<char> into) const {
 long Socket::read(std::span<char> into) {
   const long count = peek(into);
   if (count <= 0) return count;
-  const bool was_full = peer_->room() == 0;
+
   inbox_.erase(0, static_cast<std::size_t>(count));
-  if (was_full) peer_->notify();
+  if (peer_->room() != 0 && std::exchange(peer_->was_full_, false)) peer_->notify();
   return count;
 }
 
@@ -165,6 +168,7 @@ long Socket::write(std::string_view bytes) {
   if (state_ != State::kConnected || has_sent_end_) return -EPIPE;
   if (bytes.empty()) return 0;
   bytes = bytes.substr(0, room());
+  was_full_ |= bytes.size() == room();
   if (bytes.empty()) return -EAGAIN;
   system().record(bytes);
   this_process().note_output();
@@ -176,7 +180,12 @@ long Socket::write(std::string_view bytes) {
 }
 
 void Socket::send(Segment::Kind kind, std::string_view bytes) {
-  const Time arrival = scheduler().now() + network().latency(machine_, peer_->machine_);
+  Network::Route& route = network().route(machine_, peer_->machine_);
+  route.carried += bytes.size();
+  route.busy_until = std::max(route.busy_until, scheduler().now());
+  if (route.bandwidth != 0)
+    route.busy_until += Time(bytes.size() * 1'000'000'000 / route.bandwidth);
+  const Time arrival = route.busy_until + network().latency(machine_, peer_->machine_);
   outbox_.push_back({kind, arrival, std::string(bytes)});
   bytes_in_flight_ += bytes.size();
   if (outbox_.size() == 1) transmit_at(arrival, kFirstBackoff);

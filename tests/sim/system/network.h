@@ -37,6 +37,10 @@ class Network {
   struct Route {
     int cuts = 0;
     Time delay{};
+    // Bytes per second, which the connections share first come, first served; 0 is no limit.
+    std::uint64_t bandwidth = 0;
+    std::uint64_t carried = 0;  // All bytes that were ever sent.
+    Time busy_until{};
   };
 
   Network(std::uint64_t seed, NetworkOptions options) : dice_(seed), options_(options) {}
@@ -122,6 +126,7 @@ class Socket final : public Descriptor {
   std::string inbox_;
   std::uint64_t received_ = 0;
   bool has_sent_end_ = false, has_received_end_ = false, is_silenced_ = false;
+  bool was_full_ = false;  // A writer may be waiting for room.
   int error_ = 0;
 };
 

@@ -55,6 +55,7 @@ struct Thread {
   std::uint64_t generation = 0;  // A wake-up of an earlier generation is void.
   std::uint64_t slices = 0;      // how often it was run
   bool is_blocked = false, was_woken = false, is_starved = false;
+  int system_call_depth = 0;
   bool may_stall = false;  // when its machine is overloaded
 };
 

@@ -196,7 +196,7 @@ void subscribe_to_mirrored_queue(World& world, Dice& dice) {
     client.call<amqp::QueueDeclareOk>(
         amqp::QueueDeclare{.queue = name, .durable = true, .auto_delete = true});
     client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name});
-    client.serve(now() + 1500ms);
+    client.serve(now() + 100ms);
     if (world.is_calm_since(began)) {
       world.temporary_queues[name] = [&world, counted_at = now()] {
         return std::ranges::any_of(world.nodes,

@@ -21,7 +21,6 @@ class SharedDisk {
   SharedDisk(World& world, Node& node)
       : claim_(world, node), node_(node), disk_(node.machine().disk) {
     disk_.capacity = 1 << 30;
-    disk_.create("/filler");
   }
   SharedDisk(const SharedDisk&) = delete;
   SharedDisk& operator=(const SharedDisk&) = delete;
@@ -31,6 +30,7 @@ class SharedDisk {
   }
 
   void leave_free(std::uint64_t bytes) {
+    if (!disk_.find("/filler")) disk_.create("/filler");  // A power cut may have taken it.
     os::Inode& filler = *disk_.find("/filler");
     disk_.resize(filler, filler.cached.size + disk_.free_bytes() -
                              bytes / os::Inode::kPage * os::Inode::kPage);

@@ -1,0 +1,91 @@
+// Guarantee 14: publishers are blocked for as long as there is a cause, and no longer.
+
+#include "tests/sim/cluster/shortages/stage.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+void hold_alarm(Node& node, std::string_view resource, bool on) {
+  if (!node.request(on ? "PUT" : "DELETE", fmt::format("/api/coney/alarms/{}", resource)))
+    violate(6, "{} does not change its alarm", node.name());
+  sleep(1s);
+}
+
+void expect_blocked(Client& client, bool is_blocked, std::string_view when) {
+  client.serve(now() + 100ms);
+  if (client.serve(now() + 10s, [&] { return client.is_blocked() == is_blocked; })) return;
+  violate(14, "a publisher is {} blocked {}", is_blocked ? "not" : "still", when);
+}
+
+void move_lead_from_alarm(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  Queue& queue =
+      plain_queue(world, dice, cast.first, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
+  const Disturbance disturbance(world);
+  hold_alarm(cast.first, "memory", true);
+  with_client(cast.second, [&](Client& client) {
+    Publisher publisher(world, client);
+    publisher.publish(route_to(queue), {});
+    expect_blocked(client, true, "by the leader's alarm");
+    insist_on(cast.third, {"transfer_leadership", queue.name,
+                           (dice.one_in(2) ? cast.second : cast.third).name()});
+    expect_blocked(client, false, "after the lead has moved");
+  });
+  hold_alarm(cast.first, "memory", false);
+}
+
+void alarm_at_follower(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  Queue& queue =
+      plain_queue(world, dice, cast.first, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
+  const Claim claim(world, cast.third);
+  hold_alarm(cast.third, "disk", true);
+  with_client(dice.one_in(2) ? cast.first : cast.second, [&](Client& client) {
+    Publisher publisher(world, client);
+    publisher.publish(route_to(queue), {});
+    expect_blocked(client, true, "by a follower's disk alarm");
+    const std::uint64_t remedy = dice.below(4);
+    if (remedy == 0) hold_alarm(cast.third, "disk", false);
+    if (remedy == 1) cast.third.kill();
+    queue.has_changed_members = remedy == 2;
+    if (remedy == 2) insist_on(cast.first, {"delete_member", queue.name, cast.third.name()});
+    queue.may_vanish = queue.is_deleted = remedy == 3;
+    if (remedy == 3) insist_on(cast.first, {"delete_queue", queue.name});
+    expect_blocked(client, false, "without a cause");
+  });
+  if (cast.third.process()) hold_alarm(cast.third, "disk", false);
+}
+
+void copy_during_alarm(World& world, Dice& dice) {
+  constexpr std::size_t kMessages = 30, kSize = 200 * kKilobyte;
+  const Cast cast = cast_of(world, dice);
+  Queue& queue =
+      plain_queue(world, dice, cast.first, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
+  const Claim claim(world, cast.third);
+  hold_alarm(cast.third, "disk", true);
+  std::optional<Cuts> cuts(std::in_place);
+  cuts->isolate(world, cast.third);
+  sleep(4s);
+  publish_in_turn(world, cast.first, route_to(queue), kMessages, kSize);
+  const NarrowLink link(world, cast.first, cast.third, 100 * kMegabyte);
+  cuts.reset();
+  sleep(os::draw(dice, 5s, 18s));
+  if (link.carried() > kMessages * kSize)
+    violate(14, "{} copies a queue during its disk alarm", cast.third.name());
+  hold_alarm(cast.third, "disk", false);
+  insist_on(cast.first, {"transfer_leadership", queue.name, cast.third.name()});
+}
+
+constexpr Shortage kAlarmShortages[] = {
+    {"alarm-former-leader", move_lead_from_alarm},
+    {"alarm-follower", alarm_at_follower},
+    {"alarm-copy", copy_during_alarm},
+};
+
+}  // namespace
+
+std::span<const Shortage> alarm_shortages() {
+  return kAlarmShortages;
+}
+
+}  // namespace coney::sim::cluster
