@@ -36,6 +36,14 @@ class SharedDisk {
                              bytes / os::Inode::kPage * os::Inode::kPage);
   }
 
+  // The broker leaves this to the kernel's periodic writeback, which the simulated disk lacks.
+  void write_back_reserve() {
+    for (const std::string& name : disk_.list("/data/reserve")) {
+      if (const auto piece = disk_.find("/data/reserve/" + name)) disk_.sync(*piece);
+    }
+    disk_.sync_directory("/data/reserve");
+  }
+
   std::uint64_t reserve() const { return bytes_in("/data/reserve"); }
 
   void expect_reserve(std::uint64_t bytes) const {
@@ -121,6 +129,7 @@ void remove_from_disk(World& world, Dice& dice, Queue& queue) {
 }
 
 void restart_on_full_disk(Dice& dice, Node& node, SharedDisk& disk) {
+  disk.write_back_reserve();
   note("restarts {}", node.name());
   (node.*pick(dice, {&Node::stop, &Node::kill, &Node::cut_power}))();
   disk.leave_free(0);
@@ -180,10 +189,12 @@ void publish_towards_limit(World& world, Dice& dice, Node& node, Node& leader,
   SharedDisk disk(world, node);
   insist_on(node, {"set_disk_free_limit", std::to_string(limit)});
   disk.leave_free(limit + room);
-  // The node makes more room by giving back its log files.
-  if (publish_to_disk(world, leader, {&queue}, (limit + 3 * room) / kDiskMessage))
-    violate(14, "{} takes more messages than fit on the disk of {}", leader.name(), node.name());
-  if (limit != 0 && node.machine().disk.free_bytes() < limit / 3)
+  // The node makes more room by giving back its log files. A follower may be left behind instead.
+  if (publish_to_disk(world, leader, {&queue}, (limit + 3 * room) / kDiskMessage) &&
+      &leader == &node)
+    violate(14, "{} takes more messages than fit on its disk", node.name());
+  if (becomes_true(
+          5s, [&] { return node.machine().disk.free_bytes() < limit / 3; }, 200ms))
     violate(14, "the disk of {} has run far below its limit", node.name());
   disk.expect_reserve(limit == 0 ? reserve / 2 : reserve);
   remove_from_disk(world, dice, queue);
