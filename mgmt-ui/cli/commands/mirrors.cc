@@ -57,6 +57,8 @@ std::uint64_t last_entry(const json::object& replica) {
 Outcome synchronise(Context& context) {
   if (auto failure = is_not_mirrored(context)) return *failure;
   std::uint64_t wanted = 0;
+  const auto timeout = to_number(context.arguments.text_or("timeout", "infinity"));
+  const auto began = std::chrono::steady_clock::now();
   while (true) {
     auto present = replicas(context);
     if (!present) return present.error();
@@ -69,6 +71,9 @@ Outcome synchronise(Context& context) {
       return last_entry(one) >= wanted || !running->contains(text_at(one, "Node Name"));
     });
     if (is_done) return Done{};
+    if (timeout &&
+        std::chrono::steady_clock::now() - began >= std::chrono::duration<double>(*timeout))
+      return error(ExitCode::kTemporary, "the mirrors are still catching up");
     std::this_thread::sleep_for(kPause);
   }
 }

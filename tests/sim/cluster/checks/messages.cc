@@ -19,14 +19,16 @@ struct Count {
   std::map<MessageId, Copy> copies;
 };
 
-// Messages are counted a moment late, and one that is passed on may be missed at both ends once.
+// Messages are counted a moment late, and one that is passed on may be missed at both ends. So
+// the counting goes on while the lengths change.
 std::map<const Queue*, Count> count_messages(World& world, Dice& dice) {
   std::map<const Queue*, Count> counts;
-  for (const Time pause : {3s, 2s}) {
-    sleep(pause);
+  for (int round = 0, last_change = 0; round <= last_change + 1 && round != 10; ++round) {
+    sleep(round == 0 ? 3s : 2s);
     Listing listing = existing_queues(world.any_node(dice));
     std::map<const Queue*, std::int64_t> sums;
     for (const Queue& queue : world.queues) {
+      if (counts[&queue].own != listing[queue.name].messages) last_change = round;
       counts[&queue].own = listing[queue.name].messages;
       sums[&queue] += listing[queue.name].messages;
       for (const Queue* target : queue.targets()) sums[target] += listing[queue.name].messages;

@@ -325,7 +325,7 @@ TEST_F(GroupOfThree, SendsTheStateOnceHoweverMuchComesWhileItIsCopied) {
       if (n % 100 == 0) pass(2);
     }
   };
-  member(1).keep_at_most(100);
+  member(1).set_limits({.kept = 100});
   cut_off(3);
   submit_many();
   unsigned states = 0;

@@ -312,7 +312,7 @@ TEST_F(ShardTest, NodeOfTheVersionBeforeGetsARunMessageByMessage) {
   } links;
   constexpr NodeNumber kOlder{2};
   Peer peer(shard(0), links, NodeNumber{1}, kOlder);
-  peer.connected(1, false);
+  peer.connected({.shards = 1, .reads_batches = false});
   PublishMail run{.id = {.sequence = 7}};
   for (const char* body : {"7", "8"}) run.messages.add(test::queue_message(body));
   peer.post(shard_of(kOlder, 0), std::move(run));
