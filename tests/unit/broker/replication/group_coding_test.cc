@@ -118,7 +118,7 @@ TEST(GroupCoding, ProxyOfAnOlderNodeDoesNotTakeItsOwnMessages) {
   };
   const std::string bytes = bytes_of(ProxyMessage{{}, 9, AttachRequest{.takes_own = true}});
   EXPECT_TRUE(takes_own(bytes));
-  EXPECT_FALSE(takes_own(bytes.substr(0, bytes.size() - 1)));
+  EXPECT_FALSE(takes_own(bytes.substr(0, bytes.size() - 2)));
 }
 
 TEST(GroupCoding, DamagedBytesAreNone) {

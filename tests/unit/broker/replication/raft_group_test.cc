@@ -327,6 +327,7 @@ TEST_F(GroupOfThree, SendsTheStateOnceHoweverMuchComesWhileItIsCopied) {
   };
   member(1).set_limits({.kept = 100});
   cut_off(3);
+  member(1).lost(MemberId{3}, now_);
   submit_many();
   unsigned states = 0;
   is_held_ = [&states](const RaftMessage& each) {
