@@ -11,7 +11,7 @@ bool LinkWindow::is_jammed(std::uint64_t now) const {
 }
 
 std::uint64_t LinkWindow::mark(std::uint64_t now) {
-  marks_.push_back({sent_, now, sent_ - echoed_ >= size_ / 2});
+  marks_.push_back({sent_, all_, now, sent_ - echoed_ >= size_ / 2});
   return marked_ = sent_;
 }
 
@@ -25,7 +25,9 @@ void LinkWindow::echo(std::uint64_t mark, std::uint64_t now) {
     const std::uint64_t round_trip = now - first.time;
     const std::uint64_t arrived = first.bytes - std::exchange(echoed_, first.bytes);
     fastest_ = std::min(fastest_, round_trip);
-    if (round_trip > fastest_ + kLate) size_ /= 2;
+    // If other traffic has caused the delay, replication keeps a share beside it.
+    const std::uint64_t own = sent_ - first.bytes, all = std::max(all_ - first.all, own);
+    if (round_trip > fastest_ + kLate) size_ = std::max(size_, all - own) / 2;
     if (round_trip < fastest_ + kPrompt && first.was_busy) size_ += arrived;
     size_ = std::clamp(size_, kSmallest,
                        std::min(kLargest, kLargestNearby + fastest_ * kPerMillisecond));

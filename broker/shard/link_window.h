@@ -16,6 +16,8 @@ class LinkWindow {
   // Much is under way, and has been for seconds.
   bool is_jammed(std::uint64_t now) const;
   void add(std::uint64_t bytes) { sent_ += bytes; }
+  // Counts all traffic, including the bytes of add().
+  void note_batch(std::uint64_t bytes) { all_ += bytes; }
   bool needs_mark() const { return sent_ - marked_ >= size_ / 4; }
   // Returns the mark to send.
   std::uint64_t mark(std::uint64_t now);
@@ -23,13 +25,13 @@ class LinkWindow {
 
  private:
   struct Mark {
-    std::uint64_t bytes = 0, time = 0;
+    std::uint64_t bytes = 0, all = 0, time = 0;
     bool was_busy = false;  // A window that is hardly used does not grow.
   };
 
   std::uint64_t size_ = std::uint64_t{128} << 10;
-  std::uint64_t sent_ = 0, marked_ = 0, echoed_ = 0;  // Bytes since the link began.
-  std::uint64_t fastest_ = UINT64_MAX;                // The shortest round trip.
+  std::uint64_t all_ = 0, sent_ = 0, marked_ = 0, echoed_ = 0;  // Bytes since the link began.
+  std::uint64_t fastest_ = UINT64_MAX;                          // The shortest round trip.
   Fifo<Mark> marks_;
 };
 

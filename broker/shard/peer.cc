@@ -40,6 +40,7 @@ void Peer::write(ShardId to, What&&... what) {
 
 void Peer::finish(PeerWriter& batch) {
   shared_.flush();
+  lane_.window().note_batch(batch.size());
   full_.push_back(batch.take_parcel());
 }
 

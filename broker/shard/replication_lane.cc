@@ -9,7 +9,16 @@
 namespace coney {
 namespace {
 
-std::size_t replicated_bytes(const GroupMessage& message) {
+std::size_t carried_bytes(const GroupMessage& message) {
+  if (const auto* asked = std::get_if<ProxyMessage>(&message)) {
+    const auto* publish = std::get_if<PublishRequest>(&asked->what);
+    return publish ? publish->message->size() : 0;
+  }
+  if (const auto* said = std::get_if<LeaderMessage>(&message)) {
+    if (const auto* answer = std::get_if<CallAnswer>(&said->what)) return answer->answer->size();
+    const auto* delivery = std::get_if<DeliveryNotice>(&said->what);
+    return delivery ? delivery->message->size() : 0;
+  }
   if (const auto* part = std::get_if<CopyPart>(&message)) return part->messages->size();
   if (const auto* part = std::get_if<RepairPart>(&message)) return part->messages->size();
   const auto* raft = std::get_if<RaftMessage>(&message);
@@ -22,16 +31,16 @@ std::size_t replicated_bytes(const GroupMessage& message) {
 }  // namespace
 
 ReplicationLane::Flow ReplicationLane::flow_of(StoredQueueId queue, const GroupMessage& message) {
+  if (std::holds_alternative<ProxyMessage>(message) ||
+      std::holds_alternative<LeaderMessage>(message))
+    return {queue, Flow::Kind::kClients};
   if (const auto* part = std::get_if<RepairPart>(&message))
     return {queue, Flow::Kind::kRepair, part->request.first};
   return {queue, std::holds_alternative<CopyPart>(message) ? Flow::Kind::kCopy : Flow::Kind::kRaft};
 }
 
 bool ReplicationLane::offer(StoredQueueId queue, const GroupMessage& message, std::size_t limit) {
-  if (std::holds_alternative<ProxyMessage>(message) ||
-      std::holds_alternative<LeaderMessage>(message))
-    return true;
-  const std::size_t bytes = replicated_bytes(message);
+  const std::size_t bytes = carried_bytes(message);
   if (waiting_.empty() && window_.is_open() && bytes <= window_.size()) {
     window_.add(bytes);
     return true;
@@ -53,7 +62,7 @@ bool ReplicationLane::drops(const GroupMessage& message, std::size_t ahead,
   if (!raft) return false;
   if (raft->kind == kEngineInstall && ahead != 0) return true;
   if (raft_bytes_ < limit) return ahead >= kMostAhead;
-  return ahead >= kFew || replicated_bytes(message) >= kLargeMessage;
+  return ahead >= kFew || carried_bytes(message) >= kLargeMessage;
 }
 
 void ReplicationLane::hold(const Flow& flow, const GroupMessage& message) {
@@ -62,7 +71,11 @@ void ReplicationLane::hold(const Flow& flow, const GroupMessage& message) {
   if (flow.kind == Flow::Kind::kRaft) raft_bytes_ += bytes.size();
   std::list<Waiting>& messages = waiting_[flow];
   if (messages.empty()) turns_.push_back(flow);
-  messages.push_back({++last_number_, bytes.size(), bytes.take()});
+  // A small message would keep a much larger buffer alive.
+  constexpr std::size_t kSmall = 512;
+  const std::size_t size = bytes.size();
+  messages.push_back({++last_number_, size,
+                      size < kSmall ? Parcel{Payload::of(bytes.take_joined())} : bytes.take()});
   std::ranges::reverse(messages.back().reversed);
 }
 
@@ -70,10 +83,11 @@ std::optional<GroupPiece<Parcel>> ReplicationLane::next_piece() {
   assert(turns_.size() == waiting_.size());
   if (turns_.empty() || !window_.is_open()) return std::nullopt;
   const Flow flow = turns_.front();
-  turns_.pop_front();
+  if (turn_left_ == 0) turn_left_ = window_.size() / 4;
   std::list<Waiting>& messages = waiting_.at(flow);
   Waiting& message = messages.front();
-  const std::size_t size = std::min(message.rest, window_.size() / 4);
+  const std::size_t size = std::min({message.rest, turn_left_, window_.size() / 4});
+  turn_left_ -= size;
   message.rest -= size;
   GroupPiece<Parcel> piece{flow.queue, message.number, message.rest};
   for (std::size_t missing = size; missing != 0;) {
@@ -87,6 +101,9 @@ std::optional<GroupPiece<Parcel>> ReplicationLane::next_piece() {
   window_.add(size);
   if (flow.kind == Flow::Kind::kRaft) raft_bytes_ -= size;
   if (message.rest == 0) messages.pop_front();
+  if (!messages.empty() && turn_left_ != 0) return piece;
+  turn_left_ = 0;
+  turns_.pop_front();
   messages.empty() ? void(waiting_.erase(flow)) : turns_.push_back(flow);
   return piece;
 }

@@ -1,7 +1,7 @@
 #pragma once
-// The entries, snapshots and copies that one shard sends to another node. What does not fit into
-// the link's window waits here and leaves in pieces, for which the queues take turns. The requests
-// and deliveries of clients never wait here. Pure.
+// What the replicated queues of one shard send to another node. What does not fit into the link's
+// window waits here and leaves in pieces. The queues take turns, and so do the entries, the copy
+// and the clients of each queue. Pure.
 
 #include <list>
 #include <map>
@@ -9,6 +9,7 @@
 #include <string>
 
 #include "broker/fifo.h"
+#include "broker/ids.h"
 #include "broker/message/parcel.h"
 #include "broker/replication/group_message.h"
 #include "broker/shard/link_window.h"
@@ -36,7 +37,7 @@ class ReplicationLane {
  private:
   // The messages of a flow keep their order.
   struct Flow {
-    enum class Kind : std::uint8_t { kRaft, kCopy, kRepair };
+    enum class Kind : std::uint8_t { kRaft, kClients, kCopy, kRepair };
     StoredQueueId queue{};
     Kind kind = Kind::kRaft;
     QueuePosition repair = 0;
@@ -55,6 +56,7 @@ class ReplicationLane {
   LinkWindow window_;
   std::map<Flow, std::list<Waiting>> waiting_;
   Fifo<Flow> turns_;
+  std::size_t turn_left_ = 0;  // The bytes that the first flow may still send.
   std::size_t raft_bytes_ = 0;
   std::uint64_t last_number_ = 0;
 };

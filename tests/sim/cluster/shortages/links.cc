@@ -73,7 +73,20 @@ void commit_over_narrow_link(World& world, Dice& dice) {
   expect_sent_once(link, 4 * kSize);
 }
 
+void read_over_narrow_link(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  Queue& stream = plain_queue(world, dice, cast.first, QueueType::kStream);
+  Queue& quiet = plain_queue(world, dice, cast.first, QueueType::kQuorum);
+  publish_in_turn(world, cast.first, route_to(stream), 10, 100 * kKilobyte);
+  const NarrowLink link(world, cast.first, cast.third, 100 * kKilobyte);
+  with_client(cast.third, [&](Client& client) {
+    const Consumer reader(world, client, stream, {});
+    expect_prompt_confirm(world, cast.third, quiet);
+  });
+}
+
 constexpr Shortage kLinkShortages[] = {
+    {"link-readers", read_over_narrow_link},
     {"link-copy", copy_over_narrow_link},
     {"link-outrun", outrun_narrow_link},
     {"link-majority", commit_over_narrow_link},
