@@ -193,7 +193,9 @@ void ProxiedGroup::handle(const ProxyId& from, const PublishRequest& request) {
 
 void ProxiedGroup::take(const ProxyId& from, const PublishRequest& request) {
   assert(leads() && !was_quiescent_);
-  const LeaderQueue::Judgement judgement = queue_.judge(request);
+  const LeaderQueue::Judgement judgement = fits_on_disk(*request.message)
+                                               ? queue_.judge(request)
+                                               : LeaderQueue::Judgement{.refused = true};
   const PublishOrigin origin{from, request.sequence, request.answered};
   // A refusal is replicated too, or the next leader could store a message that was refused.
   if (judgement.refused) return log(RefuseOperation{origin});

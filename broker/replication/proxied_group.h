@@ -92,6 +92,8 @@ class ProxiedGroup : public QueueGroup {
   // Whether there is memory for an entry with this large message. If there is not, the proxies'
   // messages wait, and each end_turn() asks again.
   virtual bool admits(const Message& /*message*/) { return true; }
+  // A message for which the disk has no room is refused.
+  virtual bool fits_on_disk(const Message& /*message*/) { return true; }
   bool has_postponed() const { return !postponed_.empty(); }
 
  private:

@@ -193,6 +193,15 @@ void NodeStorage::look_after_disk(std::uint64_t free_limit) {
   segments_->shrink();
 }
 
+// Segments and the next log file may take all free space meanwhile, hence the margin.
+bool NodeStorage::claim_room(std::uint64_t bytes) {
+  const std::uint64_t needed = (claimed_bytes_ += bytes) + log_->pending_bytes();
+  if (reserve_.allows(DiskUse::kLog, needed + std::min(needed, options_.log_file_bytes)))
+    return true;
+  end_claim(bytes);
+  return false;
+}
+
 StorageResult<DeliverySlot> NodeStorage::delivery_slot(StoredQueueId queue) {
   auto slot = delivery_map_->slot(queue);
   if (slot || slot.error().code != StorageErrorCode::kNoSpace) return slot;

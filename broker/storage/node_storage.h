@@ -72,6 +72,9 @@ class NodeStorage final : private CompactionSink {
   void look_after_disk(std::uint64_t free_limit);
   // The disk has hardly more room than the reserve.
   bool is_disk_full() const { return reserve_.is_needed(); }
+  // Whether the log has room for so many more bytes. If so, end_claim() follows their submission.
+  bool claim_room(std::uint64_t bytes);
+  void end_claim(std::uint64_t bytes) { claimed_bytes_ -= bytes; }
   // As DeliveryMap::slot(), but it uses the reserve on a full disk.
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue);
 
@@ -105,6 +108,7 @@ class NodeStorage final : private CompactionSink {
   const StorageOptions options_;
   const std::vector<ShardStorage*> shards_;
   DiskReserve reserve_;
+  std::atomic<std::uint64_t> claimed_bytes_{0};
   std::chrono::steady_clock::time_point shrinks_at_{};
   std::unique_ptr<DeliveryMap> delivery_map_;
   bool uses_delivery_map_ = false;  // Its marks are not those of an earlier boot.

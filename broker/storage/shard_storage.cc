@@ -134,8 +134,24 @@ void ShardStorage::write_marks() {
   }
 }
 
+bool ShardStorage::claim_room(std::uint64_t bytes) {
+  const bool has_room = node_->claim_room(bytes);
+  if (!std::exchange(lacks_room_, !has_room) && !has_room)
+    log::warning(log::Category::kStorage,
+                 "replicated queues refuse messages for which the disk has no room");
+  if (!has_room) return false;
+  claimed_bytes_ += bytes;
+  return true;
+}
+
 void ShardStorage::submit() {
   write_marks();
+  submit_batch();
+  entry_room_ = attached() && node_->is_disk_full() ? 0 : kUnclaimedRoom;
+  if (claimed_bytes_ != 0) node_->end_claim(std::exchange(claimed_bytes_, 0));
+}
+
+void ShardStorage::submit_batch() {
   // Even an empty part of a transaction has to reach the log before the transaction's end.
   if (batch_.empty() && batch_.transactions().empty() && for_sync_.empty() && for_write_.empty())
     return;

@@ -146,6 +146,8 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   void chunk_read(SegmentCookie cookie, StorageResult<std::shared_ptr<const Chunk>> chunk) override;
   void segments_synced(SegmentCookie cookie, StorageResult<void> result) override;
 
+  bool claim_room(std::uint64_t bytes) override;
+  void submit_batch();
   void write_marks();
   LogShard log_shard() const;
   std::uint64_t new_id();
@@ -182,7 +184,9 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   std::vector<Leaving> leaving_;
   PageCache stream_pages_;
   std::uint64_t ticks_ = 0;
-  std::int64_t refused_bytes_ = 0;  // of chunks that wait in memory for the disk to take them
+  std::int64_t refused_bytes_ = 0;   // of chunks that wait in memory for the disk to take them
+  std::uint64_t claimed_bytes_ = 0;  // in this turn
+  bool lacks_room_ = false;          // and it was said
   bool congested_ = false;
 };
 

@@ -125,7 +125,7 @@ def ask(node, method, path, **body):
 
 
 def full_disk(cluster, chance):
-    """Another program takes all space until the node blocks its publishers, and the node lives on its reserve for a while."""
+    """Another program takes all space until the node blocks its publishers and lives on its reserve."""
     node = cluster.nodes[-1]
     said, filling = node.listen(), small_disk(cluster) / "filling"
     with open(filling, "wb", buffering=0) as file:

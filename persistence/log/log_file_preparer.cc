@@ -192,6 +192,9 @@ StorageResult<LogFiles::Created> LogFilePreparer::create(LogFileNumber number, b
   makes_small_files_ = reserve && reserve->is_disk_low();
   std::uint64_t bytes = makes_small_files_ ? small_file_bytes() : options_.file_bytes;
   if (is_first) bytes = std::min(bytes, options_.first_file_bytes);
+  // On a full disk the old files may have to stay, so each start uses up some of the reserve.
+  if (is_first && reserve && reserve->is_needed())
+    bytes = std::min(bytes, LogBatch::kBlockBytes / 4);
   if (auto spare = files_.reuse_spare(number)) return std::move(*spare);
   // Another program may take the space that the reserve has just released.
   constexpr int kAttempts = 4;

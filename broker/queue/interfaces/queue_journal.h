@@ -89,11 +89,31 @@ class QueueJournal {
   void retry_soon() { retry_chunks_ = true; }
   // The disk cannot keep up, so writers that can wait should do so.
   virtual bool congested() const = 0;
+  // Counts a message for one of this turn's Raft entries, or returns false if the disk has no room.
+  // An entry that cannot be written would hold up its queue, and even a purge. The disk alarm comes
+  // in time for small turns, but not for a large message, transaction or fanout.
+  bool admits_to_entry(std::uint64_t bytes) {
+    if (bytes > entry_room_) {
+      if (!claim_room(bytes + kUnclaimedRoom)) return false;
+      entry_room_ += bytes + kUnclaimedRoom;
+    }
+    entry_room_ -= bytes;
+    return true;
+  }
+
+  // A refusal would lose a dead letter.
+  bool admits_to_entry(const Message& message) {
+    return admits_to_entry(message.size()) || message.has_died();
+  }
 
  protected:
+  static constexpr std::uint64_t kUnclaimedRoom = std::uint64_t{1} << 20;
+  virtual bool claim_room(std::uint64_t /*bytes*/) { return true; }
+
   static constexpr std::uint64_t kFewMessages = 4096;
   static constexpr std::uint64_t kLargeWindows = 24;
 
+  std::uint64_t entry_room_ = kUnclaimedRoom;
   Traffic traffic_;
   LogBatch batch_;
   LogEpoch epoch_{};

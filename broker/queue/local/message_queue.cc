@@ -62,8 +62,10 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
     changed();
     return PublishOutcome::kRefused;
   }
-  if (replication_) [[unlikely]]
+  if (replication_) [[unlikely]] {
+    if (!journal_.admits_to_entry(*message)) return PublishOutcome::kRefused;
     return replication_->publish(std::move(message), id, facts);
+  }
   if (duplicates_ && is_duplicate(*message, core_.level_for(*message))) [[unlikely]]
     return confirm_behind_log(id);
   if (!logs() || !keeps(*message)) {

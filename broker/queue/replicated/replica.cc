@@ -14,6 +14,8 @@ constexpr Milliseconds kNextStep = 50;
 constexpr Milliseconds kAskAgain = 3000, kAskAgainWithoutDisk = 10'000;
 constexpr Milliseconds kAwaitOthers = 4000;
 constexpr std::size_t kUnloggedParts = 4;
+// Bytes of entries that even a full disk takes, so that acks and purges can free it.
+constexpr std::size_t kAlwaysStored = 4096;
 // Thousands of groups have timers several times a second, so the times are rounded to coincide.
 constexpr Milliseconds kTimerStep = 100, kQuiescentTimerStep = 1000;
 
@@ -94,11 +96,18 @@ void Replica::account_for_memory() {
   if (!has_postponed()) uncommitted_.stop_waiting();
   const std::size_t most = ReplicationMemory::most_kept(journal_.queue_window());
   const std::size_t even = most / place_.links->group_count();
-  const RaftLimits usual;
-  raft_->set_limits(
-      {.kept = std::min(usual.kept, even / 2),
-       .kept_for_catching_up = std::max(even, most - std::min(most, kept_.of_others())),
-       .window = std::min(usual.window, most / 2)});
+  RaftLimits limits;
+  limits.kept = std::min(limits.kept, even / 2);
+  limits.kept_for_catching_up = std::max(even, most - std::min(most, kept_.of_others()));
+  limits.window = std::min(limits.window, most / 2);
+  // A follower that is stuck for lack of disk needs a snapshot to delete what has left the queue.
+  const auto is_stuck = [this](const Member& member) {
+    return place_.links->has_disk_alarm(node_of(member.id)) && member.id != self() &&
+           !census_.is_current_voter(member.id);
+  };
+  if (leads() && std::ranges::any_of(raft_->members(), is_stuck))
+    limits.kept = limits.kept_for_catching_up = kAlwaysStored;
+  raft_->set_limits(limits);
 }
 
 // Each queue copies a message into an entry, so the queues that share a large message take turns.
@@ -428,7 +437,20 @@ void Replica::take_over(const Takeover& takeover) {
 
 // ---- other nodes ----
 
+// A follower ignores entries that its disk has no room for. For a while it also ignores the entries
+// after the gap, because a rejection would make the leader send all of them again at once.
+bool Replica::stays_behind(const RaftMessage& message) {
+  if (message.kind != kEngineAppend || raft_->needs_snapshot()) return false;
+  if (message.index > raft_->last()) return host_.uptime() < stays_behind_until_;
+  std::size_t bytes = 0;
+  for (const RaftEntry& entry : message.list) bytes += entry.payload->size();
+  if (bytes <= kAlwaysStored || journal_.admits_to_entry(bytes)) return false;
+  stays_behind_until_ = host_.uptime() + kAskAgain;
+  return true;
+}
+
 bool Replica::receive(RaftMessage message) {
+  if (stays_behind(message)) return true;
   // The sender may have been unreachable when it was removed from the group.
   const auto is_sender = [&message](const Member& member) { return member.id == message.from; };
   const bool is_member = std::ranges::any_of(raft_->members(), is_sender);
@@ -532,7 +554,8 @@ void Replica::alarms_changed() {
 void Replica::receive(const CopyPart& part) {
   if (!copy_ || part.copy != copy_->copy) return;
   const bool is_small_rest = part.is_last && part.messages->size() < kLargeMessage;
-  copy_lacks_disk_ = !is_small_rest && place_.links->has_disk_alarm(node_of(self()));
+  copy_lacks_disk_ = !is_small_rest && (place_.links->has_disk_alarm(node_of(self())) ||
+                                        !journal_.admits_to_entry(part.messages->size()));
   if (copy_lacks_disk_) {
     ask_again_at_ = host_.uptime() + kAskAgainWithoutDisk;
     return;

@@ -158,7 +158,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void begin_anew_if_lost(Milliseconds now);
   RaftOptions options() const;
   bool admits(const Message& message) override;
+  bool fits_on_disk(const Message& message) override { return journal_.admits_to_entry(message); }
   void account_for_memory();
+  bool stays_behind(const RaftMessage& message);
   void checkpoint();
   void flush_raft_output();
   static GroupRecord copied(const Payload& messages) {
@@ -207,6 +209,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::optional<CopyRequest> copy_;
   Milliseconds ask_again_at_ = 0;
   bool copy_lacks_disk_ = false;
+  Milliseconds stays_behind_until_ = 0;
   // On the leader: the copy requests that have no answer yet. They are tried again soon after a
   // repair, when the new chunk has probably been written. Otherwise their senders repeat them.
   std::map<NodeNumber, CopyRequest> open_copies_;

@@ -214,7 +214,24 @@ void fill_disk_without_limit(World& world, Dice& dice) {
   publish_towards_limit(world, dice, node, node, 0);
 }
 
+// No alarm can come between the messages of a transaction.
+void commit_more_than_fits(World& world, Dice& dice) {
+  Node &node = pick(dice, world.nodes), &leader = pick(dice, world.nodes);
+  Queue& queue = add_queue_for_disk(world, dice, leader, true);
+  SharedDisk disk(world, node);
+  world.attempt(leader, [&](Client& client) {
+    Publisher publisher(world, client, Publisher::Mode::kTransactions);
+    for (int n = 0; n != 300; ++n) publisher.publish(route_to(queue), {.size = kDiskMessage});
+    client.serve(now() + 2s);
+    disk.leave_free(0);
+    publisher.commit();
+  });
+  remove_from_disk(world, dice, queue);
+  disk.expect_no_more_than(0);
+}
+
 constexpr Shortage kDiskShortages[] = {
+    {"disk-transaction", commit_more_than_fits},
     {"disk-filled-by-others", empty_full_disk},
     {"disk-of-follower", fill_disk_of_follower},
     {"disk-without-limit", fill_disk_without_limit},
