@@ -99,8 +99,10 @@ struct Peer::Posting {
     peer.publish_credit_[mail.id.connection] += mail.messages.bytes();
     if (mail.id.sequence != 0) peer.publishes_.add(mail.id, mail.messages.size());
     if (!peer.connected_) return peer.end_publishes();
-    if (!peer.alarm_.empty()) [[unlikely]]
+    if (!peer.alarm_.empty()) [[unlikely]] {
       peer.block(mail.id.connection);
+      if (peer.must_await_alarm(mail)) return peer.held_.push_back(std::move(mail));
+    }
     peer.write_publish(to, mail);
   }
   void operator()(QueueCallMail&& mail) {
@@ -291,9 +293,16 @@ void Peer::set_alarm(std::string reason) {
     for (const auto& [connection, bytes] : publish_credit_) block(connection);
     return;
   }
+  for (const PublishMail& mail : std::exchange(held_, {})) write_publish(mail.queue.shard, mail);
   for (const ConnectionId connection : std::exchange(blocked_, {})) {
     if (ShardClient* client = shard_.find(connection)) client->on_alarm_elsewhere({});
   }
+}
+
+// A commit cannot wait, because it has a deadline.
+bool Peer::must_await_alarm(const PublishMail& mail) {
+  if (!mail.id.connection.valid() || open_parts_ != 0) return false;
+  return !held_.empty() || !shard_.groups().lets_pass_alarm(mail.messages.bytes());
 }
 
 void Peer::block(ConnectionId connection) {

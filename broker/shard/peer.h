@@ -106,6 +106,7 @@ class Peer {
   bool withholds_credit() const;
   bool admits_without_credit(ShardId to, std::uint64_t bytes);
   void block(ConnectionId connection);
+  bool must_await_alarm(const PublishMail& mail);
   void limit(const DeliverMail& mail);
   void give_back_room();
   void subscribe(ShardId to, const SubscribeCall& call);
@@ -140,6 +141,7 @@ class Peer {
   std::map<ConnectionId, std::uint64_t> publish_credit_;  // Bytes that the other node owes.
   std::string alarm_;
   std::set<ConnectionId> blocked_;  // Blocked by the other node's alarm.
+  std::vector<PublishMail> held_;   // See GroupLinks::lets_pass_alarm().
   std::map<ConnectionId, Reader> readers_;
   OwedCredit<Account, std::uint64_t> owed_to_queues_;
   std::uint64_t last_number_ = 0;

@@ -111,6 +111,7 @@ class Shard final : public QueueHost, private StorageHost {
   void post(ShardId to, Mail&& mail);
   // Of another node: there is a link to it.
   bool exists(ShardId shard) const;
+  bool has_memory_alarm() const { return alarm_.ends_with("memory"); }
   bool has_mail() const { return inbox_.has_mail(); }
   // Handles what lies in the inbox. Connections call it between reading bytes and parsing them.
   void drain_inbox();

@@ -120,6 +120,7 @@ void ShardGroups::nodes_changed() {
 
 void ShardGroups::set_alarm(NodeNumber node, const std::string& reason) {
   if (node == NodeNumber{}) node = self().node;
+  if (alarms_.empty()) passed_alarms_ = 0;
   reason.empty() ? void(alarms_.erase(node)) : void(alarms_[node] = reason);
   for (const auto& [stored, proxy] : queues_) proxy->alarms_changed();
 }

@@ -24,7 +24,9 @@ void WaitingMail::hold(QueueId queue, Mail mail) {
   assert(must_wait(known, queue));
   if (!known) return hold_for_new_queue(queue, std::move(mail));
   const auto patience = known->is_replicated() ? patience_of(mail, shard_.now()) : std::nullopt;
-  for_known_.hold(queue, {std::move(mail), patience ? shard_.uptime() + *patience : UINT64_MAX});
+  const bool is_first = for_known_.hold(
+      queue, {std::move(mail), patience ? shard_.uptime() + *patience : UINT64_MAX});
+  if (is_first && known->is_replicated()) watch_memory(queue);
   if (!patience) return;
   shard_.run_after(std::chrono::milliseconds(*patience), [this, queue] { time_out(queue); });
 }
@@ -38,6 +40,32 @@ void WaitingMail::hold_for_new_queue(QueueId queue, Mail mail) {
     release_for_new_queues();
     given_up_ = {};
   });
+}
+
+// Publishers that give up and connect again leave ever more messages here. The memory alarm would
+// then block the node's other queues until this queue has a leader.
+void WaitingMail::watch_memory(QueueId queue) {
+  if (!watched_.insert(queue).second) return;
+  shard_.run_after(std::chrono::seconds(10), [this, queue] {
+    watched_.erase(queue);
+    const Queue* known = queues_.find(queue);
+    if (!known || known->serves()) return;
+    watch_memory(queue);
+    if (known->state() == QueueState::kLeaderless && shard_.has_memory_alarm())
+      refuse_publishes(queue);
+  });
+}
+
+void WaitingMail::refuse_publishes(QueueId queue) {
+  const auto wants_answer = [](const Held& each) {
+    const auto* publish = std::get_if<PublishMail>(&each.mail);
+    return publish && publish->id.sequence != 0;
+  };
+  for (const Held& each : for_known_.take_if(queue, wants_answer)) {
+    const auto& [to, messages, id, body] = std::get<PublishMail>(each.mail);
+    shard_.post(id.connection.shard, ConfirmMail{id, messages.size(), false});
+    shard_.post(id.connection.shard, PublishCreditMail{id.connection, messages.bytes()});
+  }
 }
 
 void WaitingMail::release(QueueId queue) {

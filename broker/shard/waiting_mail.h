@@ -1,9 +1,10 @@
 #pragma once
 // Mail for queues of this shard that cannot take it yet, because they are not known here or do not
-// serve. Publishes wait without a limit; calls and browses have a deadline. Used on the shard's
-// thread.
+// serve. Publishes wait unless memory runs short; calls and browses have a deadline. Used on the
+// shard's thread.
 
 #include <cstdint>
+#include <set>
 #include <vector>
 
 #include "broker/early_mail.h"
@@ -40,11 +41,14 @@ class WaitingMail {
 
   void hold_for_new_queue(QueueId queue, Mail mail);
   void time_out(QueueId queue);
+  void watch_memory(QueueId queue);
+  void refuse_publishes(QueueId queue);
 
   Shard& shard_;
   const QueueTable& queues_;
   EarlyMail<QueueId, Held> for_known_;
   EarlyMail<QueueId, Mail> for_new_;
+  std::set<QueueId> watched_;
   QueueId given_up_;  // Set while the mail for a queue that never appeared is being handled.
 };
 

@@ -53,6 +53,12 @@ class GroupLinks {
     const auto alarm = alarms_.find(node);
     return alarm != alarms_.end() && alarm->second.find("disk") != std::string::npos;
   }
+  // A connection is blocked only after it has published to a node with an alarm. Returns false once
+  // so many of those first messages have passed that the next ones have to wait on this node.
+  bool lets_pass_alarm(std::size_t bytes) {
+    constexpr std::size_t kMostPassing = std::size_t{1} << 20;
+    return (passed_alarms_ += bytes) <= kMostPassing;
+  }
   // See ShardClient::on_alarm_elsewhere().
   virtual void block(ConnectionId /*publisher*/, const std::string& /*reason*/) {}
 
@@ -60,6 +66,7 @@ class GroupLinks {
 
  protected:
   std::map<NodeNumber, std::string> alarms_;
+  std::size_t passed_alarms_ = 0;  // Bytes, since there last was no alarm.
 
  private:
   ReplicationMemory memory_;

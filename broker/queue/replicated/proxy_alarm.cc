@@ -15,7 +15,17 @@ void ProxyAlarm::update(NodeNumber leader, std::span<const MemberId> replicas) {
   if (reason_.empty()) unblock_all();
 }
 
+void ProxyAlarm::publish(MessageRef message, const MessageFacts& facts, const PublishId& id,
+                         bool may_wait) {
+  if (blocked_.insert(id.connection).second) links_.block(id.connection, reason_);
+  if (may_wait && (!held_.empty() || !links_.lets_pass_alarm(message->size())))
+    return held_.push_back({std::move(message), facts, id});
+  publishes_.send(std::move(message), facts, id);
+}
+
 void ProxyAlarm::unblock_all() {
+  for (Held& each : std::exchange(held_, {}))
+    publishes_.send(std::move(each.message), each.facts, each.id);
   for (const ConnectionId publisher : blocked_) links_.block(publisher, {});
   blocked_.clear();
 }

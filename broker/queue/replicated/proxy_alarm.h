@@ -6,24 +6,36 @@
 #include <set>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "broker/queue/replicated/group_links.h"
+#include "broker/queue/replicated/proxy_publishes.h"
 
 namespace coney {
 
 class ProxyAlarm {
  public:
-  explicit ProxyAlarm(GroupLinks& links) : links_(links) {}
+  ProxyAlarm(GroupLinks& links, ProxyPublishes& publishes) : links_(links), publishes_(publishes) {}
 
   // Call it after the alarms, the leader or the replicas may have changed.
   void update(NodeNumber leader, std::span<const MemberId> replicas);
-  void note_publisher(ConnectionId publisher) {
-    if (!reason_.empty() && blocked_.insert(publisher).second) links_.block(publisher, reason_);
-  }
+  bool is_on() const { return !reason_.empty(); }
+  // Blocks the publisher. Its message waits for the end of the alarm if `may_wait` is set, unless
+  // it is among the first. REQUIRES: is_on()
+  void publish(MessageRef message, const MessageFacts& facts, const PublishId& id, bool may_wait);
+  // Also sends the messages that have waited.
   void unblock_all();
 
  private:
+  struct Held {
+    MessageRef message;
+    MessageFacts facts;
+    PublishId id;
+  };
+
   GroupLinks& links_;
+  ProxyPublishes& publishes_;
+  std::vector<Held> held_;
   std::string reason_;
   std::set<ConnectionId> blocked_;
 };

@@ -79,8 +79,8 @@ void QueueProxy::retire() {
   is_being_deleted_ = true;
   consumers_.cancel_all();
   calls_.fail_all();
-  publishes_.confirm_all();
   alarm_.unblock_all();
+  publishes_.confirm_all();
   local_.retire();
 }
 
@@ -98,8 +98,9 @@ void QueueProxy::end_turn() {
     publishes_.send_confirms();
     consumers_.send_gathered();
     consumers_.give_credit();
+    alarm_.update(session_.leader(), local_.nodes());
   } while (session_.has_messages() || (local_.replica() && local_.replica()->has_messages()));
-  alarm_.update(session_.leader(), local_.nodes());
+
   update_state();
 }
 
@@ -281,6 +282,10 @@ void QueueProxy::pass_on(MessageRef message, MessageFacts facts,
     message = StoredMessage::as_persistent(std::move(message));
     links_.memory().recent.share(message);
   }
+  // A commit cannot wait, because it has a deadline.
+  const auto* id = alarm_.is_on() ? std::get_if<PublishId>(&publisher) : nullptr;
+  if (id && id->connection.valid())
+    return alarm_.publish(std::move(message), facts, *id, journal_.open_transaction() == TxId{});
   publishes_.send(std::move(message), facts, publisher);
 }
 
@@ -289,7 +294,7 @@ PublishOutcome QueueProxy::publish(MessageRef message, const PublishId& id, Body
   host_.check_thread();
   if (is_being_deleted_) return PublishOutcome::kTaken;
   pass_on(std::move(message), facts, id);
-  alarm_.note_publisher(id.connection);
+
   return id.sequence == 0 ? PublishOutcome::kTaken : PublishOutcome::kLater;
 }
 

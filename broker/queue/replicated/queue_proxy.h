@@ -105,7 +105,7 @@ class QueueProxy final : public Queue, private SessionClients {
   ProxyPublishes publishes_{*this, session_};
   ProxyConsumers consumers_{*this, session_};
   ProxyCalls calls_{*this, session_, consumers_};
-  ProxyAlarm alarm_{links_};
+  ProxyAlarm alarm_{links_, publishes_};
   LocalReplica local_;
   ReplicaSurvey survey_{links_, stored_id_};
   std::uint64_t next_survey_at_ = 0;  // Milliseconds of QueueHost::uptime().

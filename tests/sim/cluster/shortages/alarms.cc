@@ -76,7 +76,31 @@ void copy_during_alarm(World& world, Dice& dice) {
   insist_on(cast.first, {"transfer_leadership", queue.name, cast.third.name()});
 }
 
+// As PHP scripts do, each connection publishes one message.
+void connect_for_each_message(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  Queue& queue =
+      plain_queue(world, dice, cast.first, pick(dice, {QueueType::kClassic, QueueType::kQuorum}));
+  const NarrowLink link(world, cast.second, cast.first, 100 * kMegabyte);
+  hold_alarm(cast.first, "disk", true);
+  std::deque<Client> clients;
+  std::deque<Publisher> publishers;
+  for (int n = 0; n != 20; ++n) {
+    publishers.emplace_back(world, clients.emplace_back(cast.second))
+        .publish(route_to(queue), {.size = 300 * kKilobyte});
+    expect_blocked(clients.back(), true, "by an alarm elsewhere");
+  }
+  if (link.carried() > 4 * kMegabyte)
+    violate(14, "{} bytes have passed a disk alarm", link.carried());
+  hold_alarm(cast.first, "disk", false);
+  for (std::size_t n = 0; n != clients.size(); ++n) {
+    if (!clients[n].serve(now() + 10s, [&] { return publishers[n].unanswered() == 0; }))
+      violate(14, "a message still waits after the alarm");
+  }
+}
+
 constexpr Shortage kAlarmShortages[] = {
+    {"alarm-short-connections", connect_for_each_message},
     {"alarm-former-leader", move_lead_from_alarm},
     {"alarm-follower", alarm_at_follower},
     {"alarm-copy", copy_during_alarm},
