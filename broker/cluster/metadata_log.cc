@@ -651,11 +651,14 @@ std::optional<ChangeLog::News> MetadataLog::next() {
 void MetadataLog::refused() {
   assert(committed_.empty() || committed_.front().index > last_.index);
   committed_.push_front(last_);
+  was_refused_ = true;
   entry_ = 0;
 }
 
 void MetadataLog::published(StoredQueueId last_queue) {
   last_queue_ = last_queue;
+  // A refused attempt may have used up a location that is newer than the one in its entry.
+  if (std::exchange(was_refused_, false)) locations_.ask_all();
   tell_nodes();
   if (std::exchange(told_applied_, in_shards_) == in_shards_) return;
   std::string message = link_message(LinkMessage::kApplied);

@@ -210,6 +210,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::uint64_t entry_ = 0;
   Time committed_at_{};
   RaftIndex told_applied_ = 0;
+  bool was_refused_ = false;  // Since the last call of published().
   RaftIndex in_shards_ = 0;
   StoredQueueId last_queue_{};
 
