@@ -49,6 +49,7 @@ bool ReplicationLane::offer(StoredQueueId queue, const GroupMessage& message, st
   const auto found = waiting_.find(flow);
   const std::size_t ahead = found == waiting_.end() ? 0 : found->second.size();
   if (ahead == 0 && bytes == 0) return true;
+  most_under_way_ = limit / 16;
   if (!drops(message, ahead, limit)) hold(flow, message);
   return false;
 }
@@ -70,17 +71,37 @@ void ReplicationLane::hold(const Flow& flow, const GroupMessage& message) {
   write_group_message(bytes, message);
   if (flow.kind == Flow::Kind::kRaft) raft_bytes_ += bytes.size();
   std::list<Waiting>& messages = waiting_[flow];
-  if (messages.empty()) turns_.push_back(flow);
   // A small message would keep a much larger buffer alive.
   constexpr std::size_t kSmall = 512;
   const std::size_t size = bytes.size();
-  messages.push_back({++last_number_, size,
+  messages.push_back({++last_number_, size, size,
                       size < kSmall ? Parcel{Payload::of(bytes.take_joined())} : bytes.take()});
   std::ranges::reverse(messages.back().reversed);
+  if (messages.size() == 1) line_up(flow, messages.front());
+}
+
+ReplicationLane::SizeClass* ReplicationLane::class_of(const Waiting& message) {
+  constexpr std::size_t kHuge = std::size_t{2} << 20;
+  return message.size < kLargeMessage ? nullptr : &classes_[message.size < kHuge ? 0 : 1];
+}
+
+// The message has become the first of its flow.
+void ReplicationLane::line_up(const Flow& flow, const Waiting& message) {
+  SizeClass* const sizes = class_of(message);
+  if (!sizes) return turns_.push_back(flow);
+  sizes->line.push_back(flow);
+  admit(*sizes);
+}
+
+void ReplicationLane::admit(SizeClass& sizes) {
+  for (; !sizes.line.empty() && sizes.under_way <= most_under_way_; sizes.line.pop_front()) {
+    sizes.under_way += waiting_.at(sizes.line.front()).front().size;
+    turns_.push_back(sizes.line.front());
+  }
 }
 
 std::optional<GroupPiece<Parcel>> ReplicationLane::next_piece() {
-  assert(turns_.size() == waiting_.size());
+  assert(turns_.size() + classes_[0].line.size() + classes_[1].line.size() == waiting_.size());
   if (turns_.empty() || !window_.is_open()) return std::nullopt;
   const Flow flow = turns_.front();
   if (turn_left_ == 0) turn_left_ = window_.size() / 4;
@@ -100,12 +121,25 @@ std::optional<GroupPiece<Parcel>> ReplicationLane::next_piece() {
   }
   window_.add(size);
   if (flow.kind == Flow::Kind::kRaft) raft_bytes_ -= size;
-  if (message.rest == 0) messages.pop_front();
-  if (!messages.empty() && turn_left_ != 0) return piece;
+  pass_turn(flow, messages);
+  return piece;
+}
+
+// A flow keeps its turn until that is used up, or until its next message is large.
+void ReplicationLane::pass_turn(const Flow& flow, std::list<Waiting>& messages) {
+  const bool is_sent = messages.front().rest == 0;
+  if (is_sent) {
+    if (SizeClass* const sizes = class_of(messages.front())) {
+      sizes->under_way -= messages.front().size;
+      admit(*sizes);
+    }
+    messages.pop_front();
+  }
+  if (!messages.empty() && turn_left_ != 0 && !(is_sent && class_of(messages.front()))) return;
   turn_left_ = 0;
   turns_.pop_front();
-  messages.empty() ? void(waiting_.erase(flow)) : turns_.push_back(flow);
-  return piece;
+  if (messages.empty()) return void(waiting_.erase(flow));
+  is_sent ? line_up(flow, messages.front()) : turns_.push_back(flow);
 }
 
 Payload GroupPieces::add(ShardId from, const GroupPiece<std::string_view>& piece) {

@@ -1,8 +1,10 @@
 #pragma once
 // What the replicated queues of one shard send to another node. What does not fit into the link's
 // window waits here and leaves in pieces. The queues take turns, and so do the entries, the copy
-// and the clients of each queue. Pure.
+// and the clients of each queue. The other node has to keep the pieces of every unfinished message,
+// so only a few large messages are under way at once. Pure.
 
+#include <array>
 #include <list>
 #include <map>
 #include <optional>
@@ -28,7 +30,8 @@ struct GroupPiece {
 class ReplicationLane {
  public:
   // Returns true if the caller should send the message now. Otherwise the lane keeps the message,
-  // or drops it if its sender repeats it anyway. `limit` is for the bytes of Raft's messages.
+  // or drops it if its sender repeats it anyway. `limit` is for the bytes of Raft's messages,
+  // and a sixteenth of it for each class of large messages that are under way.
   bool offer(StoredQueueId queue, const GroupMessage& message, std::size_t limit);
   // Returns nullopt if nothing waits, or if the window is closed.
   std::optional<GroupPiece<Parcel>> next_piece();
@@ -45,19 +48,31 @@ class ReplicationLane {
   };
   struct Waiting {
     std::uint64_t number = 0;
-    std::size_t rest = 0;
+    std::size_t size = 0, rest = 0;
     Parcel reversed;
+  };
+  // The large messages of one class of sizes. A huge message must not hold up the ordinary ones.
+  struct SizeClass {
+    std::size_t under_way = 0;  // Bytes.
+    Fifo<Flow> line;            // The flows whose next message may not begin yet.
   };
 
   static Flow flow_of(StoredQueueId queue, const GroupMessage& message);
   bool drops(const GroupMessage& message, std::size_t ahead, std::size_t limit) const;
   void hold(const Flow& flow, const GroupMessage& message);
+  // Returns null for a small message.
+  SizeClass* class_of(const Waiting& message);
+  void line_up(const Flow& flow, const Waiting& message);
+  void admit(SizeClass& sizes);
+  void pass_turn(const Flow& flow, std::list<Waiting>& messages);
 
   LinkWindow window_;
   std::map<Flow, std::list<Waiting>> waiting_;
   Fifo<Flow> turns_;
   std::size_t turn_left_ = 0;  // The bytes that the first flow may still send.
   std::size_t raft_bytes_ = 0;
+  std::array<SizeClass, 2> classes_;
+  std::size_t most_under_way_ = 0;
   std::uint64_t last_number_ = 0;
 };
 

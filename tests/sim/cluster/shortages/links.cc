@@ -77,8 +77,9 @@ void read_over_narrow_link(World& world, Dice& dice) {
   const Cast cast = cast_of(world, dice);
   Queue& stream = plain_queue(world, dice, cast.first, QueueType::kStream);
   Queue& quiet = plain_queue(world, dice, cast.first, QueueType::kQuorum);
-  publish_in_turn(world, cast.first, route_to(stream), 10, 100 * kKilobyte);
+  // A window that has grown on a fast link would take seconds to drain.
   const NarrowLink link(world, cast.first, cast.third, 100 * kKilobyte);
+  publish_in_turn(world, cast.first, route_to(stream), 10, 100 * kKilobyte);
   with_client(cast.third, [&](Client& client) {
     const Consumer reader(world, client, stream, {});
     expect_prompt_confirm(world, cast.third, quiet);

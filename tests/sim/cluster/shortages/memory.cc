@@ -82,6 +82,16 @@ void fan_out_to_replicas(World& world, Dice& dice) {
   watch.check_peak(10 * kMegabyte, "for one message to many queues");
 }
 
+// The proxy of each queue sends the message, and the leaders' node has to join its pieces.
+void fan_out_in_pieces(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  const Route route = fan_of(world, dice, cast.first, QueueType::kQuorum);
+  const NarrowLink link(world, cast.second, cast.first, 2 * kMegabyte);
+  const MemoryWatch watch(world);
+  publish_in_turn(world, cast.second, route, 1, 3 * kBulky);
+  watch.check_peak(18 * kMegabyte, "for one message that travels to many queues");
+}
+
 void expire_towards_dead_target(World& world, Dice& dice) {
   const Cast cast = cast_of(world, dice);
   Queue& target = plain_queue(world, dice, cast.first, QueueType::kQuorum);
@@ -116,6 +126,7 @@ constexpr Shortage kMemoryShortages[] = {
     {"memory-catching-up", catch_up_on_backlog},
     {"memory-fanout", fan_out_to_node},
     {"memory-replicated-fanout", fan_out_to_replicas},
+    {"memory-pieces", fan_out_in_pieces},
     {"memory-dead-letters", expire_towards_dead_target},
 };
 

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+
 #include "broker/replication/group_coding.h"
 
 namespace coney {
@@ -11,11 +13,11 @@ class ReplicationLaneTest : public ::testing::Test {
  protected:
   static constexpr std::size_t kLarge = 1'000'000;
 
-  bool append(std::uint64_t queue, std::size_t bytes) {
+  bool append(std::uint64_t queue, std::size_t bytes, std::size_t limit = 2 * kLarge) {
     RaftMessage message{};
     message.kind = kEngineAppend;
     message.list = {{1, RaftEntry::Kind::kOperations, Payload::of(std::string(bytes, 'x'))}};
-    return lane_.offer(StoredQueueId{queue}, message, 2 * kLarge);
+    return lane_.offer(StoredQueueId{queue}, message, limit);
   }
 
   // Returns the sizes of the entries in the order of their arrival.
@@ -50,6 +52,27 @@ TEST_F(ReplicationLaneTest, DropsLargeEntriesBeyondItsLimit) {
   for (std::uint64_t queue = 1; queue != 10; ++queue) append(queue, kLarge);
   append(10, 20);
   EXPECT_EQ(drain(), (std::vector<std::size_t>{20, kLarge, kLarge}));
+}
+
+TEST_F(ReplicationLaneTest, BeginsOnlyAFewLargeMessagesAtOnce) {
+  for (std::uint64_t queue = 1; queue <= 20; ++queue) append(queue, kLarge, 40 * kLarge);
+  std::set<std::uint64_t> begun;
+  std::size_t most = 0, finished = 0;
+  while (const auto piece = lane_.next_piece()) {
+    lane_.window().echo(lane_.window().mark(0), 0);
+    begun.insert(piece->number);
+    most = std::max(most, begun.size());
+    if (piece->rest == 0) finished += begun.erase(piece->number);
+  }
+  EXPECT_EQ(most, 3U);
+  EXPECT_EQ(finished, 20U);
+}
+
+TEST_F(ReplicationLaneTest, HugeMessagesDoNotHoldUpALargeOne) {
+  append(1, 5 * kLarge, 40 * kLarge);
+  append(2, 6 * kLarge, 40 * kLarge);
+  append(3, kLarge, 40 * kLarge);
+  EXPECT_EQ(drain(), (std::vector<std::size_t>{kLarge, 5 * kLarge, 6 * kLarge}));
 }
 
 TEST(LinkWindow, GrowsWithPromptEchoesAndShrinksWithLateOnes) {
