@@ -55,6 +55,8 @@ struct RaftLimits {
   std::size_t kept_for_catching_up = std::size_t{256} << 20;
   // A member is sent no further entry while so many are unanswered.
   std::size_t window = std::size_t{8} << 20;
+  // No entries are kept for these members, so they get snapshots.
+  std::vector<MemberId> left_behind{};
 };
 
 struct RaftOptions {
@@ -236,14 +238,15 @@ class RaftGroup {
   // raft_memory.cc
   static std::size_t bytes_of(const RaftEntry& entry);
   void forget_unneeded(Milliseconds now);
-
   void drop_before(RaftIndex index);
   RaftIndex needed_from();
   RaftIndex shared() const;
+
   // raft_sending.cc
   void add_entries(RaftMessage& message);
   bool add_snapshot(RaftMessage& message, Milliseconds now);
   void send_withheld(MemberId to, Milliseconds now);
+
   // raft_timing.cc
   void begin_fast_election(unsigned election);
   void end_fast_election();

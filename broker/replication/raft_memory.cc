@@ -22,9 +22,12 @@ RaftIndex RaftGroup::shared() const {
 // Returns the oldest entry to keep for members that lag or install a snapshot. It is the last entry
 // that they have; without its term, libraft would send a snapshot.
 RaftIndex RaftGroup::needed_from() {
+  const auto is_left_behind = [this](MemberId member) {
+    return std::ranges::count(options_.limits.left_behind, member) != 0;
+  };
   RaftIndex needed = last();
   for (auto copy = copying_.begin(); copy != copying_.end();) {
-    if (!leads() || match(copy->first) >= copy->second) {
+    if (!leads() || match(copy->first) >= copy->second || is_left_behind(copy->first)) {
       copy = copying_.erase(copy);
     } else {
       needed = std::min(needed, copy++->second);
@@ -32,7 +35,8 @@ RaftIndex RaftGroup::needed_from() {
   }
   if (!leads()) return needed;
   for (const Member& member : members_) {
-    if (heard_by_.contains(member.id) && !copying_.contains(member.id))
+    if (heard_by_.contains(member.id) && !copying_.contains(member.id) &&
+        !is_left_behind(member.id))
       needed = std::min(needed, match(member.id));
   }
   return needed;
@@ -44,8 +48,11 @@ void RaftGroup::forget_unneeded(Milliseconds now) {
   const RaftLimits& limits = options_.limits;
   const bool drops_shared =
       options_.kept_when_shared != 0 && (kept_bytes_ > options_.kept_when_shared || is_quiescent());
-  if (first_ > applied_ || (!drops_shared && kept_bytes_ <= limits.kept)) return;
-  const RaftIndex needed = needed_from(), unneeded = drops_shared ? std::min(shared(), needed) : 0;
+  const bool leaves_behind = !limits.left_behind.empty();
+  if (first_ > applied_ || (!drops_shared && !leaves_behind && kept_bytes_ <= limits.kept)) return;
+  const RaftIndex needed = needed_from();
+  RaftIndex unneeded = leaves_behind ? needed : 0;
+  if (drops_shared && !leaves_behind) unneeded = std::min(shared(), needed);
   RaftIndex oldest = first_;
   for (std::size_t bytes = kept_bytes_ - bytes_of(at(oldest)); oldest < applied_;
        bytes -= bytes_of(at(++oldest))) {

@@ -2,13 +2,16 @@
 // Connects the proxies and replicas of this node with those of other nodes. Used on the shard's
 // thread.
 
+#include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "broker/queue/replicated/replication_memory.h"
 #include "broker/replication/group_message.h"
+#include "broker/stats/replica_state.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {
@@ -42,8 +45,7 @@ class GroupLinks {
   // The number of Raft groups on this shard, and at least 1.
   virtual std::size_t group_count() const { return 1; }
   // Messages are lost if there is no link, and Raft's also if the link is too slow. Those of
-  // clients
-  // keep their order, and so do Raft's except for RaftMessage::overtakes.
+  // clients keep their order, and so do Raft's except for RaftMessage::overtakes.
   // REQUIRES: `to` is another node.
   virtual void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) = 0;
 
@@ -52,6 +54,16 @@ class GroupLinks {
   bool has_disk_alarm(NodeNumber node) const {
     const auto alarm = alarms_.find(node);
     return alarm != alarms_.end() && alarm->second.find("disk") != std::string::npos;
+  }
+  // Whether a queue with these replicas can commit without those that have a disk alarm.
+  bool has_majority_with_room(std::span<const ReplicaState> replicas) const {
+    const auto has_room = [this](const ReplicaState& replica) {
+      const NodeNumber node = node_of(replica.id);
+      return replica.votes && replica.progress != ReplicaState::Progress::kBehind &&
+             nodes().contains(node) && !has_disk_alarm(node);
+    };
+    return 2 * std::ranges::count_if(replicas, has_room) >
+           std::ranges::count_if(replicas, &ReplicaState::votes);
   }
   // A connection is blocked only after it has published to a node with an alarm. Returns false once
   // so many of those first messages have passed that the next ones have to wait on this node.

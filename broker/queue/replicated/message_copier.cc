@@ -30,9 +30,11 @@ bool MessageCopier::prepare_for_replicas() {
 // A position never identifies two messages, so the replica keeps its messages that are live in the
 // snapshot. A former leader discards all messages, because its decisions may not have committed.
 void MessageCopier::begin_copy(std::string_view snapshot) {
-  log::info(log::Category::kQueue,
-            "queue '{}' in vhost '{}': this replica copies its missing messages from the leader",
-            queue_.record().name, queue_.record().vhost);
+  // During a disk alarm, the copy begins again and again.
+  if (!std::exchange(is_copying_, true))
+    log::info(log::Category::kQueue,
+              "queue '{}' in vhost '{}': this replica copies its missing messages from the leader",
+              queue_.record().name, queue_.record().vhost);
   if (std::exchange(has_led_, false) || snapshot.empty()) queue_.lanes().clear();
   OperationReader reader(snapshot);
   while (const QueueOperation* operation = reader.next()) {
@@ -77,6 +79,7 @@ void MessageCopier::copy(const Payload& messages) {
 }
 
 void MessageCopier::end_copy() {
+  is_copying_ = false;
   queue_.changed();
   log::info(log::Category::kQueue,
             "queue '{}' in vhost '{}': the copy is complete, {} messages are here",

@@ -34,6 +34,7 @@ class MessageCopier final : public CopiedQueue {
   MessageQueue& queue_;
   MessageReplica& replica_;
   bool has_led_ = false;  // Since the last copy.
+  bool is_copying_ = false;
   Lifetime lifetime_;
 };
 

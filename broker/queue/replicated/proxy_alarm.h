@@ -1,7 +1,7 @@
 #pragma once
-// Blocks the publishers of a replicated queue while the leader's node has an alarm, or the node of
-// any replica has a disk alarm. A node's own alarm blocks its connections without this class. Used
-// on the queue's shard.
+// Blocks the publishers of a replicated queue while the leader's node has an alarm, or while the
+// queue needs a replica whose node has a disk alarm. A node's own alarm blocks its connections
+// without this class. Used on the queue's shard.
 
 #include <set>
 #include <span>
@@ -18,7 +18,7 @@ class ProxyAlarm {
   ProxyAlarm(GroupLinks& links, ProxyPublishes& publishes) : links_(links), publishes_(publishes) {}
 
   // Call it after the alarms, the leader or the replicas may have changed.
-  void update(NodeNumber leader, std::span<const MemberId> replicas);
+  void update(NodeNumber leader, std::span<const MemberId> needed_replicas);
   bool is_on() const { return !reason_.empty(); }
   // Blocks the publisher. Its message waits for the end of the alarm if `may_wait` is set, unless
   // it is among the first. REQUIRES: is_on()

@@ -94,13 +94,12 @@ void QueueProxy::end_turn() {
     while (exchange_messages()) {
     }
     if (local_.replica()) local_.queue()->end_turn();
-    if (record_->auto_delete && !has_had_consumers_) tell_of_first_consumer();
+    if (record_->auto_delete) tell_of_first_consumer();
     publishes_.send_confirms();
     consumers_.send_gathered();
     consumers_.give_credit();
-    alarm_.update(session_.leader(), local_.nodes());
+    heed_alarms();
   } while (session_.has_messages() || (local_.replica() && local_.replica()->has_messages()));
-
   update_state();
 }
 
@@ -222,6 +221,17 @@ void QueueProxy::nodes_changed() {
   request_end_turn();
 }
 
+// All nodes judge by the leader's statistics, so that a follower with a disk alarm stays behind
+// exactly while its queue's publishers go on.
+void QueueProxy::heed_alarms() {
+  const bool spares_full_disks =
+      !links_.alarms().empty() && links_.has_majority_with_room(statistics_.gauges.replicas);
+  alarm_.update(session_.leader(),
+                spares_full_disks ? std::span<const MemberId>() : local_.nodes());
+  if (Replica* replica = local_.replica())
+    replica->spare_disk(spares_full_disks && links_.has_disk_alarm(self()));
+}
+
 void QueueProxy::alarms_changed() {
   if (Replica* replica = local_.replica()) replica->alarms_changed();
   request_end_turn();
@@ -294,7 +304,6 @@ PublishOutcome QueueProxy::publish(MessageRef message, const PublishId& id, Body
   host_.check_thread();
   if (is_being_deleted_) return PublishOutcome::kTaken;
   pass_on(std::move(message), facts, id);
-
   return id.sequence == 0 ? PublishOutcome::kTaken : PublishOutcome::kLater;
 }
 
@@ -398,8 +407,10 @@ void QueueProxy::tell_statistics() {
   is_told_ = true;
 }
 
-// The regular statistics would miss a consumer that vanishes with its node soon after it came.
+// The regular statistics would miss a consumer that vanishes with its node soon after it came. The
+// other nodes may attach only after that consumer, so each of them is told when it attaches.
 void QueueProxy::tell_of_first_consumer() {
+  if (has_had_consumers_ && is_told_) return;
   if (leads_here() && local_.replica() && local_.replica()->take_was_called()) tell_statistics();
 }
 

@@ -95,6 +95,7 @@ class QueueProxy final : public Queue, private SessionClients {
   void hear(const SurveyMessage& message);
   void act_on(const std::optional<ReplicaReports>& reports);
   void measure(QueueGauges& gauges) override;
+  void heed_alarms();
   void tell_statistics();
   void tell_of_first_consumer();
   void note_consumers();

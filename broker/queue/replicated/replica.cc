@@ -19,6 +19,15 @@ constexpr std::size_t kAlwaysStored = 4096;
 // Thousands of groups have timers several times a second, so the times are rounded to coincide.
 constexpr Milliseconds kTimerStep = 100, kQuiescentTimerStep = 1000;
 
+bool adds_messages(const RaftEntry& entry) {
+  if (entry.kind != RaftEntry::Kind::kOperations) return false;
+  OperationReader reader(*entry.payload);
+  while (const QueueOperation* operation = reader.next()) {
+    if (std::holds_alternative<PublishOperation>(*operation)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Replica::Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, CopiedQueue& copied,
@@ -100,14 +109,27 @@ void Replica::account_for_memory() {
   limits.kept = std::min(limits.kept, even / 2);
   limits.kept_for_catching_up = std::max(even, most - std::min(most, kept_.of_others()));
   limits.window = std::min(limits.window, most / 2);
-  // A follower that is stuck for lack of disk needs a snapshot to delete what has left the queue.
-  const auto is_stuck = [this](const Member& member) {
-    return place_.links->has_disk_alarm(node_of(member.id)) && member.id != self() &&
-           !census_.is_current_voter(member.id);
-  };
-  if (leads() && std::ranges::any_of(raft_->members(), is_stuck))
-    limits.kept = limits.kept_for_catching_up = kAlwaysStored;
+  if (leads() && !place_.links->alarms().empty()) limits.left_behind = left_behind();
   raft_->set_limits(limits);
+}
+
+// A follower that is behind for lack of disk needs snapshots to delete what has left the queue.
+std::vector<MemberId> Replica::left_behind() const {
+  const GroupLinks& links = *place_.links;
+  std::vector<MemberId> behind;
+  std::size_t voters = 0, current = 0;
+  for (const ReplicaState& replica : census_.replicas()) {
+    const NodeNumber node = node_of(replica.id);
+    voters += replica.votes ? 1 : 0;
+    if (census_.is_current_voter(replica.id)) {
+      current += links.nodes().contains(node) ? 1 : 0;
+    } else if (links.has_disk_alarm(node) && replica.id != self()) {
+      behind.push_back(replica.id);
+    }
+  }
+  // Without a majority nothing leaves the queue, and the entries are the quickest way back to one.
+  if (2 * current <= voters) behind.clear();
+  return behind;
 }
 
 // Each queue copies a message into an entry, so the queues that share a large message take turns.
@@ -437,6 +459,13 @@ void Replica::take_over(const Takeover& takeover) {
 
 // ---- other nodes ----
 
+void Replica::spare_disk(bool is_on) {
+  if (!std::exchange(spares_disk_, is_on) || is_on) return;
+  stays_behind_until_ = 0;
+  alarms_changed();
+  host_.end_turn_later(id_);
+}
+
 // A follower ignores entries that its disk has no room for. For a while it also ignores the entries
 // after the gap, because a rejection would make the leader send all of them again at once.
 bool Replica::stays_behind(const RaftMessage& message) {
@@ -444,7 +473,8 @@ bool Replica::stays_behind(const RaftMessage& message) {
   if (message.index > raft_->last()) return host_.uptime() < stays_behind_until_;
   std::size_t bytes = 0;
   for (const RaftEntry& entry : message.list) bytes += entry.payload->size();
-  if (bytes <= kAlwaysStored || journal_.admits_to_entry(bytes)) return false;
+  const bool declines = spares_disk_ && std::ranges::any_of(message.list, adds_messages);
+  if (!declines && (bytes <= kAlwaysStored || journal_.admits_to_entry(bytes))) return false;
   stays_behind_until_ = host_.uptime() + kAskAgain;
   return true;
 }
@@ -553,7 +583,7 @@ void Replica::alarms_changed() {
 
 void Replica::receive(const CopyPart& part) {
   if (!copy_ || part.copy != copy_->copy) return;
-  const bool is_small_rest = part.is_last && part.messages->size() < kLargeMessage;
+  const bool is_small_rest = !spares_disk_ && part.is_last && part.messages->size() < kLargeMessage;
   copy_lacks_disk_ = !is_small_rest && (place_.links->has_disk_alarm(node_of(self())) ||
                                         !journal_.admits_to_entry(part.messages->size()));
   if (copy_lacks_disk_) {

@@ -127,6 +127,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void node_linked(NodeNumber node);
   void node_lost(NodeNumber node);
   void alarms_changed();
+  // While this is on, a follower stores no messages, because the queue can do without it.
+  void spare_disk(bool is_on);
   bool all_keep_dead_letters() const {
     return !place_.links || place_.links->all_keep_dead_letters();
   }
@@ -160,6 +162,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   bool admits(const Message& message) override;
   bool fits_on_disk(const Message& message) override { return journal_.admits_to_entry(message); }
   void account_for_memory();
+  std::vector<MemberId> left_behind() const;
   bool stays_behind(const RaftMessage& message);
   void checkpoint();
   void flush_raft_output();
@@ -208,7 +211,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // During a copy: the outstanding request, and the time at which it is repeated.
   std::optional<CopyRequest> copy_;
   Milliseconds ask_again_at_ = 0;
-  bool copy_lacks_disk_ = false;
+  bool copy_lacks_disk_ = false, spares_disk_ = false;
   Milliseconds stays_behind_until_ = 0;
   // On the leader: the copy requests that have no answer yet. They are tried again soon after a
   // repair, when the new chunk has probably been written. Otherwise their senders repeat them.

@@ -22,7 +22,8 @@ void move_lead_from_alarm(World& world, Dice& dice) {
   Queue& queue =
       plain_queue(world, dice, cast.first, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
   const Disturbance disturbance(world);
-  hold_alarm(cast.first, "memory", true);
+  const std::string_view resource = dice.one_in(2) ? "memory" : "disk";
+  hold_alarm(cast.first, resource, true);
   with_client(cast.second, [&](Client& client) {
     Publisher publisher(world, client);
     publisher.publish(route_to(queue), {});
@@ -31,13 +32,16 @@ void move_lead_from_alarm(World& world, Dice& dice) {
                            (dice.one_in(2) ? cast.second : cast.third).name()});
     expect_blocked(client, false, "after the lead has moved");
   });
-  hold_alarm(cast.first, "memory", false);
+  hold_alarm(cast.first, resource, false);
 }
 
-void alarm_at_follower(World& world, Dice& dice) {
+// A pair of replicas cannot do without its follower.
+void alarm_at_needed_follower(World& world, Dice& dice) {
   const Cast cast = cast_of(world, dice);
   Queue& queue =
       plain_queue(world, dice, cast.first, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
+  queue.has_changed_members = true;
+  insist_on(cast.first, {"delete_member", queue.name, cast.second.name()});
   const Claim claim(world, cast.third);
   hold_alarm(cast.third, "disk", true);
   with_client(dice.one_in(2) ? cast.first : cast.second, [&](Client& client) {
@@ -46,14 +50,30 @@ void alarm_at_follower(World& world, Dice& dice) {
     expect_blocked(client, true, "by a follower's disk alarm");
     const std::uint64_t remedy = dice.below(4);
     if (remedy == 0) hold_alarm(cast.third, "disk", false);
-    if (remedy == 1) cast.third.kill();
-    queue.has_changed_members = remedy == 2;
+    if (remedy == 1) insist_on(cast.first, {"add_member", queue.name, cast.second.name()});
     if (remedy == 2) insist_on(cast.first, {"delete_member", queue.name, cast.third.name()});
     queue.may_vanish = queue.is_deleted = remedy == 3;
     if (remedy == 3) insist_on(cast.first, {"delete_queue", queue.name});
     expect_blocked(client, false, "without a cause");
   });
-  if (cast.third.process()) hold_alarm(cast.third, "disk", false);
+  hold_alarm(cast.third, "disk", false);
+}
+
+// Small messages would fill the disk as surely as large ones.
+void alarm_at_follower(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  Queue& queue =
+      plain_queue(world, dice, cast.first, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
+  const Claim claim(world, cast.third);
+  hold_alarm(cast.third, "disk", true);
+  sleep(2s);
+  const os::Disk& disk = cast.third.machine().disk;
+  const std::uint64_t before = disk.used_bytes();
+  publish_in_turn(world, dice.one_in(2) ? cast.first : cast.second, route_to(queue), 500, 3000);
+  if (disk.used_bytes() > before + 700 * kKilobyte)
+    violate(14, "{} stores messages during its disk alarm", cast.third.name());
+  hold_alarm(cast.third, "disk", false);
+  insist_on(cast.first, {"transfer_leadership", queue.name, cast.third.name()});
 }
 
 void copy_during_alarm(World& world, Dice& dice) {
@@ -103,6 +123,7 @@ constexpr Shortage kAlarmShortages[] = {
     {"alarm-short-connections", connect_for_each_message},
     {"alarm-former-leader", move_lead_from_alarm},
     {"alarm-follower", alarm_at_follower},
+    {"alarm-needed-follower", alarm_at_needed_follower},
     {"alarm-copy", copy_during_alarm},
 };
 

@@ -75,10 +75,28 @@ void lose_only_consumer(World& world, Dice& dice) {
   world.temporary_queues[name] = [] { return true; };
 }
 
+// The consumer comes before the other nodes have attached to the new queue's leader.
+void lose_leader_with_first_consumer(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  const std::string name = fresh_name(dice, "abandoned");
+  const Claim claim(world, cast.third);
+  amqp::Table policy;
+  mirror(cast.first, name, policy);
+  with_client(cast.third, [&](Client& client) {
+    client.call<amqp::QueueDeclareOk>(
+        amqp::QueueDeclare{.queue = name, .durable = true, .auto_delete = true});
+    client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name});
+    sleep(300ms);
+    cast.third.kill();
+  });
+  world.temporary_queues[name] = [] { return true; };
+}
+
 constexpr Shortage kConsumerShortages[] = {
     {"consumer-holds-many", hold_many_during_transfer},
     {"consumer-exclusive", displace_exclusive_consumer},
     {"consumer-auto-delete", lose_only_consumer},
+    {"consumer-of-new-queue", lose_leader_with_first_consumer},
 };
 
 }  // namespace
