@@ -2,6 +2,8 @@
 
 import collections
 
+from .scoreboard import Scoreboard
+
 MARK = "<!-- From here on this page is written by conformance/run --write. -->\n"
 _SIGNS = {"passed": "✓", "failed": "**✗**", "skipped": "", "cannot": "-", "expected": "≠"}
 
@@ -17,20 +19,40 @@ def _sum_of(checks):
 
 
 def overview(board):
-    """A column for each broker."""
-    rows = dict.fromkeys(row for rows in board.brokers.values() for row in rows)
+    """A column for each broker, and a row for everything but the clients."""
+    rows = dict.fromkeys(row for rows in board.brokers.values() for row in rows if row not in board.versions)
+    if not rows:
+        return []
     return _table(["", *board.brokers], [[row, *(_sum_of(each.get(row, [])) for each in board.brokers.values())]
                                          for row in rows])
 
 
-def clients(board, title):
-    rows = {row: checks for row, checks in board.brokers[title].items() if row in board.versions}
-    if not rows:
+def _cell(outcomes: list[str]) -> str:
+    """One sign if the brokers agree, and otherwise a sign for each broker."""
+    if len(set(outcomes)) > 1:
+        return " / ".join(_SIGNS[outcome] or "not run" for outcome in outcomes)
+    return _SIGNS[outcomes[0]] if outcomes else ""
+
+
+def clients(board: Scoreboard) -> list[str]:
+    """One table for all brokers. A check that never ran against a broker is named below the table."""
+    outcomes = {(title, row, check.name): check.outcome for title, rows in board.brokers.items()
+                for row, checks in rows.items() if row in board.versions for check in checks}
+    if not outcomes:
         return []
-    return [f"### {title}", "", *_table(
-        ["client", *(check.name for check in next(iter(rows.values())))],
-        [["{1}: {0} {2}".format(row, *board.versions[row]), *(_SIGNS[check.outcome] for check in checks)]
-         for row, checks in rows.items()])]
+    rows = dict.fromkeys(row for _, row, _ in outcomes)
+    names = dict.fromkeys(name for _, _, name in outcomes)
+    ran = {(title, name) for (title, _, name), outcome in outcomes.items() if outcome != "skipped"}
+
+    def cell(row: str, name: str) -> str:
+        return _cell([outcomes.get((title, row, name), "skipped") for title in board.brokers if (title, name) in ran])
+
+    lines = ["### Clients", "", *_table(["client", *names], [
+        ["{1}: {0} {2}".format(row, *board.versions[row]), *(cell(row, name) for name in names)] for row in rows])]
+    for title in board.brokers:
+        if missing := [name for name in names if (title, name) not in ran]:
+            lines += [f"Not run against {title}: {', '.join(missing)}.", ""]
+    return lines
 
 
 def _reasons(board, outcome):
@@ -49,7 +71,7 @@ def _joined(texts, separator):
 
 
 def tables(board):
-    return [*overview(board), *(line for title in board.brokers for line in clients(board, title))]
+    return [*overview(board), *clients(board)]
 
 
 def page(board):

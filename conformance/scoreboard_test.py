@@ -5,6 +5,7 @@ import unittest
 from .programs.program import program
 from .programs.search import shortest
 from .scoreboard import Scoreboard
+from .scoreboard_page import clients
 from .tap import Check
 
 
@@ -22,6 +23,26 @@ class ExpectedFailures(unittest.TestCase):
     def test_other_brokers_and_checks_are_not_excused(self):
         self.assertEqual(self.outcome("rabbitmq-3", "known rule", "failed"), "failed")
         self.assertEqual(self.outcome("coney", "new rule", "failed"), "failed")
+
+
+class ClientTable(unittest.TestCase):
+    def lines(self, **outcomes: str) -> list[str]:
+        board = Scoreboard([])
+        board.versions["pika"] = ("Python", "1")
+        for title, outcome in outcomes.items():
+            board.brokers[title]["pika"].append(Check("tx", outcome))
+        return clients(board)
+
+    def test_brokers_that_agree_share_a_sign(self) -> None:
+        self.assertIn("| Python: pika 1 | ✓ |", self.lines(one="passed", other="passed"))
+
+    def test_brokers_that_differ_have_a_sign_each(self) -> None:
+        self.assertIn("| Python: pika 1 | ✓ / **✗** |", self.lines(one="passed", other="failed"))
+
+    def test_a_check_that_never_ran_against_a_broker_is_named(self) -> None:
+        lines = self.lines(one="passed", other="skipped")
+        self.assertIn("| Python: pika 1 | ✓ |", lines)
+        self.assertIn("Not run against other: tx.", lines)
 
 
 class RandomPrograms(unittest.TestCase):
