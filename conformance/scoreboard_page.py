@@ -35,7 +35,7 @@ def _cell(outcomes: list[str]) -> str:
 
 
 def clients(board: Scoreboard) -> list[str]:
-    """One table for all brokers. A check that never ran against a broker is named below the table."""
+    """One table for all brokers. Sentences name the checks that all pass, and those that a broker did not run."""
     outcomes = {(title, row, check.name): check.outcome for title, rows in board.brokers.items()
                 for row, checks in rows.items() if row in board.versions for check in checks}
     if not outcomes:
@@ -47,8 +47,13 @@ def clients(board: Scoreboard) -> list[str]:
     def cell(row: str, name: str) -> str:
         return _cell([outcomes.get((title, row, name), "skipped") for title in board.brokers if (title, name) in ran])
 
-    lines = ["### Clients", "", *_table(["client", *names], [
-        ["{1}: {0} {2}".format(row, *board.versions[row]), *(cell(row, name) for name in names)] for row in rows])]
+    passed = [name for name in names if all(cell(row, name) == _SIGNS["passed"] for row in rows)]
+    columns = [name for name in names if name not in passed]
+    lines = ["### Clients", ""]
+    if passed:
+        lines += [f"Every client passes these checks: {', '.join(passed)}.", ""]
+    lines += _table(["client", *columns], [
+        ["{1}: {0} {2}".format(row, *board.versions[row]), *(cell(row, name) for name in columns)] for row in rows])
     for title in board.brokers:
         if missing := [name for name in names if (title, name) not in ran]:
             lines += [f"Not run against {title}: {', '.join(missing)}.", ""]

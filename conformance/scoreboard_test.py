@@ -34,14 +34,19 @@ class ClientTable(unittest.TestCase):
         return clients(board)
 
     def test_brokers_that_agree_share_a_sign(self) -> None:
-        self.assertIn("| Python: pika 1 | ✓ |", self.lines(one="passed", other="passed"))
+        self.assertIn("| Python: pika 1 | - |", self.lines(one="cannot", other="cannot"))
+
+    def test_a_check_that_all_pass_needs_no_column(self) -> None:
+        lines = self.lines(one="passed", other="passed")
+        self.assertIn("Every client passes these checks: tx.", lines)
+        self.assertIn("| Python: pika 1 |", lines)
 
     def test_brokers_that_differ_have_a_sign_each(self) -> None:
         self.assertIn("| Python: pika 1 | ✓ / **✗** |", self.lines(one="passed", other="failed"))
 
     def test_a_check_that_never_ran_against_a_broker_is_named(self) -> None:
-        lines = self.lines(one="passed", other="skipped")
-        self.assertIn("| Python: pika 1 | ✓ |", lines)
+        lines = self.lines(one="cannot", other="skipped")
+        self.assertIn("| Python: pika 1 | - |", lines)
         self.assertIn("Not run against other: tx.", lines)
 
 
