@@ -41,6 +41,7 @@ further_phases=(
   "fuzz            a minute for each fuzzer"
 )
 last_release=508d7f83  # 0.3.0
+last_linted=17edf5ad   # A commit whose files have passed the linters; the gate checks those that differ.
 
 source tests/runner/runner.sh
 
@@ -116,7 +117,7 @@ phase_build() {
 
 phase_lint() {
   use_gate
-  tests/lint/lint.py build/gate --changed-since $last_release
+  tests/lint/lint.py build/gate --changed-since $last_linted
 }
 
 phase_types() {
