@@ -258,6 +258,23 @@ def is_held_back():
         channel.queue_delete("alarmed")
 
 
+@check("a follower with a disk alarm stays behind without blocking publishers, and then catches up")
+def stays_behind():
+    with channel_at(1) as channel:
+        channel.queue_declare("spared", durable=True, arguments=QUORUM)
+        lead("spared", 0)
+        coneyctl("set_disk_free_limit", "100000GB")
+        try:
+            until("the alarm", lambda: "disk" in coneyctl("alarms"))
+            lead("spared", 1)
+            for _ in range(200):
+                channel.basic_publish("", "spared", bytes(1000), PERSISTENT)
+        finally:
+            coneyctl("set_disk_free_limit", "50MB")
+        lead("spared", 0)
+        expect(channel.queue_delete("spared").method.message_count, 200)
+
+
 @check("without a majority publishers and transactions wait, and what they sent is there once")
 def waits_for_majority():
     with channel_at(0) as channel:
