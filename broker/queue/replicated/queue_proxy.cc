@@ -206,6 +206,7 @@ void QueueProxy::give_up_replica() {
 void QueueProxy::link_changed(NodeNumber node, bool is_linked) {
   if (!is_linked && node == session_.leader()) {
     calls_.forget_timed_out();
+    are_statistics_stale_ = true;
     touched();
   }
   if (!is_linked) session_.disconnected(node);
@@ -358,6 +359,7 @@ void QueueProxy::told(const StatisticsNotice& notice) {
   told->gauges.majority_lost_at =
       std::max(told->gauges.majority_lost_at, statistics_.gauges.majority_lost_at);
   statistics_ = *told;
+  are_statistics_stale_ = false;
   if (Replica* replica = local_.replica())
     replica->note_leaders_first_offset(told->gauges.first_offset);
   note_consumers();
@@ -403,6 +405,7 @@ void QueueProxy::tell_statistics() {
     request_end_turn();
   }
   statistics_ = now;
+  are_statistics_stale_ = false;
   note_consumers();
   is_told_ = true;
 }
@@ -430,6 +433,12 @@ void QueueProxy::measure(QueueGauges& gauges) {
   gauges.votes_here = local_.replica() && local_.replica()->census().votes_here();
   gauges.leader = has_stepped_down() ? NodeNumber{} : session_.leader();
   see_from(self(), gauges.active_consumer);
+  if (!are_statistics_stale_ || gauges.leader == NodeNumber{} || leads_here()) return;
+  // The leader's statistics may be under way behind the very entries that this replica lacks.
+  if (local_.replica()) gauges.behind = self();
+  for (ReplicaState& replica : gauges.replicas) {
+    if (node_of(replica.id) == self()) replica.progress = ReplicaState::Progress::kBehind;
+  }
 }
 
 // ---- for the replica ----

@@ -114,6 +114,7 @@ class QueueProxy final : public Queue, private SessionClients {
   RaftTerm term_ = 0;           // The term of the last leader, or 0 if there was none.
   QueueStatistics statistics_;  // As the leader reports them.
   bool is_told_ = false;        // This node leads, and has sent statistics_ to the other nodes.
+  bool are_statistics_stale_ = true;  // None has come since the link to the leader was opened.
   bool has_had_consumers_ = false;
   std::uint64_t abandoned_at_ = UINT64_MAX;  // Milliseconds of QueueHost::uptime().
 };

@@ -9,7 +9,7 @@
 #include "tests/sim/cluster/checks/staging.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
-#include "tests/sim/cluster/shortages/shortage.h"
+#include "tests/sim/cluster/shortages/stage.h"
 
 namespace coney::sim::cluster::copies {
 namespace {
@@ -53,7 +53,10 @@ void add_backlog(World& world, Dice& dice, Node& node, Queue& queue) {
 // All links towards a node are slow while this lives.
 class NarrowLinks {
  public:
-  NarrowLinks(const World& world, const Node& to) : world_(world), to_(to) { set(30'000); }
+  NarrowLinks(const World& world, const Node& to, std::uint64_t bandwidth = 30'000)
+      : world_(world), to_(to) {
+    set(bandwidth);
+  }
   NarrowLinks(const NarrowLinks&) = delete;
   NarrowLinks& operator=(const NarrowLinks&) = delete;
   ~NarrowLinks() { set(0); }
@@ -159,6 +162,22 @@ void rely_on_lagging_follower(World& world, Dice& dice) {
     violate(9, "the replica of {} on {} still does not count", queue.name, laggard.name());
 }
 
+// The follower needs no snapshot, and the leader's report of its lag waits behind the entries.
+void back_up_before_report(World& world, Dice& dice) {
+  const auto [leader, follower, laggard] = draw_roles(world, dice);
+  const Claim claim(world, laggard);
+  Queue& queue = replicated_at(world, dice, leader, 3);
+  sleep(2s);
+  std::optional<Cuts> cuts(std::in_place);
+  cuts->isolate(world, laggard);
+  sleep(3s);
+  publish_in_turn(world, leader, route_to(queue), 3, 20'000);
+  const NarrowLinks narrow(world, laggard, 3000);
+  cuts.reset();
+  sleep(os::draw(dice, 1s, 3s));
+  must_name(laggard.control({"backup", "/early"}), queue);
+}
+
 // The idle queue's leader cannot notice that the follower's disk has failed.
 void rely_on_failing_disk(World& world, Dice& dice) {
   const auto [leader, follower, broken] = draw_roles(world, dice);
@@ -246,9 +265,9 @@ void give_up_node(World& world, Dice& dice) {
 }
 
 constexpr Shortage kShortages[] = {
-    {"copy-unfinished", move_only_copy},       {"copy-lagging", rely_on_lagging_follower},
-    {"copy-unwritable", rely_on_failing_disk}, {"copy-refusals", ask_the_impossible},
-    {"copy-given-up", give_up_node},
+    {"copy-unfinished", move_only_copy},        {"copy-lagging", rely_on_lagging_follower},
+    {"copy-unreported", back_up_before_report}, {"copy-unwritable", rely_on_failing_disk},
+    {"copy-refusals", ask_the_impossible},      {"copy-given-up", give_up_node},
 };
 
 }  // namespace
