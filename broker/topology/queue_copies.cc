@@ -13,6 +13,11 @@ QueueCopy QueueCopies::at(NodeNumber node) const {
   return found == members.end() ? QueueCopy{node} : *found;
 }
 
+bool QueueCopies::has_majority() const {
+  return 2 * std::ranges::count_if(members, &QueueCopy::is_current) >
+         std::ranges::count_if(members, &QueueCopy::votes);
+}
+
 bool QueueCopies::has_majority_without(NodeNumber node) const {
   const auto remains = [node](const QueueCopy& copy) { return copy.node != node && copy.counts(); };
   return 2 * std::ranges::count_if(members, remains) >

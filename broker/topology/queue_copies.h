@@ -28,6 +28,8 @@ struct QueueCopies {
   bool has_member(NodeNumber node) const;
   // A node that is no member has a copy without a vote and without data.
   QueueCopy at(NodeNumber node) const;
+  // The current copies are a majority, although some may lack room for further messages.
+  bool has_majority() const;
   bool has_majority_without(NodeNumber node) const;
   // Returns nullopt if the queue can do without the node.
   std::optional<QueueLoss::Kind> loss_without(NodeNumber node) const;

@@ -115,15 +115,21 @@ std::size_t replica_count(const Call& call, const CatalogQueue& queue) {
 
 std::string_view queue_state(const Call& call, const CatalogQueue& queue) {
   if (!queue.id.valid()) return "down";
-  const std::size_t known = replica_count(call, queue);
-  std::size_t online = 0;
-  for (const MemberId member : queue.members) {
-    online += is_online(call, node_of(member)) ? 1 : 0;
-  }
   // After a handover, one node of a pair is a majority. Otherwise its leaders step down.
   const NodeNumber leader = leader_of(call, queue);
   if (call.catalog().nodes().size() == 2 && leader != NodeNumber{} && is_online(call, leader)) {
     return "running";
+  }
+  const QueueStats* stats = call.services.statistics().tables().find(queue.id);
+  if (stats && !stats->gauges.replicas.empty()) {
+    const QueueCopies copies = ClusterCopies(call.services, call.catalog()).of(queue);
+    return copies.has_majority() ? "running" : "minority";
+  }
+  // No leader has reported the voters, so the wanted members have to stand in for them.
+  const std::size_t known = replica_count(call, queue);
+  std::size_t online = 0;
+  for (const MemberId member : queue.members) {
+    online += is_online(call, node_of(member)) ? 1 : 0;
   }
   // The Raft group counts a forgotten node until a leader has removed it.
   const std::size_t voters = leader != NodeNumber{} ? known : queue.members.size();

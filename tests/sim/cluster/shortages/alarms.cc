@@ -59,6 +59,20 @@ void alarm_at_needed_follower(World& world, Dice& dice) {
   hold_alarm(cast.third, "disk", false);
 }
 
+// The replica that has stayed behind cannot make up a majority, and the queue's state says so.
+void lose_leader_during_alarm(World& world, const Cast& cast, const Queue& queue) {
+  sleep(6s);
+  const Claim claim(world, cast.first);
+  cast.first.kill();
+  sleep(5s);
+  const CommandResult listed = cast.second.control({"list_queues", "name", "state"});
+  if (listed.output.find(queue.name + "\tminority") == std::string::npos)
+    violate(5, "{} is not reported to lack its majority: {}", queue.name, listed.output);
+  cast.first.start();
+  if (!becomes_true(30s, [&] { return cast.first.is_up(); }))
+    violate(7, "{} does not start", cast.first.name());
+}
+
 // Small messages would fill the disk as surely as large ones.
 void alarm_at_follower(World& world, Dice& dice) {
   const Cast cast = cast_of(world, dice);
@@ -72,6 +86,7 @@ void alarm_at_follower(World& world, Dice& dice) {
   publish_in_turn(world, dice.one_in(2) ? cast.first : cast.second, route_to(queue), 500, 3000);
   if (disk.used_bytes() > before + 700 * kKilobyte)
     violate(14, "{} stores messages during its disk alarm", cast.third.name());
+  if (dice.one_in(2)) lose_leader_during_alarm(world, cast, queue);
   hold_alarm(cast.third, "disk", false);
   insist_on(cast.first, {"transfer_leadership", queue.name, cast.third.name()});
 }
