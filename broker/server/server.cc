@@ -24,6 +24,7 @@
 #include "broker/storage/node_storage.h"
 #include "broker/topology/topology.h"
 #include "persistence/definitions/definition_store.h"
+#include "persistence/free_memory.h"
 #include "persistence/recovery/missing_definitions.h"
 
 namespace coney {
@@ -619,6 +620,8 @@ bool Server::check_memory() {
   const std::uint64_t used = probe_.used_memory();
   if (storage_) storage_->memory_used(used, alarms_.memory.limit());
   const AlarmTransition transition = alarms_.memory.update(used);
+  // This thread has read the log at the start, and the shards may have freed those messages.
+  if (alarms_.memory.raised()) release_free_memory();
   announce_alarm("memory", transition);
   resource_status_.set_memory(used, alarms_.memory);
   const double limit = mebibytes(alarms_.memory.limit());

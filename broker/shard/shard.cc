@@ -8,13 +8,13 @@
 #include "broker/message/cache_hints.h"
 #include "broker/queue/interfaces/queue.h"
 #include "broker/shard/event_loop.h"
-#include "broker/shard/free_memory.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/proxy_greeting.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_groups.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/storage/shard_storage.h"
+#include "persistence/free_memory.h"
 
 namespace coney {
 namespace {

@@ -1,7 +1,10 @@
 #include "persistence/segments/segment_reader.h"
 
+#include <chrono>
 #include <utility>
+#include <vector>
 
+#include "persistence/free_memory.h"
 #include "persistence/segments/quarantine.h"
 #include "persistence/segments/segment_directory.h"
 
@@ -33,13 +36,26 @@ void SegmentReader::read(ReadRequest request) {
   requests_.post([&](ReaderWork& work) { work.reads.push_back(std::move(request)); });
 }
 
+// The allocator keeps what other threads have freed until the thread that allocated it looks, so an
+// idle reader would keep a burst of large chunks for good.
 void SegmentReader::run() {
+  constexpr std::size_t kLargeChunk = 2 * kChunkTargetBytes;
+  std::vector<std::weak_ptr<const Chunk>> large;
+  const auto is_freed = [](const auto& chunk) { return chunk.expired(); };
+  std::optional<std::chrono::steady_clock::time_point> look_at;
   for (bool stopping = false; !stopping;) {
-    auto taken = requests_.take(std::nullopt);
+    auto taken = requests_.take(look_at);
     stopping = taken.stopping;
     for (const ReadRequest& one : taken.work.reads) {
-      one.sink->chunk_read(one.cookie, read(one.ref));
+      auto chunk = read(one.ref);
+      if (chunk && one.ref.length > kLargeChunk) large.emplace_back(*chunk);
+      one.sink->chunk_read(one.cookie, std::move(chunk));
     }
+    if (large.empty()) continue;
+    const auto now = std::chrono::steady_clock::now();
+    if (look_at && now < *look_at) continue;
+    if (std::erase_if(large, is_freed) != 0) release_free_memory();
+    look_at = large.empty() ? std::nullopt : std::optional(now + std::chrono::seconds(1));
   }
 }
 

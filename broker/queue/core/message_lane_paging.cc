@@ -31,10 +31,11 @@ bool MessageLane::has_stored(QueuePosition position) {
 }
 
 void MessageLane::page_out(QueuePosition first, QueuePosition last) {
-  assert(first <= last && (paged_.empty() || paged_.back().last < first));
+  const bool is_in_front = paged_.empty() || last < paged_.front().first;
+  assert(first <= last && (is_in_front || paged_.back().last < first));
   PagedRange range{first, last};
   // The places are kept before anything goes, or the window would move on.
-  if (paged_.empty()) messages_.keep_place(first);
+  if (is_in_front) messages_.keep_place(first);
   for (auto at = messages_.next(first); at <= last && at != messages_.end();
        at = messages_.next(at + 1)) {
     const Entry& entry = *messages_.find(at);
@@ -46,6 +47,8 @@ void MessageLane::page_out(QueuePosition first, QueuePosition last) {
   }
   tracked_ -= range.tracked;
   add_paged(range);
+  for (std::size_t others = is_in_front ? paged_.size() - 1 : 0; others != 0; --others)
+    add_paged(take_first_paged());
 }
 
 void MessageLane::add_paged(const PagedRange& range) {

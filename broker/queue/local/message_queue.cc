@@ -298,10 +298,26 @@ void MessageQueue::compact() {
   if (is_being_deleted_) host_.delete_queue(id_, {});
   core_.compact();
   core_.for_each_lane([this](QueueLevel level, const MessageLane& lane) {
-    if (QueueStorage::takes_scarce_memory(journal_, lane)) lanes_.storage_of(level).free_memory();
+    if (!QueueStorage::takes_scarce_memory(journal_, lane)) return;
+    QueueStorage& storage = lanes_.storage_of(level);
+    storage.free_memory(needs_head());
+    rests_ |= storage.rests();
+    touched();
   });
   if (core_.settings().is_of_exchange()) delete_if_forgotten();
   if (PendingLetters* letters = lanes_.pending_letters()) letters->lane().compact();
+}
+
+bool MessageQueue::needs_head() const {
+  const QueueSettings& settings = core_.settings();
+  return core_.leads() &&
+         (core_.consumer_count() != 0 || !waiting_calls_.empty() || core_.is_timed() || relay_ ||
+          settings.max_length || settings.max_length_bytes);
+}
+
+void MessageQueue::stop_resting() {
+  rests_ = false;
+  for (auto& lane : lanes_.storages()) lane.storage->wake();
 }
 
 // ---- the queue of an exchange ----
@@ -359,7 +375,7 @@ bool MessageQueue::is_idle() {
   const bool waits_for_time =
       wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX || is_unused();
   const PendingLetters* letters = lanes_.pending_letters();
-  return !waits_for_time && waiting_calls_.empty() && !core_.is_stalled() &&
+  return !waits_for_time && waiting_calls_.empty() && (rests_ || !core_.is_stalled()) &&
          !core_.defers_deaths() && !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
          (!letters || letters->count() == 0);
 }
@@ -379,6 +395,8 @@ void MessageQueue::stop_leading() {
 
 void MessageQueue::changed() {
   touched();
+  if (rests_ && needs_head()) [[unlikely]]
+    stop_resting();
   lanes_.store_changes();
   if (lanes_.find_dead_letters() || replication_) [[unlikely]]
     tell_of_changes();
@@ -535,6 +553,7 @@ bool MessageQueue::must_wait(const WaitingCall& call) {
   if (call.behind > replication_progress().committed) return true;
   if (!std::holds_alternative<GetCall>(call.call)) return false;
   if (core_.is_held()) return true;
+  if (rests_) stop_resting();
   // The first message that has not expired may be paged out. If its chunk has been read already,
   // no answer of the disk would end the wait, so the chunk is put back now.
   for (core_.expire(); core_.is_stalled(); core_.expire()) {

@@ -120,6 +120,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void dead_letter(DeadLetter letter) override;
   bool has_room_for_dead_letter() override;
   std::uint64_t least_age(std::optional<ArrivalTimes::Span> arrival) override;
+  bool needs_head() const;
+  void stop_resting();
   bool sets_letters_aside() const;
   bool has_unsent_letters();
   std::uint64_t next_try_of_deaths();
@@ -167,7 +169,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
 
   QueueCore core_;
   QueueLanes lanes_{*this, core_};
-  std::vector<WaitingCall> waiting_calls_;         // in their order
+  std::vector<WaitingCall> waiting_calls_;  // in their order
+  bool rests_ = false;  // A lane has paged out its next message, because nobody needed it.
   std::unique_ptr<MessageRelay> relay_;            // null: its messages are for consumers
   std::unique_ptr<DuplicateFilter> duplicates_;    // null: it takes them
   std::unique_ptr<QueueReplication> replication_;  // null: it is not replicated

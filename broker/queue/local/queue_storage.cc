@@ -102,6 +102,7 @@ void QueueStorage::placed(QueuePosition position) {
 
 void QueueStorage::left(const PositionRun& run) {
   if (std::erase(removed_, run) != 0) return;
+  pages_.wake();
   std::vector<ReadyMessage> paged;  // that another replica has let go
   for (QueuePosition at = run.first; at != run.end();) {
     const PagedRange* range = lane_.paged_at_or_behind(at);
@@ -241,8 +242,10 @@ bool QueueStorage::takes_scarce_memory(const QueueJournal& journal, const Messag
   return journal.queue_window() <= kShrunkWindow && lane.resident_bytes() > 2 * kChunkTargetBytes;
 }
 
-void QueueStorage::free_memory() {
+void QueueStorage::free_memory(bool needs_head) {
   while (!journal_.congested() && pages_.page_out_backlog()) {
+  }
+  while (!needs_head && !journal_.congested() && pages_.page_out_large_head()) {
   }
 }
 

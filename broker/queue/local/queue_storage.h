@@ -60,7 +60,10 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void changed(std::size_t lanes);
   // The windows of many queues may together be too much for a node that is short of memory.
   static bool takes_scarce_memory(const QueueJournal& journal, const MessageLane& lane);
-  void free_memory();
+  // Unless `needs_head` is set, even the next message may leave the memory until wake().
+  void free_memory(bool needs_head);
+  bool rests() const { return pages_.rests(); }
+  void wake() { pages_.wake(); }
   void take_departures();
   void restore(RecoveredQueue& recovered);
   // After a restart, the messages before `end` are flagged as redelivered.

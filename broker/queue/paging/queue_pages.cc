@@ -92,6 +92,30 @@ bool QueuePages::page_out_backlog() {
   return true;
 }
 
+// A message of that size has a chunk of its own.
+bool QueuePages::page_out_large_head() {
+  const QueuePosition end = lane_.is_paged() ? lane_.first_paged().first : UINT64_MAX;
+  std::optional<QueuePosition> last;
+  lane_.visit(lane_.next_fresh(), [&](const ResidentMessage& each) {
+    if (each.position >= end) return false;
+    const bool is_large = each.message->size() > kChunkTargetBytes;
+    last = is_large ? std::optional(each.position) : std::nullopt;
+    return true;
+  });
+  if (!last || *last >= keep_from_ || *last < needed_end_) return false;
+  if (!page_with(*last)) write_rest(*last);
+  Page& page = *page_with(*last);
+  if (page.positions.first != page.positions.last) return false;
+  lane_.page_out(*last, *last);
+  page.paged_from = *last;
+  page.paged_count = 1;
+  for (Page& each : chunks_) each.arrived = nullptr;
+  ahead_.clear();
+  ahead_bytes_ = 0;
+  rests_ = true;
+  return true;
+}
+
 // A follower's messages leave in the order in which the leader's consumers settle them. Those that
 // have left must not come back with the chunk, nor be counted when they are named again.
 void QueuePages::note_holes(Page& page, QueuePosition from) {
@@ -130,7 +154,8 @@ void QueuePages::write_rest(QueuePosition from) {
 bool QueuePages::needs_next_page() const {
   if (!lane_.is_paged()) return false;
   const QueuePosition first = lane_.first_paged().first;
-  return first < needed_end_ || (first - lane_.next_fresh() < kNear && ahead_bytes_ < kEnoughAhead);
+  if (first < needed_end_) return true;
+  return !rests_ && first - lane_.next_fresh() < kNear && ahead_bytes_ < kEnoughAhead;
 }
 
 bool QueuePages::read_up_to(QueuePosition position) {
@@ -396,6 +421,7 @@ void QueuePages::read(ChunkNumber number, StorageResult<std::shared_ptr<const Ch
   if (chunk) at->corrupt.reset();
   // What was read to be moved is not kept: it may not be needed for long.
   if (!read.wanted || !at->paged_from) return;
+  if (rests_ && at->positions.first >= needed_end_) return;
   if (chunk) {
     at->arrived = std::move(*chunk);
   } else {

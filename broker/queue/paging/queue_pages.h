@@ -58,6 +58,11 @@ class QueuePages {
   // The same with all but the first chunk's worth. Nothing is read ahead before the next message
   // has left. Returns false if there was nothing to take.
   bool page_out_backlog();
+  // Pages out a large message that page_out_backlog() has left. Nothing is then read ahead until
+  // wake(). Returns false if there is no such message.
+  bool page_out_large_head();
+  bool rests() const { return rests_; }
+  void wake() { rests_ = false; }
   // Asks for what will be needed soon.
   void read_ahead();
   // Whether this message and all in front of it are in memory. If they are not, read_ahead() brings
@@ -187,6 +192,7 @@ class QueuePages {
   std::uint64_t last_number_ = 0;
   QueuePosition keep_from_ = UINT64_MAX;
   QueuePosition needed_end_ = 0;
+  bool rests_ = false;
   std::vector<PositionRun> departing_;
   QueuePosition delivered_ = 0;  // before the restart
   // What was put back and not delivered yet: last position and bytes.

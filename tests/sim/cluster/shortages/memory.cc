@@ -92,6 +92,32 @@ void fan_out_in_pieces(World& world, Dice& dice) {
   watch.check_peak(18 * kMegabyte, "for one message that travels to many queues");
 }
 
+// A queue without consumers has no need for its next message.
+void fill_heads_of_many_queues(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  Queues queues;
+  for (int n = 0; n != 30; ++n)
+    queues.push_back(&plain_queue(world, dice, cast.first,
+                                  pick(dice, {QueueType::kClassic, QueueType::kQuorum})));
+  const std::size_t before = cast.first.process()->memory;
+  for (Queue* queue : queues)
+    publish_in_turn(world, cast.first, route_to(*queue), dice.between(1, 2), 3 * kBulky);
+  const auto is_freed = [&] { return cast.first.process()->memory < before + 12 * kMegabyte; };
+  if (!becomes_true(30s, is_freed))
+    violate(13, "{} keeps {} kB for queues without consumers", cast.first.name(),
+            (cast.first.process()->memory - before) / kKilobyte);
+  with_client(pick(dice, world.nodes), [&](Client& client) {
+    for (Queue* queue : {queues.front(), queues.back()}) {
+      Progress seen = queue->progress;
+      const Time asked_at = now();
+      ++queue->consumer_credit;
+      const std::optional<Delivery> delivery = client.get(queue->name, false);
+      if (!delivery) violate(8, "{} seems to be empty", queue->name);
+      world.ledger.delivered(*queue, *delivery, seen, asked_at);
+    }
+  });
+}
+
 void expire_towards_dead_target(World& world, Dice& dice) {
   const Cast cast = cast_of(world, dice);
   Queue& target = plain_queue(world, dice, cast.first, QueueType::kQuorum);
@@ -127,6 +153,7 @@ constexpr Shortage kMemoryShortages[] = {
     {"memory-fanout", fan_out_to_node},
     {"memory-replicated-fanout", fan_out_to_replicas},
     {"memory-pieces", fan_out_in_pieces},
+    {"memory-heads", fill_heads_of_many_queues},
     {"memory-dead-letters", expire_towards_dead_target},
 };
 

@@ -1,4 +1,4 @@
-#include "broker/shard/free_memory.h"
+#include "persistence/free_memory.h"
 
 #include <malloc.h>
 
