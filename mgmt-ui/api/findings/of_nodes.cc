@@ -81,13 +81,13 @@ std::string queues_that(Row affected, const char* one_does, const char* many_do)
 void check_lagging_node(Row node, Findings& found) {
   const std::string name = node["name"].text();
   if (const Row down = node["down"]; down["count"].number() > 0) {
-    found.push_back(
-        of_node("replicas_down", name, 500,
-                queues_that(down, "lacks", "lack") + " a replica: " + name + " is down",
-                joined({node["being_drained"].is(true) ? "The node is in maintenance mode." : "",
-                        "This affects " + names_of(down) + "."}),
-                "Start the node; its replicas catch up automatically. If the node is permanently "
-                "lost, remove it with forget_cluster_node, and another node takes its place."));
+    found.push_back(of_node(
+        "replicas_down", name, 500,
+        queues_that(down, "lacks", "lack") + " a replica: " + name + " is down",
+        joined({node["being_drained"].is(true) ? "The node is in maintenance mode." : "",
+                "This affects " + names_of(down) + "."}),
+        "Start the node; its replicas catch up automatically. If the node is permanently "
+        "lost, remove it with forget_cluster_node --if-safe, and another node takes its place."));
   }
   if (const Row behind = node["behind"]; behind["count"].number() > 0) {
     found.push_back(of_node(
@@ -192,14 +192,15 @@ void check_certificates(Row listeners, double now, Findings& found) {
 
 void check_replicas(Row replication, Findings& found) {
   if (const Row lost = replication["without_majority"]; lost["count"].number() > 0) {
-    found.push_back({.kind = "no_majority",
-                     .weight = 950,
-                     .title = queues_that(lost, "has", "have") + " no majority",
-                     .reason = "Messages published to " + names_of(lost) +
-                               " wait until a majority of replicas is online.",
-                     .fix = "Start the nodes that are down. If a node is permanently lost, remove "
-                            "it with forget_cluster_node.",
-                     .page = {"nodes"}});
+    found.push_back(
+        {.kind = "no_majority",
+         .weight = 950,
+         .title = queues_that(lost, "has", "have") + " no majority",
+         .reason = "Messages published to " + names_of(lost) +
+                   " wait until a majority of replicas is online.",
+         .fix = "Start the nodes that are down, and end any disk alarm. A node that is down may "
+                "have the only copy, so use forget_cluster_node only if its disk is lost for good.",
+         .page = {"nodes"}});
   }
   if (const Row lost = replication["majority_lost"]; lost["count"].number() > 0) {
     found.push_back({.kind = "majority_lost",
