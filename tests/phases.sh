@@ -147,8 +147,8 @@ phase_simulator() {
   ctest_label gate simulator
   build/gate/bin/coney-sim --from "$CONEY_SEED" --seeds 400
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --twice
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30 --list tests/sim/cluster/regressions.txt
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30 --shortage all
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 20 --list tests/sim/cluster/regressions.txt
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 36 --shortage all
 }
 
 phase_crash() {

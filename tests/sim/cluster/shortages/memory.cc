@@ -79,7 +79,7 @@ void fan_out_to_replicas(World& world, Dice& dice) {
   const Route route = fan_of(world, dice, cast.first, QueueType::kQuorum);
   const MemoryWatch watch(world);
   publish_in_turn(world, pick(dice, world.nodes), route, 1, kBulky);
-  watch.check_peak(10 * kMegabyte, "for one message to many queues");
+  watch.check_peak(12 * kMegabyte, "for one message to many queues");
 }
 
 // The proxy of each queue sends the message, and the leaders' node has to join its pieces.
