@@ -31,7 +31,8 @@ void ClusterCopies::survey(Services& services, const Catalog& catalog,
   });
 }
 
-// A node that gives no answer is judged by the leaders' reports alone.
+// A node that gives no answer is judged by the leaders' reports alone, and cannot vouch for this
+// node's replicas.
 void ClusterCopies::ask_nodes(Services& services, const Then& then) const {
   if (catalog_.nodes().empty()) return then(*this);
   const NodeRequest request{
@@ -45,6 +46,8 @@ void ClusterCopies::ask_nodes(Services& services, const Then& then) const {
       if (answer) {
         complete(*answer);
         copies->take_report(from, *answer);
+      } else {
+        copies->silent_.insert(from);
       }
       if (--*left == 0) then(*copies);
     };
@@ -66,7 +69,28 @@ json::object ClusterCopies::own_report() const {
         unfinished.emplace_back(static_cast<std::uint64_t>(queue->stored_id));
     }
   }
-  return {{"disk_alarm", services_.alarms().disk}, {"unfinished_replicas", std::move(unfinished)}};
+  return {{"disk_alarm", services_.alarms().disk},
+          {"unfinished_replicas", std::move(unfinished)},
+          {"lagging_followers", lagging_followers()}};
+}
+
+// Each element has a queue that this node leads, a follower's node, and that follower's progress.
+json::array ClusterCopies::lagging_followers() const {
+  json::array lagging;
+  for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
+    for (const auto& [name, queue] : vhost->queues) {
+      const QueueStats* stats = services_.statistics().tables().find(queue->id);
+      if (!stats || catalog_.node_name(stats->gauges.leader) != services_.config().node_name)
+        continue;
+      for (const ReplicaState& replica : stats->gauges.replicas) {
+        if (replica.progress == ReplicaState::Progress::kComplete) continue;
+        lagging.emplace_back(json::array{static_cast<std::uint64_t>(queue->stored_id),
+                                         static_cast<std::uint64_t>(node_of(replica.id)),
+                                         static_cast<std::uint64_t>(replica.progress)});
+      }
+    }
+  }
+  return lagging;
 }
 
 // A node of 0.3.0 reports only its log.
@@ -79,6 +103,17 @@ void ClusterCopies::take_report(NodeNumber node, const Answer& answer) {
   };
   if (field("/0/log/failing") == json::value(true)) failing_.insert(node);
   if (field("/0/disk_alarm") == json::value(true)) alarmed_.insert(node);
+  const json::value lagging = field("/0/lagging_followers");
+  if (const json::array* followers = lagging.if_array()) {
+    for (const json::value& follower : *followers) {
+      const auto number = [&](std::string_view pointer) {
+        const json::value* found = follower.find_pointer(pointer, ignored);
+        return found ? found->to_number<std::uint64_t>(ignored) : 0;
+      };
+      lagging_[{static_cast<NodeNumber>(number("/1")), StoredQueueId{number("/0")}}] =
+          static_cast<ReplicaState::Progress>(number("/2"));
+    }
+  }
   const json::value unfinished = field("/0/unfinished_replicas");
   if (!unfinished.is_array()) return;
   for (const json::value& id : unfinished.get_array())
@@ -105,6 +140,16 @@ QueueCopy ClusterCopies::copy_at(const CatalogQueue& queue, NodeNumber node, boo
           .can_write = can_write(node)};
 }
 
+ReplicaState::Progress ClusterCopies::progress_of(const CatalogQueue& queue, NodeNumber leader,
+                                                  const ReplicaState& replica) const {
+  const NodeNumber node = node_of(replica.id);
+  const bool is_own = catalog_.node_name(node) == services_.config().node_name;
+  if (is_own && silent_.contains(leader)) return ReplicaState::Progress::kBehind;
+  const auto answered = lagging_.find({node, queue.stored_id});
+  return answered == lagging_.end() ? replica.progress
+                                    : std::min(replica.progress, answered->second);
+}
+
 QueueCopies ClusterCopies::of(const CatalogQueue& queue) const {
   using enum ReplicaState::Progress;
   if (queue.members.empty()) return {queue.home, {copy_at(queue, queue.home, true)}};
@@ -117,8 +162,9 @@ QueueCopies ClusterCopies::of(const CatalogQueue& queue) const {
     const auto node = catalog_.nodes().find(node_of(replica.id));
     const bool exists = node != catalog_.nodes().end() && node->second->member == replica.id;
     QueueCopy copy = copy_at(queue, exists ? node->first : NodeNumber{}, replica.votes);
-    copy.is_current = copy.is_current && replica.progress != kBehind;
-    copy.is_complete = copy.is_current && has_leader && replica.progress == kComplete;
+    const ReplicaState::Progress progress = progress_of(queue, copies.leader, replica);
+    copy.is_current = copy.is_current && progress != kBehind;
+    copy.is_complete = copy.is_current && has_leader && progress == kComplete;
     // The last leader may have promoted the member after its report.
     if (!has_leader && !runs(copy.node)) copy.votes = true;
     copies.members.push_back(copy);

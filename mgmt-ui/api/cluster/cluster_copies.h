@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 
+#include "broker/stats/replica_state.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/queue_copies.h"
 #include "mgmt-ui/api/services/services.h"
@@ -43,6 +44,9 @@ class ClusterCopies {
  private:
   void ask_nodes(Services& services, const Then& then) const;
   void take_report(NodeNumber node, const Answer& answer);
+  boost::json::array lagging_followers() const;
+  ReplicaState::Progress progress_of(const CatalogQueue& queue, NodeNumber leader,
+                                     const ReplicaState& replica) const;
   bool runs(NodeNumber node) const;
   QueueCopy copy_at(const CatalogQueue& queue, NodeNumber node, bool votes) const;
   void add_presumed_voters(const CatalogQueue& queue, NodeNumber behind, QueueCopies& copies) const;
@@ -50,7 +54,9 @@ class ClusterCopies {
 
   const Services& services_;
   const Catalog& catalog_;
-  std::set<NodeNumber> failing_, alarmed_;
+  std::set<NodeNumber> failing_, alarmed_, silent_;
+  // As the leaders have answered. On a slow link their statistics can be many seconds older.
+  std::map<std::pair<NodeNumber, StoredQueueId>, ReplicaState::Progress> lagging_;
   std::set<std::pair<NodeNumber, StoredQueueId>> unfinished_;
 };
 

@@ -171,8 +171,8 @@ void back_up_before_report(World& world, Dice& dice) {
   std::optional<Cuts> cuts(std::in_place);
   cuts->isolate(world, laggard);
   sleep(3s);
-  publish_in_turn(world, leader, route_to(queue), 3, 20'000);
-  const NarrowLinks narrow(world, laggard, 3000);
+  publish_in_turn(world, leader, route_to(queue), 6, 40'000);
+  const NarrowLinks narrow(world, laggard, 10'000);
   cuts.reset();
   sleep(os::draw(dice, 1s, 3s));
   must_name(laggard.control({"backup", "/early"}), queue);
