@@ -83,8 +83,9 @@ void alarm_at_follower(World& world, Dice& dice) {
   sleep(2s);
   const os::Disk& disk = cast.third.machine().disk;
   const std::uint64_t before = disk.used_bytes();
-  publish_in_turn(world, dice.one_in(2) ? cast.first : cast.second, route_to(queue), 500, 3000);
-  if (disk.used_bytes() > before + 700 * kKilobyte)
+  publish_in_turn(world, dice.one_in(2) ? cast.first : cast.second, route_to(queue), 1200, 3000);
+  // The node may have prepared two more log files.
+  if (disk.used_bytes() > before + 2500 * kKilobyte)
     violate(14, "{} stores messages during its disk alarm", cast.third.name());
   if (dice.one_in(2)) lose_leader_during_alarm(world, cast, queue);
   hold_alarm(cast.third, "disk", false);

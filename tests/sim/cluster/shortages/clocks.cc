@@ -32,8 +32,9 @@ class WrongClock {
   const Time error_;
 };
 
+// The node may lead other queues, whose longest time to live is 23 days.
 Time hours_ahead(Dice& dice) {
-  return pick<Time>(dice, {1h, 2h, 24h * 400});
+  return pick<Time>(dice, {1h, 2h, 24h * 20});
 }
 
 Time hours_off(Dice& dice) {
