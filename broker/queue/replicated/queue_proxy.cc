@@ -52,6 +52,8 @@ QueueProxy::QueueProxy(QueueHost& host, QueueJournal& journal, QueueId id,
   set_state(QueueState::kLeaderless);
   if (!local_.is_ready()) return;
   consumers_.take_over(in_use.clients);
+  // A node that was restored from a backup may learn only now that its queue has been replicated.
+  if (!local_.replica() || !local_.replica()->leads()) ask_who_leads();
   request_end_turn();
 }
 
