@@ -278,7 +278,7 @@ class MessageLane {
   // It is in memory, and in a segment.
   bool has_stored(QueuePosition position);
   // Drops the ready messages in [first, last] from memory; they count as before. REQUIRES: all that
-  // live there are ready, never delivered, and behind what is paged out.
+  // live there are ready, never delivered, and behind or in front of all that is paged out.
   void page_out(QueuePosition first, QueuePosition last);
   // Puts messages back; `paged_in` ends it: every message of the first paged range is back or has
   // left. Messages that have been dropped meanwhile must not be put back.
