@@ -37,7 +37,9 @@ Finding check_queue(const World& world, const Queue& queue, const Listing& listi
   }
   const QueueRow& row = found->second;
   if (queue.is_deleted) return Complaint{4, queue.name + " was deleted, and is still there"};
-  if (queue.was_not_found) return Complaint{4, queue.name + " is listed, but cannot be read"};
+  // A later start imports the definitions file again, which brings back its expired queue.
+  if (queue.was_not_found && queue.name != "q.loaded")
+    return Complaint{4, queue.name + " is listed, but cannot be read"};
   if (queue.shovelled_to) return check_replicas(world, queue, row);
   if (queue.settings.limit("expires") && !queue.has_unknown_policy) {
     return Complaint{9, queue.name + " does not expire"};
