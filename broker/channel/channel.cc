@@ -1,9 +1,9 @@
 #include "broker/channel/channel.h"
 
 #include "broker/arguments/erlang_term.h"
-#include "broker/channel/binding_methods.h"
-#include "broker/channel/exchange_methods.h"
-#include "broker/channel/queue_methods.h"
+#include "broker/channel/content_frames.h"
+#include "broker/channel/method_handlers.h"
+#include "broker/stream/stream_header.h"
 
 namespace coney {
 
@@ -14,22 +14,22 @@ void Channel::call(std::string_view bytes, Handler&& handler) {
   const auto method = amqp::decode_arguments<Method>(bytes);
   if (method) return handler(*method);
   if (method.error() == amqp::DecodeError::kMalformedUtf8) {
-    return client_.fail_connection(ReplyCode::kFrameError, "Malformed UTF-8 in shortstr");
+    return scope().fail_connection(ReplyCode::kFrameError, "Malformed UTF-8 in shortstr");
   }
-  client_.fail(connection_error(ReplyCode::kFrameError, "cannot decode " + erlang_binary(bytes)));
+  scope().fail(connection_error(ReplyCode::kFrameError, "cannot decode " + erlang_binary(bytes)));
 }
 
 void Channel::on_method(std::string_view payload) {
   if (publisher_.receives_content()) return publisher_.interrupt();
   if (publisher_.repeats(payload)) return;
-  client_.begin_method();
+  scope().begin_request();
   handle_when_authorised(payload);
 }
 
 void Channel::handle_when_authorised(std::string_view payload) {
   handle_method(payload);
-  if (!client_.rights().has_questions()) return;
-  client_.rights().ask([this, method = std::string(payload)] {
+  if (!scope().rights().has_questions()) return;
+  scope().rights().ask([this, method = std::string(payload)] {
     if (!closing()) handle_when_authorised(method);
   });
 }
@@ -39,67 +39,99 @@ void Channel::handle_method(std::string_view payload) {
   amqp::MethodId id;
   id.class_id = decoder.u16();
   id.method_id = decoder.u16();
-  client_.handles(id);
+  scope().handles(id);
   const std::string_view bytes = decoder.rest();
   switch (id.packed()) {
-#define CONEY_CASE(METHOD, CALL)          \
+    case amqp::BasicPublish::kMethod.id.packed():
+      return call<amqp::BasicPublish>(bytes,
+                                      [&](auto& method) { publisher_.begin(payload, method); });
+#define CONEY_CASE(METHOD)                \
   case amqp::METHOD::kMethod.id.packed(): \
-    return call<amqp::METHOD>(bytes, [&]([[maybe_unused]] const amqp::METHOD& method) { CALL; })
-    CONEY_CASE(BasicPublish, publisher_.begin(payload, method));
-    CONEY_CASE(BasicAck, settlements_.on(method));
-    CONEY_CASE(BasicNack, settlements_.on(method));
-    CONEY_CASE(BasicReject, settlements_.on(method));
-    CONEY_CASE(BasicRecover, settlements_.on(method));
-    CONEY_CASE(BasicRecoverAsync, settlements_.on(method));
-    CONEY_CASE(BasicGet, deliveries_.on(method));
-    CONEY_CASE(BasicQos, deliveries_.on(method));
-    CONEY_CASE(BasicConsume, consumers_.on(method));
-    CONEY_CASE(BasicCancel, consumers_.on(method));
-    CONEY_CASE(ChannelFlow, on(method));
-    CONEY_CASE(ChannelClose, on(method));
-    CONEY_CASE(AccessRequest, client_.send(amqp::AccessRequestOk{.reserved_1 = 1}));
-    CONEY_CASE(ExchangeDeclare, handle(client_, method));
-    CONEY_CASE(ExchangeDelete, handle(client_, method));
-    CONEY_CASE(ExchangeBind, handle(client_, method));
-    CONEY_CASE(ExchangeUnbind, handle(client_, method));
-    CONEY_CASE(QueueDeclare, handle(client_, method));
-    CONEY_CASE(QueueBind, handle(client_, method));
-    CONEY_CASE(QueueUnbind, handle(client_, method));
-    CONEY_CASE(QueuePurge, handle(client_, method));
-    CONEY_CASE(QueueDelete, handle(client_, method));
-    CONEY_CASE(ConfirmSelect, publisher_.on(method));
-    CONEY_CASE(TxSelect, transaction_.on(method));
-    CONEY_CASE(TxCommit, transaction_.on(method));
-    CONEY_CASE(TxRollback, transaction_.on(method));
+    return call<amqp::METHOD>(bytes, [this](const amqp::METHOD& method) { handle(*this, method); })
+      CONEY_CASE(BasicAck);
+      CONEY_CASE(BasicNack);
+      CONEY_CASE(BasicReject);
+      CONEY_CASE(BasicRecover);
+      CONEY_CASE(BasicRecoverAsync);
+      CONEY_CASE(BasicGet);
+      CONEY_CASE(BasicQos);
+      CONEY_CASE(BasicConsume);
+      CONEY_CASE(BasicCancel);
+      CONEY_CASE(ChannelFlow);
+      CONEY_CASE(ChannelClose);
+      CONEY_CASE(AccessRequest);
+      CONEY_CASE(ExchangeDeclare);
+      CONEY_CASE(ExchangeDelete);
+      CONEY_CASE(ExchangeBind);
+      CONEY_CASE(ExchangeUnbind);
+      CONEY_CASE(QueueDeclare);
+      CONEY_CASE(QueueBind);
+      CONEY_CASE(QueueUnbind);
+      CONEY_CASE(QueuePurge);
+      CONEY_CASE(QueueDelete);
+      CONEY_CASE(ConfirmSelect);
+      CONEY_CASE(TxSelect);
+      CONEY_CASE(TxCommit);
+      CONEY_CASE(TxRollback);
 #undef CONEY_CASE
     case amqp::BasicCancelOk::kMethod.id.packed():
-      return client_.fail_connection(ReplyCode::kInternalError, "");
+      return scope().fail_connection(ReplyCode::kInternalError, "");
     default:
-      client_.fail(connection_error(ReplyCode::kCommandInvalid, "unimplemented method"));
+      scope().fail(connection_error(ReplyCode::kCommandInvalid, "unimplemented method"));
   }
 }
 
-void Channel::on(const amqp::ChannelFlow& flow) {
-  if (flow.active) return client_.send(amqp::ChannelFlowOk{.active = true});
-  client_.fail(connection_error(ReplyCode::kNotImplemented, "active=false"));
+std::optional<std::string> Channel::queue_name(std::string_view name) {
+  if (!name.empty()) return std::string(name);
+  if (!last_queue_.empty()) return last_queue_;
+  scope().fail(channel_error(ReplyCode::kNotFound, "no previously declared queue"));
+  return std::nullopt;
 }
 
-void Channel::on(const amqp::ChannelClose&) {
-  release([this] {
-    end_of_turn();  // nothing may follow close-ok
-    client_.send(amqp::ChannelCloseOk{});
-    client_.connection().channel_closed(number());  // destroys this
+std::optional<amqp::Table> Channel::argument_table(std::string_view bytes) {
+  auto table = amqp::decode_table(bytes);
+  if (table) {
+    table->canonicalize();
+    return std::move(*table);
+  }
+  scope().fail(
+      connection_error(ReplyCode::kSyntaxError,
+                       "malformed arguments table: " + std::string(to_string(table.error()))));
+  return std::nullopt;
+}
+
+// ---- acknowledgements in a row ----
+
+namespace {
+
+constexpr std::size_t kAckSize = amqp::kFrameOverhead + 13;
+
+// Returns 0 unless `bytes` begin with this channel's basic.ack without `multiple`.
+DeliveryTag tag_of_single_ack(std::string_view bytes, ChannelNumber channel) {
+  const amqp::FrameRead read = amqp::read_frame(bytes, kAckSize - amqp::kFrameOverhead);
+  if (read.consumed != kAckSize || read.status != amqp::FrameStatus::kFrame ||
+      read.frame.channel != channel ||
+      read.frame.type != static_cast<std::uint8_t>(amqp::FrameType::kMethod))
+    return 0;
+  amqp::Decoder decoder(read.frame.payload);
+  if (decoder.u32() != amqp::BasicAck::kMethod.id.packed()) return 0;
+  const DeliveryTag tag = decoder.u64();
+  return decoder.u8() == 0 ? tag : 0;
+}
+
+}  // namespace
+
+[[gnu::flatten]] std::size_t Channel::take_acks(std::string_view bytes) {
+  const ChannelNumber channel = number();
+  const DeliveryTag first = tag_of_single_ack(bytes, channel);
+  if (first == 0 || closing() || !scope().connection().takes_messages()) return 0;
+  return kAckSize * subscriptions().settlements().acknowledge_together(first, [&] {
+    bytes.remove_prefix(kAckSize);
+    return tag_of_single_ack(bytes, channel);
   });
 }
 
-// ---- content and confirms ----
-
-// In end_of_turn().
-void Channel::confirm_later() {
-  if (publisher_.has_confirms() && !std::exchange(flush_marked_, true)) {
-    client_.connection().flush_channel_later(*this);
-  }
-}
+// ---- content ----
 
 void Channel::on_header(std::string_view payload) {
   publisher_.on_header(payload);
@@ -113,71 +145,48 @@ void Channel::on_body(std::string_view payload) {
 
 void Channel::after_content() {
   confirm_later();
-  if (!client_.rights().has_questions()) return;
-  client_.rights().ask([this] {
+  if (!scope().rights().has_questions()) return;
+  scope().rights().ask([this] {
     if (closing()) return;
     publisher_.take_message();
     after_content();
   });
 }
 
-void Channel::confirm(const ConfirmMail& mail) {
-  publisher_.settle(mail);
-  if (uncommitted_.transactional) return transaction_.go_on();
-  confirm_later();
+// ---- output ----
+
+std::string Channel::delivery_prefix(std::string_view consumer_tag) const {
+  return coney::delivery_prefix(consumer_tag);
 }
 
-// What it has of queues there is given to others: settling it says nothing any more.
-void Channel::node_lost(NodeNumber node) {
-  consumers_.node_lost(node);
-  unacked_.visit(0, [node](DeliveryTag, Unacked& delivery) {
-    if (node_of(delivery.queue.shard) == node) delivery.lose();
-  });
+void Channel::send_deliveries(const Consumer& consumer, DeliveryTag first, bool redelivered,
+                              std::span<const MessageRef> messages) {
+  coney::send_deliveries(scope(), consumer.prefix, first, redelivered, messages);
 }
 
-// ---- end of life ----
-
-void Channel::set_closing() {
-  end_of_turn();  // nothing may follow the close
-  release(nullptr);
-  client_.set_closing();
-  publisher_.forget_content();
+void Channel::send_stream_message(const Consumer& consumer, DeliveryTag tag,
+                                  const MessageRef& message, QueuePosition offset) {
+  thread_local std::string header;
+  write_stream_header(header, message->header(), offset);
+  send_delivery(scope(), consumer.prefix, tag, false, message, header);
 }
 
-void Channel::release(std::function<void()> then) {
-  if (std::exchange(released_, true)) {
-    if (then) then();
-    return;
-  }
-  publisher_.count();
-  stats_.tell_closed();
-  transaction_.roll_back();
-  client_.begin_method();
-  // Consumers first: what goes back to the queues is not for them.
-  const auto done = consumers_.cancel_all(std::move(then));
-  deliveries_.go_on();
-  settlements_.requeue_all(Settlement::kRequeue);
-  done();
+void Channel::send_cancel(const Consumer& consumer) {
+  send(amqp::BasicCancel{.consumer_tag = consumer.tag, .no_wait = true});
 }
 
-// ---- for who asks ----
-
-UnackedList Channel::unacked(const UnackedCall& call) {
-  return unacked_.list(call, client_.shard().ticks(), Shard::kTickInterval);
+void Channel::send_confirm(PublishSequence sequence, bool multiple, bool accepted) {
+  if (accepted) return send(amqp::BasicAck{.delivery_tag = sequence, .multiple = multiple});
+  send(amqp::BasicNack{.delivery_tag = sequence, .multiple = multiple, .requeue = true});
 }
 
-void Channel::report(std::vector<StatsEvent>& events) {
-  if (released_) return;
-  publisher_.count();
-  ChannelGauges gauges;
-  publisher_.measure(gauges);
-  consumers_.measure(gauges);
-  gauges.messages_unacknowledged = unacked_.size();
-  gauges.messages_uncommitted = uncommitted_.publishes.size();
-  gauges.acks_uncommitted = uncommitted_.settled.size();
-  gauges.transactional = uncommitted_.transactional;
-  gauges.closing = closing();
-  stats_.report(events, gauges);
+void Channel::send_return(const MessageRef& message) {
+  std::string method;
+  amqp::encode_method(method, amqp::BasicReturn{.reply_code = 312,
+                                                .reply_text = "NO_ROUTE",
+                                                .exchange = message->exchange(),
+                                                .routing_key = message->routing_key()});
+  send_content(scope(), method, message);
 }
 
 }  // namespace coney

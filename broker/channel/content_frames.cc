@@ -2,6 +2,7 @@
 
 #include "amqp/methods.h"
 #include "amqp/wire.h"
+#include "broker/channel/method_frames.h"
 #include "broker/message/cache_hints.h"
 
 namespace coney {
@@ -38,7 +39,7 @@ struct DeliverMethod {
 };
 
 // In frames of at most `piece` bytes; what is large goes out by reference.
-void send_body(ChannelHost& connection, ChannelNumber channel, const MessageRef& message,
+void send_body(ClientConnection& connection, ChannelNumber channel, const MessageRef& message,
                std::size_t piece) {
   OutputBuffer& output = connection.output();
   const std::string_view body = message->body();
@@ -58,9 +59,9 @@ void send_body(ChannelHost& connection, ChannelNumber channel, const MessageRef&
 
 // A small message is written in one piece.
 template <typename StoreMethod>
-void send_frames(ChannelClient& client, std::size_t method_size, const MessageRef& message,
+void send_frames(ClientScope& client, std::size_t method_size, const MessageRef& message,
                  std::string_view header, StoreMethod&& store_method) {
-  ChannelHost& connection = client.connection();
+  ClientConnection& connection = client.connection();
   const ChannelNumber channel = client.channel();
   OutputBuffer& output = connection.output();
   const std::string_view body = message->body();
@@ -71,8 +72,8 @@ void send_frames(ChannelClient& client, std::size_t method_size, const MessageRe
   if (front > OutputBuffer::kChunkSize / 2) {  // headers of many kilobytes
     std::string method(method_size, '\0');
     store_method(method.data());
-    connection.send_frame(amqp::FrameType::kMethod, channel, method);
-    connection.send_frame(amqp::FrameType::kHeader, channel, header);
+    send_frame(connection, amqp::FrameType::kMethod, channel, method);
+    send_frame(connection, amqp::FrameType::kHeader, channel, header);
   } else {
     const std::size_t inline_body =
         in_one && !body.empty() ? amqp::kFrameOverhead + body.size() : 0;
@@ -90,7 +91,7 @@ void send_frames(ChannelClient& client, std::size_t method_size, const MessageRe
 
 }  // namespace
 
-void send_content(ChannelClient& client, std::string_view method, const MessageRef& message) {
+void send_content(ClientScope& client, std::string_view method, const MessageRef& message) {
   send_frames(client, method.size(), message, message->header(),
               [&](char* to) { return amqp::wire::store_bytes(to, method); });
 }
@@ -104,17 +105,16 @@ std::string delivery_prefix(std::string_view consumer_tag) {
   return prefix;
 }
 
-[[gnu::noinline]] void send_delivery(ChannelClient& client, std::string_view prefix,
-                                     DeliveryTag tag, bool redelivered, const MessageRef& message,
+[[gnu::noinline]] void send_delivery(ClientScope& client, std::string_view prefix, DeliveryTag tag,
+                                     bool redelivered, const MessageRef& message,
                                      std::string_view header) {
   const DeliverMethod method{prefix, tag, redelivered, message->routing()};
   send_frames(client, method.size(), message, header, method);
 }
 
 // Small ones fit any client's frames, and are written back to back.
-[[gnu::flatten]] void send_deliveries(ChannelClient& client, std::string_view prefix,
-                                      DeliveryTag tag, bool redelivered,
-                                      std::span<const MessageRef> messages) {
+[[gnu::flatten]] void send_deliveries(ClientScope& client, std::string_view prefix, DeliveryTag tag,
+                                      bool redelivered, std::span<const MessageRef> messages) {
   const ChannelNumber channel = client.channel();
   OutputBuffer& output = client.connection().output();
   const std::size_t framing =

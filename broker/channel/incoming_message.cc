@@ -33,9 +33,10 @@ void IncomingMessage::begin(std::string_view method, const amqp::BasicPublish& p
   assert(!arriving());
   method_.assign(method);
   stage_ = Stage::kHeader;
-  exchange_ = {method_.data() + (publish.exchange.data() - method.data()), publish.exchange.size()};
-  routing_key_ = {exchange_.end() + 1, publish.routing_key.size()};
-  mandatory_ = publish.mandatory;
+  envelope_.exchange = {method_.data() + (publish.exchange.data() - method.data()),
+                        publish.exchange.size()};
+  envelope_.routing_key = {envelope_.exchange.end() + 1, publish.routing_key.size()};
+  envelope_.mandatory = publish.mandatory;
   immediate_ = publish.immediate;
 }
 
@@ -67,12 +68,12 @@ ProtocolError IncomingMessage::header_error(std::string_view payload) const {
 void IncomingMessage::take_properties(std::string_view payload, std::string_view reply_address) {
   if (!header_) [[unlikely]]
     header_ = std::make_unique<PublishedHeader>();
-  malformed_ = !header_->take(payload, reply_address);
-  plain_ = !malformed_ && header_->is_plain();
-  if (malformed_) return;
+  if (!header_->take(payload, reply_address)) return forget_properties();
+  envelope_.properties = &header_->properties();
+  envelope_.is_plain = header_->is_plain() && !immediate_;
   persistent_ = header_->properties().delivery_mode == 2;
-  builder_ = MessageBuilder(exchange_, routing_key_, header_->forwarded(), size_, persistent_,
-                            header_->blind_copies());
+  builder_ = MessageBuilder(envelope_.exchange, envelope_.routing_key, header_->forwarded(),
+                            envelope_.body_size, persistent_, header_->blind_copies());
 }
 
 // ---- content body ----

@@ -13,6 +13,7 @@
 #include "amqp/methods.h"
 #include "amqp/properties.h"
 #include "broker/channel/published_header.h"
+#include "broker/client/envelope.h"
 #include "broker/message/message.h"
 #include "broker/topology/protocol_error.h"
 
@@ -46,10 +47,9 @@ class IncomingMessage {
     const auto header = amqp::decode_content_header(payload);
     if (!header || !expects(*header)) [[unlikely]]
       return header_error(payload);
-    size_ = missing_ = header->body_size;
-    stage_ = size_ == 0 ? Stage::kNone : Stage::kBody;
-    oversized_ = size_ > rules.max_size;
-    if (!oversized_) take_properties(payload, rules.reply_address);
+    envelope_.body_size = missing_ = header->body_size;
+    stage_ = missing_ == 0 ? Stage::kNone : Stage::kBody;
+    missing_ > rules.max_size ? forget_properties() : take_properties(payload, rules.reply_address);
     return std::nullopt;
   }
   std::optional<ProtocolError> on_body(std::string_view payload) {
@@ -70,27 +70,18 @@ class IncomingMessage {
   void take_whole(std::string_view header, std::string_view body, const Rules& rules) {
     assert(stage_ == Stage::kHeader);
     stage_ = Stage::kNone;
-    size_ = body.size();
-    oversized_ = false;
+    envelope_.body_size = body.size();
     take_properties(header, rules.reply_address);
     if (builder_.active()) builder_.append(body);
   }
   void reset() { *this = {}; }
 
   // ---- once it has arrived; views hold until the next begins ----
-  std::string_view exchange() const { return exchange_; }
-  std::string_view routing_key() const { return routing_key_; }
-  bool mandatory() const { return mandatory_; }
+  // Without properties in the envelope, there is no message.
+  const Envelope& envelope() const { return envelope_; }
   bool immediate() const { return immediate_; }
-  std::uint64_t body_size() const { return size_; }
-  bool oversized() const { return oversized_; }  // there is no message
-  bool malformed() const { return malformed_; }  // its properties are; there is no message
-  // REQUIRES: neither oversized() nor malformed().
-  const amqp::PropertyList& properties() const { return header_->properties(); }
-  // Its properties name no further routing keys, and there is nothing to check about them.
-  bool is_plain() const { return plain_; }
   bool persistent() const { return persistent_; }
-  // REQUIRES: it has arrived, once; neither oversized() nor malformed().
+  // REQUIRES: it has arrived, once, and its envelope has properties.
   MessageRef take() {
     assert(!arriving() && builder_.active());
     return builder_.finish();
@@ -112,20 +103,18 @@ class IncomingMessage {
   ProtocolError header_error(std::string_view payload) const;
   ProtocolError body_error() const;
   void take_properties(std::string_view payload, std::string_view reply_address);
+  void forget_properties() {
+    envelope_.properties = nullptr;
+    envelope_.is_plain = false;
+  }
 
   Stage stage_ = Stage::kNone;
-  std::string method_;  // the last basic.publish; what follows up to `immediate` is read from it
-  std::string_view exchange_;
-  std::string_view routing_key_;
-  bool mandatory_ = false;
+  std::string method_;  // the last basic.publish; the envelope has views into it
+  Envelope envelope_;
   bool immediate_ = false;
-  bool oversized_ = false;
-  bool malformed_ = false;
   bool persistent_ = false;
-  bool plain_ = false;
   MessageBuilder builder_;
-  std::uint64_t missing_ = 0;  // body bytes to come
-  std::uint64_t size_ = 0;
+  std::uint64_t missing_ = 0;                // body bytes to come
   std::unique_ptr<PublishedHeader> header_;  // Null until the channel has published.
 };
 

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/client/connection_limits.h"
 #include "broker/cluster/join_messages.h"
 #include "broker/cluster/joining.h"
 #include "broker/cluster/mesh.h"
@@ -20,7 +21,6 @@
 #include "broker/cluster/node_listener.h"
 #include "broker/cluster/vote_handover.h"
 #include "broker/config/config.h"
-#include "broker/connection/connection_limits.h"
 #include "broker/queue/wire/shared_messages.h"
 #include "broker/shard/peer_links.h"
 #include "persistence/data_directory.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/connection/connection_limits.h"
+#include "broker/client/connection_limits.h"
 
 namespace coney {
 

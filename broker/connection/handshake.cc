@@ -9,11 +9,6 @@
 #include "broker/arguments/erlang_term.h"
 #include "broker/config/config.h"
 #include "broker/config/live_settings.h"
-#include "broker/connection/connection.h"
-#include "broker/connection/connection_limits.h"
-#include "broker/log/log.h"
-#include "broker/topology/catalog.h"
-#include "broker/transport/peer_identity.h"
 
 namespace coney {
 namespace {
@@ -75,43 +70,14 @@ std::optional<std::string> out_of_range(std::string_view name, std::uint32_t val
   return std::nullopt;
 }
 
-std::string node_limit_text(std::uint64_t limit) {
-  return "connection refused: node connection limit (" + std::to_string(limit) + ") is reached";
-}
-
-std::string user_limit_text(std::string_view user, std::int64_t limit) {
-  return "connection refused for user '" + std::string(user) + "': user connection limit (" +
-         std::to_string(limit) + ") is reached";
-}
-
-std::string vhost_limit_text(std::string_view vhost, std::string_view user, std::int64_t limit) {
-  return "access to vhost '" + std::string(vhost) + "' refused for user '" + std::string(user) +
-         "': vhost connection limit (" + std::to_string(limit) + ") is reached";
-}
-
-std::string no_access_text(std::string_view vhost, std::string_view user) {
-  return "access to vhost '" + std::string(vhost) + "' refused for user '" + std::string(user) +
-         "'";
-}
-
-// Empty: the certificate has no such name.
-std::string certificate_user(const PeerIdentity& peer, const Config& config) {
-  if (config.certificate_name == CertificateName::kCommonName) return peer.common_name;
-  if (config.certificate_name == CertificateName::kDistinguishedName) return peer.subject;
-  unsigned index = 0;
-  for (const AlternativeName& name : peer.alternative_names) {
-    if (name.type != config.alternative_name_type) continue;
-    if (index++ == config.alternative_name_index) return name.value;
-  }
-  return {};
-}
-
 }  // namespace
 
 Handshake::Handshake(Environment environment, ConnectionIdentity& identity)
-    : environment_(std::move(environment)),
+    : admission_(std::move(environment.admission), identity),
+      cluster_name_(std::move(environment.cluster_name)),
+      go_on_(std::move(environment.go_on)),
       identity_(identity),
-      frame_max_(environment_.config.initial_frame_max) {}
+      frame_max_(config().initial_frame_max) {}
 
 // RabbitMQ allows a payload of frame_max bytes, 8 more in all than the spec does.
 std::uint32_t Handshake::max_payload() const {
@@ -168,20 +134,16 @@ HandshakeOutcome Handshake::on_method(ChannelNumber channel, std::string_view pa
 
 // ---- start ----
 
-// EXTERNAL needs a certificate that was verified; without verify_peer it is nothing but a claim.
 bool Handshake::offers(SaslMechanism mechanism) const {
   if (identity_.is_direct) return mechanism == SaslMechanism::kPlain;
-  const Config& config = environment_.config;
-  const auto& names = config.auth_mechanisms;
+  const auto& names = config().auth_mechanisms;
   if (std::find(names.begin(), names.end(), to_string(mechanism)) == names.end()) return false;
-  if (mechanism != SaslMechanism::kExternal) return true;
-  return environment_.tls_peer && environment_.tls_peer->has_certificate &&
-         config.tls.verify == TlsConfig::Verify::kPeer;
+  return mechanism != SaslMechanism::kExternal || admission_.has_verified_certificate();
 }
 
 std::string Handshake::offered_mechanisms() const {
   std::string names;
-  for (const std::string& name : environment_.config.auth_mechanisms) {
+  for (const std::string& name : config().auth_mechanisms) {
     const auto mechanism = sasl_mechanism_from(name);
     if (!mechanism || !offers(*mechanism)) continue;
     if (!names.empty()) names += ' ';
@@ -192,7 +154,7 @@ std::string Handshake::offered_mechanisms() const {
 
 void Handshake::send_start(std::string& out) const {
   std::string properties;
-  amqp::encode_table(properties, server_properties(environment_.config, environment_.cluster_name));
+  amqp::encode_table(properties, server_properties(config(), cluster_name_));
   const std::string mechanisms = offered_mechanisms();
   amqp::ConnectionStart start;
   start.version_major = 0;
@@ -261,36 +223,31 @@ HandshakeOutcome Handshake::authenticate(std::string_view response, amqp::Method
     return {};
   }
   auto found = credentials_of(step);
-  if (const auto* fault = std::get_if<std::string>(&found)) return refuse_login(*fault);
-  Credentials& credentials = std::get<Credentials>(found);
-  identity_.user = credentials.user;
-  if (identity_.is_broker()) return end_login({Principal{identity_.user}}, out);
-  const auto later = [this](const LoginOutcome& outcome) {
-    go_on_with([&](std::string& bytes) { return end_login(outcome, bytes); });
-  };
-  auto outcome =
-      environment_.logins.log_in({environment_.config.logins.chain, std::move(credentials),
-                                  environment_.catalog, environment_.suspend},
-                                 later);
-  return outcome ? end_login(std::move(*outcome), out) : HandshakeOutcome{};
+  if (auto* fault = std::get_if<std::string>(&found))
+    return end_login(admission_.refuse_login(std::move(*fault)), out);
+  const auto result =
+      admission_.log_in(std::move(std::get<Credentials>(found)), later(&Handshake::end_login));
+  return result ? end_login(*result, out) : HandshakeOutcome{};
 }
 
-void Handshake::go_on_with(const std::function<HandshakeOutcome(std::string& out)>& step) {
-  std::string out;
-  HandshakeOutcome outcome = step(out);
-  const auto go_on = environment_.go_on;  // The call may destroy the original.
-  go_on(std::move(outcome), out);
+Admission::Later Handshake::later(Step step) {
+  return [this, step](const Admission::Result& result) {
+    std::string out;
+    HandshakeOutcome outcome = (this->*step)(result, out);
+    const auto go_on = go_on_;  // The call may destroy the original.
+    go_on(std::move(outcome), out);
+  };
 }
 
 std::variant<Credentials, std::string> Handshake::credentials_of(const SaslStep& step) const {
-  const Config& config = environment_.config;
+  const Config& config = this->config();
   if (const auto* login = std::get_if<PasswordLogin>(&step)) {
     if (identity_.is_direct && login->password.empty())
       return Credentials{login->username, {}, true};
     return Credentials{login->username, login->password};
   }
   if (std::holds_alternative<CertificateLogin>(step)) {
-    std::string user = certificate_user(*environment_.tls_peer, config);  // offers() has looked
+    std::string user = admission_.certificate_user();  // offers() has looked
     if (!user.empty()) return Credentials{std::move(user), {}, true};
     return "the client certificate does not contain the name that ssl_cert_login_from selects";
   }
@@ -298,41 +255,21 @@ std::variant<Credentials, std::string> Handshake::credentials_of(const SaslStep&
   return Credentials{config.anonymous_user, config.anonymous_password};
 }
 
-HandshakeOutcome Handshake::end_login(LoginOutcome outcome, std::string& out) {
-  if (!outcome.principal) return refuse_login(outcome.refusal());
-  // A token could name the broker's own user, for whom no permission is checked.
-  const bool was_broker = identity_.is_broker();
-  identity_.principal = std::move(*outcome.principal);
-  identity_.user = identity_.principal.name;
-  if (identity_.is_broker() && !was_broker) return refuse_login("the user name is reserved");
-  const std::vector<std::string> local = environment_.live.read().loopback_users;
-  if (!was_broker && std::ranges::count(local, identity_.user) != 0 &&
-      !identity_.client.is_loopback()) {
-    return refuse_login("the user may only connect from localhost");
-  }
-  environment_.on_login(std::nullopt);
+HandshakeOutcome Handshake::end_login(const Admission::Result& result, std::string& out) {
+  if (result.refusal && identity_.authentication_failure_close)
+    return close_with(ReplyCode::kAccessRefused, login_refused_text(sasl_->mechanism()));
+  if (result.refusal) return {Next::kDrop, {}, {}, "login refused"};
   send_tune(out);
   state_ = State::kTuning;
   return {};
 }
 
-HandshakeOutcome Handshake::refuse_login(const std::string& why) {
-  const SaslMechanism mechanism = sasl_->mechanism();
-  environment_.on_login(why);
-  log::warning(log::Category::kConnection, "{}: {} login of user '{}' refused: {}",
-               identity_.title(), to_string(mechanism), identity_.user, why);
-  if (identity_.authentication_failure_close) {
-    return close_with(ReplyCode::kAccessRefused, login_refused_text(mechanism));
-  }
-  return {Next::kDrop, {}, {}, "login refused"};
-}
-
 // ---- tune ----
 
 void Handshake::send_tune(std::string& out) {
-  const Config& config = environment_.config;
+  const Config& config = this->config();
   amqp::ConnectionTune tune;
-  tune.channel_max = channel_max_ = environment_.live.read().channel_max;
+  tune.channel_max = channel_max_ = admission_.environment().live.read().channel_max;
   tune.frame_max = config.frame_max;
   tune.heartbeat = static_cast<std::uint16_t>(
       std::clamp<std::chrono::seconds::rep>(config.heartbeat.count(), 0, UINT16_MAX));
@@ -343,7 +280,7 @@ HandshakeOutcome Handshake::on_tune_ok(std::string_view arguments) {
   constexpr auto& kMethod = amqp::ConnectionTuneOk::kMethod;
   const auto tune_ok = amqp::decode_arguments<amqp::ConnectionTuneOk>(arguments);
   if (!tune_ok) return close_undecodable(tune_ok.error(), kMethod);
-  const Config& config = environment_.config;
+  const Config& config = this->config();
   auto wrong = out_of_range("frame_max", tune_ok->frame_max, amqp::kFrameMinSize, config.frame_max);
   if (!wrong) wrong = out_of_range("channel_max", tune_ok->channel_max, 0, channel_max_);
   if (wrong) return close_with(ReplyCode::kNotAllowed, *wrong, kMethod.id);
@@ -360,59 +297,16 @@ HandshakeOutcome Handshake::on_open(std::string_view arguments, std::string& out
   constexpr auto& kMethod = amqp::ConnectionOpen::kMethod;
   const auto open = amqp::decode_arguments<amqp::ConnectionOpen>(arguments);
   if (!open) return close_undecodable(open.error(), kMethod);
-  return open_vhost(std::string(open->virtual_host), out);
+  const auto result =
+      admission_.enter_vhost(std::string(open->virtual_host), later(&Handshake::end_open));
+  return result ? end_open(*result, out) : HandshakeOutcome{};
 }
 
-HandshakeOutcome Handshake::open_vhost(const std::string& vhost, std::string& out) {
-  const std::string address = identity_.client.host();
-  const Question question{.vhost = vhost, .client = address};
-  const auto at_once = identity_.principal.decide_at_once(environment_.catalog, question);
-  const Verdict* answered = permits_.find(question);
-  if (!at_once && !answered && environment_.catalog.find_vhost(vhost)) {
-    const auto again = [this, vhost] {
-      go_on_with([&](std::string& bytes) { return open_vhost(vhost, bytes); });
-    };
-    permits_.ask(environment_.logins, identity_.principal, {question.key()}, environment_.suspend,
-                 again);
-    return {};
-  }
-  const Verdict own = at_once == true || identity_.is_broker() ? Verdict::allowed("") : Verdict{};
-  if (const auto refused = enter_vhost(vhost, answered ? *answered : own)) {
-    return close_with(ReplyCode::kNotAllowed, *refused, amqp::ConnectionOpen::kMethod.id);
-  }
-  identity_.vhost = vhost;
+HandshakeOutcome Handshake::end_open(const Admission::Result& result, std::string& out) {
+  if (result.refusal)
+    return close_with(ReplyCode::kNotAllowed, *result.refusal, amqp::ConnectionOpen::kMethod.id);
   send(out, amqp::ConnectionOpenOk{});
   return {Next::kOpen, {}, {}, {}};
-}
-
-// Limits come before permissions, as in RabbitMQ. What was counted before a refusal is given back.
-std::optional<std::string> Handshake::enter_vhost(std::string_view name, const Verdict& verdict) {
-  const Vhost* vhost = environment_.catalog.find_vhost(name);
-  if (!vhost) return "vhost " + std::string(name) + " not found";
-  const User* user = environment_.catalog.find_user(identity_.user);
-  const auto user_limit = user ? user->record->max_connections : std::nullopt;
-  const auto vhost_limit = vhost->record->max_connections;
-  const auto node_limit = environment_.config.connection_max;
-  ConnectionLimits& limits = environment_.limits;
-
-  const bool node_counted = limits.add_node_connection(node_limit);
-  const bool vhost_counted = node_counted && limits.add_vhost_connection(name, vhost_limit);
-  const bool user_counted = vhost_counted && limits.add_user_connection(identity_.user, user_limit);
-  if (user_counted && verdict.is_allowed()) return std::nullopt;
-
-  if (user_counted) limits.remove_user_connection(identity_.user);
-  if (vhost_counted) limits.remove_vhost_connection(name);
-  if (node_counted) limits.remove_node_connection();
-  if (!node_counted) return node_limit_text(*node_limit);
-  if (!vhost_counted) return vhost_limit_text(name, identity_.user, *vhost_limit);
-  if (!user_counted) return user_limit_text(identity_.user, *user_limit);
-  return no_access_text(name, identity_.user) + refusal_detail(identity_.principal, verdict);
-}
-
-void Handshake::release_counts(ConnectionLimits& limits, const ConnectionIdentity& identity) {
-  limits.remove_node_connection();
-  limits.remove_vhost_connection(identity.vhost);
-  limits.remove_user_connection(identity.user);
 }
 
 }  // namespace coney

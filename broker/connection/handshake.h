@@ -13,8 +13,8 @@
 
 #include "amqp/field.h"
 #include "broker/auth/sasl.h"
+#include "broker/client/admission.h"
 #include "broker/ids.h"
-#include "broker/login/permits.h"
 #include "broker/topology/protocol_error.h"
 
 namespace amqp {
@@ -23,13 +23,6 @@ class Table;
 }  // namespace amqp
 
 namespace coney {
-
-class Catalog;
-class ConnectionLimits;
-class LiveSettings;
-struct Config;
-struct ConnectionIdentity;
-struct PeerIdentity;
 
 // What is to be done after the bytes in `out`, which are to be sent in every case.
 struct HandshakeOutcome {
@@ -47,20 +40,11 @@ struct HandshakeOutcome {
 
 class Handshake {
  public:
-  // Everything but `cluster_name` must outlive the handshake. `tls_peer` is null without TLS.
   struct Environment {
-    const Config& config;
-    const Catalog& catalog;
-    ConnectionLimits& limits;
-    const LiveSettings& live;
-    Logins& logins;
-    const PeerIdentity* tls_peer = nullptr;
+    Admission::Environment admission;
     std::string cluster_name;
-    // Of each attempt; with the reason when it has failed.
-    std::function<void(const std::optional<std::string>&)> on_login = [](const auto&) {};
     // While a backend is asked, the outcome is kMore and no method may come. `go_on` then gets the
     // real outcome with the bytes to send, and may destroy the handshake.
-    Suspend suspend{};
     std::function<void(HandshakeOutcome, const std::string& out)> go_on{};
   };
 
@@ -74,9 +58,6 @@ class Handshake {
 
   // The largest payload of a frame that the client may send now.
   std::uint32_t max_payload() const;
-  // Since kOpen the connection counts against the limits of node, user and vhost; whoever closes
-  // it calls release_counts().
-  static void release_counts(ConnectionLimits& limits, const ConnectionIdentity& identity);
 
  private:
   enum class State : std::uint8_t { kStarting, kSecuring, kTuning, kOpening };
@@ -96,18 +77,19 @@ class Handshake {
   HandshakeOutcome authenticate(std::string_view response, amqp::MethodId method, std::string& out);
   // Returns why there are none, if there are none.
   std::variant<Credentials, std::string> credentials_of(const SaslStep& step) const;
-  HandshakeOutcome end_login(LoginOutcome outcome, std::string& out);
-  void go_on_with(const std::function<HandshakeOutcome(std::string& out)>& step);
-  HandshakeOutcome refuse_login(const std::string& why);
-  HandshakeOutcome open_vhost(const std::string& vhost, std::string& out);
-  // None when the connection is counted against all limits.
-  std::optional<std::string> enter_vhost(std::string_view vhost, const Verdict& verdict);
+  HandshakeOutcome end_login(const Admission::Result& result, std::string& out);
+  HandshakeOutcome end_open(const Admission::Result& result, std::string& out);
+  using Step = HandshakeOutcome (Handshake::*)(const Admission::Result&, std::string& out);
+  // Goes on with the step when a backend has answered.
+  Admission::Later later(Step step);
+  const Config& config() const { return admission_.environment().config; }
 
-  Environment environment_;
+  Admission admission_;
+  const std::string cluster_name_;
+  const std::function<void(HandshakeOutcome, const std::string& out)> go_on_;
   ConnectionIdentity& identity_;
   State state_ = State::kStarting;
   std::optional<SaslExchange> sasl_;
-  Permits permits_;
   std::uint32_t frame_max_;        // 0: no limit
   std::uint16_t channel_max_ = 0;  // that was offered; 0: no limit
 };

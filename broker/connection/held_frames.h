@@ -1,6 +1,6 @@
 #pragma once
-// The frames that have arrived for suspended channels (see awaited_answers.h), in their order. Used
-// on the connection's shard.
+// The frames that have arrived for suspended channels (see client/awaited_answers.h), in their
+// order. Used on the connection's shard.
 
 #include <cstddef>
 #include <cstdint>

@@ -11,7 +11,7 @@
 
 #include "broker/bridge/bridges.h"
 #include "broker/cluster/cluster.h"
-#include "broker/connection/connection.h"
+#include "broker/connection/make_connection.h"
 #include "broker/log/log.h"
 #include "broker/login/logins.h"
 #include "broker/server/acceptor.h"

@@ -13,10 +13,10 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/client/connection_limits.h"
 #include "broker/cluster/cluster_wait.h"
 #include "broker/config/live_settings.h"
 #include "broker/config/tls_options.h"
-#include "broker/connection/connection_limits.h"
 #include "broker/server/alarms.h"
 #include "broker/server/membership.h"
 #include "broker/server/resource_status.h"

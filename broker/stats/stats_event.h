@@ -11,6 +11,7 @@
 
 #include "amqp/table.h"
 #include "broker/ids.h"
+#include "broker/stats/client_protocol.h"
 #include "broker/stats/counters.h"
 #include "broker/stats/replica_state.h"
 #include "broker/stats/shard_counters.h"
@@ -115,6 +116,7 @@ struct ConnectionFacts {
   std::uint64_t connected_at = 0;  // milliseconds since 1970
   std::shared_ptr<const amqp::Table> client_properties;
   std::optional<PeerIdentity> tls;
+  ClientProtocol protocol{};
   // Of a shovel or a link of this node, whose name has no addresses.
   bool is_direct() const { return name.starts_with('<'); }
 };

@@ -50,10 +50,15 @@ std::string_view name_of(ReplyCode code) {
 
 }  // namespace
 
-std::string reply_text(const ProtocolError& error) {
+std::string whole_reply_text(const ProtocolError& error) {
   std::string text(name_of(error.code));
   // Names that clients send need not be UTF-8.
   if (!error.text.empty()) text += " - " + json_text(error.text);
+  return text;
+}
+
+std::string reply_text(const ProtocolError& error) {
+  std::string text = whole_reply_text(error);
   if (text.size() <= 255) return text;
   std::size_t end = 252;  // The cut must not split a UTF-8 sequence.
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;

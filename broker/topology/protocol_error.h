@@ -39,7 +39,9 @@ struct ProtocolError {
   amqp::MethodId method;           // The method that failed; 0,0 if there is none.
 };
 
-// "NOT_FOUND - no queue 'q' in vhost '/'", cut to the 255 bytes of a short string.
+// "NOT_FOUND - no queue 'q' in vhost '/'"
+std::string whole_reply_text(const ProtocolError& error);
+// The same, cut to the 255 bytes of a short string.
 std::string reply_text(const ProtocolError& error);
 
 // "type 8, all octets = <<\"abc\">>". Only the first 16 octets of a longer payload are shown.

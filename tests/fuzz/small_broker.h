@@ -7,9 +7,9 @@
 #include <memory>
 #include <vector>
 
+#include "broker/client/connection_limits.h"
 #include "broker/config/live_settings.h"
-#include "broker/connection/connection.h"
-#include "broker/connection/connection_limits.h"
+#include "broker/connection/make_connection.h"
 #include "broker/login/logins.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"

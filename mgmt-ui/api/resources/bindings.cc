@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/topology/event_access.h"
+#include "broker/rules/declare_rules.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/directory/snapshots.h"
 #include "mgmt-ui/api/listing/record_rows.h"
@@ -8,6 +8,7 @@
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
+#include "mgmt-ui/api/routing/call_requester.h"
 
 // Bindings, by vhost, by their ends and by the pair of them. Every queue has one to the default
 // exchange, which exists in lists alone.
@@ -267,6 +268,13 @@ Reply show_binding(Call& call) {
   return binding ? show(call.request, binding_row(*binding)) : no_such_object();
 }
 
+// The topology refuses a binding without this permit.
+std::optional<bool> topic_permit(Requester& requester, const BindingRecord& binding) {
+  std::optional<bool> permit;
+  check_topic_permit(requester, binding, permit);
+  return permit;
+}
+
 template <DestinationKind kind>
 Reply bind(Call& call) {
   auto body = JsonBody::parse(call.request);
@@ -280,14 +288,11 @@ Reply bind(Call& call) {
   record.routing_key = body->optional_text("routing_key").value_or("");
   record.arguments = body->table("arguments");
   if (body->faults().any()) return bad_request(body->faults());
-  if (record.source.empty()) return access_refused();
-  if (auto refusal = check_binding_access(call, record)) return std::move(*refusal);
-  if (!call.caller.is_local &&
-      is_closed_event_exchange(record.source, call.caller.tags, call.config()))
-    return access_refused();
+  CallRequester requester(call);
+  if (auto error = check_bind(requester, record)) return error_answer(*error);
   std::string location =
       percent_encode(call.name("destination")) + "/" + percent_encode(binding_key(record));
-  return carry_out(call, Bind{record, call.caller.name, {}, {}, call.topic_permit(record)},
+  return carry_out(call, Bind{record, call.caller.name, {}, {}, topic_permit(requester, record)},
                    [&call, record, location = std::move(location)](const TopologyAnswer& bound) {
                      if (!bound.existed) call.services.replay_history(record);
                      Answer answer = empty_answer(201);
@@ -300,9 +305,10 @@ template <DestinationKind kind>
 Reply unbind(Call& call) {
   const BindingPtr binding = find_by_key(call, pair_of<kind>(call));
   if (!binding) return no_such_object();
-  if (binding->source.empty()) return access_refused();
-  if (auto refusal = check_binding_access(call, *binding)) return std::move(*refusal);
-  return carry_out(call, Unbind{*binding, call.caller.name, {}, {}, call.topic_permit(*binding)},
+  CallRequester requester(call);
+  if (auto error = check_unbind(requester, *binding)) return error_answer(*error);
+  return carry_out(call,
+                   Unbind{*binding, call.caller.name, {}, {}, topic_permit(requester, *binding)},
                    [](const TopologyAnswer&) { return no_content(); });
 }
 

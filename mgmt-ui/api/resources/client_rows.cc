@@ -57,7 +57,7 @@ void put_facts(const Call& call, const ConnectionStats& connection, const Column
   to["vhost"] = facts.vhost;
   to["node"] = node_name_of(call, connection.id);
   to["type"] = facts.is_direct() ? "direct" : "network";
-  to["protocol"] = facts.is_direct() ? "Direct 0-9-1" : "AMQP 0-9-1";
+  to["protocol"] = facts.is_direct() ? "Direct 0-9-1" : names_of(facts.protocol).listed;
   to["auth_mechanism"] = facts.auth_mechanism;
   to["host"] = facts.host;
   to["port"] = facts.port;

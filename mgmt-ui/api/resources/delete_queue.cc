@@ -1,6 +1,5 @@
-#include <boost/json.hpp>
-
 #include "broker/arguments/resource_text.h"
+#include "broker/rules/declare_rules.h"
 #include "broker/shard/mail.h"
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/queue_use.h"
@@ -10,8 +9,6 @@
 // Deleting a queue: its shard says whether it may go, then the topology takes it out.
 
 namespace coney::management {
-
-namespace json = boost::json;
 
 namespace {
 
@@ -31,12 +28,8 @@ Reply delete_queue(Call& call) {
   return Later([&call, id = queue->id, command, removal, text](Respond respond) {
     call.services.ask(
         id, command, [&call, id, command, removal, text, respond](QueueAnswer answer) {
-          if (answer.status == QueueStatus::kInUse) {
-            return respond(bad_request(json::string(text + " in use")));
-          }
-          if (answer.status == QueueStatus::kNotEmpty) {
-            return respond(bad_request(json::string(text + " not empty")));
-          }
+          if (auto error = check_deletion_answer(answer, removal.vhost, removal.name))
+            return respond(error_answer(*error));
           if (command.has_condition() && is_unanswered(id, answer))
             return respond(queue_unavailable());
           DeleteQueue counted = removal;

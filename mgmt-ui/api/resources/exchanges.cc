@@ -1,5 +1,6 @@
 #include <boost/json.hpp>
 
+#include "broker/rules/declare_rules.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/declaring.h"
@@ -7,6 +8,7 @@
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
 #include "mgmt-ui/api/resources/traffic_rows.h"
+#include "mgmt-ui/api/routing/call_requester.h"
 
 namespace coney::management {
 
@@ -109,7 +111,10 @@ Reply put_exchange(Call& call) {
   record.internal = body->flag("internal", false);
   record.arguments = body->table("arguments");
   if (body->faults().any()) return bad_request(body->faults());
-  if (auto refusal = check_exchange_declare(call, record)) return std::move(*refusal);
+  CallRequester requester(call);
+  const bool exists = call.vhost()->find_exchange(record.name) != nullptr;
+  if (auto error = check_exchange_declaration(requester, record, exists))
+    return error_answer(*error);
   return carry_out(call, DeclareExchange{std::move(record)});
 }
 
@@ -117,10 +122,9 @@ Reply delete_exchange(Call& call) {
   const auto entry = exchange_of(call);
   if (!entry) return no_such_object();
   const std::string& name = entry->exchange->record->name;
-  if (name.empty() || name.starts_with(kReservedPrefix) ||
-      !call.may_use_exchange(call.name("vhost"), Access::kConfigure, name)) {
-    return access_refused();
-  }
+  CallRequester requester(call);
+  if (auto error = check_exchange_deletion(requester, call.name("vhost"), name))
+    return error_answer(*error);
   return carry_out(call, DeleteExchange{call.name("vhost"), name, call.request.flag("if-unused")},
                    [](const TopologyAnswer&) { return no_content(); });
 }

@@ -1,17 +1,15 @@
 #include <boost/json.hpp>
 
-#include "broker/login/claimed_user.h"
 #include "broker/message/cc_header.h"
-#include "broker/message/expiration.h"
+#include "broker/rules/publish_rules.h"
 #include "broker/shard/mail.h"
-#include "broker/trace/firehose.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/browse/message_json.h"
 #include "mgmt-ui/api/http/base64.h"
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/publishing.h"
 #include "mgmt-ui/api/resources/resources.h"
-#include "mgmt-ui/api/routing/message_rights.h"
+#include "mgmt-ui/api/routing/call_requester.h"
 
 // Publishing one message: routed here, on the management's own copy of the bindings, and handed to
 // the queues' shards. Answered when it is as safe as a confirm would say. For trying things out,
@@ -57,13 +55,10 @@ Publication read_publication(JsonBody& body) {
   return wanted;
 }
 
-Answer refused(ReplyCode code, std::string_view name, const std::string& text) {
-  return bad_request(json::string(std::to_string(static_cast<int>(code)) + " " + std::string(name) +
-                                  " - " + text));
-}
-
-Answer precondition(const std::string& text) {
-  return refused(ReplyCode::kPreconditionFailed, "PRECONDITION_FAILED", text);
+// RabbitMQ's answer quotes the channel.close that an AMQP client would get.
+Answer refused(const ProtocolError& error) {
+  return bad_request(
+      json::string(std::to_string(static_cast<int>(error.code)) + " " + whole_reply_text(error)));
 }
 
 }  // namespace
@@ -72,40 +67,13 @@ std::optional<Answer> check_publish(const Call& call, const Exchange& exchange,
                                     std::span<const std::string_view> keys) {
   const ExchangeRecord& record = *exchange.record;
   if (!call.may_use(record.vhost)) return access_refused();
-  for (const std::string& key : publish_questions(*call.vhost(), record.name,
-                                                  keys.first(record.internal ? 0 : keys.size()))) {
-    const Question question = Question::from_key(key);
-    if (call.may(question)) continue;
-    return refused(ReplyCode::kAccessRefused, "ACCESS_REFUSED",
-                   to_string(question) + " refused for user '" + call.caller.name + "'");
-  }
-  if (record.internal) {
-    return refused(ReplyCode::kAccessRefused, "ACCESS_REFUSED",
-                   "cannot publish to internal exchange '" + record.name + "' in vhost '" +
-                       record.vhost + "'");
-  }
-  return std::nullopt;
+  CallRequester requester(call);
+  MaybeError error = check_publish_to(requester, record.vhost, record.name, &record);
+  if (!error) error = check_routing_keys(requester, record, keys);
+  return error ? std::optional(refused(*error)) : std::nullopt;
 }
 
 namespace {
-
-// What the broker looks at in the properties; the keys of CC and BCC are added.
-std::optional<Answer> check_properties(const Call& call, const amqp::PropertyList& list,
-                                       std::vector<std::string_view>& keys) {
-  if (!call.caller.is_local) {
-    const auto refused = check_claimed_user(call.catalog(), call.caller.principal(), list);
-    if (refused) return precondition(refused->text);
-  }
-  if (list.expiration) {
-    auto expiration = parse_expiration(*list.expiration);
-    if (!expiration) return precondition(expiration.error().text);
-  }
-  if (!list.headers) return std::nullopt;
-  auto copies = read_carbon_copies(*list.headers);
-  if (!copies) return precondition(copies.error().text);
-  keys.insert(keys.end(), copies->routing_keys.begin(), copies->routing_keys.end());
-  return std::nullopt;
-}
 
 MessageRef make_message(const ExchangeRecord& exchange, const Publication& wanted,
                         amqp::PropertyList list) {
@@ -144,9 +112,8 @@ Reply send(Call& call, const Vhost& vhost, const Exchange& exchange, const Publi
   const amqp::PropertyList list =
       *amqp::PropertyList::decode(std::string_view(header).substr(amqp::kContentHeaderSize));
   std::vector<std::string_view> keys{wanted.routing_key};
-  if (auto refusal = check_properties(call, list, keys)) return std::move(*refusal);
-  if (auto refusal = check_publish(call, exchange, std::span(keys).subspan(1)))
-    return std::move(*refusal);
+  CallRequester requester(call);
+  if (auto error = check_message(requester, *exchange.record, list, keys)) return refused(*error);
   std::vector<QueueId> queues;
   call.services.route(vhost, exchange,
                       {.keys = keys, .headers = list.headers.value_or(""), .properties = &list},
@@ -174,11 +141,7 @@ Reply publish(Call& call) {
   const std::string header =
       header_from_json(wanted.properties, wanted.payload.size(), "/properties", body->faults());
   if (body->faults().any()) return bad_request(body->faults());
-  if (wanted.payload.size() > call.config().max_message_size) {
-    return precondition("message size " + std::to_string(wanted.payload.size()) +
-                        " is larger than configured max size " +
-                        std::to_string(call.config().max_message_size));
-  }
+  if (auto error = check_message_size(call.config(), wanted.payload.size())) return refused(*error);
   if (auto refusal =
           check_publish(call, *exchange, std::array{std::string_view(wanted.routing_key)})) {
     return std::move(*refusal);

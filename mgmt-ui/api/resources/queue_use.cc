@@ -11,7 +11,7 @@ const CatalogQueue* queue_of_path(const Call& call) {
 }
 
 Answer locked(const CatalogQueue& queue) {
-  return fault_answer(exclusive_queue_locked(*queue.record));
+  return error_answer(from_fault(exclusive_queue_locked(*queue.record)));
 }
 
 Answer queue_unavailable() {

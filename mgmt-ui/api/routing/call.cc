@@ -50,15 +50,6 @@ bool Call::may_all(const Permits::Questions& questions) const {
          }) == 0;
 }
 
-std::optional<bool> Call::topic_permit(const BindingRecord& binding) const {
-  if (!caller.user || !caller.user->principal.rights) return std::nullopt;
-  const Vhost* place = directory.find_vhost(binding.vhost);
-  const Exchange* source = place ? place->find_exchange(binding.source) : nullptr;
-  return source && source->record->type == "topic" &&
-         may({Question::Kind::kTopic, binding.vhost, Access::kRead, binding.source,
-              binding.routing_key});
-}
-
 void respond_with(const std::function<Reply()>& make, const Respond& respond) {
   Reply reply = error_answer(500, "internal_error", "The request could not be carried out.");
   attempt([&] { reply = make(); });

@@ -81,8 +81,6 @@ struct Call {
   Question vhost_question(std::string_view vhost) const {
     return {.vhost = vhost, .client = request.peer.socket_address()};
   }
-  // Bind::topic_permit, for a binding of the caller.
-  std::optional<bool> topic_permit(const BindingRecord& binding) const;
 };
 
 // A handler answers at once, or it starts something and answers when that is done.

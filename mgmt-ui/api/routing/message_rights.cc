@@ -3,6 +3,7 @@
 #include "broker/dead_letter/death.h"
 #include "broker/login/claimed_user.h"
 #include "broker/message/message_draft.h"
+#include "broker/rules/access_rules.h"
 
 namespace coney::management {
 namespace {
@@ -26,9 +27,7 @@ void check_source_again(const Call& call, const std::string& source, const Mover
 Permits::Questions publish_questions(const Vhost& vhost, std::string_view exchange,
                                      std::span<const std::string_view> keys) {
   const std::string& place = vhost.record->name;
-  Permits::Questions questions{Question{Question::Kind::kExchange, place, Access::kWrite,
-                                        permission_name_of_exchange(exchange)}
-                                   .key()};
+  Permits::Questions questions{exchange_question(place, Access::kWrite, exchange).key()};
   const Exchange* found = vhost.find_exchange(exchange);
   if (!found || found->record->type != "topic") return questions;
   for (const std::string_view key : keys)

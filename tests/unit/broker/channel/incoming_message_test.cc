@@ -90,7 +90,7 @@ TEST(IncomingMessage, KeepsNothingOfWhatIsTooLarge) {
   EXPECT_TRUE(message.arriving());
   EXPECT_EQ(message.on_body(std::string(1001, 'x')), std::nullopt);
   EXPECT_FALSE(message.arriving());
-  EXPECT_TRUE(message.oversized());
+  EXPECT_EQ(message.envelope().properties, nullptr);
 }
 
 TEST(IncomingMessage, KnowsWhetherPropertiesNeedALook) {
@@ -100,14 +100,14 @@ TEST(IncomingMessage, KnowsWhetherPropertiesNeedALook) {
     EXPECT_EQ(message.on_header(header(0, properties), kRules), std::nullopt);
   };
   receive({.content_type = "text/plain"});
-  EXPECT_TRUE(message.is_plain());
+  EXPECT_TRUE(message.envelope().is_plain);
   receive({.expiration = "1000"});
-  EXPECT_FALSE(message.is_plain());
+  EXPECT_FALSE(message.envelope().is_plain);
   begin(message);
   std::string cut = header(0, {.content_type = "text/plain"});
   cut.pop_back();
   EXPECT_EQ(message.on_header(cut, kRules), std::nullopt);
-  EXPECT_TRUE(message.malformed());
+  EXPECT_EQ(message.envelope().properties, nullptr);
 }
 
 TEST(IncomingMessage, RequestsCarryTheAddressForReplies) {

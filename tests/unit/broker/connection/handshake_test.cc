@@ -10,10 +10,9 @@
 #include "amqp/methods.h"
 #include "amqp/table.h"
 #include "broker/auth/password_hash.h"
+#include "broker/client/connection_limits.h"
 #include "broker/config/config.h"
 #include "broker/config/live_settings.h"
-#include "broker/connection/connection.h"
-#include "broker/connection/connection_limits.h"
 #include "broker/topology/catalog.h"
 #include "broker/transport/peer_identity.h"
 #include "tests/support/seed.h"
@@ -89,7 +88,7 @@ class HandshakeTest : public testing::Test {
     identity_.client = client;
     live_.write(LiveValues(config_));
     handshake_.emplace(
-        Handshake::Environment{config_, catalog_, limits_, live_, logins_, peer_, "rabbit@here"},
+        Handshake::Environment{{config_, catalog_, limits_, live_, logins_, peer_}, "rabbit@here"},
         identity_);
   }
 
@@ -542,7 +541,7 @@ TEST_F(HandshakeTest, UserLimitIsHeld) {
                "NOT_ALLOWED - connection refused for user 'one': user connection limit (1) is "
                "reached",
                {10, 40});
-  Handshake::release_counts(limits_, first);
+  Admission::leave(limits_, first);
   EXPECT_EQ(open_as("one", "/").next, Next::kOpen);
 }
 

@@ -1,0 +1,73 @@
+#pragma once
+// Lets a client of any protocol in: first the login, then the way into a vhost with its limits. It
+// has no socket and no clock. Used on the connection's shard.
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/client/connection_identity.h"
+#include "broker/login/permits.h"
+
+namespace coney {
+
+class Catalog;
+class ConnectionLimits;
+class LiveSettings;
+struct Config;
+struct PeerIdentity;
+
+class Admission {
+ public:
+  // Everything must outlive the admission. `tls_peer` is null without TLS.
+  struct Environment {
+    const Config& config;
+    const Catalog& catalog;
+    ConnectionLimits& limits;
+    const LiveSettings& live;
+    Logins& logins;
+    const PeerIdentity* tls_peer = nullptr;
+    // Is called for each attempt, with the reason if it has failed.
+    std::function<void(const std::optional<std::string>&)> on_login = [](const auto&) {};
+    Suspend suspend{};
+  };
+  struct Result {
+    std::optional<std::string> refusal;
+  };
+  // If a backend has to be asked, a step returns nullopt and calls this later. The function may
+  // destroy the admission.
+  using Later = std::function<void(const Result&)>;
+
+  // `identity` has the addresses and the name already, and gets the user and the vhost.
+  Admission(Environment environment, ConnectionIdentity& identity);
+
+  const Environment& environment() const { return environment_; }
+
+  // Without ssl_options.verify = verify_peer, a certificate is nothing but a claim.
+  bool has_verified_certificate() const;
+  // Returns the user whom ssl_cert_login_from selects; it is empty if the certificate has none.
+  // REQUIRES: has_verified_certificate().
+  std::string certificate_user() const;
+
+  // The refusal is for the log and the audit log, which have it already, and not for the client.
+  // REQUIRES: the identity has its auth_mechanism.
+  std::optional<Result> log_in(Credentials credentials, const Later& later);
+  // Records a login that has failed before there were credentials to check.
+  Result refuse_login(std::string reason);
+
+  // The refusal is for the client. Without one, the connection counts against the limits of its
+  // node, user and vhost until leave(). REQUIRES: the login has succeeded.
+  std::optional<Result> enter_vhost(const std::string& vhost, const Later& later);
+  static void leave(ConnectionLimits& limits, const ConnectionIdentity& identity);
+
+ private:
+  Result end_login(LoginOutcome outcome);
+  std::optional<std::string> count_in(std::string_view vhost, const Verdict& verdict);
+
+  Environment environment_;
+  ConnectionIdentity& identity_;
+  Permits permits_;
+};
+
+}  // namespace coney

@@ -1,0 +1,279 @@
+#include "broker/client/client_connection.h"
+
+#include <cassert>
+
+#include "broker/client/client_audit.h"
+#include "broker/client/client_channel.h"
+#include "broker/client/client_events.h"
+#include "broker/log/log.h"
+#include "broker/shard/server_context.h"
+#include "broker/shard/shard_stats.h"
+
+// Opening, reading, writing and time limits.
+
+namespace coney {
+
+ClientConnection::ClientConnection(ClientProtocol protocol, Shard& shard, ConnectionId id,
+                                   std::unique_ptr<Transport> transport,
+                                   const SocketAddress& client, const SocketAddress& server,
+                                   const std::string& listener)
+    : shard_(&shard), id_(id), listener_(listener), socket_(std::move(transport)) {
+  identity_.protocol = protocol;
+  identity_.client = client;
+  identity_.server = server;
+  identity_.is_direct = socket_.transport().is_in_memory();
+  identity_.name = identity_.is_direct ? pid_of(*this) : connection_name(client, server);
+}
+
+// ---- opening ----
+
+void ClientConnection::start() {
+  socket_.watch_with(shard_->watch(socket_.transport().fd(), *this));
+  socket_.count_as_read(shard_->now());
+  socket_.count_as_written(shard_->now());
+  limit_time(shard_->config().tls_handshake_timeout);
+  continue_tls_handshake();
+}
+
+void ClientConnection::limit_time(std::chrono::milliseconds limit) {
+  deadline_ = limit.count() == 0 ? Shard::Clock::time_point() : shard_->now() + limit;
+}
+
+void ClientConnection::continue_tls_handshake() {
+  const IoResult result = socket_.handshake();
+  if (result.status == IoStatus::kEof) return lose("connection closed during the TLS handshake");
+  if (result.status == IoStatus::kError) return lose(result.error);
+  if (result.status != IoStatus::kOk) return;
+  state_ = State::kOpening;
+  limit_time(shard_->config().handshake_timeout);
+  begin();
+  read_again();
+}
+
+void ClientConnection::log_acceptance() const {
+  log::info(log::Category::kConnection, "accepting connection {} on {}", identity_.name, listener_);
+}
+
+Admission::Environment ClientConnection::admission_environment() {
+  const ServerContext& server = shard_->server();
+  const PeerIdentity* tls_peer = socket_.transport().peer_identity();
+  const auto on_login = [this, tls_peer](const std::optional<std::string>& refusal) {
+    announce_login(*this, tls_peer != nullptr, refusal);
+    if (refusal) audit_failed_login(*this, *refusal);
+  };
+  return {shard_->config(), shard_->catalog(), *server.limits, *server.live,
+          *server.logins,   tls_peer,          on_login,       requests_.suspension()};
+}
+
+namespace {
+
+ConnectionFacts facts_of(const ConnectionIdentity& identity) {
+  return {.name = identity.name,
+          .user = identity.user,
+          .vhost = identity.vhost,
+          .auth_mechanism = std::string(identity.auth_mechanism),
+          .host = identity.server.host(),
+          .peer_host = identity.client.host(),
+          .port = identity.server.port(),
+          .peer_port = identity.client.port(),
+          .channel_max = identity.channel_max,
+          .timeout = identity.heartbeat,
+          .frame_max = identity.frame_max,
+          .client_properties = identity.client_properties,
+          .protocol = identity.protocol};
+}
+
+}  // namespace
+
+void ClientConnection::open(Heartbeats heartbeats) {
+  assert(state_ == State::kOpening);
+  state_ = State::kRunning;
+  is_admitted_ = true;
+  heartbeats_ = heartbeats;
+  deadline_ = {};
+  if (ShardStats* stats = shard_->stats()) {
+    auto facts = std::make_shared<ConnectionFacts>(facts_of(identity_));
+    facts->connected_at = shard_->wall_time();
+    if (const PeerIdentity* tls = socket_.transport().peer_identity()) facts->tls = *tls;
+    announce_connection_created(*this, *facts);
+    stats->tell(ConnectionOpened{id_, std::move(facts)});
+    told_opened_ = true;
+  }
+  log::info(log::Category::kConnection,
+            "connection {}: user '{}' authenticated and granted access to vhost '{}'",
+            identity_.title(), identity_.user, identity_.vhost);
+}
+
+void ClientConnection::move_to(Shard& shard) {
+  assert(may_move() && !flush_scheduled_);
+  channels_.visit([](ClientChannel& channel) { channel.router().forget_route(); });
+  shard_ = &shard;
+  socket_.watch_with(shard.watch(socket_.transport().fd(), *this));
+  read_again();
+}
+
+// ---- reading ----
+
+void ClientConnection::on_readable() {
+  constexpr std::size_t kSmallRead = std::size_t{8} << 10;
+  if (removed_) return;
+  if (state_ == State::kTlsHandshake) return continue_tls_handshake();
+  if (!output().empty() && !socket_.is_full()) schedule_flush();  // A write may wait for a read.
+  std::span<char> buffer = shard_->read_buffer().subspan(InputBuffer::kHeadroom);
+  if (flow_.take_small_read()) buffer = buffer.first(kSmallRead);
+  const IoResult result = socket_.read(buffer, shard_->now());
+  if (result.status == IoStatus::kEof) return on_end_of_stream();
+  if (result.status == IoStatus::kError) return lose(result.error);
+  if (result.status != IoStatus::kOk) return;
+  shard_->count_read(result.bytes);
+  // What other shards sent before these bytes were read is applied before they are parsed, because
+  // the client may have sent them in response to it.
+  parsing_ = true;
+  shard_->drain_inbox();
+  parsing_ = false;
+  if (removed_) return;
+  parse(input_.move_in_front_of(buffer.first(result.bytes)));
+  read_again();
+}
+
+void ClientConnection::parse(std::string_view bytes) {
+  changed();  // Statistics may have been collected since the bytes were read.
+  // An answer may come while a frame is being handled. The outer call then goes on.
+  if (parsing_) return input_.append(bytes);
+  parsing_ = true;
+  input_.offer(bytes, [this](std::string_view all) {
+    const std::size_t taken = take(all);
+    return state_ == State::kClosed || removed_ ? all.size() : taken;
+  });
+  parsing_ = false;
+}
+
+void ClientConnection::read_again() {
+  if (removed_ || state_ == State::kTlsHandshake) return;
+  if (!may_parse() && state_ != State::kClosed) return;
+  if (flow_.waits_for_consumers() && state_ == State::kRunning) return;
+  if (!socket_.transport().pending()) return socket_.wait_readable();
+  shard_->run_later([this, id = id_, &shard = *shard_] {
+    if (shard.find(id) == this) on_readable();
+  });
+}
+
+void ClientConnection::go_on() {
+  if (!may_parse() || requests_.has_many_commands()) return;
+  parse({});
+  read_again();
+}
+
+// ---- writing ----
+
+void ClientConnection::tell_window() {
+  told_buffered_ = output().size();
+  window_->set_buffered(static_cast<std::int64_t>(told_buffered_));
+  if (untold_received_ != 0)
+    window_->received(static_cast<std::int64_t>(std::exchange(untold_received_, 0)));
+}
+
+void ClientConnection::schedule_flush() {
+  if (flush_scheduled_ || removed_) return;
+  flush_scheduled_ = true;
+  shard_->flush_later(*this);
+}
+
+void ClientConnection::flush() {
+  flush_scheduled_ = false;
+  if (removed_) return;
+  channels_.flush();
+  flush_scheduled_ = false;
+  if (!socket_.is_full()) write_output();
+}
+
+void ClientConnection::write_output() {
+  if (state_ == State::kTlsHandshake) return;
+  const IoResult result = socket_.write(shard_->now());
+  if (result.bytes != 0) changed();
+  if (result.status == IoStatus::kError || result.status == IoStatus::kEof)
+    return drop(state_ == State::kClosed ? "" : result.error);
+  tell_window();
+  if (window_->take_starved()) channels_.resume_consumers();
+  if (state_ == State::kClosed && output().empty() && !std::exchange(shut_down_, true)) {
+    socket_.shut_down();
+    deadline_ = shard_->now() + std::chrono::seconds(1);
+    socket_.wait_readable();  // For the client's end.
+  }
+}
+
+void ClientConnection::on_writable() {
+  if (removed_) return;
+  if (state_ == State::kTlsHandshake) return continue_tls_handshake();
+  socket_.became_writable();
+  flush();
+  if (may_parse()) read_again();
+}
+
+// ---- time ----
+
+void ClientConnection::tick(Shard::Clock::time_point now) {
+  if (removed_) return;
+  if (deadline_ != Shard::Clock::time_point{} && now >= deadline_) {
+    return drop(state_ == State::kClosed         ? ""
+                : state_ == State::kClosing      ? "no close-ok from the client"
+                : state_ == State::kTlsHandshake ? "TLS handshake timeout"
+                                                 : "handshake timeout");
+  }
+  if (state_ == State::kRunning && identity_.principal.rights) watch_rights();
+  if (requests_.suspend_slow_channels()) {
+    socket_.count_as_read(shard_->now());  // The client's heartbeats are yet to be read.
+    go_on();
+  }
+  if (state_ != State::kRunning) return;
+  if (flow_.tick()) {
+    changed();
+    read_again();
+  }
+  if (client_has_left()) return end_behind_output();
+  channels_.tick(shard_->ticks());
+  keep_heartbeats(now);
+}
+
+// For a user whom another backend than the catalog has admitted.
+void ClientConnection::watch_rights() {
+  constexpr auto kGrantsLast = std::chrono::seconds(60);
+  const auto& expires_at = identity_.principal.expires_at;
+  if (expires_at && shard_->server().wall_clock() >= *expires_at)
+    return force_close("credential expired");
+  // Connections take turns, so that they do not all ask their backend at once.
+  constexpr auto kTicks = static_cast<TickCount>(kGrantsLast / Shard::kTickInterval);
+  if ((shard_->ticks() + id_.slot) % kTicks != 0) return;
+  channels_.visit([](ClientChannel& channel) { channel.forget_grants(); });
+}
+
+void ClientConnection::keep_heartbeats(Shard::Clock::time_point now) {
+  if (now - socket_.last_read() > heartbeats_.from_client && may_parse() &&
+      !flow_.waits_for_consumers()) {
+    return drop("missed heartbeats from client, timeout: " + std::to_string(identity_.heartbeat) +
+                "s");
+  }
+  // Half a tick early is in time, half a tick late would be a whole one.
+  const auto silence = now - socket_.last_write() + Shard::kTickInterval / 2;
+  if (silence < heartbeats_.to_client || !output().empty()) return;
+  socket_.count_as_written(now);
+  send_heartbeat();
+}
+
+// ---- statistics ----
+
+// Without anybody to tell, the connection stays listed and costs nothing more.
+void ClientConnection::list_change() {
+  listed_ = true;
+  if (ShardStats* stats = shard_->stats()) stats->connection_changed(id_);
+}
+
+void ClientConnection::report(std::vector<StatsEvent>& events) {
+  listed_ = false;
+  if (!told_opened_) return;
+  events.push_back(ConnectionUpdate{id_, socket_.counters(), flow_.state(),
+                                    static_cast<std::uint32_t>(channels_.size()), output().size()});
+  channels_.visit([&events](ClientChannel& channel) { channel.report(events); });
+}
+
+}  // namespace coney

@@ -1,0 +1,107 @@
+#include "broker/client/client_scope.h"
+
+#include <cassert>
+
+#include "broker/arguments/equivalence.h"
+#include "broker/arguments/resource_text.h"
+#include "broker/rules/access_rules.h"
+
+namespace coney {
+
+// A vhost takes its connections with it.
+Vhost& ClientScope::vhost() {
+  Vhost* vhost = catalog().find_vhost(vhost_name());
+  assert(vhost);
+  return *vhost;
+}
+
+// ---- errors ----
+
+void ClientScope::fail(ProtocolError error) {
+  error.method = request_;
+  connection_.fail(number_, std::move(error));
+}
+
+void ClientScope::fail_connection(ReplyCode code, std::string text) {
+  connection_.fail(number_, connection_error(code, std::move(text)));
+}
+
+bool ClientScope::passes(MaybeError error) {
+  if (!error) return true;
+  if (!rights_.has_questions()) fail(std::move(*error));
+  return false;
+}
+
+void ClientScope::authorise(const std::function<void()>& step) {
+  step();
+  if (!rights_.has_questions()) return;
+  rights_.ask(later([this, step] {
+    if (!closing_) authorise(step);
+  }));
+}
+
+// ---- lookups ----
+
+CatalogQueue* ClientScope::find_queue(std::string_view name) {
+  CatalogQueue* queue = vhost().find_queue(name);
+  if (!queue) {
+    fail_without_queue(name);
+  } else if (queue->owner.valid() && queue->owner != connection_.id()) {
+    fail(exclusive_queue_locked(*queue->record));
+  } else if (!queue->id.valid()) {
+    fail_without_home(*queue);
+  } else {
+    return queue;
+  }
+  return nullptr;
+}
+
+CatalogQueue* ClientScope::find_readable_queue(std::string_view name) {
+  const Question reads = queue_question(vhost_name(), Access::kRead, name);
+  return passes(check_access(*this, reads)) ? find_queue(name) : nullptr;
+}
+
+void ClientScope::fail_without_queue(std::string_view name) {
+  fail(channel_error(ReplyCode::kNotFound, "no " + queue_text(name, vhost_name())));
+}
+
+void ClientScope::fail_without_leader(std::string_view queue) {
+  fail(channel_error(
+      ReplyCode::kNotFound,
+      "failed to perform operation on " + queue_text(queue, vhost_name()) + " due to timeout"));
+}
+
+void ClientScope::fail_without_home(const CatalogQueue& queue) {
+  const std::string home(catalog().node_name(queue.home));
+  fail(channel_error(ReplyCode::kNotFound, "home node '" + home + "' of " +
+                                               (queue.record->durable ? "durable " : "") +
+                                               queue_text(queue.record->name, queue.record->vhost) +
+                                               " is down or inaccessible"));
+}
+
+// ---- the topology ----
+
+void ClientScope::command(TopologyCommand command, std::function<void(bool existed)> then) {
+  if (!commands_) commands_ = std::make_shared<CommandChain>();
+  ++unanswered_commands_;
+  requests().ask_topology(std::move(command), commands_,
+                          [this, then = std::move(then), request = request_](auto& answer) {
+                            --unanswered_commands_;
+                            if (answer.skipped || closing_) return;  // An earlier one has failed.
+                            request_ = request;
+                            if (answer.error) return fail(*answer.error);
+                            then(answer.existed);
+                          });
+}
+
+void ClientScope::delete_unused_queue(QueueId queue, const std::string& name,
+                                      std::function<void()> then) {
+  const StoredQueueId id = catalog().stored_id(vhost_name(), name, queue);
+  requests().ask_topology(DeleteQueue{vhost_name(), name, id, deletion_reason::kAutoDelete},
+                          nullptr, [this, queue, then = std::move(then)](TopologyAnswer& answer) {
+                            if (answer.error) shard().tell(queue, DeleteCall{});
+                            then();
+                          });
+}
+
+}  // namespace coney

@@ -1,0 +1,173 @@
+#pragma once
+// The consumers of one channel: subscribing and cancelling, and telling their queues that there is
+// room for deliveries again. Errors go to the client. Lives in its Subscriptions, and is used only
+// on the connection's shard.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "amqp/table.h"
+#include "broker/client/acknowledgement_deadline.h"
+#include "broker/client/channel_output.h"
+#include "broker/client/client_scope.h"
+#include "broker/client/direct_reply_consumer.h"
+#include "broker/client/numbered_list.h"
+#include "broker/queue/interfaces/consumer_gate.h"
+
+namespace coney {
+
+struct Consumer {
+  ConsumerNumber number = 0;
+  std::string tag;
+  QueueId queue;
+  std::string queue_name;
+  bool no_ack = false;
+  bool direct_reply = false;
+  bool stream = false;
+  std::string prefix;  // See ChannelOutput::delivery_prefix().
+  ConsumerKey key;
+  std::optional<std::int64_t> timeout;  // x-consumer-timeout, milliseconds
+  AckAllowance allowance;
+  bool overdue = false;
+  bool is_announced = false;  // to the event exchange
+  bool is_asked_for = false;  // its queue has not answered the subscription yet
+  bool is_cancelled = false;  // by the queue, meanwhile
+  // Of a queue on another node, which may get mirrors and then outlive that node.
+  struct Subscription {
+    StoredQueueId queue{};
+    ConsumerOptions options;
+    std::optional<StreamReading> reading;  // what it is to get next
+    bool has_begun = false;
+  };
+  std::unique_ptr<Subscription> elsewhere;
+
+  void reads_on_at(QueuePosition offset) const {
+    if (stream && elsewhere) elsewhere->reading->start = {StreamStart::Kind::kOffset, offset};
+  }
+};
+
+struct SubscribeRequest {
+  std::string queue;
+  std::string_view tag;  // If it is empty, the broker makes one up.
+  bool no_ack = false;
+  bool exclusive = false;
+  amqp::Table arguments;  // Those of basic.consume.
+};
+
+class Consumers {
+ public:
+  // The arguments outlive it.
+  Consumers(ClientScope& client, ChannelOutput& output, DirectReplyConsumer& direct_replies);
+
+  // `then` is called before the first delivery, unless the request fails.
+  using Subscribed = std::function<void(const Consumer&)>;
+  void subscribe(SubscribeRequest request, Subscribed then);
+  // `then` is called after the consumer's last delivery, also if there is no such consumer.
+  void cancel(std::string_view tag, const std::function<void()>& then);
+  // The queue has cancelled it: the client is told if it wants to know.
+  void cancelled_by_queue(ConsumerNumber number);
+  // Cancels the consumers whose queues the user may no longer read.
+  void cancel_forbidden();
+  void node_lost(NodeNumber node);
+  // The channel ends. `then` runs when auto-delete queues are gone and the function that is
+  // returned has been called; without `then` nobody waits for queues.
+  std::function<void()> cancel_all(std::function<void()> then);
+
+  std::size_t size() const { return consumers_.size(); }
+  // Null: there is none. Valid until it is removed.
+  Consumer* find(ConsumerNumber number) const { return consumers_.find(number); }
+  // Null: the channel takes no direct replies with this key.
+  const Consumer* of_direct_replies(std::uint64_t key) const {
+    return direct_replies_.is_addressed_by(key) ? find(direct_replies_.number()) : nullptr;
+  }
+  // Nothing when there is none.
+  void remove(ConsumerNumber number);
+
+  // ---- prefetch ----
+  // Of consumers to come, each.
+  void set_prefetch(std::uint16_t messages) { prefetch_ = messages; }
+  // Of all together.
+  ChannelLimit& limit() { return *limit_; }
+  // There is room for deliveries again.
+  void resume_all();
+
+  // Other nodes keep to it each, not all together: what is too much of theirs waits here. True: it
+  // does, and `mail` is empty.
+  bool hold_back(const Consumer& consumer, DeliverMail& mail);
+  // What waited and may go on, or has no consumer any more.
+  std::optional<DeliverMail> next_held();
+  // Calls next_held() until there is none.
+  void when_room(std::function<void()> go_on) { go_on_ = std::move(go_on); }
+
+  // ---- who has deliveries, and how long they may keep them ----
+  struct Holder {
+    AckAllowance* allowance = nullptr;  // null: nobody is known
+    Consumer* consumer = nullptr;       // null: there is none to cancel
+  };
+  // `number` as in Unacked::consumer.
+  Holder find_holder(ConsumerNumber number, QueueId queue);
+  // Deliveries of basic.get and of consumers that are gone have no consumer.
+  void add_other_holder(QueueId queue, std::string_view queue_name);
+  void forget_other_holders() { other_holders_.clear(); }
+  // Somebody new may have less time than all others: true once.
+  bool take_new_holder() { return std::exchange(has_new_holder_, false); }
+  // Calls visit(queue, queue name, x-consumer-timeout, allowance).
+  template <typename Visit>
+  void visit_holders(Visit&& visit) {
+    consumers_.visit([&](Consumer& consumer) {
+      if (consumer.no_ack) return;
+      visit(consumer.queue, consumer.queue_name, consumer.timeout, consumer.allowance);
+    });
+    for (auto& [queue, holder] : other_holders_) {
+      visit(queue, holder.queue_name, std::optional<std::int64_t>(), holder.allowance);
+    }
+  }
+
+  void measure(ChannelGauges& gauges) const;
+
+ private:
+  struct OtherHolder {
+    std::string queue_name;
+    AckAllowance allowance;
+  };
+
+  Consumer* find_tag(std::string_view tag) const;
+  bool check_new(std::string_view tag);
+  Consumer make(const SubscribeRequest& request);
+  void add(Consumer consumer);
+  void consume_direct_replies(const SubscribeRequest& request, const Subscribed& then);
+  void ask_queue(Consumer consumer, SubscribeCall call, Subscribed then,
+                 std::shared_ptr<const ConsumerFacts> facts);
+  bool subscribe_again(Consumer& consumer);
+  void announce_end(const Consumer& consumer);
+  void subscribed(Consumer& consumer, QueueStatus status, const Subscribed& then,
+                  const std::shared_ptr<const ConsumerFacts>& facts);
+  void resume(const Consumer& consumer);
+  const std::shared_ptr<ConsumerGate>& gate();
+
+  ClientScope& client_;
+  ChannelOutput& output_;
+  DirectReplyConsumer& direct_replies_;
+
+  NumberedList<Consumer> consumers_;
+  std::unordered_map<std::string_view, Consumer*> tags_;
+  ConsumerNumber last_number_ = 0;
+  std::size_t next_resumed_ = 0;  // place of the consumer that resumes first the next time
+
+  std::uint16_t prefetch_ = 0;
+  std::shared_ptr<ChannelLimit> limit_ = std::make_shared<ChannelLimit>();
+  std::shared_ptr<ConsumerGate> gate_;
+  std::deque<DeliverMail> held_;
+  std::function<void()> go_on_;
+
+  std::map<QueueId, OtherHolder> other_holders_;
+  bool has_new_holder_ = false;
+};
+
+}  // namespace coney

@@ -1,0 +1,243 @@
+#include "broker/client/router.h"
+
+#include "broker/client/channel_trace.h"
+#include "broker/rules/access_rules.h"
+#include "broker/rules/publish_rules.h"
+#include "broker/shard/peer_links.h"
+#include "broker/shard/server_context.h"
+#include "broker/storage/shard_storage.h"
+
+namespace coney {
+
+// ---- where it goes ----
+
+// Whether publish() has passed a message that differed from this plain one only in ways that no
+// check looks at.
+inline bool Router::is_permitted(const Envelope& envelope) {
+  if (permitted_.version != client_.catalog().version() ||
+      envelope.exchange != permitted_.exchange->record->name)
+    return false;
+  if (permitted_.checks_keys) {
+    return client_.rights().find(topic_question(client_, client_.vhost_name(), Access::kWrite,
+                                                envelope.exchange, envelope.routing_key)) == true;
+  }
+  return !permitted_.exchange->is_default() ||
+         !parse_direct_reply_token(envelope.routing_key, client_.shard().server().cluster.self);
+}
+
+bool Router::route_permitted(const Envelope& envelope, MessageBatch& batch) {
+  if (!is_permitted(envelope)) return false;
+  const bool by_keys = find_queues(*permitted_.vhost, *permitted_.exchange,
+                                   {&envelope.routing_key, 1}, *envelope.properties);
+  const std::shared_ptr<ExchangeCounters>& counters = permitted_.exchange->counters;
+  if (counters != route_.exchange || routed_ != route_.queues) {
+    end_batch(batch);
+    take_route(counters);
+  }
+  route_.version = by_keys ? permitted_.version : 0;
+  return true;
+}
+
+// Fills routed_. Returns whether the keys alone have decided.
+bool Router::find_queues(const Vhost& vhost, const Exchange& exchange,
+                         std::span<const std::string_view> keys,
+                         const amqp::PropertyList& properties) {
+  Catalog& catalog = client_.catalog();
+  const bool by_keys = catalog.route(vhost, exchange,
+                                     {.keys = keys,
+                                      .headers = properties.headers.value_or(std::string_view{}),
+                                      .properties = &properties},
+                                     routed_);
+  // A queue whose node is away refuses the message, which is neither confirmed nor unroutable.
+  if (!catalog.last_missed().empty()) routed_.emplace_back();
+  return by_keys;
+}
+
+// Returns the exchange, and adds the keys of CC and BCC. Returns null if the message cannot go on.
+Exchange* Router::check(const Envelope& envelope, std::vector<std::string_view>& keys) {
+  if (!client_.passes(check_message_size(client_.config(), envelope.body_size))) return nullptr;
+  Exchange* exchange = client_.vhost().find_exchange(envelope.exchange);
+  const ExchangeRecord* record = exchange ? exchange->record.get() : nullptr;
+  if (!client_.passes(check_publish_to(client_, client_.vhost_name(), envelope.exchange, record)))
+    return nullptr;
+  if (!envelope.properties) {
+    client_.fail_connection(ReplyCode::kInternalError, "");
+    return nullptr;
+  }
+  if (envelope.properties->reply_to == kDirectReplyQueue && reply_address().empty()) {
+    client_.fail(
+        channel_error(ReplyCode::kPreconditionFailed, "fast reply consumer does not exist"));
+    return nullptr;
+  }
+  return client_.passes(check_message(client_, *record, *envelope.properties, keys)) ? exchange
+                                                                                     : nullptr;
+}
+
+namespace {
+
+std::vector<DirectReplyAddress> requesters_among(std::span<const std::string_view> keys,
+                                                 NodeNumber self) {
+  std::vector<DirectReplyAddress> requesters;
+  for (const std::string_view key : keys) {
+    if (const auto address = parse_direct_reply_token(key, self)) requesters.push_back(*address);
+  }
+  return requesters;
+}
+
+}  // namespace
+
+void Router::publish(const Envelope& envelope, const std::function<MessageRef()>& take_message) {
+  std::vector<std::string_view> keys{envelope.routing_key};
+  Exchange* const found = check(envelope, keys);
+  if (!found) return;
+  Exchange& exchange = *found;
+  std::vector<DirectReplyAddress> requesters;
+  if (exchange.is_default())
+    requesters = requesters_among(keys, client_.shard().server().cluster.self);
+  Catalog& catalog = client_.catalog();
+  const Vhost& vhost = client_.vhost();
+  const bool by_keys = find_queues(vhost, exchange, keys, *envelope.properties);
+  take_route(counters_of(exchange));
+  // Only what depends on exchange and key alone may be kept.
+  const bool tracing = catalog.tracing() && vhost.tracing;
+  const bool stays = by_keys && requesters.empty() && envelope.is_plain && !tracing;
+  route_.version = stays ? catalog.version() : 0;
+  if (!tracing && (permitted_.version != catalog.version() || permitted_.exchange != &exchange)) {
+    permitted_ = {catalog.version(), &vhost, &exchange, restricts_keys(client_, *exchange.record)};
+  }
+  MessageRef message = take_message();
+  if (tracing) trace_published(client_, *message, keys);
+  dispatch(std::move(message), envelope.mandatory, requesters);
+}
+
+// The next messages go to this exchange, and from there to the queues in routed_.
+void Router::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
+  if (exchange == route_.exchange && routed_ == route_.queues) return;
+  stats_.published_by(route_.exchange, route_.queues);
+  route_.exchange = exchange;
+  route_.queues.swap(routed_);
+}
+
+// ---- on its way ----
+
+// The connection reads more slowly when queues or the disk cannot keep up.
+void Router::send(MessageBatch&& messages, const std::vector<QueueId>& queues) {
+  ClientConnection& connection = client_.connection();
+  Shard& shard = connection.shard();
+  const std::uint32_t count = messages.size();
+  for (const QueueId queue : queues) connection.affinity().note(queue.shard, count);
+  const PublishId id{connection.id(), client_.channel(), wants_answers() ? last_sequence() + 1 : 0};
+  const PublishProgress progress =
+      shard.publish(queues, std::move(messages), id, client_.vhost_name());
+  FlowControl& flow = connection.flow();
+  flow.mailed(progress.mailed);
+  if (progress.pace != Pace::kFree) flow.keep_pace(progress.pace);
+  if (shard.storage().was_congested() && flow.wait_for_storage())
+    shard.wait_for_storage(connection.id());
+  if (confirm_mode_) await_confirms(progress.answers, count);
+  if (uncommitted_.transactional) {
+    committed_ += count;
+    awaited_ += std::uint64_t{progress.answers} * count;
+  }
+  for (const ConfirmMail& confirm : progress.at_once) settle(confirm);
+}
+
+void Router::end_batch(MessageBatch& batch) {
+  if (batch.empty()) return;
+  stats_.published(route_.exchange, route_.queues.size(), batch.size());
+  send(std::exchange(batch, {}), route_.queues);
+}
+
+void Router::dispatch(MessageRef&& message, bool mandatory, Requesters requesters) {
+  stats_.published(route_.exchange, route_.queues.size(), 1);
+  client_.shard().counters().count_messages(message->body().size(), 1);
+  if (uncommitted_.transactional) {
+    uncommitted_.publishes.push_back(
+        {std::move(message), route_.queues, {requesters.begin(), requesters.end()}, mandatory});
+    return;
+  }
+  if (!requesters.empty()) send_direct_replies(message, requesters);
+  if (!route_.queues.empty()) return send(std::move(message), route_.queues);
+  send_to_no_queue(message, requesters, mandatory);
+}
+
+void Router::publish(Uncommitted::Publish& work) {
+  send_direct_replies(work.message, work.requesters);
+  if (!work.queues.empty()) return send(std::move(work.message), work.queues);
+  send_to_no_queue(work.message, work.requesters, work.mandatory);
+}
+
+void Router::await_confirms(std::uint32_t answers, std::uint32_t count) {
+  const PublishSequence sequence = confirms_.publish(answers, count);
+  if (watched_ == 0) {
+    watched_ = sequence;
+    watched_since_ = client_.shard().now();
+  }
+}
+
+void Router::send_to_no_queue(const MessageRef& message, Requesters requesters, bool mandatory) {
+  if (requesters.empty()) {
+    // The cluster may have a queue for it that this node has not heard of.
+    const PeerLinks* links = client_.shard().server().cluster.links;
+    if (links && !links->has_current_definitions()) return send(MessageRef(message), {QueueId{}});
+    stats_.unroutable(*message, mandatory);
+    if (mandatory) output_.send_return(message);
+  }
+  if (confirm_mode_) confirms_.publish(0);
+}
+
+void Router::send_direct_replies(const MessageRef& message, Requesters requesters) {
+  Shard& shard = client_.shard();
+  for (const DirectReplyAddress& to : requesters) {
+    if (!shard.exists(to.connection.shard)) continue;
+    shard.post(to.connection.shard, DirectReplyMail{to.connection, to.channel, to.key, message});
+  }
+}
+
+// ---- confirms ----
+
+bool Router::select_confirms() {
+  if (!uncommitted_.transactional) return confirm_mode_ = true;
+  client_.fail(
+      channel_error(ReplyCode::kPreconditionFailed, "cannot switch from tx to confirm mode"));
+  return false;
+}
+
+void Router::settle(const ConfirmMail& mail) {
+  const PublishSequence end = mail.first.sequence + mail.count;
+  const PublishSequence first = std::max(mail.first.sequence, before_ + 1);
+  if (first >= end) return;
+  if (uncommitted_.transactional) {
+    awaited_ -= end - first;
+    has_refusal_ = has_refusal_ || !mail.accepted;
+  } else {
+    confirms_.settle(first - before_, end - before_, mail.accepted);
+  }
+}
+
+void Router::send_confirms() {
+  if (watched_ != 0 && confirms_.is_settled(watched_)) measure_latency();
+  confirms_.flush(
+      [this](PublishSequence last, bool multiple) { output_.send_confirm(last, multiple, true); },
+      [this](PublishSequence last, bool multiple) { output_.send_confirm(last, multiple, false); });
+}
+
+void Router::measure_latency() {
+  Shard& shard = client_.shard();
+  shard.counters().confirm_latency.add(shard.now() - watched_since_);
+  watched_ = 0;
+}
+
+// ---- statistics ----
+
+void Router::measure(ChannelGauges& gauges) const {
+  gauges.messages_unconfirmed = confirms_.open_count();
+  gauges.confirm = confirm_mode_;
+}
+
+void Router::count() {
+  stats_.published_by(route_.exchange, route_.queues);
+  stats_.confirmed(confirms_.accepted());
+}
+
+}  // namespace coney

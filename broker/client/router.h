@@ -1,0 +1,155 @@
+#pragma once
+// Publishing on one channel: checks a message, finds its queues, gives it to them or to the
+// transaction, and tracks the confirms. Errors go to the client. Lives in its ClientChannel, and is
+// used only on the connection's shard.
+//
+// A protocol may pass every message to publish(). It is quicker to try finds_known_route() first,
+// and to collect the messages that go the same way in a batch. ClientChannel::confirm_later() has
+// to follow either.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "broker/client/channel_output.h"
+#include "broker/client/channel_stats.h"
+#include "broker/client/client_scope.h"
+#include "broker/client/confirm_tracker.h"
+#include "broker/client/direct_reply_consumer.h"
+#include "broker/client/envelope.h"
+#include "broker/client/uncommitted.h"
+
+namespace coney {
+
+class Router {
+ public:
+  // The arguments outlive it.
+  Router(ClientScope& client, ChannelOutput& output, ChannelStats& stats,
+         const DirectReplyConsumer& direct_replies, Uncommitted& uncommitted)
+      : client_(client),
+        output_(output),
+        stats_(stats),
+        direct_replies_(direct_replies),
+        uncommitted_(uncommitted),
+        before_(client.connection().channels().last_sequence()) {}
+
+  // Takes the place of the pseudo-queue's name in reply_to. It is empty without a consumer of
+  // direct replies.
+  std::string_view reply_address() const { return direct_replies_.address(); }
+
+  // ---- one message with all checks ----
+  // Calls `take_message` if the message passes. If the checks leave questions for a login backend,
+  // this has to be called again when they are answered.
+  void publish(const Envelope& envelope, const std::function<MessageRef()>& take_message);
+
+  // ---- messages like one that has passed ----
+  // Has to precede a message whose exchange or routing key may differ from the last one's.
+  void destination_changes() { route_.version = 0; }
+  // Routes a message that needs no checks, and returns false for any other. `batch` holds the
+  // messages before it, and is sent first if they go elsewhere.
+  bool finds_known_route(const Envelope& envelope, MessageBatch& batch) {
+    return envelope.is_plain &&
+           (route_.version == client_.catalog().version() || route_permitted(envelope, batch));
+  }
+  // The following calls are about the route that finds_known_route() has found last.
+  std::size_t queue_count() const { return route_.queues.size(); }
+  // The route also holds for other messages with this exchange and routing key.
+  bool has_lasting_route() const { return route_.version != 0; }
+  bool takes_batches() const { return !route_.queues.empty() && !uncommitted_.transactional; }
+  // Sends and empties the batch. REQUIRES: takes_batches() held for its messages, which are all
+  // persistent or all transient, and the shard has counted their sizes.
+  void end_batch(MessageBatch& batch);
+  // Sends one message outside a batch.
+  void dispatch(MessageRef&& message, bool mandatory) {
+    dispatch(std::move(message), mandatory, {});
+  }
+  // The counters of an exchange are those of one shard, and grants may end.
+  void forget_route() {
+    count();
+    route_ = {};
+    permitted_ = {};
+  }
+
+  // ---- the messages of a transaction ----
+  void publish(Uncommitted::Publish& work);
+  // Some queue has not answered yet.
+  bool awaits_queues() const { return awaited_ != 0; }
+  // Some queue has refused one of them.
+  bool has_refusal() const { return has_refusal_; }
+
+  // ---- confirms ----
+  // Every message is confirmed from now on. Returns false if that has failed.
+  bool select_confirms();
+  bool confirms() const { return confirm_mode_; }
+  // The last sequence that queues answer to. No earlier channel of the connection had it, so a late
+  // answer to such a channel is none to this one.
+  PublishSequence last_sequence() const { return before_ + confirms_.last() + committed_; }
+  // A queue has taken or refused some messages.
+  void settle(const ConfirmMail& mail);
+  // There is something for send_confirms() to do.
+  bool has_confirms() const { return confirm_mode_ && confirms_.pending(); }
+  void send_confirms();
+
+  // ---- statistics ----
+  void measure(ChannelGauges& gauges) const;
+  // Brings ChannelStats up to date.
+  void count();
+
+ private:
+  using Requesters = std::span<const DirectReplyAddress>;
+  // Where the last message went. It holds for that exchange and routing key in this version of the
+  // catalog, and not at all in version 0.
+  struct Route {
+    std::uint64_t version = 0;
+    std::vector<QueueId> queues;
+    std::shared_ptr<ExchangeCounters> exchange;
+  };
+  // In this version of the catalog, a plain message may go to this exchange.
+  struct Permitted {
+    std::uint64_t version = 0;
+    const Vhost* vhost = nullptr;
+    Exchange* exchange = nullptr;
+    bool checks_keys = false;  // Otherwise, any routing key is allowed.
+  };
+
+  bool is_permitted(const Envelope& envelope);
+  bool route_permitted(const Envelope& envelope, MessageBatch& batch);
+  Exchange* check(const Envelope& envelope, std::vector<std::string_view>& keys);
+  bool find_queues(const Vhost& vhost, const Exchange& exchange,
+                   std::span<const std::string_view> keys, const amqp::PropertyList& properties);
+  void take_route(const std::shared_ptr<ExchangeCounters>& exchange);
+  void dispatch(MessageRef&& message, bool mandatory, Requesters requesters);
+  void send(MessageBatch&& messages, const std::vector<QueueId>& queues);
+  bool wants_answers() const { return confirm_mode_ || uncommitted_.transactional; }
+  void await_confirms(std::uint32_t answers, std::uint32_t count);
+  void send_to_no_queue(const MessageRef& message, Requesters requesters, bool mandatory);
+  void send_direct_replies(const MessageRef& message, Requesters requesters);
+  void measure_latency();
+
+  ClientScope& client_;
+  ChannelOutput& output_;
+  ChannelStats& stats_;
+  const DirectReplyConsumer& direct_replies_;
+  Uncommitted& uncommitted_;
+
+  Route route_;
+  Permitted permitted_;
+  std::vector<QueueId> routed_;  // scratch
+
+  const PublishSequence before_;  // The last sequence of earlier channels.
+  // In transactions: the publishes, and the answers to come.
+  PublishSequence committed_ = 0;
+  std::uint64_t awaited_ = 0;
+  bool has_refusal_ = false;
+
+  bool confirm_mode_ = false;
+  ConfirmTracker confirms_;
+  // One publish at a time is watched until it is confirmed; 0 is none.
+  PublishSequence watched_ = 0;
+  Shard::Clock::time_point watched_since_{};
+};
+
+}  // namespace coney
