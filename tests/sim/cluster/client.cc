@@ -11,6 +11,39 @@ coney::client::Login login_of(const std::string& user, const std::string& passwo
   return login;
 }
 
+constexpr std::string_view kConsumerTag = "c";
+
+amqp::Table headers_of(const Outgoing& message) {
+  using amqp::Value;
+  amqp::Table headers;
+  if (message.delay_ms) headers.set("x-delay", Value::int64(*message.delay_ms));
+  if (message.filter_value)
+    headers.set("x-stream-filter-value", Value::text(*message.filter_value));
+  if (message.deduplication_key) {
+    headers.set("x-deduplication-header", Value::text(*message.deduplication_key));
+  }
+  return headers;
+}
+
+amqp::Value stream_offset_of(const StreamStart& start) {
+  using amqp::Value;
+  using enum StreamStart::Kind;
+  if (start.kind == kOffset) return Value::int64(start.value);
+  if (start.kind == kAge) return Value::text(fmt::format("{}s", start.value));
+  if (start.kind == kTime) return Value::timestamp(static_cast<std::uint64_t>(start.value));
+  return Value::text(start.kind == kFirst ? "first" : start.kind == kLast ? "last" : "next");
+}
+
+amqp::Table arguments_of(const Subscription& subscription) {
+  using amqp::Value;
+  amqp::Table arguments;
+  if (subscription.priority) arguments.set("x-priority", Value::int64(*subscription.priority));
+  if (subscription.ends_at_failover) arguments.set("x-cancel-on-ha-failover", Value::boolean(true));
+  if (subscription.start) arguments.set("x-stream-offset", stream_offset_of(*subscription.start));
+  if (subscription.filter) arguments.set("x-stream-filter", Value::text(*subscription.filter));
+  return arguments;
+}
+
 }  // namespace
 
 Client::Socket::Socket(int number) : fd(number), stream(os::this_process().find(number)) {
@@ -29,6 +62,83 @@ Client::Client(Node& node, std::string_view user, const std::string& password)
     protocol_.output().insert(0, "PROXY TCP4 192.0.2.1 192.0.2.2 40000 5672\r\n");
   }
   await("the handshake", [this] { return protocol_.is_open(); });
+}
+
+void Client::begin_transactions() {
+  call<amqp::TxSelectOk>(amqp::TxSelect{});
+}
+
+void Client::commit() {
+  call<amqp::TxCommitOk>(amqp::TxCommit{});
+}
+
+void Client::roll_back() {
+  call<amqp::TxRollbackOk>(amqp::TxRollback{});
+}
+
+void Client::begin_confirms() {
+  call<amqp::ConfirmSelectOk>(amqp::ConfirmSelect{});
+}
+
+void Client::listen_to_publishes(ConfirmHandler confirmed, MessageHandler returned) {
+  when_confirmed = std::move(confirmed);
+  on_return = std::move(returned);
+}
+
+std::uint64_t Client::publish(const Outgoing& message) {
+  amqp::PropertyList properties{.delivery_mode = message.is_persistent ? 2 : 1};
+  if (message.priority != 0) properties.priority = message.priority;
+  const std::string expiration = std::to_string(message.time_to_live_ms.value_or(0));
+  if (message.time_to_live_ms) properties.expiration = expiration;
+  const std::string headers = encoded(headers_of(message));
+  if (!headers.empty()) properties.headers = headers;
+  return publish({0, message.exchange, message.key, message.is_mandatory}, properties,
+                 message.body);
+}
+
+void Client::limit_unsettled(std::uint16_t most, bool is_shared) {
+  call<amqp::BasicQosOk>(amqp::BasicQos{.prefetch_count = most, .global = is_shared});
+}
+
+void Client::subscribe(const Subscription& subscription, MessageHandler delivered) {
+  on_delivery = [take = std::move(delivered),
+                 is_stream = subscription.start.has_value()](const Delivery& delivery) {
+    if (!is_stream) return take(delivery);
+    Received received = delivery;
+    received.offset = delivery.headers().find("x-stream-offset")->as_integer();
+    take(received);
+  };
+  const std::string arguments = encoded(arguments_of(subscription));
+  call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = subscription.queue,
+                                                .consumer_tag = kConsumerTag,
+                                                .no_ack = subscription.is_presettled,
+                                                .exclusive = subscription.is_exclusive,
+                                                .arguments = arguments});
+}
+
+void Client::unsubscribe() {
+  call<amqp::BasicCancelOk>(amqp::BasicCancel{kConsumerTag});
+}
+
+void Client::ignore_deliveries() {
+  on_delivery = [](const Delivery&) {};
+}
+
+void Client::settle(std::uint64_t tag, Verdict verdict) {
+  switch (verdict) {
+    case Verdict::kAck:
+      return send(amqp::BasicAck{tag});
+    case Verdict::kRequeue:
+      return send(amqp::BasicNack{.delivery_tag = tag, .requeue = true});
+    case Verdict::kFail:
+      return send(amqp::BasicReject{tag, true});
+    case Verdict::kReject:
+      return send(amqp::BasicReject{tag, false});
+  }
+}
+
+void Client::ack_up_to(std::uint64_t tag) {
+  send(amqp::BasicAck{tag, true});
 }
 
 std::optional<Delivery> Client::get(std::string_view queue, bool no_ack) {
@@ -108,8 +218,9 @@ bool Client::receive() {
 
 void Client::on_message(coney::client::Message message) {
   using enum coney::client::Message::Kind;
-  Delivery delivery{message.tag, message.redelivered, std::move(message.consumer),
-                    std::move(message.properties), std::move(message.body)};
+  Delivery delivery{{message.tag, message.redelivered, std::move(message.body)},
+                    std::move(message.consumer),
+                    std::move(message.properties)};
   if (message.kind == kGot) {
     got_ = std::move(delivery);
     answer_id_ = amqp::BasicGetOk::kMethod.id.packed();

@@ -1,7 +1,7 @@
 #pragma once
-// An AMQP connection with one main channel, for a simulated thread. Its calls block, and check that
-// the node answers them (guarantee 6). Each of them throws Closed when the channel or the
-// connection has ended.
+// An AMQP 0-9-1 connection with one main channel, for a simulated thread. It implements Session,
+// and also sends any method. Its calls block, and check that the node answers them (guarantee 6).
+// Each of them throws Closed when the channel or the connection has ended.
 
 #include <functional>
 #include <optional>
@@ -13,19 +13,12 @@
 #include "amqp/methods.h"
 #include "amqp/properties.h"
 #include "tests/client/protocol.h"
-#include "tests/sim/cluster/node.h"
+#include "tests/sim/cluster/session.h"
 
 namespace coney::sim::cluster {
 
-struct Closed {
-  int code = 0;  // AMQP's reply code; 0 if only the socket has ended
-  std::string text;
-};
-
-struct Delivery {
-  std::uint64_t tag = 0;
-  bool redelivered = false;
-  std::string consumer, properties, body;
+struct Delivery : Received {
+  std::string consumer, properties;
 
   amqp::PropertyList decoded() const { return amqp::PropertyList::decode(properties).value(); }
   amqp::Table headers() const { return amqp::decode_table(decoded().headers.value_or("")).value(); }
@@ -33,12 +26,27 @@ struct Delivery {
 
 using coney::client::encoded;
 
-class Client : private coney::client::Handler {
+class Client final : public Session, private coney::client::Handler {
  public:
   // Without a password, the name is the password.
   explicit Client(Node& node, std::string_view user = "guest", const std::string& password = "");
 
-  Node& node() const { return node_; }
+  Node& node() const override { return node_; }
+  bool serve(Time deadline, const std::function<bool()>& is_done = {}) override;
+  void begin_transactions() override;
+  void commit() override;
+  void roll_back() override;
+  void begin_confirms() override;
+  void listen_to_publishes(ConfirmHandler confirmed, MessageHandler returned) override;
+  std::uint64_t publish(const Outgoing& message) override;
+  void limit_unsettled(std::uint16_t most, bool is_shared) override;
+  // The consumer's tag is "c".
+  void subscribe(const Subscription& subscription, MessageHandler delivered) override;
+  void unsubscribe() override;
+  bool has_lost_subscription() const override { return was_cancelled; }
+  void ignore_deliveries() override;
+  void settle(std::uint64_t tag, Verdict verdict) override;
+  void ack_up_to(std::uint64_t tag) override;
 
   template <typename Method>
   void send(const Method& method, std::uint16_t channel = 1) {
@@ -70,15 +78,13 @@ class Client : private coney::client::Handler {
                         std::string_view body);
   void close();
 
-  // Sends and receives until the deadline, or until `is_done` holds. Returns whether it does.
-  bool serve(Time deadline, const std::function<bool()>& is_done = {});
   bool is_blocked() const { return is_blocked_; }
   // The last moment at which the node had a reason not to answer.
   Time excused_until() const;
 
   // These may send(), but must not wait.
   std::function<void(const Delivery&)> on_delivery, on_return;
-  std::function<void(std::uint64_t number, bool multiple, bool is_ack)> when_confirmed;
+  ConfirmHandler when_confirmed;
   bool was_cancelled = false;
 
  private:

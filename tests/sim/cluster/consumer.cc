@@ -2,47 +2,48 @@
 
 namespace coney::sim::cluster {
 
-Consumer::Consumer(World& world, Client& client, Queue& queue, const ConsumerOptions& options)
+Consumer::Consumer(World& world, Session& session, Queue& queue, const ConsumerOptions& options)
     : world_(world),
-      client_(client),
+      session_(session),
       queue_(queue),
       options_(options),
       began_(now()),
       seen_(queue.progress),
       next_offset_(options.first_offset.value_or(0)) {
   constexpr std::uint64_t kUnlimitedCredit = 32768;
-  client.on_delivery = std::bind_front(&Consumer::take, this);
-  if (options.in_transactions) client.call<amqp::TxSelectOk>(amqp::TxSelect{});
-  client.call<amqp::BasicQosOk>(
-      amqp::BasicQos{.prefetch_count = options.prefetch, .global = options.shares_prefetch});
+  if (options.in_transactions) session.begin_transactions();
+  session.limit_unsettled(options.prefetch, options.shares_prefetch);
   queue.consumer_credit +=
       options.prefetch == 0 || options.no_ack ? kUnlimitedCredit : options.prefetch;
   queue.had_auto_ack |= options.no_ack;
-  amqp::Table table = options.arguments;
-  if (queue.is_stream() && options.first_offset) {
-    table.set("x-stream-offset", amqp::Value::int64(*options.first_offset));
-  }
-  const std::string arguments = encoded(table);
-  client.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = queue.name,
-                                                       .consumer_tag = "c",
-                                                       .no_ack = options.no_ack,
-                                                       .exclusive = options.exclusive,
-                                                       .arguments = arguments});
+  session.subscribe(subscription(), std::bind_front(&Consumer::take, this));
 }
 
-void Consumer::take(const Delivery& delivery) {
+Subscription Consumer::subscription() const {
+  Subscription wanted{.queue = queue_.name,
+                      .is_presettled = options_.no_ack,
+                      .is_exclusive = options_.exclusive,
+                      .ends_at_failover = options_.ends_at_failover,
+                      .priority = options_.priority,
+                      .filter = options_.filter};
+  if (!queue_.is_stream()) return wanted;
+  wanted.start = options_.start;
+  if (options_.first_offset) wanted.start = {StreamStart::Kind::kOffset, *options_.first_offset};
+  return wanted;
+}
+
+void Consumer::take(const Received& delivery) {
   const MessageId id = world_.ledger.delivered(queue_, delivery, seen_, began_);
-  if (queue_.is_stream()) check_offset(delivery, id);
+  if (queue_.is_stream()) check_offset(delivery.offset.value(), id);
   if (options_.no_ack || queue_.is_stream()) queue_.copies[id].is_acked = true;
   if (!options_.no_ack) unsettled_.emplace_back(delivery.tag, id);
 }
 
-void Consumer::check_offset(const Delivery& delivery, MessageId id) {
-  const std::int64_t offset = delivery.headers().find("x-stream-offset")->as_integer().value();
+void Consumer::check_offset(std::int64_t offset, MessageId id) {
   const std::int64_t expected = std::exchange(next_offset_, offset + 1);
   if (world_.may_be_gone(queue_)) return;
-  const bool is_filtered = options_.arguments.find("x-stream-filter") != nullptr;
-  if (is_filtered && filter_value_of(id) != "rare") {
+  const bool is_filtered = options_.filter.has_value();
+  if (is_filtered && filter_value_of(id) != options_.filter) {
     violate(11, "{} delivers message {} against the filter", queue_.name, id);
   }
   // A message that was refused because of a failed write has used up an offset all the same.
@@ -72,24 +73,17 @@ void Consumer::settle(Verdict verdict) {
   unsettled_.pop_front();
   trace(Verbosity::kMessages, "message {} is {}", id,
         std::array{"acked", "requeued", "failed", "rejected"}[static_cast<std::size_t>(verdict)]);
-  switch (verdict) {
-    case Verdict::kAck:
-      queue_.copies[id].is_acked = true;
-      if (options_.in_transactions) uncommitted_.push_back(id);
-      return client_.send(amqp::BasicAck{tag});
-    case Verdict::kRequeue:
-      return client_.send(amqp::BasicNack{.delivery_tag = tag, .requeue = true});
-    case Verdict::kFail:
-      return client_.send(amqp::BasicReject{tag, true});
-    case Verdict::kReject:
-      queue_.copies[id].is_rejected = true;
-      return client_.send(amqp::BasicReject{tag, false});
+  if (verdict == Verdict::kAck) {
+    queue_.copies[id].is_acked = true;
+    if (options_.in_transactions) uncommitted_.push_back(id);
   }
+  if (verdict == Verdict::kReject) queue_.copies[id].is_rejected = true;
+  session_.settle(tag, verdict);
 }
 
 void Consumer::ack_all() {
   if (unsettled_.empty() || !aside_.empty()) return;
-  client_.send(amqp::BasicAck{unsettled_.back().first, true});
+  session_.ack_up_to(unsettled_.back().first);
   for (const auto& [tag, id] : std::exchange(unsettled_, {})) {
     trace(Verbosity::kMessages, "message {} is acked", id);
     queue_.copies[id].is_acked = true;
@@ -109,7 +103,7 @@ void Consumer::take_up() {
 void Consumer::commit() {
   if (!options_.in_transactions) return;
   const std::vector<MessageId> acked = std::exchange(uncommitted_, {});
-  client_.call<amqp::TxCommitOk>(amqp::TxCommit{});
+  session_.commit();
   for (const MessageId id : acked) queue_.copies[id].remove(now());
 }
 

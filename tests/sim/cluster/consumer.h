@@ -1,5 +1,5 @@
 #pragma once
-// Consumes from a queue on a client's channel, and enters each delivery in the ledger.
+// Consumes from a queue in a session, and enters each delivery in the ledger.
 
 #include <deque>
 
@@ -12,24 +12,25 @@ struct ConsumerOptions {
   bool no_ack = false;
   bool exclusive = false;
   bool in_transactions = false;
-  bool shares_prefetch = false;  // The limit is that of the channel.
-  // Of a stream. Without it the arguments say where to begin, and which messages to leave out.
+  bool shares_prefetch = false;  // The limit is that of the session.
+  bool ends_at_failover = false;
+  std::optional<int> priority{};
+  // These three apply to a stream. `start` says where to begin if there is no `first_offset`.
   std::optional<std::int64_t> first_offset = 0;
-  amqp::Table arguments{};
+  StreamStart start{};
+  std::optional<std::string> filter{};
 };
 
 class Consumer {
  public:
-  enum class Verdict : std::uint8_t { kAck, kRequeue, kFail, kReject };
-
-  Consumer(World& world, Client& client, Queue& queue, const ConsumerOptions& options);
+  Consumer(World& world, Session& session, Queue& queue, const ConsumerOptions& options);
   Consumer(const Consumer&) = delete;
   Consumer& operator=(const Consumer&) = delete;
 
   std::size_t unsettled() const { return unsettled_.size(); }
   std::vector<MessageId> unsettled_messages() const;
   std::int64_t next_offset() const { return next_offset_; }
-  // Settles the oldest unsettled delivery. kRequeue is basic.nack, kFail is basic.reject.
+  // Settles the oldest unsettled delivery.
   void settle(Verdict verdict);
   void ack_all();
   // The oldest unsettled delivery does not count until take_up(), like a job that takes long.
@@ -40,11 +41,12 @@ class Consumer {
   void commit();
 
  private:
-  void take(const Delivery& delivery);
-  void check_offset(const Delivery& delivery, MessageId id);
+  Subscription subscription() const;
+  void take(const Received& delivery);
+  void check_offset(std::int64_t offset, MessageId id);
 
   World& world_;
-  Client& client_;
+  Session& session_;
   Queue& queue_;
   const ConsumerOptions options_;
   const Time began_;

@@ -1,5 +1,5 @@
 #pragma once
-// Publishes on a client's channel, and enters each message and its confirm in the ledger.
+// Publishes in a session, and enters each message and its confirm in the ledger.
 
 #include <map>
 
@@ -12,7 +12,7 @@ class Publisher {
   // In transactions, commit() takes the place of confirms.
   enum class Mode : std::uint8_t { kConfirmed, kTransactions, kUnconfirmed };
 
-  Publisher(World& world, Client& client, Mode mode = Mode::kConfirmed);
+  Publisher(World& world, Session& session, Mode mode = Mode::kConfirmed);
   Publisher(const Publisher&) = delete;
   Publisher& operator=(const Publisher&) = delete;
 
@@ -25,10 +25,10 @@ class Publisher {
   void roll_back();
 
  private:
-  void take_confirm(std::uint64_t number, bool multiple, bool is_ack);
+  void take_confirm(std::uint64_t number, bool includes_earlier, bool is_accepted);
 
   World& world_;
-  Client& client_;
+  Session& session_;
   const std::size_t number_;
   std::map<std::uint64_t, MessageId> unanswered_;
 };

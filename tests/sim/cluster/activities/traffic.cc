@@ -57,14 +57,14 @@ void publish_steadily(World& world, Dice& dice) {
   const bool mandatory = dice.one_in(2);
   note("publishes to '{}' '{}'", route.exchange, route.key);
   const auto goes_on = [&] { return now() < world.busy_until; };
-  run_sessions(world, dice, nullptr, goes_on, [&](Client& client) {
-    Publisher publisher(world, client);
+  run_sessions(world, dice, nullptr, goes_on, [&](Session& session) {
+    Publisher publisher(world, session);
     while (goes_on()) {
       for (std::uint64_t n = dice.between(1, 5); n != 0; --n) {
         publisher.await_confirms(window);
         publisher.publish(route, style.draw(dice), mandatory);
       }
-      client.serve(now() + os::draw(dice, 0s, pause));
+      session.serve(now() + os::draw(dice, 0s, pause));
     }
     publisher.await_confirms();
   });
@@ -78,8 +78,8 @@ void publish_backlog(World& world, Dice& dice) {
   std::optional<Holding> flooding;
   if (left > 500) flooding.emplace(world.flooded);
   const auto goes_on = [&] { return left != 0 && now() < world.busy_until; };
-  run_sessions(world, dice, nullptr, goes_on, [&](Client& client) {
-    Publisher publisher(world, client);
+  run_sessions(world, dice, nullptr, goes_on, [&](Session& session) {
+    Publisher publisher(world, session);
     while (goes_on()) {
       publisher.await_confirms(200);
       for (int n = 0; n != 100 && left != 0; ++n, --left)
@@ -93,15 +93,15 @@ void publish_in_transactions(World& world, Dice& dice) {
   const Style style(dice);
   note("publishes in transactions");
   const auto goes_on = [&] { return now() < world.busy_until; };
-  run_sessions(world, dice, nullptr, goes_on, [&](Client& client) {
-    Publisher publisher(world, client, Publisher::Mode::kTransactions);
+  run_sessions(world, dice, nullptr, goes_on, [&](Session& session) {
+    Publisher publisher(world, session, Publisher::Mode::kTransactions);
     while (goes_on()) {
       for (std::uint64_t n = dice.between(1, 4); n != 0; --n) {
         const Route& route = pick(dice, world.routes);
         publisher.publish(route, style.draw(dice));
       }
       dice.one_in(8) ? publisher.roll_back() : publisher.commit();
-      client.serve(now() + os::draw(dice, 0s, 500ms));
+      session.serve(now() + os::draw(dice, 0s, 500ms));
     }
   });
 }
@@ -110,8 +110,8 @@ ConsumerOptions draw_consumer(Dice& dice, const Queue& queue) {
   ConsumerOptions options{.prefetch = pick<std::uint16_t>(dice, {1, 3, 20, 200})};
   if (queue.is_stream()) return options;
   if (dice.one_in(10)) options.prefetch = 0;
-  if (dice.one_in(5)) options.arguments.set("x-priority", amqp::Value::int64(pick(dice, {-1, 5})));
-  if (dice.one_in(8)) options.arguments.set("x-cancel-on-ha-failover", amqp::Value::boolean(true));
+  if (dice.one_in(5)) options.priority = pick(dice, {-1, 5});
+  options.ends_at_failover = dice.one_in(8);
   options.shares_prefetch = queue.settings.type == QueueType::kClassic && dice.one_in(8);
   options.no_ack = dice.one_in(20);
   options.in_transactions = !options.no_ack && dice.one_in(6);
@@ -132,7 +132,7 @@ class Serving {
 };
 
 void settle_some(Consumer& consumer, Dice& dice, unsigned refused_percent) {
-  using enum Consumer::Verdict;
+  using enum Verdict;
   if (refused_percent == 0 && dice.one_in(2)) consumer.ack_all();
   while (consumer.unsettled() != 0) {
     consumer.settle(dice.percent(refused_percent) ? pick(dice, {kRequeue, kFail, kReject}) : kAck);
@@ -153,18 +153,18 @@ void consume(World& world, Dice& dice) {
        options.no_ack ? ", without acks" : "", options.exclusive ? ", exclusively" : "",
        options.in_transactions ? ", in transactions" : "");
   const auto goes_on = [&] { return !world.is_over; };
-  run_sessions(world, dice, &queue, goes_on, [&](Client& client) {
+  run_sessions(world, dice, &queue, goes_on, [&](Session& session) {
     if (world.may_be_gone(queue)) options.first_offset = 0;
-    Consumer consumer(world, client, queue, options);
+    Consumer consumer(world, session, queue, options);
     const Serving serving(queue);
     const Time leaves_at = now() + os::draw(dice, 0s, longest_session);
     bool awaits_long_job = has_long_jobs;
-    while (goes_on() && !client.was_cancelled) {
+    while (goes_on() && !session.has_lost_subscription()) {
       const bool is_busy = now() < world.busy_until;
       if (world.is_audited) consumer.take_up();
       const auto has_work = [&] { return consumer.unsettled() != 0; };
-      if (client.serve(now() + 500ms, has_work)) {
-        client.serve(std::min(now() + os::draw(dice, 0s, longest_work), world.busy_until));
+      if (session.serve(now() + 500ms, has_work)) {
+        session.serve(std::min(now() + os::draw(dice, 0s, longest_work), world.busy_until));
       }
       if (is_busy && has_work() && std::exchange(awaits_long_job, false)) consumer.set_aside();
       const bool leaves = is_busy && now() >= leaves_at;
@@ -173,8 +173,8 @@ void consume(World& world, Dice& dice) {
       options.first_offset = consumer.next_offset();
       if (leaves) break;
     }
-    if (dice.one_in(2)) client.call<amqp::BasicCancelOk>(amqp::BasicCancel{"c"});
-    client.on_delivery = [](const Delivery&) {};
+    if (dice.one_in(2)) session.unsubscribe();
+    session.ignore_deliveries();
   });
 }
 
@@ -276,11 +276,11 @@ void publish_without_confirms(World& world, Dice& dice) {
   });
 }
 
-amqp::Value draw_stream_start(Dice& dice) {
-  using amqp::Value;
-  const auto wall_seconds = static_cast<std::uint64_t>(os::this_machine().wall_clock() / 1s);
-  return pick(dice, {Value::text("first"), Value::text("last"), Value::text("next"),
-                     Value::text("3s"), Value::timestamp(wall_seconds - dice.below(10))});
+StreamStart draw_stream_start(Dice& dice) {
+  using enum StreamStart::Kind;
+  const std::int64_t wall_seconds = os::this_machine().wall_clock() / 1s;
+  const std::int64_t recently = wall_seconds - static_cast<std::int64_t>(dice.below(10));
+  return pick<StreamStart>(dice, {{kFirst}, {kLast}, {kNext}, {kAge, 3}, {kTime, recently}});
 }
 
 // Readers begin wherever they like, and may skip what their filter does not name.
@@ -289,16 +289,16 @@ void read_streams(World& world, Dice& dice) {
   if (!queue) return;
   note("reads {} from here and there", queue->name);
   const auto goes_on = [&] { return now() < world.busy_until; };
-  run_sessions(world, dice, queue, goes_on, [&](Client& client) {
+  run_sessions(world, dice, queue, goes_on, [&](Session& session) {
     ConsumerOptions options{.prefetch = 50, .first_offset = std::nullopt};
-    options.arguments.set("x-stream-offset", draw_stream_start(dice));
-    if (dice.one_in(2)) options.arguments.set("x-stream-filter", amqp::Value::text("rare"));
-    Consumer consumer(world, client, *queue, options);
+    options.start = draw_stream_start(dice);
+    if (dice.one_in(2)) options.filter = "rare";
+    Consumer consumer(world, session, *queue, options);
     for (int n = 0; n != 10; ++n) {
-      client.serve(now() + 200ms);
+      session.serve(now() + 200ms);
       consumer.ack_all();
     }
-    client.on_delivery = [](const Delivery&) {};
+    session.ignore_deliveries();
   });
 }
 

@@ -65,7 +65,7 @@ void lose_target_of_dead_letters(World& world, Dice& dice) {
       for (int n = 0; n != 80; ++n) {
         publisher.publish(route_to(source), {});
         client.serve(now() + 100ms);
-        while (consumer.unsettled() != 0) consumer.settle(Consumer::Verdict::kReject);
+        while (consumer.unsettled() != 0) consumer.settle(Verdict::kReject);
       }
     });
   });

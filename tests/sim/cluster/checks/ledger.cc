@@ -26,7 +26,7 @@ std::optional<MessageId> Ledger::find(std::string_view body) const {
   return id < messages_.size() && body == body_of(id) ? std::optional(id) : std::nullopt;
 }
 
-MessageId Ledger::id_of(const Delivery& delivery) const {
+MessageId Ledger::id_of(const Received& delivery) const {
   const std::optional<MessageId> id = find(delivery.body);
   if (!id) violate(1, "a message has come that nobody published: '{:.40}'", delivery.body);
   return *id;
@@ -59,7 +59,7 @@ void Ledger::returned(MessageId id) {
   }
 }
 
-MessageId Ledger::delivered(Queue& queue, const Delivery& delivery, Progress& seen, Time asked_at) {
+MessageId Ledger::delivered(Queue& queue, const Received& delivery, Progress& seen, Time asked_at) {
   const MessageId id = id_of(delivery);
   trace(Verbosity::kMessages, "message {} comes from {}{}", id, queue.name,
         delivery.redelivered ? ", redelivered" : "");

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "tests/sim/cluster/client.h"
 #include "tests/sim/cluster/queue.h"
+#include "tests/sim/cluster/session.h"
 
 namespace coney::sim::cluster {
 
@@ -41,7 +41,7 @@ class Ledger {
   std::string body_of(MessageId id) const;
   std::optional<MessageId> find(std::string_view body) const;
   // Checks that the body is whole.
-  MessageId id_of(const Delivery& delivery) const;
+  MessageId id_of(const Received& delivery) const;
   // Those that were confirmed for the queue before this time, and that nothing may have removed.
   std::vector<MessageId> untouched(const Queue& queue, Time before) const;
   // The persistent ones that no client has got yet, whether the queue has consumers or not.
@@ -53,7 +53,7 @@ class Ledger {
   void refused(MessageId id) const;
   void returned(MessageId id);
   // `seen`: the queue's progress when the consumer asked, and what the consumer got since.
-  MessageId delivered(Queue& queue, const Delivery& delivery, Progress& seen, Time asked_at);
+  MessageId delivered(Queue& queue, const Received& delivery, Progress& seen, Time asked_at);
   // A purge that began at this time was answered with success.
   void purged(Queue& queue, Time began);
 

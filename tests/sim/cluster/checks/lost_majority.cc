@@ -125,7 +125,7 @@ void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& c
     violate(8, "a consumer of {} gets no messages after the takeover", queue.name);
   // The audit expects the messages that the survivor had.
   for (const MessageId id : consumer.unsettled_messages())
-    queue.copies[id].is_acked ? consumer.settle(Consumer::Verdict::kAck) : consumer.set_aside();
+    queue.copies[id].is_acked ? consumer.settle(Verdict::kAck) : consumer.set_aside();
   client.close();
   // A queue that has grown in time has kept its majority.
   if (!restarts && !grows &&
