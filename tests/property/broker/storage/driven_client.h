@@ -31,7 +31,7 @@ class DrivenClient {
     amqp::append_frame(out_, amqp::FrameType::kMethod, channel, payload);
   }
   void publish(std::uint16_t channel, std::string_view exchange, std::string_view key,
-               bool persistent, std::string_view body);
+               bool persistent, std::string_view body, std::string_view message_id = {});
 
   // Calls on_received(Received) for everything that is there. False: nothing was written or read.
   template <typename OnReceived>
@@ -63,10 +63,12 @@ inline DrivenClient::DrivenClient(FileDescriptor socket, std::uint16_t channels)
 }
 
 inline void DrivenClient::publish(std::uint16_t channel, std::string_view exchange,
-                                  std::string_view key, bool persistent, std::string_view body) {
+                                  std::string_view key, bool persistent, std::string_view body,
+                                  std::string_view message_id) {
   send(channel, amqp::BasicPublish{.exchange = exchange, .routing_key = key});
   amqp::PropertyList properties;
   properties.delivery_mode = persistent ? 2 : 1;
+  if (!message_id.empty()) properties.message_id = message_id;
   std::string header;
   amqp::encode_content_header(header, body.size(), properties);
   amqp::append_frame(out_, amqp::FrameType::kHeader, channel, header);

@@ -150,7 +150,7 @@ void QueueModel::restore(const CopyRef& copy, const Crash& crash) {
   make_ready(copy, 0);
 }
 
-void QueueModel::stop() {
+void QueueModel::stop(bool then_loses_power) {
   on_its_way_ = false;
   if (!durable_) return clear();
   for (const Settled& each : settled_) erase(each.copy, "; stopped)");
@@ -159,7 +159,8 @@ void QueueModel::stop() {
   for (const auto& [number, copy] : std::exchange(copies_, {})) {
     if (!keeps(*copy)) continue;
     copy->safe = copy->safe || copy->sure;
-    restore(copy, {.synced = UINT64_MAX, .power_lost = false});
+    restore(copy,
+            {.synced = UINT64_MAX, .power_lost = then_loses_power, .marks_lost = then_loses_power});
   }
 }
 

@@ -104,7 +104,7 @@ class QueueModel {
   // The broker has died. REQUIRES: synced() was told what is known.
   void crash(const Crash& crash);
   // It has ended well, and nothing that it had to write was refused.
-  void stop();
+  void stop(bool then_loses_power);
   // After crash(): of a transaction that was published or settled, but may not have happened.
   void may_have_published(const std::shared_ptr<OpenCommit>& commit, MessageNumber number);
   void may_have_settled(const std::shared_ptr<OpenCommit>& commit, MessageNumber number);

@@ -249,10 +249,12 @@ class World {
     broker_.reset();
     if (ending == Ending::kKill) disk_.end_process();
     if (ending == Ending::kPowerLoss) disk_.drop_unsynced(one_in(3) ? 0 : random_() | 1);
-    const bool power_lost = ending == Ending::kPowerLoss;
+    // A broker that has stopped in good order has synced everything.
+    const bool power_lost = ending == Ending::kPowerLoss || (clean && lives_ % 2 == 0);
+    if (clean && power_lost) disk_.drop_unsynced(0);
     const Crash crash{
         .synced = synced_, .power_lost = power_lost, .marks_lost = power_lost || doubtful()};
-    for (const auto& queue : queues_) clean ? queue->stop() : queue->crash(crash);
+    for (const auto& queue : queues_) clean ? queue->stop(power_lost) : queue->crash(crash);
     if (!clean) settle_open_commit();
     open_commit_.reset();
     publishes_.clear();
@@ -317,7 +319,8 @@ class World {
     const bool fan = one_in(4);
     publish.queues = fan ? fanned() : std::vector<QueueModel*>{&any_queue()};
     clients_[0]->publish(channel, fan ? kFan : "", fan ? "" : publish.queues[0]->name(),
-                         publish.persistent, body_of(publish.number));
+                         publish.persistent, body_of(publish.number),
+                         std::to_string(publish.number));
     return publish;
   }
 
@@ -595,6 +598,8 @@ class World {
     const auto properties = amqp::PropertyList::decode(header->properties);
     const MessageNumber number = std::strtoull(received.body.c_str(), nullptr, 10);
     EXPECT_TRUE(received.body == body_of(number)) << "message " << number << " has changed";
+    EXPECT_TRUE(properties->message_id == std::to_string(number))
+        << "message " << number << " has lost its id";
     demand(channel.queue->deliver(number, properties->delivery_mode == 2, redelivered,
                                   failures_in(*properties), round_));
     if (!ok()) return;
