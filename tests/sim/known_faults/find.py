@@ -1,16 +1,17 @@
 #!/usr/bin/env python3
-"""Measures how soon the cluster simulator finds each fault of faults.toml.
+"""Measures how soon the simulators find each fault of faults.toml.
 
-It builds coney-sim once, from a copy of the sources in which an environment variable switches faults
-on. Each seed first runs with all faults that are still sought, which saves most of the time. A fault
-counts as found when the seed fails with that fault alone, and passes without it. So the times are
-upper bounds; name a single fault to get its exact time.
+It builds coney-sim and the storage model once, from a copy of the sources in which an environment
+variable switches faults on. Each seed first runs with all faults that are still sought, which saves
+most of the time. A fault counts as found when the seed fails with that fault alone, and passes
+without it. So the times are upper bounds; name a single fault to get its exact time.
 """
 
 import argparse
 import json
 import os
 import re
+import resource
 import shlex
 import subprocess
 import sys
@@ -22,6 +23,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 COPY = ROOT / "build/known-faults"
 WANTED_SHARE = 0.9
+MAINS = ("tests/sim/main.cc", "tests/property/broker/storage/simulated_main.cc")
 
 DECLARATION = "bool has_known_fault(const char* name);\n"
 DEFINITION = """
@@ -39,6 +41,7 @@ class Fault:
     edits: list[list[str]]
     counts: bool = True
     shortage: bool = False
+    storage: bool = False
 
 
 @dataclass
@@ -72,8 +75,8 @@ def edit_sources(faults: list[Fault]) -> dict[str, str]:
             switched = new.replace("FAULT", f'::has_known_fault("<{fault.name}>")')
             sources[name] = sources[name][: match.start()] + switched + sources[name][match.end() :]
             edited.add(name)
-    main = "tests/sim/main.cc"
-    return {name: DECLARATION + sources[name] for name in edited} | {main: (ROOT / main).read_text() + DEFINITION}
+    mains = {main: (ROOT / main).read_text() + DEFINITION for main in MAINS}
+    return {name: DECLARATION + sources[name] for name in edited} | mains
 
 
 def compiles(edited: dict[str, str]) -> bool:
@@ -111,13 +114,27 @@ def copy_sources(edited: dict[str, str]) -> None:
 
 def build() -> None:
     subprocess.run(["cmake", "--preset", "gate"], cwd=COPY, check=True, stdout=subprocess.DEVNULL)
-    subprocess.run(["cmake", "--build", "build/gate", "--target", "coney-sim"], cwd=COPY, check=True, stdout=sys.stderr)
+    subprocess.run(["cmake", "--build", "build/gate", "--target", "coney-sim", "coney_storage_model_tests"],
+                   cwd=COPY, check=True, stdout=sys.stderr)
 
 
-def simulate(seed: int, faults: list[Fault], shortage: bool) -> Run:
-    command = [str(COPY / "build/gate/bin/coney-sim"), "cluster", "--no-shrink", f"--from={seed}", "--seeds=1"]
-    command += ["--shortage=all"] if shortage else []
+def run_storage_model(seed: int, environment: dict[str, str]) -> Run:
+    command = [str(COPY / "build/gate/bin/coney_storage_model_tests"), "--gtest_filter=StorageModel.Crashes*"]
+    before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
+    done = subprocess.run(command, env=environment | {"CONEY_SEED": str(seed)}, capture_output=True, text=True,
+                          errors="replace", check=False)
+    seconds = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before
+    reason = re.search(r"^step \d+.*", done.stdout, re.M)
+    return Run(seconds, "" if done.returncode == 0 else reason[0] if reason else f"exit code {done.returncode}")
+
+
+def simulate(seed: int, faults: list[Fault], like: Fault) -> Run:
+    """Runs the simulation in which the fault `like` is sought."""
     environment = os.environ | {"CONEY_KNOWN_FAULTS": "".join(f"<{fault.name}>" for fault in faults)}
+    if like.storage:
+        return run_storage_model(seed, environment)
+    command = [str(COPY / "build/gate/bin/coney-sim"), "cluster", "--no-shrink", f"--from={seed}", "--seeds=1"]
+    command += ["--shortage=all"] if like.shortage else []
     output = subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stdout
     seconds = re.search(r"in ([\d.]+) processor seconds", output)
     if not seconds:
@@ -128,7 +145,7 @@ def simulate(seed: int, faults: list[Fault], shortage: bool) -> Run:
 
 def culprits(seed: int, faults: list[Fault]) -> list[tuple[Fault, str]]:
     """Returns the faults that make the seed fail by themselves, each with its failure."""
-    failure = simulate(seed, faults, faults[0].shortage).failure
+    failure = simulate(seed, faults, faults[0]).failure
     if not failure:
         return []
     if len(faults) == 1:
@@ -141,11 +158,11 @@ def search(faults: list[Fault], seed: int, limit: float) -> list[Fault]:
     """Prints a row for each fault that it finds, and returns the others."""
     sought, spent = list(faults), 0.0
     while sought:
-        run = simulate(seed, sought, faults[0].shortage)
+        run = simulate(seed, sought, faults[0])
         spent += run.seconds
         if spent > limit:
             break
-        if run.failure and simulate(seed, [], faults[0].shortage).failure:
+        if run.failure and simulate(seed, [], faults[0]).failure:
             print(f"seed {seed} also fails without a known fault", file=sys.stderr, flush=True)
         elif run.failure:
             for fault, failure in culprits(seed, sought):
@@ -177,7 +194,8 @@ def main() -> int:
     chosen = [fault for fault in faults if fault.name in arguments.names or (fault.counts and not arguments.names)]
     chosen = [fault for fault in chosen if fault.shortage or not arguments.shortages]
     print("| fault | fix | found after | seed | failure |\n|---|---|--:|--:|---|", flush=True)
-    kinds = [[fault for fault in chosen if fault.shortage == shortage] for shortage in (False, True)]
+    kinds = [[fault for fault in chosen if (fault.shortage, fault.storage) == kind]
+             for kind in ((False, True), (False, False), (True, False))]
     missed = [fault for kind in kinds for fault in search(kind, arguments.first, arguments.seconds)]
     for fault in missed:
         print(f"| {fault.name} | {fault.fix} | missed | | |")
