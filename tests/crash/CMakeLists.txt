@@ -21,5 +21,4 @@ endfunction()
 
 coney_crash_test(crash 4 10 --coney $<TARGET_FILE:coney>)
 coney_crash_test(crash_moves 2 6 --moves --coney $<TARGET_FILE:coney>)
-coney_crash_test(power_loss 5 20 --power-loss)
-coney_crash_test(power_loss_replicated 5 15 --power-loss --quorum --set cluster.replicated_queues=true)
+

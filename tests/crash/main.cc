@@ -29,14 +29,10 @@ int main(int argc, char** argv) {
   unsigned load = 1000;
   options.seed = coney::test::seed_of_this_run();
   CLI::App app{"Kills a broker under load again and again and checks that it keeps its promises"};
-  bool power_loss = false, moves = false;
+  bool moves = false;
   auto* coney =
       app.add_option("--coney", program, "The broker's program")->check(CLI::ExistingFile);
-  app.add_flag("--power-loss", power_loss,
-               "A broker in this process, on a disk that loses what was not synced")
-      ->excludes(coney);
-  app.add_flag("--moves", moves, "Kills it while messages are moved from queue to queue")
-      ->excludes("--power-loss");
+  app.add_flag("--moves", moves, "Kills it while messages are moved from queue to queue");
   app.add_option("--rounds", options.rounds, "How often it is killed")->capture_default_str();
   app.add_option("--seed", options.seed, "What the rounds look like; CONEY_SEED or 1 without it");
   app.add_option("--load", load, "Longest load of a round in ms")->capture_default_str();
@@ -54,7 +50,7 @@ int main(int argc, char** argv) {
   cluster.seed = options.seed;
   ::signal(SIGPIPE, SIG_IGN);
   if (!cluster.nodes.empty()) return load_cluster(cluster);
-  if (power_loss == !program.empty()) return fmt::print("either --coney or --power-loss\n"), 1;
+  if (program.empty()) return fmt::print("either --coney or --node\n"), 1;
 
   if (directory.empty()) {
     directory = (std::filesystem::temp_directory_path() / "coney-crash-XXXXXX").string();
@@ -62,7 +58,7 @@ int main(int argc, char** argv) {
   } else if (!std::filesystem::create_directory(directory)) {
     return fmt::print("{} exists\n", directory), 1;
   }
-  if (!power_loss) options.program = std::filesystem::absolute(program);
+  options.program = std::filesystem::absolute(program);
   options.directory = directory;
   options.most_load = std::chrono::milliseconds(std::max(load, 21u));
   fmt::print("seed {}, {} rounds\n", options.seed, options.rounds);

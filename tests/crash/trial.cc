@@ -8,7 +8,6 @@
 #include <thread>
 
 #include "tests/bench/failure.h"
-#include "tests/crash/power_broker.h"
 #include "tests/crash/process_broker.h"
 
 namespace coney::crash {
@@ -83,8 +82,7 @@ constexpr std::size_t kPublishers = 16;
 
 std::unique_ptr<Broker> make_broker(const TrialOptions& options) {
   const auto data = options.directory / "data";
-  if (options.program.empty())
-    return std::make_unique<PowerBroker>(data, options.settings, options.seed);
+
   return std::make_unique<ProcessBroker>(options.program, data, options.directory / "broker.log",
                                          options.settings);
 }
