@@ -70,7 +70,7 @@ SUITES = (
            (*PYTHON, "membership.py"), (*PYTHON, "formation.py"), (*PYTHON, "backups.py"), (*PYTHON, "damage.py"),
            (*PYTHON, "lost_logs.py"), (*PYTHON, "lost_majority.py"),
            (*PYTHON, "operating.py"), (*PYTHON, "incidents.py"), (*PYTHON, "upgrade.py"),
-           (*PYTHON, "released.py"), (*PYTHON, "seen.py"), (*PYTHON, "kills.py")),
+           (*PYTHON, "released.py"), (*PYTHON, "seen.py"), (*PYTHON, "moves.py"), (*PYTHON, "kills.py")),
           INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv", "ip:iproute2"), own_brokers=True),
     Suite("sameness", "random programs on replicated queues, beside a single node", (("python3", "check.py"),),
           own_brokers=True),

@@ -154,6 +154,7 @@ phase_simulator() {
 phase_crash() {
   use gate coney-crash
   ctest_label gate crash
+  python3 -B conformance/nodes/moves.py
 }
 
 phase_wire() {

@@ -20,5 +20,5 @@ function(coney_crash_test name few more)
 endfunction()
 
 coney_crash_test(crash 4 10 --coney $<TARGET_FILE:coney>)
-coney_crash_test(crash_moves 2 6 --moves --coney $<TARGET_FILE:coney>)
+
 

@@ -8,7 +8,6 @@
 #include <random>
 
 #include "tests/crash/cluster/cluster_load.h"
-#include "tests/crash/move_trial.h"
 #include "tests/crash/trial.h"
 #include "tests/crash/witness.h"
 #include "tests/support/seed.h"
@@ -29,16 +28,16 @@ int main(int argc, char** argv) {
   unsigned load = 1000;
   options.seed = coney::test::seed_of_this_run();
   CLI::App app{"Kills a broker under load again and again and checks that it keeps its promises"};
-  bool moves = false;
+
   auto* coney =
       app.add_option("--coney", program, "The broker's program")->check(CLI::ExistingFile);
-  app.add_flag("--moves", moves, "Kills it while messages are moved from queue to queue");
+
   app.add_option("--rounds", options.rounds, "How often it is killed")->capture_default_str();
   app.add_option("--seed", options.seed, "What the rounds look like; CONEY_SEED or 1 without it");
   app.add_option("--load", load, "Longest load of a round in ms")->capture_default_str();
   app.add_option("--directory", directory, "Where the data goes; must not exist");
   app.add_option("--set", options.settings, "key=value for the broker");
-  app.add_flag("--quorum", options.quorum, "With quorum queues")->excludes("--moves");
+  app.add_flag("--quorum", options.quorum, "With quorum queues");
   app.add_flag("--keep-each", options.keep_each, "Keep the data as each start has found it");
   ClusterLoadOptions cluster{.rate = 50'000};
   app.add_option("--node", cluster.nodes,
@@ -64,13 +63,7 @@ int main(int argc, char** argv) {
   fmt::print("seed {}, {} rounds\n", options.seed, options.rounds);
   std::fflush(stdout);
   return witnessed([&] {
-    const bool kept = moves ? MoveTrial({.program = options.program,
-                                         .directory = options.directory,
-                                         .settings = options.settings,
-                                         .seed = options.seed,
-                                         .rounds = options.rounds})
-                                  .run()
-                            : Trial(options).run();
+    const bool kept = Trial(options).run();
     if (!kept) {
       fmt::print("seed {}; the broker's data and log are kept in {}\n", options.seed, directory);
       return 1;
