@@ -13,7 +13,7 @@ gate_phases=(
   "unit            unit and property tests"
   "integration     brokers and a cluster with clients on their sockets"
   "simulator       whole clusters, Raft groups and crashes of one node in a simulation"
-  "crash           a few kills and power losses of one node"
+  "crash           one node is killed under load, and while it moves messages"
   "wire            the rules of the protocol, and RabbitMQ's recorded answers"
   "pika            a real client"
   "http            the HTTP API and who may use it, against RabbitMQ's recorded answers; coneyctl"
@@ -25,7 +25,7 @@ further_phases=(
   "lint-all        the linters on every file that they apply to"
   "release         the release build, which must print no warning"
   "simulator-long  more simulated clusters, and the check that each Raft rule is missed when left out"
-  "crash-long      more kills and power losses"
+  "crash-long      more kills of one node, under more load"
   "clients         the wire suite, the HTTP API and all client libraries"
   "peers           shovels, federation, definitions and random programs with RabbitMQ; Prometheus"
   "dashboard       every test of the dashboard"
@@ -153,7 +153,7 @@ phase_simulator() {
 
 phase_crash() {
   use gate coney-crash
-  ctest_label gate crash
+  python3 -B conformance/nodes/kills.py --alone --faults 5
   python3 -B conformance/nodes/moves.py
 }
 
@@ -220,7 +220,7 @@ phase_simulator-long() {
 
 phase_crash-long() {
   use release coney-crash
-  ctest_label release crash-long
+  python3 -B conformance/nodes/kills.py --alone --faults 25 --rate 200000
 }
 
 phase_clients() {

@@ -5,6 +5,7 @@ whether a confirmed message was lost, one was made up, or one came again without
     conformance/nodes/kills.py                            one of each kind, as part of the conformance suites
     conformance/nodes/kills.py --faults 2000 --messages 100000000
     conformance/nodes/kills.py --only kill --seed 7       these kinds, chosen as with seed 7
+    conformance/nodes/kills.py --alone --faults 20        kills of a standalone node
 
 After each fault the cluster has to become whole again: all clients are served, and all that was confirmed has come.
 Prints how long a queue has confirmed nothing, for each kind. When something is wrong, data and logs are kept.
@@ -22,7 +23,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance.broker import SLOWDOWN, BrokerFailed, binary
+from conformance.broker import SLOWDOWN, Broker, BrokerFailed, binary
 from conformance.checks import SEED
 from conformance.cluster import SIZE, Cluster
 from conformance.network import Network
@@ -35,6 +36,20 @@ EXPECTED = re.compile(r"<storage>.*?(is damaged; a copy of the block is in|"
 
 class Wrong(Exception):
     """The promise that was broken."""
+
+
+class Alone(Broker):
+    """A standalone node, which the fault `kill` can treat as a cluster."""
+
+    def __init__(self):
+        super().__init__()
+        self.nodes = [self]
+
+    def kill_node(self, _number):
+        self.crash()
+
+    def restart_nodes(self, _number):
+        self.restart()
 
 
 class Load:
@@ -115,6 +130,8 @@ def inflict(cluster, load, chosen, pauses):
     kinds = [kind for kind in chosen.only or FAULTS if FAULTS[kind].possible(cluster)]
     load.whole()
     for count, kind in enumerate(kinds_in_turn(kinds, chance), 1):
+        if chosen.alone:  # It recovers so quickly that it would have little in its files.
+            time.sleep(chance.random() / 2)
         at = time.strftime("%H:%M:%S")
         FAULTS[kind].inflict(cluster, chance)
         pause = load.whole()
@@ -136,9 +153,14 @@ def arguments():
     parser.add_argument("--messages", type=int, default=0, help="at least so many are confirmed")
     parser.add_argument("--seed", type=int, default=SEED, help="CONEY_SEED or 1 without it")
     parser.add_argument("--rate", type=int, default=20_000 // SLOWDOWN, help="messages/s at most")
-    parser.add_argument("--only", action="append", choices=FAULTS, help="this kind; repeatable")
+    kinds = parser.add_mutually_exclusive_group()
+    kinds.add_argument("--only", action="append", choices=FAULTS, help="this kind; repeatable")
+    kinds.add_argument("--alone", action="store_true", help="a standalone node, which is only killed")
     parser.add_argument("--verbose", action="store_true", help="a line for each fault")
-    return parser.parse_args()
+    chosen = parser.parse_args()
+    if chosen.alone:
+        chosen.only = ["kill"]
+    return chosen
 
 
 def run(cluster, chosen):
@@ -184,7 +206,7 @@ def main():
     needs = {FAULTS[kind].possible for kind in chosen.only or FAULTS}
     network = Network.make(SIZE) if has_network in needs else None
     # The alarm would block the publishers before the disk is full.
-    cluster = Cluster(settings=["disk_free_limit.absolute = 0"], network=network)
+    cluster = Alone() if chosen.alone else Cluster(settings=["disk_free_limit.absolute = 0"], network=network)
     try:
         with disk_for(cluster) if has_small_disk in needs else contextlib.nullcontext():
             complaints = judge(cluster, chosen)

@@ -1,7 +1,6 @@
 #pragma once
 // What clients know of the messages that they gave to a cluster's queues and got from them, in
-// little room, so that a run may have hundreds of millions of them. Nodes come and go all the time:
-// there are no lives as in ledger.h.
+// little room, so that a run may have hundreds of millions of them.
 //
 // A session is what one connection publishes to one queue; its messages are numbered from 1 on, as
 // their confirms. No I/O, no clock: the order of the calls is the time. What must not have happened
@@ -13,10 +12,10 @@
 #include <vector>
 
 #include "tests/crash/cluster/ranges.h"
-#include "tests/crash/ledger.h"
 
 namespace coney::crash {
 
+enum class QueueNumber : std::uint32_t {};
 enum class SessionNumber : std::uint32_t {};
 
 class ClusterLedger {

@@ -69,17 +69,19 @@ bool ClusterLoad::run() {
   return ledger_.faults().empty();
 }
 
-// Each at another node, which leads it at first.
+// Each queue is declared at another node, which leads it at first. Classic queues would not outlive
+// the faults of a cluster, so only a standalone node gets them.
 void ClusterLoad::declare() {
   std::string arguments;
   amqp::encode_table(arguments, {{"x-delivery-limit", amqp::Value::int32(-1)},
                                  {"x-queue-type", amqp::Value::text("quorum")}});
   for (std::size_t i = 0; i != scene_.queues.size(); ++i) {
+    const bool is_classic = scene_.nodes.size() == 1 && i >= kQueues / 2;
     bench::Client client(scene_.nodes[i % scene_.nodes.size()], {});
-    client.call<amqp::QueueDeclareOk>(
-        amqp::QueueDeclare{.queue = scene_.queues[i],
-                           .durable = true,
-                           .arguments = std::string_view(arguments).substr(4)});
+    client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{
+        .queue = scene_.queues[i],
+        .durable = true,
+        .arguments = is_classic ? std::string_view() : std::string_view(arguments).substr(4)});
   }
 }
 

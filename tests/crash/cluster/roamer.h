@@ -6,17 +6,25 @@
 #include <future>
 #include <map>
 #include <memory>
+#include <random>
 #include <string>
 #include <vector>
 
 #include "tests/bench/uri.h"
-#include "tests/crash/actor.h"
 #include "tests/crash/cluster/cluster_ledger.h"
 #include "tests/crash/connection.h"
 
 namespace coney::crash {
 
 using SteadyClock = std::chrono::steady_clock;
+using Random = std::mt19937_64;
+
+inline bool one_in(Random& random, unsigned many) {
+  return random() % many == 0;
+}
+inline std::uint64_t between(Random& random, std::uint64_t first, std::uint64_t last) {
+  return first + random() % (last - first + 1);
+}
 
 // How long a queue has confirmed nothing.
 struct Pulse {
