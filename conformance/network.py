@@ -4,7 +4,19 @@ import contextlib
 import os
 import random
 import shutil
+import socket
 import subprocess
+
+
+def _reserve_subnet(reservation):
+    """Another run, or one that was killed, may hold a subnet. The socket keeps off the runs that start meanwhile."""
+    taken = subprocess.run(["ip", "-brief", "address"], check=True, capture_output=True, text=True).stdout
+    free = [f"10.213.{n}" for n in range(1, 255) if f"10.213.{n}." not in taken]
+    while True:
+        subnet = random.choice(free)
+        with contextlib.suppress(OSError):
+            reservation.bind(f"\0coney-subnet-{subnet}")
+            return subnet
 
 
 class Network:
@@ -12,9 +24,8 @@ class Network:
 
     def __init__(self, size):
         self.tag = f"coney{os.getpid() % 100_000}"
-        # Another run, or one that was killed, may hold a subnet.
-        taken = subprocess.run(["ip", "-brief", "address"], check=True, capture_output=True, text=True).stdout
-        subnet = random.choice([f"10.213.{n}" for n in range(1, 255) if f"10.213.{n}." not in taken])
+        self.reservation = socket.socket(socket.AF_UNIX)
+        subnet = _reserve_subnet(self.reservation)
         self.hosts = [f"{subnet}.{number}" for number in range(1, size + 1)]
         self.names = [f"{self.tag}-{number}" for number in range(1, size + 1)]
         try:

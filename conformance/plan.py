@@ -91,7 +91,8 @@ class Plan:
             for case in (case for group in unittest.defaultTestLoader.loadTestsFromModule(module) for case in group):
                 self.board.add(None, "the judges", attempt(case.id(), case.debug))
         for suite in SUITES:
-            for check in runner.run(suite) if suite.name in self.names and suite.own_brokers else ():
+            part = suite.with_only(self.chosen.script) if self.chosen.script else suite
+            for check in runner.run(part) if suite.name in self.names and suite.own_brokers else ():
                 self.board.add(None, suite.name, check)
         if "management" in self.names:
             verdicts = management_api.play()

@@ -1,5 +1,6 @@
 """Runs suites: installs the client, starts a broker, runs the checks, stops the broker."""
 
+import concurrent.futures
 import contextlib
 import hashlib
 import os
@@ -15,6 +16,7 @@ from .unpacked import UnpackFailed
 
 HERE = ROOT / "conformance"
 CACHE = ROOT / "build" / "conformance"
+AT_ONCE = 3  # So many of a suite's `side_by_side` commands run at a time.
 
 
 class InstallFailed(Exception):
@@ -94,9 +96,26 @@ def start(suite, words, url=None, management=None, has_input=False):
                             start_new_session=True)
 
 
-def _program(suite, words, url, management=None):
+def _side_by_side(suite):
+    """Yields the Checks of each program when it has ended."""
+    processes = []
+    with concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:
+        try:
+            runs = [pool.submit(list, _program(suite, words, None, started=processes.append))
+                    for words in suite.side_by_side]
+            for done in concurrent.futures.as_completed(runs):
+                yield from done.result()
+        finally:  # also when the run is interrupted
+            pool.shutdown(wait=False, cancel_futures=True)
+            for process in processes:
+                if process.poll() is None:
+                    _interrupt_group(process)
+
+
+def _program(suite, words, url, management=None, started=lambda _process: None):
     """Checks of one program, as they come."""
     process = start(suite, words, url, management)
+    started(process)
     timer = threading.Timer(suite.patience * SLOWDOWN, _interrupt_group, (process,))
     parser = Parser()
     try:
@@ -147,6 +166,7 @@ def run(suite, uri=None, kind=Broker, kills=0, management=None):
         yield Check("the client installs", "failed", str(error))
         return
     if uri or suite.own_brokers:
+        yield from _side_by_side(suite)
         for words in suite.check:
             yield from _program(suite, words, uri, management)
         return

@@ -25,6 +25,14 @@ class Suite:
     own_brokers: bool = False    # its checks start brokers themselves, with no AMQP_URL
     is_quick: bool = True        # to install
     servers: tuple = ()          # what it needs of unpacked.py
+    side_by_side: tuple = ()     # more commands, which start their own brokers, mostly wait, and run several at once
+
+    def with_only(self, scripts):
+        """Keeps the commands that name one of the scripts."""
+        def kept(commands):
+            return tuple(words for words in commands if set(words) & set(scripts))
+
+        return dataclasses.replace(self, check=kept(self.check), side_by_side=kept(self.side_by_side))
 
     def missing_packages(self):
         return [package for need, package in (each.split(":") for each in self.needs)
@@ -44,6 +52,11 @@ INSTALL_NODE = (("cp", "package.json", "package-lock.json", "{cache}/"),
 INSTALL_MAVEN = ("mvn", "--quiet", "--batch-mode", "-Dmaven.repo.local={cache}/m2", "dependency:copy-dependencies",
                  "-DoutputDirectory={cache}/lib")
 NEEDS_JAVA = ("java:default-jdk-headless", "javac:default-jdk-headless", "mvn:maven")
+
+
+def _scripts(names):
+    return tuple((*PYTHON, f"{name}.py") for name in names.split())
+
 
 SUITES = (
     Suite("specification", "the rules that the wire suite cites, against the specification's XML",
@@ -66,12 +79,11 @@ SUITES = (
     Suite("pika", "Python: pika", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
           ("requirements.txt",), ("python3:python3-venv",)),
     Suite("nodes", "several nodes that are one broker, while some are killed or cut off, come and go",
-          ((*PYTHON, "check.py"), (*PYTHON, "replicated.py"), (*PYTHON, "streams.py"), (*PYTHON, "guarantees.py"),
-           (*PYTHON, "membership.py"), (*PYTHON, "formation.py"), (*PYTHON, "backups.py"), (*PYTHON, "damage.py"),
-           (*PYTHON, "lost_logs.py"), (*PYTHON, "lost_majority.py"),
-           (*PYTHON, "operating.py"), (*PYTHON, "incidents.py"), (*PYTHON, "upgrade.py"),
-           (*PYTHON, "released.py"), (*PYTHON, "seen.py"), (*PYTHON, "moves.py"), (*PYTHON, "kills.py")),
-          INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv", "ip:iproute2"), own_brokers=True),
+          _scripts("replicated seen upgrade kills"),  # These measure times or rates, or load both processors.
+          INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv", "ip:iproute2"), patience=600,
+          own_brokers=True,
+          side_by_side=_scripts("formation incidents damage guarantees membership operating check backups streams "
+                                "lost_logs lost_majority released moves")),
     Suite("sameness", "random programs on replicated queues, beside a single node", (("python3", "check.py"),),
           own_brokers=True),
     Suite("plugins", "delayed messages, history, deduplication, events, shovels and federation",

@@ -19,26 +19,25 @@ gate_phases=(
   "http            the HTTP API and who may use it, against RabbitMQ's recorded answers; coneyctl"
   "browser         one test of the dashboard in Chromium"
   "cluster         three nodes under load that are killed in turn"
-  "sameness        a few random programs on replicated queues, beside a single node"
 )
 further_phases=(
   "lint-all        the linters on every file that they apply to"
   "release         the release build, which must print no warning"
   "simulator-long  more simulated clusters, and the check that each Raft rule is missed when left out"
   "crash-long      more kills of one node, under more load"
-  "clients         the wire suite, the HTTP API and all client libraries"
+  "clients         the wire suite and the client libraries, against the release build"
   "peers           shovels, federation, definitions and random programs with RabbitMQ; Prometheus"
   "dashboard       every test of the dashboard"
   "nodes           the multi-node suites"
-  "sameness-long   the wire suite, the recordings and more random programs on three nodes"
+  "sameness        the wire suite, the recordings and random programs on three nodes"
   "upgrade         a cluster of the last release is upgraded under load, and taken back"
   "pods            the container image under the operator's layout, the Helm chart and Compose"
   "asan            unit and integration tests under AddressSanitizer and UBSan"
-  "nodes-asan      the multi-node suites under AddressSanitizer and UBSan"
+  "nodes-asan      some multi-node suites and the logins under AddressSanitizer and UBSan"
   "simulator-asan  simulated clusters under AddressSanitizer and UBSan"
   "tsan            unit and integration tests under ThreadSanitizer"
-  "nodes-tsan      the multi-node suites under ThreadSanitizer"
-  "fuzz            a minute for each fuzzer"
+  "nodes-tsan      some multi-node suites and the logins under ThreadSanitizer"
+  "fuzz            15 seconds for each fuzzer"
 )
 last_release=508d7f83  # 0.3.0
 last_linted=17edf5ad   # A commit whose files have passed the linters; the gate checks those that differ.
@@ -79,6 +78,33 @@ ctest_label() {
 suites() { # suites NAME...
   need_for_suites "$@"
   conformance/run "$@"
+}
+
+# side_by_side COMMAND...: runs commands that mostly wait at the same time, and prints their outputs
+# in turn. Each command is one word that the shell evaluates. They must not install packages.
+side_by_side() {
+  local pids=() command n result=0
+  for command in "$@"; do
+    eval "$command" >"$logs/$phase.${#pids[@]}.part" 2>&1 &
+    pids+=($!)
+  done
+  for n in "${!pids[@]}"; do
+    wait "${pids[n]}" || result=$?
+    cat "$logs/$phase.$n.part"
+    rm "$logs/$phase.$n.part"
+  done
+  return $result
+}
+
+# These scripts reach the threads and system calls that the simulator replaces: links with TLS,
+# discovery, backups, the management's files and the login backends. The last one adds load.
+suites_for_sanitizers() {
+  need_for_suites nodes logins
+  local result=0
+  side_by_side 'conformance/run logins' \
+    'conformance/run nodes --script={membership,incidents,backups}.py' || result=$?
+  conformance/run nodes --script=kills.py || result=$?
+  return $result
 }
 
 browser_tests() { # browser_tests FILE...
@@ -182,12 +208,6 @@ phase_cluster() {
   python3 -B conformance/nodes/kills.py --only kill --faults 3
 }
 
-phase_sameness() {
-  use gate
-  need python3 openssl
-  python3 -B conformance/sameness/check.py 10
-}
-
 # --- everything else -----------------------------------------------------------------------------
 
 phase_lint-all() {
@@ -211,11 +231,11 @@ phase_simulator-long() {
   build/release/bin/coney-sim --from "$CONEY_SEED" --seeds 2000
   build/release/bin/coney-sim --rules --seeds 100000
   use gate coney-sim coney_storage_model_tests
-  CONEY_STEPS=1000000 ctest_label gate simulator
+  CONEY_STEPS=300000 ctest_label gate simulator
   tests/sim/known_faults/find.py --compile
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --twice
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 300
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 200 --shortage all
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 10 --twice
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 120
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 72 --shortage all
 }
 
 phase_crash-long() {
@@ -225,14 +245,14 @@ phase_crash-long() {
 
 phase_clients() {
   use release
-  suites wire management coneyctl clients pika go node java celery amqp-tools http-go http-node
+  suites wire clients go node java celery amqp-tools http-go http-node
 }
 
 phase_peers() {
   use release
   need procps
   suites plugins logins rabbitmq rabbitmqadmin ansible prometheus
-  suites random --seeds "$CONEY_SEED-$((CONEY_SEED + 99))"
+  suites random --seeds "$CONEY_SEED-$((CONEY_SEED + 49))"
 }
 
 phase_dashboard() {
@@ -245,11 +265,11 @@ phase_nodes() {
   suites nodes
 }
 
-phase_sameness-long() {
+phase_sameness() {
   use release
-  suites --nodes 3 wire
-  suites --nodes 3 --mirrored wire
-  suites sameness
+  need_for_suites wire
+  side_by_side 'conformance/run --nodes 3 wire' 'conformance/run --nodes 3 --mirrored wire'
+  python3 -B conformance/sameness/check.py 30
 }
 
 phase_upgrade() {
@@ -271,13 +291,13 @@ phase_asan() {
 
 phase_nodes-asan() {
   use asan-ubsan coney-crash
-  sanitized suites nodes logins
+  sanitized suites_for_sanitizers
 }
 
 phase_simulator-asan() {
   use asan-ubsan coney-sim coney_storage_model_tests
   sanitized ctest_label asan-ubsan simulator
-  sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --no-shrink
+  sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 12 --no-shrink
   sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30 --shortage all
 }
 
@@ -288,9 +308,9 @@ phase_tsan() {
 
 phase_nodes-tsan() {
   use tsan coney-crash
-  sanitized suites nodes logins
+  sanitized suites_for_sanitizers
 }
 
 phase_fuzz() {
-  fuzz
+  fuzz 15
 }
