@@ -72,7 +72,7 @@ class Plan:
 
     def add_counts(self, target, row, passed, different, failed, skipped):
         """Of those that print their cases themselves."""
-        reason = "These differences are deliberate. conformance/replay lists each reason and expected answer."
+        reason = "Some recorded answers differ on purpose. conformance/replay lists each reason and expected answer."
         for outcome, count in {"passed": passed, "expected": different, "failed": failed, "skipped": skipped}.items():
             for _ in range(count):
                 self.board.add(target, row, Check("recorded answers", outcome, reason), shown=False)

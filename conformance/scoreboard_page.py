@@ -79,17 +79,28 @@ def tables(board):
     return [*overview(board), *clients(board)]
 
 
+def _libraries(board):
+    """Names the libraries and their checks. The page's later sections have every check that a library does not pass."""
+    checks = (check for rows in board.brokers.values() for row, of_row in rows.items() if row in board.versions
+              for check in of_row)
+    names = _joined((check.name for check in checks), ", ")
+    languages = collections.defaultdict(list)
+    for row, (language, version) in board.versions.items():
+        languages[language].append(f"{row} {version}")
+    return ["### Clients", "", *(f"- {language}: {', '.join(rows)}" for language, rows in languages.items()), "",
+            f"Except as noted below, every client passes these checks: {names}.", ""]
+
+
 def page(board):
-    lines = ["", "## Results", "", *tables(board), "## Client limitations", ""]
+    lines = ["", "## Results", "", *overview(board), *(_libraries(board) if board.versions else [])]
+    lines += [line + "\n" for line in clients(board) if line.startswith("Not run against")]
+    lines += ["## Client limitations", ""]
     lines += _table(["client", "limitation"], [[_joined((row for _, row, _ in places), ", "), reason]
                                                for reason, places in _reasons(board, "cannot")])
-    lines += ["## Known differences", ""]
-    lines += _table(["reason", "brokers", "checks"], [
-        [reason, _joined((title.split(",")[0] for title, _, _ in places), ", "),
-         _joined((check.name if row.startswith("wire") else f"{row}: {check.name}" for _, row, check in places),
-                 "<br>")]
-        for reason, places in _reasons(board, "expected")])
-    return "\n".join(lines)
+    lines += ["## Known differences", "", *(f"- {reason}" for reason, _ in _reasons(board, "expected"))]
+    lines += [f"- **{row} fails against {title}:** {check.name}" for _, places in _reasons(board, "failed")
+              for title, row, check in places]
+    return "\n".join([*lines, ""])
 
 
 def write(board, path):
