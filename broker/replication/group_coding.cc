@@ -1,30 +1,24 @@
 #include "broker/replication/group_coding.h"
 
-#include <concepts>
 #include <type_traits>
 #include <utility>
 
+#include "broker/message/message_parts.h"
 #include "broker/message/stored_message.h"
 #include "persistence/fields.h"
 
 namespace coney {
 namespace {
 
-template <typename T, typename Wanted>
-concept Is = std::is_same_v<std::remove_cvref_t<T>, Wanted>;
-template <typename T>
-concept Number = std::integral<T> && !std::same_as<T, bool>;
-
-class Writer {
+// Large payloads and messages are not copied. All messages of a group are persistent.
+class GroupWriter : public BasicFieldWriter<GroupWriter> {
  public:
-  explicit Writer(ParcelWriter& to) : to_(to) {}
-  static bool at_end() { return false; }
+  explicit GroupWriter(ParcelWriter& to) : to_(to) {}
 
-  void operator()(Number auto number) { to_.number(static_cast<std::uint64_t>(number)); }
-  void operator()(bool value) { to_.number(value ? 1 : 0); }
-  template <typename T>
-  requires std::is_enum_v<T>
-  void operator()(T value) { to_.number(static_cast<std::uint64_t>(value)); }
+  void number(std::uint64_t value) { to_.number(value); }
+  void append(std::string_view bytes) { to_.copy(bytes); }
+
+  using BasicFieldWriter::operator();
   void operator()(const Payload& payload) {
     (*this)(payload != nullptr);
     if (!payload) return;
@@ -32,93 +26,43 @@ class Writer {
     to_.share(payload);
   }
   void operator()(const MessageRef& message) { to_.message(message); }
-  template <typename T>
-  void operator()(const std::vector<T>& list) {
-    to_.number(list.size());
-    for (const T& each : list) (*this)(each);
-  }
-  template <typename... T>
-  void operator()(const std::variant<T...>& one) {
-    to_.number(one.index());
-    std::visit(*this, one);
-  }
-  template <typename T>
-  requires std::is_class_v<T>
-  void operator()(const T& value) { visit_parts(*this, value); }
 
  private:
   ParcelWriter& to_;
 };
 
-class Reader {
+class GroupReader : public BasicFieldReader<GroupReader> {
  public:
-  Reader(std::string_view from, const Payload& whole) : fields_(from), whole_(whole) {}
-  bool ok() const { return fields_.ok(); }
-  void fail() { fields_.fail(); }
-  // An older node has not written the fields that follow.
-  bool at_end() const { return fields_.left() == 0; }
+  GroupReader(std::string_view from, const Payload& whole)
+      : BasicFieldReader(from), whole_(whole) {}
 
-  void operator()(Number auto& number) {
-    std::uint64_t value = 0;
-    fields_(value);
-    number = static_cast<std::remove_reference_t<decltype(number)>>(value);
-  }
-  void operator()(bool& value) { fields_(value); }
-  template <typename T>
-  requires std::is_enum_v<T>
-  void operator()(T& value) { fields_(value); }
+  using BasicFieldReader::operator();
   void operator()(Payload& payload) {
     bool is_there = false;
-    fields_(is_there);
-    if (is_there) payload = whole_.part(bytes());
+    (*this)(is_there);
+    if (is_there) payload = whole_.part(take_sized());
   }
   void operator()(MessageRef& message) {
-    message = StoredMessage::decode(bytes(), true);
-    if (!message) fields_.fail();
+    message = StoredMessage::decode(take_sized(), true);
+    if (!message) fail();
   }
-  template <typename T>
-  void operator()(std::vector<T>& list) {
-    std::uint64_t count = 0;
-    fields_(count);
-    if (count > fields_.left()) return fields_.fail();
-    list.resize(count);
-    for (T& each : list) (*this)(each);
-  }
-  template <typename... T>
-  void operator()(std::variant<T...>& one) {
-    std::uint64_t index = 0;
-    fields_(index);
-    if (index >= sizeof...(T)) return fields_.fail();
-    std::uint64_t n = 0;
-    ((n++ == index ? (*this)(one.template emplace<T>()) : void()), ...);
-  }
-  template <typename T>
-  requires std::is_class_v<T>
-  void operator()(T& value) { visit_parts(*this, value); }
 
  private:
-  std::string_view bytes() {
-    std::uint64_t size = 0;
-    fields_(size);
-    return fields_.take(size);
-  }
-
-  FieldReader fields_;
   const Payload& whole_;
 };
 
 // ---- the fields of each type, for both reading and writing; new fields come last ----
 
-void visit_parts(auto& fields, Is<RaftEntry> auto& one) {
+void visit_parts(auto& fields, Part<RaftEntry> auto& one) {
   fields(one.term);
   fields(one.kind);
   fields(one.payload);
 }
-void visit_parts(auto& fields, Is<Member> auto& one) {
+void visit_parts(auto& fields, Part<Member> auto& one) {
   fields(one.id);
   fields(one.votes);
 }
-void visit_parts(auto& fields, Is<RaftMessage> auto& one) {
+void visit_parts(auto& fields, Part<RaftMessage> auto& one) {
   fields(one.kind);
   fields(one.version);
   fields(one.pre_vote);
@@ -144,24 +88,15 @@ void visit_parts(auto& fields, Is<RaftMessage> auto& one) {
     if (one.kind < kEngineAppend || one.kind > kEngineElectNow) fields.fail();
   }
 }
-void visit_parts(auto& fields, Is<DeliveryCounts> auto& one) {
-  fields(one.returned);
-  fields(one.acquired);
-}
-void visit_parts(auto& fields, Is<MessageFacts> auto& one) {
-  fields(one.time);
-  fields(one.counts);
-  fields(one.redelivered);
-}
-void visit_parts(auto& fields, Is<ProxyId> auto& one) {
+void visit_parts(auto& fields, Part<ProxyId> auto& one) {
   fields(one.node);
   fields(one.incarnation);
 }
-void visit_parts(auto& fields, Is<HeldMessage> auto& one) {
+void visit_parts(auto& fields, Part<HeldMessage> auto& one) {
   fields(one.position);
   fields(one.consumer);
 }
-void visit_parts(auto& fields, Is<AttachRequest> auto& one) {
+void visit_parts(auto& fields, Part<AttachRequest> auto& one) {
   fields(one.answered);
   fields(one.consumers);
   fields(one.held);
@@ -169,13 +104,13 @@ void visit_parts(auto& fields, Is<AttachRequest> auto& one) {
   fields(one.takes_own);
   if (!fields.at_end()) fields(one.takes_cancels);
 }
-void visit_parts(auto& fields, Is<PublishRequest> auto& one) {
+void visit_parts(auto& fields, Part<PublishRequest> auto& one) {
   fields(one.sequence);
   fields(one.answered);
   fields(one.message);
   fields(one.facts);
 }
-void visit_parts(auto& fields, Is<SettleRequest> auto& one) {
+void visit_parts(auto& fields, Part<SettleRequest> auto& one) {
   fields(one.sequence);
   fields(one.first);
   fields(one.count);
@@ -183,29 +118,29 @@ void visit_parts(auto& fields, Is<SettleRequest> auto& one) {
   fields(one.more);
   if (!fields.at_end()) fields(one.may_wait);
 }
-void visit_parts(auto& fields, Is<CallRequest> auto& one) {
+void visit_parts(auto& fields, Part<CallRequest> auto& one) {
   fields(one.number);
   fields(one.call);
 }
-void visit_parts(auto& fields, Is<CreditRequest> auto& one) {
+void visit_parts(auto& fields, Part<CreditRequest> auto& one) {
   fields(one.consumer);
   fields(one.bytes);
   fields(one.settled);
 }
-void visit_parts(auto&, Is<LeadsNotice> auto&) {}
-void visit_parts(auto& fields, Is<PublishedNotice> auto& one) {
+void visit_parts(auto&, Part<LeadsNotice> auto&) {}
+void visit_parts(auto& fields, Part<PublishedNotice> auto& one) {
   fields(one.sequence);
   fields(one.stored);
   fields(one.count);
 }
-void visit_parts(auto& fields, Is<SettleAnswer> auto& one) {
+void visit_parts(auto& fields, Part<SettleAnswer> auto& one) {
   fields(one.sequence);
 }
-void visit_parts(auto& fields, Is<CallAnswer> auto& one) {
+void visit_parts(auto& fields, Part<CallAnswer> auto& one) {
   fields(one.number);
   fields(one.answer);
 }
-void visit_parts(auto& fields, Is<DeliveryNotice> auto& one) {
+void visit_parts(auto& fields, Part<DeliveryNotice> auto& one) {
   fields(one.position);
   fields(one.redelivered);
   fields(one.message);
@@ -213,7 +148,7 @@ void visit_parts(auto& fields, Is<DeliveryNotice> auto& one) {
   fields(one.kept);
   fields(one.counts);
 }
-void visit_parts(auto& fields, Is<OwnDeliveryNotice> auto& one) {
+void visit_parts(auto& fields, Part<OwnDeliveryNotice> auto& one) {
   fields(one.publish);
   fields(one.delivery.position);
   fields(one.delivery.redelivered);
@@ -221,49 +156,49 @@ void visit_parts(auto& fields, Is<OwnDeliveryNotice> auto& one) {
   fields(one.delivery.kept);
   fields(one.delivery.counts);
 }
-void visit_parts(auto& fields, Is<CancelNotice> auto& one) {
+void visit_parts(auto& fields, Part<CancelNotice> auto& one) {
   fields(one.consumer);
 }
-void visit_parts(auto& fields, Is<LostNotice> auto& one) {
+void visit_parts(auto& fields, Part<LostNotice> auto& one) {
   fields(one.position);
 }
-void visit_parts(auto& fields, Is<StatisticsNotice> auto& one) {
+void visit_parts(auto& fields, Part<StatisticsNotice> auto& one) {
   fields(one.statistics);
 }
-void visit_parts(auto& fields, Is<ProxyMessage> auto& one) {
+void visit_parts(auto& fields, Part<ProxyMessage> auto& one) {
   fields(one.from);
   fields(one.term);
   fields(one.what);
 }
-void visit_parts(auto& fields, Is<LeaderMessage> auto& one) {
+void visit_parts(auto& fields, Part<LeaderMessage> auto& one) {
   fields(one.term);
   fields(one.what);
 }
-void visit_parts(auto& fields, Is<CopyRequest> auto& one) {
+void visit_parts(auto& fields, Part<CopyRequest> auto& one) {
   fields(one.copy);
   fields(one.from);
   fields(one.state);
   if (!fields.at_end()) fields(one.dead_letters_first);
 }
-void visit_parts(auto& fields, Is<CopyPart> auto& one) {
+void visit_parts(auto& fields, Part<CopyPart> auto& one) {
   fields(one.copy);
   fields(one.messages);
   fields(one.is_last);
   fields(one.next);
 }
 
-void visit_parts(auto&, Is<DroppedNotice> auto&) {}
-void visit_parts(auto& fields, Is<RepairRequest> auto& one) {
+void visit_parts(auto&, Part<DroppedNotice> auto&) {}
+void visit_parts(auto& fields, Part<RepairRequest> auto& one) {
   fields(one.first);
   fields(one.last);
 }
-void visit_parts(auto& fields, Is<RepairPart> auto& one) {
+void visit_parts(auto& fields, Part<RepairPart> auto& one) {
   fields(one.request);
   fields(one.messages);
   fields(one.next);
   fields(one.is_whole);
 }
-void visit_parts(auto& fields, Is<ReplicaReport> auto& one) {
+void visit_parts(auto& fields, Part<ReplicaReport> auto& one) {
   fields(one.state);
   fields(one.votes);
   fields(one.term);
@@ -274,7 +209,7 @@ void visit_parts(auto& fields, Is<ReplicaReport> auto& one) {
   fields(one.cluster);
   fields(one.delivered);
 }
-void visit_parts(auto& fields, Is<SurveyMessage> auto& one) {
+void visit_parts(auto& fields, Part<SurveyMessage> auto& one) {
   fields(one.from);
   fields(one.round);
   fields(one.is_answer);
@@ -283,7 +218,7 @@ void visit_parts(auto& fields, Is<SurveyMessage> auto& one) {
 
 template <typename Message>
 std::optional<Message> decode(std::string_view bytes, const Payload& whole) {
-  Reader reader(bytes, whole);
+  GroupReader reader(bytes, whole);
   std::optional<Message> message(std::in_place);
   reader(*message);
   if (!reader.ok()) message.reset();
@@ -294,7 +229,7 @@ std::optional<Message> decode(std::string_view bytes, const Payload& whole) {
 
 std::string encode_raft_message(const RaftMessage& message) {
   ParcelWriter bytes;
-  Writer{bytes}(message);
+  GroupWriter{bytes}(message);
   return bytes.take_joined();
 }
 std::optional<RaftMessage> decode_raft_message(std::string_view bytes) {
@@ -302,7 +237,7 @@ std::optional<RaftMessage> decode_raft_message(std::string_view bytes) {
   return decode<RaftMessage>(*whole, whole);
 }
 void write_group_message(ParcelWriter& to, const GroupMessage& message) {
-  Writer{to}(message);
+  GroupWriter{to}(message);
 }
 std::optional<GroupMessage> decode_group_message(std::string_view bytes, const Payload& whole) {
   return decode<GroupMessage>(bytes, whole);

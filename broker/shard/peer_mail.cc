@@ -195,12 +195,10 @@ void visit_parts(auto& fields, Part<PeerMark> auto& one) {
 }
 
 void visit_parts(PeerReader& fields, GroupPiece<std::string_view>& one) {
-  std::uint64_t size = 0;
   fields(one.queue);
   fields(one.number);
   fields(one.rest);
-  fields(size);
-  one.bytes = fields.take(size);
+  one.bytes = fields.take_sized();
 }
 
 // The length field has a fixed size, because the writer fills it in afterwards.
@@ -269,9 +267,8 @@ void write_peer_mail(PeerWriter& to, const PeerMail& mail) {
 
 bool read_peer_mail(PeerReader& from, PeerMail& into) {
   if (from.at_end()) return false;
-  const bool known = read_variant(from, into);
-  if (!known) from.fail();
-  return known;
+  from(into);
+  return from.ok();
 }
 
 }  // namespace coney

@@ -1,16 +1,16 @@
 #include "persistence/groups/group_records.h"
 
 #include "persistence/encoding.h"
+#include "persistence/fields.h"
 
 namespace coney {
 
 Payload encode_members(const Members& members) {
   std::string bytes;
+  FieldWriter fields(bytes);
   for (const Member& member : members) {
-    char piece[encoding::kMaxVarint + 1];
-    char* end = encoding::store_varint(piece, static_cast<std::uint64_t>(member.id));
-    *end++ = member.votes ? 1 : 0;
-    bytes.append(piece, end);
+    fields(member.id);
+    fields(member.votes);
   }
   return std::make_shared<const std::string>(std::move(bytes));
 }

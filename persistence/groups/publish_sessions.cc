@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "persistence/fields.h"
+
 namespace coney {
 
 void PublishSessions::note(const PublishOrigin& origin, Outcome outcome) {
@@ -34,17 +36,14 @@ std::optional<PublishSessions::Outcome> PublishSessions::find(const ProxyId& pro
 }
 
 void PublishSessions::append_to(std::string& bytes) const {
-  const auto put = [&bytes](std::uint64_t number) {
-    char piece[encoding::kMaxVarint];
-    bytes.append(piece, encoding::store_varint(piece, number));
-  };
-  put(sessions_.size());
+  FieldWriter fields(bytes);
+  fields(sessions_.size());
   for (const auto& [node, session] : sessions_) {
-    put(static_cast<std::uint64_t>(node));
-    put(session.incarnation);
-    put(session.answered);
-    put(session.outcomes.size());
-    for (const Outcome outcome : session.outcomes) put(static_cast<std::uint64_t>(outcome));
+    fields(node);
+    fields(session.incarnation);
+    fields(session.answered);
+    fields(session.outcomes.size());
+    for (const Outcome outcome : session.outcomes) fields(outcome);
   }
 }
 

@@ -41,10 +41,7 @@ Payload encode_call(const BrowseCall& call) {
 }
 
 std::optional<ProxyCall> decode_call(std::string_view bytes) {
-  PeerReader fields(bytes, kNoNode);
-  ProxyCall call;
-  if (!read_variant(fields, call)) return std::nullopt;
-  return call;
+  return decode<ProxyCall>(bytes);
 }
 
 Payload encode_answer(const QueueAnswer& answer) {

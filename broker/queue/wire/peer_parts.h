@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "broker/message/direct_reply.h"
+#include "broker/message/message_parts.h"
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/wire/peer_fields.h"
@@ -15,18 +16,6 @@
 
 namespace coney {
 
-template <typename T, typename Wanted>
-concept Part = std::is_same_v<std::remove_const_t<T>, Wanted>;
-
-void visit_parts(auto& fields, Part<DeliveryCounts> auto& one) {
-  fields(one.returned);
-  fields(one.acquired);
-}
-void visit_parts(auto& fields, Part<MessageFacts> auto& one) {
-  fields(one.time);
-  fields(one.counts);
-  fields(one.redelivered);
-}
 void visit_parts(auto& fields, Part<PublishId> auto& one) {
   fields(one.connection);
   fields(one.channel);
@@ -111,36 +100,6 @@ void visit_parts(auto& fields, Part<TransferCall> auto& one) {
   fields(one.to);
 }
 
-// Decodes in place, because messages are frequent and a variant of all kinds of mail is large.
-template <typename Variant, std::size_t n>
-void read_alternative(PeerReader& from, Variant& into) {
-  from(into.template emplace<n>());
-}
-
-template <typename Variant, std::size_t... n>
-bool read_variant(PeerReader& from, Variant& into, std::index_sequence<n...>) {
-  using Read = void (*)(PeerReader&, Variant&);
-  static constexpr Read kRead[] = {read_alternative<Variant, n>...};
-  std::uint8_t index = 0;
-  from(index);
-  if (index >= sizeof...(n)) return false;
-  kRead[index](from, into);
-  return from.ok();
-}
-
-template <typename Variant>
-bool read_variant(PeerReader& from, Variant& into) {
-  return read_variant(from, into, std::make_index_sequence<std::variant_size_v<Variant>>());
-}
-
-inline void visit_parts(PeerWriter& fields, const QueueCall& call) {
-  fields(static_cast<std::uint8_t>(call.index()));
-  std::visit([&fields](const auto& one) { fields(one); }, call);
-}
-inline void visit_parts(PeerReader& fields, QueueCall& call) {
-  if (!read_variant(fields, call)) fields.fail();
-}
-
 void visit_parts(auto& fields, Part<ReplicaStatus> auto& one) {
   fields(one.node);
   fields(one.leads);
@@ -161,22 +120,10 @@ void visit_parts(auto& fields, Part<QueueAnswer> auto& one) {
   fields(one.delete_now);
   fields(one.group);
   fields(one.wants_more);
-  bool delivers = one.delivery.has_value();
-  fields(delivers);
-  if (!delivers) return;
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(one)>>) one.delivery.emplace();
-  fields(*one.delivery);
+  fields(one.delivery);
 }
 
 // ---- browsing ----
-
-void visit_optional(auto& fields, auto& value) {
-  bool is_there = value.has_value();
-  fields(is_there);
-  if (!is_there) return;
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(value)>>) value.emplace();
-  fields(*value);
-}
 
 void visit_parts(auto& fields, Part<MessagePlace> auto& one) {
   fields(one.level);
@@ -184,7 +131,7 @@ void visit_parts(auto& fields, Part<MessagePlace> auto& one) {
 }
 void visit_parts(auto& fields, Part<BrowseCall> auto& one) {
   fields(one.backward);
-  visit_optional(fields, one.from);
+  fields(one.from);
   fields(one.most);
   fields(one.ready);
   fields(one.unacked);
@@ -195,9 +142,9 @@ void visit_parts(auto& fields, Part<BrowsedMessage> auto& one) {
   fields(one.facts);
   fields(one.state);
   fields(one.on_disk);
-  visit_optional(fields, one.consumer);
+  fields(one.consumer);
   fields(one.age.least);
-  visit_optional(fields, one.age.most);
+  fields(one.age.most);
 }
 void visit_parts(auto& fields, Part<BrowseSlice> auto& one) {
   fields(one.gone);
@@ -205,7 +152,7 @@ void visit_parts(auto& fields, Part<BrowseSlice> auto& one) {
   fields(one.failed);
   fields(one.in_chunk);
   fields(one.passed);
-  visit_optional(fields, one.next);
+  fields(one.next);
 }
 
 // ---- statistics ----
@@ -258,7 +205,7 @@ void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   fields(gauges.paused);
   fields(gauges.leader);
   fields(gauges.behind);
-  visit_optional(fields, gauges.active_consumer);
+  fields(gauges.active_consumer);
   // The nodes' clocks differ, so the wire carries the oldest message's age instead of a time.
   const std::uint64_t now = steady_time(), oldest = gauges.oldest_ready_at;
   std::uint64_t age = oldest == 0 ? 0 : now - std::min(now, oldest) + 1;
