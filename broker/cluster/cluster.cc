@@ -74,8 +74,8 @@ std::optional<std::string> Cluster::start(Topology& topology, const std::vector<
   shards_ = shards;
   topology_ = &topology;
   metadata_ = std::make_unique<MetadataLog>(
-      *store_, topology.catalog(), *this, topology.last_entry(), [&topology] { topology.wake(); },
-      config_.cluster.net_ticktime);
+      *store_, version_, topology.catalog(), *this, topology.last_entry(),
+      [&topology] { topology.wake(); }, config_.cluster.net_ticktime);
   topology.set_change_log(*metadata_);
   handover_.emplace(self(), *metadata_, shards);
   return mesh_->start(static_cast<unsigned>(shards.size()));
@@ -89,7 +89,7 @@ void Cluster::hand_over_votes() {
   std::unique_lock lock(mutex_);
   if (nodes_.size() != 2) return;
   const NodeRecord other = nodes_[nodes_[0].number == self() ? 1 : 0];
-  if (!is_connected(other.number) || versions_[other.number] < LinkGreeting::kWithHandover) return;
+  if (!is_connected(other.number) || !version_.has(other.number, link_version::kHandover)) return;
   lock.unlock();
   handover_->announce_stop(self());
   send_metadata(other.number, link_message(LinkMessage::kStopping));
@@ -144,30 +144,12 @@ void Cluster::tell_shards(const Told& mail) {
   }
 }
 
-bool Cluster::answers_surveys(NodeNumber node) const {
-  const std::lock_guard lock(mutex_);
-  const auto version = versions_.find(node);
-  return version != versions_.end() && version->second >= LinkGreeting::kWithSurveys;
-}
-
-bool Cluster::all_keep_dead_letters() const {
-  const std::lock_guard lock(mutex_);
-  return std::ranges::all_of(nodes_, [this](const NodeRecord& node) {
-    const auto seen = versions_.find(node.number);
-    const std::uint64_t version =
-        seen == versions_.end() ? cluster_version_at_start_ : seen->second;
-    return node.number == self() || version >= LinkGreeting::kWithWaitingDeadLetters;
-  });
-}
-
 void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
-  tell_shards({node, true, static_cast<unsigned>(peer.shards),
-               peer.version >= LinkGreeting::kWithBatches,
-               peer.version >= LinkGreeting::kWithPieces});
+  version_.connected(node, peer.version);
+  tell_shards({node, true, static_cast<unsigned>(peer.shards)});
   metadata_->connected(node, peer);
   if (listener_) listener_->link_changed(node, true);
   std::lock_guard lock(mutex_);
-  versions_[node] = peer.version;
   if (!alarm_.empty()) send_metadata(node, link_message(LinkMessage::kAlarm, alarm_));
   if (!counts_.empty()) send_metadata(node, link_message(LinkMessage::kConnectionCounts, counts_));
 }

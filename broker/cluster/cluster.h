@@ -95,8 +95,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   bool is_connected(NodeNumber node) const override {
     return connected_[static_cast<std::size_t>(node)].load(std::memory_order_relaxed);
   }
-  bool answers_surveys(NodeNumber node) const override;
-  bool all_keep_dead_letters() const override;
+  const NodeVersions& versions() const override { return version_; }
   bool has_current_definitions() const override { return metadata_->is_current(); }
 
   // MeshEvents
@@ -128,7 +127,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   std::vector<Shard*> shards_;
   Topology* topology_ = nullptr;
   ConnectionLimits* limits_ = nullptr;
-  const std::uint64_t cluster_version_at_start_ = store_->cluster_version();
+  ClusterVersion version_{*store_};
   std::map<NodeNumber, SharedMessagesReader> shared_messages_;  // Used by MeshEvents.
   std::unique_ptr<Mesh> mesh_;
   NodeListener* listener_ = nullptr;
@@ -136,10 +135,9 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   std::optional<VoteHandover> handover_;  // From start() on.
 
   mutable std::mutex mutex_;
-  std::vector<NodeRecord> nodes_;                 // guarded by mutex_
-  std::map<NodeNumber, std::uint64_t> versions_;  // Of each latest link; guarded by mutex_.
-  std::string alarm_;                             // guarded by mutex_
-  std::string counts_;  // The connection counts last sent; guarded by mutex_.
+  std::vector<NodeRecord> nodes_;  // guarded by mutex_
+  std::string alarm_;              // guarded by mutex_
+  std::string counts_;             // The connection counts last sent; guarded by mutex_.
 };
 
 }  // namespace coney

@@ -75,7 +75,7 @@ class Inquiry::Impl final : public LinkOwner {
   bool admits_old_handshake(const LinkGreeting&) override {
     return std::ranges::any_of(asked_, [](const auto& each) {
       const auto& link = each.second.link;
-      return link && link->is_open() && link->peer().version < LinkGreeting::kEncrypted;
+      return link && link->is_open() && link->peer().version < link_version::kEncryption;
     });
   }
   bool link_opened(const std::shared_ptr<Link>& link) override {

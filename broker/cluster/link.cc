@@ -131,9 +131,8 @@ void Link::take_greeting(std::string_view message) {
   }
   const auto greeting = decode_greeting(theirs_);
   if (!greeting) return close(kNoNode);
-  if (greeting->version < LinkGreeting::kOldestVersion)
-    return close("the peer's version is too old");
-  if (!tls_ && greeting->version >= LinkGreeting::kEncrypted)
+  if (greeting->version < link_version::kOldest) return close("the peer's version is too old");
+  if (!tls_ && greeting->version >= link_version::kEncryption)
     return close("the peer's version requires TLS, but the peer did not use it");
   peer_ = *greeting;
   if (dials_) {

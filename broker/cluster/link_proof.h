@@ -8,23 +8,13 @@
 #include <string>
 #include <string_view>
 
+#include "broker/node_versions.h"
 #include "persistence/groups/group_records.h"
 
 namespace coney {
 
 struct LinkGreeting {
-  // Versions of the link protocol. Version 1 was never released, and is not supported.
-  static constexpr std::uint64_t kOldestVersion = 2;
-  static constexpr std::uint64_t kWithBatches = 3;  // One mail may carry a batch of messages.
-  static constexpr std::uint64_t kWithTunnels = 4;
-  static constexpr std::uint64_t kWithHandover = 4;  // See vote_handover.h.
-  static constexpr std::uint64_t kWithSurveys = 4;   // See replica_survey.h.
-  static constexpr std::uint64_t kEncrypted = 4;     // Links use TLS even without certificates.
-  // Replication is paced (replication_lane.h), and mail shares messages (shared_messages.h).
-  static constexpr std::uint64_t kWithPieces = 5;
-  static constexpr std::uint64_t kWithWaitingDeadLetters = 5;
-
-  std::uint64_t version = 5;
+  std::uint64_t version = link_version::kCurrent;
   std::uint64_t lane = 0;
   MemberId member{};
   std::uint64_t incarnation = 0;

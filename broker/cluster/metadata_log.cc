@@ -38,10 +38,11 @@ void visit_origin(auto& fields, auto& origin) {
 
 }  // namespace
 
-MetadataLog::MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLinks& links,
-                         std::uint64_t last_entry, std::function<void()> wake,
+MetadataLog::MetadataLog(MemberStore& store, ClusterVersion& version, const Catalog& catalog,
+                         MetadataLinks& links, std::uint64_t last_entry, std::function<void()> wake,
                          std::chrono::seconds gone_after)
     : store_(store),
+      version_(version),
       catalog_(catalog),
       links_(links),
       wake_(std::move(wake)),
@@ -152,7 +153,6 @@ void MetadataLog::handle(Event& event) {
   guard_.connected(event.node, event.greeting.member);
   peers_lack_nodes_ = true;
   locations_.connected(event.node, event.greeting.incarnation);
-  version_.connected(event.node, event.greeting.version);
   tell_version(event.node);
 }
 
@@ -701,7 +701,7 @@ void MetadataLog::tell_all(const std::string& message) {
 
 NodeStates MetadataLog::node_states() const {
   NodeStates states;
-  states.set_cluster_version(version_.get());
+  states.set_versions(version_);
   for (const auto& [number, node] : catalog_.nodes()) {
     if (number != self()) states.set(number, nodes_.state_of(number, Clock::now()));
   }

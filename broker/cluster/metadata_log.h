@@ -37,12 +37,12 @@ namespace coney {
 
 class MetadataLog final : public ChangeLog, private GroupMachine {
  public:
-  // `store`, `catalog` and `links` must outlive the log. `last_entry` is the last entry in the
-  // catalog. `wake` is called on any thread when work() is due. For `gone_after`, see
+  // `store`, `version`, `catalog` and `links` must outlive the log. `last_entry` is the last entry
+  // in the catalog. `wake` is called on any thread when work() is due. For `gone_after`, see
   // NodeState::kGone.
   // REQUIRES: the node is in a cluster.
-  MetadataLog(MemberStore& store, const Catalog& catalog, MetadataLinks& links,
-              std::uint64_t last_entry, std::function<void()> wake,
+  MetadataLog(MemberStore& store, ClusterVersion& version, const Catalog& catalog,
+              MetadataLinks& links, std::uint64_t last_entry, std::function<void()> wake,
               std::chrono::seconds gone_after = std::chrono::seconds(60));
 
   // ---- the links, any thread ----
@@ -168,12 +168,12 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void tell_all(const std::string& message);
 
   MemberStore& store_;
+  ClusterVersion& version_;
   const Catalog& catalog_;
   MetadataLinks& links_;
   const std::function<void()> wake_;
   const Time started_ = Clock::now();
   RestoreGuard guard_;
-  ClusterVersion version_{store_, LinkGreeting{}.version};
   NewerNodes newer_nodes_{store_.identity().member};
 
   std::mutex mutex_;

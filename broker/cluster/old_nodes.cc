@@ -9,7 +9,7 @@ namespace coney {
 using boost::asio::ip::tcp;
 
 void OldNodes::linked(const LinkGreeting& greeting) {
-  if (greeting.version < LinkGreeting::kEncrypted) {
+  if (greeting.version < link_version::kEncryption) {
     old_.insert(node_of(greeting.member));
   } else {
     forget(node_of(greeting.member));

@@ -31,7 +31,7 @@ void Tunnels::linked(NodeNumber node, const LinkGreeting& greeting) {
   close(node);
   Node& other = nodes_.at(node);
   other.is_linked = true;
-  other.relays = greeting.version >= LinkGreeting::kWithTunnels;
+  other.relays = greeting.version >= link_version::kTunnels;
   announce_neighbours();
 }
 

@@ -188,8 +188,6 @@ struct PeerLinkMail {
   NodeNumber node{};
   bool connected = false;
   unsigned shards = 0;  // of that node
-  bool reads_batches = false;
-  bool reads_pieces = false;  // See LinkGreeting::kWithPieces.
 };
 struct PeerBatchMail {
   NodeNumber node{};

@@ -575,7 +575,15 @@ void Peer::discard(QueueId queue, const QueueAnswer& answer) {
   if (answer.delete_now) shard_.delete_queue(queue, {});
 }
 
-// ---- the loss of a link ----
+// ---- the start and the loss of a link ----
+
+// The version may be that of a later link already, but then nothing written for this link is sent.
+void Peer::connected(const PeerLinkMail& link) {
+  reads_batches_ = links_.versions().has(node_, link_version::kBatches);
+  reads_pieces_ = links_.versions().has(node_, link_version::kPieces);
+  connected_ = true;
+  shards_ = std::max(link.shards, 1u);
+}
 
 // Publishes in flight may or may not have arrived. They are nacked, and are not sent again.
 void Peer::lost() {

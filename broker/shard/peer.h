@@ -31,12 +31,7 @@ class Peer {
   Peer(Shard& shard, PeerLinks& links, NodeNumber self, NodeNumber node);
 
   bool is_connected() const { return connected_; }
-  void connected(const PeerLinkMail& link) {
-    reads_batches_ = link.reads_batches;
-    reads_pieces_ = link.reads_pieces;
-    connected_ = true;
-    shards_ = std::max(link.shards, 1u);
-  }
+  void connected(const PeerLinkMail& link);
   void lost();
   // Fails the calls that the node has not answered in time. A node that waits for a majority at its
   // start has links, and answers nothing.

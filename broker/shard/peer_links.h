@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "broker/message/parcel.h"
-#include "persistence/stored_ids.h"
+#include "broker/node_versions.h"
 
 namespace coney {
 
@@ -19,13 +19,14 @@ class PeerLinks {
   // Sends a small batch that does not wait behind those of send().
   virtual void overtake(NodeNumber to, std::uint64_t losses, Parcel batch) = 0;
   virtual bool is_connected(NodeNumber node) const = 0;
-  // Returns false for a node of 0.2.0, which cannot decode a SurveyMessage.
-  virtual bool answers_surveys(NodeNumber /*node*/) const { return true; }
-  // Returns false if a node may run 0.3.0 or older, whose classic queues have no lane for dead
-  // letters.
-  virtual bool all_keep_dead_letters() const { return true; }
+  virtual const NodeVersions& versions() const = 0;
   // Returns false if this node is cut off, and may lack queues and bindings that other nodes have.
   virtual bool has_current_definitions() const { return true; }
 };
+
+// `links` is ClusterContext::links, which is null outside a cluster.
+inline const NodeVersions& versions_of(const PeerLinks* links) {
+  return links ? links->versions() : NodeVersions::without_cluster();
+}
 
 }  // namespace coney

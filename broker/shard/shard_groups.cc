@@ -36,15 +36,15 @@ std::vector<MemberId> ShardGroups::whole_cluster() const {
   if (!links.has_current_definitions() || member_of(self().node) != member()) return {};
   std::vector<MemberId> members;
   for (const auto& [number, node] : shard_.catalog().nodes()) {
-    const bool answers = nodes_.contains(number) && links.answers_surveys(number);
+    const bool answers = nodes_.contains(number) && versions().has(number, link_version::kSurveys);
     if (!answers && number != self().node) return {};
     members.push_back(node->member);
   }
   return members;
 }
 
-bool ShardGroups::all_keep_dead_letters() const {
-  return shard_.server().cluster.links->all_keep_dead_letters();
+const NodeVersions& ShardGroups::versions() const {
+  return versions_of(shard_.server().cluster.links);
 }
 
 bool ShardGroups::has_lost() const {

@@ -45,7 +45,7 @@ class ShardGroups final : public GroupLinks {
   std::size_t group_count() const override { return std::max<std::size_t>(queues_.size(), 1); }
   void note_bootstrapped(StoredQueueId queue) override;
   void block(ConnectionId publisher, const std::string& reason) override;
-  bool all_keep_dead_letters() const override;
+  const NodeVersions& versions() const override;
   bool has_lost() const override;
   bool is_lost(MemberId member) const override;
   void send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) override;

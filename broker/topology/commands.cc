@@ -88,7 +88,7 @@ TopologyAnswer Execution::operator()(const DeclareExchange& command) {
   }
   const ExchangeType* type = find_exchange_type(record.type);
   if (!type) return failed(from_fault(unknown_exchange_type(record.type)));
-  if (!state_.node_states().all_have(type->since_version)) {
+  if (!state_.node_states().versions().all_have(type->since_version)) {
     return failed(channel_error(ReplyCode::kPreconditionFailed,
                                 "exchange type '" + record.type +
                                     "' can be used when all nodes of the cluster are upgraded"));

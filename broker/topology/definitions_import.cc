@@ -151,7 +151,8 @@ class Import {
     if (catalog_.find_vhost(record.vhost)->find_exchange(record.name)) return std::nullopt;
     const std::string text = exchange_text(record.name, record.vhost);
     const ExchangeType* type = find_exchange_type(record.type);
-    if (!type || !state_.node_states().all_have(type->since_version)) return leave_out(record);
+    if (!type || !state_.node_states().versions().all_have(type->since_version))
+      return leave_out(record);
     auto fault = check_alternate_exchange(record.vhost, record.name, record.arguments);
     if (!fault) fault = check_exchange_declare(*type, record.arguments);
     if (fault) return text + ": " + fault->text;

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <map>
 
-#include "persistence/stored_ids.h"
+#include "broker/node_versions.h"
 
 namespace coney {
 
@@ -25,14 +25,14 @@ class NodeStates {
     return found == states_.end() ? NodeState::kRunning : found->second;
   }
   bool runs(NodeNumber node) const { return of(node) == NodeState::kRunning; }
-  void set_cluster_version(std::uint64_t version) { cluster_version_ = version; }
-  // All nodes understand this version of the protocol between nodes (link_proof.h).
-  bool all_have(std::uint64_t version) const { return version <= cluster_version_; }
+  // `versions` must outlive this object and its copies.
+  void set_versions(const NodeVersions& versions) { versions_ = &versions; }
+  const NodeVersions& versions() const { return *versions_; }
   bool operator==(const NodeStates&) const = default;
 
  private:
   std::map<NodeNumber, NodeState> states_;
-  std::uint64_t cluster_version_ = UINT64_MAX;
+  const NodeVersions* versions_ = &NodeVersions::without_cluster();
 };
 
 }  // namespace coney

@@ -15,9 +15,9 @@ NodeNumber RemoteDeclarations::home_for(const QueueRecord& queue, std::size_t tu
 }
 
 bool RemoteDeclarations::concerns(const TopologyCommand& command) const {
-  constexpr std::uint64_t kSinceVersion = 4;
   const auto* declare = std::get_if<DeclareQueue>(&command);
-  if (!declare || !state_.node_states().all_have(kSinceVersion)) return false;
+  if (!declare || !state_.node_states().versions().all_have(link_version::kRemoteDeclarations))
+    return false;
   return home_for(declare->record, 0) != state_.self() ||
          home_for(declare->record, 1) != state_.self();
 }

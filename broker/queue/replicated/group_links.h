@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/node_versions.h"
 #include "broker/queue/replicated/replication_memory.h"
 #include "broker/replication/group_message.h"
 #include "broker/stats/replica_state.h"
@@ -40,8 +41,7 @@ class GroupLinks {
   virtual NodeNumber stopping_node() const { return {}; }
   // This node has heard from a leader of the queue for the first time.
   virtual void note_bootstrapped(StoredQueueId /*queue*/) {}
-  // See QueueReplication.
-  virtual bool all_keep_dead_letters() const { return true; }
+  virtual const NodeVersions& versions() const { return NodeVersions::without_cluster(); }
   // The number of Raft groups on this shard, and at least 1.
   virtual std::size_t group_count() const { return 1; }
   // Messages are lost if there is no link, and Raft's also if the link is too slow. Those of

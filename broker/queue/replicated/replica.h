@@ -130,7 +130,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // While this is on, a follower stores no messages, because the queue can do without it.
   void spare_disk(bool is_on);
   bool all_keep_dead_letters() const {
-    return !place_.links || place_.links->all_keep_dead_letters();
+    return !place_.links || place_.links->versions().all_have(link_version::kWaitingDeadLetters);
   }
   // See RecentMessages.
   void share(MessageRef& message) const {

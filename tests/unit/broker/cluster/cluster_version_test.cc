@@ -53,5 +53,26 @@ TEST_F(ClusterVersionTest, IsLearntFromAnotherNodeUnlessAnOlderOneWasSeen) {
   EXPECT_EQ(updated(), 3U);
 }
 
+TEST_F(ClusterVersionTest, AnOlderNodeCountsAsSoonAsItIsConnected) {
+  version_->told(4);
+  EXPECT_FALSE(version_->all_have(4));
+  updated();
+  EXPECT_TRUE(version_->all_have(4));
+  version_->connected(kThird, 3);
+  EXPECT_FALSE(version_->all_have(4));
+  EXPECT_TRUE(version_->all_have(3));
+}
+
+TEST_F(ClusterVersionTest, ANodeHasTheVersionOfItsLinkOrElseThatOfTheCluster) {
+  version_->told(3);
+  updated();
+  restart();
+  version_->connected(kSecond, 5);
+  EXPECT_TRUE(version_->has(kSecond, 5));
+  EXPECT_FALSE(version_->has(kSecond, 6));
+  EXPECT_TRUE(version_->has(kThird, 3));
+  EXPECT_FALSE(version_->has(kThird, 4));
+}
+
 }  // namespace
 }  // namespace coney

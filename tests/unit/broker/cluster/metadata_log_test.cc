@@ -35,7 +35,8 @@ class Node final : public MetadataLinks {
     EXPECT_EQ(node_of(store_->identity().member), number);
     topology_.join_cluster(store_->identity().member, name_of(number), 1);
     EXPECT_EQ(topology_.load(), std::nullopt);
-    log_ = std::make_unique<MetadataLog>(*store_, topology_.catalog(), *this,
+    version_ = std::make_unique<ClusterVersion>(*store_);
+    log_ = std::make_unique<MetadataLog>(*store_, *version_, topology_.catalog(), *this,
                                          topology_.last_entry(), [this] { topology_.wake(); });
     topology_.set_change_log(*log_);
   }
@@ -54,6 +55,7 @@ class Node final : public MetadataLinks {
     topology_.submit(kConnection, std::move(command));
     return sink_.take_answers(1).front();
   }
+  ClusterVersion& version() { return *version_; }
   MetadataLog& log() { return *log_; }
   const NodeIdentity& identity() const { return store_->identity(); }
   Catalog& shard() { return sink_.shard(); }
@@ -64,6 +66,7 @@ class Node final : public MetadataLinks {
   const NodeNumber number_;
   std::unique_ptr<MemberStore> store_;
   RecordingSink sink_;
+  std::unique_ptr<ClusterVersion> version_;
   std::unique_ptr<MetadataLog> log_;
   Topology topology_;
 };
@@ -140,6 +143,7 @@ class Network {
     EXPECT_TRUE(store->join(1, member, nodes));
   }
   static void greet(Node& node, const Node& other, std::size_t number) {
+    node.version().connected(static_cast<NodeNumber>(number), link_version::kCurrent);
     node.log().connected(
         static_cast<NodeNumber>(number),
         {.member = other.identity().member, .incarnation = other.identity().incarnation});

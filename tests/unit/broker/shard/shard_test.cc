@@ -302,7 +302,9 @@ TEST_F(ShardTest, WatchMayGoWhileItWaitsAndInItsOwnCall) {
 }
 
 TEST_F(ShardTest, NodeOfTheVersionBeforeGetsARunMessageByMessage) {
-  struct Links final : PeerLinks {
+  struct Links final : PeerLinks, NodeVersions {
+    const NodeVersions& versions() const override { return *this; }
+    bool all_have(std::uint64_t version) const override { return version < link_version::kBatches; }
     void send(NodeNumber, std::uint64_t, std::vector<Parcel> batches) override {
       for (const Payload& piece : batches.at(0)) bytes += *piece;
     }
@@ -312,7 +314,7 @@ TEST_F(ShardTest, NodeOfTheVersionBeforeGetsARunMessageByMessage) {
   } links;
   constexpr NodeNumber kOlder{2};
   Peer peer(shard(0), links, NodeNumber{1}, kOlder);
-  peer.connected({.shards = 1, .reads_batches = false});
+  peer.connected({.shards = 1});
   PublishMail run{.id = {.sequence = 7}};
   for (const char* body : {"7", "8"}) run.messages.add(test::queue_message(body));
   peer.post(shard_of(kOlder, 0), std::move(run));

@@ -1,0 +1,50 @@
+#pragma once
+// The versions of the protocol between nodes, and the one way to ask which of them the other nodes
+// understand. Shards get the answers from versions_of() in shard/peer_links.h, replicas from
+// GroupLinks::versions(), and the topology thread from NodeStates::versions().
+
+#include <cstdint>
+
+#include "persistence/stored_ids.h"
+
+namespace coney {
+
+// Each constant is the first version with that ability.
+namespace link_version {
+
+inline constexpr std::uint64_t kOldest = 2;   // Version 1 was never released, and is not supported.
+inline constexpr std::uint64_t kBatches = 3;  // One mail may carry a batch of messages.
+inline constexpr std::uint64_t kEncryption = 4;          // Links use TLS even without certificates.
+inline constexpr std::uint64_t kTunnels = 4;             // See cluster/tunnels.h.
+inline constexpr std::uint64_t kHandover = 4;            // See cluster/vote_handover.h.
+inline constexpr std::uint64_t kSurveys = 4;             // See queue/replicated/replica_survey.h.
+inline constexpr std::uint64_t kRemoteDeclarations = 4;  // See topology/remote_declarations.h.
+// Replication is paced (shard/replication_lane.h), and mail shares messages
+// (queue/wire/shared_messages.h).
+inline constexpr std::uint64_t kPieces = 5;
+// Classic queues have a lane for dead letters, which older replicas take for a priority.
+inline constexpr std::uint64_t kWaitingDeadLetters = 5;
+// The version of this program. It must also rise with each new version of StoredMessage.
+inline constexpr std::uint64_t kCurrent = 5;
+
+}  // namespace link_version
+
+// Any thread may ask. An answer can change at any time, also from true to false, because a node may
+// be taken back to an older program. This class itself answers for a node outside a cluster.
+class NodeVersions {
+ public:
+  static const NodeVersions& without_cluster() {
+    static const NodeVersions versions;
+    return versions;
+  }
+  virtual ~NodeVersions() = default;
+
+  // Whether another node had this version or a later one on its latest link. A node that has had no
+  // link since this node's start is judged like the whole cluster.
+  virtual bool has(NodeNumber /*node*/, std::uint64_t version) const { return all_have(version); }
+  // Whether all nodes have this version or a later one, including this node and those that are
+  // down.
+  virtual bool all_have(std::uint64_t version) const { return version <= link_version::kCurrent; }
+};
+
+}  // namespace coney
