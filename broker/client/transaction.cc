@@ -71,7 +71,8 @@ bool Transaction::removes_lost_message() {
 
 // The queues of this node may be replicated. They answer when they have committed the removals.
 void Transaction::announce_removals(const Uncommitted& work) {
-  if (client_.shard().server().cluster.self == NodeNumber{}) return;
+  const ServerContext& server = client_.shard().server();
+  if (server.cluster.self == NodeNumber{} && !server.config.replicates_queues) return;
   std::map<QueueId, FlushCall> calls;
   for (const auto& [tag, settlement] : work.settled) {
     const Unacked& delivery = *unacked_.find(tag);

@@ -2,6 +2,7 @@
 
 #include <cassert>
 
+#include "broker/queue/replicated/lone_proxy.h"
 #include "broker/queue/replicated/message_replica.h"
 #include "broker/storage/shard_storage.h"
 #include "broker/stream/stream_queue.h"
@@ -24,13 +25,12 @@ std::unique_ptr<Queue> QueueFactory::make_local(const QueuePut& put) {
     return std::make_unique<StreamQueue>(host_, storage_, storage_.stream_pages(), put.id,
                                          put.record, put.settings, stored);
   }
-  auto queue =
-      std::make_unique<MessageQueue>(host_, storage_, put.id, put.record, put.settings, stored);
   const bool wants_replicas = put.settings->type == QueueType::kQuorum || put.settings->mirrored;
-  if (wants_replicas && queue->logs() && host_.config().replicates_queues) {
-    MessageReplica::attach(*queue, {});
+  if (wants_replicas && stored != StoredQueueId{} && !links_ && host_.config().replicates_queues) {
+    return std::make_unique<LoneProxy>(host_, storage_, put.id, put.record, put.settings, stored,
+                                       replica_maker(put.id, put.record, stored));
   }
-  return queue;
+  return std::make_unique<MessageQueue>(host_, storage_, put.id, put.record, put.settings, stored);
 }
 
 std::unique_ptr<QueueProxy> QueueFactory::make_proxy(const QueuePut& put) {

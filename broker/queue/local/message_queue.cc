@@ -53,6 +53,7 @@ void MessageQueue::watched_left() {
 PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, BodyId body,
                                      const MessageFacts& facts) {
   host_.check_thread();
+  assert(!replication_);
   if (relay_) [[unlikely]]
     return relay_->publish(*message, id);
   if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
@@ -61,10 +62,6 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
     core_.refuse(std::move(message));
     changed();
     return PublishOutcome::kRefused;
-  }
-  if (replication_) [[unlikely]] {
-    if (!journal_.admits_to_entry(*message)) return PublishOutcome::kRefused;
-    return replication_->publish(std::move(message), id, facts);
   }
   if (duplicates_ && is_duplicate(*message, core_.level_for(*message))) [[unlikely]]
     return confirm_behind_log(id);
@@ -355,10 +352,9 @@ bool MessageQueue::may_be_replicated() {
          std::ranges::none_of(lanes_.storages(), is_open);
 }
 
-void MessageQueue::join(std::unique_ptr<QueueReplication> replication, bool has_proxies) {
+void MessageQueue::join(std::unique_ptr<QueueReplication> replication) {
   assert(!replication_);
   replicated_ = true;
-  has_proxies_ = has_proxies;
   replication_ = std::move(replication);
   lanes_.join(*replication_);
 }
@@ -462,7 +458,7 @@ void MessageQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consum
                            QueuePosition position, const MessageFacts& facts, MessageRef message) {
   if (position == watched_) [[unlikely]]
     watched_left();
-  if (has_proxies_) return replication_->deliver(key, consumer, position, facts, message);
+  if (replication_) return replication_->deliver(key, consumer, position, facts, message);
   DeliverMail mail;
   mail.consumer = key;
   mail.position = position;
@@ -779,7 +775,7 @@ void MessageQueue::let_go() {
 }
 
 void MessageQueue::retire() {
-  if (!has_proxies_) cancel(core_.consumers());
+  if (!replication_) cancel(core_.consumers());
   for (WaitingCall& waiting : std::exchange(waiting_calls_, {})) {
     host_.answer(std::move(waiting.caller), id_, {.status = QueueStatus::kGone});
   }

@@ -83,8 +83,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // ---- replication ----
   // Nothing is on its way to the disk or to a dead letter exchange that a group would do again.
   bool may_be_replicated();
-  // `has_proxies`: clients reach the queue through proxies only, as they do in a cluster.
-  void join(std::unique_ptr<QueueReplication> replication, bool has_proxies);
+  // From now on, clients reach the queue only through proxies.
+  void join(std::unique_ptr<QueueReplication> replication);
   QueueReplication* replication() { return replication_.get(); }  // Null: it is not replicated.
   QueueReplication::Progress replication_progress() const;
   // Nothing waits for a time, for the disk or for another queue.
@@ -174,8 +174,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   std::unique_ptr<MessageRelay> relay_;            // null: its messages are for consumers
   std::unique_ptr<DuplicateFilter> duplicates_;    // null: it takes them
   std::unique_ptr<QueueReplication> replication_;  // null: it is not replicated
-  bool has_proxies_ = false;
-  std::uint64_t wakes_at_ = UINT64_MAX;  // for its messages; milliseconds since 1970
+  std::uint64_t wakes_at_ = UINT64_MAX;            // for its messages; milliseconds since 1970
   // Milliseconds of QueueHost::uptime().
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
   std::uint64_t last_used_ = 0;  // for its expiry

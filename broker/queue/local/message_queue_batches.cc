@@ -7,8 +7,7 @@ namespace coney {
 
 // Returns how many of the leading messages can be published as one batch.
 std::uint32_t MessageQueue::batchable_count(std::span<const MessageRef> messages) {
-  if (messages.size() == 1 || relay_ || replication_ || duplicates_ || !core_.takes_batches())
-    return 0;
+  if (messages.size() == 1 || relay_ || duplicates_ || !core_.takes_batches()) return 0;
   const bool persistent = messages.front()->persistent();
   // If they are published one by one, the messages may be delivered before they are logged.
   if (persistent && logs() && core_.gives_away()) return 0;

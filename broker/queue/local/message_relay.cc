@@ -21,9 +21,6 @@ PublishOutcome MessageRelay::publish(const Message& message, const PublishId& id
   queue_.set_time();
   const std::uint64_t now = queue_.host().wall_time();
   MessageRef waiting = begin_wait(message, queue_.core().settings().purpose, now);
-  if (QueueReplication* replication = queue_.replication()) {
-    return replication->publish(std::move(waiting), id, {.time = now});
-  }
   if (!queue_.is_duplicate(*waiting, 0)) let_wait(waiting, now);
   queue_.changed();
   return queue_.confirm_behind_log(id);
@@ -32,7 +29,7 @@ PublishOutcome MessageRelay::publish(const Message& message, const PublishId& id
 void MessageRelay::let_wait(const MessageRef& waiting, std::uint64_t since) {
   MessageFacts facts{.time = since};
   if (QueueReplication* replication = queue_.replication()) {
-    return void(replication->publish(waiting, {}, facts));
+    return replication->append(waiting, facts);
   }
   QueueCore& core = queue_.core();
   const QueueLevel level = core.judge(*waiting, facts);

@@ -35,9 +35,10 @@ class QueueReplication {
                       QueueJournal::ChunkThen then) = 0;
 
   // ---- clients ----
-  virtual PublishOutcome publish(MessageRef message, const PublishId& id, MessageFacts facts) = 0;
+  // Logs a message that the leader's queue has made itself. Clients publish through their proxies.
+  virtual void append(MessageRef message, MessageFacts facts) = 0;
   virtual Progress progress() const = 0;
-  // REQUIRES: the queue's clients reach it through proxies.
+  // Sends a delivery to the consumer's proxy.
   virtual void deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
                        QueuePosition position, const MessageFacts& facts,
                        const MessageRef& message) = 0;

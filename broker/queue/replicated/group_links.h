@@ -23,6 +23,9 @@ class GroupLinks {
 
   virtual ProxyId self() const = 0;  // Identifies this incarnation of the node.
   virtual MemberId member() const = 0;
+  // A term above all terms that a lost disk of this node has known. The incarnation number follows
+  // the clock, and so is such a term.
+  virtual RaftTerm fresh_term() const { return self().incarnation; }
   // This node and the nodes that it has links to.
   virtual const std::set<NodeNumber>& nodes() const = 0;
   // The node's current Raft member id, which changes when the node loses its disk. Returns 0 if the

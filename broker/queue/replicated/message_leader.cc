@@ -45,7 +45,7 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
   queue_.lanes().storage_of(judgement.level);
   horizon_.plan_for(judgement.level);
   const bool takes_room = !queue_.core().will_expire_on_arrival(judgement.level, judgement.facts);
-  judged_ = {0, {}, std::move(message), takes_room};
+  judged_ = {0, std::move(message), takes_room};
   return judgement;
 }
 

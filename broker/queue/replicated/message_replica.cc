@@ -30,20 +30,18 @@ QueueClients clients_of(QueueCore& core) {
 // ---- creation and deletion ----
 
 MessageReplica::MessageReplica(MessageQueue& queue, ReplicaPlacement place)
-    : queue_(queue),
-      is_in_cluster_(place.links != nullptr),
-      replica_(queue, *this, leader_, copier_, std::move(place)) {}
+    : queue_(queue), replica_(queue, *this, leader_, copier_, std::move(place)) {}
 
 MessageReplica& MessageReplica::attach(MessageQueue& queue, ReplicaPlacement place) {
   auto made = std::make_unique<MessageReplica>(queue, std::move(place));
   MessageReplica& replica = *made;
-  queue.join(std::move(made), replica.is_in_cluster_);
+  queue.join(std::move(made));
   return replica;
 }
 
 ReplicaQueue MessageReplica::take_over(std::unique_ptr<MessageQueue> queue,
                                        ReplicaPlacement place) {
-  assert(queue->may_be_replicated() && place.links);
+  assert(queue->may_be_replicated());
   QueueCore& core = queue->core();
   QueueClients clients = clients_of(core);
   const NodeNumber self = place.links->self().node;
@@ -76,16 +74,7 @@ void MessageReplica::start_with_messages() {
   for (const auto& [level, at] : kept) queue_.lanes().storage_of(level).placed(at);
 }
 
-// In a cluster, the proxy makes clients wait for a leader.
-void MessageReplica::bootstrap() {
-  if (!is_in_cluster_) queue_.set_state(QueueState::kLeaderless);
-  replica_.start();
-}
-
-// A deleted queue confirms all outstanding publishes.
 void MessageReplica::retire() {
-  uncommitted_.confirm_all();
-  for (const ConfirmMail& confirm : uncommitted_.take_confirms()) queue_.host().confirm(confirm);
   replica_.stop_waiting_for_commits();
   send_answers();
 }
@@ -122,8 +111,7 @@ void MessageReplica::follow() {
 
 // ---- decisions ----
 
-PublishOutcome MessageReplica::publish(MessageRef message, const PublishId& id,
-                                       MessageFacts facts) {
+void MessageReplica::append(MessageRef message, MessageFacts facts) {
   QueueCore& core = queue_.core();
   const QueueLevel level = core.judge(*message, facts);
   // Without the lane's slot in the delivery map, a restart would count the message as delivered.
@@ -131,10 +119,9 @@ PublishOutcome MessageReplica::publish(MessageRef message, const PublishId& id,
   const StoredMessage stored(*message);
   const QueuePosition position =
       replica_.publish(level, {0, {}, facts, stored.prefix(), stored.data()});
-  uncommitted_.add({position, id, std::move(message), !core.will_expire_on_arrival(level, facts)});
+  uncommitted_.add({position, std::move(message), !core.will_expire_on_arrival(level, facts)});
   core.set_under_way(uncommitted_.count(), uncommitted_.bytes());
   replica_.note_decisions();
-  return id.sequence != 0 ? PublishOutcome::kLater : PublishOutcome::kTaken;
 }
 
 void MessageReplica::answer_when_committed(QueueCaller caller, QueueAnswer answer) {
@@ -170,7 +157,6 @@ void MessageReplica::tell_of_commits() {
   has_news_ = false;
   queue_.core().set_under_way(uncommitted_.count(), uncommitted_.bytes());
   queue_.changed();
-  for (const ConfirmMail& confirm : uncommitted_.take_confirms()) queue_.host().confirm(confirm);
   send_answers();
   queue_.serve_calls();
 }

@@ -20,8 +20,7 @@ namespace coney {
 
 class MessageReplica final : public QueueReplication, public GroupedQueue {
  public:
-  // Gives a new queue a replica, which the queue then owns. Without links in `place` the node is in
-  // no cluster, and clients use the queue directly.
+  // Gives a new queue a replica, which the queue then owns. Clients need a proxy to use it.
   static MessageReplica& attach(MessageQueue& queue, ReplicaPlacement place);
   // Like attach(), for a queue that is in use. The queue begins as its group's only replica.
   // REQUIRES: queue->may_be_replicated()
@@ -53,7 +52,7 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
               QueueJournal::ChunkThen then) override {
     replica_.repair(level, positions, error, std::move(then));
   }
-  PublishOutcome publish(MessageRef message, const PublishId& id, MessageFacts facts) override;
+  void append(MessageRef message, MessageFacts facts) override;
   Progress progress() const override {
     return {placed_, uncommitted_.size(), uncommitted_.bytes()};
   }
@@ -67,7 +66,7 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   void answer_when_committed(QueueCaller caller, QueueAnswer answer) override;
   GroupStatus status() const override { return replica_.status(); }
   bool hand_over(NodeNumber to) override { return replica_.hand_over(to); }
-  void bootstrap() override;
+  void bootstrap() override { replica_.start(); }
   void restart(std::optional<GroupStart> found) override { replica_.restart(std::move(found)); }
   void on_time() override { replica_.on_time(); }
   void end_turn() override;
@@ -88,7 +87,6 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   void send_answers();
 
   MessageQueue& queue_;
-  const bool is_in_cluster_;
   UncommittedMessages uncommitted_;
   LeaderConsumers consumers_;
   HorizonKeeper horizon_{queue_.core(), replica_, consumers_};

@@ -18,7 +18,7 @@
 
 namespace coney {
 
-class QueueProxy final : public Queue, private SessionClients {
+class QueueProxy : public Queue, private SessionClients {
  public:
   // `place` lists the nodes that have replicas, and need not include this node. `in_use` is the
   // queue that was unreplicated on this node until now, whose clients the proxy takes over.

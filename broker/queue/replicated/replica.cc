@@ -39,11 +39,12 @@ Replica::Replica(Queue& queue, GroupedQueue& grouped, LeaderQueue& leader, Copie
       journal_(queue.journal()),
       id_(queue.id()),
       stored_id_(queue.stored_id()),
-      place_(std::move(place)) {}
+      place_(std::move(place)) {
+  assert(place_.links);
+}
 
 RaftOptions Replica::options() const {
   RaftOptions options;
-  if (!place_.links) return options;
   options.heartbeat = 400;
   options.in_flight = 64;  // An entry holds all operations of a turn.
   // The snapshot is resent after this time, as the replica may have been down.
@@ -74,12 +75,10 @@ void Replica::begin(ReplicaStart start) {
   if (is_new) checkpoint();
   // A lone replica may have lost transient messages, or the records of its last acks.
   needs_checkpoint_ = !is_new && is_alone;
-  if (place_.links) {
-    for (const NodeNumber node : place_.links->nodes()) connected(node);
-    forget_promises_if_linked();
-    const bool is_first = place_.bootstrap_count != 0 && place_.nodes.front() == self();
-    if (is_new && is_first && !raft_->leads()) raft_->campaign(now);
-  }
+  for (const NodeNumber node : place_.links->nodes()) connected(node);
+  forget_promises_if_linked();
+  const bool is_first = place_.bootstrap_count != 0 && place_.nodes.front() == self();
+  if (is_new && is_first && !raft_->leads()) raft_->campaign(now);
   host_.end_turn_later(id_);
 }
 
@@ -90,8 +89,8 @@ void Replica::end_turn() {
   if (needs_checkpoint_ && has_others()) checkpoint();
   flush_raft_output();
   arm_timer();
-  if (place_.links) account_for_memory();
-  if (place_.links && census_.update(*raft_, host_.uptime())) {
+  account_for_memory();
+  if (census_.update(*raft_, host_.uptime())) {
     // Only a leader's queue is asked for its report, after which touched() works again.
     leads() ? queue_.touched() : host_.queue_changed(id_);
   }
@@ -225,7 +224,6 @@ void Replica::moved_out(LogEpoch up_to, bool whole) {
 // ---- time ----
 
 void Replica::arm_timer() {
-  if (!place_.links) return;
   Milliseconds next = std::min(raft_->next_tick(), resume_copies_at_);
   if (repairs_.next_time() < next && may_end_repairs()) next = repairs_.next_time();
   if (leads() && !raft_->is_quiescent())
@@ -242,7 +240,7 @@ void Replica::arm_timer() {
 void Replica::on_time() {
   const Milliseconds now = host_.uptime();
   if (has_postponed()) host_.end_turn_later(id_);
-  if (!place_.links || now < wakes_at_) return;
+  if (now < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
   begin_anew_if_lost(now);
   const bool was_quiescent = raft_->is_quiescent();
@@ -260,7 +258,7 @@ void Replica::on_time() {
 
 // A node that has lost its disk has a new member id, and a node that was removed has none.
 void Replica::look_after_members() {
-  assert(leads() && place_.links);
+  assert(leads());
   const Milliseconds now = host_.uptime();
   members_at_ = now + kLookAfterMembers;
   if (relieve_stopping_node(now) || hand_over_if_drained()) return;
@@ -388,8 +386,7 @@ GroupStatus Replica::status() const {
   for (const Member& member : raft_->members()) {
     const NodeNumber node = node_of(member.id);
     // A node that has lost its disk does not count as a voter until its new member id has joined.
-    const bool votes =
-        member.votes && (!place_.links || place_.links->member_of(node) == member.id);
+    const bool votes = member.votes && place_.links->member_of(node) == member.id;
     status.replicas.push_back({node, member.id == self(), votes, raft_->match(member.id)});
   }
   return status;
@@ -611,7 +608,6 @@ void Replica::receive(const CopyPart& part) {
 // The nodes of the cluster that have a replica or are to get one, except for this node.
 std::set<NodeNumber> Replica::other_nodes() const {
   std::set<NodeNumber> nodes;
-  if (!place_.links) return nodes;
   for (const MemberId id : place_.nodes) nodes.insert(node_of(id));
   for (const Member& member : raft_->members()) nodes.insert(node_of(member.id));
   std::erase_if(nodes, [this](NodeNumber node) {

@@ -130,12 +130,10 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // While this is on, a follower stores no messages, because the queue can do without it.
   void spare_disk(bool is_on);
   bool all_keep_dead_letters() const {
-    return !place_.links || place_.links->versions().all_have(link_version::kWaitingDeadLetters);
+    return place_.links->versions().all_have(link_version::kWaitingDeadLetters);
   }
   // See RecentMessages.
-  void share(MessageRef& message) const {
-    if (place_.links) place_.links->memory().recent.share(message);
-  }
+  void share(MessageRef& message) const { place_.links->memory().recent.share(message); }
 
   // ---- DiskTenant ----
   bool logs() const override { return true; }
@@ -219,8 +217,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   Milliseconds resume_copies_at_ = UINT64_MAX;
   // The last request of each node that was answered over the present link.
   std::map<NodeNumber, CopyRequest> answered_copies_;
-  SharedBudget::Share kept_{place_.links ? &place_.links->memory().kept : nullptr};
-  SharedBudget::Share uncommitted_{place_.links ? &place_.links->memory().uncommitted : nullptr};
+  SharedBudget::Share kept_{&place_.links->memory().kept};
+  SharedBudget::Share uncommitted_{&place_.links->memory().uncommitted};
   ChunkRepairs repairs_{place_.links, stored_id_};
   Lifetime lifetime_;
 };

@@ -12,7 +12,7 @@ namespace {
 
 // The cluster has no other node, or there is no cluster.
 bool is_only_node(const ReplicaPlacement& place) {
-  for (unsigned node = 1; place.links && node <= UINT8_MAX; ++node) {
+  for (unsigned node = 1; node <= UINT8_MAX; ++node) {
     const MemberId member = place.links->member_of(static_cast<NodeNumber>(node));
     if (member != MemberId{} && member != place.self()) return false;
   }
@@ -47,17 +47,15 @@ GroupStart bootstrap_alone(const ReplicaPlacement& place) {
   return start;
 }
 
-// Other nodes ignore a leader whose term is lower than a term that they remember. This node's
-// incarnation number follows the clock, and so exceeds all terms that a lost disk has known.
+// Other nodes ignore a leader whose term is lower than a term that they remember.
 GroupStart bootstrap_again(const ReplicaPlacement& place) {
   GroupStart start = bootstrap_alone(place);
-  start.term = place.links->self().incarnation;
+  start.term = place.links->fresh_term();
   return start;
 }
 
 // A replica that does not bootstrap waits until the leader adds it to the group.
 GroupStart bootstrap(const ReplicaPlacement& place) {
-  if (!place.links) return bootstrap_group({{place.self(), true}});
   Members members;
   for (const MemberId node : std::span(place.nodes).first(place.bootstrap_count)) {
     members.push_back({node, true});
@@ -74,7 +72,7 @@ bool needs_leader(const GroupStart& start) {
 
 // No leader will come, so the replica continues alone with the messages and entries that it has.
 GroupStart continue_alone(const ReplicaPlacement& place, GroupStart found) {
-  GroupStart start = place.links ? bootstrap_again(place) : bootstrap_alone(place);
+  GroupStart start = bootstrap_again(place);
   RaftSnapshot& snapshot = start.snapshot;
   snapshot.index = std::max(snapshot.index, found.snapshot.index);
   snapshot.term = std::max(snapshot.term, found.snapshot.term);
@@ -87,7 +85,7 @@ GroupStart continue_alone(const ReplicaPlacement& place, GroupStart found) {
 
 // Returns whether all other nodes that could have the queue are lost.
 bool drop_lost_members(const ReplicaPlacement& place, GroupStart& start) {
-  if (!place.links || !place.links->has_lost()) return false;
+  if (!place.links->has_lost()) return false;
   const GroupLinks& links = *place.links;
   forget_members(start, place.self(), [&links](MemberId member) { return links.is_lost(member); });
   return place.nodes.size() > 1 &&
@@ -102,7 +100,7 @@ bool drop_lost_members(const ReplicaPlacement& place, GroupStart& start) {
 // newer messages.
 bool has_outlived_backup(const ReplicaPlacement& place, const GroupStart& start) {
   const Members members = start.newest_members();
-  return place.links && members.size() == 1 && members.front().id != place.self() &&
+  return members.size() == 1 && members.front().id != place.self() &&
          place.is_only_here({members.front().id}) && !place.is_only_here(place.nodes);
 }
 
@@ -127,7 +125,7 @@ ReplicaStart corrected(const ReplicaPlacement& place, GroupStart start, bool is_
     is_new = true;
   }
   const Members members = start.newest_members();
-  if (place.links && members.size() == 1 && place.is_only_here({members.front().id})) {
+  if (members.size() == 1 && place.is_only_here({members.front().id})) {
     if (members.front().id != place.self())
       start.term = std::max(start.term, bootstrap_again(place).term);
     start.snapshot.members = {{place.self(), true}};
@@ -135,7 +133,7 @@ ReplicaStart corrected(const ReplicaPlacement& place, GroupStart start, bool is_
     is_new |= std::exchange(start.promise, std::nullopt).has_value();
   }
   // Messages may be missing if the local data was written under another member id.
-  const bool discards_messages = place.links && members.empty();
+  const bool discards_messages = members.empty();
   if (discards_messages && start.snapshot.index != 0) {
     start = without_entries(start);
     is_new = true;
@@ -166,7 +164,7 @@ ReplicaStart start_without_log(const ReplicaPlacement& place, RaftTerm term, Raf
 // A queue can be moved to a node before that node has logged any of it. The list of nodes then
 // names only this replica and no node bootstraps, and the messages are still on the former node.
 ReplicaStart start_from_log(const ReplicaPlacement& place, std::optional<GroupStart> found) {
-  const bool is_the_only_one = place.links && place.is_only_here(place.nodes);
+  const bool is_the_only_one = place.is_only_here(place.nodes);
   const bool was_moved_here =
       is_the_only_one && place.bootstrap_count == 0 && place.nodes.front() == place.self();
   if (!found && is_the_only_one && (!was_moved_here || is_only_node(place)))

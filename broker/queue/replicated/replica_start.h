@@ -14,13 +14,13 @@ namespace coney {
 
 // The nodes that have replicas of the queue.
 struct ReplicaPlacement {
-  GroupLinks* links = nullptr;  // null: there is no cluster
+  GroupLinks* links = nullptr;  // Null only for a stream that is not replicated.
   std::vector<MemberId> nodes{};
   // The first `bootstrap_count` nodes bootstrap the group, and the very first node leads. The other
   // nodes copy the queue from them.
   std::uint64_t bootstrap_count = 0;
 
-  MemberId self() const { return links ? links->member() : MemberId{1}; }
+  MemberId self() const { return links->member(); }
   // Whether `members` names only this node. The member id may be a former id of this node, from
   // before it lost its disk or its Raft promises.
   bool is_only_here(const std::vector<MemberId>& members) const {
@@ -40,7 +40,7 @@ GroupStart blank_group();
 
 // For a queue that is new on this node, or that had no Raft group so far.
 ReplicaStart first_start(const ReplicaPlacement& place);
-// For a queue whose only replica was on a disk that this node has lost. REQUIRES: place.links
+// For a queue whose only replica was on a disk that this node has lost.
 ReplicaStart start_after_lost_disk(const ReplicaPlacement& place);
 // For a replica that takes over with an unfinished copy, or with none. Its messages become the
 // snapshot with this term and index.

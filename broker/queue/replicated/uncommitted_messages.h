@@ -1,14 +1,13 @@
 #pragma once
-// The messages that a leader has logged and that are not committed yet, and the confirms that are
-// due for committed messages. Pure.
+// The messages that a leader has logged and that are not committed yet. Pure.
 
 #include <cassert>
 #include <cstdint>
 #include <utility>
-#include <vector>
 
 #include "broker/fifo.h"
-#include "broker/queue/interfaces/queue_client.h"
+#include "broker/message/message.h"
+#include "persistence/stored_ids.h"
 
 namespace coney {
 
@@ -16,7 +15,6 @@ class UncommittedMessages {
  public:
   struct Entry {
     QueuePosition position = 0;
-    PublishId id;
     MessageRef message;
     bool takes_room = true;  // See QueueCore::will_expire_on_arrival().
   };
@@ -39,7 +37,6 @@ class UncommittedMessages {
     if (entries_.empty() || entries_.front().position != position) return {};
     Entry first = std::move(entries_.front());
     entries_.pop_front();
-    confirm(first.id);
     if (first.takes_room) {
       assert(count_ != 0 && bytes_ >= first.message->body().size());
       --count_;
@@ -47,11 +44,6 @@ class UncommittedMessages {
     }
     return std::move(first.message);
   }
-  // A deleted queue confirms all outstanding publishes.
-  void confirm_all() {
-    for (const Entry& each : entries_) confirm(each.id);
-  }
-  std::vector<ConfirmMail> take_confirms() { return std::exchange(confirms_, {}); }
   // The replica has lost its leadership, and the proxies resend these messages to the next leader.
   void clear() {
     entries_.clear();
@@ -59,15 +51,8 @@ class UncommittedMessages {
   }
 
  private:
-  void confirm(const PublishId& id) {
-    if (id.sequence != 0 && (confirms_.empty() || !confirms_.back().join({id}))) {
-      confirms_.push_back({id});
-    }
-  }
-
   Fifo<Entry> entries_;
   std::uint64_t count_ = 0, bytes_ = 0;
-  std::vector<ConfirmMail> confirms_;
 };
 
 }  // namespace coney

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "broker/queue/interfaces/consumer_gate.h"
+#include "broker/queue/replicated/lone_proxy.h"
 #include "broker/queue/replicated/message_replica.h"
 #include "tests/support/seed.h"
 #include "tests/unit/broker/queue/queue_ports.h"
@@ -32,14 +33,14 @@ class Member {
  public:
   Member() {
     queue_.bootstrap();
-    while (!queue_.serves()) turn();
+    while (host_.turn_ends) turn();
   }
 
   // Ends a turn; what was decided in it.
   std::vector<GroupRecord> turn() {
     if (std::exchange(host_.turn_ends, false)) queue_.end_turn();
     std::vector<GroupRecord> records = journal_.take_group_records();
-    if (journal_.submit()) queue_.logged(true);
+    if (journal_.submit()) queue_.disk().logged(true);
     return records;
   }
   void apply(const std::vector<GroupRecord>& records) {
@@ -47,13 +48,13 @@ class Member {
       const RaftEntry& entry = std::get<EntryRecord>(record).entry;
       if (entry.kind != RaftEntry::Kind::kOperations) continue;
       OperationReader reader(*entry.payload);
-      while (const QueueOperation* operation = reader.next()) replica_.apply(*operation);
+      while (const QueueOperation* operation = reader.next()) replica_->apply(*operation);
     }
   }
-  void follow() { replica_.follow(); }
+  void follow() { replica_->follow(); }
   void lead() {
-    replica_.lead();
-    replica_.serve(true);
+    replica_->lead();
+    replica_->serve(true);
   }
 
   void publish(const std::string& body) { queue_.publish(queue_message(body), {}, {}, {}); }
@@ -77,7 +78,7 @@ class Member {
   // "body, returned/acquired" by position.
   std::map<QueuePosition, std::string> messages() {
     std::map<QueuePosition, std::string> all;
-    queue_.browse({.most = 1000}, [&all](const BrowseSlice& slice) {
+    messages_->browse({.most = 1000}, [&all](const BrowseSlice& slice) {
       for (const BrowsedMessage& each : slice.messages) {
         const DeliveryCounts counts = each.facts.counts;
         all[at_level(each.place.level, each.place.position)] =
@@ -89,11 +90,22 @@ class Member {
   }
 
  private:
+  ReplicaQueue make_replica(QueueSettingsPtr settings, ReplicaPlacement place) {
+    auto made = std::make_unique<MessageQueue>(host_, journal_, kQueue, queue_record("q"),
+                                               std::move(settings), kStored);
+    messages_ = made.get();
+    replica_ = &MessageReplica::attach(*made, std::move(place));
+    return {std::move(made), &replica_->replica()};
+  }
+
+  static constexpr QueueId kQueue{ShardId{0}, 0, 1};
+  static constexpr StoredQueueId kStored{7};
   FakeHost host_;
   FakeJournal journal_{true};
-  MessageQueue queue_{host_,     journal_,        QueueId{ShardId{0}, 0, 1}, queue_record("q"),
-                      limited(), StoredQueueId{7}};
-  MessageReplica& replica_ = MessageReplica::attach(queue_, {});
+  MessageQueue* messages_ = nullptr;
+  MessageReplica* replica_ = nullptr;
+  const MakeReplicaQueue make_ = std::bind_front(&Member::make_replica, this);
+  LoneProxy queue_{host_, journal_, kQueue, queue_record("q"), limited(), kStored, make_};
 };
 
 class Work {
@@ -134,7 +146,8 @@ void work_together(Work& work, Member& leader, Member& follower) {
     for (std::size_t steps = work.below(8); steps != 0; --steps) work.step(leader);
     follower.apply(leader.turn());
   }
-  for (int turn = 0; turn != 3; ++turn) follower.apply(leader.turn());
+  leader.call(CountCall{});  // A call makes the leader log the acks that it has deferred.
+  for (int turn = 0; turn != 6; ++turn) follower.apply(leader.turn());
   EXPECT_EQ(leader.messages(), follower.messages());
   EXPECT_TRUE(follower.delivered().empty());
 }
