@@ -53,6 +53,10 @@ MessageRef StoredMessage::as_persistent(MessageRef message) {
   return decode(std::string(stored.prefix()).append(stored.data()), true);
 }
 
+bool StoredMessage::is_of_later_version(std::string_view bytes) {
+  return bytes.size() >= kPrefixSize && static_cast<unsigned char>(bytes[0]) > kDiedWithNewKey;
+}
+
 MessageRef StoredMessage::decode(std::string_view bytes, bool persistent) {
   if (bytes.size() < kPrefixSize) return {};
   const char version = bytes[0];

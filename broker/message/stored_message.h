@@ -29,6 +29,8 @@ class StoredMessage {
 
   // From prefix and data back to back, as a copy. Empty when the bytes are not a message.
   static MessageRef decode(std::string_view bytes, bool persistent);
+  // Whether decode() fails because a newer program has written the bytes. They must be kept then.
+  static bool is_of_later_version(std::string_view bytes);
   // As it comes back from the disk, whatever its delivery mode says.
   static MessageRef as_persistent(MessageRef message);
 

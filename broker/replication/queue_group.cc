@@ -8,7 +8,7 @@ namespace coney {
 // --- leadership ----------------------------------------------------------------------------------
 
 void QueueGroup::begin_turn(const RaftGroup& group, Milliseconds now) {
-  if (term_ != 0 && (!group.leads() || group.term() != term_)) stop_leading();
+  if (term_ != 0 && (!group.leads() || group.term() != term_ || has_stopped_)) stop_leading();
   if (!group.holds_lease(now)) serve(false);
 }
 
@@ -79,6 +79,7 @@ void QueueGroup::skip_past(QueuePosition delivered) {
 // --- committed entries ---------------------------------------------------------------------------
 
 void QueueGroup::apply(RaftIndex index, const RaftEntry& entry) {
+  if (has_stopped_) return;
   // A paused leader can learn of its successor and of the successor's entries in the same turn.
   if (leads() && entry.term > term_) stop_leading();
   applied_ = index;
@@ -91,6 +92,7 @@ void QueueGroup::apply(RaftIndex index, const RaftEntry& entry) {
     if (const auto* publish = std::get_if<PublishOperation>(operation))
       note(publish->origin, publish->position);
     queue_.apply(*operation);
+    if (has_stopped_) return;
   }
 }
 

@@ -50,6 +50,8 @@ class QueueGroup : public GroupMachine {
   void end_turn(RaftGroup& group, Milliseconds now);
   bool leads() const { return term_ != 0; }
   bool serves() const { return serves_; }
+  // The queue could not apply an operation, and is given no further operations.
+  bool has_stopped() const { return has_stopped_; }
 
   // The leader's queue calls the next three methods.
   bool has_decided() const { return !decided_.empty(); }  // Since the last entry.
@@ -71,6 +73,8 @@ class QueueGroup : public GroupMachine {
   // Called before a committed publish is applied. A refused publish has no position.
   virtual void noted(const PublishOrigin& /*origin*/, std::optional<QueuePosition> /*stored*/) {}
 
+  // May be called from GroupedQueue::apply(). The next begin_turn() gives up the leadership.
+  void stop_applying() { has_stopped_ = true; }
   RaftTerm term() const { return term_; }  // 0 if this replica does not lead.
   RaftIndex applied() const { return applied_; }
   // Returns the last entry with decisions; 0 if some decisions are in no entry yet.
@@ -93,6 +97,7 @@ class QueueGroup : public GroupMachine {
   GroupedQueue& queue_;
   PublishSessions sessions_;
   RaftIndex applied_ = 0;
+  bool has_stopped_ = false;
   std::map<QueueLevel, QueuePosition> lowest_free_;  // see skip_past()
 
   // The remaining fields are used only by the leader.

@@ -64,10 +64,8 @@ QueueAnswer StreamQueue::answer(const TransferCall& call) {
 void StreamQueue::apply(const QueueOperation& operation) {
   const auto* publish = std::get_if<PublishOperation>(&operation);
   if (!publish || publish->position < core_.end()) return;
-  const std::string_view stored(publish->prefix.data(),
-                                publish->prefix.size() + publish->data.size());
-  MessageRef message = StoredMessage::decode(stored, true);
-  if (!message) return;
+  MessageRef message = StoredMessage::decode(publish->stored(), true);
+  if (!message) return replica_->stop_at(publish->position, publish->stored());
   core_.place({publish->position, publish->facts.time, std::move(message)});
   storage_->placed();
 }
@@ -192,7 +190,10 @@ void StreamQueue::begin_copy(std::string_view snapshot) {
 
 void StreamQueue::copy(const Payload& messages) {
   OperationReader reader(*messages);
-  while (const QueueOperation* operation = reader.next()) apply(*operation);
+  while (const QueueOperation* operation = reader.next()) {
+    apply(*operation);
+    if (replica_->has_stopped()) break;
+  }
   commit();
 }
 

@@ -361,7 +361,8 @@ void StreamStorage::restore(RecoveredQueue& recovered) {
     next = behind;
     restore_chunk(std::move(chunk));
   }
-  for (; next != end; ++next) restore_tail(*next);
+  // A chunk that is written around a missing message would say that the message has left.
+  for (; next != end && !(replica_ && replica_->has_stopped()); ++next) restore_tail(*next);
   core_.restored(recovered.next_position);
   durable_ = core_.end();
   seal_full();
@@ -394,6 +395,8 @@ void StreamStorage::restore_between(const RecoveredMessage* first, const Recover
 void StreamStorage::restore_tail(const RecoveredMessage& each) {
   if (MessageRef message = StoredMessage::decode(*each.payload, true)) {
     core_.place({each.position, each.facts.time, std::move(message)});
+  } else if (replica_) {
+    replica_->stop_at(each.position, *each.payload);
   } else {
     report_lost(1, {StorageErrorCode::kCorrupt, "not a message"});
   }

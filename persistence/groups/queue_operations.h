@@ -43,6 +43,9 @@ struct PublishOperation {
   PublishOrigin origin;
   MessageFacts facts;  // Times are absolute, by the leader's clock.
   std::string_view prefix, data;
+
+  // REQUIRES: the operation comes from an OperationReader, so that both parts are adjacent.
+  std::string_view stored() const { return {prefix.data(), prefix.size() + data.size()}; }
 };
 // A publish was refused.
 struct RefuseOperation {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 #include "broker/queue/interfaces/queue.h"
 #include "broker/replication/queue_group.h"
@@ -33,6 +34,8 @@ class QueueReplication {
   // See Replica::repair().
   virtual void repair(QueueLevel level, PositionRange positions, const StorageError& error,
                       QueueJournal::ChunkThen then) = 0;
+  // See Replica::stop_at().
+  virtual void stop_at(QueuePosition position, std::string_view stored) = 0;
 
   // ---- clients ----
   // Logs a message that the leader's queue has made itself. Clients publish through their proxies.

@@ -304,6 +304,9 @@ void QueueStorage::restore(RecoveredQueue& recovered) {
       MessageFacts facts = each.facts;
       facts.redelivered = facts.redelivered || each.position < recovered.delivered;
       lane_.put_back(each.position, std::move(message), facts, true, false);
+    } else if (replication_) {
+      replication_->stop_at(at_level(id_.level, each.position), *each.payload);
+      break;  // A chunk that is written around the message would say that the message has left.
     } else {
       ++unreadable;
     }
@@ -329,6 +332,14 @@ void QueueStorage::read(ChunkNumber number, const ChunkRef& place) {
 void QueueStorage::lost(std::uint64_t messages, const StorageError& error) {
   log::error(log::Category::kStorage, "{} messages of a queue are lost: {}", messages,
              error.message);
+}
+void QueueStorage::stopped_at(QueuePosition position, std::string_view stored) {
+  if (replication_) return replication_->stop_at(at_level(id_.level, position), stored);
+  log::error(
+      log::Category::kStorage,
+      "a newer version has written the message at position {} of the queue with id {}, which "
+      "keeps its messages and cannot deliver them until this node is upgraded",
+      position, static_cast<std::uint64_t>(stored_id_));
 }
 
 void QueueStorage::written(ChunkNumber number, StorageResult<ChunkRef> place) {

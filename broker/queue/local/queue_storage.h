@@ -119,6 +119,7 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void write(ChunkNumber number, std::shared_ptr<const Chunk> chunk) override;
   void read(ChunkNumber number, const ChunkRef& place) override;
   void lost(std::uint64_t messages, const StorageError& error) override;
+  void stopped_at(QueuePosition position, std::string_view stored) override;
 
   void say_settled(const PositionRun& run);
   void say_returned(const PositionRun& run, DeliveryCounts counts);

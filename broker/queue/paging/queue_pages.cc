@@ -173,7 +173,7 @@ void QueuePages::read_ahead() {
     ahead_.pop_front();
   }
   take_what_is_there();
-  if (!needs_next_page()) return;
+  if (!needs_next_page() || first_paged().is_too_new) return;
   auto at = at_or_behind(lane_.first_paged().first);
   std::uint64_t bytes = 0;
   for (int n = 0; n != kReadsAtOnce && bytes < kEnoughAhead && at != chunks_.end(); ++n, ++at) {
@@ -191,10 +191,24 @@ void QueuePages::take_what_is_there() {
       give_up(page);
       continue;
     }
-    if (!page.bytes()) return;
+    if (!page.bytes() || page.is_too_new) return;
     const QueueChunk::Bytes chunk = page.arrived ? std::move(page.arrived) : page.chunk.bytes();
+    if (stops_at_newer_message(page, *chunk)) return;
     put_back(page, *chunk);
   }
+}
+
+// Only a chunk from before the restart can come from another program.
+bool QueuePages::stops_at_newer_message(Page& page, const Chunk& chunk) {
+  if (!page.restored) return false;
+  ChunkEntry entry;
+  for (ChunkReader reader = chunk.read(); reader.next(entry);) {
+    if (!StoredMessage::is_of_later_version(entry.payload) || !is_wanted(page, entry)) continue;
+    page.is_too_new = true;
+    disk_.stopped_at(entry.position, entry.payload);
+    return true;
+  }
+  return false;
 }
 
 bool QueuePages::is_wanted(const Page& page, const ChunkEntry& entry) const {

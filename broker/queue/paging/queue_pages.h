@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "broker/fifo.h"
@@ -37,6 +38,8 @@ class QueueDisk {
   virtual void read(ChunkNumber number, const ChunkRef& place) = 0;
   // Messages could not be read back and are given up.
   virtual void lost(std::uint64_t messages, const StorageError& error) = 0;
+  // A newer program has written this message. Its chunk and all later ones stay paged out.
+  virtual void stopped_at(QueuePosition /*position*/, std::string_view /*stored*/) {}
 };
 
 class QueuePages {
@@ -159,6 +162,7 @@ class QueuePages {
     bool restored = false;  // a restart has found it
     // A restart would leave out some messages of the chunk, and of the copy that is being written.
     bool has_transient = false, copy_has_transient = false;
+    bool is_too_new = false;  // See QueueDisk::stopped_at().
     std::optional<StorageError> corrupt;
 
     const QueueChunk::Bytes& bytes() const { return arrived ? arrived : chunk.bytes(); }
@@ -176,6 +180,7 @@ class QueuePages {
   void note_holes(Page& page, QueuePosition from);
   void write_rest(QueuePosition from);
   void take_what_is_there();
+  bool stops_at_newer_message(Page& page, const Chunk& chunk);
   void put_back(Page& page, const Chunk& chunk);
   bool is_wanted(const Page& page, const ChunkEntry& entry) const;
   MessageFacts facts_of(const Page& page, const ChunkEntry& entry) const;

@@ -69,9 +69,8 @@ void ChunkRepairs::take(Repair& repair, const Payload& messages) {
     if (!publish || publish->position < repair.positions.first ||
         publish->position > repair.positions.last)
       continue;
-    const std::size_t size = publish->prefix.size() + publish->data.size();
-    repair.messages.try_emplace(
-        publish->position, Found{publish->facts, messages.part({publish->prefix.data(), size})});
+    repair.messages.try_emplace(publish->position,
+                                Found{publish->facts, messages.part(publish->stored())});
   }
 }
 

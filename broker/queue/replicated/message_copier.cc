@@ -73,7 +73,7 @@ void MessageCopier::copy(const Payload& messages) {
     MessageLane& lane = queue_.lanes().lane_of(level_of(publish->position));
     if (place_of(publish->position) < lane.end()) continue;
     lane.skip_to(place_of(publish->position));
-    replica_.keep(*publish);
+    if (!replica_.keep(*publish)) break;
   }
   queue_.changed();
 }

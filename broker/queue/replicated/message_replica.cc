@@ -201,11 +201,13 @@ bool MessageReplica::keep(const PublishOperation& publish) {
   // The leader still has the message, and a follower decodes it.
   MessageRef message = uncommitted_.commit(publish.position);
   if (!message) {
-    const std::size_t size = publish.prefix.size() + publish.data.size();
-    message = StoredMessage::decode({publish.prefix.data(), size}, true);
-    if (message) replica_.share(message);
+    message = StoredMessage::decode(publish.stored(), true);
+    if (!message) {
+      replica_.stop_at(publish.position, publish.stored());
+      return false;
+    }
+    replica_.share(message);
   }
-  if (!message) return false;
   if (lanes.keeps_letters(level)) {
     lanes.dead_letters().make_pending().add_committed(std::move(message), publish.facts);
   } else if (queue_.is_duplicate(*message, level) && replica_.leads()) {

@@ -29,8 +29,8 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   MessageReplica(MessageQueue& queue, ReplicaPlacement place);
 
   Replica& replica() { return replica_; }
-  // Appends a committed message to its lane. Returns false if the message cannot be decoded.
-  // REQUIRES: its position is the lane's next position.
+  // Appends a committed message to its lane. If the message cannot be decoded, stops the replica
+  // and returns false. REQUIRES: its position is the lane's next position.
   bool keep(const PublishOperation& publish);
 
   // ---- GroupedQueue ----
@@ -51,6 +51,9 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   void repair(QueueLevel level, PositionRange positions, const StorageError& error,
               QueueJournal::ChunkThen then) override {
     replica_.repair(level, positions, error, std::move(then));
+  }
+  void stop_at(QueuePosition position, std::string_view stored) override {
+    replica_.stop_at(position, stored);
   }
   void append(MessageRef message, MessageFacts facts) override;
   Progress progress() const override {

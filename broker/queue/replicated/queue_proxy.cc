@@ -183,7 +183,7 @@ void QueueProxy::receive(NodeNumber from, GroupMessage message) {
   if (const auto* wanted = std::get_if<CopyRequest>(&message)) {
     return replica->receive(from, *wanted);
   }
-  if (const auto* part = std::get_if<CopyPart>(&message)) return replica->receive(*part);
+  if (const auto* part = std::get_if<CopyPart>(&message)) return replica->receive(from, *part);
   if (const auto* wanted = std::get_if<RepairRequest>(&message)) {
     return replica->receive(from, *wanted);
   }
@@ -432,7 +432,7 @@ void QueueProxy::measure(QueueGauges& gauges) {
   const bool restoring = gauges.restoring || statistics_.gauges.leader == NodeNumber{};
   gauges = statistics_.gauges;
   gauges.restoring = restoring;
-  gauges.votes_here = local_.replica() && local_.replica()->census().votes_here();
+  gauges.votes_here = local_.replica() && local_.replica()->votes_here();
   gauges.leader = has_stepped_down() ? NodeNumber{} : session_.leader();
   see_from(self(), gauges.active_consumer);
   if (!are_statistics_stale_ || gauges.leader == NodeNumber{} || leads_here()) return;

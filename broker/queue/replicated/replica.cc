@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/log/log.h"
+#include "broker/message/stored_message.h"
 
 namespace coney {
 namespace {
@@ -85,7 +86,14 @@ void Replica::begin(ReplicaStart start) {
 // ---- turns ----
 
 void Replica::end_turn() {
+  if (has_stopped()) {
+    begin_turn(*raft_, host_.uptime());
+    raft_->take_output();
+    kept_.give_up();
+    return uncommitted_.give_up();
+  }
   ProxiedGroup::end_turn(*raft_, host_.uptime());
+  if (has_stopped()) return;  // stop_at() has asked for another turn.
   if (needs_checkpoint_ && has_others()) checkpoint();
   flush_raft_output();
   arm_timer();
@@ -192,7 +200,7 @@ void Replica::logged(bool durable) {
   assert(!turns_.empty());
   const Turn turn = turns_.front();
   turns_.pop_front();
-  if (turn.number < checkpoint_turn_) return;
+  if (turn.number < checkpoint_turn_ || has_stopped()) return;
   failed_ = failed_ || !durable;
   if (failed_) {
     checkpoint_epoch_ = {};  // The checkpoint may be lost too, which leaves only the old log files.
@@ -210,6 +218,7 @@ void Replica::retry() {
 }
 
 void Replica::checkpoint() {
+  if (has_stopped()) return;  // The snapshot would lack a committed message.
   needs_checkpoint_ = false;
   raft_->checkpoint(host_.uptime());
   flush_raft_output();
@@ -238,6 +247,7 @@ void Replica::arm_timer() {
 }
 
 void Replica::on_time() {
+  if (has_stopped()) return;
   const Milliseconds now = host_.uptime();
   if (has_postponed()) host_.end_turn_later(id_);
   if (now < wakes_at_) return;
@@ -429,7 +439,7 @@ bool Replica::lacks_leader() const {
 }
 
 std::optional<ReplicaReport> Replica::report() const {
-  return turns_.empty() && !failed_ ? raft_->report() : std::nullopt;
+  return turns_.empty() && !failed_ && !has_stopped() ? raft_->report() : std::nullopt;
 }
 
 void Replica::take_over(const Takeover& takeover) {
@@ -454,6 +464,50 @@ void Replica::take_over(const Takeover& takeover) {
   begin(start_without_log(place_, takeover.term, std::max(own->last, applied()) + 1));
 }
 
+// ---- messages that cannot be decoded ----
+
+void Replica::log_undecodable(QueuePosition position, std::string_view stored,
+                              std::string_view outcome) {
+  const std::string cause =
+      StoredMessage::is_of_later_version(stored)
+          ? fmt::format("its format {} is that of a newer version, so upgrade this node",
+                        static_cast<unsigned>(static_cast<unsigned char>(stored.front())))
+          : "it is malformed";
+  log::error(log::Category::kQueue,
+             "queue '{}' in vhost '{}': this replica cannot decode the message at position {} of "
+             "level {}: {}; {}",
+             queue_.record().name, queue_.record().vhost, place_of(position),
+             static_cast<unsigned>(level_of(position)), cause, outcome);
+}
+
+void Replica::stop_at(QueuePosition position, std::string_view stored) {
+  if (has_stopped()) return;
+  stop_applying();
+  log_undecodable(position, stored,
+                  "the replica has stopped and keeps its messages, and the node deletes no log "
+                  "files until it is upgraded or the replica is removed");
+  host_.queue_changed(id_);
+  host_.end_turn_later(id_);
+}
+
+// Only a newer program sends messages of an unknown format, so those of other nodes need no check.
+bool Replica::is_newer(NodeNumber node) const {
+  return place_.links->versions().has(node, link_version::kCurrent + 1);
+}
+
+// A message that never enters the log need not stop the replica, which only stays behind.
+bool Replica::refuses_messages(std::string_view operations) {
+  OperationReader reader(operations);
+  while (const QueueOperation* operation = reader.next()) {
+    const auto* publish = std::get_if<PublishOperation>(operation);
+    if (!publish || !StoredMessage::is_of_later_version(publish->stored())) continue;
+    if (std::exchange(refused_, publish->position) != publish->position)
+      log_undecodable(publish->position, publish->stored(), "the replica stays behind");
+    return true;
+  }
+  return false;
+}
+
 // ---- other nodes ----
 
 void Replica::spare_disk(bool is_on) {
@@ -463,21 +517,28 @@ void Replica::spare_disk(bool is_on) {
   host_.end_turn_later(id_);
 }
 
-// A follower ignores entries that its disk has no room for. For a while it also ignores the entries
-// after the gap, because a rejection would make the leader send all of them again at once.
+// A follower ignores entries that its disk has no room for, or that it could not apply. For a while
+// it also ignores the entries after the gap, because a rejection would make the leader send all of
+// them again at once.
 bool Replica::stays_behind(const RaftMessage& message) {
   if (message.kind != kEngineAppend || raft_->needs_snapshot()) return false;
   if (message.index > raft_->last()) return host_.uptime() < stays_behind_until_;
   std::size_t bytes = 0;
   for (const RaftEntry& entry : message.list) bytes += entry.payload->size();
+  const auto is_refused = [this](const RaftEntry& entry) {
+    return entry.kind == RaftEntry::Kind::kOperations && refuses_messages(*entry.payload);
+  };
+  const bool is_too_new = bytes != 0 && is_newer(node_of(message.from)) &&
+                          std::ranges::any_of(message.list, is_refused);
   const bool declines = spares_disk_ && std::ranges::any_of(message.list, adds_messages);
-  if (!declines && (bytes <= kAlwaysStored || journal_.admits_to_entry(bytes))) return false;
+  if (!is_too_new && !declines && (bytes <= kAlwaysStored || journal_.admits_to_entry(bytes)))
+    return false;
   stays_behind_until_ = host_.uptime() + kAskAgain;
   return true;
 }
 
 bool Replica::receive(RaftMessage message) {
-  if (stays_behind(message)) return true;
+  if (has_stopped() || stays_behind(message)) return true;
   // The sender may have been unreachable when it was removed from the group.
   const auto is_sender = [&message](const Member& member) { return member.id == message.from; };
   const bool is_member = std::ranges::any_of(raft_->members(), is_sender);
@@ -528,7 +589,7 @@ void Replica::node_lost(NodeNumber node) {
 
 // A link loses nothing while it is up, so a part that was sent is only slow to arrive.
 void Replica::receive(NodeNumber from, const CopyRequest& request) {
-  if (!raft_->leads() || raft_->applied() < request.state) return;
+  if (has_stopped() || !raft_->leads() || raft_->applied() < request.state) return;
   const auto is_answered = [this, from, request] {
     const auto answered = answered_copies_.find(from);
     return answered != answered_copies_.end() && answered->second == request;
@@ -575,14 +636,16 @@ void Replica::ask_for_copy() {
 }
 
 void Replica::alarms_changed() {
-  if (copy_ && copy_lacks_disk_) ask_for_copy();
+  if (copy_ && copy_lacks_disk_ && !has_stopped()) ask_for_copy();
 }
 
-void Replica::receive(const CopyPart& part) {
-  if (!copy_ || part.copy != copy_->copy) return;
+void Replica::receive(NodeNumber from, const CopyPart& part) {
+  if (has_stopped() || !copy_ || part.copy != copy_->copy) return;
   const bool is_small_rest = !spares_disk_ && part.is_last && part.messages->size() < kLargeMessage;
   copy_lacks_disk_ = !is_small_rest && (place_.links->has_disk_alarm(node_of(self())) ||
                                         !journal_.admits_to_entry(part.messages->size()));
+  // The remedy is the same as for a full disk: a later snapshot may do without the message.
+  if (is_newer(from) && refuses_messages(*part.messages)) copy_lacks_disk_ = true;
   if (copy_lacks_disk_) {
     ask_again_at_ = host_.uptime() + kAskAgainWithoutDisk;
     return;
@@ -590,6 +653,7 @@ void Replica::receive(const CopyPart& part) {
   if (part.messages) {
     write(copied(part.messages));
     copied_.copy(part.messages);
+    if (has_stopped()) return;
     queue_.compact();  // No memory alarm stops a copy.
   }
   if (part.is_last) {
@@ -667,6 +731,7 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
 // A replica that is only behind answers a later request. A replica that needs a snapshot answers at
 // once, because its copy may be waiting for this very repair.
 void Replica::receive(NodeNumber from, const RepairRequest& request) {
+  if (has_stopped()) return;
   const bool is_complete = !raft_->needs_snapshot();
   if (is_complete && copied_.lacks_from(request.first) <= request.last) return;
   const auto send = [this, from, request, is_complete](const BrowseSlice& slice) {

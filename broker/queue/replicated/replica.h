@@ -72,6 +72,10 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void retry();
   // Some decisions may be lost, so the queue accepts nothing more.
   bool has_failed() const { return failed_; }
+  // The queue cannot decode the `stored` bytes of a committed message. Until the node restarts, the
+  // replica then behaves as if it had crashed: it does not apply, log, vote, lead or answer. The
+  // log's files stay, because the message may be in no other file. May be called before start().
+  void stop_at(QueuePosition position, std::string_view stored);
   // The entry that is being applied was logged in this epoch, or in a later one.
   LogEpoch epoch() const { return entry_epochs_.of(applied()); }
   // If there are other replicas, they may have delivered the messages that a new leader finds.
@@ -88,13 +92,14 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // Meaningful on the leader.
   GroupStatus status() const;
   const ReplicaCensus& census() const { return census_; }
+  bool votes_here() const { return !has_stopped() && census_.votes_here(); }
   // A reachable node that lacks much or all of the queue, or 0 if there is none.
   NodeNumber behind() const;
   // Of a stream: the first offset that the leader has last reported, or 0 before its first report.
   QueuePosition leaders_first_offset() const { return leaders_first_offset_; }
   void note_leaders_first_offset(QueuePosition offset) { leaders_first_offset_ = offset; }
   bool hand_over(NodeNumber to);
-  bool has_vote_to_hand_over() const { return raft_->has_vote_to_hand_over(); }
+  bool has_vote_to_hand_over() const { return !has_stopped() && raft_->has_vote_to_hand_over(); }
   bool awaits_promotion_of(NodeNumber node) const;
   // A node has come, gone or changed its state, so a leader compares its members with the nodes.
   void review_members();
@@ -106,7 +111,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
 
   // ---- without a majority ----
   bool lacks_leader() const;
-  // Returns nullopt while the replica leads or writes.
+  // Returns nullopt while the replica leads or writes, and after stop_at().
   std::optional<ReplicaReport> report() const;
   // Another node has messages of the queue, so this replica must not start again without them.
   void note_other_copy() { knows_other_copy_ = true; }
@@ -121,7 +126,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // again.
   [[nodiscard]] bool receive(RaftMessage message);
   void receive(NodeNumber from, const CopyRequest& request);
-  void receive(const CopyPart& part);
+  void receive(NodeNumber from, const CopyPart& part);
   void receive(NodeNumber from, const RepairRequest& request);
   void receive(NodeNumber from, const RepairPart& part) { repairs_.receive(from, part); }
   void node_linked(NodeNumber node);
@@ -138,7 +143,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // ---- DiskTenant ----
   bool logs() const override { return true; }
   void move_out(LogEpoch) override {}
-  bool has_moved_out(LogEpoch) override { return !failed_; }
+  bool has_moved_out(LogEpoch) override { return !failed_ && !has_stopped(); }
   void moved_out(LogEpoch up_to, bool whole) override;
   void leave(const std::shared_ptr<SegmentFile>&) override {}
   bool is_leaving(const std::shared_ptr<SegmentFile>&) const override { return false; }
@@ -162,6 +167,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void account_for_memory();
   std::vector<MemberId> left_behind() const;
   bool stays_behind(const RaftMessage& message);
+  bool is_newer(NodeNumber node) const;
+  bool refuses_messages(std::string_view operations);
+  void log_undecodable(QueuePosition position, std::string_view stored, std::string_view outcome);
   void checkpoint();
   void flush_raft_output();
   static GroupRecord copied(const Payload& messages) {
@@ -211,6 +219,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   Milliseconds ask_again_at_ = 0;
   bool copy_lacks_disk_ = false, spares_disk_ = false;
   Milliseconds stays_behind_until_ = 0;
+  std::optional<QueuePosition> refused_;  // The last message that refuses_messages() has logged.
   // On the leader: the copy requests that have no answer yet. They are tried again soon after a
   // repair, when the new chunk has probably been written. Otherwise their senders repeat them.
   std::map<NodeNumber, CopyRequest> open_copies_;

@@ -6,13 +6,29 @@ namespace coney {
 
 OperationWriter operations_of(const BrowseSlice& slice, PositionRange positions) {
   OperationWriter operations;
-  std::uint64_t unreadable = 0;
-  for (const BrowsedMessage& each :
-       slice.chunk ? messages_of(*slice.chunk, unreadable) : slice.messages) {
-    const QueuePosition position = at_level(each.place.level, each.place.position);
-    if (position < positions.first || position > positions.last) continue;
-    const StoredMessage stored(*each.message);
-    operations.add(PublishOperation{position, {}, each.facts, stored.prefix(), stored.data()});
+  const auto add = [&](QueuePosition position, const MessageFacts& facts, std::string_view prefix,
+                       std::string_view data) {
+    if (position < positions.first || position > positions.last) return;
+    operations.add(PublishOperation{position, {}, facts, prefix, data});
+  };
+  if (!slice.chunk) {
+    for (const BrowsedMessage& each : slice.messages) {
+      const StoredMessage stored(*each.message);
+      add(at_level(each.place.level, each.place.position), each.facts, stored.prefix(),
+          stored.data());
+    }
+    return operations;
+  }
+  // A message of a newer program is passed on as it is, or the other replica would lack it.
+  const ChunkView& view = slice.chunk->view;
+  ChunkEntry entry;
+  for (ChunkReader reader = view.bytes->read(); reader.next(entry);) {
+    const std::string_view stored = entry.payload;
+    if (!view.has(entry)) continue;
+    if (!StoredMessage::is_of_later_version(stored) && !StoredMessage::decode(stored, true))
+      continue;
+    add(at_level(slice.chunk->level, entry.position), view.facts_of(entry),
+        stored.substr(0, StoredMessage::kPrefixSize), stored.substr(StoredMessage::kPrefixSize));
   }
   return operations;
 }

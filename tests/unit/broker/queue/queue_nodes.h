@@ -6,6 +6,7 @@
 
 #include <array>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -35,7 +36,7 @@ struct OnItsWay {
   GroupMessage message;
 };
 
-class Links final : public GroupLinks {
+class Links final : public GroupLinks, private NodeVersions {
  public:
   Links(std::size_t node, std::deque<OnItsWay>& wire) : node_(node), wire_(wire) {}
 
@@ -50,12 +51,17 @@ class Links final : public GroupLinks {
     for (const NodeNumber node : linked) members.push_back(member_of(node));
     return linked.size() + forgotten.size() == kNodes ? members : std::vector<MemberId>{};
   }
+  const NodeVersions& versions() const override { return *this; }
+  bool has(NodeNumber node, std::uint64_t version) const override {
+    return version <= link_version::kCurrent + (newer.contains(node) ? 1 : 0);
+  }
   void send(NodeNumber to, StoredQueueId, const GroupMessage& message) override {
     if (linked.contains(to)) wire_.push_back({number(node_), to, message});
   }
 
   std::set<NodeNumber> linked{number(1), number(2), number(3)};
   std::set<NodeNumber> forgotten;
+  std::set<NodeNumber> newer;  // These nodes run the next version.
 
  private:
   const std::size_t node_;
@@ -130,6 +136,7 @@ class QueueNodes : public testing::Test {
     bool more = !wire_.empty();
     for (OnItsWay& each : std::exchange(wire_, {})) {
       Node& to = node(static_cast<std::size_t>(each.to));
+      if (change_on_wire_) change_on_wire_(each);
       if (held_raft_ && std::holds_alternative<RaftMessage>(each.message)) {
         held_raft_->push_back(std::move(each));
       } else if (to.is_up) {
@@ -250,6 +257,7 @@ class QueueNodes : public testing::Test {
   std::deque<OnItsWay> wire_;
   // If it is set, what replicas say to each other waits here, while proxies are still served.
   std::optional<std::deque<OnItsWay>> held_raft_;
+  std::function<void(OnItsWay&)> change_on_wire_;
   std::array<std::unique_ptr<Node>, kNodes + 1> nodes_;
 };
 

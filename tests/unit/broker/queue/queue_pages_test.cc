@@ -43,6 +43,7 @@ class QueuePagesTest : public testing::Test, public QueueSink, public QueueDisk 
     to_read_.push_back({number, place});
   }
   void lost(std::uint64_t messages, const StorageError&) override { lost_ += messages; }
+  void stopped_at(QueuePosition position, std::string_view) override { stops_.push_back(position); }
 
   void finish_writes() {
     for (auto& [number, place] : std::exchange(written_, {})) pages_.written(number, place);
@@ -65,6 +66,7 @@ class QueuePagesTest : public testing::Test, public QueueSink, public QueueDisk 
   std::map<SegmentFile*, std::shared_ptr<const Chunk>> chunks_;
   std::vector<std::pair<ChunkNumber, ChunkRef>> written_, to_read_;
   std::uint64_t lost_ = 0, delivered_ = 0;
+  std::vector<QueuePosition> stops_;
   bool admits_ = false;
   QueueCore core_{*this};
   MessageLane& lane_ = core_.lane(0);
@@ -269,6 +271,25 @@ TEST_F(QueuePagesTest, DamagedChunkIsGivenUpAndTheRestGoesOn) {
   EXPECT_EQ(lost_, 1u);
   EXPECT_TRUE(core_.get(true));
   EXPECT_FALSE(core_.get(true));
+}
+
+TEST_F(QueuePagesTest, AMessageOfANewerVersionStaysOnDisk) {
+  ChunkBuilder builder;
+  builder.add(0, true, {}, "\x7F________", "newer");
+  const auto chunk =
+      std::make_shared<const Chunk>(builder.finish(StoredQueueId{1}, SegmentStream::kDurable));
+  write(ChunkNumber{}, chunk);
+  lane_.restore(0, 1);
+  pages_.restore({.place = written_[0].second, .positions = {0, 0}, .count = 1, .written = 1}, 0);
+  lane_.restored();
+  for (int n = 0; n != 3; ++n) {
+    pages_.read_ahead();
+    finish_reads();
+  }
+  EXPECT_EQ(stops_, std::vector<QueuePosition>{0});
+  EXPECT_EQ(lost_, 0u);
+  EXPECT_TRUE(lane_.departures().empty());
+  EXPECT_TRUE(pages_.is_paged_out(0));
 }
 
 TEST_F(QueuePagesTest, ConsumersGetWhatStandsBehindADamagedChunk) {
