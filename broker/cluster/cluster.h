@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "broker/client/connection_limits.h"
+#include "broker/cluster/cluster_version.h"
 #include "broker/cluster/join_messages.h"
 #include "broker/cluster/joining.h"
 #include "broker/cluster/mesh.h"

@@ -226,8 +226,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   Milliseconds resume_copies_at_ = UINT64_MAX;
   // The last request of each node that was answered over the present link.
   std::map<NodeNumber, CopyRequest> answered_copies_;
-  SharedBudget::Share kept_{&place_.links->memory().kept};
-  SharedBudget::Share uncommitted_{&place_.links->memory().uncommitted};
+  SharedBudget::Share kept_{place_.links->memory().kept};
+  SharedBudget::Share uncommitted_{place_.links->memory().uncommitted};
   ChunkRepairs repairs_{place_.links, stored_id_};
   Lifetime lifetime_;
 };

@@ -6,16 +6,14 @@
 namespace coney {
 
 void SharedBudget::Share::set(std::size_t bytes) {
-  if (!budget_) return;
-  assert(budget_->used_ >= bytes_);
-  budget_->used_ = of_others() + bytes;
-  if (bytes < std::exchange(bytes_, bytes)) budget_->wake_first();
+  assert(budget_.used_ >= bytes_);
+  budget_.used_ = of_others() + bytes;
+  if (bytes < std::exchange(bytes_, bytes)) budget_.wake_first();
 }
 
 bool SharedBudget::Share::take(std::size_t bytes, std::size_t limit, std::function<void()> wake) {
-  if (!budget_) return true;
-  Line& line = budget_->line_;
-  if (budget_->used_ >= limit || place_.value_or(line.end()) != line.begin()) {
+  Line& line = budget_.line_;
+  if (budget_.used_ >= limit || place_.value_or(line.end()) != line.begin()) {
     if (!place_) place_ = line.insert(line.end(), std::move(wake));
     return false;
   }
@@ -26,8 +24,8 @@ bool SharedBudget::Share::take(std::size_t bytes, std::size_t limit, std::functi
 
 void SharedBudget::Share::stop_waiting() {
   if (!place_) return;
-  budget_->line_.erase(*std::exchange(place_, std::nullopt));
-  budget_->wake_first();
+  budget_.line_.erase(*std::exchange(place_, std::nullopt));
+  budget_.wake_first();
 }
 
 void SharedBudget::Share::give_up() {

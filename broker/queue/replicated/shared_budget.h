@@ -12,15 +12,15 @@ class SharedBudget {
   using Line = std::list<std::function<void()>>;
 
  public:
-  // One replica's part. Without a budget, nothing is counted and there is always room.
+  // One replica's part. The budget must outlive it.
   class Share {
    public:
-    explicit Share(SharedBudget* budget) : budget_(budget) {}
+    explicit Share(SharedBudget& budget) : budget_(budget) {}
     Share(const Share&) = delete;
     Share& operator=(const Share&) = delete;
     ~Share() { give_up(); }
 
-    std::size_t of_others() const { return budget_ ? budget_->used_ - bytes_ : 0; }
+    std::size_t of_others() const { return budget_.used_ - bytes_; }
     void set(std::size_t bytes);
     // Adds the bytes if less than `limit` is in use and no share has waited longer. Otherwise this
     // share waits, and `wake` is called when it should try again. `wake` must not call back.
@@ -29,7 +29,7 @@ class SharedBudget {
     void give_up();
 
    private:
-    SharedBudget* const budget_;
+    SharedBudget& budget_;
     std::size_t bytes_ = 0;
     std::optional<Line::iterator> place_;
   };
