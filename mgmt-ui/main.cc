@@ -8,7 +8,7 @@
 #include <cstring>
 #include <iostream>
 
-#include "broker/config/command_line.h"
+#include "broker/config/loader/command_line.h"
 #include "broker/definitions/offline_export.h"
 #include "broker/log/log.h"
 #include "broker/server/restore.h"

@@ -53,6 +53,9 @@ constexpr NodeNumber node_of(MemberId member) {
   return static_cast<NodeNumber>(static_cast<std::uint64_t>(member) & 0xFF);
 }
 
+// A file of the log, from 1. 0 names no file.
+enum class LogFileNumber : std::uint64_t {};
+
 // A shard as the log's sink list knows it: 0, 1, ...
 using LogShard = std::uint32_t;
 

@@ -1,6 +1,7 @@
 #include "broker/bridge/bridge.h"
 
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_connections.h"
 
 namespace coney {
 namespace {
@@ -25,7 +26,8 @@ Bridge::Bridge(const BridgeContext& context, BridgePlan plan, Ends ends)
 
 BridgeEnd::Setup Bridge::setup_of(std::vector<AmqpUri> uris, const std::string& name) const {
   const auto serve = [&shards = context_.server.shards](std::unique_ptr<Transport> transport) {
-    std::ranges::min(shards, {}, &Shard::connection_count)->hand_over(std::move(transport));
+    const auto count = [](const Shard* shard) { return shard->connections().count(); };
+    std::ranges::min(shards, {}, count)->connections().hand_over(std::move(transport));
   };
   // Only a shovel takes 0 for "never". A link tries again soon, but not in a busy loop.
   const std::int64_t shortest = plan_.kind == BridgeKind::kShovel ? 0 : 1;

@@ -7,6 +7,7 @@
 #include "broker/log/log.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_routes.h"
 
 namespace coney {
 namespace {
@@ -212,7 +213,7 @@ void Bridges::announce(Bridge& bridge, const char* what) {
                     bridge.fields()};
   if (is_shovel) event.headers.set("status", *event.headers.find("state"));
   Shard* shard = server_.shards.front();
-  shard->deliver_task([shard, event = std::move(event)] { shard->announce(event); });
+  shard->deliver_task([shard, event = std::move(event)] { shard->routes().announce(event); });
 }
 
 }  // namespace coney

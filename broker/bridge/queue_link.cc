@@ -1,6 +1,7 @@
 #include "broker/bridge/federation_link.h"
 #include "broker/exchange/federation_exchange.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_routes.h"
 
 // A federated queue. It takes messages of the upstream's while consumers here have nothing to do,
 // and only those that no consumer there wants.
@@ -57,7 +58,7 @@ class QueueLink final : public FederationLink {
     };
     Shard* shard = context_.server.shards.front();
     shard->deliver_task([shard, queue = plan_.queue_id, then] {
-      shard->tell(queue, StatusCall{}, {.then = then});
+      shard->routes().tell(queue, StatusCall{}, {.then = then});
     });
   }
 

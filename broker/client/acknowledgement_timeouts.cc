@@ -106,7 +106,7 @@ void AcknowledgementTimeouts::cancel(const std::vector<ConsumerNumber>& overdue)
                  client_.channel(), client_.connection().identity().title(), consumer.tag,
                  consumer.allowance.milliseconds);
     output_.send_cancel(consumer);
-    client_.shard().tell(consumer.queue, CancelCall{consumer.key});
+    client_.shard().routes().tell(consumer.queue, CancelCall{consumer.key});
   }
   UnackedRuns taken;
   unacked_.visit(0, [&](DeliveryTag tag, const Unacked& unacked) {

@@ -119,7 +119,7 @@ void ClientConnection::on_readable() {
   if (removed_) return;
   if (state_ == State::kTlsHandshake) return continue_tls_handshake();
   if (!output().empty() && !socket_.is_full()) schedule_flush();  // A write may wait for a read.
-  std::span<char> buffer = shard_->read_buffer().subspan(InputBuffer::kHeadroom);
+  std::span<char> buffer = shard_->connections().read_buffer().subspan(InputBuffer::kHeadroom);
   if (flow_.take_small_read()) buffer = buffer.first(kSmallRead);
   const IoResult result = socket_.read(buffer, shard_->now());
   if (result.status == IoStatus::kEof) return on_end_of_stream();
@@ -154,7 +154,7 @@ void ClientConnection::read_again() {
   if (flow_.waits_for_consumers() && state_ == State::kRunning) return;
   if (!socket_.transport().pending()) return socket_.wait_readable();
   shard_->run_later([this, id = id_, &shard = *shard_] {
-    if (shard.find(id) == this) on_readable();
+    if (shard.connections().find(id) == this) on_readable();
   });
 }
 
@@ -176,7 +176,7 @@ void ClientConnection::tell_window() {
 void ClientConnection::schedule_flush() {
   if (flush_scheduled_ || removed_) return;
   flush_scheduled_ = true;
-  shard_->flush_later(*this);
+  shard_->connections().flush_later(*this);
 }
 
 void ClientConnection::flush() {

@@ -25,6 +25,9 @@
 #include "broker/client/input_buffer.h"
 #include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_client.h"
+#include "broker/shard/shard_connections.h"
+#include "broker/shard/shard_routes.h"
 #include "broker/topology/protocol_error.h"
 
 namespace coney {

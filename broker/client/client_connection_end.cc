@@ -150,7 +150,7 @@ void ClientConnection::drop(const std::string& reason) {
                  reason);
   }
   forget_requests();
-  shard_->remove_later(*this);
+  shard_->connections().remove_later(*this);
 }
 
 void ClientConnection::forget_requests() {

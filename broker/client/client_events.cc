@@ -33,7 +33,7 @@ const char* type_word(const ConnectionIdentity& identity) {
 
 void announce_of_client(const char* key, ClientConnection& connection, amqp::Table headers) {
   const ConnectionIdentity& identity = connection.identity();
-  connection.shard().announce(
+  connection.shard().routes().announce(
       {key, with_fields({{"vhost", identity.vhost}, {"user_who_performed_action", identity.user}},
                         std::move(headers))});
 }
@@ -62,20 +62,20 @@ std::string pid_of(ClientConnection& connection, ChannelNumber number) {
 
 void announce_login(ClientConnection& connection, bool is_tls,
                     const std::optional<std::string>& refusal) {
-  if (!connection.shard().has_event_listeners()) return;
+  if (!connection.shard().routes().has_event_listeners()) return;
   const ConnectionIdentity& identity = connection.identity();
   amqp::Table headers = with_fields({{"name", identity.user},
                                      {"connection_name", identity.name},
                                      {"connection_type", type_word(identity)}},
                                     socket_fields(identity, is_tls));
   if (refusal) headers.set("error", amqp::Value::text(*refusal));
-  connection.shard().announce(
+  connection.shard().routes().announce(
       {refusal ? "user.authentication.failure" : "user.authentication.success",
        std::move(headers)});
 }
 
 void announce_connection_created(ClientConnection& connection, const ConnectionFacts& facts) {
-  if (!connection.shard().has_event_listeners()) return;
+  if (!connection.shard().routes().has_event_listeners()) return;
   const PeerIdentity tls = facts.tls.value_or(PeerIdentity{});
   announce_connection("connection.created", connection,
                       with_fields({{"type", type_word(connection.identity())},
@@ -96,12 +96,12 @@ void announce_connection_created(ClientConnection& connection, const ConnectionF
 }
 
 void announce_connection_closed(ClientConnection& connection) {
-  if (connection.shard().has_event_listeners())
+  if (connection.shard().routes().has_event_listeners())
     announce_connection("connection.closed", connection, {});
 }
 
 void announce_channel(const char* key, ClientConnection& connection, ChannelNumber number) {
-  if (!connection.shard().has_event_listeners()) return;
+  if (!connection.shard().routes().has_event_listeners()) return;
   const ConnectionIdentity& identity = connection.identity();
   announce_of_client(key, connection,
                      with_fields({{"name", fmt::format("{} ({})", identity.name, number)},
@@ -113,7 +113,7 @@ void announce_channel(const char* key, ClientConnection& connection, ChannelNumb
 
 void announce_consumer_created(ClientConnection& connection, ChannelNumber number,
                                const ConsumerFacts& facts) {
-  if (!connection.shard().has_event_listeners()) return;
+  if (!connection.shard().routes().has_event_listeners()) return;
   announce_of_client("consumer.created", connection,
                      with_fields({{"consumer_tag", facts.tag},
                                   {"queue", facts.queue_name},
@@ -126,7 +126,7 @@ void announce_consumer_created(ClientConnection& connection, ChannelNumber numbe
 
 void announce_consumer_deleted(ClientConnection& connection, ChannelNumber number,
                                const std::string& tag, const std::string& queue) {
-  if (!connection.shard().has_event_listeners()) return;
+  if (!connection.shard().routes().has_event_listeners()) return;
   announce_of_client(
       "consumer.deleted", connection,
       with_fields(

@@ -11,14 +11,15 @@ namespace coney {
 void ClientRequests::ask(const Asker& asker, QueueId queue, QueueCall call, QueueThen then) {
   QueueCaller caller{
       .connection = connection_.id(), .channel = asker.channel, .waits_since = asker.waits_since};
-  if (auto answer = connection_.shard().ask(queue, std::move(call), std::move(caller)))
+  if (auto answer = connection_.shard().routes().ask(queue, std::move(call), std::move(caller)))
     return then(*answer);
   awaited_.add({queue, std::move(then), asker.channel, asker.may_be_suspended});
 }
 
 void ClientRequests::ask_direct_reply(const DirectReplyAddress& address,
                                       std::function<void(bool)> then) {
-  if (const auto alive = connection_.shard().ask(address, connection_.id())) return then(*alive);
+  if (const auto alive = connection_.shard().routes().ask(address, connection_.id()))
+    return then(*alive);
   awaited_.add({{address.connection.shard, 0, 0}, [then = std::move(then)](QueueAnswer& answer) {
                   then(answer.status == QueueStatus::kOk);
                 }});
@@ -46,7 +47,8 @@ void ClientRequests::await_commit(TxId id, bool logged, std::vector<ShardId> oth
   const Durability durability = shard.config().durability_of(connection_.identity().vhost);
   shard.storage().commit(id, durability, logged, std::move(others),
                          [&shard, to = connection_.id()](bool durable) {
-                           if (ShardClient* client = shard.find(to)) client->on_committed(durable);
+                           if (ShardClient* client = shard.connections().find(to))
+                             client->on_committed(durable);
                          });
 }
 
@@ -68,8 +70,9 @@ bool ClientRequests::take(QueueAnswerMail& mail) {
   }
   Shard& shard = connection_.shard();
   if (mail.answer.delivery)
-    shard.settle({mail.queue, mail.answer.delivery->position, 1, Settlement::kReturnUnseen});
-  if (mail.answer.delete_now) shard.tell(mail.queue, DeleteCall{});
+    shard.routes().settle(
+        {mail.queue, mail.answer.delivery->position, 1, Settlement::kReturnUnseen});
+  if (mail.answer.delete_now) shard.routes().tell(mail.queue, DeleteCall{});
   return false;
 }
 

@@ -99,7 +99,7 @@ void ClientScope::delete_unused_queue(QueueId queue, const std::string& name,
   const StoredQueueId id = catalog().stored_id(vhost_name(), name, queue);
   requests().ask_topology(DeleteQueue{vhost_name(), name, id, deletion_reason::kAutoDelete},
                           nullptr, [this, queue, then = std::move(then)](TopologyAnswer& answer) {
-                            if (answer.error) shard().tell(queue, DeleteCall{});
+                            if (answer.error) shard().routes().tell(queue, DeleteCall{});
                             then();
                           });
 }

@@ -231,7 +231,7 @@ void Consumers::cancel_forbidden() {
   });
   for (const ConsumerNumber number : forbidden) {
     const Consumer& consumer = *find(number);
-    client_.shard().tell(consumer.queue, CancelCall{consumer.key});
+    client_.shard().routes().tell(consumer.queue, CancelCall{consumer.key});
     cancelled_by_queue(number);
   }
 }
@@ -266,7 +266,7 @@ bool Consumers::subscribe_again(Consumer& consumer) {
     if (answer.status != QueueStatus::kOk) return there->cancel_consumer(turn.consumer);
     there->post(turn.queue.shard, ResumeMail{{turn}});
   };
-  client_.shard().tell(queue->id, std::move(call), {.then = then});
+  client_.shard().routes().tell(queue->id, std::move(call), {.then = then});
   return true;
 }
 
@@ -281,7 +281,7 @@ std::function<void()> Consumers::cancel_all(std::function<void()> then) {
   consumers.visit([&](const Consumer& consumer) {
     announce_end(consumer);
     if (consumer.direct_reply) return;
-    if (!waits) return client_.shard().tell(consumer.queue, CancelCall{consumer.key});
+    if (!waits) return client_.shard().routes().tell(consumer.queue, CancelCall{consumer.key});
     ++*left;
     client_.ask(
         consumer.queue, CancelCall{consumer.key},
@@ -304,7 +304,7 @@ const std::shared_ptr<ConsumerGate>& Consumers::gate() {
 }
 
 void Consumers::resume(const Consumer& consumer) {
-  if (!consumer.direct_reply) client_.shard().resume({consumer.queue, consumer.key});
+  if (!consumer.direct_reply) client_.shard().routes().resume({consumer.queue, consumer.key});
 }
 
 // Another one first each time: there may be room for one only. Under a global prefetch none may
@@ -322,7 +322,7 @@ void Consumers::resume_all() {
     if (!consumer.direct_reply) turns.push_back({consumer.queue, consumer.key});
   });
   std::ranges::reverse(turns);
-  client_.shard().resume(std::move(turns));
+  client_.shard().routes().resume(std::move(turns));
 }
 
 bool Consumers::hold_back(const Consumer& consumer, DeliverMail& mail) {

@@ -128,12 +128,12 @@ void Router::send(MessageBatch&& messages, const std::vector<QueueId>& queues) {
   for (const QueueId queue : queues) connection.affinity().note(queue.shard, count);
   const PublishId id{connection.id(), client_.channel(), wants_answers() ? last_sequence() + 1 : 0};
   const PublishProgress progress =
-      shard.publish(queues, std::move(messages), id, client_.vhost_name());
+      shard.routes().publish(queues, std::move(messages), id, client_.vhost_name());
   FlowControl& flow = connection.flow();
   flow.mailed(progress.mailed);
   if (progress.pace != Pace::kFree) flow.keep_pace(progress.pace);
   if (shard.storage().was_congested() && flow.wait_for_storage())
-    shard.wait_for_storage(connection.id());
+    shard.connections().wait_for_storage(connection.id());
   if (confirm_mode_) await_confirms(progress.answers, count);
   if (uncommitted_.transactional) {
     committed_ += count;

@@ -63,11 +63,11 @@ void Settlements::tell_queues(UnackedRuns& settled, Settlement settlement) {
     const bool more = at + 1 != runs.size() && runs[at + 1].first.queue == first.queue;
     if (first.stream) {
       const ConsumerKey consumer{client_.id().connection, client_.channel(), first.consumer};
-      client_.shard().give_credit({first.queue, consumer, count});
+      client_.shard().routes().give_credit({first.queue, consumer, count});
     } else if (more && runs[at + 1].first.position == first.position + count) {
       untold += count;
     } else {
-      client_.shard().settle(
+      client_.shard().routes().settle(
           {first.queue, first.position - untold, untold + count, settlement, more});
       untold = 0;
     }

@@ -24,7 +24,7 @@
 #include "broker/config/config.h"
 #include "broker/queue/wire/shared_messages.h"
 #include "broker/shard/peer_links.h"
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 namespace coney {
 

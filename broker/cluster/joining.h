@@ -9,7 +9,7 @@
 #include "broker/cluster/link.h"
 #include "broker/config/config.h"
 #include "broker/topology/queue_loss.h"
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/groups/member_store.h"
 
 namespace coney {

@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 namespace coney {
 

@@ -6,7 +6,7 @@
 
 #include "broker/config/config.h"
 #include "broker/topology/queue_loss.h"
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 namespace coney {
 

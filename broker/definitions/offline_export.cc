@@ -1,7 +1,7 @@
 #include "broker/definitions/offline_export.h"
 
-#include "persistence/data_directory.h"
 #include "persistence/definitions/definition_store.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/recovery/missing_definitions.h"
 
 namespace coney {

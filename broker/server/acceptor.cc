@@ -4,6 +4,7 @@
 
 #include "broker/log/log.h"
 #include "broker/shard/server_context.h"
+#include "broker/shard/shard_connections.h"
 
 namespace coney {
 namespace {
@@ -44,7 +45,7 @@ Acceptor::Accepted Acceptor::accept_one() {
   if (result.status == IoStatus::kWantRead) return Accepted::kNone;
   if (result.status != IoStatus::kOk) return handle_error(result);
   told_exhausted_ = false;
-  least_busy_shard().hand_over({result.socket.release(), listener_});
+  least_busy_shard().connections().hand_over({result.socket.release(), listener_});
   return Accepted::kOne;
 }
 
@@ -64,7 +65,7 @@ Acceptor::Accepted Acceptor::handle_error(const AcceptResult& result) {
 Shard& Acceptor::least_busy_shard() const {
   const std::vector<Shard*>& shards = shard_.server().shards;
   return **std::min_element(shards.begin(), shards.end(), [](const Shard* a, const Shard* b) {
-    return a->connection_count() < b->connection_count();
+    return a->connections().count() < b->connections().count();
   });
 }
 

@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "broker/shard/shard.h"
+#include "broker/shard/socket_handler.h"
 #include "broker/transport/listen_socket.h"
 
 namespace coney {

@@ -9,7 +9,7 @@
 #include "broker/definitions/definition_sources.h"
 #include "broker/definitions/definitions_file.h"
 #include "broker/login/http/http_client.h"
-#include "broker/server/server.h"
+#include "broker/server/signals.h"
 #include "broker/topology/own_parameters.h"
 #include "broker/topology/topology.h"
 

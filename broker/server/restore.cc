@@ -8,7 +8,7 @@
 #include "broker/cluster/recovering.h"
 #include "persistence/backup/file_copy.h"
 #include "persistence/backup/manifest.h"
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 namespace coney {
 namespace {

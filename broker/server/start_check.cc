@@ -11,14 +11,14 @@
 
 #include "broker/bridge/bridge_plan.h"
 #include "broker/cluster/joining.h"
+#include "broker/config/tls_options.h"
 #include "broker/login/logins.h"
 #include "broker/server/initial_definitions.h"
-#include "broker/server/server.h"
 #include "broker/topology/topology.h"
 #include "broker/transport/listen_socket.h"
 #include "broker/transport/tls_context.h"
-#include "persistence/data_directory.h"
 #include "persistence/definitions/definition_store.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/recovery/missing_definitions.h"
 
 namespace coney {

@@ -2,7 +2,7 @@
 // What would keep a broker from starting with a configuration that reads well: files, certificates,
 // addresses, login backends, definitions. Nothing is changed, and a broker may be running with it.
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 
 namespace coney {
 

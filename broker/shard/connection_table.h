@@ -1,6 +1,6 @@
 #pragma once
 // The connections of a shard by their ids. A connection that has moved to another shard is a guest
-// there, and keeps its slot on its home shard (shard_moves.cc). Used on the shard's thread, unless
+// there, and keeps its slot on its home shard (shard_moves.h). Used on the shard's thread, unless
 // noted otherwise.
 
 #include <atomic>

@@ -3,6 +3,7 @@
 #include "broker/message/message_draft.h"
 #include "broker/shard/publish_in_time.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_routes.h"
 #include "broker/topology/exchange_queues.h"
 
 namespace coney {
@@ -19,7 +20,7 @@ class HistoryReplay : public std::enable_shared_from_this<HistoryReplay> {
       self->left_ = static_cast<std::int64_t>(answer.messages);
       self->look();
     };
-    shard_.tell(history_, CountCall{}, {.then = shard_.back_here<QueueAnswer>(counted)});
+    shard_.routes().tell(history_, CountCall{}, {.then = shard_.back_here<QueueAnswer>(counted)});
   }
 
  private:

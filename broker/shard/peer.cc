@@ -6,7 +6,10 @@
 #include "broker/log/log.h"
 #include "broker/queue/interfaces/queue.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_groups.h"
+#include "broker/shard/shard_queues.h"
+#include "broker/shard/shard_routes.h"
 #include "broker/storage/shard_storage.h"
 
 namespace coney {
@@ -64,7 +67,7 @@ void Peer::write_publish(ShardId to, const PublishMail& mail) {
 }
 
 bool Peer::withholds_credit() const {
-  return !shard_.alarm_.empty() || shard_.storage().congested();
+  return !shard_.alarm().empty() || shard_.storage().congested();
 }
 
 // Nothing slows down the senders of direct replies, events and traces, which arrive at most once.
@@ -252,7 +255,8 @@ void Peer::end_turn() {
 // A slow client leaves deliveries in its connection's buffer, and the queue then gets no credit.
 // The connection resumes its consumers when it has room again.
 void Peer::give_back_room() {
-  std::erase_if(readers_, [this](const auto& each) { return !shard_.find(each.first); });
+  std::erase_if(readers_,
+                [this](const auto& each) { return !shard_.connections().find(each.first); });
   for (auto& [connection, reader] : readers_) tell_prefetches(connection, reader);
   const auto has_room = [this](const Account& account) {
     const auto reader = readers_.find(account.first);
@@ -295,7 +299,7 @@ void Peer::set_alarm(std::string reason) {
   }
   for (const PublishMail& mail : std::exchange(held_, {})) write_publish(mail.queue.shard, mail);
   for (const ConnectionId connection : std::exchange(blocked_, {})) {
-    if (ShardClient* client = shard_.find(connection)) client->on_alarm_elsewhere({});
+    if (ShardClient* client = shard_.connections().find(connection)) client->on_alarm_elsewhere({});
   }
 }
 
@@ -307,7 +311,8 @@ bool Peer::must_await_alarm(const PublishMail& mail) {
 
 void Peer::block(ConnectionId connection) {
   if (!blocked_.insert(connection).second) return;
-  if (ShardClient* client = shard_.find(connection)) client->on_alarm_elsewhere(alarm_);
+  if (ShardClient* client = shard_.connections().find(connection))
+    client->on_alarm_elsewhere(alarm_);
 }
 
 // ---- incoming mail ----
@@ -324,7 +329,7 @@ struct Peer::Receiving {
   // Mail for queues on this node.
   void operator()(PublishMail& mail) {
     if (has_shared_messages) log_once(mail);
-    peer.shard_.handle_publish(mail);
+    peer.shard_.routes().handle_publish(mail);
   }
   void operator()(PeerCall& call) { peer.ask(from, std::move(call)); }
   void operator()(PeerRequest& request) {
@@ -348,7 +353,7 @@ struct Peer::Receiving {
     handle(BrowseMail{browse.queue, browse.call, then});
   }
   void operator()(PeerReplyQuery& query) {
-    const bool alive = peer.shard_.ask(query.address, ConnectionId{}).value_or(false);
+    const bool alive = peer.shard_.routes().ask(query.address, ConnectionId{}).value_or(false);
     peer.write(from,
                PeerAnswer{query.number, {.status = alive ? QueueStatus::kOk : QueueStatus::kGone}});
   }
@@ -425,7 +430,8 @@ struct Peer::Receiving {
     if (peer.readers_.contains(connection)) {
       peer.owed_to_queues_.of({connection, from}) += mail.messages.bytes();
     }
-    if (ShardClient* client = peer.shard_.find(connection)) return client->deliver(mail);
+    if (ShardClient* client = peer.shard_.connections().find(connection))
+      return client->deliver(mail);
     peer.write(from, unseen(mail));
   }
   void operator()(ConfirmMail& mail) {
@@ -457,7 +463,7 @@ struct Peer::Receiving {
  private:
   void log_once(PublishMail& mail) {
     const MessageRef& first = mail.messages.front();
-    const Queue* const queue = peer.shard_.find(mail.queue);
+    const Queue* const queue = peer.shard_.queues().find(mail.queue);
     if (!first->persistent() || !queue || !queue->serves() || !queue->takes_bodies()) return;
     if (!published || &*published != &*first) {
       published = first;
@@ -500,7 +506,7 @@ const std::shared_ptr<ConsumerGate>& Peer::Client::gate(ChannelNumber channel) {
 
 void Peer::resume(const Client& client) {
   for (const auto& [queue, consumer] : client.consumers) {
-    shard_.resume(ConsumerTurn{queue, consumer});
+    shard_.routes().resume(ConsumerTurn{queue, consumer});
   }
 }
 
@@ -511,7 +517,7 @@ void Peer::settled(const SettleMail& mail) {
   const std::vector<std::pair<decltype(limited_)::key_type, Limited>> given_back(from, to);
   limited_.erase(from, to);
   for (const auto& [place, limited] : given_back) limited.limit->give_back(1);
-  shard_.settle(mail);
+  shard_.routes().settle(mail);
   for (const auto& [place, limited] : given_back) {
     const auto client = clients_.find(limited.connection);
     if (client != clients_.end() && limited.limit->take_starved()) resume(client->second);
@@ -544,7 +550,7 @@ void Peer::ask(ShardId from, PeerCall call) {
       write(from, PeerAnswer{number, std::move(given)});
     };
   }
-  shard_.handle_call(mail);
+  shard_.routes().handle_call(mail);
 }
 
 // The timeout is a little longer than that of a replicated queue, whose own answer is more
@@ -562,7 +568,7 @@ std::uint64_t Peer::add_call(QueueId queue, Requester requester,
 
 void Peer::tick() {
   calls_.time_out([this](std::uint64_t /*number*/, const Calls::Call& call) {
-    if (call.detail) shard_.tell(call.queue, CancelCall{*call.detail});
+    if (call.detail) shard_.routes().tell(call.queue, CancelCall{*call.detail});
     return true;
   });
 }
@@ -570,7 +576,7 @@ void Peer::tick() {
 // Undoes an answer whose caller is gone.
 void Peer::discard(QueueId queue, const QueueAnswer& answer) {
   if (answer.delivery) {
-    shard_.settle({queue, answer.delivery->position, 1, Settlement::kReturnUnseen});
+    shard_.routes().settle({queue, answer.delivery->position, 1, Settlement::kReturnUnseen});
   }
   if (answer.delete_now) shard_.delete_queue(queue, {});
 }
@@ -629,13 +635,14 @@ void Peer::end_calls() {
 // Cleans up as the other node would have done if its clients had closed their connections.
 void Peer::end_clients() {
   for (const auto& [connection, client] : std::exchange(clients_, {})) {
-    for (const auto& [queue, consumer] : client.consumers) shard_.tell(queue, CancelCall{consumer});
+    for (const auto& [queue, consumer] : client.consumers)
+      shard_.routes().tell(queue, CancelCall{consumer});
   }
   for (const auto& [queue, position] : std::exchange(gets_, {})) {
-    shard_.settle({queue, position, 1, Settlement::kRequeue});
+    shard_.routes().settle({queue, position, 1, Settlement::kRequeue});
   }
   for (const QueueId id : std::exchange(used_, {})) {
-    if (Queue* queue = shard_.find(id)) queue->node_lost(node_);
+    if (Queue* queue = shard_.queues().find(id)) queue->node_lost(node_);
   }
 }
 

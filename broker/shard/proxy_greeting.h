@@ -8,6 +8,7 @@
 #include <string>
 
 #include "broker/shard/shard.h"
+#include "broker/shard/socket_handler.h"
 #include "broker/transport/file_descriptor.h"
 #include "broker/transport/proxy_receiver.h"
 

@@ -3,17 +3,19 @@
 #include <pthread.h>
 
 #include <algorithm>
-#include <cassert>
 
-#include "broker/message/cache_hints.h"
-#include "broker/queue/interfaces/queue.h"
 #include "broker/shard/event_loop.h"
-#include "broker/shard/peer.h"
-#include "broker/shard/proxy_greeting.h"
+#include "broker/shard/outbox.h"
 #include "broker/shard/server_context.h"
+#include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_groups.h"
+#include "broker/shard/shard_moves.h"
+#include "broker/shard/shard_queues.h"
+#include "broker/shard/shard_requests.h"
+#include "broker/shard/shard_routes.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/storage/shard_storage.h"
+#include "broker/transport/file_descriptor.h"
 #include "persistence/free_memory.h"
 
 namespace coney {
@@ -23,17 +25,7 @@ namespace {
 constexpr std::size_t kBytesPerTurn = 128 * 1024;
 constexpr std::chrono::microseconds kQuiet{200};  // of waiting before a turn
 constexpr std::size_t kLittleMail = 4;
-constexpr int kRoundsPerTurn = 8;                     // of flushing what flushing has brought about
-constexpr std::size_t kKeptMailCapacity = 16 * 1024;  // of an empty vector, in mails
-
-constexpr std::size_t kPreloadedMails = 2;
-
-// Returns null for mail that carries no batch.
-const MessageBatch* messages_in(const Mail& mail) {
-  if (const auto* publish = std::get_if<PublishMail>(&mail)) return &publish->messages;
-  const auto* delivery = std::get_if<DeliverMail>(&mail);
-  return delivery ? &delivery->messages : nullptr;
-}
+constexpr int kRoundsPerTurn = 8;  // of flushing what flushing has brought about
 
 }  // namespace
 
@@ -41,16 +33,20 @@ Shard::Shard(ShardId id, const ServerContext& server)
     : QueueHost(id, server.config),
       server_(server),
       loop_(std::make_unique<EventLoop>()),
-      read_buffer_(kReadBufferSize),
-      queues_(id, server.cluster.first_generation),
-      storage_(std::make_unique<ShardStorage>(id, static_cast<StorageHost&>(*this))) {
+      connections_(std::make_unique<ShardConnections>(*this)),
+      outbox_(std::make_unique<Outbox>(*this, *connections_)),
+      queues_(std::make_unique<ShardQueues>(*this, *loop_, made_at_)),
+      routes_(std::make_unique<ShardRoutes>(*this, *connections_, *queues_, *outbox_)),
+      requests_(std::make_unique<ShardRequests>(*this)),
+      moves_(std::make_unique<ShardMoves>(*this)),
+      storage_(std::make_unique<ShardStorage>(id, *queues_)) {
   if (server.cluster.self != NodeNumber{}) groups_ = std::make_unique<ShardGroups>(*this);
   if (server.stats) stats_ = std::make_unique<ShardStats>(*this, *server.stats);
 }
 
 Shard::~Shard() {
   drop_everything();
-  queues_.clear();
+  queues_->clear();
 }
 
 Topology& Shard::topology() const {
@@ -85,7 +81,7 @@ void Shard::run() {
     is_quiet_ = false;
     for (Shard* other : to_stand_in_for_) other->stand_in();
     to_stand_in_for_.clear();
-    std::erase_if(moves_, [this](const Move& move) { return try_move(move); });
+    moves_->carry_out();
   }
   drop_everything();
   hand_out();
@@ -132,15 +128,12 @@ void Shard::tick() {
   progress_.fetch_add(1, std::memory_order_relaxed);
   schedule_tick();
   ticks_ = std::max(ticks_, static_cast<std::uint32_t>((Clock::now() - made_at_) / kTickInterval));
-  connections_.for_each([this](ShardClient& client) { client.tick(now_); });
-  for (auto& greeting : greetings_) greeting->tick(now_);
-  for (const auto& peer : peers_) {
-    if (peer) peer->tick();
-  }
+  connections_->tick();
+  outbox_->tick();
   if (groups_) groups_->memory().recent.tick();
-  plan_moves();
+  moves_->plan();
   // During an alarm, each queue is asked for memory every second.
-  for (int n = alarm_.empty() ? 1 : 10; n != 0; --n) queues_.compact_some();
+  for (int n = alarm_.empty() ? 1 : 10; n != 0; --n) queues_->compact_some();
   storage_->tick();
   if (stats_) stats_->tick();
   if (!alarm_.empty()) release_free_memory();  // or the alarm would not see what was consumed
@@ -158,155 +151,106 @@ std::unique_ptr<SocketWatch> Shard::watch(int fd, SocketHandler& handler) {
   return loop_->watch(fd, handler);
 }
 
-// ---- clocks ----
-
-std::uint64_t Shard::wall_time() const {
-  const auto since = server_.wall_clock().time_since_epoch();
-  return static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
-}
-
-std::uint64_t Shard::uptime() const {
-  return static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - made_at_).count());
-}
-
 // ---- mail ----
 
 void Shard::deliver_mail(std::vector<Mail>& batch) {
   if (!batch.empty() && inbox_.append(batch)) wake();
 }
 
-void Shard::deliver_task(std::function<void()> task) {
+void Shard::deliver_mail(Mail&& mail) {
   std::vector<Mail> batch;
-  batch.emplace_back(TaskMail{std::move(task)});
+  batch.push_back(std::move(mail));
   deliver_mail(batch);
 }
 
+void Shard::deliver_task(std::function<void()> task) {
+  deliver_mail(TaskMail{std::move(task)});
+}
+
 Peer& Shard::peer(NodeNumber node) {
-  const ClusterContext& cluster = server_.cluster;
-  while (peers_.size() <= static_cast<std::size_t>(node)) {
-    const auto next = static_cast<NodeNumber>(peers_.size());
-    peers_.push_back(std::make_unique<Peer>(*this, *cluster.links, cluster.self, next));
-  }
-  return *peers_[static_cast<std::size_t>(node)];
+  return outbox_->peer(node);
 }
 
 bool Shard::exists(ShardId shard) const {
-  const auto node = static_cast<std::size_t>(node_of(shard));
-  if (node != 0) return node < peers_.size() && peers_[node]->is_connected();
-  return index_of(shard) < server_.shards.size();
+  return outbox_->exists(shard);
 }
 
 void Shard::post(ShardId to, Mail&& mail) {
-  check_thread();
-  end_confirms();
-  if (const auto node = static_cast<std::size_t>(node_of(to)); node != 0) [[unlikely]] {
-    if (node < peers_.size()) peers_[node]->post(to, std::move(mail));
-    return;
-  }
-  assert(exists(to));
-  const std::size_t index = index_of(to);
-  if (index >= outgoing_.size()) outgoing_.resize(index + 1);
-  outgoing_[index].push_back(std::move(mail));
+  outbox_->post(to, std::move(mail));
 }
 
 void Shard::send_mail() {
-  const std::size_t count = std::min(outgoing_.size(), server_.shards.size());
-  for (std::size_t n = 0; n != count; ++n) {
-    if (outgoing_[n].empty()) continue;
-    Shard& to = *server_.shards[n];
-    if (!is_quiet_ || outgoing_[n].size() > kLittleMail || !to.loop_->sleeps()) {
-      to.deliver_mail(outgoing_[n]);
-    } else if (to.inbox_.append(outgoing_[n])) {
+  outbox_->send([this](std::size_t index, std::vector<Mail>& batch) {
+    Shard& to = *server_.shards[index];
+    if (!is_quiet_ || batch.size() > kLittleMail || !to.loop_->sleeps()) {
+      to.deliver_mail(batch);
+    } else if (to.inbox_.append(batch)) {
       to_stand_in_for_.push_back(&to);
     }
-    if (outgoing_[n].capacity() > kKeptMailCapacity) std::vector<Mail>().swap(outgoing_[n]);
-  }
-  for (const auto& peer : peers_) peer->end_turn();
-}
-
-void Shard::drain_inbox() {
-  if (draining_ || !inbox_.has_mail()) return;
-  draining_ = true;
-  inbox_.take(received_);
-  for (std::size_t n = 0; n != received_.size(); ++n) {
-    if (n + kPreloadedMails < received_.size()) {
-      const MessageBatch* const soon = messages_in(received_[n + kPreloadedMails]);
-      if (soon && soon->size() == 1) preload(*soon->front(), soon->bytes());
-    }
-    handle(received_[n]);
-  }
-  received_.clear();
-  if (received_.capacity() > kKeptMailCapacity) std::vector<Mail>().swap(received_);
-  return_credit();
-  draining_ = false;
+  });
 }
 
 // ---- the end of a turn ----
 
 // Mail leaves before bytes do: see the head of shard.h.
 void Shard::end_turn() {
-  if (greeting_done_) finish_greetings();
-  if (!restores_.empty()) restore_queues();
+  connections_->finish_greetings();
+  if (queues_->has_recovered_messages()) {
+    // What is on its way to a queue by this shard's own mail has to be in the inbox first: it is
+    // handled before anything that comes directly to the queue.
+    hand_out();
+    queues_->restore();
+  }
   for (int round = 0; round != kRoundsPerTurn; ++round) {
     hand_out();
-    if (to_flush_.empty() && to_remove_.empty()) return;
-    flush_connections();
-    remove_connections();
+    if (!connections_->has_work()) return;
+    connections_->flush();
+    connections_->remove_finished();
   }
   hand_out();
-  if (!to_flush_.empty() || !to_remove_.empty()) wake();
+  if (connections_->has_work()) wake();
 }
 
 // First the log, then mail: whatever others do because of it comes behind it in the log.
 void Shard::hand_out() {
-  for (QueueId id : std::exchange(ending_turns_, {})) {
-    if (Queue* queue = find(id)) queue->end_turn();
-  }
-  return_credit();
-  if (!flow_.empty()) release_publishers();
+  queues_->end_turn();
+  outbox_->return_credit();
+  routes_->end_turn();
   storage_->submit();
   send_mail();
   storage_->after_mail();
 }
 
-// What is on its way to a queue by this shard's own mail has to be in the inbox first: it is
-// handled before anything that comes directly to the queue.
-void Shard::restore_queues() {
-  hand_out();
-  for (RestoreQueueMail& mail : std::exchange(restores_, {})) {
-    --restoring_;
-    if (Queue* queue = find(mail.queue)) queue->restore(mail.lanes, std::move(mail.group));
+// ---- the end ----
+
+void Shard::shut_down() {
+  if (shutdown_.has_begun()) return;
+  const auto grace = server_.shut_down_grace;
+  shutdown_.begin(now_ + grace);
+  // So that the loop looks at the clock then.
+  run_after(grace, [] {});
+  run_after(grace + Shutdown::kGraceOfRounds, [] {});
+  connections_->shut_down();
+}
+
+void Shard::say_farewell() {
+  if (!shutdown_.advance(now_, connections_->count() != 0, server_.shards.size())) return;
+  if (shutdown_.round() == 1) connections_->drop_clients();
+  if (shutdown_.is_in_last_round()) return;
+  for (std::size_t shard = 0; shard != server_.shards.size(); ++shard) {
+    post(local_shard(shard), FarewellMail{shutdown_.round() - 1});
   }
-  if (!restoring()) storage_->restored();
+  hand_out();
 }
 
-void Shard::flush_later(ShardClient& client) {
-  check_thread();
-  to_flush_.push_back(&client);
-}
-
-void Shard::remove_later(ShardClient& client) {
-  to_remove_.push_back(client.id());
-}
-
-void Shard::flush_connections() {
-  flushing_.swap(to_flush_);
-  for (ShardClient* client : flushing_) client->flush();
-  flushing_.clear();
-}
-
-// A connection's end may give messages to others, which then have something to flush.
-void Shard::remove_connections() {
-  const std::vector<ConnectionId> ids = std::exchange(to_remove_, {});
-  for (ConnectionId id : ids) {
-    ShardClient* client = find(id);
-    if (!client) continue;
-    std::erase(to_flush_, client);
-    connections_.destroy(id);
-    std::erase(to_flush_, client);  // it may have been sent something once more
-    free_connection_slot(id);
+// After it nothing of this shard watches a socket. Runs on the shard's thread when it ends and
+// again when the shard goes, for a shard that was never started and for mail that came too late.
+void Shard::drop_everything() {
+  connections_->drop_sockets();
+  std::vector<Mail> unread;
+  inbox_.take(unread);
+  for (Mail& mail : unread) {
+    if (auto* accepted = std::get_if<AcceptedMail>(&mail)) FileDescriptor(accepted->socket);
   }
 }
 

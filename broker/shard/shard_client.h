@@ -35,7 +35,7 @@ class ShardClient : public QueueClient, public SocketHandler {
   // An alarm on a node whose queues the client publishes to. Each call with a reason is ended
   // by one call with an empty reason.
   virtual void on_alarm_elsewhere(const std::string& reason) = 0;
-  virtual void on_storage_ready() = 0;          // see Shard::wait_for_storage()
+  virtual void on_storage_ready() = 0;          // see ShardConnections::wait_for_storage()
   virtual void on_committed(bool durable) = 0;  // The client's own transaction has ended.
   virtual void on_topology_answer(TopologyAnswer& answer) = 0;
   virtual void on_direct_reply(DirectReplyMail& mail) = 0;
@@ -45,7 +45,7 @@ class ShardClient : public QueueClient, public SocketHandler {
   // Returns an empty list if the channel is gone.
   virtual UnackedList unacked(ChannelNumber channel, const UnackedCall& call) = 0;
 
-  // True if the client waits for nothing that only its current shard knows of. See shard_moves.cc.
+  // True if the client waits for nothing that only its current shard knows of. See shard_moves.h.
   virtual bool may_move() const = 0;
   // REQUIRES: may_move(), and the client has nothing to report().
   virtual void move_to(Shard& shard) = 0;

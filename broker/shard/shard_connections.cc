@@ -1,52 +1,56 @@
-// The sockets of a shard: from hand-over to shut-down.
+#include "broker/shard/shard_connections.h"
 
-#include "broker/log/log.h"
-#include "broker/queue/interfaces/queue.h"
+#include <algorithm>
+#include <utility>
+
 #include "broker/shard/proxy_greeting.h"
 #include "broker/shard/server_context.h"
-#include "broker/shard/shard.h"
 #include "broker/transport/tcp_transport.h"
 #include "broker/transport/tls_transport.h"
 
 namespace coney {
 
-void Shard::keep_listening(std::unique_ptr<SocketHandler> acceptor) {
+ShardConnections::ShardConnections(Shard& shard)
+    : shard_(shard), table_(shard.id()), read_buffer_(kReadBufferSize) {}
+
+ShardConnections::~ShardConnections() = default;
+
+void ShardConnections::keep_listening(std::unique_ptr<SocketHandler> acceptor) {
   acceptors_.push_back(std::move(acceptor));
 }
 
-void Shard::hand_over(AcceptedMail accepted) {
-  connections_.count_in();
-  std::vector<Mail> batch;
-  batch.emplace_back(std::move(accepted));
-  deliver_mail(batch);
+void ShardConnections::hand_over(AcceptedMail accepted) {
+  table_.count_in();
+  shard_.deliver_mail(accepted);
 }
 
-void Shard::hand_over(std::unique_ptr<Transport> transport) {
-  connections_.count_in();
-  deliver_task([this, held = std::make_shared<std::unique_ptr<Transport>>(std::move(transport))] {
-    static const std::string kListener = "direct";
-    if (shutdown_.has_begun()) return connections_.count_out();
-    const SocketAddress here = *SocketAddress::parse("127.0.0.1", 0);
-    open_connection(std::move(*held), here, here, kListener);
-  });
+void ShardConnections::hand_over(std::unique_ptr<Transport> transport) {
+  table_.count_in();
+  shard_.deliver_task(
+      [this, held = std::make_shared<std::unique_ptr<Transport>>(std::move(transport))] {
+        static const std::string kListener = "direct";
+        if (shard_.is_ending()) return table_.count_out();
+        const SocketAddress here = *SocketAddress::parse("127.0.0.1", 0);
+        open_connection(std::move(*held), here, here, kListener);
+      });
 }
 
-void Shard::accept(const AcceptedMail& mail) {
+void ShardConnections::accept(const AcceptedMail& mail) {
   FileDescriptor socket(mail.socket);
-  if (shutdown_.has_begun()) return connections_.count_out();
-  if (config().proxy_protocol) return await_greeting(std::move(socket), mail.listener);
+  if (shard_.is_ending()) return table_.count_out();
+  if (shard_.config().proxy_protocol) return await_greeting(std::move(socket), mail.listener);
   const SocketAddress client = SocketAddress::remote_end(socket.get());
   const SocketAddress server = SocketAddress::local_end(socket.get());
   open_connection(std::move(socket), mail.listener, client, server);
 }
 
-void Shard::await_greeting(FileDescriptor socket, std::uint32_t listener) {
-  greetings_.push_back(std::make_unique<ProxyGreeting>(*this, std::move(socket), listener,
+void ShardConnections::await_greeting(FileDescriptor socket, std::uint32_t listener) {
+  greetings_.push_back(std::make_unique<ProxyGreeting>(shard_, std::move(socket), listener,
                                                        [this] { greeting_done_ = true; }));
   greetings_.back()->start();
 }
 
-void Shard::finish_greetings() {
+void ShardConnections::open_greeted() {
   greeting_done_ = false;
   auto ended = std::stable_partition(
       greetings_.begin(), greetings_.end(),
@@ -55,8 +59,8 @@ void Shard::finish_greetings() {
                                                        std::make_move_iterator(greetings_.end()));
   greetings_.erase(ended, greetings_.end());
   for (auto& greeting : finished) {
-    if (greeting->state() == ProxyGreeting::State::kFailed || shutdown_.has_begun()) {
-      connections_.count_out();
+    if (greeting->state() == ProxyGreeting::State::kFailed || shard_.is_ending()) {
+      table_.count_out();
       continue;
     }
     open_connection(greeting->take_socket(), greeting->listener(), greeting->client(),
@@ -64,82 +68,91 @@ void Shard::finish_greetings() {
   }
 }
 
-void Shard::open_connection(FileDescriptor socket, std::uint32_t listener, SocketAddress client,
-                            SocketAddress server) {
-  const ListenerContext& context = server_.listeners[listener];
+void ShardConnections::open_connection(FileDescriptor socket, std::uint32_t listener,
+                                       SocketAddress client, SocketAddress server) {
+  const ListenerContext& context = shard_.server().listeners[listener];
   std::unique_ptr<Transport> transport;
   if (context.tls) {
-    transport = std::make_unique<TlsTransport>(std::move(socket), *server_.tls->current());
+    transport = std::make_unique<TlsTransport>(std::move(socket), *shard_.server().tls->current());
   } else {
     transport = std::make_unique<TcpTransport>(std::move(socket));
   }
   open_connection(std::move(transport), client, server, context.name);
 }
 
-void Shard::open_connection(std::unique_ptr<Transport> transport, const SocketAddress& client,
-                            const SocketAddress& server, const std::string& listener) {
-  const ConnectionId id = connections_.take_slot(server_.cluster.first_generation);
-  ShardClient& made = connections_.put(
-      id, server_.make_client(*this, id, std::move(transport), client, server, listener));
+void ShardConnections::open_connection(std::unique_ptr<Transport> transport,
+                                       const SocketAddress& client, const SocketAddress& server,
+                                       const std::string& listener) {
+  const ConnectionId id = table_.take_slot(shard_.server().cluster.first_generation);
+  ShardClient& made = table_.put(
+      id, shard_.server().make_client(shard_, id, std::move(transport), client, server, listener));
   made.start();
-  if (!alarm_.empty()) made.on_alarm(alarm_);
+  if (!shard_.alarm().empty()) made.on_alarm(shard_.alarm());
 }
 
-void Shard::free_connection_slot(ConnectionId id) {
-  if (id.shard == id_) return connections_.free_slot(id);
-  Shard* const home = server_.shards[index_of(id.shard)];
-  post(id.shard, TaskMail{[home, id] { home->free_connection_slot(id); }});
+void ShardConnections::free_slot(ConnectionId id) {
+  if (id.shard == shard_.id()) return table_.free_slot(id);
+  Shard* const home = shard_.server().shards[index_of(id.shard)];
+  shard_.post(id.shard, TaskMail{[home, id] { home->connections().free_slot(id); }});
 }
 
-void Shard::drop_greetings() {
-  connections_.count_out(greetings_.size());
+void ShardConnections::drop_greetings() {
+  table_.count_out(greetings_.size());
   greetings_.clear();
 }
 
-void Shard::shut_down() {
-  if (shutdown_.has_begun()) return;
-  const auto grace = server_.shut_down_grace;
-  shutdown_.begin(now_ + grace);
-  // So that the loop looks at the clock then.
-  run_after(grace, [] {});
-  run_after(grace + Shutdown::kGraceOfRounds, [] {});
-  acceptors_.clear();
-  drop_greetings();
-  connections_.for_each([](ShardClient& client) { client.shut_down(); });
-}
-
-void Shard::close_connections(const std::string& reason) {
+void ShardConnections::close_all(const std::string& reason) {
   ++closings_;
   drop_greetings();
-  connections_.for_each([&reason](ShardClient& client) { client.force_close(reason); });
+  table_.for_each([&reason](ShardClient& client) { client.force_close(reason); });
 }
 
-void Shard::say_farewell() {
-  if (!shutdown_.advance(now_, connection_count() != 0, server_.shards.size())) return;
-  if (shutdown_.round() == 1) drop_connections();
-  if (shutdown_.is_in_last_round()) return;
-  for (std::size_t shard = 0; shard != server_.shards.size(); ++shard) {
-    post(local_shard(shard), FarewellMail{shutdown_.round() - 1});
+void ShardConnections::flush() {
+  flushing_.swap(to_flush_);
+  for (ShardClient* client : flushing_) client->flush();
+  flushing_.clear();
+}
+
+// A connection's end may give messages to others, which then have something to flush.
+void ShardConnections::remove_finished() {
+  const std::vector<ConnectionId> ids = std::exchange(to_remove_, {});
+  for (ConnectionId id : ids) {
+    ShardClient* client = find(id);
+    if (!client) continue;
+    std::erase(to_flush_, client);
+    table_.destroy(id);
+    std::erase(to_flush_, client);  // it may have been sent something once more
+    free_slot(id);
   }
-  hand_out();
 }
 
-void Shard::drop_connections() {
+void ShardConnections::drop_clients() {
   to_remove_.clear();
-  connections_.destroy_all();
+  table_.destroy_all();
   to_flush_.clear();
 }
 
-// After it nothing of this shard watches a socket. Runs on the shard's thread when it ends and
-// again when the shard goes, for a shard that was never started and for mail that came too late.
-void Shard::drop_everything() {
+void ShardConnections::drop_sockets() {
   acceptors_.clear();
   greetings_.clear();
-  drop_connections();
-  std::vector<Mail> unread;
-  inbox_.take(unread);
-  for (Mail& mail : unread) {
-    if (auto* accepted = std::get_if<AcceptedMail>(&mail)) FileDescriptor(accepted->socket);
+  drop_clients();
+}
+
+void ShardConnections::shut_down() {
+  acceptors_.clear();
+  drop_greetings();
+  table_.for_each([](ShardClient& client) { client.shut_down(); });
+}
+
+void ShardConnections::tick() {
+  const Shard::Clock::time_point now = shard_.now();
+  table_.for_each([now](ShardClient& client) { client.tick(now); });
+  for (auto& greeting : greetings_) greeting->tick(now);
+}
+
+void ShardConnections::on_storage_ready() {
+  for (ConnectionId id : std::exchange(waiting_for_storage_, {})) {
+    if (ShardClient* client = find(id)) client->on_storage_ready();
   }
 }
 

@@ -8,6 +8,7 @@
 #include "broker/shard/peer.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_connections.h"
 #include "broker/topology/bootstrapped_queues.h"
 #include "broker/topology/topology.h"
 
@@ -130,7 +131,8 @@ void ShardGroups::block(ConnectionId publisher, const std::string& reason) {
   if (!publisher.valid() || node_of(publisher.shard) != NodeNumber{}) return;
   Shard* const its = shard_.server().shards[index_of(publisher.shard)];
   shard_.post(publisher.shard, TaskMail{[its, publisher, reason] {
-                if (ShardClient* client = its->find(publisher)) client->on_alarm_elsewhere(reason);
+                if (ShardClient* client = its->connections().find(publisher))
+                  client->on_alarm_elsewhere(reason);
               }});
 }
 

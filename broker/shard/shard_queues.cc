@@ -1,11 +1,13 @@
-// Creates, replicates and retires the queues of a shard as the topology changes.
+#include "broker/shard/shard_queues.h"
 
 #include <chrono>
+#include <utility>
 
 #include "broker/shard/queue_factory.h"
 #include "broker/shard/server_context.h"
-#include "broker/shard/shard.h"
+#include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_groups.h"
+#include "broker/shard/shard_requests.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/storage/shard_storage.h"
 
@@ -16,15 +18,21 @@ constexpr std::chrono::milliseconds kUntilReplicated{50};
 
 }  // namespace
 
-void Shard::apply(const Changes& changes) {
+ShardQueues::ShardQueues(Shard& shard, EventLoop& loop, Shard::Clock::time_point made_at)
+    : shard_(shard),
+      table_(shard.id(), shard.server().cluster.first_generation),
+      waiting_mail_(shard, table_),
+      timers_(shard, made_at, loop, table_) {}
+
+void ShardQueues::apply(const Changes& changes) {
   for (const Change& change : changes) {
-    if (groups_) forget_groups(change);
-    catalog_.apply(change);
+    if (groups()) forget_groups(change);
+    shard_.catalog().apply(change);
     const bool is_of_node =
         std::holds_alternative<NodePut>(change) || std::holds_alternative<NodeRemoved>(change);
-    if (groups_ && is_of_node) groups_->nodes_changed();
+    if (groups() && is_of_node) groups()->nodes_changed();
     if (const auto* put = std::get_if<QueuePut>(&change);
-        put && put->id.valid() && put->id.shard == id_) {
+        put && put->id.valid() && put->id.shard == shard_.id()) {
       put_queue(*put);
     }
     if (const auto* put = std::get_if<QueueSettingsPut>(&change)) {
@@ -34,10 +42,12 @@ void Shard::apply(const Changes& changes) {
       put_members(*put);
     }
     if (const auto* vhost = std::get_if<VhostRemoved>(&change)) {
-      connections_.for_each([vhost](ShardClient& client) { client.on_vhost_deleted(vhost->name); });
+      shard_.connections().for_each(
+          [vhost](ShardClient& client) { client.on_vhost_deleted(vhost->name); });
     }
     if (const auto* user = std::get_if<UserRemoved>(&change)) {
-      connections_.for_each([user](ShardClient& client) { client.on_user_deleted(user->name); });
+      shard_.connections().for_each(
+          [user](ShardClient& client) { client.on_user_deleted(user->name); });
     }
   }
   for (QueueId id : std::exchange(awaiting_changes_, {})) {
@@ -46,19 +56,19 @@ void Shard::apply(const Changes& changes) {
   waiting_mail_.release_for_new_queues();
 }
 
-void Shard::put_queue(const QueuePut& put) {
+void ShardQueues::put_queue(const QueuePut& put) {
   if (find(put.id)) {
-    QueueProxy* const proxy = groups_ ? groups_->find(put.stored_id) : nullptr;
+    QueueProxy* const proxy = groups() ? groups()->find(put.stored_id) : nullptr;
     return proxy ? proxy->change_nodes(put.members, put.bootstrap_count) : replicate(put.id);
   }
-  if (const Queue* former = queues_.occupant(put.id)) retire_queue(former->id());
-  QueueFactory factory(*this, *storage_, groups_.get());
+  if (const Queue* former = table_.occupant(put.id)) retire(former->id());
+  QueueFactory factory(shard_, shard_.storage(), groups());
   std::unique_ptr<QueueProxy> made = put.members.empty() ? nullptr : factory.make_proxy(put);
   QueueProxy* const proxy = made.get();
-  Queue& queue = queues_.put(proxy ? std::move(made) : factory.make_local(put));
-  if (stats_ && !put.from_disk && !put.has_moved) {
-    ++stats_->churn().queue_created;
-    stats_->tell(QueueOpened{put.id});
+  Queue& queue = table_.put(proxy ? std::move(made) : factory.make_local(put));
+  if (shard_.stats() && !put.from_disk && !put.has_moved) {
+    ++shard_.stats()->churn().queue_created;
+    shard_.stats()->tell(QueueOpened{put.id});
   }
   if (put.from_disk && queue.logs()) {
     queue.await_restore();
@@ -66,16 +76,16 @@ void Shard::put_queue(const QueuePut& put) {
   } else {
     queue.bootstrap();
   }
-  if (proxy) groups_->put(*proxy);
+  if (proxy) groups()->put(*proxy);
 }
 
 // Other nodes address a replicated queue on the shard that its stored id determines. A queue that
 // lived on another shard before it was replicated stays there until the next start.
-void Shard::put_members(const QueueMembersPut& change) {
-  const Vhost* vhost = catalog_.find_vhost(change.vhost);
+void ShardQueues::put_members(const QueueMembersPut& change) {
+  const Vhost* vhost = shard_.catalog().find_vhost(change.vhost);
   const CatalogQueue* queue = vhost ? vhost->find_queue(change.name) : nullptr;
   if (!queue) return;
-  if (queue->id.shard == id_) {
+  if (queue->id.shard == shard_.id()) {
     put_queue({.record = queue->record,
                .id = queue->id,
                .stored_id = queue->stored_id,
@@ -84,58 +94,101 @@ void Shard::put_members(const QueueMembersPut& change) {
                .has_moved = true,
                .members = queue->members,
                .bootstrap_count = queue->bootstrap_count});
-  } else if (shard_of_replicated(queue->stored_id, server_.shards.size()) == index_of(id_)) {
-    groups_->put_elsewhere(queue->stored_id, queue->id.shard);
+  } else if (shard_of_replicated(queue->stored_id, shard_.server().shards.size()) ==
+             index_of(shard_.id())) {
+    groups()->put_elsewhere(queue->stored_id, queue->id.shard);
   }
 }
 
 // Replicates a queue that is in use, after its operations in progress have ended.
-void Shard::replicate(QueueId id) {
+void ShardQueues::replicate(QueueId id) {
   Queue* queue = find(id);
-  const Vhost* vhost = queue ? catalog_.find_vhost(queue->record().vhost) : nullptr;
+  const Vhost* vhost = queue ? shard_.catalog().find_vhost(queue->record().vhost) : nullptr;
   const CatalogQueue* known = vhost ? vhost->find_queue(queue->record().name) : nullptr;
   if (!known || known->id != id || queue->is_replicated()) return;
   if (!QueueFactory::may_replicate(*queue, known->settings->type)) {
-    return run_after(kUntilReplicated, [this, id] { replicate(id); });
+    return shard_.run_after(kUntilReplicated, [this, id] { replicate(id); });
   }
   // The shard that the other nodes address may not have got the change yet, and would drop their
   // answers to the new leader.
   Shard* const addressed =
-      server_.shards[shard_of_replicated(known->stored_id, server_.shards.size())];
-  if (addressed != this) {
-    addressed->deliver_task([addressed, stored = known->stored_id, here = id_] {
+      shard_.server().shards[shard_of_replicated(known->stored_id, shard_.server().shards.size())];
+  if (addressed != &shard_) {
+    addressed->deliver_task([addressed, stored = known->stored_id, here = shard_.id()] {
       addressed->groups().put_elsewhere(stored, here);
     });
   }
-  auto made = QueueFactory(*this, *storage_, groups_.get()).replicate(queues_.take(id), *known);
+  auto made = QueueFactory(shard_, shard_.storage(), groups()).replicate(table_.take(id), *known);
   QueueProxy& proxy = *made;
-  queues_.put(std::move(made));
-  groups_->put(proxy);
+  table_.put(std::move(made));
+  groups()->put(proxy);
 }
 
-void Shard::forget_groups(const Change& change) {
+void ShardQueues::forget_groups(const Change& change) {
   if (const auto* gone = std::get_if<QueueRemoved>(&change)) {
-    const Vhost* vhost = catalog_.find_vhost(gone->vhost);
+    const Vhost* vhost = shard_.catalog().find_vhost(gone->vhost);
     const CatalogQueue* queue = vhost ? vhost->find_queue(gone->name) : nullptr;
-    if (queue) groups_->forget_elsewhere(queue->stored_id);
+    if (queue) groups()->forget_elsewhere(queue->stored_id);
   }
   const auto* removed = std::get_if<VhostRemoved>(&change);
-  const Vhost* vhost = removed ? catalog_.find_vhost(removed->name) : nullptr;
+  const Vhost* vhost = removed ? shard_.catalog().find_vhost(removed->name) : nullptr;
   if (!vhost) return;
-  for (const auto& [name, queue] : vhost->queues) groups_->forget_elsewhere(queue->stored_id);
+  for (const auto& [name, queue] : vhost->queues) groups()->forget_elsewhere(queue->stored_id);
 }
 
-void Shard::retire_queue(QueueId id) {
+void ShardQueues::retire(QueueId id) {
   Queue* queue = find(id);
   if (!queue) return;
   queue->retire();
-  if (groups_) groups_->remove(*queue);
+  if (groups()) groups()->remove(*queue);
   waiting_mail_.bounce(id);
-  if (stats_) {
-    ++stats_->churn().queue_deleted;
-    stats_->tell(QueueGone{id, queue->shared_record(), queue->counters()});
+  if (shard_.stats()) {
+    ++shard_.stats()->churn().queue_deleted;
+    shard_.stats()->tell(QueueGone{id, queue->shared_record(), queue->counters()});
   }
-  queues_.take(id);
+  table_.take(id);
+}
+
+void ShardQueues::end_turn() {
+  for (QueueId id : std::exchange(ending_turns_, {})) {
+    if (Queue* queue = find(id)) queue->end_turn();
+  }
+}
+
+void ShardQueues::restore() {
+  for (RestoreQueueMail& mail : std::exchange(recovered_, {})) {
+    --restoring_;
+    if (Queue* queue = find(mail.queue)) queue->restore(mail.lanes, std::move(mail.group));
+  }
+  if (!restoring()) shard_.storage().restored();
+}
+
+// ---- for the disk ----
+
+void ShardQueues::mail(StorageMail mail) {
+  std::visit([this](auto& each) { shard_.deliver_mail(std::move(each)); }, mail);
+}
+
+StoredQueue* ShardQueues::find_stored(QueueId id) {
+  Queue* const queue = find(id);
+  return queue ? &queue->disk() : nullptr;
+}
+
+void ShardQueues::visit_queues(const std::function<void(StoredQueue&)>& visit) {
+  table_.for_each([&visit](Queue& queue) { visit(queue.disk()); });
+}
+
+void ShardQueues::end_transaction(ShardId shard, TxId id) {
+  shard_.post(shard, TransactionEndedMail{id});
+}
+
+void ShardQueues::storage_news() {
+  ShardRequests& requests = shard_.requests();
+  ShardConnections& connections = shard_.connections();
+  if (!requests.waits_for_storage() && !connections.waits_for_storage()) return;
+  if (shard_.storage().congested()) return;
+  requests.on_storage_ready();
+  connections.on_storage_ready();
 }
 
 }  // namespace coney

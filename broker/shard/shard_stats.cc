@@ -2,6 +2,8 @@
 
 #include "broker/queue/interfaces/queue.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_connections.h"
+#include "broker/shard/shard_queues.h"
 #include "broker/storage/shard_storage.h"
 
 namespace coney {
@@ -45,7 +47,7 @@ void ShardStats::tick() {
 // What a restart has brought is told as soon as all of it is there.
 bool ShardStats::is_due() {
   const bool in_turn = ++ticks_ % kTicksPerCollection == 0;
-  return in_turn || (!told_restored_ && !shard_.restoring());
+  return in_turn || (!told_restored_ && !shard_.queues().restoring());
 }
 
 void ShardStats::tell_now(std::function<void()> then) {
@@ -66,7 +68,7 @@ void ShardStats::begin_collection() {
   exchanges_left_.swap(exchanges_);
   served_.swap(waiting_);
   collecting_ = true;
-  collects_all_ = !shard_.restoring();
+  collects_all_ = !shard_.queues().restoring();
   collect_slice();
 }
 
@@ -107,9 +109,9 @@ bool ShardStats::collect_one() {
   if (const auto exchange = take_last(exchanges_left_)) {
     collect(**exchange);
   } else if (const auto connection = take_last(connections_left_)) {
-    if (ShardClient* found = shard_.find(*connection)) found->report(events_);
+    if (ShardClient* found = shard_.connections().find(*connection)) found->report(events_);
   } else if (const auto queue = take_last(queues_left_)) {
-    if (Queue* found = shard_.find(*queue)) events_.push_back(found->report());
+    if (Queue* found = shard_.queues().find(*queue)) events_.push_back(found->report());
   } else {
     return false;
   }

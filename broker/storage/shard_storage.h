@@ -53,7 +53,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   void write(const LaneId& lane, ChunkNumber number, std::shared_ptr<const Chunk> chunk) override;
   void read(const LaneId& lane, ChunkNumber number, const ChunkRef& place) override;
   void read_once(const ChunkRef& place, ChunkThen then) override;
-  // Publishers should wait (Shard::wait_for_storage).
+  // Publishers should wait (ShardConnections::wait_for_storage).
   bool begin_move(const std::shared_ptr<SegmentFile>& file) override;
   bool congested() const override;
 

@@ -12,15 +12,21 @@
 
 #include "broker/bridge/bridges.h"
 #include "broker/cluster/node_listener.h"
+#include "broker/config/live_settings.h"
+#include "broker/config/tls_options.h"
+#include "broker/client/connection_limits.h"
 #include "broker/log/log.h"
 #include "broker/server/server.h"
 #include "broker/shard/history_replay.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/publish_in_time.h"
+#include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_connections.h"
 #include "broker/steady_time.h"
 #include "broker/storage/node_storage.h"
 #include "broker/topology/topology.h"
+#include "broker/transport/endpoint.h"
 #include "broker/transport/tls_credentials.h"
 #include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/cluster/other_nodes.h"
@@ -584,7 +590,7 @@ void Management::unacked(ConnectionId connection, ChannelNumber channel, Unacked
 
 std::uint64_t Management::connection_count() const {
   std::uint64_t count = 0;
-  for (const Shard* shard : server_->context().shards) count += shard->connection_count();
+  for (const Shard* shard : server_->context().shards) count += shard->connections().count();
   return count;
 }
 

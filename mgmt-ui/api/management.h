@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "broker/server/server_extension.h"
 
 namespace coney::management {

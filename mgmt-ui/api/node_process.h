@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "broker/storage/storage_options.h"
 
 namespace coney::management {

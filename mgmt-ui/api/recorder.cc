@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/recorder.h"
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 namespace coney::management {
 

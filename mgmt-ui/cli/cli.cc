@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <iostream>
 
-#include "mgmt-ui/cli/command/command_table.h"
 #include "mgmt-ui/cli/command/node_report.h"
-#include "mgmt-ui/cli/command/usage.h"
+#include "mgmt-ui/cli/commands/command_table.h"
+#include "mgmt-ui/cli/commands/usage.h"
 #include "mgmt-ui/cli/node/http_link.h"
 #include "mgmt-ui/cli/node/node_place.h"
 #include "mgmt-ui/cli/node/unreachable.h"

@@ -9,8 +9,8 @@
 #include <string>
 
 #include "broker/config/conf_file.h"
-#include "mgmt-ui/cli/exit_code.h"
 #include "mgmt-ui/cli/node/node.h"
+#include "mgmt-ui/cli/output/exit_code.h"
 
 namespace coney::cli {
 

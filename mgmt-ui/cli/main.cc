@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <iostream>
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "mgmt-ui/cli/cli.h"
 
 int main(int argc, char** argv) {

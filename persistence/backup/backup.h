@@ -13,7 +13,7 @@
 #include <functional>
 
 #include "persistence/backup/manifest.h"
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/log/log_format.h"
 
 namespace coney {

@@ -12,7 +12,6 @@
 
 #include "persistence/definitions/records.h"
 #include "persistence/groups/group_recovery.h"
-#include "persistence/log/log_format.h"
 #include "persistence/storage_error.h"
 #include "persistence/stored_ids.h"
 

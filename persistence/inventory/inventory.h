@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/file/file.h"
 
 namespace coney {

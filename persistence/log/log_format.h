@@ -12,9 +12,9 @@
 #include <string>
 #include <string_view>
 
-namespace coney {
+#include "persistence/stored_ids.h"
 
-enum class LogFileNumber : std::uint64_t {};  // from 1; 0 is no file
+namespace coney {
 
 struct LogPosition {
   LogFileNumber file{};

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "persistence/data_directory.h"
 #include "persistence/definitions/definition_store.h"
 #include "persistence/deliveries/delivery_map.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/recovery/missing_definitions.h"
 #include "persistence/recovery/recovery.h"
 #include "persistence/segments/segment_directory.h"

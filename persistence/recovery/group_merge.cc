@@ -1,12 +1,14 @@
 #include "persistence/recovery/group_merge.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace coney {
 namespace {
 
 PositionRange range_of(QueuePosition first, std::uint64_t count) {
+  assert(count != 0);  // OperationReader refuses an empty range.
   const QueuePosition place = place_of(first);
   return {place, place + count - 1};
 }
@@ -14,6 +16,7 @@ PositionRange range_of(QueuePosition first, std::uint64_t count) {
 }  // namespace
 
 void GroupMerge::take(StoredQueueId id, GroupRecord record) {
+  assert(!applying_);
   Group& group = groups_[id];
   const auto* entry = std::get_if<EntryRecord>(&record);
   if (entry && entry->entry.kind == RaftEntry::Kind::kCopied) {
@@ -49,6 +52,7 @@ void GroupMerge::commit(StoredQueueId id, Group& group, RaftIndex up_to) {
 
 // A log that no other member has is all committed.
 void GroupMerge::end(StoredQueueId queue) {
+  assert(!applying_);  // The group that is being applied must stay.
   const auto group = groups_.find(queue);
   if (group == groups_.end()) return;
   commit(queue, group->second, group->second.recovery.last());
@@ -60,6 +64,7 @@ void GroupMerge::forget_others() {
 }
 
 std::unordered_map<StoredQueueId, GroupStart> GroupMerge::finish() {
+  assert(!applying_);
   std::unordered_map<StoredQueueId, GroupStart> starts;
   for (auto& [id, group] : groups_) {
     if (group.recovery.is_alone()) commit(id, group, group.recovery.last());
@@ -84,6 +89,7 @@ std::unordered_map<StoredQueueId, GroupStart> GroupMerge::finish() {
 
 void GroupMerge::apply(StoredQueueId id, Group& group, std::string_view operations) {
   using Outcome = PublishSessions::Outcome;
+  assert(!applying_ && groups_.contains(id));
   applying_ = true;
   OperationReader reader(operations);
   while (const QueueOperation* operation = reader.next()) {

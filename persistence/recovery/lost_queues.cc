@@ -1,5 +1,7 @@
 #include "persistence/recovery/lost_queues.h"
 
+#include <algorithm>
+#include <cassert>
 #include <cstdint>
 #include <limits>
 #include <memory>
@@ -51,6 +53,7 @@ class QuarantineFiles {
 
  private:
   StorageResult<void> begin() {
+    assert(!open_);
     if (auto made = files_.make_directory(paths_.quarantine_path()); !made) return made;
     const auto number = next_segment_number(files_, paths_);
     if (!number) return number.error();
@@ -74,6 +77,7 @@ class QueueSaving {
       : files_(files), paths_(paths), id_(id), to_(to) {}
 
   StorageResult<void> run(const RecoveredQueue& queue) {
+    assert(std::ranges::is_sorted(queue.messages, {}, &RecoveredMessage::position));
     auto message = queue.messages.begin();
     const auto save_messages = [&](QueuePosition end) -> StorageResult<void> {
       for (; message != queue.messages.end() && message->position < end; ++message) {
@@ -91,6 +95,7 @@ class QueueSaving {
 
  private:
   StorageResult<void> save(const RecoveredChunk& from) {
+    assert(builder_.empty());  // The messages before this chunk have a chunk of their own.
     auto bytes = read_chunk_bytes(files_, from.place);
     if (!bytes) return bytes.error();
     const auto chunk = Chunk::parse(std::move(*bytes));

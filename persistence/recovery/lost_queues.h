@@ -5,7 +5,7 @@
 
 #include <unordered_map>
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/file/file.h"
 #include "persistence/recovery/recovered_queue.h"
 #include "persistence/storage_error.h"

@@ -1,6 +1,7 @@
 #include "persistence/recovery/missing_chunks.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace coney {
 namespace {
@@ -25,6 +26,7 @@ std::uint64_t messages_per_placeholder(const RecoveredQueue& queue) {
 void add_placeholders(const std::vector<PositionRange>& missing, RecoveredQueue& queue) {
   if (missing.empty()) return;
   const std::uint64_t step = messages_per_placeholder(queue);
+  assert(step >= 1 && step <= kMostPerPlaceholder);
   const ChunkRef nowhere{
       std::make_shared<SegmentFile>(SegmentStream::kDurable, SegmentNumber{}, "")};
   for (const PositionRange& range : missing) {

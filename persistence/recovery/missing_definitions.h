@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/file/file.h"
 #include "persistence/storage_error.h"
 

@@ -2,7 +2,7 @@
 // Finds the losses that the log cannot notice by itself. Each log file names only its predecessor,
 // so a log without its first or last files looks whole.
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/log/log_reader.h"
 
 namespace coney {

@@ -1,6 +1,7 @@
 #include "persistence/recovery/position_counts.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace coney {
 
@@ -16,10 +17,13 @@ PositionCounts::Runs::iterator PositionCounts::split_at(QueuePosition position) 
 }
 
 void PositionCounts::raise(PositionRange range, DeliveryCounts counts) {
+  assert(range.first <= range.last);
   auto at = split_at(range.first);
   if (range.last != UINT64_MAX) at = (split_at(range.last + 1), runs_.lower_bound(range.first));
   QueuePosition next = range.first;
   for (; at != runs_.end() && at->first <= range.last; ++at) {
+    assert(next <= at->first &&
+           at->second.last <= range.last);  // The runs were split at both ends.
     if (at->first > next) runs_.emplace_hint(at, next, Run{at->first - 1, counts});
     at->second.counts = at->second.counts.highest(counts);
     if (at->second.last == range.last) return;
@@ -29,6 +33,7 @@ void PositionCounts::raise(PositionRange range, DeliveryCounts counts) {
 }
 
 void PositionCounts::remove(PositionRange range) {
+  assert(range.first <= range.last);
   const auto first = split_at(range.first);
   if (range.last == UINT64_MAX) {
     runs_.erase(first, runs_.end());
@@ -39,6 +44,7 @@ void PositionCounts::remove(PositionRange range) {
 }
 
 std::vector<CountedRange> PositionCounts::in(PositionRange range) const {
+  assert(range.first <= range.last);
   std::vector<CountedRange> found;
   auto at = runs_.upper_bound(range.first);
   if (at != runs_.begin() && std::prev(at)->second.last >= range.first) --at;

@@ -1,6 +1,7 @@
 #include "persistence/recovery/recovery.h"
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <optional>
 #include <set>
@@ -141,6 +142,7 @@ class LogMerge final : public LogVisitor {
 
  private:
   void become_member() {
+    assert(!is_member_);
     is_member_ = true;
     groups_.forget_others();
   }
@@ -161,6 +163,7 @@ class LogMerge final : public LogVisitor {
   }
 
   static void put(Building& to, QueuePosition position, const MessageFacts& facts, Bytes payload) {
+    assert(payload && !to.chunk_around(position));
     to.messages[position] = {position, facts, std::move(payload)};
   }
 
@@ -229,6 +232,9 @@ class Recovering {
   void sort_chunks() {
     std::unordered_set<StoredQueueId> deleted;
     for (const StoredChunk& chunk : recovery_.segments.chunks) {
+      // The scan refuses a header or a directory that says otherwise.
+      assert(chunk.positions.first <= chunk.positions.last);
+      assert(chunk.count != 0 && chunk.left_out <= chunk.count);
       recovery_.last_queue = std::max(recovery_.last_queue, stored_queue(chunk.queue));
       if (Building* of = queues_.find(chunk.queue)) {
         of->chunks.push_back(chunk);
@@ -276,6 +282,8 @@ class Recovering {
   // Of chunks that overlap (copies that a crash has left) those that cannot be read would only hide
   // the others, and no two may be left that do.
   void drop_unreadable_copies(Building& building) {
+    assert(building.unreadable.empty());
+    assert(std::ranges::is_sorted(building.chunks, starts_first));
     std::vector<StoredChunk> good, bad;
     QueuePosition end = 0;  // behind all chunks so far
     for (std::size_t i = 0; i != building.chunks.size(); ++i) {
@@ -295,6 +303,7 @@ class Recovering {
       (alone ? good : building.unreadable).push_back(chunk);
     }
     std::stable_sort(good.begin(), good.end(), starts_first);
+    assert(good.size() + building.unreadable.size() == building.chunks.size());
     building.chunks = std::move(good);
   }
 
@@ -312,6 +321,7 @@ class Recovering {
   }
 
   RecoveredQueue finish(StoredQueueId id, Building& building, const DeliveryMap* marks) {
+    assert(std::ranges::is_sorted(building.chunks, starts_first));
     RecoveredQueue queue;
     PositionSet covered;
     const auto group = recovery_.groups.find(stored_queue(id));
@@ -332,6 +342,7 @@ class Recovering {
       leave_behind(stored, queue);
     }
     for (auto& [position, message] : building.messages) {
+      assert(message.position == position && message.payload);
       if (!covered.contains(position)) queue.messages.push_back(std::move(message));
     }
     find_unsaid(building, queue);
@@ -395,6 +406,7 @@ class Recovering {
         add(chunk.lives, position);
       }
       if (chunk.count == 0) return leave_behind(stored, queue);
+      assert(!chunk.lives.empty());
       if (is_replaced || is_between(queue, chunk.lives.front().first)) {
         // Its rest may stand between what others have: as if it were in the log.
         take_as_messages(stored, chunk.lives, building);
@@ -403,6 +415,7 @@ class Recovering {
       chunk.positions = {chunk.lives.front().first, chunk.lives.back().last};
       if (chunk.count == stored.count - stored.left_out && !is_sparse) chunk.lives.clear();
     }
+    assert(chunk.count != 0 && chunk.positions.first <= chunk.positions.last);
     // Holes are covered too, because their messages had left when the chunk was written.
     covered.add(chunk.positions);
     queue.chunks.push_back(std::move(chunk));
@@ -440,6 +453,7 @@ class Recovering {
   }
 
   static void add(std::vector<PositionRange>& ranges, QueuePosition position) {
+    assert(ranges.empty() || ranges.back().last < position);  // Chunk::parse() checks the order.
     if (!ranges.empty() && ranges.back().last + 1 == position) {
       ++ranges.back().last;
     } else {

@@ -10,8 +10,8 @@
 #include <span>
 #include <unordered_map>
 
-#include "persistence/data_directory.h"
 #include "persistence/deliveries/delivery_map.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/file/file.h"
 #include "persistence/groups/group_recovery.h"
 #include "persistence/log/log_reader.h"

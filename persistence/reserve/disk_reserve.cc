@@ -4,11 +4,12 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cassert>
 #include <cerrno>
 #include <string>
 #include <utility>
 
-#include "persistence/data_directory.h"
+#include "persistence/data_directory_paths.h"
 #include "persistence/file/file.h"
 #include "persistence/system_error.h"
 
@@ -16,6 +17,7 @@ namespace coney {
 namespace {
 
 std::filesystem::path piece_path(const std::filesystem::path& directory, unsigned number) {
+  assert(number < DiskReserve::kPieces);
   return DataDirectoryPaths(directory).reserve_path() / std::to_string(number);
 }
 
@@ -101,6 +103,7 @@ bool DiskReserve::is_disk_low() const {
 
 // An existing piece is allocated again, because a crash or a copy may have left it without space.
 bool DiskReserve::create_piece(unsigned number) const {
+  assert(bytes_ != 0);
   const std::filesystem::path path = piece_path(directory_, number);
   const auto file = real_file_system().open(path, OpenMode::kCreate);
   if (!file) return false;

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/file/file.h"
 #include "persistence/segments/segment_file.h"
 #include "persistence/storage_error.h"

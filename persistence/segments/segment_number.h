@@ -1,7 +1,7 @@
 #pragma once
 // Which number the next durable segment file gets.
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/file/file.h"
 #include "persistence/segments/chunk.h"
 #include "persistence/storage_error.h"

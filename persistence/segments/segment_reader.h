@@ -5,7 +5,7 @@
 #include <thread>
 #include <vector>
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/file/file.h"
 #include "persistence/segments/segment_store.h"
 #include "persistence/segments/unsynced_chunks.h"

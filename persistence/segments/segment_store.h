@@ -25,7 +25,7 @@
 #include <memory>
 #include <vector>
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/file/file.h"
 #include "persistence/segments/chunk.h"
 #include "persistence/segments/segment_file.h"

@@ -2,7 +2,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "tests/fuzz/check.h"
 
 namespace coney::fuzz {

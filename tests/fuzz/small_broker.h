@@ -13,6 +13,7 @@
 #include "broker/login/logins.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_connections.h"
 #include "broker/topology/topology.h"
 #include "broker/transport/file_descriptor.h"
 #include "tests/fuzz/check.h"
@@ -53,7 +54,7 @@ class SmallBroker final : private TopologySink {
     int ends[2];
     const int type = SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK;
     amqp::fuzz::check(::socketpair(AF_UNIX, type, 0, ends) == 0, "a socket pair is made");
-    shards_[shard]->hand_over({ends[0], 0});
+    shards_[shard]->connections().hand_over({ends[0], 0});
     return FileDescriptor(ends[1]);
   }
 

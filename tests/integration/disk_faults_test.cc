@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "persistence/definitions/definition_store.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/recovery/recovery.h"
 #include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/shard/shard.h"
+#include "broker/shard/shard_connections.h"
 #include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
@@ -35,7 +36,7 @@ class Moves : public testing::Test {
     return config;
   }
   std::uint32_t connections_at(std::size_t shard) {
-    return broker_.server().context().shards[shard]->connection_count();
+    return broker_.server().context().shards[shard]->connections().count();
   }
   void publish(const char* queue) {
     for (int n = 0; n != kAtOnce; ++n)

@@ -36,6 +36,11 @@ FLOORS = {
         ["config"],
         [".", "erlang", "log", "pattern", "transport"],
     ],
+    "broker/config": [
+        ["loader"],
+        ["advanced", "keys"],
+        ["."],
+    ],
     "broker/queue": [
         ["replicated"],
         ["local", "wire"],
@@ -54,6 +59,22 @@ FLOORS = {
         ["services"],
         ["assets", "body", "events", "stats"],
         ["http", "work"],
+    ],
+    "mgmt-ui/cli": [
+        ["."],
+        ["commands"],
+        ["command"],
+        ["node"],
+        ["arguments", "erlang", "output"],
+    ],
+    "persistence": [
+        ["backup", "history", "recovery"],
+        ["log", "segments"],
+        ["groups", "inventory"],
+        ["definitions", "deliveries", "directory"],
+        ["reserve"],
+        ["file"],
+        ["."],
     ],
 }
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')

@@ -32,15 +32,15 @@ void MessageQueue::change_settings(QueueSettingsPtr settings) {
 // Unless an earlier one still waits. What is gone already went to a consumer that waited for it.
 void MessageQueue::watch(QueuePosition position) {
   if (watched_ != kNone) {
-    const MessageLane& lane = core_.lane(level_of(watched_));
+    const MessageLane& lane = core_.lanes().at(level_of(watched_));
     if (place_of(watched_) >= lane.next_fresh()) return;
     watched_ = kNone;  // it has left in another way
   }
-  const MessageLane::Entry* entry = core_.lane(level_of(position)).find(place_of(position));
+  const MessageLane::Entry* entry = core_.lanes().at(level_of(position)).find(place_of(position));
   if (entry && entry->state() == MessageLane::State::kFresh) {
     watched_ = position;
     watched_since_ = host_.now();
-  } else if (core_.consumer_count() != 0) {
+  } else if (core_.consumers().count() != 0) {
     host_.counters().time_in_queue.add({});
   }
 }
@@ -138,7 +138,7 @@ void MessageQueue::requeue(QueuePosition first, std::uint64_t count, Return how,
 
 void MessageQueue::node_lost(NodeNumber node) {
   std::vector<QueuePosition> lost;
-  core_.for_each_lane([&](QueueLevel level, MessageLane& lane) {
+  core_.lanes().for_each([&](QueueLevel level, MessageLane& lane) {
     for (auto at = lane.next_resident(0); at < lane.end(); at = lane.next_resident(at + 1)) {
       const MessageLane::Entry& entry = *lane.find(at);
       if (entry.state() != MessageLane::State::kUnacked) continue;
@@ -198,7 +198,7 @@ void MessageQueue::used() {
 }
 
 bool MessageQueue::is_unused() const {
-  return core_.settings().expires && core_.consumer_count() == 0;
+  return core_.settings().expires && core_.consumers().count() == 0;
 }
 
 std::uint64_t MessageQueue::expiry() const {
@@ -252,7 +252,7 @@ void MessageQueue::dead_letter(DeadLetter letter) {
 // clients that want the messages behind them, or of a length limit.
 bool MessageQueue::sets_letters_aside() const {
   const QueueSettings& settings = core_.settings();
-  const bool are_in_way = core_.consumer_count() != 0 || !waiting_calls_.empty() ||
+  const bool are_in_way = core_.consumers().count() != 0 || !waiting_calls_.empty() ||
                           settings.max_length || settings.max_length_bytes;
   return settings.dead_letters_must_arrive() || (are_in_way && lanes_.may_keep_letters());
 }
@@ -293,8 +293,8 @@ void MessageQueue::retry_dead_letters() {
 void MessageQueue::compact() {
   // Whoever was to have the queue deleted may have failed, or have died before that.
   if (is_being_deleted_) host_.delete_queue(id_, {});
-  core_.compact();
-  core_.for_each_lane([this](QueueLevel level, const MessageLane& lane) {
+  core_.lanes().compact();
+  core_.lanes().for_each([this](QueueLevel level, const MessageLane& lane) {
     if (!QueueStorage::takes_scarce_memory(journal_, lane)) return;
     QueueStorage& storage = lanes_.storage_of(level);
     storage.free_memory(needs_head());
@@ -308,7 +308,7 @@ void MessageQueue::compact() {
 bool MessageQueue::needs_head() const {
   const QueueSettings& settings = core_.settings();
   return core_.leads() &&
-         (core_.consumer_count() != 0 || !waiting_calls_.empty() || core_.is_timed() || relay_ ||
+         (core_.consumers().count() != 0 || !waiting_calls_.empty() || core_.is_timed() || relay_ ||
           settings.max_length || settings.max_length_bytes);
 }
 
@@ -371,7 +371,7 @@ bool MessageQueue::is_idle() {
   const bool waits_for_time =
       wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX || is_unused();
   const PendingLetters* letters = lanes_.pending_letters();
-  return !waits_for_time && waiting_calls_.empty() && (rests_ || !core_.is_stalled()) &&
+  return !waits_for_time && waiting_calls_.empty() && (rests_ || !core_.lanes().is_stalled()) &&
          !core_.defers_deaths() && !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
          (!letters || letters->count() == 0);
 }
@@ -552,9 +552,9 @@ bool MessageQueue::must_wait(const WaitingCall& call) {
   if (rests_) stop_resting();
   // The first message that has not expired may be paged out. If its chunk has been read already,
   // no answer of the disk would end the wait, so the chunk is put back now.
-  for (core_.expire(); core_.is_stalled(); core_.expire()) {
+  for (core_.expire(); core_.lanes().is_stalled(); core_.expire()) {
     lanes_.store_changes();
-    if (core_.is_stalled()) return true;
+    if (core_.lanes().is_stalled()) return true;
   }
   if (core_.has_expired_head()) return host_.uptime() < call.patient_until;
   // Only now is the next message known, which may lie beyond the horizon.
@@ -591,12 +591,13 @@ void MessageQueue::measure(QueueGauges& gauges) {
   gauges.messages_ready = core_.ready_count();
   gauges.messages_unacknowledged = core_.unacked_count();
   gauges.message_bytes_ready = core_.ready_bytes();
-  gauges.consumers = core_.consumer_count();
+  gauges.consumers = core_.consumers().count();
   gauges.serves = gauges.messages_ready == 0;
   gauges.paused = core_.is_paused();
-  if (const ConsumerKey* active = core_.active_consumer())
+  if (const ConsumerKey* active = core_.consumers().active())
     gauges.active_consumer = client_of(*active);
-  if (const Message* head = core_.head()) gauges.head_message_timestamp = timestamp_of(*head);
+  if (const Message* head = core_.lanes().head())
+    gauges.head_message_timestamp = timestamp_of(*head);
   measure_lanes(gauges);
   if (const PendingLetters* letters = lanes_.pending_letters()) {
     gauges.messages_dlx = letters->count();
@@ -606,7 +607,7 @@ void MessageQueue::measure(QueueGauges& gauges) {
 }
 
 void MessageQueue::measure_quorum(QueueGauges& gauges) {
-  core_.for_each_lane([&gauges](QueueLevel level, const MessageLane& lane) {
+  core_.lanes().for_each([&gauges](QueueLevel level, const MessageLane& lane) {
     gauges.messages_ready_returned += lane.ready_count() - lane.fresh_count();
     if (lane.fresh_count() != 0) gauges.messages_by_priority.push_back({level, lane.fresh_count()});
   });
@@ -617,7 +618,7 @@ void MessageQueue::measure_quorum(QueueGauges& gauges) {
 
 void MessageQueue::measure_lanes(QueueGauges& gauges) {
   std::uint64_t paged = 0, paged_bytes = 0, resident = 0;
-  core_.for_each_lane([&](QueueLevel, MessageLane& lane) {
+  core_.lanes().for_each([&](QueueLevel, MessageLane& lane) {
     gauges.message_bytes_unacknowledged += lane.unacked_bytes();
     gauges.messages_persistent += lane.tracked_count();
     paged += lane.paged_count();
@@ -649,7 +650,7 @@ void MessageQueue::measure_age(MessageLane& lane, QueueGauges& gauges) const {
 }
 
 QueueAnswer MessageQueue::counts() const {
-  return {.messages = core_.ready_count(), .consumers = core_.consumer_count()};
+  return {.messages = core_.ready_count(), .consumers = core_.consumers().count()};
 }
 
 QueueAnswer MessageQueue::answer(const CountCall&) {
@@ -679,9 +680,9 @@ QueueAnswer MessageQueue::answer(const SubscribeCall& call) {
   ConsumerOptions options = call.options;
   // Quorum queues know no exclusive consumers, a single active one rules them out.
   if (core_.settings().type == QueueType::kQuorum) options.exclusive = false;
-  if (core_.has_exclusive_consumer() || core_.settings().is_of_exchange() ||
+  if (core_.consumers().has_exclusive() || core_.settings().is_of_exchange() ||
       (options.exclusive &&
-       (core_.consumer_count() != 0 || core_.settings().single_active_consumer))) {
+       (core_.consumers().count() != 0 || core_.settings().single_active_consumer))) {
     return {.status = QueueStatus::kExclusiveUse};
   }
   core_.subscribe(call.key, options);
@@ -692,7 +693,7 @@ QueueAnswer MessageQueue::answer(const CancelCall& call) {
   QueueAnswer answer = counts();
   if (!core_.cancel(call.key)) return answer;
   used();
-  answer.consumers = core_.consumer_count();
+  answer.consumers = core_.consumers().count();
   if (record_->auto_delete && answer.consumers == 0 && !is_being_deleted_) {
     is_being_deleted_ = true;
     answer.delete_now = true;
@@ -727,7 +728,7 @@ QueueAnswer MessageQueue::answer(const PauseCall& call) {
 void MessageQueue::log_earlier_removals(const RemoveCall& call) {
   QueueStorage* const storage = lanes_.find_storage(call.level);
   if (!storage) return;
-  MessageLane& lane = core_.lane(call.level);
+  MessageLane& lane = core_.lanes().at(call.level);
   for (const ReadyMessage& message : call.messages) {
     const QueuePosition place = message.position;
     if (place < lane.end() && !lane.find(place) && !storage->is_paged_out(place))
@@ -775,7 +776,7 @@ void MessageQueue::let_go() {
 }
 
 void MessageQueue::retire() {
-  if (!replication_) cancel(core_.consumers());
+  if (!replication_) cancel(core_.consumers().keys());
   for (WaitingCall& waiting : std::exchange(waiting_calls_, {})) {
     host_.answer(std::move(waiting.caller), id_, {.status = QueueStatus::kGone});
   }

@@ -31,7 +31,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
                          const MessageFacts& facts) override;
   Published publish_some(std::span<MessageRef> messages, const PublishId& id, BodyId body) override;
   bool behind() const override {
-    return backlog()->work() > Backlog::kBehindFrom && core_.consumer_count() != 0;
+    return backlog()->work() > Backlog::kBehindFrom && core_.consumers().count() != 0;
   }
   std::optional<Backlog> backlog() const override {
     return Backlog{core_.ready_count(), core_.ready_bytes(), counters_.deliveries.deliver_get()};
@@ -186,7 +186,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
 };
 
 inline void MessageQueue::note_arrival(QueuePosition position) {
-  core_.lane_of(position).note_arrival(place_of(position), host_.ticks());
+  core_.lanes().of(position).note_arrival(place_of(position), host_.ticks());
   if (position % kWatchedOf == 0) [[unlikely]]
     watch(position);
 }

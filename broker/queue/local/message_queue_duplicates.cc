@@ -33,7 +33,7 @@ std::unique_ptr<DuplicateFilter> MessageQueue::make_duplicate_filter() {
 // A message that waits in an exchange's queue for a retry has already passed the filter.
 bool MessageQueue::is_duplicate(const Message& message, QueueLevel level) {
   return duplicates_ && !(relay_ && wait_of(message).queue) &&
-         duplicates_->is_duplicate(message, at_level(level, core_.lane(level).end()),
+         duplicates_->is_duplicate(message, at_level(level, core_.lanes().at(level).end()),
                                    host_.uptime());
 }
 

@@ -113,7 +113,7 @@ void QueueBrowser::browse(const BrowseThen& then) {
   };
   PendingLetters* letters = queue_.lanes().pending_letters();
   if (letters && purpose_ == Purpose::kCopy) add(PendingLetters::kLevel, letters->lane());
-  queue_.core().for_each_lane(add);
+  queue_.core().lanes().for_each(add);
   if (call_.backward) std::reverse(lanes.begin(), lanes.end());
   for (LaneCursor& at : lanes) {
     if (call_.from &&

@@ -7,7 +7,7 @@ namespace coney {
 void QueueLanes::join(QueueReplication& replication) {
   assert(!replication_);
   replication_ = &replication;
-  core_.leave_in_two_steps();
+  core_.lanes().leave_in_two_steps();
   core_.lead(false);
   core_.start_over();
   if (PendingLetters* letters = pending_letters()) {
@@ -18,7 +18,7 @@ void QueueLanes::join(QueueReplication& replication) {
 }
 
 MessageLane& QueueLanes::lane_of(QueueLevel level) {
-  if (!keeps_letters(level)) return core_.lane(level);
+  if (!keeps_letters(level)) return core_.lanes().at(level);
   MessageLane& letters = dead_letters().make_pending().lane();
   if (replication_) letters.leave_in_two_steps();
   return letters;
@@ -27,7 +27,7 @@ MessageLane& QueueLanes::lane_of(QueueLevel level) {
 // A dead letter does not count, because it may be on its way back into this queue.
 bool QueueLanes::is_queued(QueuePosition position) {
   using State = MessageLane::State;
-  if (const MessageLane::Entry* entry = core_.lane_of(position).find(place_of(position))) {
+  if (const MessageLane::Entry* entry = core_.lanes().of(position).find(place_of(position))) {
     if (entry->state() == State::kLeaving) return false;
     return entry->state() != State::kUnacked || core_.whose(*entry) != QueueCore::Whose::kDead;
   }
@@ -57,8 +57,8 @@ QueueStorage& QueueLanes::storage_of(QueueLevel level) {
 
 // Paging a lane in may make messages leave other lanes, including those that were already visited.
 void QueueLanes::store_lanes() {
-  const std::size_t lanes = core_.lane_count();
-  core_.for_each_lane([this, lanes](QueueLevel level, MessageLane& lane) {
+  const std::size_t lanes = core_.lanes().count();
+  core_.lanes().for_each([this, lanes](QueueLevel level, MessageLane& lane) {
     QueueStorage* storage = find_storage(level);
     if (!storage && !queue_.journal().exceeds_window(lane, lanes)) return;
     (storage ? *storage : storage_of(level)).changed(lanes);
@@ -135,7 +135,7 @@ void QueueLanes::store_letters() {
   const bool counts = core_.settings().dead_letters_must_arrive();
   core_.set_pending_letters(counts ? pending->count() : 0, counts ? pending->bytes() : 0);
   // No consumer waits for these messages, so they get only a small part of the queue's memory.
-  const std::size_t lanes = 8 * (core_.lane_count() + 1);
+  const std::size_t lanes = 8 * (core_.lanes().count() + 1);
   QueueStorage* storage = find_storage(PendingLetters::kLevel);
   if (!storage && !queue_.journal().exceeds_window(pending->lane(), lanes)) return;
   // Letters arrive by the window, and one call pages out only one chunk.

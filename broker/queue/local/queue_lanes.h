@@ -36,8 +36,8 @@ class QueueLanes {
   std::vector<LaneStorage>& storages() { return storages_; }
   // Logs the messages that have left, and pages in and out. Follows every change of the core.
   void store_changes() {
-    const bool is_plain = storages_.empty() && !core_.has_priorities();
-    if (!is_plain || queue_.journal().exceeds_window(core_.lowest_lane(), 1)) store_lanes();
+    const bool is_plain = storages_.empty() && !core_.lanes().has_priorities();
+    if (!is_plain || queue_.journal().exceeds_window(core_.lanes().lowest(), 1)) store_lanes();
   }
   void restore(std::vector<RecoveredLane>& lanes);
   // Forgets all messages, because they are to be copied from another replica.

@@ -14,7 +14,7 @@ constexpr std::uint64_t kUnlimitedCredit = 32'768;
 // A mirrored queue has no horizon, and flags all its messages as RabbitMQ 3 does.
 void HorizonKeeper::begin_leading() {
   if (!replica_.has_others() && !replica_.has_lost_others()) return plan();
-  core_.for_each_lane([this](QueueLevel level, const MessageLane& lane) {
+  core_.lanes().for_each([this](QueueLevel level, const MessageLane& lane) {
     const QueuePosition delivered = horizon_.inherited(level).value_or(lane.end());
     seen_[level] = std::min(delivered, lane.end());
   });
@@ -43,7 +43,7 @@ bool HorizonKeeper::is_needed() const {
 void HorizonKeeper::plan() {
   if (!is_needed()) return;
   const std::optional<std::uint64_t> prefetch = consumers_.prefetch();
-  const bool has_clients = core_.consumer_count() != 0 || has_getter_;
+  const bool has_clients = core_.consumers().count() != 0 || has_getter_;
   const std::uint64_t margin = has_clients ? DeliveryHorizon::kMargin : 0;
   const std::uint64_t credit = prefetch.value_or(kUnlimitedCredit) + margin;
   const std::uint64_t used = prefetch ? std::min(*prefetch, core_.unacked_count()) : 0;
@@ -56,7 +56,7 @@ void HorizonKeeper::prepare_handover() {
 
 void HorizonKeeper::plan(std::uint64_t window, bool may_retreat) {
   assert(is_needed());
-  core_.for_each_lane([&](QueueLevel level, MessageLane& lane) {
+  core_.lanes().for_each([&](QueueLevel level, MessageLane& lane) {
     lane.has_next();  // This moves next_fresh() over the messages that have left.
     const auto seen = seen_.find(level);
     const QueuePosition inherited = seen != seen_.end() ? seen->second : 0;
@@ -78,7 +78,7 @@ void HorizonKeeper::apply(const HorizonOperation& horizon) {
 }
 
 void HorizonKeeper::limit_lanes() {
-  core_.for_each_lane([this](QueueLevel level, MessageLane& lane) {
+  core_.lanes().for_each([this](QueueLevel level, MessageLane& lane) {
     lane.set_horizon(horizon_.has(level) ? horizon_.allowed(level) : 0);
   });
 }
@@ -89,7 +89,7 @@ bool HorizonKeeper::get_must_wait() {
   if (core_.ready_count() == 0) return false;
   has_getter_ = true;
   plan();
-  return core_.is_at_horizon();
+  return core_.lanes().is_at_horizon();
 }
 
 }  // namespace coney

@@ -56,7 +56,7 @@ void MessageCopier::begin_copy(std::string_view snapshot) {
 QueuePosition MessageCopier::lacks_from(std::optional<QueuePosition> next) {
   if (!next) {
     QueueLevel highest = queue_.lanes().pending_letters() ? PendingLetters::kLevel : 0;
-    queue_.core().for_each_lane(
+    queue_.core().lanes().for_each(
         [&highest](QueueLevel level, const MessageLane&) { highest = std::max(highest, level); });
     next = at_level(highest, 0);
   }

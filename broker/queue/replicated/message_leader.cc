@@ -64,7 +64,7 @@ std::uint64_t MessageLeader::prepare_to_attach(std::span<const QueuePosition> hi
   for (const QueuePosition position : highest) {
     QueueStorage* const storage = queue_.lanes().find_storage(level_of(position));
     if (!storage || storage->read_up_to(place_of(position))) continue;
-    unread += place_of(position) + 1 - queue_.core().lane_of(position).first_paged().first;
+    unread += place_of(position) + 1 - queue_.core().lanes().of(position).first_paged().first;
   }
   return unread;
 }
@@ -107,7 +107,7 @@ void MessageLeader::attach(const ProxyId& proxy, const AttachRequest& request) {
 
 // A proxy repeats the settlements whose answers it has missed. Their messages are not lost.
 bool MessageLeader::has_left(QueuePosition position) {
-  MessageLane& lane = queue_.core().lane(level_of(position));
+  MessageLane& lane = queue_.core().lanes().at(level_of(position));
   const MessageLane::Entry* entry = lane.find(place_of(position));
   if (!entry) {
     const PagedRange* paged = lane.paged_at_or_behind(place_of(position));
@@ -127,11 +127,11 @@ void MessageLeader::detach(const ProxyId& proxy) {
 void MessageLeader::give_back(NodeNumber node, Settlement how) {
   queue_.drop_calls_from(node);
   std::erase_if(browses_, [node](const Browse& each) { return each.proxy.node == node; });
-  for (const ConsumerKey& key : queue_.core().consumers()) {
+  for (const ConsumerKey& key : queue_.core().consumers().keys()) {
     if (LeaderConsumers::node_of(key) == node && queue_.core().cancel(key)) queue_.used();
   }
   std::vector<QueuePosition> lost;
-  queue_.core().for_each_lane([&](QueueLevel level, MessageLane& lane) {
+  queue_.core().lanes().for_each([&](QueueLevel level, MessageLane& lane) {
     for (auto at = lane.next_resident(0); at < lane.next_fresh(); at = lane.next_resident(at + 1)) {
       if (holds(node, at_level(level, at))) lost.push_back(at_level(level, at));
     }
@@ -144,7 +144,7 @@ void MessageLeader::give_back(NodeNumber node, Settlement how) {
 }
 
 bool MessageLeader::holds(NodeNumber node, QueuePosition position) {
-  const MessageLane::Entry* entry = queue_.core().lane_of(position).find(place_of(position));
+  const MessageLane::Entry* entry = queue_.core().lanes().of(position).find(place_of(position));
   if (!entry || entry->state() != MessageLane::State::kUnacked) return false;
   if (const ConsumerKey* holder = queue_.core().holder(*entry)) {
     return LeaderConsumers::node_of(*holder) == node;

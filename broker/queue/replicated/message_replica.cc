@@ -9,8 +9,8 @@ namespace coney {
 namespace {
 
 QueueClients clients_of(QueueCore& core) {
-  QueueClients clients{core.subscriptions(), {}};
-  core.for_each_lane([&](QueueLevel level, MessageLane& lane) {
+  QueueClients clients{core.consumers().subscriptions(), {}};
+  core.lanes().for_each([&](QueueLevel level, MessageLane& lane) {
     for (auto at = lane.next_resident(0); at < lane.next_fresh(); at = lane.next_resident(at + 1)) {
       const MessageLane::Entry& entry = *lane.find(at);
       if (entry.state() != MessageLane::State::kUnacked ||
@@ -60,7 +60,7 @@ ReplicaQueue MessageReplica::take_over(std::unique_ptr<MessageQueue> queue,
 void MessageReplica::start_with_messages() {
   OperationWriter transient;
   std::vector<std::pair<QueueLevel, QueuePosition>> kept;
-  queue_.core().for_each_lane([&](QueueLevel level, MessageLane& lane) {
+  queue_.core().lanes().for_each([&](QueueLevel level, MessageLane& lane) {
     queue_.lanes().storage_of(level);
     lane.track_all([&](QueuePosition at, const MessageLane::Entry& entry) {
       kept.emplace_back(level, at);
@@ -82,7 +82,7 @@ void MessageReplica::retire() {
 // ---- leadership ----
 
 void MessageReplica::lead() {
-  assert(uncommitted_.size() == 0 && queue_.core().consumer_count() == 0);
+  assert(uncommitted_.size() == 0 && queue_.core().consumers().count() == 0);
   copier_.note_lead();
   queue_.set_time();
   queue_.used();  // This replica does not know when the queue was last used at the former leader.

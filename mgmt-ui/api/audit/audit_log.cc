@@ -3,7 +3,7 @@
 #include <random>
 
 #include "mgmt-ui/api/audit/audit_json.h"
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 namespace coney::management {
 namespace {

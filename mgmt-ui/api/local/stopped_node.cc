@@ -7,12 +7,12 @@
 #include "broker/cluster/joining.h"
 #include "broker/cluster/reset_losses.h"
 #include "broker/log/log.h"
-#include "broker/server/server.h"
+#include "broker/server/signals.h"
 #include "broker/topology/change_audit.h"
 #include "mgmt-ui/api/audit/audit_log.h"
 #include "mgmt-ui/api/local/idle_api.h"
 #include "mgmt-ui/api/local/local_door.h"
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 namespace coney::management {
 namespace {

@@ -6,6 +6,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <csignal>
 
+#include "broker/config/config.h"
 #include "broker/server/server.h"
 
 namespace coney::management {

@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 
-#include "broker/config/enabled_plugins.h"
 #include "broker/config/known_plugins.h"
+#include "broker/config/loader/enabled_plugins.h"
 #include "mgmt-ui/api/resources/resources.h"
 
 // RabbitMQ's plugins by name, for tools that look for them: what they do is built in, or it is not

@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
-#include "broker/config/enabled_plugins.h"
 #include "broker/config/known_plugins.h"
+#include "broker/config/loader/enabled_plugins.h"
 #include "mgmt-ui/cli/command/columns.h"
 #include "mgmt-ui/cli/command/node_report.h"
 

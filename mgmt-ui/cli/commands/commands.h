@@ -1,6 +1,6 @@
 #pragma once
 // The commands, one file for each noun. A new noun is a file, a line here and one in
-// command/command_table.cc.
+// command_table.cc.
 
 #include <span>
 

@@ -3,8 +3,8 @@
 #include <sstream>
 
 #include "mgmt-ui/cli/command/columns.h"
-#include "mgmt-ui/cli/command/command_table.h"
 #include "mgmt-ui/cli/command/node_report.h"
+#include "mgmt-ui/cli/commands/command_table.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/output/formatter.h"
 

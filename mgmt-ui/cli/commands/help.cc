@@ -1,6 +1,6 @@
-#include "mgmt-ui/cli/command/command_table.h"
-#include "mgmt-ui/cli/command/usage.h"
+#include "mgmt-ui/cli/commands/command_table.h"
 #include "mgmt-ui/cli/commands/commands.h"
+#include "mgmt-ui/cli/commands/usage.h"
 
 namespace coney::cli::help {
 namespace {

@@ -4,8 +4,8 @@
 #include <cstring>
 #include <fstream>
 
-#include "broker/config/enabled_plugins.h"
 #include "broker/config/known_plugins.h"
+#include "broker/config/loader/enabled_plugins.h"
 #include "mgmt-ui/cli/command/plugin_lookup.h"
 #include "mgmt-ui/cli/commands/commands.h"
 

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "mgmt-ui/api/http/request.h"
 #include "mgmt-ui/api/local/local_address.h"
 

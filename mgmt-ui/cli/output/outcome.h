@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "mgmt-ui/cli/exit_code.h"
+#include "mgmt-ui/cli/output/exit_code.h"
 
 namespace coney::cli {
 

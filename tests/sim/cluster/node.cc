@@ -10,7 +10,7 @@
 #include <map>
 #include <sstream>
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "broker/log/log_redirect.h"
 #include "broker/server/restore.h"
 #include "mgmt-ui/api/node_process.h"

@@ -1,4 +1,4 @@
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

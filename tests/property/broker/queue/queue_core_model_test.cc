@@ -151,7 +151,7 @@ class World : public QueueSink {
       SCOPED_TRACE("step " + std::to_string(step));
       // Alternately more comes in and more goes out, so that chunks fill and empty.
       act(step / 2'000 % 2 == 0);
-      while (core_.is_stalled()) page_in();
+      while (core_.lanes().is_stalled()) page_in();
       compare();
       most_unacked_ = std::max(most_unacked_, core_.unacked_count());
       most_ready_ = std::max(most_ready_, core_.ready_count());
@@ -186,7 +186,7 @@ class World : public QueueSink {
         return below(60) == 0 ? purge() : publish();
       case 8:
         if (below(4) != 0) return page_out();
-        return below(2) == 0 ? core_.compact() : page_in();
+        return below(2) == 0 ? core_.lanes().compact() : page_in();
       case 9:
       case 10:
         return settle(true);
@@ -307,7 +307,7 @@ class World : public QueueSink {
   void get() {
     const bool no_ack = below(2) == 0;
     const auto first = model_.first_ready();
-    while (core_.is_stalled()) page_in();
+    while (core_.lanes().is_stalled()) page_in();
     const auto got = core_.get(no_ack);
     ASSERT_EQ(got.has_value(), first != model_.messages.end());
     if (!got) return;
@@ -387,8 +387,8 @@ class World : public QueueSink {
         EXPECT_LE(consumer.unacked, consumer.options.prefetch);
       }
     }
-    EXPECT_EQ(core_.consumer_count(), alive.size());
-    std::vector<ConsumerKey> keys = core_.consumers();
+    EXPECT_EQ(core_.consumers().count(), alive.size());
+    std::vector<ConsumerKey> keys = core_.consumers().keys();
     std::sort(keys.begin(), keys.end());
     EXPECT_EQ(keys, alive);
     take_departures();
@@ -409,7 +409,7 @@ class World : public QueueSink {
   std::mt19937_64 random_;
   Model model_;
   QueueCore core_{*this};
-  MessageLane& lane_ = core_.lane(0);
+  MessageLane& lane_ = core_.lanes().at(0);
   std::vector<Delivered> deliveries_;
   std::map<int, QueuePosition> positions_;
   std::uint64_t most_unacked_ = 0;

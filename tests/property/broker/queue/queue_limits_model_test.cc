@@ -207,7 +207,7 @@ class World final : public QueueSink {
       core_.release_dead(held_.back());
       return held_.pop_back();
     }
-    core_.compact();
+    core_.lanes().compact();
   }
 
   void publish() {

@@ -270,7 +270,7 @@ class World final : public QueueSink {
   std::mt19937_64 random_;
   SlowDisk disk_;
   QueueCore core_{*this};
-  MessageLane& lane_ = core_.lane(0);
+  MessageLane& lane_ = core_.lanes().at(0);
   QueuePages pages_{lane_, disk_, StoredQueueId{1}};
   std::map<QueuePosition, Expected> ready_, unacked_;
   int next_ = 0;

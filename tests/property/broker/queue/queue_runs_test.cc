@@ -76,7 +76,7 @@ class QueueWithRuns final : public QueueSink {
   std::mt19937 random_;
   const std::uint64_t room_;
   QueueCore core_{*this};
-  MessageLane& lane_ = core_.lane(0);
+  MessageLane& lane_ = core_.lanes().at(0);
   std::vector<std::tuple<ConsumerNumber, QueuePosition, bool, std::string>> got_;
   int runs_ = 0;
 };

@@ -2,7 +2,7 @@
 
 #include <stdexcept>
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "tests/sim/system/system.h"
 
 namespace coney {

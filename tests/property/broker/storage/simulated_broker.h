@@ -5,6 +5,7 @@
 
 #include <filesystem>
 
+#include "broker/config/config.h"
 #include "broker/server/server.h"
 #include "broker/storage/node_storage.h"
 #include "broker/transport/file_descriptor.h"

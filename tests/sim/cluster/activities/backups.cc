@@ -1,6 +1,6 @@
 // An operator backs up a busy node, and starts a spare machine from the backup.
 
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/listing.h"
 

@@ -7,7 +7,7 @@
 
 #include "broker/bridge/bridge_plan.h"
 #include "broker/config/advanced/encrypted_value.h"
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "tests/fuzz/advanced_config_entry.h"
 #include "tests/unit/persistence/fuzz_seeds.h"
 #include "tests/unit/persistence/temporary_directory.h"

@@ -1,4 +1,4 @@
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -3,7 +3,7 @@
 
 #include <fstream>
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "broker/definitions/definitions_file.h"
-#include "persistence/data_directory.h"
 #include "persistence/definitions/definition_store.h"
+#include "persistence/directory/data_directory.h"
 #include "tests/support/source_path.h"
 #include "tests/unit/persistence/temporary_directory.h"
 

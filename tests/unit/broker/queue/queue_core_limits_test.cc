@@ -382,8 +382,8 @@ TEST(QueueCoreLength, MessagesUnderWayCountOnlyWhenNoConsumerHasRoomForThem) {
 
 TEST(QueueCoreLength, MessagesAtTheHorizonCountOnlyWhenNoConsumerHasRoomForThem) {
   World queue({.max_length = 1, .overflow = Overflow::kRejectPublish});
-  queue.core.leave_in_two_steps();
-  queue.core.lane(0).set_horizon(0);
+  queue.core.lanes().leave_in_two_steps();
+  queue.core.lanes().at(0).set_horizon(0);
   queue.publish("a");
   EXPECT_TRUE(queue.core.refuses(1));
   queue.consume(1, 2);
@@ -466,11 +466,11 @@ TEST(QueueCoreDeath, WhatTheDiskHasStaysUntilItIsBuried) {
   queue.core.reject(queue.positions[0], 1, Return::kFailed);
   ASSERT_TRUE(queue.letters[0].kept);
   EXPECT_EQ(queue.core.unacked_count(), 0u);
-  EXPECT_TRUE(queue.core.lane(0).departures().empty());
+  EXPECT_TRUE(queue.core.lanes().at(0).departures().empty());
   queue.core.acknowledge(queue.positions[0], 1);  // nobody's any more
-  EXPECT_TRUE(queue.core.lane(0).departures().empty());
+  EXPECT_TRUE(queue.core.lanes().at(0).departures().empty());
   queue.core.release_dead(queue.letters[0].position);
-  EXPECT_EQ(queue.core.lane(0).departures().size(), 1u);
+  EXPECT_EQ(queue.core.lanes().at(0).departures().size(), 1u);
   queue.core.release_dead(queue.letters[0].position);
 }
 
@@ -587,7 +587,7 @@ TEST(QueueCoreSingleActive, OnlyTheFirstReceivesUntilItIsCancelled) {
   queue.publish("b");
   EXPECT_EQ(queue.take_log(), (Log{"1:a", "1:b"}));
   queue.core.cancel(World::key(1));
-  EXPECT_EQ(*queue.core.active_consumer(), World::key(2));
+  EXPECT_EQ(*queue.core.consumers().active(), World::key(2));
   queue.publish("c");
   EXPECT_EQ(queue.take_log(), Log{"2:c"});
   EXPECT_EQ(queue.core.unacked_count(), 3u);

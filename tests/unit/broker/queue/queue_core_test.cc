@@ -53,7 +53,7 @@ class QueueCoreTest : public testing::Test, public QueueSink {
   Log log_;
   std::vector<QueuePosition> positions_;
   QueueCore core_{*this};
-  MessageLane& lane_ = core_.lane(0);
+  MessageLane& lane_ = core_.lanes().at(0);
 };
 
 TEST_F(QueueCoreTest, ConsumerGetsNothingBeforeItIsResumed) {
@@ -109,7 +109,7 @@ TEST_F(QueueCoreTest, CancelledConsumerKeepsWhatItHas) {
   EXPECT_TRUE(core_.cancel(key(1)));
   publish("b");
   EXPECT_EQ(deliveries(), (Log{"1:a"}));
-  EXPECT_EQ(core_.consumer_count(), 0u);
+  EXPECT_EQ(core_.consumers().count(), 0u);
   EXPECT_EQ(core_.unacked_count(), 1u);
   core_.acknowledge(positions_[0], 1);
   EXPECT_EQ(core_.unacked_count(), 0u);
@@ -159,15 +159,15 @@ TEST_F(QueueCoreTest, ExclusiveUseEndsWithItsConsumer) {
   ConsumerOptions exclusive = options(0);
   exclusive.exclusive = true;
   consume(1, exclusive);
-  EXPECT_TRUE(core_.has_exclusive_consumer());
+  EXPECT_TRUE(core_.consumers().has_exclusive());
   core_.cancel(key(1));
-  EXPECT_FALSE(core_.has_exclusive_consumer());
+  EXPECT_FALSE(core_.consumers().has_exclusive());
 }
 
 TEST_F(QueueCoreTest, CompactedQueueWorksOn) {
   publish("a");
   core_.get(true);
-  core_.compact();
+  core_.lanes().compact();
   consume(1, options(0));
   publish("b");
   EXPECT_EQ(deliveries(), (Log{"1:b"}));
@@ -186,7 +186,7 @@ TEST_F(QueueCoreTest, ConsumersAreFoundByTheirWholeKey) {
   for (std::size_t n = 0; n != keys.size(); ++n) {
     EXPECT_TRUE(core_.cancel(keys[n])) << n;
     EXPECT_FALSE(core_.cancel(keys[n])) << n;
-    EXPECT_EQ(core_.consumer_count(), keys.size() - n - 1);
+    EXPECT_EQ(core_.consumers().count(), keys.size() - n - 1);
   }
 }
 

@@ -69,7 +69,7 @@ class QueuePagesTest : public testing::Test, public QueueSink, public QueueDisk 
   std::vector<QueuePosition> stops_;
   bool admits_ = false;
   QueueCore core_{*this};
-  MessageLane& lane_ = core_.lane(0);
+  MessageLane& lane_ = core_.lanes().at(0);
   QueuePages pages_{lane_, *this, StoredQueueId{1}};
 };
 
@@ -196,7 +196,7 @@ TEST_F(QueuePagesTest, TheNextMessageStaysHoweverLargeItIs) {
   for (int n = 0; n != 3; ++n) core_.publish(message(300'000), true);
   pages_.page_out(1000);
   EXPECT_EQ(lane_.first_paged().first, 1u);
-  EXPECT_FALSE(core_.is_stalled());
+  EXPECT_FALSE(core_.lanes().is_stalled());
 }
 
 TEST_F(QueuePagesTest, WhatStandsBetweenTrackedMessagesGoesAlongWithThem) {
@@ -233,7 +233,7 @@ TEST_F(QueuePagesTest, ARestartBringsBackNothingButWhatWasTracked) {
   pages_.store(lane_.end());
   const auto [number, place] = written_.at(0);
   QueueCore again(*this);
-  MessageLane& lane = again.lane(0);
+  MessageLane& lane = again.lanes().at(0);
   QueuePages pages(lane, *this, StoredQueueId{1});
   lane.restore(0, 9);
   pages.restore({place, {0, 8}, 5, 9, {}, {}}, 0);

@@ -6,7 +6,9 @@
 
 #include <fstream>
 
+#include "broker/config/config.h"
 #include "broker/definitions/offline_export.h"
+#include "broker/transport/endpoint.h"
 #include "broker/transport/file_descriptor.h"
 #include "tests/unit/persistence/temporary_directory.h"
 

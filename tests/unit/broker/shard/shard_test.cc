@@ -9,6 +9,8 @@
 #include "broker/queue/interfaces/queue.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/server_context.h"
+#include "broker/shard/shard_connections.h"
+#include "broker/shard/shard_queues.h"
 #include "broker/transport/file_descriptor.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
@@ -107,7 +109,7 @@ TEST_F(ShardTest, PublishesOfAnotherShardArriveInOrder) {
   });
   std::promise<std::vector<std::string>> bodies;
   run_until(1, [&] {
-    Queue* queue = shard(1).find(id);
+    Queue* queue = shard(1).queues().find(id);
     if (!queue || queue->call(CountCall{})->messages != kCount) return false;
     std::vector<std::string> found;
     for (int n = 0; n != kCount; ++n) {
@@ -130,7 +132,7 @@ TEST_F(ShardTest, MailToItselfIsHandledInALaterTurn) {
   std::promise<void> later;
   bool posted = false;
   run_until(0, [&] {
-    Queue* queue = shard(0).find(id);
+    Queue* queue = shard(0).queues().find(id);
     if (!queue) return false;
     if (!std::exchange(posted, true)) {
       shard(0).post(ShardId{0}, PublishMail{id, message("x")});
@@ -160,7 +162,7 @@ TEST_F(ShardTest, ClockThatIsSetForwardMakesMessagesExpireAndNoQueue) {
   change({put});
   std::promise<std::pair<std::uint64_t, bool>> outcome;
   run_until(0, [&] {
-    Queue* queue = shard(0).find(id);
+    Queue* queue = shard(0).queues().find(id);
     if (!queue) return false;
     queue->publish(message("x"), {});
     EXPECT_EQ(queue->call(CountCall{})->messages, 1u);
@@ -191,7 +193,7 @@ TEST_F(ShardTest, SleepingShardIsWokenAndDeletesAnAutoDeleteQueueForACallerThatI
   std::promise<void> there;
   shard(1).run_later([this, id, &there] {
     run_until(1, [this, id, &there] {
-      if (!shard(1).find(id)) return false;
+      if (!shard(1).queues().find(id)) return false;
       there.set_value();
       return true;
     });
@@ -230,8 +232,8 @@ TEST_F(ShardTest, RetiredQueueIsNotFoundAndItsSlotTakesANewOne) {
   change({queue_put(new_id)});
   std::promise<bool> old_found;
   run_until(0, [&] {
-    if (!shard(0).find(new_id)) return false;
-    old_found.set_value(shard(0).find(old_id) != nullptr);
+    if (!shard(0).queues().find(new_id)) return false;
+    old_found.set_value(shard(0).queues().find(old_id) != nullptr);
     return true;
   });
   start();
@@ -242,8 +244,8 @@ TEST_F(ShardTest, QueueOfAnotherShardIsNotFoundHere) {
   const QueueId id{ShardId{1}, 0, 1};
   change({queue_put(id)});
   for (int n : {0, 1}) shard(n).drain_inbox();
-  EXPECT_EQ(shard(0).find(id), nullptr);
-  EXPECT_NE(shard(1).find(id), nullptr);
+  EXPECT_EQ(shard(0).queues().find(id), nullptr);
+  EXPECT_NE(shard(1).queues().find(id), nullptr);
 }
 
 TEST_F(ShardTest, EndsAtOnceWithoutConnections) {
@@ -258,7 +260,7 @@ TEST_F(ShardTest, SocketThatComesDuringShutDownIsClosed) {
   FileDescriptor ours(ends[0]);
   start();
   stop();
-  shard(0).hand_over({ends[1], 0});
+  shard(0).connections().hand_over({ends[1], 0});
   shards_.clear();
   context_.shards.clear();
   char byte;

@@ -1,7 +1,7 @@
 #include <fstream>
 
 #include "broker/auth/password_hash.h"
-#include "mgmt-ui/cli/command/command_table.h"
+#include "mgmt-ui/cli/commands/command_table.h"
 #include "mgmt-ui/cli/node/node_place.h"
 #include "tests/unit/mgmt-ui/cli/cli_fixture.h"
 #include "tests/unit/persistence/temporary_directory.h"

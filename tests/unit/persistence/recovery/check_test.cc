@@ -5,9 +5,9 @@
 
 #include <fstream>
 
-#include "persistence/data_directory.h"
 #include "persistence/definitions/definition_store.h"
 #include "persistence/deliveries/delivery_map.h"
+#include "persistence/directory/data_directory.h"
 #include "tests/unit/persistence/log/log_fixture.h"
 #include "tests/unit/persistence/segments/segment_fixture.h"
 #include "tests/unit/persistence/temporary_directory.h"

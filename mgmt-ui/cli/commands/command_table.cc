@@ -1,4 +1,4 @@
-#include "mgmt-ui/cli/command/command_table.h"
+#include "mgmt-ui/cli/commands/command_table.h"
 
 #include "mgmt-ui/cli/commands/commands.h"
 

@@ -1,4 +1,4 @@
-#include "broker/config/config_finish.h"
+#include "broker/config/loader/config_finish.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -11,7 +11,7 @@
 #include "broker/config/peer_discovery.h"
 #include "broker/transport/certificate_purpose.h"
 #include "broker/transport/tls_ciphers.h"
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 namespace coney {
 namespace {

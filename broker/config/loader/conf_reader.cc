@@ -1,4 +1,4 @@
-#include "broker/config/conf_reader.h"
+#include "broker/config/loader/conf_reader.h"
 
 #include <fmt/format.h>
 #include <glob.h>

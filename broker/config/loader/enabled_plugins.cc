@@ -1,4 +1,4 @@
-#include "broker/config/enabled_plugins.h"
+#include "broker/config/loader/enabled_plugins.h"
 
 #include <filesystem>
 

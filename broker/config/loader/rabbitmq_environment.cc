@@ -1,4 +1,4 @@
-#include "broker/config/rabbitmq_environment.h"
+#include "broker/config/loader/rabbitmq_environment.h"
 
 #include <sys/stat.h>
 #include <unistd.h>

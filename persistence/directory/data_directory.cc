@@ -1,10 +1,11 @@
-#include "persistence/data_directory.h"
+#include "persistence/directory/data_directory.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cassert>
 #include <cerrno>
 #include <charconv>
 #include <cstring>
@@ -63,6 +64,7 @@ bool on_one_device(const fs::path& a, const fs::path& b) {
 // Whoever has made the directory and those above it, also a start that was killed, need not have
 // synced that. Those that this process may not read are left to the system.
 StorageResult<void> sync_way_to(FileSystem& files, fs::path path) {
+  assert(path.is_absolute());
   for (fs::path parent = path.parent_path(); parent != path && on_one_device(path, parent);
        path = std::exchange(parent, parent.parent_path())) {
     const auto synced = files.sync_directory(parent);
@@ -234,6 +236,7 @@ StorageResult<DataDirectory> DataDirectory::open(const fs::path& path, FileSyste
 
 // Messages first, and for good: without their definitions they would keep the node from starting.
 StorageResult<void> DataDirectory::clear() {
+  assert(lock_ >= 0);  // Only the holder of the lock may remove files.
   const std::string definitions = definitions_path().string(), cluster = cluster_path().string();
   auto cleared =
       remove_all({inventory_path(), wal_path(), segments_path(), spill_path(), deliveries_path()});

@@ -1,4 +1,4 @@
-#include "broker/config/command_line.h"
+#include "broker/config/loader/command_line.h"
 
 #include <CLI/CLI.hpp>
 #include <vector>

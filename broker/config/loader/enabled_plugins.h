@@ -2,7 +2,7 @@
 // Which plugins a RabbitMQ would start with the same files and environment. Reads a small file; any
 // thread.
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 #include "broker/config/plugin_list.h"
 
 namespace coney {

@@ -1,4 +1,4 @@
-#include "broker/config/rabbitmq_variables.h"
+#include "broker/config/loader/rabbitmq_variables.h"
 
 #include <fmt/format.h>
 #include <unistd.h>

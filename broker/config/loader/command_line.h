@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 
 namespace coney {
 

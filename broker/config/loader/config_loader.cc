@@ -1,4 +1,4 @@
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -8,14 +8,14 @@
 
 #include "broker/config/advanced/encrypted_value.h"
 #include "broker/config/advanced/term_values.h"
-#include "broker/config/conf_reader.h"
 #include "broker/config/conf_value.h"
-#include "broker/config/config_finish.h"
 #include "broker/config/config_key.h"
-#include "broker/config/enabled_plugins.h"
+#include "broker/config/loader/conf_reader.h"
+#include "broker/config/loader/config_finish.h"
+#include "broker/config/loader/enabled_plugins.h"
+#include "broker/config/loader/rabbitmq_environment.h"
+#include "broker/config/loader/rabbitmq_variables.h"
 #include "broker/config/login_settings.h"
-#include "broker/config/rabbitmq_environment.h"
-#include "broker/config/rabbitmq_variables.h"
 
 namespace coney {
 namespace {

@@ -1,8 +1,8 @@
-#include "mgmt-ui/cli/command/usage.h"
+#include "mgmt-ui/cli/commands/usage.h"
 
 #include <fmt/format.h>
 
-#include "mgmt-ui/cli/command/command_table.h"
+#include "mgmt-ui/cli/commands/command_table.h"
 #include "mgmt-ui/cli/output/formatter.h"
 
 namespace coney::cli {

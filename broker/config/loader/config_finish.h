@@ -3,7 +3,7 @@
 // not go together is found. Called once, before threads.
 
 #include "broker/config/config_key.h"
-#include "broker/config/config_loader.h"
+#include "broker/config/loader/config_loader.h"
 
 namespace coney {
 

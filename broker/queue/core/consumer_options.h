@@ -1,0 +1,22 @@
+#pragma once
+// What a consumer asks of its queue. Plain values.
+
+#include <cstdint>
+#include <memory>
+
+namespace coney {
+
+// Says whether a consumer's connection and channel can take more; see consumer_gate.h. The core
+// only carries it along.
+struct ConsumerGate;
+
+struct ConsumerOptions {
+  std::shared_ptr<ConsumerGate> gate;
+  bool no_ack = false;
+  bool exclusive = false;
+  std::int32_t priority = 0;
+  std::uint32_t prefetch = 0;       // unacknowledged messages at once; 0: no limit
+  bool cancel_on_failover = false;  // of a replicated queue, when another node takes the lead
+};
+
+}  // namespace coney

@@ -1,0 +1,240 @@
+#pragma once
+// The consumers of a queue: how many unacknowledged messages each has, whose turn it is, and which
+// is the single active consumer. It knows nothing of messages. Pure.
+//
+// A consumer is listed while it may be sent a message. That requires that it is not cancelled or
+// paused, that it has room, and that it is the active consumer if the queue has one. The listed
+// consumers of each priority form a ring, in which they take turns.
+//
+// An unacknowledged message names its consumer by an index. A cancelled consumer keeps its index
+// until its last message is settled.
+
+#include <cassert>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "broker/arguments/stream_reading.h"
+#include "broker/ids.h"
+#include "broker/queue/core/consumer_options.h"
+
+namespace coney {
+
+class ConsumerTable {
+ public:
+  using Index = std::uint32_t;
+  static constexpr Index kNobody = 0xFFFFFFFF;
+  static constexpr std::uint32_t kUnlimited = UINT32_MAX;  // See room().
+
+  enum class Sharing : std::uint8_t {
+    kTurns,
+    kSingleActive,
+    // As in a quorum queue, the active consumer yields to a consumer of higher priority once it has
+    // settled its messages.
+    kSingleActiveByPriority,
+  };
+  struct Subscription {
+    ConsumerKey key;
+    ConsumerOptions options;
+    bool has_room = false;  // else resume() is to come
+    // Of a stream: what it is to get next, and how many it has not settled.
+    std::optional<StreamReading> reading{};
+    std::uint64_t unsettled = 0;
+  };
+  struct Ring {
+    Index front = kNobody;
+    bool empty() const { return front == kNobody; }
+  };
+  class Turn;
+
+  explicit ConsumerTable(Sharing sharing) : sharing_(sharing) {}
+
+  std::uint32_t count() const { return static_cast<std::uint32_t>(alive_.size()); }
+  bool empty() const { return alive_.empty(); }
+  bool has_exclusive() const { return exclusive_; }
+  // The single active consumer, or null.
+  const ConsumerKey* active() const { return active_ == kNobody ? nullptr : &key(active_); }
+  std::vector<ConsumerKey> keys() const;            // In no particular order.
+  std::vector<Subscription> subscriptions() const;  // In the order of subscription.
+  // Returns kNobody if the consumer is unknown or cancelled.
+  Index find(const ConsumerKey& key) const;
+  const ConsumerKey& key(Index index) const { return consumers_[index].key; }
+  const ConsumerOptions& options(Index index) const { return consumers_[index].options; }
+
+  // The consumer starts paused. REQUIRES: find(key) == kNobody
+  void add(const ConsumerKey& key, const ConsumerOptions& options);
+  // Returns true if it was the active consumer, which another may have replaced.
+  bool cancel(Index index);
+  // Returns false if the consumer is unknown, or was not paused.
+  bool resume(const ConsumerKey& key);
+  // See QueueCore::go_on_with().
+  void make_active(const ConsumerKey& key);
+  // Forgets all consumers, so no message may name an index afterwards.
+  void clear();
+
+  // The ring of the highest priority that has a listed consumer, or null.
+  Ring* next_ring() {
+    for (auto& [priority, ring] : rings_) {
+      if (!ring.empty()) return &ring;
+    }
+    return nullptr;
+  }
+  // Whether a consumer of at least this priority is listed.
+  bool has_listed(std::int32_t priority) const;
+  // The number of messages that a listed consumer can take, or kUnlimited.
+  std::uint32_t room(Index index) const {
+    const Consumer& consumer = consumers_[index];
+    assert(consumer.listed && consumer.has_room());
+    return consumer.is_unlimited() ? kUnlimited : consumer.options.prefetch - consumer.unacked;
+  }
+  // How many of `count` messages the listed consumers together have no room for.
+  std::uint64_t beyond_credit(std::uint64_t count) const;
+  // The consumer has got more unacknowledged messages, and keeps its place in the ring if it still
+  // has room.
+  void took(Index index, std::uint32_t count) {
+    Consumer& consumer = consumers_[index];
+    consumer.unacked += count;
+    if (!consumer.has_room()) unlist(index);
+  }
+  // Does nothing for kNobody.
+  void settled(Index index, std::uint64_t count);
+
+ private:
+  struct Consumer {
+    ConsumerKey key;
+    ConsumerOptions options;
+    std::uint64_t number = 0;  // in order of subscription
+    std::uint32_t unacked = 0;
+    bool alive = true;    // false: cancelled, still has unacked messages
+    bool paused = false;  // the sink refused it
+    bool listed = false;
+    Index next_turn = 0, previous_turn = 0;  // while listed
+
+    bool is_unlimited() const { return options.no_ack || options.prefetch == 0; }
+    bool has_room() const { return is_unlimited() || unacked < options.prefetch; }
+    bool can_take() const { return !paused && has_room(); }
+  };
+  struct KeyHash {
+    std::size_t operator()(const ConsumerKey& key) const;
+  };
+
+  bool has_single_active() const { return sharing_ != Sharing::kTurns; }
+  void push_turn(Ring& ring, Index index);
+  void remove_turn(Ring& ring, Index index);
+  void list(Index index);
+  void unlist(Index index);
+  void release(Index index);
+  void choose_active();
+  Index best_consumer() const;
+  bool is_superseded() const;
+
+  std::vector<Consumer> consumers_;
+  std::vector<Index> free_;
+  std::unordered_map<ConsumerKey, Index, KeyHash> alive_;
+  std::map<std::int32_t, Ring, std::greater<>> rings_;  // by priority, highest first
+  std::uint64_t subscriptions_ = 0;                     // so far
+  Index active_ = kNobody;
+  const Sharing sharing_;
+  bool exclusive_ = false;
+};
+
+// The turn of the consumer at the front of a ring. It is valid until a consumer is added or
+// cancelled. At most one of pause(), pass() and take_one() ends it.
+class ConsumerTable::Turn {
+ public:
+  // REQUIRES: the ring comes from table.next_ring().
+  Turn(ConsumerTable& table, Ring& ring)
+      : table_(table), ring_(ring), index_(ring.front), consumer_(table.consumers_[index_]) {
+    assert(consumer_.alive && consumer_.listed && consumer_.can_take());
+  }
+
+  Index index() const { return index_; }
+  const ConsumerKey& key() const { return consumer_.key; }
+  const ConsumerOptions& options() const { return consumer_.options; }
+  // No other consumer takes turns with this consumer.
+  bool is_alone() const { return consumer_.next_turn == index_; }
+
+  // The consumer gets nothing until ConsumerTable::resume().
+  void pause() {
+    consumer_.paused = true;
+    leave_ring();
+  }
+  // The consumer has got a message that it will not acknowledge.
+  void pass() { ring_.front = consumer_.next_turn; }
+  // The consumer has got a message that counts against its prefetch.
+  void take_one() {
+    ++consumer_.unacked;
+    consumer_.has_room() ? pass() : leave_ring();
+  }
+
+ private:
+  void leave_ring() {
+    consumer_.listed = false;
+    table_.remove_turn(ring_, index_);
+  }
+
+  ConsumerTable& table_;
+  Ring& ring_;
+  const Index index_;
+  Consumer& consumer_;
+};
+
+// The functions below run for each message, so they are inline.
+
+// Behind all that wait already.
+inline void ConsumerTable::push_turn(Ring& ring, Index index) {
+  Consumer& consumer = consumers_[index];
+  if (ring.empty()) {
+    ring.front = consumer.next_turn = consumer.previous_turn = index;
+    return;
+  }
+  Consumer& first = consumers_[ring.front];
+  consumer.next_turn = ring.front;
+  consumer.previous_turn = first.previous_turn;
+  consumers_[first.previous_turn].next_turn = index;
+  first.previous_turn = index;
+}
+
+inline void ConsumerTable::remove_turn(Ring& ring, Index index) {
+  const Consumer& consumer = consumers_[index];
+  if (consumer.next_turn == index) {
+    ring.front = kNobody;
+    return;
+  }
+  consumers_[consumer.previous_turn].next_turn = consumer.next_turn;
+  consumers_[consumer.next_turn].previous_turn = consumer.previous_turn;
+  if (ring.front == index) ring.front = consumer.next_turn;
+}
+
+inline void ConsumerTable::list(Index index) {
+  if (has_single_active() && (index != active_ || is_superseded())) return;
+  Consumer& consumer = consumers_[index];
+  if (consumer.listed) return;
+  consumer.listed = true;
+  push_turn(rings_[consumer.options.priority], index);
+}
+
+inline void ConsumerTable::unlist(Index index) {
+  Consumer& consumer = consumers_[index];
+  if (!consumer.listed) return;
+  consumer.listed = false;
+  remove_turn(rings_[consumer.options.priority], index);
+}
+
+inline void ConsumerTable::settled(Index index, std::uint64_t count) {
+  if (index == kNobody) return;
+  Consumer& consumer = consumers_[index];
+  assert(count <= consumer.unacked);
+  consumer.unacked -= static_cast<std::uint32_t>(count);
+  if (!consumer.alive) {
+    if (consumer.unacked == 0) release(index);
+    return;
+  }
+  if (index == active_ && consumer.unacked == 0) choose_active();
+  if (!consumer.listed && consumer.can_take()) list(index);
+}
+
+}  // namespace coney

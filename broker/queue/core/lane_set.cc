@@ -1,0 +1,84 @@
+#include "broker/queue/core/lane_set.h"
+
+#include <algorithm>
+
+namespace coney {
+
+MessageLane& LaneSet::at(Level level) {
+  if (MessageLane* found = find(level)) return *found;
+  const auto lower = std::find_if(upper_.begin(), upper_.end(),
+                                  [level](const UpperLane& upper) { return upper.level < level; });
+  MessageLane& made =
+      *upper_.insert(lower, UpperLane{level, std::make_unique<MessageLane>(owner_)})->lane;
+  if (two_steps_) made.leave_in_two_steps();
+  return made;
+}
+
+void LaneSet::leave_in_two_steps() {
+  two_steps_ = true;
+  for_each([](Level, MessageLane& lane) { lane.leave_in_two_steps(); });
+}
+
+// Null: nothing has come back.
+MessageLane* LaneSet::first_returned() {
+  MessageLane* first = lowest_.has_returned() ? &lowest_ : nullptr;
+  for (UpperLane& upper : upper_) {
+    if (!upper.lane->has_returned()) continue;
+    if (!first || upper.lane->next_turn() < first->next_turn()) first = upper.lane.get();
+  }
+  return first;
+}
+
+MessageLane* LaneSet::next_of_several() {
+  if (MessageLane* returned = returns_first_ ? first_returned() : nullptr) return returned;
+  for (UpperLane& upper : upper_) {
+    if (upper.lane->ready_count() == 0) continue;
+    return upper.lane->has_next() ? upper.lane.get() : nullptr;
+  }
+  return lowest_.has_next() ? &lowest_ : nullptr;
+}
+
+const Message* LaneSet::head() {
+  MessageLane* lane = next();
+  return lane ? &*lane->find(lane->peek())->message : nullptr;
+}
+
+bool LaneSet::is_at_horizon() {
+  const MessageLane* lane = next();
+  return lane && lane->is_at_horizon();
+}
+
+// A quorum queue delivers messages again in the order of their return. One that no client has seen
+// carries no flag, so it has to stay in front of later messages.
+void LaneSet::make_ready(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry) {
+  if (!returns_first_) return lane.give_back(place, entry, place);
+  const auto turn = entry.redelivered() ? std::nullopt : lane.first_turn_behind(place);
+  lane.give_back(place, entry, turn ? *turn : ++returns_);
+}
+
+void LaneSet::end_claims() {
+  const auto turn_of = [this](QueuePosition place) { return returns_first_ ? ++returns_ : place; };
+  for_each([&turn_of](Level, MessageLane& lane) { lane.claimed(turn_of); });
+}
+
+std::uint64_t LaneSet::purge() {
+  const std::uint64_t purged = ready_count();
+  for_each([](Level, MessageLane& lane) {
+    while (lane.ready_count() != 0) {
+      if (!lane.has_next()) {
+        lane.drop_first_paged();
+        continue;
+      }
+      QueuePosition place;
+      MessageLane::Entry& entry = lane.take(place);
+      lane.erase(place, entry);
+    }
+  });
+  return purged;
+}
+
+void LaneSet::compact() {
+  for_each([](Level, MessageLane& lane) { lane.compact(); });
+}
+
+}  // namespace coney

@@ -1,0 +1,53 @@
+#pragma once
+// The ports on which a node accepts clients, and their TLS credentials. The first shard accepts for
+// all of them. Used by the main thread, unless noted otherwise. A Failure is a sentence.
+
+#include <atomic>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/transport/endpoint.h"
+
+namespace coney {
+
+class ListenSocket;
+struct Listener;
+struct ServerContext;
+
+class ClientListeners {
+ public:
+  using Failure = std::optional<std::string>;
+
+  // This class fills in the context's `listeners`, `tls` and `make_client`.
+  explicit ClientListeners(ServerContext& context);
+
+  // Does nothing if no listener uses TLS.
+  Failure load_credentials();
+  void drop_credentials();
+  // Reads the certificates again if their files have changed, and logs the outcome.
+  void reload_credentials();
+
+  // Opens the configured ports. REQUIRES: the shards exist, and their threads have not started.
+  Failure open();
+  // Undoes open(). The sockets belong to the first shard, which closes them.
+  void forget() { endpoints_.clear(); }
+  // See Server::endpoints().
+  const std::vector<Endpoint>& endpoints() const { return endpoints_; }
+
+  // See the methods of Server that have these names, also for their threads.
+  void turn_clients_away(const std::string& reason);
+  Failure let_clients_in();
+  bool lets_clients_in() const { return lets_clients_in_.load(std::memory_order_relaxed); }
+
+ private:
+  Failure open(const Listener& listener, bool tls);
+  void accept_from(ListenSocket socket, std::uint32_t listener);
+
+  ServerContext& context_;
+  std::vector<Endpoint> endpoints_;  // In the order of ServerContext::listeners.
+  std::atomic<bool> lets_clients_in_{true};
+};
+
+}  // namespace coney
