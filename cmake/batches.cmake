@@ -1,11 +1,52 @@
-# Sources compiled several at a time. Most of a file's time goes into the headers that it shares with its
-# neighbours, so a build from nothing takes less than half of it. A change of one file compiles its batch
-# anew; the preset `dev`, made for changes, goes without.
-option(CONEY_BATCHES "Compile the sources of a folder together" OFF)
+# Compiles many sources as one. Most of a file's time goes into the headers and templates that it shares with
+# its neighbours, so a build from nothing takes a fraction of the time. In return, a change of one file
+# compiles its whole batch again, and names in anonymous namespaces must be unique within a batch. The preset
+# `dev`, which is made for changes, has no batches.
+option(CONEY_BATCHES "Compile the sources in batches" OFF)
 set(coney_batch_size 12)
 
-# coney_in_batches(TARGET [ALONE NAME...]): call it when the target has all its sources. Those of one folder
-# share a batch, but for files whose name is given, which need to be compiled alone.
+# coney_batch(TARGET NAME [OPTIMISE LEVEL] [PRECOMPILED] FOLDER...)
+# Compiles the target's sources in these folders, without their subfolders, as one batch.
+#   OPTIMISE     replaces -O2 in a release build, for code that no message passes through.
+#   PRECOMPILED  uses the target's precompiled header. GCC takes the level of optimisation from that header.
+function(coney_batch target name)
+  if(NOT CONEY_BATCHES)
+    return()
+  endif()
+  cmake_parse_arguments(arg "PRECOMPILED" "OPTIMISE" "" ${ARGN})
+  get_target_property(sources ${target} SOURCES)
+  set(members)
+  set(options)
+  foreach(path ${arg_UNPARSED_ARGUMENTS})
+    cmake_path(ABSOLUTE_PATH path NORMALIZE)
+    string(REGEX REPLACE "/$" "" path ${path})
+    foreach(source ${sources})
+      cmake_path(GET source PARENT_PATH folder)
+      if(folder STREQUAL path)
+        list(APPEND members ${source})
+        get_source_file_property(own ${source} COMPILE_OPTIONS)
+        if(own)
+          list(APPEND options ${own})
+        endif()
+      endif()
+    endforeach()
+  endforeach()
+  if(DEFINED arg_OPTIMISE)
+    list(APPEND options $<$<CONFIG:Release>:-O${arg_OPTIMISE}>)
+  endif()
+  coney_write_batch(${target} ${name} file ${members})
+  set_source_files_properties(${file} PROPERTIES COMPILE_OPTIONS "${options}")
+  if(NOT arg_PRECOMPILED)
+    set_source_files_properties(${file} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+  endif()
+  list(REMOVE_ITEM sources ${members})
+  list(APPEND sources ${file})
+  set_target_properties(${target} PROPERTIES SOURCES "${sources}")
+endfunction()
+
+# coney_in_batches(TARGET [ALONE NAME...])
+# Compiles the target's other sources in small batches of one folder each, apart from the files with these
+# names. Call it when the target has all its sources.
 function(coney_in_batches target)
   if(NOT CONEY_BATCHES)
     return()
@@ -22,9 +63,8 @@ function(coney_in_batches target)
       list(APPEND kept ${source})
       continue()
     endif()
-    # Rooted at the repository, so that a compiler's cache is of use to every checkout.
-    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
     cmake_path(GET source PARENT_PATH folder)
+    cmake_path(RELATIVE_PATH folder BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
     string(MAKE_C_IDENTIFIER ${folder} folder)
     list(APPEND folders ${folder})
     list(APPEND in_${folder} ${source})
@@ -46,11 +86,20 @@ function(coney_write_batches target folder result)
   foreach(batch RANGE 1 ${batches})
     math(EXPR begin "(${batch} - 1) * ${size}")
     list(SUBLIST ARGN ${begin} ${size} members)
-    list(TRANSFORM members REPLACE "^(.+)$" "#include \"\\1\"\n")
-    string(JOIN "" text ${members})
-    set(file ${PROJECT_BINARY_DIR}/batches/${target}/${folder}_${batch}.cc)
-    file(CONFIGURE OUTPUT ${file} CONTENT "${text}" @ONLY)
+    coney_write_batch(${target} ${folder}_${batch} file ${members})
     list(APPEND files ${file})
   endforeach()
   set(${result} ${files} PARENT_SCOPE)
+endfunction()
+
+function(coney_write_batch target name result)
+  set(text "")
+  foreach(source ${ARGN})
+    # The paths begin at the repository's root, so that a compiler cache serves every checkout.
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+    string(APPEND text "#include \"${source}\"\n")
+  endforeach()
+  set(file ${PROJECT_BINARY_DIR}/batches/${target}/${name}.cc)
+  file(CONFIGURE OUTPUT ${file} CONTENT "${text}" @ONLY)
+  set(${result} ${file} PARENT_SCOPE)
 endfunction()

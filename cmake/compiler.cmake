@@ -39,6 +39,13 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
   target_compile_options(coney_options INTERFACE -fno-plt)
 endif()
+# GCC spends much of its time collecting garbage, unless it may use much memory first.
+cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
+cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+math(EXPR megabytes_per_core "${megabytes} / ${cores}")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND megabytes_per_core GREATER 3500)
+  target_compile_options(coney_options INTERFACE --param=ggc-min-heapsize=1500000)
+endif()
 # GCC 12 sees uninitialized members in moved variants and out-of-bounds copies in inlined strings
 # where there are none.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)

@@ -14,9 +14,7 @@ target_link_libraries(coney_web PRIVATE coney_options)
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS api/*.cc)
 add_library(coney_management STATIC ${sources})
-coney_in_batches(coney_management ALONE http_server.cc session.cc plain_stream.cc tls_stream.cc)
 target_link_libraries(coney_management PUBLIC coney_broker PRIVATE coney_web)
-coney_precompile(coney_management <mgmt-ui/precompiled.h> <mgmt-ui/api/routing/call.h>)
 coney_compiled_plainly(coney_management)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")  # clang 14 cannot assemble coroutines under UBSan
   foreach(name http_server session plain_stream tls_stream)
@@ -25,21 +23,32 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")  # clang 14 cannot assemble coroutine
   endforeach()
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  # GCC 12 sees a coroutine's memory freed by another's rules.
+  # GCC 12 sees a coroutine's memory freed by another's rules. In a batch, it also takes the file
+  # for a header, in which a coroutine's frame must not have local types.
   set_source_files_properties(api/server/session.cc PROPERTIES COMPILE_OPTIONS
-    -Wno-mismatched-new-delete)
+    "-Wno-mismatched-new-delete;-Wno-subobject-linkage")
 endif()
+coney_batch(coney_management resources OPTIMISE 1 api/resources)
+coney_batch(coney_management tables api/stats api/directory api/listing api/prometheus)
+coney_batch(coney_management services OPTIMISE 1 api api/local api/work api/services api/cluster api/routing
+  api/access api/http api/body api/assets api/findings api/history api/audit api/events api/browse api/replay)
+coney_batch(coney_management server OPTIMISE 1 api/server)
+coney_in_batches(coney_management)
 
 # The command line tool, apart from its main().
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS cli/*.cc)
 list(FILTER sources EXCLUDE REGEX "/cli/main\\.cc$")
 add_library(coney_cli STATIC ${sources})
+coney_batch(coney_cli commands OPTIMISE 1 cli cli/commands cli/command cli/arguments cli/output)
+coney_batch(coney_cli node OPTIMISE 0 cli/node cli/erlang)
 coney_in_batches(coney_cli)
 target_link_libraries(coney_cli PUBLIC coney_broker)
 target_link_libraries(coney_cli PRIVATE coney_management)
-coney_precompile(coney_cli <mgmt-ui/precompiled.h>)
 coney_compiled_plainly(coney_cli)
-target_compile_options(coney_cli PRIVATE $<$<CONFIG:Release>:-O1>)  # sooner compiled, and it mostly waits
+if(NOT CONEY_BATCHES)
+  coney_precompile(coney_management <mgmt-ui/precompiled.h>)
+  coney_precompile(coney_cli <mgmt-ui/precompiled.h>)
+endif()
 
 add_executable(coneyctl cli/main.cc)
 target_link_libraries(coneyctl PRIVATE coney_cli)
@@ -53,7 +62,9 @@ endforeach()
 set(coneyctl_names ${coneyctl_names} PARENT_SCOPE)
 
 add_executable(coney main.cc)
-target_link_libraries(coney PRIVATE coney_management)
+# The linker keeps the first copy of a template's code, and that has to be a fully optimised one.
+target_link_libraries(coney PRIVATE $<TARGET_OBJECTS:coney_amqp> $<TARGET_OBJECTS:coney_broker>
+  $<TARGET_OBJECTS:coney_persistence> coney_management)
 if(CONEY_MIMALLOC)
   target_link_libraries(coney PRIVATE mimalloc)
 endif()

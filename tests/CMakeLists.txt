@@ -14,6 +14,12 @@ std::string coney::test::source_path(std::string_view path) {
 add_library(coney_source_path STATIC ${PROJECT_BINARY_DIR}/tests/source_path.cc)
 target_link_libraries(coney_source_path PRIVATE coney_options)
 
+# Disks that fail.
+file(GLOB sources CONFIGURE_DEPENDS support/*.cc)
+add_library(coney_test_support STATIC ${sources})
+coney_in_batches(coney_test_support)
+target_link_libraries(coney_test_support PUBLIC coney_persistence)
+
 # PARTS splits the cases of a program into so many processes, which ctest spreads over the processors.
 function(coney_tests name)
   cmake_parse_arguments(arg "" "PARTS;LABEL" "SOURCES;LIBRARIES;PRECOMPILED" ${ARGN})
@@ -28,7 +34,11 @@ function(coney_tests name)
     coney_in_batches(${name} ALONE queue_core_model_test.cc queue_limits_model_test.cc queue_pages_model_test.cc)  # worlds of their own, with the same names
     target_link_libraries(${name} PRIVATE ${arg_LIBRARIES} coney_source_path GTest::gtest GTest::gmock
       GTest::gtest_main)
-    coney_precompile(${name} <tests/precompiled.h> ${arg_PRECOMPILED})
+    get_target_property(compiled ${name} SOURCES)
+    list(LENGTH compiled count)
+    if(count GREATER 2)
+      coney_precompile(${name} <tests/precompiled.h> ${arg_PRECOMPILED})
+    endif()
     coney_compiled_plainly(${name})
     add_dependencies(unit_and_integration_tests ${name})
     foreach(part RANGE 1 ${arg_PARTS})
@@ -43,17 +53,18 @@ endfunction()
 foreach(library amqp persistence broker bench)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS unit/${library}/*.cc property/${library}/*.cc)
   list(FILTER sources EXCLUDE REGEX "/broker/replication/|/property/broker/storage/")
-  if(library MATCHES "persistence|broker")  # a disk that fails
-    file(GLOB support CONFIGURE_DEPENDS support/*.cc)
-    list(APPEND sources ${support})
+  set(more)
+  if(library MATCHES "persistence|broker")
+    set(more coney_test_support)
   endif()
   if(library STREQUAL broker)  # the topology is tested on a disk that fails, too
     list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/persistence/failing_vfs.cc)
+    list(APPEND more PRECOMPILED <broker/shard/mail.h>)
   endif()
   if(library STREQUAL bench)  # its TLS needs certificates
     list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/test_certificates.cc)
   endif()
-  coney_tests(coney_${library}_tests SOURCES ${sources} LIBRARIES coney_${library} PARTS 4)
+  coney_tests(coney_${library}_tests SOURCES ${sources} PARTS 4 LIBRARIES coney_${library} ${more})
 endforeach()
 
 # The same with another node that is quicker again and again; with a disk of its own it would have to
@@ -70,12 +81,11 @@ coney_tests(coney_management_tests SOURCES ${sources} LIBRARIES coney_management
 
 # A broker with clients on its sockets.
 file(GLOB sources CONFIGURE_DEPENDS integration/*.cc)
-list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/support/guarded_file_system.cc)
 foreach(name loopback test_certificates tls_peer)
   list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/${name}.cc)
 endforeach()
-coney_tests(coney_integration_tests SOURCES ${sources} LIBRARIES coney_broker coney_client PARTS 6
-  LABEL integration
+coney_tests(coney_integration_tests SOURCES ${sources} LIBRARIES coney_broker coney_client
+  coney_test_support PARTS 6 LABEL integration
   PRECOMPILED <tests/integration/broker.h> <tests/integration/client.h>)
 
 # The include graph, and that the check finds fault with a tree that is wrong in each way it knows.
@@ -103,8 +113,10 @@ add_subdirectory(sim)
 
 # A single node in the simulated system, held against naive queues.
 file(GLOB sources CONFIGURE_DEPENDS property/broker/storage/*.cc)
-add_executable(coney_storage_model_tests ${sources} support/fault_file_system.cc)
-target_link_libraries(coney_storage_model_tests PRIVATE coney_broker coney_sim_system coney_sim_libc GTest::gtest)
+add_executable(coney_storage_model_tests ${sources})
+coney_in_batches(coney_storage_model_tests)
+target_link_libraries(coney_storage_model_tests PRIVATE coney_broker coney_sim_system coney_sim_libc
+  coney_test_support GTest::gtest)
 set_target_properties(coney_storage_model_tests PROPERTIES ENABLE_EXPORTS ON)
 coney_compiled_plainly(coney_storage_model_tests)
 foreach(name StorageModel.Crashes StorageModel.Damage LogFiles)

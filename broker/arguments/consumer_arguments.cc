@@ -15,7 +15,7 @@ namespace {
 using amqp::Value;
 using namespace queue_types;
 
-Reason anything(const Value&) {
+Reason any_value(const Value&) {
   return std::nullopt;
 }
 
@@ -39,8 +39,8 @@ constexpr ArgumentRow kArguments[] = {
     {"x-consumer-timeout", kClassic | kQuorum, check_non_negative},
     {"x-cancel-on-ha-failover", kEvery, check_bool},
     {"x-stream-offset", kStream, stream_offset},
-    {"x-stream-filter", kStream, anything},
-    {"x-stream-match-unfiltered", kStream, anything},
+    {"x-stream-filter", kStream, any_value},
+    {"x-stream-match-unfiltered", kStream, any_value},
 };
 
 bool knows(const ArgumentRow& row, QueueType type) {

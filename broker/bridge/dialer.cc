@@ -1,7 +1,7 @@
 #include "broker/bridge/dialer.h"
 
+#include <linux/tcp.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 
 #include <filesystem>
 #include <system_error>

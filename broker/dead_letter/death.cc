@@ -14,7 +14,7 @@ using amqp::Value;
 
 constexpr std::string_view kDeaths = "x-death";
 
-amqp::PropertyList properties_of(const Message& message) {
+amqp::PropertyList listed_properties(const Message& message) {
   if (message.header().size() < amqp::kContentHeaderSize) return {};
   auto list = amqp::PropertyList::decode(message.header().substr(amqp::kContentHeaderSize));
   return list ? *list : amqp::PropertyList{};
@@ -119,7 +119,7 @@ std::string_view death_reason_name(DeathReason reason) {
 }
 
 MessageRef after_death(const Message& message, const Death& death) {
-  amqp::PropertyList properties = properties_of(message);
+  amqp::PropertyList properties = listed_properties(message);
   Table headers = headers_of(properties);
   const bool counts = message.has_died() || death.honours_publisher;
   Array deaths = counts ? deaths_in(headers) : Array{};
@@ -145,7 +145,7 @@ MessageRef after_death(const Message& message, const Death& death) {
 }
 
 std::optional<LastDeath> last_death(const Message& message) {
-  const Array deaths = deaths_in(headers_of(properties_of(message)));
+  const Array deaths = deaths_in(headers_of(listed_properties(message)));
   if (deaths.empty()) return std::nullopt;
   const Table& entry = *deaths.front().as_table();
   const Value* time = entry.find("time");
@@ -173,14 +173,14 @@ MessageRef revived(const Message& dead, const LastDeath& death) {
 
 std::vector<std::string_view> routing_keys_after_death(const Message& dead, const Death& death) {
   if (death.routing_key) return {dead.routing_key()};
-  std::vector<std::string_view> keys = keys_of(dead, properties_of(dead));
+  std::vector<std::string_view> keys = keys_of(dead, listed_properties(dead));
   append_routing_keys(dead.blind_copies(), keys);
   return keys;
 }
 
 std::vector<std::string> queues_that_end_cycle(const Message& dead) {
   std::vector<std::string> queues;
-  for (const Value& entry : deaths_in(headers_of(properties_of(dead)))) {
+  for (const Value& entry : deaths_in(headers_of(listed_properties(dead)))) {
     const Table& table = *entry.as_table();
     if (text_in(table, "reason") == "rejected") break;
     queues.emplace_back(text_in(table, "queue"));

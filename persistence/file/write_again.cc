@@ -7,11 +7,11 @@
 namespace coney {
 namespace {
 
-constexpr std::uint64_t kPiece = 1 << 20;
+constexpr std::uint64_t kRewrittenPiece = 1 << 20;
 
 StorageResult<void> copy_in_place(File& file, std::uint64_t from, std::uint64_t end) {
-  for (std::uint64_t at = from; at < end; at += kPiece) {
-    ByteBuffer bytes(static_cast<std::size_t>(std::min(kPiece, end - at)));
+  for (std::uint64_t at = from; at < end; at += kRewrittenPiece) {
+    ByteBuffer bytes(static_cast<std::size_t>(std::min(kRewrittenPiece, end - at)));
     const auto read = file.read_at(at, bytes.span());
     if (!read) return read.error();
     bytes.resize(*read);

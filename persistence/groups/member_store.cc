@@ -21,7 +21,7 @@ using sqlite::Database;
 using sqlite::Statement;
 
 constexpr std::int64_t kApplicationId = 0x436f6e63;  // "Conc"
-constexpr std::int64_t kVersion = 2;
+constexpr std::int64_t kMemberSchema = 2;
 
 // Upgrades a file of version 1.
 constexpr const char* kUpgrade = R"sql(
@@ -227,7 +227,7 @@ StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesys
   if (database->integer("PRAGMA user_version") == 1) {
     if ((code = database->run(kUpgrade)) != SQLITE_OK) return database->error(code, "upgrading");
   }
-  if (database->integer("PRAGMA user_version") != kVersion)
+  if (database->integer("PRAGMA user_version") != kMemberSchema)
     return wrong("written by a newer version");
   code = database->run(kLaterTables);
   if (code != SQLITE_OK) return database->error(code, "opening");

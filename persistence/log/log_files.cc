@@ -6,13 +6,13 @@
 namespace coney {
 namespace {
 
-constexpr std::uint64_t kPiece = 64 * 1024;
+constexpr std::uint64_t kZeroPiece = 64 * 1024;
 
 // Written zeros and not only reserved space: a sync of a page that was never written has to change
 // the file system's books, too, and takes half as long again.
 StorageResult<void> fill(File& file, std::uint64_t bytes, const LogFiles::Rest& rest) {
   if (auto reserved = file.allocate(bytes); !reserved) return reserved;
-  const std::string zeros(std::min(bytes, kPiece), '\0');
+  const std::string zeros(std::min(bytes, kZeroPiece), '\0');
   for (std::uint64_t offset = 0; offset < bytes && rest(); offset += zeros.size()) {
     const std::string_view piece = std::string_view(zeros).substr(0, bytes - offset);
     if (auto written = file.write_at(offset, piece); !written) return written;

@@ -53,12 +53,12 @@ void read_entry(encoding::Cursor& cursor, QueuePosition& expected, ChunkEntry& e
   expected = entry.position + 1;
 }
 
-int flags_of(const MessageFacts& facts) {
+int chunk_flags_of(const MessageFacts& facts) {
   return (facts.redelivered ? kRedelivered : 0) | (facts.time != 0 ? kHasTime : 0) |
          (facts.counts != DeliveryCounts{} ? kHasCounts : 0);
 }
 
-char* store_facts(char* to, const MessageFacts& facts) {
+char* store_chunk_facts(char* to, const MessageFacts& facts) {
   if (facts.time != 0) to = store_varint(to, facts.time);
   if (facts.counts == DeliveryCounts{}) return to;
   to = store_varint(to, facts.counts.returned);
@@ -186,9 +186,10 @@ std::uint32_t ChunkBuilder::add(QueuePosition position, bool persistent, const M
   }
   char* at = next_;
   at = store_varint(at, position - (positions_.last + 1));
-  const int flags = (persistent ? kPersistent : 0) | (left_out ? kLeftOut : 0) | flags_of(facts);
+  const int flags =
+      (persistent ? kPersistent : 0) | (left_out ? kLeftOut : 0) | chunk_flags_of(facts);
   *at++ = static_cast<char>(flags);
-  at = store_facts(at, facts);
+  at = store_chunk_facts(at, facts);
   at = store_varint(at, payload);
   if (!prefix.empty()) std::memcpy(at, prefix.data(), prefix.size());
   at += prefix.size();

@@ -26,9 +26,11 @@ target_link_libraries(coney_sim_system PUBLIC coney_options boost_context)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS cluster/*.cc)
 add_library(coney_sim_cluster STATIC ${sources})
 coney_in_batches(coney_sim_cluster)
+coney_precompile(coney_sim_cluster <tests/sim/cluster/world.h>)
 target_link_libraries(coney_sim_cluster PUBLIC coney_sim_system coney_client coney_management coney_cli)
 
 add_executable(coney-sim main.cc)
 target_link_libraries(coney-sim PRIVATE coney_sim coney_sim_cluster coney_sim_libc CLI11::CLI11)
+coney_compiled_plainly(coney-sim)
 # Shared libraries are to call the simulated C library, too.
 set_target_properties(coney-sim PROPERTIES ENABLE_EXPORTS ON)

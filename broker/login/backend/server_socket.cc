@@ -1,7 +1,7 @@
 #include "broker/login/backend/server_socket.h"
 
+#include <linux/tcp.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 
 #include <system_error>

@@ -34,7 +34,7 @@ Published MessageQueue::publish_some(std::span<MessageRef> messages, const Publi
 }
 
 std::uint64_t MessageQueue::room_for_batch(const ConsumerOptions& consumer) {
-  return has_proxies_ ? 0 : room_of(consumer);
+  return replication_ ? 0 : room_of(consumer);
 }
 
 void MessageQueue::deliver_batch(const ConsumerKey& key, const ConsumerOptions& consumer,

@@ -36,7 +36,7 @@ json::value wait_to_json(const std::optional<ClusterWait>& wait) {
   return json::object{{"goal", wait->goal}, {"nodes", std::move(nodes)}};
 }
 
-Reply show_node(Call& call) {
+Reply show_own_node(Call& call) {
   const Config& config = call.config();
   const AlarmState alarms = call.services.alarms();
   json::object node{{"name", config.node_name},
@@ -80,7 +80,7 @@ Reply rotate_logs(Call&) {
 }  // namespace
 
 void add_coney_node(RouteTable& table) {
-  table.add("/api/coney/node", {get(Need::kManagement, show_node)});
+  table.add("/api/coney/node", {get(Need::kManagement, show_own_node)});
   table.add("/api/coney/log-level", {post(Need::kAdministrator, set_log_level)});
   table.add("/api/coney/rotate-logs", {post(Need::kAdministrator, rotate_logs)});
 }

@@ -25,7 +25,7 @@ class DeadLetterGroups {
 
   // Returns false when the answer is full.
   bool add(const BrowsedMessage& browsed) {
-    constexpr std::size_t kSamples = 3, kSampleBytes = 512, kMostBytes = std::size_t{4} << 20;
+    constexpr std::size_t kSamples = 3, kSampleBytes = 512, kAllSampleBytes = std::size_t{4} << 20;
     const Message& message = *browsed.message;
     const LastDeath death = last_death(message).value_or(LastDeath{});
     Group& group = groups_[{death.queue, death.reason, died_at(death) / period_ * period_}];
@@ -35,7 +35,7 @@ class DeadLetterGroups {
       group.samples.push_back(message_to_json(message, false, kSampleBytes));
       sample_bytes_ += message.header().size() + kSampleBytes;
     }
-    return groups_.size() < kMostDeadLetterGroups && sample_bytes_ < kMostBytes;
+    return groups_.size() < kMostDeadLetterGroups && sample_bytes_ < kAllSampleBytes;
   }
 
   void find_obstacles() {

@@ -11,7 +11,7 @@ namespace json = boost::json;
 
 namespace {
 
-Reply list_parameters(Call& call) {
+Reply list_global_parameters(Call& call) {
   std::vector<json::object> rows;
   for (const auto& [name, record] : call.catalog().global_parameters()) {
     rows.push_back(global_parameter_row(*record));
@@ -25,12 +25,12 @@ const GlobalParameterRecord* parameter_of(const Call& call) {
   return found == parameters.end() ? nullptr : found->second.get();
 }
 
-Reply show_parameter(Call& call) {
+Reply show_global_parameter(Call& call) {
   const GlobalParameterRecord* record = parameter_of(call);
   return record ? show(call.request, global_parameter_row(*record)) : no_such_object();
 }
 
-Reply put_parameter(Call& call) {
+Reply put_global_parameter(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
   const json::value& value = body->any("value");
@@ -38,7 +38,7 @@ Reply put_parameter(Call& call) {
   return carry_out(call, PutGlobalParameter{{call.name("name"), json::serialize(value)}});
 }
 
-Reply delete_parameter(Call& call) {
+Reply delete_global_parameter(Call& call) {
   if (!parameter_of(call)) return no_such_object();
   return carry_out(call, DeleteGlobalParameter{call.name("name")},
                    [](const TopologyAnswer&) { return no_content(); });
@@ -47,10 +47,10 @@ Reply delete_parameter(Call& call) {
 }  // namespace
 
 void add_global_parameters(RouteTable& table) {
-  table.add("/api/global-parameters", {get(Need::kPolicymaker, list_parameters)});
-  table.add("/api/global-parameters/{name}",
-            {get(Need::kPolicymaker, show_parameter), put(Need::kPolicymaker, put_parameter),
-             del(Need::kPolicymaker, delete_parameter)});
+  table.add("/api/global-parameters", {get(Need::kPolicymaker, list_global_parameters)});
+  table.add("/api/global-parameters/{name}", {get(Need::kPolicymaker, show_global_parameter),
+                                              put(Need::kPolicymaker, put_global_parameter),
+                                              del(Need::kPolicymaker, delete_global_parameter)});
 }
 
 }  // namespace coney::management

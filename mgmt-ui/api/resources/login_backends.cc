@@ -156,7 +156,7 @@ void explain_outcome(Call& call, const LoginOutcome& outcome, const Permits::Que
 }
 
 // Without a password, the login is that of a client with a certificate.
-Reply explain(Call& call) {
+Reply explain_login(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
   const auto password = body->optional_text("password");
@@ -179,7 +179,7 @@ void add_login_backends(RouteTable& table) {
   table.add("/api/coney/login/backends",
             {at_all_nodes(get(Need::kMonitoring, list_backends), every_backend)});
   table.add("/api/coney/login/cache", {at_all_nodes(del(Need::kAdministrator, clear_cache))});
-  table.add("/api/coney/login/explain", {post(Need::kAdministrator, explain)});
+  table.add("/api/coney/login/explain", {post(Need::kAdministrator, explain_login)});
 }
 
 }  // namespace coney::management

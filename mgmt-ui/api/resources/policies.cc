@@ -14,9 +14,9 @@ namespace json = boost::json;
 
 namespace {
 
-using Records = std::vector<PolicyPtr>;
+using Policies = std::vector<PolicyPtr>;
 
-void add_records(const Vhost& vhost, bool is_operator, Records& records) {
+void add_records(const Vhost& vhost, bool is_operator, Policies& records) {
   for (const CompiledPolicy& policy : vhost.policies.list(is_operator)) {
     records.push_back(policy.record());
   }
@@ -24,7 +24,7 @@ void add_records(const Vhost& vhost, bool is_operator, Records& records) {
 
 template <bool is_operator>
 Reply list_policies(Call& call) {
-  Records records;
+  Policies records;
   for (const Vhost* vhost : call.directory.vhosts()) {
     if (call.sees(vhost->record->name)) add_records(*vhost, is_operator, records);
   }
@@ -35,7 +35,7 @@ template <bool is_operator>
 Reply list_policies_of_vhost(Call& call) {
   const Vhost* vhost = call.vhost();
   if (!vhost) return no_such_object();
-  Records records;
+  Policies records;
   add_records(*vhost, is_operator, records);
   return list_records(call.request, std::move(records), policy_row, &PolicyRecord::name);
 }

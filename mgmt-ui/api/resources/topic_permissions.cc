@@ -15,7 +15,7 @@ namespace json = boost::json;
 
 namespace {
 
-Reply list_permissions(Call& call) {
+Reply list_all_topic_permissions(Call& call) {
   std::vector<std::shared_ptr<const TopicPermissionRecord>> records;
   for (const User* user : call.directory.users()) {
     for (const auto& [vhost, by_exchange] : user->topic_permissions) {
@@ -38,13 +38,13 @@ std::vector<json::object> rows_of_path(const Call& call) {
   return rows;
 }
 
-Reply show_permissions(Call& call) {
+Reply show_topic_permissions(Call& call) {
   auto rows = rows_of_path(call);
   if (rows.empty()) return no_such_object();
   return list(call.request, ReadyRows(std::move(rows), "exchange"));
 }
 
-Answer answer_to_put(const TopologyAnswer& answer) {
+Answer answer_to_topic_put(const TopologyAnswer& answer) {
   if (!answer.refused) return answer.error ? refusal_answer(answer) : put_answer(answer.existed);
   using Kind = Refusal::Kind;
   const Refusal& refusal = *answer.refused;
@@ -57,7 +57,7 @@ Answer answer_to_put(const TopologyAnswer& answer) {
   return refusal_answer(answer);
 }
 
-Reply put_permissions(Call& call) {
+Reply put_topic_permissions(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
   TopicPermissionRecord record{.user = call.name("user"), .vhost = call.name("vhost")};
@@ -65,7 +65,7 @@ Reply put_permissions(Call& call) {
   record.write = body->text("write");
   record.read = body->text("read");
   if (body->faults().any()) return bad_request(body->faults());
-  return submit(call, SetTopicPermissions{std::move(record)}, answer_to_put);
+  return submit(call, SetTopicPermissions{std::move(record)}, answer_to_topic_put);
 }
 
 // No exchange: of every one.
@@ -78,7 +78,7 @@ Reply clear(Call& call, std::optional<std::string_view> exchange) {
 }
 
 // Of every exchange, or of the one that the query names.
-Reply delete_permissions(Call& call) {
+Reply delete_topic_permissions(Call& call) {
   return clear(call, call.request.parameter("exchange"));
 }
 
@@ -89,16 +89,16 @@ Reply delete_permissions_of_exchange(Call& call) {
 }  // namespace
 
 void add_topic_permissions(RouteTable& table) {
-  table.add("/api/topic-permissions", {get(Need::kAdministrator, list_permissions)});
-  table.add(
-      "/api/topic-permissions/{vhost}/{user}",
-      {get(Need::kAdministrator, show_permissions), put(Need::kAdministrator, put_permissions),
-       del(Need::kAdministrator, delete_permissions)});
+  table.add("/api/topic-permissions", {get(Need::kAdministrator, list_all_topic_permissions)});
+  table.add("/api/topic-permissions/{vhost}/{user}",
+            {get(Need::kAdministrator, show_topic_permissions),
+             put(Need::kAdministrator, put_topic_permissions),
+             del(Need::kAdministrator, delete_topic_permissions)});
   // As with RabbitMQ, the exchange counts for DELETE alone.
-  table.add(
-      "/api/topic-permissions/{vhost}/{user}/{exchange}",
-      {get(Need::kAdministrator, show_permissions), put(Need::kAdministrator, put_permissions),
-       del(Need::kAdministrator, delete_permissions_of_exchange)});
+  table.add("/api/topic-permissions/{vhost}/{user}/{exchange}",
+            {get(Need::kAdministrator, show_topic_permissions),
+             put(Need::kAdministrator, put_topic_permissions),
+             del(Need::kAdministrator, delete_permissions_of_exchange)});
 }
 
 }  // namespace coney::management

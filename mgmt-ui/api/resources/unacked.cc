@@ -24,7 +24,7 @@ namespace json = boost::json;
 
 namespace {
 
-constexpr std::uint64_t kUsualRows = 100, kMostRows = 1000;
+constexpr std::uint64_t kUsualDeliveries = 100, kMostDeliveries = 1000;
 constexpr std::size_t kMostChannels = 5000;  // that one request asks
 
 class Collecting : public std::enable_shared_from_this<Collecting> {
@@ -122,7 +122,7 @@ Reply collect(Call& call, std::optional<QueueId> queue, std::vector<ChannelId> c
   Faults faults;
   UnackedCall wanted{.queue = queue};
   wanted.most = static_cast<std::uint32_t>(
-      read_number(call.request, "limit", kUsualRows, 1, kMostRows, faults));
+      read_number(call.request, "limit", kUsualDeliveries, 1, kMostDeliveries, faults));
   if (faults.any()) return bad_request(faults);
   return Later([&call, wanted, others, channels = std::move(channels)](Respond respond) {
     const auto collecting =

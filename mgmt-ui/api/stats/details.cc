@@ -8,7 +8,7 @@ namespace {
 constexpr Second kMostSamples = 1000;    // in one answer
 constexpr Second kLongestAge = 400'000;  // nothing is kept so long
 
-std::optional<Second> number(const Request& request, std::string_view name) {
+std::optional<Second> seconds_parameter(const Request& request, std::string_view name) {
   const auto text = request.parameter(name);
   Second value = 0;
   if (!text) return std::nullopt;
@@ -36,8 +36,8 @@ double change(std::uint64_t now, std::uint64_t before, Second seconds) {
 }  // namespace
 
 std::optional<SampleRange> sample_range(const Request& request, std::string_view prefix) {
-  const auto age = number(request, std::string(prefix) + "_age");
-  const auto increment = number(request, std::string(prefix) + "_incr");
+  const auto age = seconds_parameter(request, std::string(prefix) + "_age");
+  const auto increment = seconds_parameter(request, std::string(prefix) + "_incr");
   if (!age || !increment || *age < *increment || *age > kLongestAge) return std::nullopt;
   return SampleRange{*age, std::max(*increment, (*age + kMostSamples - 1) / kMostSamples)};
 }

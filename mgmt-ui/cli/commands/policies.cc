@@ -12,14 +12,14 @@ namespace json = boost::json;
 
 namespace {
 
-struct Kind {
+struct PolicyKind {
   std::string_view resource;  // in paths
   std::string_view clear, list, set;
   std::string_view clear_help, list_help, set_help;
   std::string_view cleared, listed, changed;  // in what is said before
 };
 
-constexpr Kind kPolicies{
+constexpr PolicyKind kPolicies{
     .resource = "policies",
     .clear = "clear_policy",
     .list = "list_policies",
@@ -31,7 +31,7 @@ constexpr Kind kPolicies{
     .listed = "policies",
     .changed = "policy",
 };
-constexpr Kind kOperatorPolicies{
+constexpr PolicyKind kOperatorPolicies{
     .resource = "operator-policies",
     .clear = "clear_operator_policy",
     .list = "list_operator_policies",
@@ -47,7 +47,7 @@ constexpr Kind kOperatorPolicies{
 
 constexpr Option kOptions[] = {{"priority"}, {"apply-to"}};
 
-template <const Kind& kind>
+template <const PolicyKind& kind>
 Outcome set(Context& context) {
   auto definition = parse_json_argument(context.argument(2));
   if (!definition) return definition.error();
@@ -63,7 +63,7 @@ Outcome set(Context& context) {
   return known ? set.error() : known.error();
 }
 
-template <const Kind& kind>
+template <const PolicyKind& kind>
 Outcome clear(Context& context) {
   auto removed =
       context.node.remove(api_path({kind.resource, context.vhost(), context.argument(0)}));
@@ -72,7 +72,7 @@ Outcome clear(Context& context) {
   return error(ExitCode::kUnavailable, "Parameter does not exist");
 }
 
-template <const Kind& kind>
+template <const PolicyKind& kind>
 Outcome list(Context& context) {
   auto found = context.node.find(api_path({kind.resource, context.vhost()}));
   if (!found) return found.error();
@@ -87,19 +87,19 @@ Outcome list(Context& context) {
   return table;
 }
 
-template <const Kind& kind>
+template <const PolicyKind& kind>
 std::string announce_set(const Context& context) {
   return fmt::format(
       "Setting {} \"{}\" for pattern \"{}\" to \"{}\" with priority \"{}\" for vhost \"{}\" ...",
       kind.changed, context.argument(0), context.argument(1), context.argument(2),
       context.arguments.text_or("priority", "0"), context.vhost());
 }
-template <const Kind& kind>
+template <const PolicyKind& kind>
 std::string announce_clear(const Context& context) {
   return fmt::format("Clearing {} \"{}\" on vhost \"{}\" ...", kind.cleared, context.argument(0),
                      context.vhost());
 }
-template <const Kind& kind>
+template <const PolicyKind& kind>
 std::string announce_list(const Context& context) {
   return fmt::format("Listing {} for vhost \"{}\" ...", kind.listed, context.vhost());
 }
@@ -110,7 +110,7 @@ std::optional<std::string> check_priority(const Arguments& arguments) {
   return "the priority must be a whole number, not '" + priority + "'";
 }
 
-template <const Kind& kind>
+template <const PolicyKind& kind>
 constexpr Command kCommands[] = {
     {.name = kind.clear,
      .usage = "[--vhost <vhost>] <name>",
