@@ -39,7 +39,7 @@ enum : std::uint16_t {
   kLastConsumer = 6,
   kEcho
 };
-constexpr std::string_view kFan = "fan";
+constexpr std::string_view kFanExchange = "fan";
 
 std::uint64_t scrambled(std::uint64_t number) {
   number = (number ^ number >> 31) * 0x9E3779B97F4A7C15;
@@ -144,7 +144,8 @@ class World {
     EXPECT_EQ(broker_->storage().space().damage.incomplete_files, 0u) << "life " << lives_;
     faults_before_ = disk_.faults();
     connect();
-    call(kGetter, amqp::ExchangeDeclare{.exchange = kFan, .type = "fanout", .durable = true});
+    call(kGetter,
+         amqp::ExchangeDeclare{.exchange = kFanExchange, .type = "fanout", .durable = true});
     for (const auto& queue : queues_) declare(*queue);
     synced_ = ++step_;  // what was found is on the disk
   }
@@ -182,7 +183,7 @@ class World {
     channels_[kGetter].waiting = true;
     await("the queue is declared", [this] { return !channels_[kGetter].waiting; });
     if (queue.name() != "single") {
-      call(kGetter, amqp::QueueBind{.queue = queue.name(), .exchange = kFan});
+      call(kGetter, amqp::QueueBind{.queue = queue.name(), .exchange = kFanExchange});
     }
   }
 
@@ -318,7 +319,7 @@ class World {
     publish.step = step_;
     const bool fan = one_in(4);
     publish.queues = fan ? fanned() : std::vector<QueueModel*>{&any_queue()};
-    clients_[0]->publish(channel, fan ? kFan : "", fan ? "" : publish.queues[0]->name(),
+    clients_[0]->publish(channel, fan ? kFanExchange : "", fan ? "" : publish.queues[0]->name(),
                          publish.persistent, body_of(publish.number),
                          std::to_string(publish.number));
     return publish;
