@@ -7,7 +7,8 @@ set(coney_batch_size 12)
 
 # coney_batch(TARGET NAME [OPTIMISE LEVEL] [PRECOMPILED] FOLDER...)
 # Compiles the target's sources in these folders, without their subfolders, as one batch.
-#   OPTIMISE     replaces -O2 in a release build, for code that no message passes through.
+#   OPTIMISE     is for code that no message passes through. It replaces -O2 in a release build, and other
+#                builds do not optimise the batch.
 #   PRECOMPILED  uses the target's precompiled header. GCC takes the level of optimisation from that header.
 function(coney_batch target name)
   if(NOT CONEY_BATCHES)
@@ -32,7 +33,7 @@ function(coney_batch target name)
     endforeach()
   endforeach()
   if(DEFINED arg_OPTIMISE)
-    list(APPEND options $<$<CONFIG:Release>:-O${arg_OPTIMISE}>)
+    list(APPEND options -O$<IF:$<CONFIG:Release>,${arg_OPTIMISE},0>)
   endif()
   coney_write_batch(${target} ${name} file ${members})
   set_source_files_properties(${file} PROPERTIES COMPILE_OPTIONS "${options}")

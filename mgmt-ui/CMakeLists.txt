@@ -63,8 +63,8 @@ set(coneyctl_names ${coneyctl_names} PARENT_SCOPE)
 
 add_executable(coney main.cc)
 # The linker keeps the first copy of a template's code, and that has to be a fully optimised one.
-target_link_libraries(coney PRIVATE $<TARGET_OBJECTS:coney_amqp> $<TARGET_OBJECTS:coney_broker>
-  $<TARGET_OBJECTS:coney_persistence> coney_management)
+set(objects $<TARGET_OBJECTS:coney_amqp> $<TARGET_OBJECTS:coney_broker> $<TARGET_OBJECTS:coney_persistence>)
+target_link_libraries(coney PRIVATE "$<FILTER:${objects},INCLUDE,\\.o$>" coney_management)
 if(CONEY_MIMALLOC)
   target_link_libraries(coney PRIVATE mimalloc)
 endif()

@@ -195,8 +195,9 @@ void ShardRoutes::tell(QueueId id, QueueCall call, QueueCaller caller) {
 
 void ShardRoutes::handle_call(QueueCallMail& mail) {
   Queue* queue = queues_.find(mail.queue);
-  if (waits_for_leader(mail.call) && queues_.waiting_mail().must_wait(queue, mail.queue))
-    return queues_.waiting_mail().hold(mail.queue, std::move(mail));
+  if (const QueueId id = mail.queue;
+      waits_for_leader(mail.call) && queues_.waiting_mail().must_wait(queue, id))
+    return queues_.waiting_mail().hold(id, std::move(mail));
   if (!queue)
     return shard_.answer(std::move(mail.caller), mail.queue, {.status = QueueStatus::kGone});
   const bool nobody_waits = mail.caller.is_nobody();

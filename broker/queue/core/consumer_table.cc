@@ -110,6 +110,7 @@ std::vector<ConsumerTable::Subscription> ConsumerTable::subscriptions() const {
     if (each.alive) all.emplace(each.number, Subscription{each.key, each.options, !each.paused});
   }
   std::vector<Subscription> ordered;
+  ordered.reserve(all.size());
   for (auto& [number, subscription] : all) ordered.push_back(std::move(subscription));
   return ordered;
 }

@@ -6,7 +6,7 @@
 namespace coney {
 namespace {
 
-using State = ReplicaReport::State;
+using ReportState = ReplicaReport::State;
 
 bool would_vote(const ReplicaReport& voter, const ReplicaReport& candidate) {
   return voter.votes &&
@@ -16,7 +16,8 @@ bool would_vote(const ReplicaReport& voter, const ReplicaReport& candidate) {
 bool can_be_elected(MemberId id, const ReplicaReports& reports) {
   const ReplicaReport& candidate = reports.at(id);
   const Members& members = candidate.members;
-  if (candidate.state != State::kComplete || std::ranges::count(members, Member{id, true}) == 0)
+  if (candidate.state != ReportState::kComplete ||
+      std::ranges::count(members, Member{id, true}) == 0)
     return false;
   const auto supports = [&](const Member& member) {
     const auto voter = reports.find(member.id);
@@ -36,11 +37,12 @@ auto rank_of(const ReplicaReports::value_type& each) {
 
 std::optional<Takeover> plan_takeover(const ReplicaReports& reports) {
   const auto best = std::ranges::max_element(reports, {}, rank_of);
-  if (best == reports.end() || best->second.state == State::kNone) return std::nullopt;
+  if (best == reports.end() || best->second.state == ReportState::kNone) return std::nullopt;
   Takeover takeover{.successor = best->first};
   for (const auto& [id, report] : reports) {
     if (can_be_elected(id, reports)) return std::nullopt;
-    if (report.state == State::kPartial && id != best->first) takeover.partial_copies.push_back(id);
+    if (report.state == ReportState::kPartial && id != best->first)
+      takeover.partial_copies.push_back(id);
     takeover.term = std::max({takeover.term, report.term + 1, report.last_term + 1});
     takeover.delivered.insert(takeover.delivered.end(), report.delivered.begin(),
                               report.delivered.end());
