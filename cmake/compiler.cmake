@@ -41,7 +41,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND LLD)
   add_link_options(-fuse-ld=lld)  # It links the test programs several times as fast.
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
-  target_compile_options(coney_options INTERFACE -fno-plt)
+  target_compile_options(coney_options INTERFACE -fno-plt -ffunction-sections -fdata-sections)
 endif()
 # GCC spends much of its time collecting garbage, unless it may use much memory first.
 cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)

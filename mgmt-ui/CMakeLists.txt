@@ -52,6 +52,8 @@ endif()
 
 add_executable(coneyctl cli/main.cc)
 target_link_libraries(coneyctl PRIVATE coney_cli)
+# It needs a few functions from many batches of the broker.
+target_link_options(coneyctl PRIVATE $<$<CONFIG:Release>:LINKER:--gc-sections>)
 # RabbitMQ's names for it.
 set(coneyctl_names rabbitmqctl rabbitmq-diagnostics rabbitmq-queues rabbitmq-streams
     rabbitmq-plugins rabbitmq-upgrade)
