@@ -60,7 +60,7 @@ bool check_destination(ClientScope& client, const BindingRecord& binding) {
 template <typename Command>
 void change_binding(ClientScope& client, const BindingRecord& binding,
                     MaybeError (*check)(Requester&, const BindingRecord&),
-                    std::function<void(bool existed)> then) {
+                    const std::function<void(bool existed)>& then) {
   if (!check_destination(client, binding) || !client.passes(check(client, binding))) return;
   // The question for a backend depends on the type of the source, which a command may yet declare.
   if (client.principal().rights && !client.vhost().find_exchange(binding.source) &&
@@ -70,7 +70,7 @@ void change_binding(ClientScope& client, const BindingRecord& binding,
   if (!client.passes(check_topic_permit(client, binding, topic_permit))) return;
   client.command(Command{binding, client.user(), client.id().connection,
                          client.connection().identity().client_id, topic_permit},
-                 std::move(then));
+                 then);
 }
 
 void after_history(ClientScope& client, const BindingRecord& binding, const ThenDone& then) {

@@ -91,6 +91,18 @@ def announced_losses():
         expect(two.does("reset", "--if-safe"), "")
 
 
+@check("a join that is refused leaves a running node's clients and transient messages alone")
+def refused_join():
+    links = free_port()
+    with nodes(Node(1, links), Node(2, links)) as (one, two), two.channel() as channel:
+        channel.queue_declare("orders", durable=True)
+        channel.basic_publish("", "orders", b"transient")
+        code, text = two.run("join_cluster", one.name, "--if-safe")
+        expect((code, "queue 'orders' in vhost '/': loses its last copy" in text), (69, True))
+        expect(at_terminal(two, b"no\n", "join_cluster", one.name), 64)
+        expect(channel.basic_get("orders", auto_ack=True)[2], b"transient")
+
+
 @check("one of two leaves, and the other goes on")
 def leave():
     links = free_port()

@@ -11,10 +11,10 @@
 #include <thread>
 
 #include "broker/bridge/bridges.h"
+#include "broker/client/connection_limits.h"
 #include "broker/cluster/node_listener.h"
 #include "broker/config/live_settings.h"
 #include "broker/config/tls_options.h"
-#include "broker/client/connection_limits.h"
 #include "broker/log/log.h"
 #include "broker/server/server.h"
 #include "broker/shard/history_replay.h"

@@ -379,6 +379,9 @@ void StatsTables::take(const ChannelClosed& event) {
   for (std::size_t column = 0; column != kMessageColumns; ++column) {
     last[column] = std::max(last[column], found->second.counts[column]);
   }
+  // A channel may close before its first update, and only one in confirm mode has confirms.
+  if ((found->second.gauges.confirm || event.counters.confirm != 0) && !catches_up_)
+    published_for_confirm_ += last[kPublish] - found->second.counts[kPublish];
   count(found->second, last);
   channels_.erase(found);
   traffic_.forget(event.id);

@@ -9,6 +9,12 @@
 namespace coney::cli {
 namespace {
 
+constexpr const char* kLosesLastCopy = "loses its last copy, and its messages with it";
+
+std::string losses_text(const QueueTroubles& losses) {
+  return losses.empty() ? "" : troubles_text("These queues need the node:", losses);
+}
+
 // Empty if no queue suffers.
 std::string losses_text(const boost::json::value& answer) {
   const std::string unknown = "It is not known which queues need the node: ";
@@ -18,10 +24,19 @@ std::string losses_text(const boost::json::value& answer) {
   QueueTroubles losses;
   for (const boost::json::value& row : answer.at("queues").as_array()) {
     losses[queue_name_of(row.as_object())] = row.at("loses") == "last_copy"
-                                                 ? "loses its last copy, and its messages with it"
+                                                 ? kLosesLastCopy
                                                  : "loses its majority, and may lose messages";
   }
-  return losses.empty() ? "" : troubles_text("These queues need the node:", losses);
+  return losses_text(losses);
+}
+
+std::optional<Failure> announce(Context& context, const std::string& text) {
+  if (text.empty()) return std::nullopt;
+  if (context.arguments.has("if-safe"))
+    return error(ExitCode::kUnavailable, "Nothing was changed. " + text);
+  context.progress << text << '\n' << std::flush;
+  if (!context.can_ask || is_confirmed(context, context.progress)) return std::nullopt;
+  return error(ExitCode::kUsage, "nothing was changed");
 }
 
 }  // namespace
@@ -36,13 +51,17 @@ bool is_confirmed(Context& context, std::ostream& out) {
 std::optional<Failure> announce_losses(Context& context, const std::string& path) {
   const auto answer = context.node.get_if_allowed(path);
   if (!answer) return answer.error();
-  const std::string text = losses_text(*answer);
-  if (text.empty()) return std::nullopt;
-  if (context.arguments.has("if-safe"))
-    return error(ExitCode::kUnavailable, "Nothing was changed. " + text);
-  context.progress << text << '\n' << std::flush;
-  if (!context.can_ask || is_confirmed(context, context.progress)) return std::nullopt;
-  return error(ExitCode::kUsage, "nothing was changed");
+  return announce(context, losses_text(*answer));
+}
+
+std::optional<Failure> announce_loss_of_all(Context& context) {
+  const auto queues = context.node.list("/api/queues?columns=name,vhost,durable");
+  if (!queues) return queues.error();
+  QueueTroubles losses;
+  for (const boost::json::object& queue : *queues) {
+    if (queue.at("durable") == true) losses[queue_name_of(queue)] = kLosesLastCopy;
+  }
+  return announce(context, losses_text(losses));
 }
 
 }  // namespace coney::cli

@@ -13,6 +13,8 @@ inline constexpr Option kGivingUpOptions[] = {{"if-safe", 0, Option::Kind::kFlag
 // Returns a failure if the command must not go on: because of --if-safe, or because the operator
 // at a terminal does not agree.
 std::optional<Failure> announce_losses(Context& context, const std::string& path);
+// The same for a running node that is alone, whose durable queues have no other copy.
+std::optional<Failure> announce_loss_of_all(Context& context);
 
 // Asks the operator to type "yes", unless the command has --yes.
 bool is_confirmed(Context& context, std::ostream& out);

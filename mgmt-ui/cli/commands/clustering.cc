@@ -18,10 +18,12 @@ constexpr Option kJoinOptions[] = {{"disc", 0, Option::Kind::kFlag},  // all nod
                                    kGivingUpOptions[0],
                                    kGivingUpOptions[1]};
 
-Outcome join_stopped_node(Context& context) {
+Outcome join_stopped_node(Context& context, bool has_announced = false) {
   auto name = context.node.name();
   if (!name) return name.error();
-  if (auto failure = announce_losses(context, "/api/coney/join-cluster")) return *failure;
+  if (!has_announced || context.arguments.has("if-safe")) {
+    if (auto failure = announce_losses(context, "/api/coney/join-cluster")) return *failure;
+  }
   auto done = context.node.post("/api/coney/join-cluster",
                                 json::object{{"node", *name}, {"member", context.argument(0)}});
   if (!done) return done.error();
@@ -36,7 +38,8 @@ Outcome join(Context& context) {
   if (context.argument(0) == node_name(context)) {
     return error(ExitCode::kUnavailable, "a node cannot join itself");
   }
-  if (const auto members = context.node.list("/api/nodes?columns=name")) {
+  const auto members = context.node.list("/api/nodes?columns=name");
+  if (members) {
     const auto is_it = [&](const auto& node) {
       return text_at(node, "name") == context.argument(0);
     };
@@ -48,10 +51,12 @@ Outcome join(Context& context) {
   }
   // A node that is stopped answers only at its local socket, and could not be started again.
   if (context.data_directory.empty()) return join_stopped_node(context);
+  // A refusal must come before the stop, which closes the clients and drops transient messages.
+  if (auto failure = members ? announce_loss_of_all(context) : std::nullopt) return *failure;
   if (Outcome stopped = stopping::stop_app(context); std::holds_alternative<Failure>(stopped)) {
     return stopped;
   }
-  Outcome joined = join_stopped_node(context);
+  Outcome joined = join_stopped_node(context, members.has_value());
   if (!std::holds_alternative<Failure>(joined)) return stopping::start_app(context);
   // The node may go back to looking for its cluster, so its start is not awaited.
   context.node.post("/api/coney/start-app", json::object{{"node", node_name(context)}});

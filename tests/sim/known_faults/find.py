@@ -184,7 +184,7 @@ def main() -> int:
     arguments = parser.parse_args()
     if unknown := set(arguments.names) - {fault.name for fault in faults}:
         parser.error(f"faults.toml has no {', '.join(sorted(unknown))}")
-    edited = edit_sources(faults)
+    edited = edit_sources([fault for fault in faults if fault.name in arguments.names] or faults)
     if arguments.check:
         return 0
     if arguments.compile:

@@ -81,6 +81,13 @@ TEST_F(StatsTablesTest, WhatChannelsHaveDoneStaysInTheSums) {
   EXPECT_EQ(tables_.channel_count(), 0u);
 }
 
+TEST_F(StatsTablesTest, AChannelThatClosesBeforeItsFirstUpdateCountsItsPublishesForConfirms) {
+  open();
+  tell(ChannelOpened{kChannel});
+  tell(ChannelClosed{kChannel, {.publish = 10, .confirm = 10}});
+  EXPECT_EQ(tables_.published_for_confirm(), 10u);
+}
+
 TEST_F(StatsTablesTest, TheFirstCountersAfterARestartAreNoTraffic) {
   QueueUpdate update = holding(0);
   update.gauges.leader = NodeNumber{2};
