@@ -14,6 +14,8 @@ def synced_blocks(path):
     None in a file that was made ready and not begun: what it has is of an earlier one.
     """
     content, number = path.read_bytes(), int(path.stem, 16)
+    if len(content) < _HEADER.size:  # The node was killed while it created the file.
+        return []
     magic, _, salt, written_number = _HEADER.unpack_from(content)
     if (magic, written_number) != (b"coneylog", number):
         return []
