@@ -1,5 +1,7 @@
 #include "broker/channel/publisher.h"
 
+#include "amqp/frame.h"
+
 namespace coney {
 
 namespace {
