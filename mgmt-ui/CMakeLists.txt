@@ -28,7 +28,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
   set_source_files_properties(api/server/session.cc PROPERTIES COMPILE_OPTIONS
     "-Wno-mismatched-new-delete;-Wno-subobject-linkage")
 endif()
-coney_batch(coney_management resources OPTIMISE 1 api/resources)
+coney_batch(coney_management resources api/resources)  # It makes the rows of long lists.
 coney_batch(coney_management tables api/stats api/directory api/listing api/prometheus)
 coney_batch(coney_management services OPTIMISE 1 api api/local api/work api/services api/cluster api/routing
   api/access api/http api/body api/assets api/findings api/history api/audit api/events api/browse api/replay)
