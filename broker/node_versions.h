@@ -27,8 +27,10 @@ inline constexpr std::uint64_t kWaitingDeadLetters = 5;
 // Nodes know the queues with MQTT's state, close each other's connections, and tell the protocols
 // of their clients.
 inline constexpr std::uint64_t kMqtt = 6;
+// Queues serve consumers with link credit, and nodes tell the sessions of their clients.
+inline constexpr std::uint64_t kAmqp10 = 7;
 // The version of this program. It must also rise with each new version of StoredMessage.
-inline constexpr std::uint64_t kCurrent = 6;
+inline constexpr std::uint64_t kCurrent = 7;
 
 }  // namespace link_version
 

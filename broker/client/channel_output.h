@@ -8,10 +8,12 @@
 
 #include "broker/ids.h"
 #include "broker/message/message.h"
+#include "broker/queue/interfaces/refusal.h"
 
 namespace coney {
 
 struct Consumer;
+struct DeliverMail;
 
 class ChannelOutput {
  public:
@@ -28,6 +30,24 @@ class ChannelOutput {
   virtual void send_confirm(PublishSequence sequence, bool multiple, bool accepted) = 0;
   // A mandatory message has reached no queue.
   virtual void send_return(const MessageRef& message) = 0;
+
+  // A queue has refused `count` messages from `first` on. send_confirm() follows for them. The id
+  // is not valid if the queue could not be reached.
+  virtual void note_refusal(PublishSequence /*first*/, std::uint32_t /*count*/, QueueId /*queue*/,
+                            Refusal /*reason*/) {}
+
+  // ---- only for consumers with link credit; see Consumers::allow() ----
+  // Takes the place of send_deliveries() and send_stream_message(). The messages have consecutive
+  // tags from `first` on, and no headers with their counts. They may be moved out of the mail.
+  virtual void send_on_credit(const Consumer& /*consumer*/, DeliveryTag /*first*/,
+                              DeliverMail& /*mail*/) {}
+  // Answers Consumers::ask_available(), behind the deliveries that the question has waited for.
+  virtual void send_available(const Consumer& /*consumer*/, std::uint64_t /*messages*/) {}
+  // The consumer is, or is not, the single active consumer of a quorum queue. This is called after
+  // the subscription, and with each change.
+  virtual void send_activity(const Consumer& /*consumer*/, bool /*is_active*/) {}
+  // The consumer timeout has given the delivery back to its queue. The consumer stays.
+  virtual void send_timed_out(const Consumer& /*consumer*/, DeliveryTag /*tag*/) {}
 
  protected:
   ChannelOutput() = default;

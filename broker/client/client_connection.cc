@@ -86,7 +86,8 @@ ConnectionFacts facts_of(const ConnectionIdentity& identity) {
           .client_properties = identity.client_properties,
           .protocol = identity.protocol,
           .is_websocket = identity.is_websocket,
-          .session_id = identity.session_id};
+          .session_id = identity.session_id,
+          .container_id = identity.container_id};
 }
 
 }  // namespace

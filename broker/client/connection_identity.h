@@ -32,8 +32,9 @@ struct ConnectionIdentity {
   std::uint32_t frame_max = 0;  // 0: no limit
   std::uint16_t heartbeat = 0;  // seconds
   bool is_websocket = false;
-  std::string session_id;  // Of STOMP.
-  bool is_direct = false;  // A shovel or link of this node, without a socket.
+  std::string session_id;    // Of STOMP.
+  std::string container_id;  // Of AMQP 1.0.
+  bool is_direct = false;    // A shovel or link of this node, without a socket.
 
   // For the log, with the name that the client gives itself: "... -> 127.0.0.1:5672 - billing".
   std::string title() const;

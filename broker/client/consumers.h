@@ -59,6 +59,11 @@ struct SubscribeRequest {
   bool no_ack = false;
   bool exclusive = false;
   amqp::Table arguments;  // Those of basic.consume.
+  // The consumer gets only what Consumers::allow() allows, and no prefetch applies. Its deliveries
+  // have to be settled even with `no_ack`, which then only tells the statistics that the protocol
+  // does so by itself. Thus a message that waits in the connection is not lost.
+  bool has_link_credit = false;
+  std::string filter{};  // Of a stream; see MessageFilter::make().
 };
 
 class Consumers {
@@ -91,6 +96,21 @@ class Consumers {
   }
   // Nothing when there is none.
   void remove(ConsumerNumber number);
+
+  // ---- link credit ----
+  // The queue may deliver until the consumer has had `limit` messages since its subscription, which
+  // it begins with 0. A lower limit than before is allowed, also from within send_on_credit(), but
+  // deliveries that are on their way still arrive. The queue may deliver before this returns.
+  void allow(ConsumerNumber number, std::uint64_t limit);
+  // Asks how many messages the queue has ready. With `drain`, the queue first delivers until the
+  // limit is reached or no message is ready, and then lowers the limit to what it has delivered.
+  // The connection does not wait. ChannelOutput::send_available() answers once, perhaps before this
+  // returns, unless the consumer ends. REQUIRES: the last question has been answered.
+  void ask_available(ConsumerNumber number, bool drain);
+  // Adds a consumer of direct replies that has an address of its own, which is its queue_name. A
+  // channel may have many. The replies come through ChannelOutput::send_deliveries().
+  // Returns null if the client has been told of an error.
+  const Consumer* consume_replies(std::string_view tag);
 
   // ---- prefetch ----
   // Of consumers to come, each.

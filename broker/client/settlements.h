@@ -26,6 +26,10 @@ class Settlements {
 
   // With `multiple`, all deliveries up to the tag are meant, and the tag 0 means all.
   void settle(DeliveryTag tag, bool multiple, Settlement settlement);
+  // Settles one delivery like settle(). A quorum queue first adds the annotations to the message,
+  // and delays a redelivery until their x-opt-delivery-time; other queues ignore them.
+  // REQUIRES: check_annotations() has passed them, and `settlement` is no acknowledgement.
+  void settle_annotated(DeliveryTag tag, Settlement settlement, std::string_view annotations);
   // Acknowledges the deliveries with the tag `first` and those that `next` returns, as long as they
   // are outstanding, and tells their queues once. Returns their number, which is 0 in a
   // transaction.

@@ -248,6 +248,7 @@ struct Config {
     return event_exchange_vhost ? *event_exchange_vhost : defaults.vhost;
   }
 
+  Amqp10Config amqp10;
   MqttConfig mqtt;
   StompConfig stomp;
 

@@ -1,5 +1,6 @@
 #pragma once
-// The settings of MQTT and STOMP. They are parts of Config, and follow the rules of config.h.
+// The settings of AMQP 1.0, MQTT and STOMP. They are parts of Config, and follow the rules of
+// config.h.
 
 #include <chrono>
 #include <cstdint>
@@ -7,6 +8,23 @@
 #include <string>
 
 namespace coney {
+
+// The keys of AMQP 1.0 have no common prefix.
+struct Amqp10Config {
+  std::uint32_t session_max = 64;           // For each connection; at most 65,535.
+  std::uint32_t link_max = 256;             // For each session.
+  std::uint32_t max_link_credit = 170;      // What a publisher is granted.
+  std::uint32_t max_incoming_window = 400;  // Transfer frames.
+  // The key `max_message_size` sets this too, but the default is that of RabbitMQ 4.
+  std::uint32_t max_message_size = 16 << 20;
+  bool permits_old_addresses = true;  // Those of RabbitMQ 3.
+  // A body that is one string or binary value reaches other protocols without its encoding.
+  bool unwraps_values = false;
+  // SASL offers ANONYMOUS unless `auth_mechanisms` is set and leaves it out.
+  bool offers_anonymous = true;
+
+  bool operator==(const Amqp10Config&) const = default;
+};
 
 // `mqtt.*`
 struct MqttConfig {

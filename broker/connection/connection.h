@@ -12,7 +12,7 @@
 #include "amqp/frame.h"
 #include "broker/channel/channel.h"
 #include "broker/client/client_connection.h"
-#include "broker/connection/held_frames.h"
+#include "broker/client/held_frames.h"
 
 namespace coney {
 

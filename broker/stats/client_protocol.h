@@ -17,6 +17,7 @@ enum class ClientProtocol : std::uint8_t {
   kStomp10,
   kStomp11,
   kStomp12,
+  kAmqp10,
 };
 
 constexpr bool is_mqtt(ClientProtocol protocol) {
@@ -45,7 +46,8 @@ constexpr ProtocolNames names_of(ClientProtocol protocol) {
                               ProtocolNames{"MQTT 5-0", "{'MQTT',{5,0}}", "mqtt"},
                               ProtocolNames{"STOMP 1.0", "{'STOMP',\"1.0\"}", "stomp"},
                               ProtocolNames{"STOMP 1.1", "{'STOMP',\"1.1\"}", "stomp"},
-                              ProtocolNames{"STOMP 1.2", "{'STOMP',\"1.2\"}", "stomp"}};
+                              ProtocolNames{"STOMP 1.2", "{'STOMP',\"1.2\"}", "stomp"},
+                              ProtocolNames{"AMQP 1-0", "{1,0}", "amqp10"}};
   return kNames.at(static_cast<std::size_t>(protocol));
 }
 

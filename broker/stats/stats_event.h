@@ -14,6 +14,7 @@
 #include "broker/stats/client_protocol.h"
 #include "broker/stats/counters.h"
 #include "broker/stats/replica_state.h"
+#include "broker/stats/session_state.h"
 #include "broker/stats/shard_counters.h"
 #include "broker/stats/unroutable.h"
 #include "broker/transport/peer_identity.h"
@@ -118,7 +119,8 @@ struct ConnectionFacts {
   std::shared_ptr<const PeerIdentity> tls;  // Null without TLS.
   ClientProtocol protocol{};
   bool is_websocket = false;
-  std::string session_id{};  // Of STOMP.
+  std::string session_id{};    // Of STOMP.
+  std::string container_id{};  // Of AMQP 1.0.
   // Of a shovel or a link of this node, whose name has no addresses.
   bool is_direct() const { return name.starts_with('<'); }
 };
@@ -177,6 +179,11 @@ struct ChannelUpdate {
 struct ChannelClosed {
   ChannelId id;
   ChannelCounters counters;
+};
+// The channel is a session of AMQP 1.0.
+struct SessionUpdate {
+  ChannelId id;
+  SessionState state;
 };
 // What it published that fitted no queue, since the last time.
 struct UnroutableUpdate {
@@ -244,6 +251,6 @@ using StatsEvent =
     std::variant<QueueOpened, QueueUpdate, QueueGone, ExchangeUpdate, ConnectionOpened,
                  ConnectionUpdate, ConnectionClosed, ChannelOpened, ChannelUpdate, ChannelClosed,
                  TrafficUpdate, UnroutableUpdate, ConsumerOpened, ConsumerClosed, ShardRestoring,
-                 ShardRestored, ShardUpdate>;
+                 ShardRestored, ShardUpdate, SessionUpdate>;
 
 }  // namespace coney

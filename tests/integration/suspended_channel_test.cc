@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/connection/held_frames.h"
+#include "broker/client/held_frames.h"
 #include "broker/transport/endpoint.h"
 #include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"

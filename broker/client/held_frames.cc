@@ -1,4 +1,4 @@
-#include "broker/connection/held_frames.h"
+#include "broker/client/held_frames.h"
 
 #include <cassert>
 #include <utility>

@@ -1,5 +1,5 @@
 #pragma once
-// The frames that have arrived for suspended channels (see client/awaited_answers.h), in their
+// The frames that have arrived for suspended channels (see awaited_answers.h), in their
 // order. Used on the connection's shard.
 
 #include <cstddef>

@@ -1,0 +1,14 @@
+#pragma once
+// Why a queue has not taken a published message.
+
+#include <cstdint>
+
+namespace coney {
+
+enum class Refusal : std::uint8_t {
+  kUnavailable,  // The queue, its majority or its disk cannot store the message now.
+  kFull,         // A length limit with x-overflow set to reject-publish.
+  kDuplicate,    // x-message-deduplication.
+};
+
+}  // namespace coney
