@@ -18,6 +18,8 @@ struct LinkState {
   std::uint32_t credit = 0;
   std::uint64_t max_message_size = 0;  // 0 is no limit.
   std::uint64_t unconfirmed = 0;       // Of an incoming link.
+  std::uint32_t consumer = 0;          // The ConsumerNumber of an outgoing link that has one.
+  bool has_timed_out = false;          // The consumer timeout has taken a delivery from it.
   bool operator==(const LinkState&) const = default;
 };
 

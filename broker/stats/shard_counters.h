@@ -21,6 +21,11 @@ struct ShardCounters {
   struct Sizes {
     std::array<std::uint64_t, kSizeLimits.size() + 1> counts{};
     std::uint64_t bytes = 0;
+
+    void add(std::size_t size, std::uint64_t count) {
+      counts[size_class(size)] += count;
+      bytes += size * count;
+    }
   };
 
   std::uint64_t consumer_timeout_warnings = 0;  // consumers that have kept a delivery for long
@@ -35,6 +40,7 @@ struct ShardCounters {
   std::array<std::array<std::uint64_t, kDeathReasons>, 2> dead_lettered{};
   // MQTT's part of message_sizes, by mqtt_version_index(). It is empty before MQTT is used.
   std::vector<Sizes> mqtt_sizes;
+  Sizes amqp10_sizes;  // AMQP 1.0's part of message_sizes.
 
   static std::size_t size_class(std::size_t size) {
     std::size_t limit = 0;
@@ -45,14 +51,13 @@ struct ShardCounters {
     message_sizes[size_class(size)] += count;
     message_bytes += size * count;
   }
-  // For callers that may serve MQTT.
+  // For callers that may serve MQTT or AMQP 1.0.
   void count_messages(ClientProtocol protocol, std::size_t size, std::uint64_t count) {
     count_messages(size, count);
+    if (protocol == ClientProtocol::kAmqp10) return amqp10_sizes.add(size, count);
     if (!is_mqtt(protocol)) return;
     if (mqtt_sizes.empty()) mqtt_sizes.resize(kMqttVersions);
-    Sizes& sizes = mqtt_sizes[mqtt_version_index(protocol)];
-    sizes.counts[size_class(size)] += count;
-    sizes.bytes += size * count;
+    mqtt_sizes[mqtt_version_index(protocol)].add(size, count);
   }
 };
 
