@@ -49,7 +49,8 @@ the broker from starting. It does not read messages; `coney --fsck` does. Settin
 the broker starts. A file may have 4 MiB, and all files together 20,000 settings.
 
 The keys of MQTT and STOMP are an exception: a value that is invalid or refused only keeps
-[their listeners](listeners.md#when-a-listener-stays-closed) closed.
+[their listeners](listeners.md#when-a-listener-stays-closed) closed, and an unknown key only causes a
+warning. So does an invalid value of one of RabbitMQ's keys for AMQP 1.0.
 
 Keys marked *Coney* do not exist in RabbitMQ.
 )";

@@ -30,12 +30,13 @@ enum class Section : uint8_t {
   kNode,
   kCluster,
   kShovels,
+  kAmqp10,
   kMqtt,
   kStomp,
   kWebSockets,
   kRefused,
 };
-inline constexpr std::array<std::string_view, 17> kSectionNames = {"Listeners",
+inline constexpr std::array<std::string_view, 18> kSectionNames = {"Listeners",
                                                                    "TLS",
                                                                    "Connections",
                                                                    "Access control",
@@ -48,6 +49,7 @@ inline constexpr std::array<std::string_view, 17> kSectionNames = {"Listeners",
                                                                    "Node",
                                                                    "Cluster",
                                                                    "Shovels and events",
+                                                                   "AMQP 1.0",
                                                                    "MQTT",
                                                                    "STOMP",
                                                                    "WebSockets",
@@ -160,6 +162,10 @@ std::span<const ConfigKey> config_keys();
 
 // Keys of RabbitMQ that Coney accepts without effect; `$x` is one segment, a last `**` any number.
 std::span<const std::string_view> known_keys_without_effect();
+
+// Advice to follow the warning about a key without effect, such as "; set default_vhost instead".
+// It is empty for most keys.
+std::string_view successor_of_key(std::string_view key);
 
 // The segments of a key; `\.` is a dot inside of a segment.
 std::vector<std::string> split_key(std::string_view key);

@@ -17,8 +17,6 @@ constexpr std::string_view kKnown[] = {
     "channel_max_per_node",
     "channel_tx_message_max",
     "msx_message_size",
-    "session_max_per_connection",
-    "link_max_per_session",
     "tcp_listen_options",
     "tcp_listen_options.buffer",
     "tcp_listen_options.delay_send",
@@ -160,11 +158,23 @@ constexpr std::string_view kKnown[] = {
     "management_agent.**",
     "prometheus.**",
     "http_dispatch.**",
-    "mqtt.**",
-    "web_mqtt.**",
+    "mqtt.default_pass",
+    "mqtt.message_interceptors.$stage.$name.$key",
+    "mqtt.num_acceptors.ssl",
+    "mqtt.num_acceptors.tcp",
+    "mqtt.retained_message_store_dets_sync_interval",
+    "mqtt.subscription_ttl",
+    "stomp.num_acceptors.ssl",
+    "stomp.num_acceptors.tcp",
+    "web_mqtt.cowboy_opts.$name",
+    "web_mqtt.num_acceptors.ssl",
+    "web_mqtt.num_acceptors.tcp",
+    "web_mqtt.use_file_handle_cache",
     "web_mqtt_examples.**",
-    "stomp.**",
-    "web_stomp.**",
+    "web_stomp.cowboy_opts.$name",
+    "web_stomp.num_acceptors.ssl",
+    "web_stomp.num_acceptors.tcp",
+    "web_stomp.use_file_handle_cache",
     "web_stomp_examples.**",
     "auth_ldap.**",
     "auth_http.**",
@@ -188,10 +198,49 @@ constexpr std::string_view kKnown[] = {
     "oauth2_client.**",
 };
 
+// The listeners of a plugin have the same options as those of AMQP, under a prefix of their own.
+constexpr std::pair<std::string_view, std::string_view> kRepeatedOptions[] = {
+    {"tcp_listen_options", "mqtt.tcp_listen_options"},
+    {"tcp_listen_options", "stomp.tcp_listen_options"},
+    {"ssl_options.", "web_mqtt.ssl."},
+    {"ssl_options.", "web_stomp.ssl."}};
+
+std::vector<std::string> repeated_options() {
+  std::vector<std::string> keys;
+  for (const auto& [prefix, own_prefix] : kRepeatedOptions) {
+    for (const std::string_view key : kKnown) {
+      if (key.starts_with(prefix))
+        keys.push_back(std::string(own_prefix).append(key.substr(prefix.size())));
+    }
+  }
+  return keys;
+}
+
+// RabbitMQ 4 has dropped these keys.
+constexpr std::pair<std::string_view, std::string_view> kSuccessors[] = {
+    {"amqp1_0.default_user",
+     "; as in RabbitMQ 4, set anonymous_login_user and anonymous_login_pass"},
+    {"amqp1_0.default_vhost", "; as in RabbitMQ 4, default_vhost applies"},
+    {"amqp1_0.convert_",
+     "; as in RabbitMQ 4, headers and application properties are always converted"}};
+
 }  // namespace
 
 std::span<const std::string_view> known_keys_without_effect() {
-  return kKnown;
+  static const std::vector<std::string> kRepeated = repeated_options();
+  static const std::vector<std::string_view> kAll = [] {
+    std::vector<std::string_view> all(std::begin(kKnown), std::end(kKnown));
+    all.insert(all.end(), kRepeated.begin(), kRepeated.end());
+    return all;
+  }();
+  return kAll;
+}
+
+std::string_view successor_of_key(std::string_view key) {
+  for (const auto& [prefix, advice] : kSuccessors) {
+    if (key.starts_with(prefix)) return advice;
+  }
+  return {};
 }
 
 }  // namespace coney

@@ -20,7 +20,7 @@ KnownPlugin plugin_named(std::string_view name) {
 std::span<const KnownPlugin> known_plugins() {
   using enum PluginSupport;
   static constexpr KnownPlugin kPlugins[] = {
-      {"rabbitmq_amqp1_0", kMissing},
+      {"rabbitmq_amqp1_0", kBuiltIn},
       {"rabbitmq_auth_backend_cache", kBuiltIn},
       {"rabbitmq_auth_backend_http", kBuiltIn},
       {"rabbitmq_auth_backend_internal_loopback", kMissing},

@@ -33,6 +33,7 @@ constexpr Renaming kApplications[] = {{"rabbit", ""},
 constexpr Renaming kRenamedTerms[] = {
     {"tcp_listeners", "listeners.tcp"},
     {"ssl_listeners", "listeners.ssl"},
+    {"permit_deprecated_features", "deprecated_features.permit"},
     {"cluster_nodes", "cluster_formation.classic_config.nodes"},
     {"cluster_formation.peer_discovery_dns", "cluster_formation.dns"},
     {"cluster_formation.peer_discovery_k8s", "cluster_formation.k8s"},

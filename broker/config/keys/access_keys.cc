@@ -17,13 +17,15 @@ constexpr ConfigKey kAccessKeys[] = {
      .value = {.type = Type::kChoice,
                .choices = "PLAIN|AMQPLAIN|EXTERNAL|ANONYMOUS|RABBIT-CR-DEMO"},
      .fallback = "PLAIN, AMQPLAIN",
-     .help = "SASL mechanisms to offer, one per key.",
+     .help =
+         "SASL mechanisms to offer, one per key. If none is set, AMQP 1.0 also offers ANONYMOUS.",
      .set = [](Draft& d, const Name& n, const Value& v) { d.auth_mechanisms[n] = v.text; }},
     {.key = "anonymous_login_user",
      .section = Section::kAccess,
      .help = "User that the ANONYMOUS mechanism, and MQTT and STOMP clients without credentials, "
-             "log in as; `none` refuses them all. If it is not set, ANONYMOUS is refused and those "
-             "clients log in as `guest`.",
+             "log in as; `none` refuses them all. If it is not set, ANONYMOUS is refused in AMQP "
+             "0-9-1, "
+             "and clients of the other protocols log in as `guest`.",
      .set =
          [](Draft& d, const Name&, const Value& v) {
            d.config.user_without_login = d.config.anonymous_user = v.text == "none" ? "" : v.text;

@@ -14,6 +14,11 @@ void set_connection_max(Draft& draft, const Name&, const Value& value) {
   draft.config.connection_max = limit<uint64_t>(value);
 }
 
+void set_max_message_size(Draft& draft, const Name&, const Value& value) {
+  draft.config.max_message_size = static_cast<uint32_t>(value.integer);
+  draft.config.amqp10.max_message_size = draft.config.max_message_size;
+}
+
 constexpr ConfigKey kConnectionKeys[] = {
     {.key = "handshake_timeout",
      .section = Section::kConnections,
@@ -94,9 +99,9 @@ constexpr ConfigKey kConnectionKeys[] = {
      .section = Section::kConnections,
      .value = {.type = Type::kBytes, .minimum = 1, .maximum = 536'870'912},
      .fallback = "134217728",
-     .help = "Maximum size of a message body in bytes.",
-     .set = [](Draft& d, const Name&,
-               const Value& v) { d.config.max_message_size = static_cast<uint32_t>(v.integer); }},
+     .help = "Maximum size of a message body in bytes. For AMQP 1.0 it limits the whole encoded "
+             "message, and is 16 MiB if it is not set.",
+     .set = set_max_message_size},
     {.key = "dead_letter.trust_publisher_headers",
      .section = Section::kConnections,
      .value = {.type = Type::kBoolean},

@@ -21,6 +21,7 @@ std::span<const ConfigKey> logging_keys();        // What is logged, and where t
 std::span<const ConfigKey> node_keys();           // The node itself.
 std::span<const ConfigKey> cluster_keys();
 std::span<const ConfigKey> shovel_keys();  // Other nodes.
+std::span<const ConfigKey> amqp10_keys();
 std::span<const ConfigKey> mqtt_keys();
 std::span<const ConfigKey> stomp_keys();
 std::span<const ConfigKey> websocket_keys();

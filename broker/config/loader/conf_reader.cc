@@ -9,6 +9,7 @@
 
 #include "broker/config/advanced/advanced_config.h"
 #include "broker/config/advanced/erlang_arguments.h"
+#include "broker/config/advanced/term_keys.h"
 #include "broker/config/config_key.h"
 #include "broker/config/plain_text.h"
 #include "broker/config/text_file.h"
@@ -31,7 +32,7 @@ bool is_of_another_program(const fs::path& path) {
   const ConfFile file = parse_conf(read_text_file(path.string()).text, "");
   const auto is_ours = [](const Setting& each) {
     return each.kind == Setting::Kind::kInclude || find_key(each.key) ||
-           !similar_key(each.key).empty();
+           advanced::is_of_a_protocol(each.key) || !similar_key(each.key).empty();
   };
   return !(file.settings.empty() && file.errors.empty()) &&
          std::ranges::none_of(file.settings, is_ours);

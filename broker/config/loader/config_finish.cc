@@ -138,6 +138,8 @@ class Finish {
   void finish_access() {
     if (!draft_.auth_mechanisms.empty()) {
       config_.auth_mechanisms = values_of(std::move(draft_.auth_mechanisms));
+      config_.amqp10.offers_anonymous =
+          std::ranges::count(config_.auth_mechanisms, "ANONYMOUS") != 0;
     }
     for (const auto& [user, loopback_only] : draft_.loopback_users) {
       std::erase(config_.loopback_users, user);

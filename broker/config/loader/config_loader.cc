@@ -134,6 +134,9 @@ class ConfigLoader {
   }
   // Whether the fault of a backend's key matters is known only when all keys have been read.
   void refuse(const KeyMatch& match, std::string where, std::string message) {
+    // Release 0.3.0 has started with any value of RabbitMQ's keys for AMQP 1.0.
+    if (match.row->section == Section::kAmqp10 && !match.row->coneys_own)
+      return warn(std::move(where), message + "; the setting is ignored");
     if (matters(Config{}, match.key)) return fail(std::move(where), std::move(message));
     backend_faults_.push_back({match.key, {std::move(where), std::move(message)}});
   }
@@ -172,9 +175,11 @@ class ConfigLoader {
     const std::optional<KeyMatch> match = find_key(setting.key);
     if (match) return apply(*match, setting.where, setting.value);
     const std::string_view similar = similar_key(setting.key);
-    fail(setting.where,
-         fmt::format("unknown key '{}'{}", setting.key,
-                     similar.empty() ? "" : fmt::format("; did you mean '{}'?", similar)));
+    const std::string hint = similar.empty() ? "" : fmt::format("; did you mean '{}'?", similar);
+    // Release 0.3.0 has started with any key of MQTT or STOMP.
+    if (advanced::is_of_a_protocol(setting.key))
+      return warn(setting.where, fmt::format("unknown key '{}' is ignored{}", setting.key, hint));
+    fail(setting.where, fmt::format("unknown key '{}'{}", setting.key, hint));
   }
 
   void add_variable(const std::string& variable, std::string_view name, const std::string& value) {
@@ -191,7 +196,8 @@ class ConfigLoader {
 
   void apply(const KeyMatch& match, const std::string& where, std::string value) {
     if (!match.row) {
-      return warn(where, fmt::format("{}: this RabbitMQ key has no effect in Coney", match.key));
+      return warn(where, fmt::format("{}: this RabbitMQ key has no effect in Coney{}", match.key,
+                                     successor_of_key(match.key)));
     }
     const ConfigKey& row = *match.row;
     constexpr std::string_view kEncrypted = "encrypted:";

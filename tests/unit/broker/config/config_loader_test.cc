@@ -59,7 +59,8 @@ TEST(ConfigTable, FallbacksAreTheDefaultsOfTheStruct) {
         row.key == "nodename" || row.key == "cluster_name") {
       continue;
     }
-    const Config config = valid("", {}, {std::string(row.key) + "=" + std::string(row.fallback)});
+    Config config = valid("", {}, {std::string(row.key) + "=" + std::string(row.fallback)});
+    if (row.key == "max_message_size") config.amqp10 = {};  // AMQP 1.0 has a default of its own.
     const bool said_level = row.key == "log.default.level";
     EXPECT_EQ(config == defaults, !said_level) << row.key;
   }
@@ -68,7 +69,8 @@ TEST(ConfigTable, FallbacksAreTheDefaultsOfTheStruct) {
 TEST(ConfigTable, ListDefaultsAreTheDefaultsOfTheStruct) {
   const Config defaults = valid("");
   EXPECT_EQ(defaults, valid("listeners.tcp.default = 5672"));
-  EXPECT_EQ(defaults, valid("auth_mechanisms.1 = PLAIN\nauth_mechanisms.2 = AMQPLAIN"));
+  EXPECT_EQ(defaults.auth_mechanisms,
+            valid("auth_mechanisms.1 = PLAIN\nauth_mechanisms.2 = AMQPLAIN").auth_mechanisms);
   EXPECT_EQ(defaults, valid("ssl_options.versions.1 = tlsv1.3\nssl_options.versions.2 = tlsv1.2"));
   EXPECT_EQ(defaults, valid("loopback_users.guest = true"));
   EXPECT_EQ(defaults, valid("default_user_tags.administrator = true"));

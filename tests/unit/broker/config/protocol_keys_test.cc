@@ -1,4 +1,4 @@
-// The keys of MQTT and STOMP, and which listeners follow from them.
+// The keys of AMQP 1.0, MQTT and STOMP, and which listeners follow from them.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -173,6 +173,59 @@ TEST_F(ProtocolKeysTest, TheDefaultListOfPluginsFollowsTheDependenciesOfListener
   EXPECT_EQ(list.state_of("rabbitmq_mqtt"), PluginState::kImplicit);
   list.disable("rabbitmq_mqtt");
   EXPECT_EQ(list, PluginList::by_default());
+}
+
+TEST_F(ProtocolKeysTest, AMisspeltKeyIsCalledUnknownAndAKeyOfRabbitMqIsNot) {
+  read(
+      "mqtt.prefech = 5\nstomp.tcp_listen_options.bufer = 1\nweb_mqtt.nonsense = 1\n"
+      "mqtt.num_acceptors.tcp = 5\nstomp.tcp_listen_options.buffer = 1\n"
+      "web_stomp.ssl.honor_ecc_order = true\n");
+  EXPECT_EQ(warnings(),
+            "unknown key 'mqtt.prefech' is ignored; did you mean 'mqtt.prefetch'?\n"
+            "unknown key 'stomp.tcp_listen_options.bufer' is ignored; did you mean "
+            "'stomp.tcp_listen_options.buffer'?\n"
+            "unknown key 'web_mqtt.nonsense' is ignored\n"
+            "mqtt.num_acceptors.tcp: this RabbitMQ key has no effect in Coney\n"
+            "stomp.tcp_listen_options.buffer: this RabbitMQ key has no effect in Coney\n"
+            "web_stomp.ssl.honor_ecc_order: this RabbitMQ key has no effect in Coney\n");
+}
+
+// ---- AMQP 1.0 ----
+
+TEST_F(ProtocolKeysTest, KeysAndTermsSetTheLimitsOfAmqp10) {
+  const Config& config = read(
+      "session_max_per_connection = 3\nlink_max_per_session = 4\nmax_message_size = 5000\n"
+      "amqp10.unwrap_values = true\n",
+      "rabbitmq_amqp1_0",
+      "{rabbit, [{max_link_credit, 6}, {max_incoming_window, 7},"
+      "{permit_deprecated_features, #{amqp_address_v1 => false}}]}");
+  EXPECT_EQ(config.amqp10, (Amqp10Config{.session_max = 3,
+                                         .link_max = 4,
+                                         .max_link_credit = 6,
+                                         .max_incoming_window = 7,
+                                         .max_message_size = 5000,
+                                         .permits_old_addresses = false,
+                                         .unwraps_values = true}));
+  EXPECT_EQ(warnings(), "");
+}
+
+TEST_F(ProtocolKeysTest, Amqp10OffersAnonymousUnlessTheMechanismsLeaveItOut) {
+  EXPECT_TRUE(read("").amqp10.offers_anonymous);
+  EXPECT_THAT(loaded_.config.auth_mechanisms, ElementsAre("PLAIN", "AMQPLAIN"));
+  EXPECT_FALSE(read("auth_mechanisms.1 = PLAIN\n").amqp10.offers_anonymous);
+  EXPECT_FALSE(read("", "", "{rabbit, [{auth_mechanisms, ['EXTERNAL']}]}").amqp10.offers_anonymous);
+  EXPECT_TRUE(read("auth_mechanisms.1 = ANONYMOUS\n").amqp10.offers_anonymous);
+}
+
+TEST_F(ProtocolKeysTest, WhatEarlierReleasesIgnoredOfAmqp10GivesAWarningAndNoError) {
+  const Config& config = read(
+      "session_max_per_connection = 0\namqp1_0.default_user = ann\n"
+      "deprecated_features.permit.amqp_address_v1 = perhaps\n");
+  EXPECT_EQ(config.amqp10, Amqp10Config{});
+  EXPECT_THAT(warnings(), HasSubstr("from 1 to 65535; the setting is ignored"));
+  EXPECT_THAT(warnings(),
+              HasSubstr("no effect in Coney; as in RabbitMQ 4, set anonymous_login_user"));
+  EXPECT_THAT(warnings(), HasSubstr("amqp_address_v1: 'perhaps' is not valid"));
 }
 
 }  // namespace
