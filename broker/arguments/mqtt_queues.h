@@ -20,6 +20,11 @@ inline bool is_mqtt_subscription(const QueueRecord& queue) {
   return queue.name.starts_with(kMqttSubscriptionPrefix);
 }
 
+// The queue that shows a delayed will until it is due.
+inline bool is_mqtt_will_queue(const QueueRecord& queue) {
+  return queue.name.starts_with(kMqttWillPrefix) && queue.arguments.find("x-expires") != nullptr;
+}
+
 // The QoS 0 queue of a session that ends with its connection. It keeps only a short backlog.
 inline bool is_mqtt_qos0_queue(const QueueRecord& queue) {
   return queue.exclusive && is_mqtt_subscription(queue) && queue.name.ends_with("qos0");

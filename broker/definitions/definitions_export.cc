@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "broker/arguments/mqtt_queues.h"
 #include "broker/arguments/queue_purpose.h"
 #include "broker/auth/password_hash.h"
 #include "broker/definitions/argument_json.h"
@@ -152,7 +153,7 @@ bool is_users(const PolicyRecord& policy) {
   return !policy.is_operator;
 }
 bool is_shared(const QueueRecord& queue) {
-  return !queue.exclusive &&
+  return !queue.exclusive && !is_mqtt_will_queue(queue) &&
          purpose_of(queue.name, queue.type == "quorum") == QueuePurpose::kClients;
 }
 

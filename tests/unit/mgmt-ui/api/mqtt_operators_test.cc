@@ -262,6 +262,15 @@ TEST_F(MqttOperatorsTest, OnlyAnAdministratorDeletesAnInternalQueue) {
   EXPECT_EQ(remove("/api/queues/%2F/amq.mqtt.retained").status, 204U);
 }
 
+TEST_F(MqttOperatorsTest, TheQueueOfADelayedWillIsNotExported) {
+  QueueRecord will{.vhost = "/", .name = will_queue_name("a"), .durable = true};
+  will.arguments.set("x-expires", amqp::Value::int64(60'000));
+  declare(will);
+  declare({.vhost = "/", .name = "mqtt-will-archive", .durable = true});
+  for (const char* target : {"/api/definitions", "/api/definitions/%2F"})
+    EXPECT_EQ(each(body_of(target).at("queues"), "name"), R"(["mqtt-will-archive"])");
+}
+
 // ---- metrics and findings ----
 
 TEST_F(MqttOperatorsTest, EachVersionHasItsSeriesAndStompCountsAsAmqp) {
