@@ -45,6 +45,7 @@ export interface ChannelDetails {
   peer_port?: number;
   user?: string;
   user_provided_name?: string;
+  container_id?: string; // Of AMQP 1.0.
 }
 
 // What blocks publishers now. Bytes.
@@ -88,6 +89,8 @@ export interface Queue {
   messages_persistent?: number;
   memory?: number;
   consumers?: number;
+  link_consumers?: number;
+  link_consumers_without_credit?: number;
   consumer_capacity?: number;
   consumer_details?: Consumer[];
   head_message_timestamp?: number | null;
@@ -181,6 +184,7 @@ export interface Connection {
   ssl_protocol?: string | null;
   ssl_cipher?: string | null;
   channels?: number;
+  container_id?: string; // Of AMQP 1.0.
   session_id?: string; // Of STOMP.
   messages_unacknowledged?: number; // Of MQTT.
   peer_host?: string;
@@ -217,7 +221,7 @@ export interface Channel {
   acks_uncommitted?: number;
   prefetch_count?: number;
   global_prefetch_count?: number;
-  connection_details?: { name: string; peer_host?: string; peer_port?: number; user_provided_name?: string };
+  connection_details?: { name: string; peer_host?: string; peer_port?: number; user_provided_name?: string; container_id?: string };
   consumer_details?: Consumer[];
   message_stats?: Stats;
   publishes?: { exchange: Place; stats: Stats }[];
@@ -235,6 +239,41 @@ export interface Consumer {
   prefetch_count: number;
   consumer_timeout?: number;
   arguments: Record<string, unknown>;
+  // These two are of a link of AMQP 1.0.
+  link_credit?: number;
+  session_window_closed?: boolean;
+}
+
+export interface Link {
+  handle: number;
+  link_name: string;
+  delivery_count: number;
+  credit: number;
+}
+
+export interface IncomingLink extends Link {
+  target_address: string | null;
+  snd_settle_mode: string;
+  unconfirmed_messages: number;
+}
+
+export interface OutgoingLink extends Link {
+  source_address: string | null;
+  queue_name: string;
+  send_settled: boolean;
+  filter: { name: string; value: unknown }[];
+  consumer_timeout: boolean;
+}
+
+// A session of AMQP 1.0. Incoming and outgoing are seen from the broker.
+export interface Session {
+  channel_number: number;
+  channel_name: string;
+  incoming_window: number;
+  remote_incoming_window: number;
+  outgoing_unsettled_deliveries: number;
+  incoming_links: IncomingLink[];
+  outgoing_links: OutgoingLink[];
 }
 
 export interface Node {

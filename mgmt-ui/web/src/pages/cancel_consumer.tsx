@@ -5,7 +5,7 @@ import { isAdministrator } from '../session/session';
 import { ConfirmButton } from '../ui/dialog';
 
 export function CancelConsumer(props: { consumer: Consumer }) {
-  const { queue, consumer_tag: tag } = props.consumer;
+  const { queue, consumer_tag: tag, channel_details: channel } = props.consumer;
   if (!isAdministrator()) return null;
   return (
     <ConfirmButton
@@ -23,7 +23,7 @@ export function CancelConsumer(props: { consumer: Consumer }) {
           <p>
             <strong>1 consumer</strong> of {queue.name} would be cancelled, and its client would be notified.
           </p>
-          <p class="muted">Its unacked messages stay on its channel.</p>
+          <p class="muted">{channel?.container_id === undefined ? 'Its unacked messages stay on its channel.' : 'Its link is detached, and its unsettled messages are requeued.'}</p>
         </>
       }
     />

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { path } from '../api/client';
 import { useLive } from '../api/live';
 import { type Channel, rateOf } from '../api/types';
@@ -9,11 +10,16 @@ import { Figures } from './figures';
 import { ClientName, clientTitle, ConnectionLink } from './links';
 import { ObjectPage } from './object_page';
 import { busy, ChartPanel, kMessageRates, rateSeries, useRange, withHistory } from './rates';
+import { Sessions } from './sessions';
 import { Places } from './traffic';
 import { UnackedOfChannel } from './unacked';
 import { VhostList } from './vhost_list';
 
+// A session of AMQP 1.0 has neither modes nor a prefetch.
+const isSession = (channel: Channel): boolean => channel.connection_details?.container_id !== undefined;
+
 function Mode(props: { channel: Channel }) {
+  if (isSession(props.channel)) return <Badge title="a session of AMQP 1.0">session</Badge>;
   return (
     <>
       {props.channel.confirm && <Badge title="publisher confirms">confirm</Badge>}
@@ -31,8 +37,8 @@ const kColumns: Column<Channel>[] = [
   { id: 'consumers', label: 'Consumers', sort: 'consumer_count', key: (one) => one.consumer_count ?? 0, number: true, cell: (one) => count(one.consumer_count) },
   { id: 'unacked', label: 'Unacked', sort: 'messages_unacknowledged', key: (one) => one.messages_unacknowledged ?? 0, number: true, narrow: true, cell: (one) => count(one.messages_unacknowledged) },
   { id: 'unconfirmed', label: 'Unconfirmed', sort: 'messages_unconfirmed', key: (one) => one.messages_unconfirmed ?? 0, number: true, cell: (one) => count(one.messages_unconfirmed) },
-  { id: 'prefetch', label: 'Prefetch', sort: 'prefetch_count', key: (one) => one.prefetch_count ?? 0, number: true, cell: (one) => (one.prefetch_count ? count(one.prefetch_count) : '∞') },
-  { id: 'global', label: 'Global prefetch', sort: 'global_prefetch_count', key: (one) => one.global_prefetch_count ?? 0, number: true, shown: false, title: 'limit shared by all consumers on the channel', cell: (one) => (one.global_prefetch_count ? count(one.global_prefetch_count) : '∞') },
+  { id: 'prefetch', label: 'Prefetch', sort: 'prefetch_count', key: (one) => one.prefetch_count ?? 0, number: true, cell: (one) => (isSession(one) ? '–' : one.prefetch_count ? count(one.prefetch_count) : '∞') },
+  { id: 'global', label: 'Global prefetch', sort: 'global_prefetch_count', key: (one) => one.global_prefetch_count ?? 0, number: true, shown: false, title: 'limit shared by all consumers on the channel', cell: (one) => (isSession(one) ? '–' : one.global_prefetch_count ? count(one.global_prefetch_count) : '∞') },
   { id: 'uncommitted', label: 'Uncommitted', sort: 'messages_uncommitted', number: true, shown: false, cell: (one) => count(one.messages_uncommitted) },
   { id: 'publish', label: 'Publish', sort: 'message_stats.publish_details.rate', number: true, cell: (one) => rate(rateOf(one.message_stats, 'publish') ?? 0) },
   { id: 'confirm', label: 'Confirm', sort: 'message_stats.confirm_details.rate', number: true, shown: false, cell: (one) => rate(rateOf(one.message_stats, 'confirm') ?? 0) },
@@ -68,6 +74,16 @@ export function Channels() {
   );
 }
 
+function settingsOf(channel: Channel): [string, ComponentChildren][] {
+  return [
+    ['Mode', channel.confirm || channel.transactional ? <Mode channel={channel} /> : <span class="muted">plain</span>],
+    ['Prefetch', channel.prefetch_count ? count(channel.prefetch_count) : 'unlimited'],
+    ['Global prefetch', channel.global_prefetch_count ? count(channel.global_prefetch_count) : 'unlimited'],
+    ['Uncommitted publishes', count(channel.messages_uncommitted)],
+    ['Uncommitted acks', count(channel.acks_uncommitted)],
+  ];
+}
+
 // Columns that say the same of all its consumers.
 const kKnownOfChannel = ['vhost', 'channel', 'user'];
 
@@ -76,7 +92,7 @@ export function ChannelPage(props: { name: string }) {
   const live = useLive<Channel>(withHistory('/channels' + path(props.name), ['msg_rates'], range));
   return (
     <ObjectPage
-      kind="Channel"
+      kind={(channel) => (isSession(channel) ? 'Session' : 'Channel')}
       name={props.name}
       title={(channel) => clientTitle(channel.name, channel.connection_details?.user_provided_name)}
       live={live}
@@ -108,16 +124,13 @@ export function ChannelPage(props: { name: string }) {
                   ['Connection', <ConnectionLink name={channel.connection_details?.name}>{channel.connection_details?.user_provided_name}</ConnectionLink>],
                   ['User', channel.user ?? '–'],
                   ['Virtual host', channel.vhost ?? '–'],
-                  ['Mode', channel.confirm || channel.transactional ? <Mode channel={channel} /> : <span class="muted">plain</span>],
-                  ['Prefetch', channel.prefetch_count ? count(channel.prefetch_count) : 'unlimited'],
-                  ['Global prefetch', channel.global_prefetch_count ? count(channel.global_prefetch_count) : 'unlimited'],
-                  ['Uncommitted publishes', count(channel.messages_uncommitted)],
-                  ['Uncommitted acks', count(channel.acks_uncommitted)],
+                  ...(isSession(channel) ? [] : settingsOf(channel)),
                   ['Idle since', channel.idle_since ? time(channel.idle_since) : '–'],
                 ]}
               />
             </Panel>
           </div>
+          {isSession(channel) && <Sessions connection={channel.connection_details?.name ?? ''} vhost={channel.vhost ?? '/'} channel={channel.name} />}
           <Panel title="Consumers">
             <ConsumerRows rows={channel.consumer_details} without={kKnownOfChannel} empty="This channel has no consumers." />
           </Panel>

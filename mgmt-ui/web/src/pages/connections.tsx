@@ -16,6 +16,7 @@ import { Figures } from './figures';
 import { ClientName } from './links';
 import { ObjectPage } from './object_page';
 import { ChartPanel, rateSeries, since, useRange, withHistory } from './rates';
+import { Sessions } from './sessions';
 import { VhostList } from './vhost_list';
 
 const client = (connection: Connection) => {
@@ -25,6 +26,7 @@ const client = (connection: Connection) => {
 
 const isMqtt = (connection: Connection): boolean => connection.protocol?.includes('MQTT') ?? false;
 const isAmqp = (connection: Connection): boolean => !/MQTT|STOMP/.test(connection.protocol ?? '');
+const hasSessions = (connection: Connection): boolean => connection.container_id !== undefined;
 
 const kColumns: Column<Connection>[] = [
   { id: 'vhost', label: 'Virtual host', sort: 'vhost', cell: (one) => one.vhost },
@@ -40,6 +42,7 @@ const kColumns: Column<Connection>[] = [
   { id: 'tls', label: 'TLS', sort: 'ssl', cell: (one) => (one.ssl ? <Badge tone="good">TLS</Badge> : <span class="muted">no</span>) },
   { id: 'protocol', label: 'Protocol', sort: 'protocol', cell: (one) => one.protocol },
   { id: 'client', label: 'Client', cell: (one) => client(one) },
+  { id: 'container', label: 'Container id', sort: 'container_id', shown: false, cell: (one) => one.container_id ?? '–' },
   { id: 'node', label: 'Node', sort: 'node', shown: false, cell: (one) => one.node ?? '–' },
   { id: 'login', label: 'Auth mechanism', sort: 'auth_mechanism', shown: false, cell: (one) => one.auth_mechanism ?? '–' },
   { id: 'channels', label: 'Channels', sort: 'channels', number: true, cell: (one) => (isMqtt(one) ? '–' : count(one.channels)) },
@@ -90,7 +93,7 @@ function CloseForm(props: { connection: Connection; close: () => void }) {
         <p class="wide">The client's will would be published, if it has one. Most clients reconnect.</p>
       ) : (
         <p class="wide">
-          <strong>{plural(connection.channels ?? 0, 'channel')}</strong> would be closed with the connection. Most clients reconnect.
+          <strong>{plural(connection.channels ?? 0, hasSessions(connection) ? 'session' : 'channel')}</strong> would be closed with the connection. Most clients reconnect.
         </p>
       )}
       <TextField label="Reason (sent to the client)" value={reason} set={setReason} wide />
@@ -122,10 +125,11 @@ function Details(props: { connection: Connection }) {
             ['User', connection.user ?? '–'],
             ['Virtual host', connection.vhost ?? '–'],
             ['Protocol', connection.protocol ?? '–'],
+            ...(hasSessions(connection) ? [['Container id', connection.container_id] as [string, string]] : []),
             ['TLS', connection.ssl ? [connection.ssl_protocol, connection.ssl_cipher].filter(Boolean).join(', ') : 'no'],
             ['Auth mechanism', connection.auth_mechanism ?? '–'],
             ['Connected', connectedAt ? `${time(connectedAt)} (${duration(Date.now() - connectedAt)})` : '–'],
-            [isMqtt(connection) ? 'Keep-alive' : 'Heartbeat', connection.timeout ? `${connection.timeout}s` : 'none'],
+            [isMqtt(connection) ? 'Keep-alive' : hasSessions(connection) ? 'Idle timeout' : 'Heartbeat', connection.timeout ? `${connection.timeout}s` : 'none'],
             ...(isAmqp(connection) ? limits : []),
             ['Node', connection.node ?? '–'],
           ]}
@@ -135,7 +139,7 @@ function Details(props: { connection: Connection }) {
         <Facts
           facts={[
             ...Object.entries(properties).map(([name, value]): [string, string] => [name, typeof value === 'string' ? value : JSON.stringify(value)]),
-            ...(isAmqp(connection) ? [['capabilities', <Table value={capabilities as Record<string, unknown>} />] as [string, JSX.Element]] : []),
+            ...(isAmqp(connection) && !hasSessions(connection) ? [['capabilities', <Table value={capabilities as Record<string, unknown>} />] as [string, JSX.Element]] : []),
             ...(connection.session_id ? [['session', connection.session_id] as [string, string]] : []),
           ]}
         />
@@ -170,7 +174,7 @@ export function ConnectionPage(props: { name: string }) {
             figures={[
               isMqtt(connection)
                 ? { name: 'Unacked', value: count(connection.messages_unacknowledged), more: 'Open the session', href: link(['mqtt', connection.vhost ?? '/', connection.user_provided_name ?? '']) }
-                : { name: 'Channels', value: count(connection.channels) },
+                : { name: hasSessions(connection) ? 'Sessions' : 'Channels', value: count(connection.channels) },
               { name: 'From client', value: `${bytes(connection.recv_oct_details?.rate ?? 0)}/s`, more: `${bytes(connection.recv_oct)} in total` },
               { name: 'To client', value: `${bytes(connection.send_oct_details?.rate ?? 0)}/s`, more: `${bytes(connection.send_oct)} in total` },
             ]}
@@ -183,7 +187,8 @@ export function ConnectionPage(props: { name: string }) {
             />
           </div>
           <Details connection={connection} />
-          {!isMqtt(connection) && (
+          {hasSessions(connection) && <Sessions connection={connection.name} vhost={connection.vhost ?? '/'} />}
+          {!isMqtt(connection) && !hasSessions(connection) && (
             <Panel title="Channels">
               <ChannelRows channels={channels.data} />
             </Panel>

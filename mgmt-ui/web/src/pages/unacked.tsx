@@ -30,7 +30,7 @@ function columnsFor(of: 'queue' | 'channel'): Column<UnackedMessage>[] {
         ];
   return [
     { id: 'age', label: 'Held for', number: true, key: (one) => one.age, cell: (one) => duration(one.age * 1000) },
-    { id: 'timeout', label: 'Timeout', number: true, key: (one) => one.timeout ?? Infinity, title: 'the channel is closed if the message is held longer than this', cell: (one) => (one.timeout === null ? '∞' : duration(one.timeout)) },
+    { id: 'timeout', label: 'Timeout', number: true, key: (one) => one.timeout ?? Infinity, title: 'how long the consumer may hold the message', cell: (one) => (one.timeout === null ? '∞' : duration(one.timeout)) },
     { id: 'position', label: 'Position', number: true, key: (one) => one.position, cell: (one) => <a href={link(['messages', one.vhost, one.queue], { from: one.cursor, open: one.cursor })}>{count(one.position)}</a> },
     { id: 'consumer', label: 'Consumer', key: (one) => one.consumer_tag ?? '', cell: (one) => (one.consumer_tag === null ? <span class="muted">basic.get</span> : <code>{one.consumer_tag}</code>) },
     ...other,
