@@ -5,15 +5,17 @@
 namespace coney {
 namespace {
 
-// "billing (Pika Python Client Library 1.3.2)", or the client id of MQTT.
-std::string client_description(const amqp::Table& properties, ClientProtocol protocol) {
-  const auto text = [&properties](std::string_view key) {
-    constexpr std::size_t kLongest = 100;
-    const amqp::Value* value = properties.find(key);
+// "billing (Pika Python Client Library 1.3.2)", or the client id of MQTT. The container id of AMQP
+// 1.0 stands in for a missing name.
+std::string client_description(const ConnectionIdentity& identity) {
+  constexpr std::size_t kLongest = 100;
+  const auto text = [properties = identity.client_properties.get()](std::string_view key) {
+    const amqp::Value* value = properties ? properties->find(key) : nullptr;
     return value && value->as_string() ? value->as_string()->substr(0, kLongest) : std::string();
   };
-  const std::string name = text(is_mqtt(protocol) ? "client_id" : "connection_name"),
-                    version = text("version");
+  std::string name = text(is_mqtt(identity.protocol) ? "client_id" : "connection_name");
+  if (name.empty()) name = identity.container_id.substr(0, kLongest);
+  const std::string version = text("version");
   const std::string product = text("product") + (version.empty() ? "" : " " + version);
   return name.empty() || product.empty() ? name + product : name + " (" + product + ")";
 }
@@ -34,10 +36,7 @@ void audit_access(ClientConnection& connection, std::string_view action,
 
 ActorPtr actor_of(const ConnectionIdentity& identity) {
   return share(Actor{identity.user, identity.is_direct ? "this node" : identity.client.to_string(),
-                     identity.client_properties
-                         ? client_description(*identity.client_properties, identity.protocol)
-                         : "",
-                     std::string(names_of(identity.protocol).key)});
+                     client_description(identity), std::string(names_of(identity.protocol).key)});
 }
 
 void audit_failed_login(ClientConnection& connection, const std::string& reason) {

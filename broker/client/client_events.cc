@@ -50,6 +50,8 @@ void announce_connection(const char* key, ClientConnection& connection, amqp::Ta
     headers.set("user_provided_name", *name);
   const amqp::Value* client_id = identity.client_properties->find("client_id");
   if (client_id && is_mqtt(identity.protocol)) headers.set("client_id", *client_id);
+  if (identity.protocol == ClientProtocol::kAmqp10)
+    headers.set("container_id", amqp::Value::text(identity.container_id));
   announce_of_client(
       key, connection,
       with_fields({{"name", identity.name},

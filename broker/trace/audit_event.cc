@@ -16,7 +16,8 @@ bool is_temporary(const QueueRecord& queue) {
 }
 
 AuditCategory category_of(const Actor& actor, bool is_about_temporary_object) {
-  const bool is_client = actor.route == "amqp" || actor.route == "mqtt" || actor.route == "stomp";
+  const bool is_client = actor.route == "amqp" || actor.route == "amqp10" ||
+                         actor.route == "mqtt" || actor.route == "stomp";
   if (!is_client && actor.route != "broker") return AuditCategory::kOperators;
   return is_about_temporary_object ? AuditCategory::kTemporary : AuditCategory::kApplications;
 }

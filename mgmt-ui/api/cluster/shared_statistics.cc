@@ -20,6 +20,9 @@ struct SharedStatistics::Keeping {
   }
   void operator()(const ChannelOpened& event) { open({event.id.connection, event.id.number}); }
   void operator()(const ChannelUpdate& event) { update({event.id.connection, event.id.number}); }
+  void operator()(const SessionUpdate& event) {
+    update({event.id.connection, event.id.number}, &Told::session);
+  }
   void operator()(const ChannelClosed& event) {
     close(event.id.connection, event.id.number, event.id.number);
   }
@@ -29,11 +32,11 @@ struct SharedStatistics::Keeping {
   void operator()(const auto&) {}
 
   void open(const ConsumerKey& key) {
-    if (in.clients_.contains({key.connection})) in.clients_[key] = {bytes, {}};
+    if (in.clients_.contains({key.connection})) in.clients_[key] = {.opened = bytes};
   }
-  void update(const ConsumerKey& key) {
+  void update(const ConsumerKey& key, std::string Told::*part = &Told::update) {
     if (const auto found = in.clients_.find(key); found != in.clients_.end())
-      found->second.update = bytes;
+      found->second.*part = bytes;
   }
   void close(ConnectionId connection, ChannelNumber first, ChannelNumber last) {
     constexpr auto kLast = std::numeric_limits<ConsumerNumber>::max();
@@ -77,7 +80,7 @@ std::vector<std::string> SharedStatistics::state() const {
   };
   for (const auto& [id, told] : shards_) add(told);
   for (const auto& [id, told] : queues_) add(told);
-  for (const auto& [key, told] : clients_) add(told.opened + told.update);
+  for (const auto& [key, told] : clients_) add(told.opened + told.update + told.session);
   return parts;
 }
 

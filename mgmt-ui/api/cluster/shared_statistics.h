@@ -38,7 +38,7 @@ class SharedStatistics {
   struct Keeping;
   // The encoded events that were sent last.
   struct Told {
-    std::string opened, update;
+    std::string opened{}, update{}, session{};
   };
 
   std::string news_of(const StatsEvent& event);

@@ -25,7 +25,7 @@ auto parts_of(Part<ConnectionFacts> auto& one) {
   return std::tie(one.name, one.user, one.vhost, one.auth_mechanism, one.host, one.peer_host,
                   one.port, one.peer_port, one.channel_max, one.timeout, one.frame_max,
                   one.connected_at, one.client_properties, one.tls, one.protocol, one.is_websocket,
-                  one.session_id);
+                  one.session_id, one.container_id);
 }
 auto parts_of(Part<ConsumerFacts> auto& one) {
   return std::tie(one.tag, one.queue, one.queue_name, one.vhost, one.arguments, one.prefetch_count,
@@ -45,6 +45,16 @@ auto parts_of(Part<ChannelGauges> auto& one) {
   return std::tie(one.messages_unacknowledged, one.messages_unconfirmed, one.messages_uncommitted,
                   one.acks_uncommitted, one.consumers, one.prefetch_count,
                   one.global_prefetch_count, one.confirm, one.transactional, one.closing);
+}
+auto parts_of(Part<LinkState> auto& one) {
+  return std::tie(one.handle, one.name, one.address, one.queue, one.filters, one.settle_mode,
+                  one.delivery_count, one.credit, one.max_message_size, one.unconfirmed,
+                  one.consumer, one.has_timed_out);
+}
+auto parts_of(Part<SessionState> auto& one) {
+  return std::tie(one.channel_number, one.handle_max, one.next_incoming_id, one.incoming_window,
+                  one.next_outgoing_id, one.remote_incoming_window, one.remote_outgoing_window,
+                  one.outgoing_unsettled, one.incoming, one.outgoing);
 }
 auto parts_of(Part<PublishTraffic> auto& one) {
   return std::tie(one.exchange, one.queue, one.messages);
@@ -110,7 +120,12 @@ auto parts_of(Part<ConsumerClosed> auto& one) {
 }
 auto parts_of(Part<ShardUpdate> auto& one) {
   return std::tie(one.id, one.churn, one.counters, one.disk_writes, one.disk_reads,
-                  one.counters.mqtt_sizes);
+                  one.counters.mqtt_sizes, one.counters.amqp10_sizes);
+}
+// A node before link_version::kAmqp10 skips this event by its length. It can meet one only after
+// a downgrade, because clients of AMQP 1.0 are refused while there is such a node.
+auto parts_of(Part<SessionUpdate> auto& one) {
+  return std::tie(one.id, one.state);
 }
 
 template <typename T>
@@ -207,7 +222,7 @@ struct EventReader {
   // The protocol of a newer node would be no index of the tables of names.
   void read(ClientProtocol& protocol) {
     fields(protocol);
-    if (protocol > ClientProtocol::kStomp12) protocol = ClientProtocol::kAmqp091;
+    if (protocol > ClientProtocol::kAmqp10) protocol = ClientProtocol::kAmqp091;
   }
   void read(amqp::Table& table) {
     std::string bytes;

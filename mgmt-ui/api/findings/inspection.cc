@@ -15,7 +15,7 @@ constexpr std::size_t kMostHolders = 3;
 constexpr std::string_view kQueueColumns =
     "columns=name,vhost,type,state,paused,consumers,consumer_capacity,messages_ready,messages_"
     "unacknowledged,messages_details,oldest_ready_age_ms,message_stats,dead_letters,dead_letters_"
-    "details,arguments,effective_policy_definition";
+    "details,arguments,effective_policy_definition,link_consumers,link_consumers_without_credit";
 // The queues that may be in trouble are among the first of these orders, or have a trend.
 constexpr std::array kQueueOrders{"messages", "messages_details.rate",
                                   "message_stats.dead_letter_details.rate",

@@ -178,20 +178,40 @@ class QueueCheck {
         .reason = state,
         .fix =
             "Check what the consumer is doing. If it is acknowledging other messages, it holds "
-            "more than it can process: a lower prefetch leaves them to other consumers.",
+            "more than it can process: " +
+            std::string(is_held_by_link() ? "less link credit" : "a lower prefetch") +
+            " leaves them to other consumers.",
         .tab = "unacked",
         .shared_title = "Messages in {} queues have been unacked for a long time"};
   }
 
   std::string how_to_speed_up() const {
     constexpr double kBusy = 0.9, kQuick = 100;
+    if (lacks_credit())
+      return "The consumers grant no link credit, or their session windows are closed. Check "
+             "whether they are stuck.";
     if (queue_["consumer_capacity"].number(1) >= kBusy)
       return "Add consumers, or find out what makes them slow.";
-    return ack_rate_ / consumers_ >= kQuick ? "The consumers are fast and spend time waiting for "
-                                              "deliveries: raise their prefetch."
-                                            : "The consumers are busy: add consumers, or shorten "
-                                              "the processing time per message.";
+    if (ack_rate_ / consumers_ < kQuick)
+      return "The consumers are busy: add consumers, or shorten the processing time per message.";
+    return "The consumers are fast and spend time waiting for deliveries: raise their " +
+           limit_of_consumers() + ".";
   }
+
+  // A busy link is often without credit for a moment, so the rate has to agree.
+  bool lacks_credit() const {
+    return queue_["link_consumers_without_credit"].number() >= consumers_ &&
+           stats_["deliver_get_details"]["rate"].number() == 0;
+  }
+
+  std::string limit_of_consumers() const {
+    const double links = queue_["link_consumers"].number();
+    return links == 0            ? "prefetch"
+           : links >= consumers_ ? "link credit"
+                                 : "prefetch or link credit";
+  }
+
+  bool is_held_by_link() const { return oldest_["container_id"].exists(); }
 
   std::string waiting() const {
     if (ready_ == 0) return "";
@@ -211,13 +231,15 @@ class QueueCheck {
   std::string holding() const {
     if (!oldest_.exists()) return "";
     const Row tag = oldest_["consumer_tag"];
+    const char* consequence =
+        is_held_by_link() ? "the message will be released" : "its channel will be closed";
     return fmt::format(
         "{} ({}) has held the message at position {} for {}{}.",
         tag.exists() ? "The consumer " + tag.text() : "A basic.get client",
         joined({oldest_["user_provided_name"].text(), oldest_["user"].text()}, ", "),
         count(oldest_["position"].number()), duration(oldest_["age"].number() * 1000),
-        is_near_timeout() ? "; its channel will be closed at the " +
-                                duration(oldest_["timeout"].number()) + " consumer timeout"
+        is_near_timeout() ? fmt::format("; {} at the {} consumer timeout", consequence,
+                                        duration(oldest_["timeout"].number()))
                           : "");
   }
 

@@ -6,6 +6,7 @@
 #include "mgmt-ui/api/prometheus/node_exposition.h"
 #include "mgmt-ui/api/prometheus/scope.h"
 #include "mgmt-ui/api/stats/statistics.h"
+#include "protocols/amqp10/address.h"
 
 namespace coney::management {
 namespace {
@@ -27,58 +28,94 @@ struct ProtocolNumbers {
   }
 };
 using Protocols = std::vector<ProtocolNumbers>;
+constexpr std::size_t kOfAmqp091 = 0, kOfAmqp10 = 1, kOfFirstMqtt = 2;  // Places in that list.
 
 void take_away(std::uint64_t& from, std::uint64_t part) {
   from -= std::min(from, part);
 }
 
-// The tables' sums are those of all clients, so MQTT's part is taken away.
-ProtocolNumbers amqp_numbers(const StatsTables& all) {
-  ProtocolNumbers amqp{
-      .label = "amqp091",
-      .consumers = all.consumer_count(),
-      .received_for_confirm = all.published_for_confirm(),
-      .routed = all.routed(),
-      .sizes = {all.shard_totals().message_sizes, all.shard_totals().message_bytes}};
+void take_away(ShardCounters::Sizes& from, const ShardCounters::Sizes& part) {
+  take_away(from.bytes, part.bytes);
+  for (std::size_t n = 0; n != part.counts.size(); ++n) take_away(from.counts[n], part.counts[n]);
+}
+
+void add_deliveries(ProtocolNumbers& to, const DeliveriesByType& sums, std::string_view label,
+                    std::string_view type) {
+  const auto found = sums.find(type);
+  to.deliveries.emplace_back(label, found == sums.end() ? MessageCounts{} : found->second);
+}
+
+void add_deliveries(ProtocolNumbers& to, const DeliveriesByType& sums,
+                    std::initializer_list<QueueType> types) {
+  for (const QueueType type : types)
+    add_deliveries(to, sums, queue_type_label(type), queue_type_name(type));
+}
+
+// The tables' sums are those of all clients, so the parts of the other protocols are taken away.
+ProtocolNumbers amqp091_numbers(const StatsTables& all) {
+  using enum QueueType;
+  const ShardCounters& shards = all.shard_totals();
+  ProtocolNumbers amqp{.label = "amqp091",
+                       .consumers = all.consumer_count(),
+                       .received_for_confirm = all.published_for_confirm(),
+                       .routed = all.routed(),
+                       .sizes = {shards.message_sizes, shards.message_bytes}};
   Totals totals = all.node().totals;
-  for (const MqttVersionSums& version : all.mqtt().versions) {
-    for (std::size_t n = 0; n != kMessageColumns; ++n) take_away(totals[n], version.counts[n]);
+  for (std::size_t n = 0; n != kMessageColumns; ++n) {
+    for (const ProtocolSums& version : all.mqtt().versions) take_away(totals[n], version.counts[n]);
+    take_away(totals[n], all.amqp10().counts[n]);
   }
   amqp.take(totals);
-  for (const ShardCounters::Sizes& sizes : all.shard_totals().mqtt_sizes) {
-    take_away(amqp.sizes.bytes, sizes.bytes);
-    for (std::size_t n = 0; n != sizes.counts.size(); ++n)
-      take_away(amqp.sizes.counts[n], sizes.counts[n]);
-  }
-  for (const QueueType type : {QueueType::kClassic, QueueType::kQuorum, QueueType::kStream}) {
-    auto& counts = amqp.deliveries.emplace_back(queue_type_label(type), MessageCounts{}).second;
-    std::copy_n(all.queue_type_totals(queue_type_name(type)).begin(), counts.size(),
-                counts.begin());
-  }
-  all.for_each_channel([&amqp](const ChannelStats& channel) {
-    amqp.publishers += channel.counts[kPublish] != 0 ? 1 : 0;
-  });
+  for (const ShardCounters::Sizes& sizes : shards.mqtt_sizes) take_away(amqp.sizes, sizes);
+  take_away(amqp.sizes, shards.amqp10_sizes);
+  add_deliveries(amqp, all.amqp091_deliveries(), {kClassic, kQuorum, kStream});
+  return amqp;
+}
+
+ProtocolNumbers numbers_of(std::string_view label, const ProtocolSums& sums) {
+  ProtocolNumbers numbers{
+      .label = label, .received_for_confirm = sums.counts[kConfirm], .routed = sums.routed};
+  numbers.take(sums.counts);
+  return numbers;
+}
+
+ProtocolNumbers amqp10_numbers(const StatsTables& all) {
+  using enum QueueType;
+  ProtocolNumbers amqp = numbers_of("amqp10", all.amqp10());
+  add_deliveries(amqp, all.amqp10().deliveries, {kClassic, kQuorum, kStream});
+  amqp.sizes = all.shard_totals().amqp10_sizes;
   return amqp;
 }
 
 ProtocolNumbers mqtt_numbers(const StatsTables& all, std::size_t version) {
   constexpr std::array<std::string_view, kMqttVersions> kLabels{"mqtt310", "mqtt311", "mqtt50"};
-  const MqttVersionSums& sums = all.mqtt().versions.at(version);
-  ProtocolNumbers mqtt{.label = kLabels.at(version),
-                       .received_for_confirm = sums.counts[kConfirm],
-                       .routed = sums.routed};
-  mqtt.take(sums.counts);
-  const auto add = [&](std::string_view label, std::string_view type) {
-    const auto found = sums.deliveries.find(type);
-    mqtt.deliveries.emplace_back(label,
-                                 found == sums.deliveries.end() ? MessageCounts{} : found->second);
-  };
-  for (const QueueType type : {QueueType::kClassic, QueueType::kQuorum})
-    add(queue_type_label(type), queue_type_name(type));
-  add(kMqttQos0Type, kMqttQos0Type);
+  const ProtocolSums& sums = all.mqtt().versions.at(version);
+  ProtocolNumbers mqtt = numbers_of(kLabels.at(version), sums);
+  add_deliveries(mqtt, sums.deliveries, {QueueType::kClassic, QueueType::kQuorum});
+  add_deliveries(mqtt, sums.deliveries, kMqttQos0Type, kMqttQos0Type);
   const auto& sizes = all.shard_totals().mqtt_sizes;
   if (version < sizes.size()) mqtt.sizes = sizes[version];
   return mqtt;
+}
+
+// As in RabbitMQ, each incoming link is a publisher, unless it leads to the management node.
+std::uint64_t publishing_links(const SessionState& session) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(
+      session.incoming,
+      [](const LinkState& link) { return link.address != amqp10::kManagementAddress; }));
+}
+
+void count_amqp_clients(const StatsTables& all, Protocols& protocols) {
+  ProtocolNumbers &of_channels = protocols.at(kOfAmqp091), &of_sessions = protocols.at(kOfAmqp10);
+  all.for_each_channel([&](const ChannelStats& channel) {
+    if (!is_amqp10(*channel.connection->facts)) {
+      of_channels.publishers += channel.counts[kPublish] != 0 ? 1 : 0;
+      return;
+    }
+    if (channel.session) of_sessions.publishers += publishing_links(*channel.session);
+    of_sessions.consumers += all.consumers_of(channel.id).size();
+  });
+  take_away(of_channels.consumers, of_sessions.consumers);
 }
 
 // An MQTT client is one consumer, however many queues it has.
@@ -88,19 +125,20 @@ void count_mqtt_clients(const StatsTables& all, Protocols& protocols) {
     const ChannelStats* channel =
         is_mqtt(protocol) ? all.find(ChannelId{connection->id, 1}) : nullptr;
     if (!channel) continue;
-    ProtocolNumbers& mqtt = protocols.at(1 + mqtt_version_index(protocol));
+    ProtocolNumbers& mqtt = protocols.at(kOfFirstMqtt + mqtt_version_index(protocol));
     mqtt.publishers += channel->counts[kPublish] != 0 ? 1 : 0;
     mqtt.consumers += channel->gauges.consumers != 0 ? 1 : 0;
-    take_away(protocols.front().consumers, all.consumers_of(channel->id).size());
+    take_away(protocols.at(kOfAmqp091).consumers, all.consumers_of(channel->id).size());
   }
 }
 
 Protocols protocols_of(const Call& call) {
-  Protocols protocols{amqp_numbers(scraped(call))};
+  Protocols protocols{amqp091_numbers(scraped(call)), amqp10_numbers(scraped(call))};
   for (std::size_t version = 0; version != kMqttVersions; ++version)
     protocols.push_back(mqtt_numbers(scraped(call), version));
+  count_amqp_clients(scraped(call), protocols);
   count_mqtt_clients(scraped(call), protocols);
-  if (!exposes_mqtt(call)) protocols.resize(1);
+  if (!exposes_mqtt(call)) protocols.resize(kOfFirstMqtt);
   return protocols;
 }
 
@@ -124,7 +162,7 @@ constexpr ProtocolMetric kProtocolMetrics[] = {
     {"messages_unroutable_returned_total",
      "Unroutable mandatory messages that were returned to the publisher",
      &ProtocolNumbers::returned},
-    {"publishers", "Channels that have published", &ProtocolNumbers::publishers,
+    {"publishers", "Channels that have published, and incoming links", &ProtocolNumbers::publishers,
      Exposition::Type::kGauge},
 };
 

@@ -27,7 +27,8 @@ class ChannelRows final : public LastingRows {
   std::size_t size() const override { return channels_.size(); }
   std::string_view name(std::size_t row) const override { return names_[row]; }
   OtherNames other_names(std::size_t row) const override {
-    return {client_name(*channels_[row]->connection->facts)};
+    const ConnectionFacts& facts = *channels_[row]->connection->facts;
+    return {client_name(facts), facts.container_id};
   }
   json::object make(std::size_t row, const Columns& columns) const override {
     const ChannelStats* channel = kept_.empty() ? channels_[row] : tables(call_).find(kept_[row]);

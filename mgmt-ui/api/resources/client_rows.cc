@@ -4,6 +4,7 @@
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/traffic_rows.h"
 #include "mgmt-ui/api/routing/forwarding.h"
+#include "mgmt-ui/api/routing/tables_of.h"
 #include "mgmt-ui/api/stats/client_name.h"
 #include "mgmt-ui/api/stats/message_stats.h"
 #include "mgmt-ui/api/stats/statistics.h"
@@ -114,6 +115,7 @@ bool sees(const Call& call, const ConnectionFacts& connection) {
 void put_client_name(const ConnectionFacts& connection, json::object& to) {
   const std::string_view name = client_name(connection);
   if (!name.empty()) to["user_provided_name"] = json_text(name);
+  if (is_amqp10(connection)) to["container_id"] = json_text(connection.container_id);
 }
 
 json::object connection_details(const ConnectionStats& connection) {
@@ -243,21 +245,47 @@ Activity activity_of(const Call& call, const ConsumerStats& consumer) {
   return {false, "waiting"};
 }
 
+// REQUIRES: the tables find the consumer's link.
+bool has_closed_window(const Call& call, const ConsumerStats& consumer) {
+  const ChannelId channel{consumer.key.connection, consumer.key.channel};
+  return tables(call).find(channel)->session->remote_incoming_window == 0;
+}
+
 }  // namespace
 
 json::object consumer_row(const Call& call, const ConsumerStats& consumer) {
   const ConsumerFacts& facts = *consumer.facts;
   const Activity activity = activity_of(call, consumer);
-  return {{"arguments", table_to_shown_json(facts.arguments)},
-          {"ack_required", facts.ack_required},
-          {"active", activity.active},
-          {"activity_status", activity.status},
-          {"channel_details", channel_details(call, *consumer.connection, consumer.key.channel)},
-          {"consumer_tag", json_text(facts.tag)},
-          {"consumer_timeout", timeout_of(call, facts)},
-          {"exclusive", facts.exclusive},
-          {"prefetch_count", facts.prefetch_count},
-          {"queue", json::object{{"name", facts.queue_name}, {"vhost", facts.vhost}}}};
+  json::object row{
+      {"arguments", table_to_shown_json(facts.arguments)},
+      {"ack_required", facts.ack_required},
+      {"active", activity.active},
+      {"activity_status", activity.status},
+      {"channel_details", channel_details(call, *consumer.connection, consumer.key.channel)},
+      {"consumer_tag", json_text(facts.tag)},
+      {"consumer_timeout", timeout_of(call, facts)},
+      {"exclusive", facts.exclusive},
+      {"prefetch_count", facts.prefetch_count},
+      {"queue", json::object{{"name", facts.queue_name}, {"vhost", facts.vhost}}}};
+  if (const LinkState* link = tables(call).find_link(consumer.key)) {
+    row["link_credit"] = link->credit;
+    row["session_window_closed"] = has_closed_window(call, consumer);
+  }
+  return row;
+}
+
+void put_link_consumers(const Call& call, QueueId queue, json::object& to) {
+  if (!tables(call).has_seen_amqp10()) return;
+  std::size_t links = 0, without_credit = 0;
+  for (const ConsumerStats& consumer : tables(call).consumers_of(queue)) {
+    if (!is_amqp10(*consumer.connection->facts)) continue;
+    ++links;
+    const LinkState* link = tables(call).find_link(consumer.key);
+    if (link && (link->credit == 0 || has_closed_window(call, consumer))) ++without_credit;
+  }
+  if (links == 0) return;
+  to["link_consumers"] = links;
+  to["link_consumers_without_credit"] = without_credit;
 }
 
 }  // namespace coney::management

@@ -9,7 +9,7 @@
 
 namespace coney::management {
 
-// "user_provided_name", where the client has given one.
+// "user_provided_name", where the client has given one, and the "container_id" of AMQP 1.0.
 void put_client_name(const ConnectionFacts& connection, boost::json::object& to);
 // "AMQP 0-9-1", "MQTT 3-1-1", "Web STOMP 1.2" and so on.
 std::string protocol_text(const ConnectionFacts& connection);
@@ -28,6 +28,8 @@ boost::json::object channel_row(const Call& call, const ChannelStats& channel,
 // And what is shown of a channel by itself.
 void put_channel_consumers(const Call& call, const ChannelStats& channel, boost::json::object& row);
 boost::json::object consumer_row(const Call& call, const ConsumerStats& consumer);
+// Adds the numbers of the queue's consumers that are links of AMQP 1.0, if it has any.
+void put_link_consumers(const Call& call, QueueId queue, boost::json::object& to);
 // For how many milliseconds a message of the queue may be held without an acknowledgement: what the
 // consumer asks for, else the queue, else the node. 0 and none: there is no limit.
 std::optional<std::int64_t> acknowledgement_timeout(const Call& call, std::string_view vhost,

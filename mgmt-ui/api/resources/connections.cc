@@ -5,6 +5,7 @@
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/resources/session_rows.h"
 #include "mgmt-ui/api/routing/change_log.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/routing/tables_of.h"
@@ -26,7 +27,8 @@ class ConnectionRows final : public LastingRows {
   std::size_t size() const override { return connections_.size(); }
   std::string_view name(std::size_t row) const override { return connections_[row]->facts->name; }
   OtherNames other_names(std::size_t row) const override {
-    return {client_name(*connections_[row]->facts)};
+    const ConnectionFacts& facts = *connections_[row]->facts;
+    return {client_name(facts), facts.container_id};
   }
   json::object make(std::size_t row, const Columns& columns) const override {
     const ConnectionStats* connection =
@@ -121,6 +123,17 @@ Reply list_channels_of(Call& call) {
   return list(call.request, std::move(rows));
 }
 
+Reply list_sessions_of(Call& call) {
+  const Found found = find(call);
+  if (!found.connection) return found.refusal;
+  if (!is_amqp10(*found.connection->facts)) return bad_request("connection does not use AMQP 1.0");
+  std::vector<json::object> rows;
+  for (const ChannelStats* channel : tables(call).channels_of(found.connection->id)) {
+    if (channel->session) rows.push_back(session_row(*channel));
+  }
+  return list(call.request, ReadyRows(std::move(rows), "channel_name"));
+}
+
 // ---- closing ----
 
 std::string reason_of(const Call& call) {
@@ -194,6 +207,8 @@ void add_connections(RouteTable& table) {
              at_node(node_that_closes, current(del(Need::kManagement, close_connection)))});
   table.add("/api/connections/{name}/channels",
             {current(get(Need::kManagement, list_channels_of))});
+  table.add("/api/connections/{name}/sessions",
+            {current(get(Need::kManagement, list_sessions_of))});
   table.add("/api/connections/username/{user}",
             {current(get(Need::kManagement, list_user_connections)),
              at_all_nodes(current(del(Need::kManagement, close_user_connections)))});

@@ -4,7 +4,7 @@
 #include "mgmt-ui/api/resources/resources.h"
 
 // What tools ask for before they use a feature. There is nothing to switch: every flag is
-// enabled, and what is deprecated in RabbitMQ and works here is permitted.
+// enabled, and what is deprecated in RabbitMQ and works here is permitted by default.
 
 namespace coney::management {
 
@@ -56,7 +56,10 @@ constexpr Feature kFeatures[] = {
     {"virtual_host_metadata", "Virtual hosts with description, tags and default queue type"},
 };
 
+constexpr std::string_view kOldAddresses = "amqp_address_v1";
+
 constexpr Feature kDeprecated[] = {
+    {"amqp_address_v1", "The AMQP 1.0 addresses of RabbitMQ 3"},
     {"classic_queue_mirroring", "Classic queue mirroring policies are accepted"},
     {"global_qos", "Prefetch limits that a channel's consumers share"},
     {"queue_master_locator", "The x-queue-master-locator argument is accepted"},
@@ -97,7 +100,9 @@ Reply list_deprecated(Call& call) {
   std::vector<json::object> rows;
   for (const Feature& feature : kDeprecated) {
     rows.push_back(deprecated_row(feature));
-    rows.back()["state"] = "permitted";
+    const bool is_denied =
+        feature.name == kOldAddresses && !call.config().amqp10.permits_old_addresses;
+    rows.back()["state"] = is_denied ? "denied" : "permitted";
   }
   return list(call.request, std::move(rows));
 }

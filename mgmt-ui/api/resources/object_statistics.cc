@@ -240,6 +240,7 @@ void put_queue_statistics(const Call& call, const CatalogQueue& queue, const Col
   const QueueType type = queue.settings->type;
   put_no_reductions(to);
   to["consumers"] = stats.gauges.consumers;
+  if (stats.gauges.consumers != 0) put_link_consumers(call, queue.id, to);
   to["memory"] = stats.gauges.memory;
   if (stats.gauges.paused) to["paused"] = true;
   if (stats.gauges.oldest_ready_at != 0) {

@@ -13,6 +13,7 @@ struct PluginListener {
   std::array<std::string_view, 5> spellings;  // Without punctuation.
 };
 constexpr PluginListener kPluginListeners[] = {
+    {"amqp", "amqp/ssl", {"amqp10"}},
     {"mqtt", "mqtt/ssl", {"mqtt", "mqtt31", "mqtt311", "mqtt5", "mqtt50"}},
     {"stomp", "stomp/ssl", {"stomp", "stomp10", "stomp11", "stomp12"}},
     {"http/web-mqtt", "https/web-mqtt", {"webmqtt"}},

@@ -5,6 +5,7 @@ namespace coney::management {
 void Statistics::join_cluster(NodeNumber self) {
   self_ = self;
   own_ = std::make_unique<StatsTables>(StatsTables::kHistoryBytes, StatsTables::Histories::kOfSums);
+  own_->belong_to(tables_);
 }
 
 void Statistics::look_up_queues_in(const Catalog& catalog) {

@@ -51,6 +51,18 @@ bool is_stomp_topic(const ConnectionFacts& sender, std::string_view name, const 
   return exchange && exchange->record->type == "topic";
 }
 
+MessageCounts& sum_of_type(DeliveriesByType& sums, std::string_view type) {
+  const auto found = sums.find(type);
+  return (found != sums.end() ? found : sums.emplace(type, MessageCounts{}).first)->second;
+}
+
+void add_growth(ShardCounters::Sizes& total, const ShardCounters::Sizes& now,
+                const ShardCounters::Sizes& before) {
+  total.bytes += now.bytes - before.bytes;
+  for (std::size_t n = 0; n != now.counts.size(); ++n)
+    total.counts[n] += now.counts[n] - before.counts[n];
+}
+
 }  // namespace
 
 bool shows_channels(const ConnectionFacts& connection) {
@@ -220,18 +232,12 @@ void StatsTables::count(const QueueRecord& record, const QueueGauges& before,
 
 void StatsTables::count(const QueueRecord& record, const QueueCounts& before,
                         const QueueCounts& now) {
-  if (catches_up_ || is_hidden(record) || is_mqtt_subscription(record)) return;
-  QueueCounts& totals = queue_types_[record.type];
+  if (catches_up_ || is_hidden(record) || is_mqtt_subscription(record) || has_seen_amqp10()) return;
+  MessageCounts& totals = sum_of_type(amqp091_deliveries_, record.type);
   for (std::size_t column = 0; column != kMessageColumns; ++column) {
     // The next leader of a queue has counted less.
     totals[column] += now[column] - std::min(now[column], before[column]);
   }
-}
-
-const QueueCounts& StatsTables::queue_type_totals(std::string_view type) const {
-  static const QueueCounts kNothing{};
-  const auto found = queue_types_.find(type);
-  return found == queue_types_.end() ? kNothing : found->second;
 }
 
 void StatsTables::forget_gauges(QueueId id) {
@@ -327,6 +333,7 @@ const ExchangeStats* StatsTables::find_exchange(std::string_view vhost,
 void StatsTables::take(const ConnectionOpened& event) {
   if (!catches_up_) ++node_.totals[kConnectionCreated];
   vhost(event.facts->vhost).had_connections = true;
+  if (is_amqp10(*event.facts)) has_seen_amqp10_ = true;
   auto& connection = connections_[event.id];
   connection = std::make_unique<ConnectionStats>();
   connection->id = event.id;
@@ -408,6 +415,12 @@ void StatsTables::count(ChannelStats& channel, const MessageCounts& counts) {
   channel.counts = counts;
 }
 
+// Returns null for AMQP 0-9-1 and STOMP, whose share is the rest of the totals.
+ProtocolSums* StatsTables::sums_of(ClientProtocol protocol) {
+  if (is_mqtt(protocol)) return &mqtt_.versions.at(mqtt_version_index(protocol));
+  return protocol == ClientProtocol::kAmqp10 ? &amqp10_ : nullptr;
+}
+
 // Precedes count(). The counters of a channel whose connection has gone are 0.
 void StatsTables::count_for_protocol(ChannelStats& channel, const ChannelCounters& counters,
                                      bool confirms) {
@@ -417,17 +430,16 @@ void StatsTables::count_for_protocol(ChannelStats& channel, const ChannelCounter
   const std::uint64_t routed = growth(channel.routed, counters.routed);
   channel.routed += routed;
   if (catches_up_) return;
-  const ClientProtocol protocol = channel.connection->facts->protocol;
-  if (!is_mqtt(protocol)) {
+  ProtocolSums* const sums = sums_of(channel.connection->facts->protocol);
+  if (!sums) {
     routed_ += routed;
     if (confirms) published_for_confirm_ += growth(channel.counts[kPublish], counters.publish);
     return;
   }
-  MqttVersionSums& sums = mqtt_.versions.at(mqtt_version_index(protocol));
-  sums.routed += routed;
+  sums->routed += routed;
   const MessageCounts counts = message_counts(counters);
   for (std::size_t column = 0; column != kMessageColumns; ++column)
-    sums.counts[column] += growth(channel.counts[column], counts[column]);
+    sums->counts[column] += growth(channel.counts[column], counts[column]);
 }
 
 void StatsTables::take(const ChannelUpdate& event) {
@@ -506,31 +518,50 @@ const ChannelStats* StatsTables::find_channel(std::string_view name) const {
   return found == channels_.end() ? nullptr : &found->second;
 }
 
+void StatsTables::take(const SessionUpdate& event) {
+  const auto found = channels_.find(event.id);
+  if (found == channels_.end()) return;
+  auto session = std::make_unique<SessionState>(event.state);
+  std::ranges::stable_sort(session->outgoing, {}, &LinkState::consumer);
+  found->second.session = std::move(session);
+}
+
+const LinkState* StatsTables::find_link(const ConsumerKey& consumer) const {
+  const ChannelStats* channel = find(ChannelId{consumer.connection, consumer.channel});
+  if (!channel || !channel->session) return nullptr;
+  const std::vector<LinkState>& links = channel->session->outgoing;
+  const auto link = std::ranges::lower_bound(links, consumer.number, {}, &LinkState::consumer);
+  return link != links.end() && link->consumer == consumer.number ? &*link : nullptr;
+}
+
 // The last deliveries of a client may be told when its consumers and queues are gone. They count
 // for the type that such a queue usually has.
-void StatsTables::count_mqtt_deliveries(const ConnectionStats& client, const TrafficUpdate& event) {
-  if (event.deliveries.empty() || catches_up_) return;
-  auto& sums = mqtt_.versions.at(mqtt_version_index(client.facts->protocol)).deliveries;
-  const std::vector<ConsumerStats> consumers = consumers_of(event.id);
-  for (const auto& [queue, counters] : event.deliveries) {
-    const auto consumer = std::ranges::find(
-        consumers, queue, [](const ConsumerStats& each) { return each.facts->queue; });
-    std::string_view type;
-    if (const QueueStats* known = find(queue)) type = shown_type(*known->record);
-    if (type.empty() && consumer != consumers.end())
-      type = type_of_queue(*consumer->facts, catalog_);
-    if (type.empty()) type = counters.deliver_no_ack != 0 ? kMqttQos0Type : "classic";
-    auto sum = sums.find(type);
-    if (sum == sums.end()) sum = sums.emplace(type, MessageCounts{}).first;
-    const MessageCounts counts = message_counts({.deliveries = counters});
-    for (std::size_t column = 0; column != kMessageColumns; ++column)
-      sum->second[column] += counts[column];
+std::string_view StatsTables::type_of_source(const ConnectionStats& client, ChannelId channel,
+                                             const DeliveryTraffic& traffic) const {
+  if (const QueueStats* known = all_->find(traffic.queue)) return shown_type(*known->record);
+  for (const ConsumerStats& consumer : consumers_of(channel)) {
+    if (consumer.facts->queue != traffic.queue) continue;
+    if (const auto type = type_of_queue(*consumer.facts, catalog_); !type.empty()) return type;
+  }
+  const bool is_qos0 = is_mqtt(client.facts->protocol) && traffic.counters.deliver_no_ack != 0;
+  return is_qos0 ? kMqttQos0Type : "classic";
+}
+
+void StatsTables::count_deliveries(const ConnectionStats& client, const TrafficUpdate& event) {
+  ProtocolSums* const own = sums_of(client.facts->protocol);
+  if (catches_up_ || (!own && !has_seen_amqp10())) return;
+  for (const DeliveryTraffic& traffic : event.deliveries) {
+    MessageCounts& sum = sum_of_type(own ? own->deliveries : amqp091_deliveries_,
+                                     type_of_source(client, event.id, traffic));
+    const MessageCounts counts = message_counts({.deliveries = traffic.counters});
+    for (std::size_t column = 0; column != kMessageColumns; ++column) sum[column] += counts[column];
   }
 }
 
 void StatsTables::take(const TrafficUpdate& event) {
   const ConnectionStats* client = find(event.id.connection);
-  if (client && is_mqtt(client->facts->protocol)) return count_mqtt_deliveries(*client, event);
+  if (client) count_deliveries(*client, event);
+  if (client && is_mqtt(client->facts->protocol)) return;
   if (histories_ == Histories::kOfAll) traffic_.take(event, seconds());
 }
 
@@ -640,13 +671,11 @@ void StatsTables::add(const ShardCounters& now, const ShardCounters& before) {
   }
   totals.mqtt_sizes.resize(std::max(totals.mqtt_sizes.size(), now.mqtt_sizes.size()));
   for (std::size_t version = 0; version != now.mqtt_sizes.size(); ++version) {
-    const ShardCounters::Sizes& sizes = now.mqtt_sizes[version];
     const auto earlier =
         version < before.mqtt_sizes.size() ? before.mqtt_sizes[version] : ShardCounters::Sizes();
-    totals.mqtt_sizes[version].bytes += sizes.bytes - earlier.bytes;
-    for (std::size_t n = 0; n != sizes.counts.size(); ++n)
-      totals.mqtt_sizes[version].counts[n] += sizes.counts[n] - earlier.counts[n];
+    add_growth(totals.mqtt_sizes[version], now.mqtt_sizes[version], earlier);
   }
+  add_growth(totals.amqp10_sizes, now.amqp10_sizes, before.amqp10_sizes);
   for (std::size_t type = 0; type != now.dead_lettered.size(); ++type) {
     for (std::size_t n = 0; n != ShardCounters::kDeathReasons; ++n) {
       totals.dead_lettered[type][n] += now.dead_lettered[type][n] - before.dead_lettered[type][n];

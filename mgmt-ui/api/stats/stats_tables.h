@@ -19,7 +19,7 @@
 #include "broker/topology/catalog.h"
 #include "mgmt-ui/api/stats/counts.h"
 #include "mgmt-ui/api/stats/history.h"
-#include "mgmt-ui/api/stats/mqtt_sums.h"
+#include "mgmt-ui/api/stats/protocol_sums.h"
 #include "mgmt-ui/api/stats/queue_activity.h"
 #include "mgmt-ui/api/stats/shown_queues.h"
 #include "mgmt-ui/api/stats/traffic_tables.h"
@@ -60,6 +60,8 @@ struct ChannelStats {
   ChannelGauges gauges;
   Millisecond changed_at = 0;
   std::unique_ptr<History> history;  // kMessageColumns wide
+  // The last report of a session of AMQP 1.0, with its outgoing links sorted by their consumers.
+  std::unique_ptr<const SessionState> session;
 };
 
 struct ConsumerStats {
@@ -71,6 +73,10 @@ struct ConsumerStats {
 // Whether operators see the connection's channels. A hidden channel is in no list and no count of
 // channels, but its messages are in the sums.
 bool shows_channels(const ConnectionFacts& connection);
+// Each session of such a connection is shown as a channel too.
+inline bool is_amqp10(const ConnectionFacts& connection) {
+  return connection.protocol == ClientProtocol::kAmqp10;
+}
 // The messages that an MQTT QoS 0 queue has lost to its limit; 0 for other queues.
 std::uint64_t qos0_dropped(const QueueStats& queue);
 
@@ -103,9 +109,14 @@ class StatsTables {
   explicit StatsTables(std::size_t history_bytes = kHistoryBytes,
                        Histories histories = Histories::kOfAll)
       : histories_(histories), budget_(history_bytes) {}
+  StatsTables(const StatsTables&) = delete;
+  StatsTables& operator=(const StatsTables&) = delete;
 
-  // Deliveries to MQTT clients are summed by the types that their queues have in this catalog.
+  // Deliveries are summed by the types that their queues have in this catalog.
   void look_up_queues_in(const Catalog& catalog) { catalog_ = &catalog; }
+  // For the tables of a single node, whose clients also use the queues of other nodes, and whose
+  // queues also serve the clients of other nodes. `all` must outlive this.
+  void belong_to(const StatsTables& all) { all_ = &all; }
 
   void apply(std::span<const StatsEvent> events, Millisecond now);
   // What another node had when its link came. It has not happened now: no rate shows it.
@@ -162,6 +173,10 @@ class StatsTables {
   std::vector<ConsumerStats> consumers_of(QueueId queue) const;
   std::vector<ConsumerStats> consumers_of(ChannelId channel) const;
   std::size_t consumer_count() const;
+  // Returns null unless the consumer is a link of AMQP 1.0 that its session has reported.
+  const LinkState* find_link(const ConsumerKey& consumer) const;
+  // Whether any node has had a client of AMQP 1.0 since this one started.
+  bool has_seen_amqp10() const { return all_->has_seen_amqp10_; }
   const UnroutableTable& unroutable() const { return unroutable_; }
 
   template <typename Visit>
@@ -176,14 +191,15 @@ class StatsTables {
   }
 
   // ---- sums; all only grow ----
-  // What queues of a type ("classic") have done, gone ones included; not how many messages they
-  // hold. The queues of MQTT's subscriptions are left out.
-  const QueueCounts& queue_type_totals(std::string_view type) const;
+  // What has gone to clients of AMQP 0-9-1 and STOMP. The queues count this, but they cannot tell
+  // a link from another consumer. So the channels take over once has_seen_amqp10().
+  const DeliveriesByType& amqp091_deliveries() const { return amqp091_deliveries_; }
   const ShardCounters& shard_totals() const { return shard_totals_; }
-  // These two leave out MQTT clients.
+  // These two leave out clients of MQTT and AMQP 1.0.
   std::uint64_t published_for_confirm() const { return published_for_confirm_; }
   std::uint64_t routed() const { return routed_; }
   const MqttSums& mqtt() const { return mqtt_; }
+  const ProtocolSums& amqp10() const { return amqp10_; }
   const TotalStats& node() const { return node_; }
   const TotalStats* find_vhost(std::string_view name) const;  // null: nothing to tell
 
@@ -210,6 +226,7 @@ class StatsTables {
   void take(const ChannelOpened& event);
   void take(const ChannelUpdate& event);
   void take(const ChannelClosed& event);
+  void take(const SessionUpdate& event);
   void take(const TrafficUpdate& event);
   void take(const UnroutableUpdate& event);
   void take(const ConsumerOpened& event);
@@ -227,7 +244,10 @@ class StatsTables {
   void count(ConnectionStats& connection, const ConnectionCounters& counters);
   void count(ChannelStats& channel, const MessageCounts& counts);
   void count_for_protocol(ChannelStats& channel, const ChannelCounters& counters, bool confirms);
-  void count_mqtt_deliveries(const ConnectionStats& client, const TrafficUpdate& event);
+  ProtocolSums* sums_of(ClientProtocol protocol);
+  std::string_view type_of_source(const ConnectionStats& client, ChannelId channel,
+                                  const DeliveryTraffic& traffic) const;
+  void count_deliveries(const ConnectionStats& client, const TrafficUpdate& event);
   void count(const QueueRecord& record, const QueueCounts& before, const QueueCounts& now);
   void count(const QueueRecord& record, const QueueGauges& before, const QueueGauges& now);
   void record(std::unique_ptr<History>& history, std::span<const std::uint64_t> values,
@@ -236,7 +256,9 @@ class StatsTables {
 
   const Histories histories_;
   const Catalog* catalog_ = nullptr;
+  const StatsTables* all_ = this;
   bool catches_up_ = false;
+  bool has_seen_amqp10_ = false;
   HistoryBudget budget_;
   Millisecond now_ = 0;
   std::unordered_map<QueueId, QueueStats, IdHash> queues_;
@@ -252,9 +274,10 @@ class StatsTables {
   std::map<ShardId, ShardUpdate> shards_;
   std::set<ShardId> restoring_;
   ShardCounters shard_totals_;
-  std::map<std::string, QueueCounts, std::less<>> queue_types_;
+  DeliveriesByType amqp091_deliveries_;
   std::uint64_t published_for_confirm_ = 0, routed_ = 0;
   MqttSums mqtt_;
+  ProtocolSums amqp10_;
   std::map<std::string, std::unique_ptr<TotalStats>, std::less<>> vhosts_;
   TotalStats node_{kColumns, budget_};
   TrafficTables traffic_;

@@ -20,11 +20,13 @@ constexpr Option kCloseAllOptions[] = {
 // As Erlang prints a version.
 json::value protocol(const json::object& row) {
   const json::value value = field_at(row, "protocol");
+  if (value == "AMQP 1-0") return "{1, 0}";
   return value == "AMQP 0-9-1" ? json::value("{0,9,1}") : value;
 }
 
 constexpr Column kColumns[] = {{"pid"},
                                {"name"},
+                               {"container_id"},
                                {"node"},
                                {"port"},
                                {"host"},

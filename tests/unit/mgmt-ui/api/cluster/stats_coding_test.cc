@@ -31,15 +31,32 @@ TEST(ProtocolCoding, AnotherNodeLearnsTheProtocol) {
   EXPECT_EQ(facts.tls->protocol, "tlsv1.3");
 }
 
-// The first byte is the length, and the last three are the new fields.
+// The first byte is the length, and the last four are the new fields.
 TEST(ProtocolCoding, AConnectionOfAnOlderNodeIsAmqp) {
   std::string bytes = encoded({.name = "old", .protocol = ClientProtocol::kMqtt5});
-  bytes.resize(bytes.size() - 3);
+  bytes.resize(bytes.size() - 4);
   bytes[0] = static_cast<char>(bytes.size() - 1);
   const ConnectionFacts facts = decoded(bytes);
   EXPECT_EQ(facts.name, "old");
   EXPECT_EQ(facts.protocol, ClientProtocol::kAmqp091);
   EXPECT_FALSE(facts.tls);
+}
+
+TEST(ProtocolCoding, AnotherNodeLearnsTheContainerAndTheSessions) {
+  const auto facts = decoded(encoded({.protocol = ClientProtocol::kAmqp10, .container_id = "c"}));
+  EXPECT_EQ(facts.protocol, ClientProtocol::kAmqp10);
+  EXPECT_EQ(facts.container_id, "c");
+  const LinkState link{1, "name", "address", "queue", "filters", 2, 3, 4, 5, 6, 7, true};
+  const SessionState state{1, 2, 3, 4, 5, 6, 7, 8, {link}, {{}, link}};
+  const auto bytes = encode_event(SessionUpdate{{{ShardId{0}, 1, 1}, 2}, state}, kSender, {});
+  EXPECT_EQ(std::get<SessionUpdate>(decode_events(bytes, kReceiver, {}).at(0)).state, state);
+}
+
+// The second byte is the kind.
+TEST(ProtocolCoding, AnEventOfANewerNodeIsSkipped) {
+  std::string unknown = encoded({.name = "skipped"});
+  unknown[1] = static_cast<char>(std::variant_size_v<StatsEvent>);
+  EXPECT_EQ(decoded(unknown + encoded({.name = "next"})).name, "next");
 }
 
 TEST(ProtocolCoding, AProtocolOfANewerNodeIsShownAsAmqp) {
