@@ -108,6 +108,7 @@ void mix_protocols(Plan& plan, Dice& dice, unsigned excluded) {
     plan.configuration += "mqtt.durable_queue_type = quorum\n";
   }
   add_steps(plan, dice, mqtt_activities(), dice.between(2, 6), excluded);
+  add_steps(plan, dice, amqp10_activities(), dice.between(1, 2), excluded);
 }
 
 }  // namespace

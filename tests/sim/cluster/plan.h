@@ -48,6 +48,7 @@ std::span<const Activity> incident_activities();
 std::span<const Activity> login_activities();
 std::string login_configuration(Dice& dice);  // The lines of rabbitmq.conf that those need.
 std::span<const Activity> mqtt_activities();  // Those are in protocols/.
+std::span<const Activity> amqp10_activities();
 // Only for a plan without faults and operator.
 std::span<const Activity> comparison_activities();
 
@@ -81,7 +82,7 @@ struct Plan {
   Time distance{};                // between the last node and the others
   Time duration{};                // within which the steps begin
   Time longest_fault{};           // how long one fault may last
-  bool is_mixed = false;          // The nodes and the clients also speak MQTT and STOMP.
+  bool is_mixed = false;          // The nodes and the clients also speak the other protocols.
   QueueType session_queue_type = QueueType::kClassic;  // of MQTT's persistent sessions
   std::uint64_t system_seed = 0, setup_seed = 0, audit_seed = 0;
   std::vector<Step> steps;

@@ -23,6 +23,8 @@ struct Copy {
   bool is_rejected = false;
   bool is_purged_without_replicas = false;
   Time removed_at = os::kNever;  // From then on the queue has promised not to deliver it.
+  // When a delivery first showed each annotation that an AMQP 1.0 consumer has added.
+  std::vector<Time> notes{};
 
   void remove(Time time) { removed_at = std::min(removed_at, time); }
 };

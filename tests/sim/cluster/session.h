@@ -1,6 +1,6 @@
 #pragma once
 // A client's connection in any protocol, as Publisher and Consumer use it. Client implements it for
-// AMQP 0-9-1, and protocols/ for MQTT and STOMP. A session belongs to one simulated thread, and has
+// AMQP 0-9-1, and protocols/ for the others. A session belongs to one simulated thread, and has
 // at most one subscription.
 //
 // Unless a method says that it waits, it only buffers its request, and serve() sends it. A method

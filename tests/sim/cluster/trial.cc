@@ -82,7 +82,7 @@ void stage_shortage(World& world) {
 
 void direct(World& world) {
   os::scheduler().running()->name = "director";
-  note("{} nodes{}", world.plan.nodes, world.plan.is_mixed ? ", with MQTT and STOMP" : "");
+  note("{} nodes{}", world.plan.nodes, world.plan.is_mixed ? ", with all protocols" : "");
   set_up(world);
   if (world.plan.shortage) return stage_shortage(world);
   world.busy_until = now() + world.plan.duration + 3s;

@@ -69,9 +69,13 @@ struct World {
   std::map<std::string, std::function<bool()>> temporary_queues;
   // Each check of convergence runs these, unless a disaster has cost a majority its data.
   std::vector<std::function<void()>> lasting_checks;
+  // The hash of the bare message, for each message that was published over AMQP 1.0.
+  std::map<MessageId, std::size_t> bare_messages;
 
   Condition disturbed;
   Condition removing_members;
+  // Steps hold this until they have made their last check, and the audit keeps the calm so long.
+  Condition awaited_checks;
   Condition flooded;       // A large backlog is being published, which can fill links and logs.
   Time slow_confirm_at{};  // When a publisher had last waited more than half a second.
   unsigned disturbances = 0;

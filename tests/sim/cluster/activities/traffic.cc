@@ -79,7 +79,7 @@ void publish_backlog(World& world, Dice& dice) {
 
 void publish_in_transactions(World& world, Dice& dice) {
   const Style style(dice);
-  const ProtocolChoice protocol = ProtocolChoice::amqp_or_stomp(world, dice);
+  const ProtocolChoice protocol = ProtocolChoice::with_transactions(world, dice);
   note("publishes in transactions by {}", protocol.name());
   const auto goes_on = [&] { return now() < world.busy_until; };
   run_sessions(world, dice, nullptr, goes_on, protocol, [&](Session& session) {
@@ -130,7 +130,7 @@ void consume(World& world, Dice& dice) {
   const bool needs_amqp = options.exclusive || options.in_transactions || options.shares_prefetch ||
                           options.ends_at_failover;
   const ProtocolChoice protocol =
-      needs_amqp ? ProtocolChoice(world) : ProtocolChoice::amqp_or_stomp(world, dice);
+      needs_amqp ? ProtocolChoice(world) : ProtocolChoice::any_but_mqtt(world, dice);
   note("consumes from {} by {}, prefetch {}{}{}{}", queue.name, protocol.name(), options.prefetch,
        options.no_ack ? ", without acks" : "", options.exclusive ? ", exclusively" : "",
        options.in_transactions ? ", in transactions" : "");
@@ -244,16 +244,17 @@ void work_alone_at_each_node(World& world, Dice& dice) {
 void publish_without_confirms(World& world, Dice& dice) {
   const Route& route = world.any_route(dice);
   const Style style(dice);
-  note("publishes to '{}' '{}' without confirms", route.exchange, route.key);
+  const ProtocolChoice protocol = ProtocolChoice::either_amqp(world, dice);
+  note("publishes to '{}' '{}' without confirms by {}", route.exchange, route.key, protocol.name());
   const auto goes_on = [&] { return now() < world.busy_until; };
-  run_sessions(world, dice, nullptr, goes_on, open_client, [&](Client& client) {
-    Publisher publisher(world, client, Publisher::Mode::kUnconfirmed);
+  run_sessions(world, dice, nullptr, goes_on, protocol, [&](Session& session) {
+    Publisher publisher(world, session, Publisher::Mode::kUnconfirmed);
     while (goes_on()) {
       for (std::uint64_t n = dice.between(1, 20); n != 0; --n) {
         publisher.publish(route, style.draw(dice), false);
       }
-      client.call<amqp::BasicQosOk>(amqp::BasicQos{});
-      client.serve(now() + os::draw(dice, 0s, 2s));
+      session.limit_unsettled(0, false);  // AMQP 0-9-1 waits for an answer here.
+      session.serve(now() + os::draw(dice, 0s, 2s));
     }
   });
 }
@@ -269,7 +270,7 @@ StreamStart draw_stream_start(Dice& dice) {
 void read_streams(World& world, Dice& dice) {
   Queue* const queue = world.any_queue(dice, &Queue::is_stream);
   if (!queue) return;
-  const ProtocolChoice protocol = ProtocolChoice::amqp_or_stomp(world, dice);
+  const ProtocolChoice protocol = ProtocolChoice::any_but_mqtt(world, dice);
   note("reads {} from here and there by {}", queue->name, protocol.name());
   const auto goes_on = [&] { return now() < world.busy_until; };
   run_sessions(world, dice, queue, goes_on, protocol, [&](Session& session) {

@@ -6,6 +6,7 @@
 #include "tests/sim/cluster/checks/bit_rot.h"
 #include "tests/sim/cluster/checks/probes.h"
 #include "tests/sim/cluster/consumer.h"
+#include "tests/sim/cluster/protocols/protocol_choice.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
 
@@ -56,7 +57,9 @@ bool owes_messages(const World& world, const Queue& queue, Count& count) {
 // A queue that can be read now has never been deleted, whatever was tried.
 void drain(World& world, Node& node, Queue& queue, Count& count) try {
   trace(Verbosity::kMessages, "drains {} at {}", queue.name, node.name());
-  Client client(node);
+  const Dice dice(static_cast<std::uint64_t>(now().count()));
+  const std::unique_ptr<Session> session = ProtocolChoice::either_amqp(world, dice)(node);
+  Session& client = *session;
   constexpr std::uint16_t kPrefetch = 50;
   Consumer consumer(world, client, queue, {.prefetch = kPrefetch});
   queue.drain_credit += kPrefetch;

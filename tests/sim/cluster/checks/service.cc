@@ -48,6 +48,7 @@ void check_service(World& world, Dice& dice) {
   probe_all(world, queues);
   probe_in_transaction(world, node, queues);
   probe_mqtt(world);
+  while (world.awaited_checks.holders() != 0) sleep(100ms);
   if (world.nodes.size() < 3 || world.disturbances == 0 || dice.one_in(3)) return;
   check_outage(world, dice);
   await_all_nodes(world);

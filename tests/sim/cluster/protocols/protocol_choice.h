@@ -11,9 +11,11 @@ class ProtocolChoice {
  public:
   // AMQP 0-9-1.
   explicit ProtocolChoice(World& world) : world_(world) {}
-  // These two leave the dice as they are. If MQTT is drawn, `route` becomes its way by amq.topic.
+  // These leave the dice as they are. If MQTT is drawn, `route` becomes its way by amq.topic.
   static ProtocolChoice to_publish(World& world, const Dice& dice, Route& route);
-  static ProtocolChoice amqp_or_stomp(World& world, const Dice& dice);
+  static ProtocolChoice any_but_mqtt(World& world, const Dice& dice);
+  static ProtocolChoice with_transactions(World& world, const Dice& dice);
+  static ProtocolChoice either_amqp(World& world, const Dice& dice);
 
   bool is_mqtt() const { return kind_ == Kind::kMqtt311 || kind_ == Kind::kMqtt5; }
   std::string name() const;
@@ -21,11 +23,14 @@ class ProtocolChoice {
   std::unique_ptr<Session> operator()(Node& node) const;
 
  private:
-  enum class Kind : std::uint8_t { kAmqp, kStomp, kMqtt311, kMqtt5 };
+  enum class Kind : std::uint8_t { kAmqp, kAmqp10, kStomp, kMqtt311, kMqtt5 };
+
+  ProtocolChoice(World& world, const Dice& dice, std::initializer_list<Kind> kinds);
 
   World& world_;
   Kind kind_ = Kind::kAmqp;
   int qos_ = 1;
+  std::uint64_t seed_ = 0;
 };
 
 // Gives the world's routes their ways by amq.topic.
