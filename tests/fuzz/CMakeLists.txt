@@ -43,6 +43,10 @@ add_executable(fuzz_stomp_connection stomp_connection.cc)
 target_link_libraries(fuzz_stomp_connection PRIVATE coney_broker)
 target_link_options(fuzz_stomp_connection PRIVATE -fsanitize=fuzzer)
 
+add_executable(fuzz_amqp10_connection amqp10_connection.cc)
+target_link_libraries(fuzz_amqp10_connection PRIVATE coney_broker)
+target_link_options(fuzz_amqp10_connection PRIVATE -fsanitize=fuzzer)
+
 foreach(target management http history)
   add_executable(fuzz_${target} ${target}.cc)
   target_link_libraries(fuzz_${target} PRIVATE coney_management)

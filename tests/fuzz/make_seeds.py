@@ -7,6 +7,8 @@ Inputs that a fuzzer found are added beside them under the name found-<what>.
 import struct
 from pathlib import Path
 
+import amqp10_connection_seeds
+
 SEEDS = Path(__file__).parent / "seeds"
 
 
@@ -572,6 +574,7 @@ def main():
     for target, seeds in (("frame", frames()), ("table", tables()),
                           ("properties", properties()), ("methods", methods()),
                           ("connection", connections()), ("stomp", stomp()), ("stomp_connection", stomp()),
+                          ("amqp10_connection", amqp10_connection_seeds.conversations()),
                           ("chunk", chunks()), ("segment", segments()),
                           ("log", logs()), ("changes", changes()), ("management", requests()),
                           ("mqtt", mqtt_packets()), ("mqtt_state", mqtt_states()),
