@@ -75,17 +75,17 @@ TEST_F(Amqp10Publisher, MayInterleaveTheTransfersOfTwoLinks) {
   EXPECT_EQ(old().get("q", true).value_or(Delivery{}).body, "one");
 }
 
-TEST_F(Amqp10Publisher, LosesOnlyItsLinkForAMessageThatIsTooLarge) {
+TEST_F(Amqp10Publisher, LosesItsSessionForAMessageThatIsTooLarge) {
   config_.amqp10.max_message_size = 1000;
-  Amqp10Client client(port());
   for (const std::size_t piece : {300U, 5000U}) {
+    Amqp10Client client(port());
     v10::Link& link = client.sender(kQueue);
     EXPECT_EQ(client.await<amqp10::Attach>(&link).max_message_size, 1000U);
+    EXPECT_EQ(client.publish(link, {std::string(900, 'x')}, {.piece = piece}), "accepted");
     EXPECT_EQ(ending_of([&] { client.publish(link, {std::string(2000, 'x')}, {.piece = piece}); }),
-              "detach amqp:link:message-size-exceeded");
+              "end amqp:link:message-size-exceeded");
   }
-  EXPECT_EQ(client.publish(client.sender(kQueue), {std::string(900, 'x')}), "accepted");
-  EXPECT_EQ(old().counts("q").messages, 1U);
+  EXPECT_EQ(old().counts("q").messages, 2U);
 }
 
 TEST_F(Amqp10Publisher, IsDetachedWithItsQueue) {
@@ -190,11 +190,11 @@ TEST_F(Amqp10Consumer, ThatTakesSettledMessagesLosesNoneThatItHasNotGot) {
   EXPECT_EQ(old().get("q").value_or(Delivery{}).body, "2");
 }
 
-TEST_F(Amqp10Consumer, IsDetachedRatherThanSentMoreThanItsLargestMessage) {
+TEST_F(Amqp10Consumer, LosesItsSessionRatherThanAMessageThatIsTooLarge) {
   Amqp10Client client(port());
   client.publish(client.sender(kQueue), {std::string(2000, 'x')});
   client.receiver({kQueue}, 1, {.max_message_size = 1000});
-  EXPECT_EQ(client.await_ending(), "detach amqp:link:message-size-exceeded");
+  EXPECT_EQ(client.await_ending(), "end amqp:link:message-size-exceeded");
   EXPECT_TRUE(comes_to_hold(1));
 }
 
