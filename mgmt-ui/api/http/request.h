@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/amqp10/address.h"
+
 namespace coney::management {
 
 enum class Method : std::uint8_t { kGet, kHead, kPut, kPost, kDelete, kOptions, kOther };
@@ -59,7 +61,7 @@ bool parse_target(Request& request);
 // %41 becomes A; with `form`, + becomes a space. None: a broken % sequence, or not UTF-8.
 std::optional<std::string> percent_decode(std::string_view text, bool form);
 // All but letters, digits, - _ . and ~ become %XX.
-std::string percent_encode(std::string_view text);
+using amqp10::percent_encode;
 // The pairs of a query or of a form; none: a broken % sequence.
 std::optional<Query> parse_query(std::string_view text);
 
