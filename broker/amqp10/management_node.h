@@ -4,12 +4,17 @@
 // connection's shard.
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "broker/client/client_scope.h"
 
 namespace coney {
+
+namespace management_link {
+class Call;
+}
 
 class ManagementNode {
  public:
@@ -21,6 +26,9 @@ class ManagementNode {
 
   // `client` outlives the node.
   ManagementNode(ClientScope& client, RenewToken renew_token, Answer answer);
+  ManagementNode(const ManagementNode&) = delete;
+  ManagementNode& operator=(const ManagementNode&) = delete;
+  ~ManagementNode();
 
   // `request` is an encoded message. The answer may come at once or later, and the session gets no
   // frame meanwhile. Returns nullopt, or why the message is no request and gets no answer.
@@ -28,6 +36,12 @@ class ManagementNode {
   // The ClientScope has reported this error about the present request. Answers the request and
   // returns true, unless the error has to end the session.
   bool answer_with(const ProtocolError& error);
+
+ private:
+  ClientScope& client_;
+  RenewToken renew_token_;
+  Answer answer_;
+  std::weak_ptr<management_link::Call> call_;  // The continuations of the request own it.
 };
 
 }  // namespace coney
