@@ -7,7 +7,7 @@ namespace coney {
 namespace {
 
 constexpr std::size_t kMostInTransit = std::size_t{16} << 20;  // bytes
-constexpr std::chrono::milliseconds kAfterRefusal{200};
+constexpr std::chrono::milliseconds kAfterRefusal{200}, kAfterManyRefusals{2000};
 constexpr std::chrono::seconds kBetweenSourceChecks{10};
 constexpr std::int64_t kUsualPrefetch = 1000, kUsualReconnectDelay = 5,
                        kLongestReconnectDelay = 86'400;
@@ -18,13 +18,17 @@ Bridge::Bridge(const BridgeContext& context, BridgePlan plan, Ends ends)
     : context_(context),
       plan_(std::move(plan)),
       route_{.consumer_tag = "amq.ctag-" + plan_.id(),
-             .prefetch = plan_.number("src-prefetch-count").value_or(kUsualPrefetch)},
-      source_(setup_of(std::move(ends.source), ends.name), *this),
-      destination_(setup_of(std::move(ends.destination), ends.name), *this),
-      acknowledges_(plan_.text("ack-mode") != "no-ack"),
-      awaits_confirms_(acknowledges_ && plan_.text("ack-mode") != "on-publish") {}
+             .prefetch = plan_.number("src-prefetch-count").value_or(kUsualPrefetch),
+             .acknowledges = plan_.acknowledges()},
+      source_(setup_of(std::move(ends.source), ends.name, std::move(ends.source_terminus)), *this),
+      destination_(
+          setup_of(std::move(ends.destination), ends.name, std::move(ends.destination_terminus)),
+          *this),
+      awaits_confirms_(plan_.awaits_confirms()),
+      pause_(kAfterRefusal) {}
 
-BridgeEnd::Setup Bridge::setup_of(std::vector<AmqpUri> uris, const std::string& name) const {
+BridgeEnd::Setup Bridge::setup_of(std::vector<AmqpUri> uris, const std::string& name,
+                                  std::optional<Amqp10Terminus> terminus) const {
   const auto serve = [&shards = context_.server.shards](std::unique_ptr<Transport> transport) {
     const auto count = [](const Shard* shard) { return shard->connections().count(); };
     std::ranges::min(shards, {}, count)->connections().hand_over(std::move(transport));
@@ -35,7 +39,7 @@ BridgeEnd::Setup Bridge::setup_of(std::vector<AmqpUri> uris, const std::string& 
       std::clamp(plan_.number("reconnect-delay").value_or(kUsualReconnectDelay), shortest,
                  kLongestReconnectDelay));
   return {context_.loop, &context_.server.config, serve, context_.wake, std::move(uris), name,
-          delay};
+          delay,         std::move(terminus)};
 }
 
 void Bridge::provide_queue(ClientSession& at, const QueueRecord& queue,
@@ -57,7 +61,7 @@ void Bridge::turn(Clock::time_point now) {
     wind_down(now);
   } else if (source_stage_ == Stage::kReady && destination_stage_ == Stage::kReady) {
     state_ = BridgeStatus::State::kRunning;
-    consume(wants_messages(now));
+    source_.session()->consume(route_, wants_messages(now) ? room() : 0);
     check_source_if_due(now);
   }
   destination_.flush(true);
@@ -70,8 +74,7 @@ void Bridge::notice_losses(Clock::time_point now) {
   const auto source = source_.check(now), destination = destination_.check(now);
   if (source) {
     source_stage_ = Stage::kConnecting;
-    consumes_ = false;
-    if (acknowledges_) transit_.source_lost();
+    transit_.source_lost();
   }
   if (destination) {
     destination_stage_ = Stage::kConnecting;
@@ -90,71 +93,75 @@ std::optional<Bridge::Stage> Bridge::advance(BridgeEnd& end, Stage& stage) {
   return stage = static_cast<Stage>(static_cast<int>(stage) + 1);
 }
 
-// Preparing may cost the channel, so that is set up afterwards.
+// Preparing may cost the channel, so that is set up afterwards. A session of AMQP 1.0 is idle only
+// when it has set up its link.
 void Bridge::get_ready(Clock::time_point now) {
   source_.connect_if_due(now);
   destination_.connect_if_due(now);
   while (const auto stage = advance(source_, source_stage_)) {
+    if (!source_.channel()) continue;
     const auto prefetch =
         static_cast<std::uint16_t>(std::min<std::int64_t>(route_.prefetch, UINT16_MAX));
-    if (stage == Stage::kPreparing) prepare_source(*source_.session());
+    if (stage == Stage::kPreparing) prepare_source(*source_.channel());
     if (stage == Stage::kReady) check_at_ = now + kBetweenSourceChecks;
     if (stage == Stage::kTuning)
-      source_.session()->call(amqp::BasicQos{.prefetch_count = prefetch});
+      source_.channel()->call(amqp::BasicQos{.prefetch_count = prefetch});
   }
   while (const auto stage = advance(destination_, destination_stage_)) {
-    if (stage == Stage::kPreparing) prepare_destination(*destination_.session());
+    if (!destination_.channel()) continue;
+    if (stage == Stage::kPreparing) prepare_destination(*destination_.channel());
     if (stage == Stage::kTuning && awaits_confirms_)
-      destination_.session()->call(amqp::ConfirmSelect{});
+      destination_.channel()->call(amqp::ConfirmSelect{});
   }
 }
 
 void Bridge::check_source_if_due(Clock::time_point now) {
-  if (now < check_at_ || !source_.session()->is_idle()) return;
+  if (now < check_at_ || !source_.channel() || !source_.session()->is_idle()) return;
   check_at_ = now + kBetweenSourceChecks;
-  check_source(*source_.session());
-}
-
-void Bridge::consume(bool on) {
-  if (std::exchange(consumes_, on) == on) return;
-  ClientSession& source = *source_.session();
-  if (!on) return source.call(amqp::BasicCancel{.consumer_tag = route_.consumer_tag});
-  source.call(amqp::BasicConsume{.queue = route_.queue,
-                                 .consumer_tag = route_.consumer_tag,
-                                 .no_ack = !acknowledges_,
-                                 .arguments = encoded_arguments(route_.consumer_arguments)});
+  check_source(*source_.channel());
 }
 
 // ---- messages ----
 
 void Bridge::on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) {
   if (source_stage_ != Stage::kReady || phase_ >= Phase::kClosing) return;
-  ++deliveries_;
-  if (!acknowledges_ || takes_one_more())
-    transit_.add(acknowledges_ ? tag : deliveries_, convert(std::move(message), redelivered));
+  if (!route_.acknowledges && source_.channel()) tag = 0;
+  if (tag == 0 || room() != 0) transit_.add(tag, convert(std::move(message), redelivered));
 }
 
 void Bridge::on_confirm(PublishSequence sequence, bool multiple, bool accepted) {
-  if (!accepted) retry_at_ = Clock::now() + kAfterRefusal;
   transit_.confirm(sequence, multiple, accepted);
+  if (accepted || !destination_.session()) return;
+  retry_at_ = Clock::now() + pause_;
+  refusal_ = "destination " + destination_.uri().shown + ": " + destination_.session()->refusal();
+}
+
+bool Bridge::is_held_up() const {
+  return !refusal_.empty() && pause_ == kAfterManyRefusals;
+}
+
+void Bridge::retry_if_due(Clock::time_point now) {
+  const bool has_progressed =
+      std::exchange(arrived_before_, transit_.arrived()) != transit_.arrived();
+  if (has_progressed || transit_.size() == 0) {
+    pause_ = kAfterRefusal;
+    if (!transit_.is_refused()) refusal_.clear();
+  }
+  if (now >= retry_at_ && transit_.retry()) pause_ = std::min(2 * pause_, kAfterManyRefusals);
 }
 
 void Bridge::forward(Clock::time_point now) {
   if (phase_ >= Phase::kClosing) return;
-  if (now >= retry_at_) transit_.retry();
+  retry_if_due(now);
   while (destination_stage_ == Stage::kReady && !destination_.is_congested() &&
-         !destination_.session()->is_blocked()) {
+         destination_.session()->may_publish()) {
     const Message* message = transit_.send_next();
     if (!message) break;
-    destination_.session()->publish(
-        route_.exchange ? *route_.exchange : message->exchange(),
-        route_.routing_key ? *route_.routing_key : message->routing_key(), route_.mandatory,
-        *message);
+    destination_.session()->publish(route_, *message);
     if (!awaits_confirms_) transit_.confirm_all();
   }
-  for (const auto& [tag, multiple] : transit_.take_acknowledgements()) {
-    if (acknowledges_) source_.session()->acknowledge(tag, multiple);
-  }
+  for (const auto& [tag, multiple] : transit_.take_acknowledgements())
+    source_.session()->acknowledge(tag, multiple);
 }
 
 // ---- the end ----
@@ -168,14 +175,16 @@ void Bridge::stop(bool for_good, Clock::time_point deadline) {
 }
 
 void Bridge::wind_down(Clock::time_point now) {
-  consume(false);
-  ClientSession *source = source_.session(), *destination = destination_.session();
-  const bool is_through =
-      transit_.size() == 0 && (source_stage_ != Stage::kReady || source->is_idle());
+  BridgeSession *source = source_.session(), *destination = destination_.session();
+  if (source_stage_ == Stage::kReady) source->stop_consuming(route_, ends_for_good_);
+  const bool is_through = transit_.size() == 0 &&
+                          (source_stage_ != Stage::kReady || source->is_idle()) &&
+                          (destination_stage_ != Stage::kReady || destination->is_idle());
   const bool is_stuck = destination_stage_ != Stage::kReady || transit_.is_refused();
   if (phase_ == Phase::kDraining && (is_through || is_stuck)) {
     phase_ = Phase::kClosing;
-    if (ends_for_good_ && source_stage_ == Stage::kReady) clean_up(*source);
+    if (ends_for_good_ && source_stage_ == Stage::kReady && source_.channel())
+      clean_up(*source_.channel());
     if (source) source->close();
     if (destination) destination->close();
     context_.wake();

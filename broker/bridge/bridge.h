@@ -36,6 +36,10 @@ class Bridge : private SessionListener {
   const BridgePlan& plan() const { return plan_; }
   BridgeStatus::State state() const { return state_; }
   const std::string& error() const { return error_; }
+  // Why the destination does not take the next message; usually empty.
+  const std::string& refusal() const { return refusal_; }
+  // It has refused that message several times.
+  bool is_held_up() const;
   // See BridgeStatus::fields.
   virtual amqp::Table fields() = 0;
 
@@ -43,19 +47,12 @@ class Bridge : private SessionListener {
   struct Ends {
     std::string name;
     std::vector<AmqpUri> source, destination;
-  };
-  // What it consumes, and where that goes.
-  struct Route {
-    std::string queue, consumer_tag;
-    amqp::Table consumer_arguments;
-    std::int64_t prefetch = 0;
-    std::optional<std::string> exchange, routing_key;  // none: that of the message
-    bool mandatory = false;
+    std::optional<Amqp10Terminus> source_terminus{}, destination_terminus{};
   };
 
   Bridge(const BridgeContext& context, BridgePlan plan, Ends ends);
 
-  // Of each new connection: the calls that declare what is needed there.
+  // Of each new connection of 0-9-1: the calls that declare what is needed there.
   virtual void prepare_source(ClientSession& source) = 0;
   virtual void prepare_destination(ClientSession& /*destination*/) {}
   // Called every few seconds while both ends are ready. A server tells nobody when it deletes an
@@ -63,8 +60,8 @@ class Bridge : private SessionListener {
   virtual void check_source(ClientSession& /*source*/) {}
   // Asked in each turn in which both ends are ready.
   virtual bool wants_messages(Clock::time_point now) = 0;
-  // Else it goes back to its queue in the end.
-  virtual bool takes_one_more() const { return true; }
+  // How many further messages it takes. The others go back to their queue in the end.
+  virtual std::uint64_t room() const { return UINT64_MAX; }
   // What is to be published; null: nothing.
   virtual MessageRef convert(MessageRef message, bool redelivered) = 0;
   virtual void clean_up(ClientSession& /*source*/) {}
@@ -75,7 +72,7 @@ class Bridge : private SessionListener {
 
   const BridgeContext context_;
   BridgePlan plan_;
-  Route route_;
+  BridgeRoute route_;
   Transit transit_;
   BridgeEnd source_, destination_;
 
@@ -85,23 +82,24 @@ class Bridge : private SessionListener {
 
   void on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) override;
   void on_confirm(PublishSequence sequence, bool multiple, bool accepted) override;
-  BridgeEnd::Setup setup_of(std::vector<AmqpUri> uris, const std::string& name) const;
+  BridgeEnd::Setup setup_of(std::vector<AmqpUri> uris, const std::string& name,
+                            std::optional<Amqp10Terminus> terminus) const;
   void notice_losses(Clock::time_point now);
   static std::optional<Stage> advance(BridgeEnd& end, Stage& stage);
   void get_ready(Clock::time_point now);
   void check_source_if_due(Clock::time_point now);
-  void consume(bool on);
+  void retry_if_due(Clock::time_point now);
   void forward(Clock::time_point now);
   void wind_down(Clock::time_point now);
 
-  const bool acknowledges_, awaits_confirms_;
+  const bool awaits_confirms_;
   Phase phase_ = Phase::kRunning;
   Stage source_stage_ = Stage::kConnecting, destination_stage_ = Stage::kConnecting;
   BridgeStatus::State state_ = BridgeStatus::State::kStarting;
-  std::string error_;
-  std::uint64_t deliveries_ =
-      0;  // of all connections; for tags where there are no acknowledgements
-  bool consumes_ = false, ends_for_good_ = false;
+  std::string error_, refusal_;
+  bool ends_for_good_ = false;
+  std::chrono::milliseconds pause_;  // After the next refusal. It grows while nothing arrives.
+  std::uint64_t arrived_before_ = 0;
   Clock::time_point retry_at_, deadline_, check_at_;
 };
 

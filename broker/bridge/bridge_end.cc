@@ -1,13 +1,19 @@
 #include "broker/bridge/bridge_end.h"
 
+#include "broker/bridge/amqp10_client.h"
 #include "broker/transport/memory_transport.h"
 
 namespace coney {
 
 void BridgeEnd::connect_if_due(Clock::time_point now) {
   if (session_ || now < retry_at_) return;
-  heard_at_ = spoke_at_ = now;
-  session_.emplace(uri(), setup_.name, listener_);
+  began_at_ = heard_at_ = spoke_at_ = now;
+  if (setup_.terminus) {
+    session_ = std::make_unique<Amqp10Client>(uri(), setup_.name, *setup_.terminus, listener_);
+  } else {
+    session_ = std::make_unique<ClientSession>(uri(), setup_.name, listener_);
+  }
+  if (!session_->error().empty()) return setup_.wake();
   if (!uri().host.empty()) return dial();
   auto ends = make_memory_transports();
   if (!ends[0]) return connected(SetupError{"too many files are open"});
@@ -56,20 +62,22 @@ std::optional<std::string> BridgeEnd::check(Clock::time_point now) {
   return reason;
 }
 
+// A server that sends heartbeats but never lets the session open gets three times the patience.
 void BridgeEnd::watch_time(Clock::time_point now) {
-  using std::chrono::milliseconds;
-  const auto silence = std::chrono::duration_cast<milliseconds>(now - heard_at_);
+  const auto since = [now](Clock::time_point then) {
+    return std::chrono::duration_cast<std::chrono::milliseconds>(now - then);
+  };
+  const auto [send_after, lost_after] = session_->heartbeats();
   if (!session_->is_open()) {
     const std::int64_t patience = uri().number_option("connection_timeout").value_or(0);
-    if (silence.count() > (patience > 0 ? patience : 10'000))
+    if (std::max(since(heard_at_), since(began_at_) / 3).count() >
+        (patience > 0 ? patience : 10'000))
       session_->fail("timed out waiting for the server");
-    return;
+  } else if (lost_after.count() != 0 && since(heard_at_) > lost_after) {
+    session_->fail("missed heartbeats");
   }
-  const milliseconds interval = std::chrono::seconds(session_->heartbeat());
-  if (interval.count() == 0) return;
-  if (silence > 2 * interval) session_->fail("missed heartbeats");
-  if (now - spoke_at_ > interval / 2 && session_->output().empty())
-    amqp::append_frame(session_->output(), amqp::FrameType::kHeartbeat, 0, {});
+  if (send_after.count() != 0 && since(spoke_at_) > send_after && session_->output().empty())
+    session_->send_heartbeat();
 }
 
 void BridgeEnd::on_readable() {
@@ -91,6 +99,7 @@ void BridgeEnd::flush(bool reads_on) {
   if (!transport_) return;
   // Heartbeats that are not read are not missed.
   reads_on ? watch_->wait_readable() : void(heard_at_ = Clock::now());
+  session_->end_turn();
   std::string& output = session_->output();
   while (written_ != output.size()) {
     const iovec rest{output.data() + written_, output.size() - written_};

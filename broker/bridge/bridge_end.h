@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "broker/bridge/amqp10_requests.h"
 #include "broker/bridge/client_session.h"
 #include "broker/bridge/dialer.h"
 
@@ -23,13 +24,18 @@ class BridgeEnd final : private SocketHandler {
     std::function<void()> wake;
     std::vector<AmqpUri> uris;  // at least one
     std::string name;
-    Clock::duration reconnect_delay{};  // 0: each URI is tried once
+    Clock::duration reconnect_delay{};         // 0: each URI is tried once
+    std::optional<Amqp10Terminus> terminus{};  // Is set if the end speaks AMQP 1.0.
   };
   BridgeEnd(Setup setup, SessionListener& listener)
       : setup_(std::move(setup)), listener_(listener) {}
 
   // Null: there is no connection.
-  ClientSession* session() { return session_ ? &*session_ : nullptr; }
+  BridgeSession* session() { return session_.get(); }
+  // For the methods of 0-9-1. Is also null if the end speaks AMQP 1.0.
+  ClientSession* channel() {
+    return setup_.terminus ? nullptr : static_cast<ClientSession*>(session_.get());
+  }
   const AmqpUri& uri() const { return setup_.uris[next_uri_]; }
   bool has_given_up() const { return retry_at_ == Clock::time_point::max(); }
   // Much waits to be written.
@@ -52,8 +58,8 @@ class BridgeEnd final : private SocketHandler {
   const Setup setup_;
   SessionListener& listener_;
   std::size_t next_uri_ = 0, failures_ = 0;
-  Clock::time_point retry_at_, heard_at_, spoke_at_;
-  std::optional<ClientSession> session_;
+  Clock::time_point retry_at_, began_at_, heard_at_, spoke_at_;
+  std::unique_ptr<BridgeSession> session_;
   std::optional<Dialer> dialer_;
   std::map<std::size_t, std::weak_ptr<void>> busy_;  // by URI; see Dialer
   std::unique_ptr<Transport> transport_;

@@ -76,7 +76,6 @@ class Planner {
 
   void add_shovels(const Vhost& vhost) {
     for (const auto& [name, value] : parameters_of(vhost, "shovel")) {
-      if (speaks_amqp10(value)) continue;
       add({.vhost = vhost.record->name,
            .name = name,
            .definition = *value.as_table(),

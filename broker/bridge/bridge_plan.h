@@ -36,6 +36,13 @@ struct BridgePlan {
   std::optional<std::int64_t> number(std::string_view key) const;
   std::optional<bool> flag(std::string_view key) const;
   amqp::Table table(std::string_view key) const;
+  bool acknowledges() const { return text("ack-mode") != "no-ack"; }
+  bool awaits_confirms() const { return acknowledges() && text("ack-mode") != "on-publish"; }
+  // `end` is "src-" or "dest-".
+  bool is_amqp10(const std::string& end) const {
+    return kind == BridgeKind::kShovel && text(end + "protocol") == "amqp10";
+  }
+  const char* shovel_type() const { return parameter ? "dynamic" : "static"; }
 };
 
 struct BridgePlans {

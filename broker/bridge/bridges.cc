@@ -29,6 +29,10 @@ std::string title_of(const BridgePlan& plan) {
                      plan.queue ? plan.queue->name : plan.exchange->name, plan.vhost, plan.name);
 }
 
+log::Category log_category_of(const BridgePlan& plan) {
+  return plan.kind == BridgeKind::kShovel ? log::Category::kShovel : log::Category::kFederation;
+}
+
 }  // namespace
 
 Bridges::Bridges(const ServerContext& server) : server_(server) {}
@@ -123,25 +127,31 @@ void Bridges::ask_for_plans() {
   });
 }
 
-std::vector<NodeNumber> Bridges::able_nodes() const {
-  std::vector<NodeNumber> nodes;
+Bridges::AbleNodes Bridges::able_nodes() const {
+  AbleNodes nodes;
   const ClusterContext& cluster = server_.cluster;
   for (const auto& [number, node] : plans_.nodes) {
-    if (!node->drained &&
-        (number == cluster.self || (cluster.links && cluster.links->is_connected(number))))
-      nodes.push_back(number);
+    const bool is_self = number == cluster.self;
+    if (node->drained || !(is_self || (cluster.links && cluster.links->is_connected(number))))
+      continue;
+    nodes.all.push_back(number);
+    if (is_self || versions_of(cluster.links).has(number, link_version::kAmqp10))
+      nodes.with_amqp10.push_back(number);
   }
   return nodes;
 }
 
-// Each bridge has an order of nodes of its own, so that only those of a lost node move.
+// Each bridge has an order of nodes of its own, so that only those of a lost node move. An older
+// node never runs a shovel of AMQP 1.0, so it is passed over.
 bool Bridges::is_for_here(const std::string& id, const BridgePlan& plan) const {
   if (server_.cluster.self == NodeNumber{} || plan.vhost.empty()) return true;
   const auto liking = [seed = std::stoull(id, nullptr, 16)](NodeNumber node) {
     const std::uint64_t mixed = (seed + static_cast<std::uint64_t>(node)) * 0x9E3779B97F4A7C15u;
     return (mixed ^ mixed >> 32) * 0xBF58476D1CE4E5B9u;
   };
-  return !nodes_.empty() && std::ranges::max(nodes_, {}, liking) == server_.cluster.self;
+  const std::vector<NodeNumber>& nodes =
+      plan.is_amqp10("src-") || plan.is_amqp10("dest-") ? nodes_.with_amqp10 : nodes_.all;
+  return !nodes.empty() && std::ranges::max(nodes, {}, liking) == server_.cluster.self;
 }
 
 void Bridges::follow_plans() {
@@ -183,6 +193,7 @@ void Bridges::turn(const std::string& id) {
   Running& running = found->second;
   running.bridge->turn(Clock::now());
   tell_of_state(running);
+  tell_of_refusal(running);
   if (!running.leaves || !running.bridge->has_ended()) return;
   announce(*running.bridge, "removed");
   running_.erase(found);
@@ -198,13 +209,19 @@ void Bridges::tell_of_state(Running& running) {
   running.error = bridge.error();
   running.since =
       static_cast<std::uint64_t>(std::chrono::system_clock::to_time_t(server_.wall_clock()));
-  const auto category = bridge.plan().kind == BridgeKind::kShovel ? log::Category::kShovel
-                                                                  : log::Category::kFederation;
+  const log::Category category = log_category_of(bridge.plan());
   if (running.state == BridgeStatus::State::kRunning)
     log::info(category, "{} runs", title_of(bridge.plan()));
   if (running.state == BridgeStatus::State::kFailed)
     log::warning(category, "{}: {}", title_of(bridge.plan()), running.error);
   announce(bridge, "status");
+}
+
+void Bridges::tell_of_refusal(Running& running) {
+  const Bridge& bridge = *running.bridge;
+  if (std::exchange(running.is_held_up, bridge.is_held_up()) || !bridge.is_held_up()) return;
+  log::warning(log_category_of(bridge.plan()), "{} is held up: {}", title_of(bridge.plan()),
+               bridge.refusal());
 }
 
 void Bridges::announce(Bridge& bridge, const char* what) {

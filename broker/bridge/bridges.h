@@ -42,18 +42,24 @@ class Bridges {
     std::optional<BridgeStatus::State> state;
     std::string error;
     std::uint64_t since = 0;
+    bool is_held_up = false;
+  };
+  struct AbleNodes {
+    std::vector<NodeNumber> all, with_amqp10;
+    bool operator==(const AbleNodes&) const = default;
   };
 
   void run();
   void tick();
   void ask_for_plans();
-  std::vector<NodeNumber> able_nodes() const;
+  AbleNodes able_nodes() const;
   bool is_for_here(const std::string& id, const BridgePlan& plan) const;
   void follow_plans();
   void begin(const std::string& id);
   void end(const std::string& id, bool for_good);
   void turn(const std::string& id);
   void tell_of_state(Running& running);
+  static void tell_of_refusal(Running& running);
   void announce(Bridge& bridge, const char* what);
 
   const ServerContext& server_;
@@ -63,7 +69,7 @@ class Bridges {
 
   // ---- the thread's own ----
   BridgePlans plans_;
-  std::vector<NodeNumber> nodes_;
+  AbleNodes nodes_;
   std::map<std::string, Running> running_;
   std::set<std::string> woken_;
   Clock::time_point may_plan_at_;

@@ -10,7 +10,6 @@
 namespace coney {
 namespace {
 
-constexpr std::uint64_t kLargestBody = std::uint64_t{512} << 20;  // RabbitMQ's hard limit
 constexpr std::int64_t kUsualHeartbeat = 10;
 
 // The lower of the server's offer and the URI's wish. For both, 0 sets no limit.
@@ -29,14 +28,15 @@ std::string encoded_arguments(const amqp::Table& table) {
 }
 
 ClientSession::ClientSession(AmqpUri uri, std::string name, SessionListener& listener)
-    : uri_(std::move(uri)), name_(std::move(name)), listener_(listener) {
+    : BridgeSession(std::move(uri), listener), name_(std::move(name)) {
   calls_.push_back(
       {std::string(amqp::kProtocolHeader), std::bind_front(&ClientSession::log_in, this), {}});
   send_next_call();
 }
 
-void ClientSession::fail(std::string reason) {
-  if (error_.empty()) error_ = std::move(reason);
+BridgeSession::Heartbeats ClientSession::heartbeats() const {
+  const std::chrono::milliseconds interval = std::chrono::seconds(is_open_ ? heartbeat_ : 0);
+  return {interval / 2, 2 * interval};
 }
 
 // ---- beginning and end ----
@@ -166,6 +166,16 @@ void ClientSession::take_method(std::string_view payload) {
 
 // ---- messages ----
 
+void ClientSession::consume(const BridgeRoute& route, std::uint64_t most) {
+  const bool on = most != 0;
+  if (std::exchange(consumes_, on) == on) return;
+  if (!on) return call(amqp::BasicCancel{.consumer_tag = route.consumer_tag});
+  call(amqp::BasicConsume{.queue = route.queue,
+                          .consumer_tag = route.consumer_tag,
+                          .no_ack = !route.acknowledges,
+                          .arguments = encoded_arguments(route.consumer_arguments)});
+}
+
 void ClientSession::on(const amqp::BasicDeliver& deliver) {
   if (std::exchange(tag_, deliver.delivery_tag) != 0)
     return fail("a new delivery began before the previous message was complete");
@@ -184,20 +194,23 @@ void ClientSession::take_content(const amqp::Frame& frame) {
     content_.append(frame.payload);
   } else {
     const auto header = amqp::decode_content_header(frame.payload);
-    if (!header || header->body_size > kLargestBody)
+    if (!header || header->body_size > kLargestBridgedMessage)
       return fail("a content header is malformed or announces too large a body");
-    content_ = MessageBuilder(exchange_, routing_key_, frame.payload, header->body_size, false);
+    const auto properties = amqp::PropertyList::decode(header->properties);
+    content_ = MessageBuilder(exchange_, routing_key_, frame.payload, header->body_size,
+                              properties && properties->delivery_mode == 2);
   }
   if (content_.missing() == 0)
     listener_.on_delivery(std::exchange(tag_, 0), redelivered_, content_.finish());
 }
 
-void ClientSession::publish(std::string_view exchange, std::string_view key, bool mandatory,
-                            const Message& message) {
+void ClientSession::publish(const BridgeRoute& route, const Message& message) {
   method_.clear();
   amqp::encode_method(
-      method_,
-      amqp::BasicPublish{.exchange = exchange, .routing_key = key, .mandatory = mandatory});
+      method_, amqp::BasicPublish{
+                   .exchange = route.exchange ? *route.exchange : message.exchange(),
+                   .routing_key = route.routing_key ? *route.routing_key : message.routing_key(),
+                   .mandatory = route.mandatory});
   amqp::append_frame(output_, amqp::FrameType::kMethod, 1, method_);
   amqp::append_frame(output_, amqp::FrameType::kHeader, 1, message.header());
   amqp::append_body_frames(output_, 1, message.body(), frame_max_);

@@ -1,49 +1,31 @@
 #pragma once
-// The client's side of an AMQP connection with one channel, without socket and clock: bytes come
-// in, bytes and calls of the listener go out. Whatever the server says, it ends in error() at
-// worst.
+// A bridge's connection of AMQP 0-9-1, with one channel.
 
 #include <deque>
 #include <functional>
 
 #include "amqp/frame.h"
 #include "amqp/methods.h"
-#include "amqp/table.h"
-#include "broker/ids.h"
-#include "broker/message/message.h"
-#include "broker/topology/amqp_uri.h"
+#include "broker/bridge/bridge_session.h"
 
 namespace coney {
-
-class SessionListener {
- public:
-  virtual ~SessionListener() = default;
-  virtual void on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) = 0;
-  virtual void on_confirm(PublishSequence sequence, bool multiple, bool accepted) = 0;
-};
 
 // As a method has it.
 std::string encoded_arguments(const amqp::Table& table);
 
-class ClientSession {
+class ClientSession final : public BridgeSession {
  public:
   // `name`: what the server shows as the connection's.
   ClientSession(AmqpUri uri, std::string name, SessionListener& listener);
 
-  // Handles the whole frames at the front, and returns their size.
-  std::size_t receive(std::string_view bytes);
-  // What is to be sent; the caller takes it away.
-  std::string& output() { return output_; }
-
-  const AmqpUri& uri() const { return uri_; }
-  // Why it has ended, without secrets; empty: it has not.
-  const std::string& error() const { return error_; }
-  void fail(std::string reason);
+  std::size_t receive(std::string_view bytes) override;
   // The channel is open, and every call has its answer.
-  bool is_idle() const { return calls_.empty() && error_.empty(); }
-  bool is_open() const { return is_open_; }
-  bool is_blocked() const { return is_blocked_; }
-  std::uint16_t heartbeat() const { return heartbeat_; }  // seconds
+  bool is_idle() const override { return calls_.empty() && error_.empty(); }
+  bool is_open() const override { return is_open_; }
+  Heartbeats heartbeats() const override;
+  void send_heartbeat() override {
+    amqp::append_frame(output_, amqp::FrameType::kHeartbeat, 0, {});
+  }
   const amqp::Value& cluster_name() const { return cluster_name_; }
 
   // Sent when the calls before it are answered; `then` gets the arguments of the answer. If the
@@ -54,15 +36,18 @@ class ClientSession {
     calls_.push_back({frame_of(method), std::move(then), std::move(missing)});
     send_next_call();
   }
-  // These two at once. REQUIRES: it has been idle.
-  void acknowledge(DeliveryTag tag, bool multiple) {
+  void consume(const BridgeRoute& route, std::uint64_t most) override;
+  // These two at once.
+  void acknowledge(DeliveryTag tag, bool multiple) override {
     output_ += frame_of(amqp::BasicAck{tag, multiple});
   }
   // A mandatory message that comes back ends the session.
-  void publish(std::string_view exchange, std::string_view key, bool mandatory,
-               const Message& message);
-  // Behind the calls; it has ended when the server has answered.
-  void close();
+  void publish(const BridgeRoute& route, const Message& message) override;
+  bool is_blocked() const override { return is_blocked_; }
+  bool may_publish() const override { return !is_blocked_; }
+  std::string refusal() const override { return "the server has rejected a message"; }
+  // Behind the calls.
+  void close() override;
 
  private:
   static constexpr std::uint32_t kUsualFrame = 131'072;
@@ -106,15 +91,13 @@ class ClientSession {
   void on(const amqp::ChannelClose& close);
   void on(const amqp::ConnectionClose& close);
 
-  const AmqpUri uri_;
   const std::string name_;
-  SessionListener& listener_;
-  std::string output_, error_, method_;
+  std::string method_;
   std::deque<Call> calls_;
   amqp::Value cluster_name_;
   std::uint32_t frame_max_ = kUsualFrame;
   std::uint16_t heartbeat_ = 0;
-  bool is_open_ = false, is_blocked_ = false;
+  bool is_open_ = false, is_blocked_ = false, consumes_ = false;
 
   // The delivery that arrives; tag 0: none.
   DeliveryTag tag_ = 0;

@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 
 #include <filesystem>
+#include <sstream>
 #include <system_error>
 #include <thread>
 
@@ -22,6 +23,11 @@ TlsOptions client_tls_options(const AmqpUri& uri, const Config& config) {
     if (name == "keyfile") options.key_file = value;
     if (name == "password") options.key_password = value;
     if (name == "verify") options.verify_peer = value != "verify_none";
+  }
+  if (uri.options.contains("versions")) {
+    options.versions.clear();
+    std::istringstream names(uri.option("versions"));
+    for (std::string name; std::getline(names, name, ',');) options.versions.push_back(name);
   }
   if (const auto depth = uri.number_option("depth")) {
     options.depth = static_cast<int>(std::clamp<std::int64_t>(*depth, 0, UINT8_MAX));

@@ -148,14 +148,14 @@ class ExchangeLink final : public FederationLink {
   }
 
   bool wants_messages(Clock::time_point) override {
-    if (has_other_bindings_) bind_as_here(*source_.session());
+    if (has_other_bindings_) bind_as_here(*source_.channel());
     return true;
   }
 
   MessageRef convert(MessageRef message, bool redelivered) override {
     MessageDraft draft(*message);
     if (!here_.may_get(draft.properties.headers.value_or(""), max_hops_)) return {};
-    const FederatedPlace from = upstream(*source_.session());
+    const FederatedPlace from = upstream(*source_.channel());
     return received(draft, redelivered,
                     with_fields({{"cluster-name", from.cluster}, {"vhost", from.vhost}}));
   }

@@ -1,14 +1,16 @@
 #include "broker/bridge/shovel.h"
 
 #include "broker/bridge/declarations.h"
+#include "broker/bridge/shovel_conversion.h"
 #include "broker/message/message_draft.h"
 #include "broker/topology/parameter_component.h"
 
 namespace coney {
 namespace {
 
-constexpr const char* kShovelPlaces[] = {"src-queue",  "src-exchange",  "src-exchange-key",
-                                         "dest-queue", "dest-exchange", "dest-exchange-key"};
+constexpr const char* kShovelPlaces[] = {"src-queue",   "src-exchange",  "src-exchange-key",
+                                         "dest-queue",  "dest-exchange", "dest-exchange-key",
+                                         "src-address", "dest-address"};
 
 // Views into `given`.
 void override_properties(const amqp::Table& given, amqp::PropertyList& list) {
@@ -35,23 +37,50 @@ void override_properties(const amqp::Table& given, amqp::PropertyList& list) {
   }
 }
 
+// A server of AMQP 1.0 chooses the vhost itself if the URI names none.
+std::vector<AmqpUri> uris_of_end(const BridgePlan& plan, const std::string& end) {
+  return uris_in(plan.definition, end, plan.is_amqp10(end) ? "" : "/");
+}
+
+bool is_predeclared(const BridgePlan& plan, const std::string& end, const Config& config) {
+  return plan.flag(end + "predeclared").value_or(config.shovels_are_predeclared);
+}
+
+// A static shovel may run on several nodes, which must not take each other's links.
+std::optional<Amqp10Terminus> terminus_of_end(const BridgePlan& plan, const std::string& end,
+                                              const ServerContext& server) {
+  if (!plan.is_amqp10(end)) return std::nullopt;
+  const bool is_source = end == "src-";
+  const std::string id = (plan.parameter ? plan.cluster : server.node_name) + "-" + end + plan.id();
+  const std::string name = is_source ? plan.text("src-consumer-name").value_or("") : "";
+  return Amqp10Terminus{.role = is_source ? amqp10::kReceiver : amqp10::kSender,
+                        .address = plan.text(end + "address").value_or(""),
+                        .container_id = id,
+                        .link_name = name.empty() ? id : name,
+                        .is_settled = is_source ? !plan.acknowledges() : !plan.awaits_confirms(),
+                        .may_declare = !is_predeclared(plan, end, server.config),
+                        .consumer_arguments = plan.table("src-consumer-args")};
+}
+
 class Shovel final : public Bridge {
  public:
   Shovel(const BridgeContext& context, const BridgePlan& plan)
       : Bridge(context, plan,
-               {"Shovel " + plan.name, uris_in(plan.definition, "src-"),
-                uris_in(plan.definition, "dest-")}) {
+               {"Shovel " + plan.name, uris_of_end(plan, "src-"), uris_of_end(plan, "dest-"),
+                terminus_of_end(plan, "src-", context.server),
+                terminus_of_end(plan, "dest-", context.server)}) {
     const auto queue = plan.text("dest-queue");
     route_.consumer_tag = plan.text("src-consumer-name").value_or(route_.consumer_tag);
     route_.consumer_arguments = plan.table("src-consumer-args");
     route_.exchange = queue ? "" : plan.text("dest-exchange");
     route_.routing_key = queue ? queue : plan.text("dest-exchange-key");
-    route_.mandatory = queue.has_value();
+    // A message of AMQP 1.0 may name no exchange of its own, and must not be dropped for that.
+    route_.mandatory = queue || (is_from_amqp10_ && !route_.exchange);
     if (const auto count = plan.number("src-delete-after")) limit_to(*count);
   }
 
   amqp::Table fields() override {
-    amqp::Table all = with_fields({{"name", plan_.name}, {"type", type()}});
+    amqp::Table all = with_fields({{"name", plan_.name}, {"type", plan_.shovel_type()}});
     if (plan_.parameter) all.set("vhost", amqp::Value::text(plan_.vhost));
     if (state() == BridgeStatus::State::kStarting)
       return with_fields({{"state", "starting"}}, std::move(all));
@@ -63,11 +92,9 @@ class Shovel final : public Bridge {
       all.set(name, value);
     }
     if (source_length_) all.set("src_messages", amqp::Value::int64(*source_length_));
-    const ClientSession* to = destination_.session();
+    if (!refusal().empty()) all.set("reason", amqp::Value::text(refusal()));
     return with_fields({{"state", "running"},
-                        {"blocked_status", to && to->is_blocked()  ? "blocked"
-                                           : transit_.is_refused() ? "flow"
-                                                                   : "running"},
+                        {"blocked_status", blocked_status()},
                         {"src_protocol", plan_.text("src-protocol").value_or("amqp091")},
                         {"dest_protocol", plan_.text("dest-protocol").value_or("amqp091")},
                         {"forwarded", transit_.arrived()},
@@ -118,7 +145,7 @@ class Shovel final : public Bridge {
 
   void prepare_destination(ClientSession& destination) override {
     run_declarations(plan_.definition.find("dest-declarations"), destination);
-    if (route_.mandatory) return declare(destination, "dest-", {});
+    if (plan_.text("dest-queue")) return declare(destination, "dest-", {});
     if (route_.exchange && !route_.exchange->empty())
       destination.call(amqp::ExchangeDeclare{.exchange = *route_.exchange, .passive = true});
   }
@@ -127,8 +154,7 @@ class Shovel final : public Bridge {
     const QueueRecord queue{.name = *plan_.text(end + "queue"),
                             .durable = true,
                             .arguments = plan_.table(end + "queue-args")};
-    if (!plan_.flag(end + "predeclared").value_or(context_.server.config.shovels_are_predeclared))
-      return provide_queue(at, queue, then);
+    if (!is_predeclared(plan_, end, context_.server.config)) return provide_queue(at, queue, then);
     at.call(amqp::QueueDeclare{.queue = queue.name, .passive = true}, then);
   }
 
@@ -138,14 +164,17 @@ class Shovel final : public Bridge {
         (limit_ && transit_.arrived() >= *limit_) || (lifetime_ && age.count() >= *lifetime_);
     if (is_done && !std::exchange(is_deleted_, true))
       context_.server.topology->submit({}, DeleteParameter{plan_.vhost, "shovel", plan_.name});
-    return !is_done && takes_one_more();
+    return !is_done;
   }
 
-  bool takes_one_more() const override {
-    return !limit_ || transit_.arrived() + transit_.size() < *limit_;
+  std::uint64_t room() const override {
+    return limit_ ? *limit_ - std::min(*limit_, transit_.arrived() + transit_.size()) : UINT64_MAX;
   }
 
   MessageRef convert(MessageRef message, bool /*redelivered*/) override {
+    if (is_to_amqp10_)
+      return conversion_.to_amqp10(std::move(message), context_.server.wall_clock());
+    if (is_from_amqp10_) message = conversion_.to_amqp091(std::move(message));
     if (!tells_origin_ && !tells_time_ && properties_.empty()) return message;
     MessageDraft draft(*message);
     override_properties(properties_, draft.properties);
@@ -155,7 +184,7 @@ class Shovel final : public Bridge {
           amqp::Value::int64(std::chrono::system_clock::to_time_t(context_.server.wall_clock())));
     if (tells_origin_) {
       draft.prepend("x-shovelled", with_fields({{"shovelled-by", plan_.cluster},
-                                                {"shovel-type", type()},
+                                                {"shovel-type", plan_.shovel_type()},
                                                 {"shovel-name", plan_.name},
                                                 {"shovel-vhost", plan_.vhost}},
                                                places()));
@@ -172,7 +201,11 @@ class Shovel final : public Bridge {
                ? amqp::Value::int64(static_cast<std::int64_t>(*limit_ - std::min(*limit_, count)))
                : amqp::Value::text("unlimited");
   }
-  const char* type() const { return plan_.parameter ? "dynamic" : "static"; }
+  const char* blocked_status() {
+    const BridgeSession* to = destination_.session();
+    if (to && to->is_blocked()) return "blocked";
+    return !refusal().empty() || (to && !to->may_publish()) ? "flow" : "running";
+  }
   amqp::Table places() const {
     amqp::Table all =
         with_fields({{"src-uri", source_.uri().shown}, {"dest-uri", destination_.uri().shown}});
@@ -182,6 +215,8 @@ class Shovel final : public Bridge {
     return all;
   }
 
+  const bool is_from_amqp10_ = plan_.is_amqp10("src-"), is_to_amqp10_ = plan_.is_amqp10("dest-");
+  ShovelConversion conversion_{plan_, context_.server.config.amqp10};
   const amqp::Table properties_ = plan_.table("dest-publish-properties");
   const bool tells_origin_ = plan_.flag("dest-add-forward-headers") == true;
   const bool tells_time_ = plan_.flag("dest-add-timestamp-header") == true;

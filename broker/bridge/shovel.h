@@ -1,5 +1,5 @@
 #pragma once
-// A shovel: from a queue or an exchange to a queue or an exchange.
+// A shovel: from a queue, an exchange or an address of AMQP 1.0 to another one.
 
 #include "broker/bridge/bridge.h"
 

@@ -21,11 +21,12 @@ class Transit {
   };
 
   // ---- the source ----
-  // Null: it is not to be passed on, and counts as arrived.
+  // Null: it is not to be passed on, and counts as arrived. The tag is 0 if the source has settled
+  // the message already.
   void add(DeliveryTag tag, MessageRef message);
   // Of what has arrived since the last time.
   std::vector<Acknowledgement> take_acknowledgements();
-  // It delivers again what was not acknowledged.
+  // It delivers again what was not acknowledged. The messages that it had settled stay here.
   void source_lost();
 
   // ---- the destination ----
@@ -36,7 +37,8 @@ class Transit {
   void confirm_all() { confirm(confirmed_ + sent_.size(), true, true); }
   // Nothing is sent after a refusal until retry().
   bool is_refused() const { return !refused_.empty(); }
-  void retry();
+  // Returns whether refused messages wait to be sent again now.
+  bool retry();
   void destination_lost();
 
   std::size_t size() const { return size_; }
@@ -47,9 +49,12 @@ class Transit {
   struct Item {
     DeliveryTag tag = 0;
     MessageRef message;  // null: nothing is left to do for it
+    std::uint64_t order = 0;
   };
 
   void settle(Item& item, bool accepted);
+  void drop(Item& item);
+  void pass_settled();
 
   std::deque<Item> waiting_, sent_;
   std::vector<Item> refused_;
@@ -58,7 +63,7 @@ class Transit {
   // never takes does not bring others twice again and again.
   std::size_t window_ = SIZE_MAX / 2;
   std::size_t size_ = 0, bytes_ = 0;
-  std::uint64_t arrived_ = 0;
+  std::uint64_t added_ = 0, arrived_ = 0;
   std::vector<DeliveryTag> done_;
   DeliveryTag acknowledged_ = 0;  // all up to here
   std::set<DeliveryTag> ahead_;   // and these

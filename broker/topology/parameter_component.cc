@@ -160,7 +160,7 @@ std::string check_ends(const json::object& shovel, bool from_address, bool to_ad
   const json::value* after = shovel.if_contains("src-delete-after");
   if (!after) after = shovel.if_contains("delete-after");
   const json::value* mode = shovel.if_contains("ack-mode");
-  if (!from_address && after && after->is_int64() && mode && *mode == "no-ack") {
+  if (after && after->is_int64() && mode && *mode == "no-ack") {
     faults += "Cannot specify 'no-ack' and numerical 'delete-after'\n";
   }
   if (!to_address && shovel.contains("dest-exchange") && shovel.contains("dest-queue")) {
@@ -244,12 +244,6 @@ amqp::Value parameter_value_of(const ParameterRecord& parameter) {
   JsonErrors errors;
   const amqp::Table table = table_from_json(whole, JsonPlace(), errors);
   return table.empty() ? amqp::Value{} : table.begin()->second;
-}
-
-bool speaks_amqp10(const amqp::Value& shovel) {
-  return shovel.as_table() && std::ranges::any_of(*shovel.as_table(), [](const auto& entry) {
-           return entry.first.ends_with("-protocol") && entry.second == amqp::Value::text("amqp10");
-         });
 }
 
 std::vector<AmqpUri> uris_in(const amqp::Table& definition, const std::string& end,

@@ -21,8 +21,6 @@ Limits limits_from_json(std::string_view value);
 
 // Its JSON with the types of argument tables; void when it is none.
 amqp::Value parameter_value_of(const ParameterRecord& parameter);
-// At one end of a shovel.
-bool speaks_amqp10(const amqp::Value& shovel);
 // Those of `end`, "src-" or "dest-" of a shovel and "" of an upstream, that are well-formed.
 // `usual_vhost` is the vhost of a URI that names none: "/" for a shovel, and the parameter's own
 // vhost for an upstream.

@@ -18,9 +18,12 @@ class ShovelReader {
       if (name == "destination" || name == "destinations") return read_end("dest-", value);
       read_option(name, value);
     });
-    for (const char* key : {"src-uri", "src-queue", "dest-uri"}) {
-      if (!shovel_.find(key) && fault_.empty()) fault_ = "it lacks a URI or its source queue";
+    for (const char* key : {"src-uri", is_amqp10("src-") ? "src-address" : "src-queue", "dest-uri",
+                            is_amqp10("dest-") ? "dest-address" : "dest-uri"}) {
+      if (!shovel_.find(key) && fault_.empty())
+        fault_ = "it lacks a URI, an address or its source queue";
     }
+    refuse_options_of_amqp091();
     if (!fault_.empty()) return fault_;
     return std::move(shovel_);
   }
@@ -59,9 +62,55 @@ class ShovelReader {
     return value_of(name, term);
   }
 
+  bool is_amqp10(const std::string& end) const { return shovel_.find(end + "protocol") != nullptr; }
+
+  void refuse_options_of_amqp091() {
+    for (const std::string key :
+         {"src-queue", "src-declarations", "dest-declarations", "dest-exchange",
+          "dest-exchange-key", "dest-publish-properties"}) {
+      if (shovel_.find(key) && is_amqp10(key.substr(0, key.find('-') + 1))) refuse("protocol");
+    }
+  }
+
+  // Returns false if the option is not one of AMQP 1.0.
+  bool read_amqp10_option(const std::string& end, const std::string& name, const Term& value) {
+    if (name == (end == "src-" ? "source_address" : "target_address")) {
+      if (!is_text(value)) refuse(name);
+      shovel_.set(end + "address", Value::text(value.text));
+      return true;
+    }
+    if (end == "src-" ||
+        (name != "properties" && name != "application_properties" && name != "message_annotations"))
+      return false;
+    std::string key = end + name;
+    std::ranges::replace(key, '_', '-');
+    shovel_.set(key, texts_of(name, value));
+    return true;
+  }
+
+  // Each entry is {Key, Text}. A property may also be a number.
+  Value texts_of(const std::string& name, const Term& entries) {
+    amqp::Table table;
+    if (!is_list(entries)) refuse(name);
+    for (const Term& entry : entries.elements) {
+      const bool is_entry = is_tuple(entry, 2) && is_text(entry.elements[0]) &&
+                            (is_text(entry.elements[1]) || name == "properties");
+      const auto text = is_entry ? plain_value(entry.elements[1]) : std::nullopt;
+      text ? table.set(entry.elements[0].text, Value::text(*text)) : refuse(name);
+    }
+    return Value::table(std::move(table));
+  }
+
   void read_end(const std::string& end, const Term& properties) {
+    const Term* protocol = find_property(properties, "protocol");
+    if (protocol && protocol->text == "amqp10") {
+      shovel_.set(end + "protocol", Value::text(protocol->text));
+      shovel_.set(end + "predeclared", Value::boolean(true));
+    }
     for_each_property(properties, [&](const std::string& name, const Term& value) {
-      if (name == "protocol") return value.text == "amqp091" ? void() : refuse(name);
+      if (name == "protocol")
+        return value.text == "amqp091" || is_amqp10(end) ? void() : refuse(name);
+      if (is_amqp10(end) && read_amqp10_option(end, name, value)) return;
       if (name == "uris" || name == "brokers") return read_uris(end, value.elements);
       if (name == "broker") return read_uris(end, {value});
       if (name == "declarations") return read_declarations(end, value);

@@ -42,6 +42,11 @@ constexpr ConfigKey kShovelKeys[] = {
     of_shovel<"src-uri", uris_value>("shovel.static.$name.src_uri", {},
                                      "Source of a static shovel on this node: one or more URIs, "
                                      "separated by spaces. `amqp://` means this broker."),
+    of_shovel<"src-protocol", text_value>("shovel.static.$name.src_protocol",
+                                          {.type = Type::kChoice, .choices = "amqp091|amqp10"},
+                                          "Protocol of the source; `amqp091` when not set."),
+    of_shovel<"src-address", text_value>("shovel.static.$name.src_address", {},
+                                         "Source address, with `amqp10`."),
     of_shovel<"src-queue", text_value>("shovel.static.$name.src_queue", {}, "Source queue."),
     of_shovel<"src-exchange", text_value>("shovel.static.$name.src_exchange", {},
                                           "Source exchange, as an alternative to `src_queue`."),
@@ -52,6 +57,11 @@ constexpr ConfigKey kShovelKeys[] = {
         "Maximum number of messages in flight; 1000 when not set."),
     of_shovel<"dest-uri", uris_value>("shovel.static.$name.dest_uri", {},
                                       "Destination of the shovel, in the same form as `src_uri`."),
+    of_shovel<"dest-protocol", text_value>("shovel.static.$name.dest_protocol",
+                                           {.type = Type::kChoice, .choices = "amqp091|amqp10"},
+                                           "Protocol of the destination; `amqp091` when not set."),
+    of_shovel<"dest-address", text_value>("shovel.static.$name.dest_address", {},
+                                          "Destination address, with `amqp10`."),
     of_shovel<"dest-queue", text_value>("shovel.static.$name.dest_queue", {}, "Destination queue."),
     of_shovel<"dest-exchange", text_value>(
         "shovel.static.$name.dest_exchange", {},

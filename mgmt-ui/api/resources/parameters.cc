@@ -9,6 +9,7 @@
 #include "mgmt-ui/api/resources/json_parts.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"
+#include "protocols/amqp10/address.h"
 
 // Runtime parameters. Operator policies and limits of vhosts are no parameters in Coney, but they
 // are listed as RabbitMQ lists them.
@@ -98,6 +99,17 @@ std::optional<std::string> forbidden_vhost(const Call& call, const ParameterReco
   return std::nullopt;
 }
 
+// An address of RabbitMQ 3 may name an exchange, too.
+std::optional<std::string> exchange_read_by(const amqp::Table& definition, const std::string& end) {
+  const amqp::Value* exchange = definition.find(end + "exchange");
+  if (exchange && exchange->as_string()) return *exchange->as_string();
+  const amqp::Value* text = definition.find(end + "address");
+  const auto address =
+      text && text->as_string() ? amqp10::parse_source(*text->as_string()) : std::nullopt;
+  if (address && address->kind == amqp10::Address::Kind::kExchange) return address->name;
+  return std::nullopt;
+}
+
 // A shovel or a link without a host binds as the broker itself, whoever has set its parameter. A
 // member of an upstream set has no URI, and may stand for any upstream.
 bool reads_closed_events(const Call& call, const amqp::Value& value) {
@@ -108,14 +120,14 @@ bool reads_closed_events(const Call& call, const amqp::Value& value) {
   }
   if (!value.as_table()) return false;
   for (const std::string end : {"src-", ""}) {
-    const amqp::Value* exchange = value.as_table()->find(end + "exchange");
-    if (!exchange || !exchange->as_string()) continue;
+    const std::optional<std::string> exchange = exchange_read_by(*value.as_table(), end);
+    if (!exchange) continue;
     const auto uris = uris_in(*value.as_table(), end);
     const bool is_local = uris.empty() || std::ranges::any_of(uris, [](const AmqpUri& uri) {
                             return uri.host.empty();
                           });
-    if (is_local && is_closed_event_exchange(without_line_ends(*exchange->as_string()),
-                                             call.caller.tags, call.config()))
+    if (is_local &&
+        is_closed_event_exchange(without_line_ends(*exchange), call.caller.tags, call.config()))
       return true;
   }
   return false;

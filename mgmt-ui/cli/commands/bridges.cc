@@ -52,7 +52,9 @@ Outcome shovel_status(Context& context) {
                        {"remaining"},
                        {"remaining_unacked"},
                        {"forwarded"},
-                       {"node"}});
+                       {"node"},
+                       {"source_address", "src_address"},
+                       {"destination_address", "dest_address"}});
 }
 
 Outcome federation_status(Context& context) {

@@ -126,9 +126,13 @@ export interface Shovel {
   src_uri?: string;
   src_queue?: string;
   src_exchange?: string;
+  src_protocol?: string;
+  src_address?: string;
   dest_uri?: string;
   dest_queue?: string;
   dest_exchange?: string;
+  dest_protocol?: string;
+  dest_address?: string;
   forwarded?: number;
   pending?: number;
   src_messages?: number; // ready at the source; only shovels of a move have it

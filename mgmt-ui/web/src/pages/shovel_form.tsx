@@ -1,4 +1,4 @@
-// A new shovel from a queue to a queue.
+// A new shovel from a queue or an address of AMQP 1.0 to another one.
 
 import { useState } from 'preact/hooks';
 import { coneyctl } from '../api/cli';
@@ -15,6 +15,16 @@ export interface ShovelDraft {
 }
 
 const kUriHint = 'amqp://user:password@host/vhost. Leave empty for this broker.';
+const kAddressHint = 'RabbitMQ and Coney call a queue /queues/NAME.';
+const kProtocols: [string, string][] = [['amqp091', 'AMQP 0-9-1'], ['amqp10', 'AMQP 1.0']];
+
+const place = (end: 'src' | 'dest', protocol: string, name: string) =>
+  protocol === 'amqp10' ? { [`${end}-protocol`]: protocol, [`${end}-address`]: name } : { [`${end}-queue`]: name };
+
+function PlaceField({ end, protocol, value, set }: { end: string; protocol: string; value: string; set: (value: string) => void }) {
+  const isAddress = protocol === 'amqp10';
+  return <TextField label={`${end} ${isAddress ? 'address' : 'queue'}`} value={value} set={set} required hint={isAddress ? kAddressHint : undefined} />;
+}
 
 // Commands are on the screen, and are copied into chats.
 export const hidden = (json: string) => json.replace(/(:\/\/[^:/@"]*:)[^"]*@/g, '$1PASSWORD@');
@@ -27,15 +37,18 @@ export function ShovelForm({ draft, close }: { draft: ShovelDraft; close: () => 
   const [to, setTo] = useState(draft.to ?? '');
   const [source, setSource] = useState(draft.queue ?? '');
   const [destination, setDestination] = useState(draft.queue ?? '');
+  const [fromProtocol, setFromProtocol] = useState('amqp091');
+  const [toProtocol, setToProtocol] = useState('amqp091');
   const [isOnce, setOnce] = useState(false);
   const vhost = chosen ?? vhosts[0] ?? '/';
   const here = `amqp://${path(vhost)}`;
+  const knowsLength = fromProtocol !== 'amqp10';
   const value = {
     'src-uri': from.trim() || here,
-    'src-queue': source,
+    ...place('src', fromProtocol, source),
     'dest-uri': to.trim() || here,
-    'dest-queue': destination,
-    ...(isOnce && { 'src-delete-after': 'queue-length' }),
+    ...place('dest', toProtocol, destination),
+    ...(isOnce && knowsLength && { 'src-delete-after': 'queue-length' }),
   };
   return (
     <ActionForm
@@ -53,10 +66,12 @@ export function ShovelForm({ draft, close }: { draft: ShovelDraft; close: () => 
       <ChoiceField label="Virtual host" value={vhost} set={setVhost} choices={vhosts} />
       <TextField label="Name" value={name} set={setName} required />
       <TextField label="From broker" value={from} set={setFrom} hint={kUriHint} />
-      <TextField label="From queue" value={source} set={setSource} required />
+      <ChoiceField label="From protocol" value={fromProtocol} set={setFromProtocol} choices={kProtocols} />
+      <PlaceField end="From" protocol={fromProtocol} value={source} set={setSource} />
       <TextField label="To broker" value={to} set={setTo} hint={kUriHint} />
-      <TextField label="To queue" value={destination} set={setDestination} required />
-      <CheckField label="Move existing messages only" value={isOnce} set={setOnce} hint="The shovel deletes itself after it has moved them." />
+      <ChoiceField label="To protocol" value={toProtocol} set={setToProtocol} choices={kProtocols} />
+      <PlaceField end="To" protocol={toProtocol} value={destination} set={setDestination} />
+      {knowsLength && <CheckField label="Move existing messages only" value={isOnce} set={setOnce} hint="The shovel deletes itself after it has moved them." />}
     </ActionForm>
   );
 }

@@ -38,12 +38,14 @@ export function ShovelActions({ shovel: { vhost, name } }: { shovel: Shovel }) {
   );
 }
 
+const broker = (uri?: string, protocol?: string) => (protocol === 'amqp10' ? `${uri} (AMQP 1.0)` : uri);
+
 const kShovelColumns: Column<Shovel>[] = [
   { id: 'vhost', label: 'Virtual host', sort: 'vhost', cell: (one) => one.vhost ?? <span class="muted">static</span> },
   { id: 'name', label: 'Name', sort: 'name', narrow: true, cell: (one) => one.name },
   { id: 'state', label: 'State', sort: 'state', narrow: true, cell: shovelState },
-  { id: 'from', label: 'From', cell: (one) => withDetail(one.src_queue ?? one.src_exchange, one.src_uri) },
-  { id: 'to', label: 'To', cell: (one) => withDetail(one.dest_queue ?? one.dest_exchange, one.dest_uri) },
+  { id: 'from', label: 'From', cell: (one) => withDetail(one.src_queue ?? one.src_exchange ?? one.src_address, broker(one.src_uri, one.src_protocol)) },
+  { id: 'to', label: 'To', cell: (one) => withDetail(one.dest_queue ?? one.dest_exchange ?? one.dest_address, broker(one.dest_uri, one.dest_protocol)) },
   { id: 'forwarded', label: 'Moved', sort: 'forwarded', number: true, cell: (one) => count(one.forwarded) },
   { id: 'pending', label: 'In flight', sort: 'pending', number: true, cell: (one) => count(one.pending) },
   { id: 'node', label: 'Node', sort: 'node', shown: false, cell: (one) => one.node },
