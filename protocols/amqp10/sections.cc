@@ -41,10 +41,10 @@ bool may_follow(const SectionKind& next, const SectionKind* last) {
   return &next == last && next.body_kind != BodyKind::kValue;
 }
 
-// Some encoders write an empty section as null.
+// Some encoders write an empty section as null. RabbitMQ refuses that for the body.
 bool is_valid(const SectionKind& kind, const Value& value) {
-  if (kind.type != Type::kInvalid && value.type() != kind.type && !value.is_null()) return false;
-  return kind.type != Type::kMap || value.is_well_formed();
+  if (!kind.member) return kind.type == Type::kInvalid || value.type() == kind.type;
+  return value.is_null() || (value.type() == kind.type && value.is_well_formed());
 }
 
 void extend(std::string_view& range, const char* begin, const char* end) {

@@ -20,6 +20,14 @@ Value Reader::next_described() {
   return {code::kDescribed, begin.substr(0, begin.size() - from_.remaining())};
 }
 
+// next() would walk a chain of described values again on each of its levels.
+bool Reader::skip_well_formed(int max_nesting) {
+  if (at_end() || from_.peek() != code::kDescribed)
+    return next().is_well_formed(max_nesting) && ok();
+  from_.u8();
+  return max_nesting != 0 && skip_well_formed(max_nesting - 1) && skip_well_formed(max_nesting - 1);
+}
+
 void Items::begin_array() {
   is_array_ = true;
   if (left_ == 0 && reader_.at_end()) return;  // Some encoders give an empty array no type.
@@ -86,12 +94,13 @@ bool Value::is_well_formed(int max_nesting) const {
   if (type() < Type::kList) return true;
   if (max_nesting == 0) return false;
   if (type() == Type::kDescribed) {
-    return descriptor().is_well_formed(max_nesting - 1) &&
-           described().is_well_formed(max_nesting - 1);
+    Reader parts(data_);
+    return parts.skip_well_formed(max_nesting - 1) && parts.skip_well_formed(max_nesting - 1);
   }
   Items all = items();
   if (type() == Type::kMap && all.left() % 2 != 0) return false;
   if (!all.element_descriptor().is_well_formed(max_nesting - 1)) return false;
+  all.skip_empty_elements();
   while (all.left() != 0) {
     if (!all.next().is_well_formed(max_nesting - 1)) return false;
   }

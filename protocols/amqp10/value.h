@@ -170,7 +170,9 @@ class Reader {
 
  private:
   friend class Items;
+  friend class Value;
   Value next_described();
+  bool skip_well_formed(int max_nesting);
   Value next_without_code(std::uint8_t format_code) {
     if (type_of(format_code) == Type::kInvalid) from_.fail();
     const std::string_view data = from_.bytes(take_size(format_code));
@@ -203,7 +205,11 @@ class Items {
   const Value& element_descriptor() const { return element_descriptor_; }
 
  private:
+  friend class Value;
   void begin_array();
+  void skip_empty_elements() {
+    if (is_array_ && element_code_ < code::kUbyte) left_ = 0;
+  }
 
   Reader reader_;
   std::uint32_t left_ = 0;
