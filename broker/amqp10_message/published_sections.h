@@ -8,7 +8,10 @@
 #include <string_view>
 
 #include "amqp/properties.h"
+#include "broker/amqp10_message/derived_header.h"
+#include "broker/message/amqp10_trailer.h"
 #include "broker/message/message.h"
+#include "protocols/amqp10/sections.h"
 
 namespace coney {
 
@@ -19,9 +22,12 @@ class PublishedSections {
   // `config` outlives this object.
   explicit PublishedSections(const Amqp10Config& config) : config_(config) {}
 
-  // Returns nullopt, or the description of an amqp:decode-error; the other methods must not be
-  // called then. Their views hold as long as `payload` does, and until the next call.
+  // Returns nullopt, or the description of an error; only condition() may be called then. The views
+  // of the other methods hold as long as `payload` does, and until the next call.
   std::optional<std::string> take(std::string_view payload);
+  // The condition of that error: amqp:decode-error, amqp:invalid-field for a bad x-cc, or
+  // amqp:unauthorized-access for a user id that is too long to be checked.
+  std::string_view condition() const { return condition_; }
 
   std::optional<std::string_view> to() const;
   std::optional<std::string_view> subject() const;
@@ -34,7 +40,21 @@ class PublishedSections {
   MessageRef make(std::string_view exchange, std::string_view routing_key);
 
  private:
+  std::optional<std::string> check_annotation_sections();
+  void choose_body();
+  void keep_annotations();
+  void keep_later_heads();
+
   const Amqp10Config& config_;
+  std::string_view payload_, condition_;
+  amqp10::Sections sections_;
+  amqp10::Properties properties_;
+  DerivedHeader header_;
+  bool has_routing_annotations_ = false;
+  Amqp10Trailer trailer_;
+  std::string_view first_piece_;  // Is the whole body unless there are several data sections.
+  std::uint64_t body_size_ = 0;
+  std::string annotations_, later_heads_, trailer_bytes_;
 };
 
 }  // namespace coney

@@ -243,6 +243,7 @@ struct Config {
   // `amqp_client.ssl_options.*`, for options that an amqps:// URI leaves out.
   TlsConfig client_tls{.verify = TlsConfig::Verify::kPeer};
   std::string client_server_name;  // as server_name_indication of a URI
+  bool has_amqp10_events = false;  // `event_exchange.protocol`
   std::optional<std::string> event_exchange_vhost;
   const std::string& event_vhost() const {
     return event_exchange_vhost ? *event_exchange_vhost : defaults.vhost;

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "amqp/properties.h"
+#include "broker/message/amqp10_trailer.h"
 #include "broker/message/cc_header.h"
+#include "broker/message/message_copy.h"
 
 namespace coney {
 namespace {
@@ -76,22 +78,46 @@ bool is_same_death(const Value& entry, const Death& death) {
          text_in(table, "reason") == death_reason_name(death.reason);
 }
 
-// In front: what the queue and reason had, counted once more, or a new entry.
-void add_death(Array& deaths, const Message& message, const amqp::PropertyList& properties,
-               const Death& death) {
+// In front: what the queue and reason had, counted once more, or a new entry. Returns the index
+// that the entry had before, or nullopt if it is new.
+std::optional<std::size_t> add_death(Array& deaths, const Message& message,
+                                     const amqp::PropertyList& properties, const Death& death) {
   const auto at = std::find_if(deaths.begin(), deaths.end(), [&death](const Value& entry) {
     return is_same_death(entry, death);
   });
   if (at == deaths.end()) {
     deaths.insert(deaths.begin(), new_death(message, properties, death));
-    return;
+    return std::nullopt;
   }
+  const auto index = static_cast<std::size_t>(at - deaths.begin());
   Table entry = *at->as_table();
   const Value* count = entry.find("count");
   const std::int64_t before = count ? count->as_integer().value_or(0) : 0;
   entry.set("count", Value::int64(before < INT64_MAX ? before + 1 : before));
   deaths.erase(at);
   deaths.insert(deaths.begin(), Value::table(std::move(entry)));
+  return index;
+}
+
+// Moves the times in an Amqp10Trailer as add_death() has moved the entries. An entry that came from
+// the publisher gets 0 as its first time.
+std::string with_death_time(Amqp10Trailer trailer, bool keeps_deaths,
+                            std::optional<std::size_t> old_index, const Death& death) {
+  constexpr std::size_t kEntrySize = 2 * sizeof(std::uint64_t);
+  const std::uint64_t now = death.time * 1000 + death.milliseconds;
+  std::string others(keeps_deaths ? trailer.death_times : ""), times, bytes;
+  std::uint64_t first = now;
+  if (old_index) {
+    const std::size_t at = std::min(*old_index * kEntrySize, others.size());
+    first = amqp::Decoder(std::string_view(others).substr(at)).u64();
+    others.erase(at, kEntrySize);
+  }
+  amqp::Encoder to(times);
+  to.u64(first);
+  to.u64(now);
+  trailer.death_times = times += others;
+  trailer.write(bytes);
+  return bytes;
 }
 
 void name_death(Table& headers, std::string_view which, const Message& message,
@@ -124,7 +150,7 @@ MessageRef after_death(const Message& message, const Death& death) {
   const bool counts = message.has_died() || death.honours_publisher;
   Array deaths = counts ? deaths_in(headers) : Array{};
   const bool first = deaths.empty() || !headers.find("x-first-death-reason");
-  add_death(deaths, message, properties, death);
+  const std::optional<std::size_t> old_index = add_death(deaths, message, properties, death);
   headers.set(kDeaths, Value::array(std::move(deaths)));
   if (first) name_death(headers, "first", message, death);
   name_death(headers, "last", message, death);
@@ -136,12 +162,18 @@ MessageRef after_death(const Message& message, const Death& death) {
   properties.expiration.reset();
   std::string header;
   amqp::encode_content_header(header, message.body().size(), properties);
-  MessageBuilder builder(death.exchange, death.routing_key.value_or(message.routing_key()), header,
-                         message.body().size(), message.persistent(),
-                         death.routing_key ? std::string_view() : message.trailer());
-  builder.append(message.body());
-  builder.mark_died(death.routing_key || message.has_one_key());
-  return builder.finish();
+  MessageCopy copy(message);
+  copy.exchange = death.exchange;
+  copy.header = header;
+  copy.has_died = true;
+  if (death.routing_key) {
+    copy.readdress(*death.routing_key);
+    copy.has_one_key = true;
+  }
+  std::string trailer;
+  if (const auto of_amqp10 = Amqp10Trailer::of(message))
+    copy.trailer = trailer = with_death_time(*of_amqp10, counts, old_index, death);
+  return copy.finish();
 }
 
 std::optional<LastDeath> last_death(const Message& message) {
@@ -163,12 +195,12 @@ std::optional<LastDeath> last_death(const Message& message) {
 }
 
 MessageRef revived(const Message& dead, const LastDeath& death) {
-  MessageBuilder builder(death.exchange, death.routing_key, dead.header(), dead.body().size(),
-                         dead.persistent(), dead.trailer());
-  builder.append(dead.body());
-  // A header that a client has written must not pass for the broker's afterwards.
-  if (dead.has_died()) builder.mark_died(dead.has_one_key());
-  return builder.finish();
+  // A header that a client has written must not pass for the broker's afterwards, so has_died
+  // stays.
+  MessageCopy copy(dead);
+  copy.exchange = death.exchange;
+  copy.routing_key = death.routing_key;
+  return copy.finish();
 }
 
 std::vector<std::string_view> routing_keys_after_death(const Message& dead, const Death& death) {

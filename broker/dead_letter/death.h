@@ -26,6 +26,7 @@ struct Death {
   // Deaths that the publisher itself has put into the headers count (RabbitMQ 3.x) or are replaced
   // (RabbitMQ 4.x).
   bool honours_publisher = false;
+  std::uint16_t milliseconds = 0;  // Those that have passed since `time`.
 };
 
 // The newest death stands first; one entry per queue and reason, which counts.

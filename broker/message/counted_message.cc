@@ -4,6 +4,7 @@
 
 #include "amqp/properties.h"
 #include "amqp/table.h"
+#include "broker/message/message_copy.h"
 
 namespace coney {
 
@@ -25,10 +26,9 @@ MessageRef counted_message(const Message& message, DeliveryCounts counts) {
   amqp::encode_table(encoded, headers);
   list.headers = std::string_view(encoded).substr(4);
   amqp::encode_content_header(header, message.body().size(), list);
-  MessageBuilder builder(message.exchange(), message.routing_key(), header, message.body().size(),
-                         message.persistent(), message.trailer());
-  builder.append(message.body());
-  return builder.finish();
+  MessageCopy copy(message);
+  copy.header = header;
+  return copy.finish();
 }
 
 }  // namespace coney

@@ -1,6 +1,7 @@
 #include "broker/message/message_draft.h"
 
 #include "broker/message/cc_header.h"
+#include "broker/message/message_copy.h"
 
 namespace coney {
 
@@ -50,11 +51,14 @@ MessageRef MessageDraft::finish() {
   amqp::PropertyList list = properties;
   if (list.headers || !headers.empty()) list.headers = std::string_view(table).substr(4);
   amqp::encode_content_header(header, body.size(), list);
-  MessageBuilder builder(exchange, routing_key, header, body.size(), list.delivery_mode == 2,
-                         original_ ? original_->trailer() : "");
-  builder.append(body);
-  if (original_ && original_->has_died()) builder.mark_died(original_->has_one_key());
-  return builder.finish();
+  const bool persistent = list.delivery_mode == 2;
+  if (!original_) return MessageBuilder(exchange, routing_key, header, 0, persistent).finish();
+  MessageCopy copy(*original_);
+  copy.exchange = exchange;
+  copy.routing_key = routing_key;
+  copy.header = header;
+  copy.persistent = persistent;
+  return copy.finish();
 }
 
 }  // namespace coney

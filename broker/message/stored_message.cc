@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "amqp/properties.h"
+#include "broker/message/amqp10_trailer.h"
 
 namespace coney {
 namespace {
@@ -16,7 +17,7 @@ enum Version : char {
 };
 
 Version version_of(const Message& message) {
-  if (message.has_one_key()) return kDiedWithNewKey;
+  if (message.has_one_key() && message.trailer().empty()) return kDiedWithNewKey;
   if (message.trailer().empty()) return message.has_died() ? kDied : kAsPublished;
   return message.has_died() ? kDiedWithBlindCopies : kWithBlindCopies;
 }
@@ -78,7 +79,10 @@ MessageRef StoredMessage::decode(std::string_view bytes, bool persistent) {
   if (blind_copies.empty() == has_copies) return {};
   MessageBuilder builder(bytes, {routing_size, header_size, content->body_size}, persistent);
   const bool has_died = version != kAsPublished && version != kWithBlindCopies;
-  if (has_died) builder.mark_died(version == kDiedWithNewKey);
+  if (has_died) {
+    const std::optional<Amqp10Trailer> trailer = Amqp10Trailer::read(blind_copies);
+    builder.mark_died(version == kDiedWithNewKey || (trailer && trailer->has_one_key));
+  }
   return builder.finish();
 }
 

@@ -7,7 +7,8 @@
 // Persistence is told beside it.
 //
 // Versions: 1, 2 when the message has been dead-lettered; 3 and 4 for the same with a trailer; 5
-// when it has been dead-lettered with a new routing key.
+// when it has been dead-lettered with a new routing key. An Amqp10Trailer outlasts a new key, so
+// such a message has version 4, and the trailer says that its key is new.
 
 #include <array>
 #include <memory>

@@ -5,10 +5,14 @@
 #include <algorithm>
 #include <variant>
 
+#include "broker/amqp10_message/annotation_names.h"
+#include "broker/amqp10_message/message_fields.h"
+#include "broker/message/amqp10_trailer.h"
 #include "broker/message/expiration.h"
 #include "broker/message/message_draft.h"
 #include "broker/mqtt_state/queue_names.h"
 #include "broker/queue/interfaces/queue_host.h"
+#include "protocols/amqp10/address.h"
 #include "protocols/mqtt/topic.h"
 
 namespace coney {
@@ -67,6 +71,50 @@ void append_headers(mqtt::PropertyWriter& to, const amqp::Table& headers, bool h
       to.user(key, *text);
     }
   }
+}
+
+// Only an address of MQTT's own exchange names a topic.
+void append_response_topic(mqtt::PropertyWriter& to, std::string_view reply_to,
+                           std::string_view exchange) {
+  const std::optional<amqp10::Address> address = amqp10::parse_target(reply_to);
+  if (!address || address->is_version_1 || address->kind != amqp10::Address::Kind::kExchange ||
+      address->name != exchange)
+    return;
+  const std::string topic = mqtt::topic_of(address->key);
+  if (mqtt::is_topic(topic) && mqtt::is_text(topic))
+    to.binary(mqtt::Property::kResponseTopic, topic);
+}
+
+void append_user_properties(mqtt::PropertyWriter& to, const amqp10::Value& map,
+                            amqp10::Type type_of_keys) {
+  std::string buffer;
+  for (amqp10::Items all = map.items(); all.left() != 0;) {
+    const std::optional<std::string_view> key = all.next().as(type_of_keys);
+    const std::optional<std::string_view> text = text_of_value(all.next(), buffer);
+    if (!key || (type_of_keys == amqp10::Type::kSymbol && annotation::is_routing(*key))) continue;
+    if (text && mqtt::is_text(*key) && mqtt::is_text(*text)) to.user(*key, *text);
+  }
+}
+
+void append_properties_of_amqp10(std::string& out, const Message& message, Amqp10Trailer::Body body,
+                                 std::string_view exchange) {
+  MessageFields fields;
+  fields.take(message);
+  const amqp10::Properties& properties = fields.properties();
+  if (body == Amqp10Trailer::Body::kText && amqp::is_utf8(message.body()))
+    out += {static_cast<char>(mqtt::Property::kPayloadFormat), 1};
+  mqtt::PropertyWriter to(out);
+  const std::optional<std::string_view> content_type =
+      body == Amqp10Trailer::Body::kEncoded ? "message/vnd.rabbitmq.amqp" : properties.content_type;
+  if (content_type && mqtt::is_text(*content_type))
+    to.binary(mqtt::Property::kContentType, *content_type);
+  if (properties.reply_to) append_response_topic(to, *properties.reply_to, exchange);
+  std::string buffer;
+  std::optional<std::string_view> id = properties.correlation_id.as(amqp10::Type::kBinary);
+  if (!id) id = text_of_id(properties.correlation_id, buffer);
+  if (id && id->size() <= mqtt::kLongestString) to.binary(mqtt::Property::kCorrelationData, *id);
+  append_user_properties(to, fields.message_annotations(), amqp10::Type::kSymbol);
+  append_user_properties(to, fields.application_properties(), amqp10::Type::kString);
 }
 
 }  // namespace
@@ -180,9 +228,11 @@ std::uint8_t MqttView::qos() const {
   return property_list_of(message_).delivery_mode == 2 ? 1 : 0;
 }
 
-// A dead letter has lost its expiration, and has kept its trailer.
+// A dead letter has lost its expiration, and has kept its trailer. A message of AMQP 1.0 does not
+// say when it arrived, so the time that it has left is unknown.
 std::optional<std::uint32_t> MqttView::expiry(const QueueHost& clock) const {
   if (trailer_.is_from_mqtt && trailer_.expires_at == 0) return std::nullopt;
+  if (Amqp10Trailer::of(message_)) return std::nullopt;
   const auto expiration = property_list_of(message_).expiration;
   if (!expiration) return std::nullopt;
   const auto whole = parse_expiration(*expiration);
@@ -193,8 +243,10 @@ std::optional<std::uint32_t> MqttView::expiry(const QueueHost& clock) const {
   return static_cast<std::uint32_t>((left + 999) / 1000);
 }
 
-void MqttView::append_properties(std::string& out) const {
+void MqttView::append_properties(std::string& out, const MqttConfig& config) const {
   if (trailer_.is_from_mqtt) return void(out.append(trailer_.properties));
+  if (const auto of_amqp10 = Amqp10Trailer::of(message_))
+    return append_properties_of_amqp10(out, message_, of_amqp10->body, config.exchange);
   const amqp::PropertyList list = property_list_of(message_);
   mqtt::PropertyWriter to(out);
   if (list.content_type && mqtt::is_text(*list.content_type))

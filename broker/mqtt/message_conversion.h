@@ -1,5 +1,6 @@
 #pragma once
-// Converts messages between MQTT and AMQP 0-9-1, as RabbitMQ does.
+// Converts messages between MQTT and AMQP, as RabbitMQ does. The way from MQTT to AMQP 1.0 is in
+// broker/amqp10_message/.
 //
 // Within the broker, topics and filters have their *routed* form: Sparkplug's dot is hidden if
 // mqtt.sparkplug is set, and with mqtt.topic_matching = routing_key every other dot is a slash.
@@ -72,7 +73,7 @@ class MqttView {
   // Returns the seconds that the message has left, or nullopt if it has no expiration.
   std::optional<std::uint32_t> expiry(const QueueHost& clock) const;
   // Appends the properties of version 5, apart from the expiry.
-  void append_properties(std::string& out) const;
+  void append_properties(std::string& out, const MqttConfig& config) const;
 
  private:
   const Message& message_;

@@ -118,7 +118,7 @@ bool MqttDeliveries::write(const MqttView& view, const MessageRef& message,
   bool has_new_alias = false;
   if (head.version == mqtt::Version::k5) {
     mqtt::PropertyWriter to(properties);
-    view.append_properties(properties);
+    view.append_properties(properties, config);
     if (const auto left = view.expiry(session_.scope().shard()))
       to.u32(mqtt::Property::kMessageExpiry, *left);
     for (const std::uint32_t each : outgoing.subscription_ids)

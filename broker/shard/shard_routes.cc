@@ -4,6 +4,7 @@
 
 #include "broker/queue/interfaces/queue.h"
 #include "broker/shard/outbox.h"
+#include "broker/shard/peer_links.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_queues.h"
@@ -217,7 +218,12 @@ bool ShardRoutes::has_event_listeners() {
 void ShardRoutes::announce(const BrokerEvent& event) {
   const Exchange* exchange = bound_event_exchange(shard_.catalog(), shard_.config().event_vhost());
   if (!exchange) return;
-  const MessageRef message = event.message(shard_.wall_time());
+  const std::uint64_t now = shard_.wall_time();
+  const MessageRef message =
+      shard_.config().has_amqp10_events
+          ? event.amqp10_message(
+                now, versions_of(shard_.server().cluster.links).all_have(link_version::kAmqp10))
+          : event.message(now);
   for (const CatalogQueue* queue : queues_for(shard_.catalog(), *exchange, *message)) {
     if (queue->id.valid())
       outbox_.post(queue->id.shard, PublishMail{.queue = queue->id, .messages = message});

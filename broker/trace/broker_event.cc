@@ -1,6 +1,13 @@
 #include "broker/trace/broker_event.h"
 
+#include <algorithm>
+
+#include "broker/amqp10_message/annotation_names.h"
+#include "broker/amqp10_message/published_sections.h"
+#include "broker/amqp10_message/value_conversion.h"
 #include "broker/arguments/erlang_term.h"
+#include "broker/config/protocol_config.h"
+#include "broker/message/message_copy.h"
 #include "broker/message/message_draft.h"
 
 namespace coney {
@@ -37,6 +44,30 @@ MessageRef BrokerEvent::message(std::uint64_t now) const {
     if (encoded.size() <= kLargestHeader) draft.headers.append(name, value);
   }
   return draft.finish();
+}
+
+MessageRef BrokerEvent::amqp10_message(std::uint64_t now, bool has_trailer) const {
+  std::string time, payload;
+  amqp10::Writer(time).timestamp(static_cast<std::int64_t>(now));
+  amqp10::Writer to(payload);
+  amqp10::encode(to, amqp10::Header{.durable = true});
+  to.descriptor(amqp10::kMessageAnnotations.number);
+  const amqp10::Writer::Mark mark = to.begin();
+  for (const auto& [field, value] : headers) {
+    std::string name = field;
+    std::ranges::replace(name, '_', '-');
+    to.symbol(annotation::is_allowed(name) ? name : "x-opt-" + name);
+    write_as_amqp10(to, value);
+  }
+  to.end_map(mark);
+  amqp10::encode(to, amqp10::Properties{.creation_time = amqp10::Value::of(time)});
+  to.descriptor(amqp10::kData.number);
+  to.binary({});
+  const Amqp10Config config;
+  PublishedSections sections(config);
+  if (sections.take(payload)) return message(now);
+  MessageRef made = sections.make(kEventExchange, key);
+  return has_trailer ? made : MessageCopy(*made).finish_with({});
 }
 
 }  // namespace coney

@@ -42,6 +42,9 @@ struct BrokerEvent {
 
   // `now`: milliseconds since 1970.
   MessageRef message(std::uint64_t now) const;
+  // The form of `event_exchange.protocol = amqp_1_0`, whose fields are message annotations. Without
+  // `has_trailer` the message is one of 0-9-1 with those headers, which older nodes may be given.
+  MessageRef amqp10_message(std::uint64_t now, bool has_trailer) const;
 };
 
 }  // namespace coney

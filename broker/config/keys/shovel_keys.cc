@@ -151,6 +151,14 @@ constexpr ConfigKey kShovelKeys[] = {
              "is set, permissions suffice to read the exchange; otherwise a user also needs the "
              "tag `monitoring` or `administrator`.",
      .set = [](Draft& d, const Name&, const Value& v) { d.config.event_exchange_vhost = v.text; }},
+    {.key = "event_exchange.protocol",
+     .section = Section::kShovels,
+     .value = {.type = Type::kChoice, .choices = "amqp_0_9_1|amqp_1_0"},
+     .fallback = "amqp_0_9_1",
+     .help = "The form of events. With `amqp_1_0`, their fields are message annotations such as "
+             "`x-opt-user-who-performed-action`, so consumers of AMQP 1.0 also get lists and maps.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.has_amqp10_events = v.text == "amqp_1_0"; }},
 };
 
 }  // namespace

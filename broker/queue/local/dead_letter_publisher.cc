@@ -45,12 +45,14 @@ Death death_of(const DeadLetterPublisher::Source& from, DeathReason reason) {
   const QueueSettings& settings = from.core.settings();
   std::string_view exchange;
   if (settings.dead_letter_exchange) exchange = *settings.dead_letter_exchange;
+  const std::uint64_t now = from.host.wall_time();
   return {.queue = from.record.name,
           .reason = reason,
-          .time = from.host.wall_time() / 1000,
+          .time = now / 1000,
           .exchange = exchange,
           .routing_key = settings.dead_letter_routing_key,
-          .honours_publisher = from.host.config().trust_publisher_deaths};
+          .honours_publisher = from.host.config().trust_publisher_deaths,
+          .milliseconds = static_cast<std::uint16_t>(now % 1000)};
 }
 
 // The facts that a dead letter takes along to its target.

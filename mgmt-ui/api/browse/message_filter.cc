@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "broker/amqp10_message/shown_message.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/browse/message_json.h"
 
@@ -137,7 +138,8 @@ bool MessageFilter::matches(const BrowsedMessage& message) const {
          (!routing_key_ || routing_key_->matches(message.message->routing_key())) &&
          (!exchange_ || exchange_->matches(message.message->exchange())) &&
          matches_properties(*message.message) &&
-         (!body_ || body_->matches(message.message->body()));
+         (!body_ ||
+          body_->matches(string_value_of(*message.message).value_or(message.message->body())));
 }
 
 }  // namespace coney::management

@@ -1,6 +1,9 @@
 #include "mgmt-ui/api/browse/message_json.h"
 
+#include "broker/amqp10_message/message_fields.h"
+#include "broker/amqp10_message/shown_message.h"
 #include "broker/definitions/argument_json.h"
+#include "broker/message/amqp10_trailer.h"
 #include "mgmt-ui/api/http/base64.h"
 
 namespace coney::management {
@@ -104,6 +107,29 @@ bool is_text(std::string_view bytes) {
   return json_text(bytes) == bytes;
 }
 
+// The fields of AMQP 1.0 that the properties of 0-9-1 and the payload do not show.
+json::object amqp10_to_json(const Message& message, std::optional<std::size_t> truncate) {
+  constexpr std::size_t kLongestField = 1024;
+  MessageFields fields;
+  fields.take(message);
+  const amqp10::Properties& properties = fields.properties();
+  json::object object;
+  for (const auto& [name, text] : {std::pair{"to", properties.to},
+                                   {"subject", properties.subject},
+                                   {"reply_to_group_id", properties.reply_to_group_id}}) {
+    if (text) object[name] = as_text(text->substr(0, cut_of(*text, kLongestField)));
+  }
+  if (properties.group_sequence) object["group_sequence"] = *properties.group_sequence;
+  if (const auto time = properties.absolute_expiry_time.as_timestamp())
+    object["absolute_expiry_time"] = *time;
+  if (const auto value = string_value_of(message)) {
+    const std::size_t cut = cut_of(*value, truncate.value_or(value->size()));
+    object["value"] = as_text(value->substr(0, cut));
+    object["value_truncated"] = cut < value->size();
+  }
+  return object;
+}
+
 }  // namespace
 
 json::value properties_to_json(const Message& message) {
@@ -148,12 +174,14 @@ json::object message_to_json(const Message& message, bool base64_wanted,
                              std::optional<std::size_t> truncate) {
   const std::string_view body = message.body().substr(0, truncate.value_or(message.body().size()));
   const bool encoded = base64_wanted || !is_text(body);
-  return {{"payload_bytes", message.body().size()},
-          {"exchange", as_text(message.exchange())},
-          {"routing_key", as_text(message.routing_key())},
-          {"properties", properties_to_json(message)},
-          {"payload", encoded ? json::string(encode_base64(body)) : json::string(body)},
-          {"payload_encoding", encoded ? "base64" : "string"}};
+  json::object object{{"payload_bytes", message.body().size()},
+                      {"exchange", as_text(message.exchange())},
+                      {"routing_key", as_text(message.routing_key())},
+                      {"properties", properties_to_json(message)},
+                      {"payload", encoded ? json::string(encode_base64(body)) : json::string(body)},
+                      {"payload_encoding", encoded ? "base64" : "string"}};
+  if (Amqp10Trailer::of(message)) object["amqp10"] = amqp10_to_json(message, truncate);
+  return object;
 }
 
 }  // namespace coney::management

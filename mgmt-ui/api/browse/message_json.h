@@ -24,7 +24,8 @@ std::string header_from_json(const boost::json::object& properties, std::uint64_
 std::size_t cut_of(std::string_view body, std::size_t most);
 
 // {"payload", "payload_bytes", "payload_encoding", ...}. `base64`: whatever the bytes are, else
-// only those that are no text. No more than `truncate` bytes of the body.
+// only those that are no text. No more than `truncate` bytes of the body. A message that was
+// published with AMQP 1.0 also has the object "amqp10", with its subject, `to` and string value.
 boost::json::object message_to_json(const Message& message, bool base64,
                                     std::optional<std::size_t> truncate);
 

@@ -5,6 +5,7 @@
 #include "amqp/properties.h"
 #include "broker/exchange/routed_message.h"
 #include "broker/message/cc_header.h"
+#include "broker/message/message_copy.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/browse/browse_query.h"
 #include "mgmt-ui/api/browse/message_cursor.h"
@@ -63,12 +64,13 @@ MoveRoute route_to_queue(const Call& call, const Vhost& vhost, const Destination
   return {.message = message, .queues = {queue->id}};
 }
 
-MessageRef published_to(const std::string& exchange, const std::string& key, const Message& message,
-                        std::string_view blind_copies) {
-  MessageBuilder builder(exchange, key, message.header(), message.body().size(),
-                         message.persistent(), blind_copies);
-  builder.append(message.body());
-  return builder.finish();
+// The copy counts as published anew, so its deaths are no longer the broker's.
+MessageCopy published_to(const Destination& destination, const Message& message) {
+  MessageCopy copy(message);
+  copy.exchange = destination.exchange;
+  copy.has_died = false;
+  if (destination.routing_key) copy.readdress(*destination.routing_key);
+  return copy;
 }
 
 // As publishing it there would: the keys of CC and BCC count, unless one key is given for all. The
@@ -80,15 +82,13 @@ MoveRoute route_to_exchange(const Call& call, const Vhost& vhost, const Destinat
   const auto properties =
       amqp::PropertyList::decode(message->header().substr(amqp::kContentHeaderSize));
   if (!properties) return {.message = message};
-  const std::string key = destination.routing_key.value_or(std::string(message->routing_key()));
-  const std::string_view blind_copies =
-      destination.routing_key ? std::string_view() : message->trailer();
-  std::vector<std::string_view> keys{key};
+  const MessageCopy copy = published_to(destination, *message);
+  std::vector<std::string_view> keys{copy.routing_key};
   if (properties->headers) {
     const auto copies = read_carbon_copies(*properties->headers);
     if (copies) keys.insert(keys.end(), copies->routing_keys.begin(), copies->routing_keys.end());
   }
-  append_routing_keys(blind_copies, keys);
+  append_routing_keys(copy.trailer, keys);
   if (check_publish(call, *exchange, keys)) return refused_route(call);
   if (destination.routing_key) keys.resize(1);
   MoveRoute route;
@@ -96,9 +96,7 @@ MoveRoute route_to_exchange(const Call& call, const Vhost& vhost, const Destinat
       vhost, *exchange,
       {.keys = keys, .headers = properties->headers.value_or(""), .properties = &*properties},
       route.queues);
-  if (!route.queues.empty()) {
-    route.message = published_to(destination.exchange, key, *message, blind_copies);
-  }
+  if (!route.queues.empty()) route.message = copy.finish();
   return route;
 }
 

@@ -377,6 +377,17 @@ export interface GotMessage {
   routing_key: string;
   message_count: number;
   properties: Record<string, unknown>;
+  amqp10?: Amqp10Fields; // Only a message that was published with AMQP 1.0 has this.
+}
+
+export interface Amqp10Fields {
+  to?: string;
+  subject?: string;
+  reply_to_group_id?: string;
+  group_sequence?: number;
+  absolute_expiry_time?: number; // In milliseconds since 1970.
+  value?: string; // The body, if it is a string value. The payload has it with its encoding.
+  value_truncated?: boolean;
 }
 
 // A message that stays where it is: what the explorer of a queue shows.

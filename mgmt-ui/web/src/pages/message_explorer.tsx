@@ -97,8 +97,10 @@ function Opened(props: { vhost: string; queue: string; message: BrowsedMessage }
 }
 
 function preview(message: BrowsedMessage): string {
-  if (message.payload_encoding === 'base64') return 'binary';
-  return message.payload.slice(0, 160) + (message.payload_truncated || message.payload.length > 160 ? ' …' : '');
+  const body = message.amqp10?.value ?? (message.payload_encoding === 'base64' ? undefined : message.payload);
+  if (body === undefined) return 'binary';
+  const isCut = message.amqp10?.value_truncated ?? message.payload_truncated;
+  return body.slice(0, 160) + (isCut || body.length > 160 ? ' …' : '');
 }
 
 function Rows(props: { vhost: string; queue: string; rows: BrowsedMessage[] }) {

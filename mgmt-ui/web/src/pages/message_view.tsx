@@ -55,12 +55,14 @@ export function MessageView(props: {
   save?: () => void; // where what is here is not the whole body
 }) {
   const { message } = props;
-  const json = jsonOf(message);
-  const views = [...(json ? ['JSON'] : []), ...(message.payload_encoding === 'string' ? ['text'] : []), 'hex'];
+  const { value: stringValue, value_truncated: isValueCut, ...amqp10 } = message.amqp10 ?? {};
+  const readable: Body = stringValue === undefined ? message : { payload: stringValue, payload_encoding: 'string' };
+  const json = jsonOf(readable);
+  const views = [...(json ? ['JSON'] : []), ...(readable.payload_encoding === 'string' ? ['text'] : []), 'hex'];
   const [chosen, choose] = useState(views[0]!);
   const view = views.includes(chosen) ? chosen : views[0]!;
   const { headers, ...properties } = message.properties as { headers?: Record<string, unknown> };
-  const body = view === 'JSON' ? json : view === 'text' ? message.payload : hexOf(bytesOf(message));
+  const body = view === 'JSON' ? json : view === 'text' ? readable.payload : hexOf(bytesOf(message));
   const save = props.save ?? (() => saveBody(message, `${props.title.replaceAll(' ', '-').toLowerCase()}.bin`));
   return (
     <article class="message" aria-label={props.title}>
@@ -85,14 +87,14 @@ export function MessageView(props: {
       <Facts
         facts={[
           ...(props.facts ?? []),
-          ...Object.entries(properties).map(([name, value]): [string, string] => [name, text(value)]),
+          ...Object.entries({ ...amqp10, ...properties }).map(([name, value]): [string, string] => [name, text(value)]),
           ['headers', <Table value={headers} />],
         ]}
       />
       <pre class="payload" tabIndex={0} aria-label="Body">
         {body}
       </pre>
-      {message.payload_truncated && <p class="message-end muted">Only the beginning of the body is shown; the download has all of it.</p>}
+      {(view === 'hex' ? message.payload_truncated : (isValueCut ?? message.payload_truncated)) && <p class="message-end muted">Only the beginning of the body is shown; the download has all of it.</p>}
     </article>
   );
 }
