@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/auth/sasl.h"
 #include "broker/client/connection_identity.h"
 #include "broker/login/permits.h"
 
@@ -44,6 +45,9 @@ class Admission {
 
   const Environment& environment() const { return environment_; }
 
+  // Whether auth_mechanisms has it, and it can be used on this connection.
+  bool offers(SaslMechanism mechanism) const;
+
   // Without ssl_options.verify = verify_peer, a certificate is nothing but a claim.
   bool has_verified_certificate() const;
   // Returns the user whom ssl_cert_login_from selects; it is empty if the certificate has none.
@@ -57,6 +61,9 @@ class Admission {
   // The refusal is for the log and the audit log, which have it already, and not for the client.
   // REQUIRES: the identity has its auth_mechanism.
   std::optional<Result> log_in(Credentials credentials, const Later& later);
+  // The same with the last step of a SASL exchange. `anonymous_user` may be empty.
+  std::optional<Result> log_in(const SaslStep& step, const std::string& anonymous_user,
+                               const Later& later);
   // Records a login that has failed before there were credentials to check.
   Result refuse_login(std::string reason);
 

@@ -35,6 +35,7 @@ void ClientChannel::rights_changed() {
 }
 
 TickCount ClientChannel::enforce_timeouts(TickCount now) {
+  on_tick();
   transaction_.enforce_deadline(now);
   return subscriptions_.enforce_timeouts(now);
 }
@@ -50,6 +51,7 @@ void ClientChannel::report(std::vector<StatsEvent>& events) {
   gauges.transactional = uncommitted_.transactional;
   gauges.closing = closing();
   stats_.report(events, gauges);
+  report_more(events);
 }
 
 // ---- the end ----
@@ -62,6 +64,11 @@ void ClientChannel::set_closing() {
 }
 
 void ClientChannel::release(std::function<void()> then) {
+  if (!released_) before_release();
+  release_parts(std::move(then));
+}
+
+void ClientChannel::release_parts(std::function<void()> then) {
   if (std::exchange(released_, true)) {
     if (then) then();
     return;

@@ -22,7 +22,7 @@ namespace coney {
 class ClientChannel : protected ChannelOutput {
  public:
   // Gives back to the queues what the channel has, and sends the client nothing.
-  virtual ~ClientChannel() { release(nullptr); }
+  virtual ~ClientChannel() { release_parts(nullptr); }
 
   ChannelNumber number() const { return scope_.channel(); }
   ClientScope& scope() { return scope_; }
@@ -32,6 +32,10 @@ class ClientChannel : protected ChannelOutput {
 
   // A message of the client has begun and is not complete.
   virtual bool receives_content() const = 0;
+
+  // Returns true if the protocol has made the error the answer to the present request. The channel
+  // and the connection then stay open.
+  virtual bool answers_with(const ProtocolError& /*error*/) { return false; }
 
   // ---- confirms ----
   // Queues have answered.
@@ -71,9 +75,16 @@ class ClientChannel : protected ChannelOutput {
   virtual void forget_content() = 0;
   // Follows the confirms of a flush(). No queue is on the stack then.
   virtual void on_flush() {}
+  // Is called about once a second.
+  virtual void on_tick() {}
+  // Appends statistics that only this protocol has.
+  virtual void report_more(std::vector<StatsEvent>& /*events*/) {}
+  // Precedes the release. The destructor of a derived class has to call its own override.
+  virtual void before_release() {}
 
  private:
   void mark_for_flush();
+  void release_parts(std::function<void()> then);
 
   ClientScope scope_;
   ChannelStats stats_{scope_};

@@ -51,7 +51,20 @@ void ClientConnection::continue_tls_handshake() {
   state_ = State::kOpening;
   limit_time(shard_->config().handshake_timeout);
   begin();
+  if (!input_.empty()) parse({});  // The connection was handed over.
   read_again();
+}
+
+void ClientConnection::hand_over(Make make, std::string_view bytes) {
+  assert(state_ == State::kOpening && output().empty() && !removed_);
+  removed_ = true;
+  shard_->connections().replace_later(*this, [this, make, first = std::string(bytes)] {
+    auto next =
+        make(*shard_, id_, socket_.give_up(), identity_.client, identity_.server, listener_);
+    next->socket_.count_on_from(socket_.counters());
+    next->input_.append(first);
+    return next;
+  });
 }
 
 void ClientConnection::log_acceptance() const {

@@ -121,6 +121,14 @@ class ClientConnection : public ShardClient {
   void limit_time(std::chrono::milliseconds limit);
   // The client's first bytes have shown that it speaks the protocol.
   void log_acceptance() const;
+  // The client's first bytes belong to the protocol of the connection that `make` returns. That one
+  // gets the socket and the bytes, and this one is destroyed.
+  using Make = std::unique_ptr<ClientConnection> (*)(Shard&, ConnectionId,
+                                                     std::unique_ptr<Transport>,
+                                                     const SocketAddress& client,
+                                                     const SocketAddress& server,
+                                                     const std::string& listener);
+  void hand_over(Make make, std::string_view bytes);
   // For the Admission, which fills in the identity.
   Admission::Environment admission_environment();
   ConnectionIdentity& changeable_identity() { return identity_; }
@@ -156,6 +164,9 @@ class ClientConnection : public ShardClient {
   virtual bool closes_on_channel_errors() const { return false; }
   virtual void send_close(const ProtocolError& error) = 0;
   virtual void send_channel_close(ChannelNumber channel, const ProtocolError& error) = 0;
+  // An alarm has begun or ended. Returns true if the protocol tells its publishers to stop, and
+  // calls block() itself when they do not.
+  virtual bool stops_publishers() { return false; }
   virtual void on_blocked(const std::string& reason) = 0;
   virtual void on_unblocked() = 0;
 

@@ -34,8 +34,10 @@ void ClientConnection::delete_exclusive_queues() {
 
 void ClientConnection::fail(ChannelNumber number, ProtocolError error) {
   if (requests_.put_off()) return;
-  if (error.closes_connection || closes_on_channel_errors()) return close(std::move(error));
   ClientChannel* channel = running_channel(number);
+  if (channel && !channel->closing() && channel->answers_with(error))
+    return audit_refusal(*this, error);
+  if (error.closes_connection || closes_on_channel_errors()) return close(std::move(error));
   if (!channel || channel->closing()) return;
   audit_refusal(*this, error);
   log::error(log::Category::kChannel, "channel {} of connection {}: {} {}", number,

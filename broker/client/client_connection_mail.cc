@@ -45,7 +45,9 @@ void ClientConnection::on_alarm(const std::string& reason) {
   if (is_ending()) return;
   flow_.set_alarm(reason);
   changed();
+  const bool stops_them = stops_publishers();
   if (reason.empty()) return unblock();
+  if (stops_them) return;
   // A publisher that is not being read would never come to its next message.
   bool publishes = flow_.waits_as_publisher();
   channels_.visit([&](ClientChannel& channel) { publishes |= channel.receives_content(); });
@@ -55,7 +57,9 @@ void ClientConnection::on_alarm(const std::string& reason) {
 void ClientConnection::on_alarm_elsewhere(const std::string& reason) {
   if (is_ending()) return;
   flow_.set_alarm_elsewhere(reason);
-  reason.empty() ? unblock() : block();
+  const bool stops_them = stops_publishers();
+  if (reason.empty()) return unblock();
+  if (!stops_them) block();
 }
 
 void ClientConnection::block() {

@@ -89,8 +89,9 @@ void ClientScope::command(TopologyCommand command, std::function<void(bool exist
                             --unanswered_commands_;
                             if (answer.skipped || closing_) return;  // An earlier one has failed.
                             request_ = request;
-                            if (answer.error) return fail(*answer.error);
-                            then(answer.existed);
+                            if (!answer.error) return then(answer.existed);
+                            commands_.reset();  // The channel may outlive the error.
+                            fail(*answer.error);
                           });
 }
 

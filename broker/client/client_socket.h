@@ -23,6 +23,12 @@ class ClientSocket {
   const Transport& transport() const { return *transport_; }
   // Replaces the watch of an earlier event loop.
   void watch_with(std::unique_ptr<SocketWatch> watch);
+  // For another connection, which also takes over the counters. Nothing else may be called then.
+  std::unique_ptr<Transport> give_up() {
+    watch_.reset();
+    return std::move(transport_);
+  }
+  void count_on_from(const ConnectionCounters& counters) { counters_ = counters; }
   void wait_readable() { watch_->wait_readable(); }
 
   IoResult handshake() { return awaiting(transport_->handshake()); }

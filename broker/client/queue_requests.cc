@@ -106,12 +106,12 @@ bool redeclare_queue(ClientScope& client, const CatalogQueue& existing, QueueRec
 
 }  // namespace
 
-std::optional<std::string> declare_queue(ClientScope& client, QueueRecord record,
-                                         ThenCounted then) {
+std::optional<std::string> declare_queue(ClientScope& client, QueueRecord record, ThenCounted then,
+                                         std::string_view prefix) {
   const bool is_server_named = record.name.empty();
   if (is_server_named) {
     if (!client.passes(check_server_named_queue(client, record))) return std::nullopt;
-    record.name = client.rights().keep_name("amq.gen-" + random_name());
+    record.name = client.rights().keep_name(std::string(prefix) + random_name());
   }
   std::string name = record.name;
   if (!client.passes(check_access(client, queue_question(record.vhost, Access::kConfigure, name))))

@@ -21,9 +21,10 @@ struct QueueCounts {
 using ThenCounted = std::function<void(const QueueCounts&)>;
 using ThenRemoved = std::function<void(std::uint64_t messages)>;
 
-// The broker chooses a name if the record has none. Returns the name as soon as the request has
-// passed its checks, which is before the queue exists.
-std::optional<std::string> declare_queue(ClientScope& client, QueueRecord record, ThenCounted then);
+// If the record has no name, the broker makes one that begins with `prefix`. Returns the name as
+// soon as the request has passed its checks, which is before the queue exists.
+std::optional<std::string> declare_queue(ClientScope& client, QueueRecord record, ThenCounted then,
+                                         std::string_view prefix = "amq.gen-");
 // Returns whether the queue exists and the client may use it.
 bool declare_queue_passively(ClientScope& client, const std::string& name, const ThenCounted& then);
 void purge_queue(ClientScope& client, const std::string& name, ThenRemoved then);

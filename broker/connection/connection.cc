@@ -1,9 +1,11 @@
 #include "broker/connection/connection.h"
 
+#include "broker/amqp10/make_amqp10_connection.h"
 #include "broker/connection/handshake.h"
 #include "broker/connection/make_connection.h"
 #include "broker/log/log.h"
 #include "broker/topology/cluster_name.h"
+#include "protocols/amqp10/frame.h"
 
 // Frames, in both directions.
 
@@ -46,6 +48,10 @@ std::size_t Connection::take(std::string_view bytes) {
 std::size_t Connection::take_one(std::string_view bytes) {
   if (!has_protocol_header_) {
     if (bytes.size() < amqp::kProtocolHeader.size()) return 0;
+    if (bytes.starts_with(amqp10::kSaslHeader) || bytes.starts_with(amqp10::kProtocolHeader)) {
+      hand_over(make_amqp10_connection, bytes);
+      return bytes.size();
+    }
     log_acceptance();
     has_protocol_header_ = true;
     std::string out;

@@ -134,18 +134,11 @@ HandshakeOutcome Handshake::on_method(ChannelNumber channel, std::string_view pa
 
 // ---- start ----
 
-bool Handshake::offers(SaslMechanism mechanism) const {
-  if (identity_.is_direct) return mechanism == SaslMechanism::kPlain;
-  const auto& names = config().auth_mechanisms;
-  if (std::find(names.begin(), names.end(), to_string(mechanism)) == names.end()) return false;
-  return mechanism != SaslMechanism::kExternal || admission_.has_verified_certificate();
-}
-
 std::string Handshake::offered_mechanisms() const {
   std::string names;
   for (const std::string& name : config().auth_mechanisms) {
     const auto mechanism = sasl_mechanism_from(name);
-    if (!mechanism || !offers(*mechanism)) continue;
+    if (!mechanism || !admission_.offers(*mechanism)) continue;
     if (!names.empty()) names += ' ';
     names += name;
   }
@@ -177,7 +170,7 @@ HandshakeOutcome Handshake::on_start_ok(std::string_view arguments, std::string&
   }
   take_client_properties(std::move(*properties));
   const auto mechanism = sasl_mechanism_from(start_ok->mechanism);
-  if (!mechanism || !offers(*mechanism)) {
+  if (!mechanism || !admission_.offers(*mechanism)) {
     return close_with(ReplyCode::kCommandInvalid, unknown_mechanism_text(start_ok->mechanism),
                       kMethod.id);
   }
@@ -222,11 +215,8 @@ HandshakeOutcome Handshake::authenticate(std::string_view response, amqp::Method
     state_ = State::kSecuring;
     return {};
   }
-  auto found = credentials_of(step);
-  if (auto* fault = std::get_if<std::string>(&found))
-    return end_login(admission_.refuse_login(std::move(*fault)), out);
   const auto result =
-      admission_.log_in(std::move(std::get<Credentials>(found)), later(&Handshake::end_login));
+      admission_.log_in(step, config().anonymous_user, later(&Handshake::end_login));
   return result ? end_login(*result, out) : HandshakeOutcome{};
 }
 
@@ -237,22 +227,6 @@ Admission::Later Handshake::later(Step step) {
     const auto go_on = go_on_;  // The call may destroy the original.
     go_on(std::move(outcome), out);
   };
-}
-
-std::variant<Credentials, std::string> Handshake::credentials_of(const SaslStep& step) const {
-  const Config& config = this->config();
-  if (const auto* login = std::get_if<PasswordLogin>(&step)) {
-    if (identity_.is_direct && login->password.empty())
-      return Credentials{login->username, {}, true};
-    return Credentials{login->username, login->password};
-  }
-  if (std::holds_alternative<CertificateLogin>(step)) {
-    std::string user = admission_.certificate_user();  // offers() has looked
-    if (!user.empty()) return Credentials{std::move(user), {}, true};
-    return "the client certificate does not contain the name that ssl_cert_login_from selects";
-  }
-  if (config.anonymous_user.empty()) return "no anonymous user is configured";
-  return Credentials{config.anonymous_user, config.anonymous_password};
 }
 
 HandshakeOutcome Handshake::end_login(const Admission::Result& result, std::string& out) {

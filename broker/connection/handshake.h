@@ -63,7 +63,6 @@ class Handshake {
   enum class State : std::uint8_t { kStarting, kSecuring, kTuning, kOpening };
 
   std::string_view state_name() const;
-  bool offers(SaslMechanism mechanism) const;
   std::string offered_mechanisms() const;
   void send_start(std::string& out) const;
   void send_tune(std::string& out);
@@ -75,8 +74,6 @@ class Handshake {
 
   void take_client_properties(amqp::Table properties);
   HandshakeOutcome authenticate(std::string_view response, amqp::MethodId method, std::string& out);
-  // Returns why there are none, if there are none.
-  std::variant<Credentials, std::string> credentials_of(const SaslStep& step) const;
   HandshakeOutcome end_login(const Admission::Result& result, std::string& out);
   HandshakeOutcome end_open(const Admission::Result& result, std::string& out);
   using Step = HandshakeOutcome (Handshake::*)(const Admission::Result&, std::string& out);

@@ -118,8 +118,20 @@ void ShardConnections::flush() {
   flushing_.clear();
 }
 
+void ShardConnections::replace_clients() {
+  for (const auto& [id, make] : std::exchange(to_replace_, {})) {
+    if (shard_.is_ending()) {
+      to_remove_.push_back(id);
+    } else {
+      std::erase(to_flush_, find(id));
+      start(id, make());
+    }
+  }
+}
+
 // A connection's end may give messages to others, which then have something to flush.
 void ShardConnections::remove_finished() {
+  if (!to_replace_.empty()) replace_clients();
   const std::vector<ConnectionId> ids = std::exchange(to_remove_, {});
   for (ConnectionId id : ids) {
     ShardClient* client = find(id);
@@ -133,6 +145,7 @@ void ShardConnections::remove_finished() {
 
 void ShardConnections::drop_clients() {
   to_remove_.clear();
+  to_replace_.clear();
   table_.destroy_all();
   to_flush_.clear();
 }

@@ -4,6 +4,7 @@
 // thread, unless noted otherwise.
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -59,6 +60,12 @@ class ShardConnections {
   }
   // The connection is finished. It is destroyed at the end of this turn.
   void remove_later(ShardClient& client) { to_remove_.push_back(client.id()); }
+  // The same, and the connection that `make` returns then goes on under its id. REQUIRES: the
+  // connection has never moved.
+  using MakeSuccessor = std::function<std::unique_ptr<ShardClient>()>;
+  void replace_later(ShardClient& client, MakeSuccessor make) {
+    to_replace_.emplace_back(client.id(), std::move(make));
+  }
   // ShardClient::on_storage_ready() is called when the disk has caught up.
   void wait_for_storage(ConnectionId connection) { waiting_for_storage_.push_back(connection); }
 
@@ -77,7 +84,9 @@ class ShardConnections {
     if (greeting_done_) open_greeted();
   }
   // Whether flush() or remove_finished() has something to do. Each may make new work for both.
-  bool has_work() const { return !to_flush_.empty() || !to_remove_.empty(); }
+  bool has_work() const {
+    return !to_flush_.empty() || !to_remove_.empty() || !to_replace_.empty();
+  }
   void flush();
   void remove_finished();
   bool waits_for_storage() const { return !waiting_for_storage_.empty(); }
@@ -104,6 +113,7 @@ class ShardConnections {
   void drop_greetings();
   void open_connection(FileDescriptor socket, std::uint32_t listener, SocketAddress client,
                        SocketAddress server);
+  void replace_clients();
   ConnectionId take_slot();
   void start(ConnectionId id, std::unique_ptr<ShardClient> client);
   void free_slot(ConnectionId id);
@@ -113,6 +123,7 @@ class ShardConnections {
   std::vector<char> read_buffer_;
   std::vector<ShardClient*> to_flush_, flushing_;  // They point into table_.
   std::vector<ConnectionId> to_remove_, waiting_for_storage_;
+  std::vector<std::pair<ConnectionId, MakeSuccessor>> to_replace_;
   std::uint64_t closings_ = 0;  // The number of calls of close_all().
   std::vector<std::unique_ptr<ProxyGreeting>> greetings_;
   bool greeting_done_ = false;
