@@ -6,6 +6,7 @@
 namespace coney::deletion_reason {
 
 inline constexpr std::string_view kAutoDelete = "it is auto-delete, and its last consumer has left";
+inline constexpr std::string_view kLinkEnded = "it is temporary, and its link has ended";
 inline constexpr std::string_view kUnbound = "it is auto-delete, and its last binding was removed";
 inline constexpr std::string_view kExpired = "it was unused for its expiry time";
 inline constexpr std::string_view kOwnerClosed = "it is exclusive, and its connection has closed";

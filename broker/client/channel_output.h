@@ -34,7 +34,7 @@ class ChannelOutput {
   // A queue has refused `count` messages from `first` on. send_confirm() follows for them. The id
   // is not valid if the queue could not be reached.
   virtual void note_refusal(PublishSequence /*first*/, std::uint32_t /*count*/, QueueId /*queue*/,
-                            Refusal /*reason*/) {}
+                            QueueRefusal /*reason*/) {}
 
   // ---- only for consumers with link credit; see Consumers::allow() ----
   // Takes the place of send_deliveries() and send_stream_message(). The messages have consecutive

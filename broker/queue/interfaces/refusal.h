@@ -5,7 +5,7 @@
 
 namespace coney {
 
-enum class Refusal : std::uint8_t {
+enum class QueueRefusal : std::uint8_t {
   kUnavailable,  // The queue, its majority or its disk cannot store the message now.
   kFull,         // A length limit with x-overflow set to reject-publish.
   kDuplicate,    // x-message-deduplication.

@@ -1,0 +1,146 @@
+#pragma once
+// A session of AMQP 1.0 (section 2.5), which is a channel of the shared layer. It passes the
+// client's frames and the queues' mail to its parts and links, and ends them. Lives in its
+// connection's ChannelTable, and is used only on the connection's shard.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "broker/amqp10/link_attacher.h"
+#include "broker/amqp10/link_table.h"
+#include "broker/amqp10/management_node.h"
+#include "broker/amqp10/outgoing_link.h"
+#include "broker/amqp10/session_deliveries.h"
+#include "broker/amqp10/session_publisher.h"
+#include "broker/amqp10/session_wire.h"
+#include "broker/client/client_channel.h"
+
+namespace coney {
+
+class AnswerLink;
+class ConsumerLink;
+
+class Amqp10Session final : public ClientChannel {
+ public:
+  // The shared layer has no channel 0.
+  static ChannelNumber number_of(std::uint16_t channel) {
+    return static_cast<ChannelNumber>(channel + 1);
+  }
+
+  struct Start {
+    std::uint16_t channel = 0;
+    const amqp10::Begin& begin;
+    std::uint32_t frame_size = 0;  // The largest that the client takes.
+    ManagementNode::RenewToken renew_token;
+    std::weak_ptr<const bool> shard_pin;
+  };
+  // Answers the client's begin.
+  Amqp10Session(ClientConnection& connection, const Start& start);
+  ~Amqp10Session() override;
+
+  // ---- for the connection ----
+  // Returns false if the frame is malformed, or is none of a session.
+  bool take(const amqp10::FrameBody& body);
+  // Has to follow take() before the connection does anything else.
+  void end_batch();
+  // REQUIRES: closing()
+  void send_end(const Amqp10Error& error);
+
+  // ---- for its parts and links ----
+  SessionWire& wire() { return wire_; }
+  LinkTable& links() { return links_; }
+  SessionPublisher& publisher() { return publisher_; }
+  SessionDeliveries& deliveries() { return deliveries_; }
+  DeliveredSections& delivered_sections() { return delivered_sections_; }
+  // The connection stays on its shard while somebody holds the result.
+  std::shared_ptr<const bool> shard_pin() const { return shard_pin_.lock(); }
+
+  void add_consumer(ConsumerNumber number, std::unique_ptr<OutgoingLink> link);
+  void manage(IncomingLink& link, const IncomingDelivery& request);
+  // Counts the bytes of incomplete messages. Returns false if the session has ended for them.
+  bool count_part(std::size_t size);
+  void uncount_parts(std::size_t size) { part_bytes_ -= size; }
+
+  // ---- errors ----
+  // Until the next frame, the errors of the shared layer go to `catcher`. If it is null or returns
+  // false, they end the session.
+  void catch_errors(std::function<bool(const ProtocolError&)> catcher) {
+    catcher_ = std::move(catcher);
+  }
+  // These two must not be called while a queue is on the stack.
+  void fail(const Amqp10Error& error);
+  void detach(AttachedLink& link, const Amqp10Error& error);
+  // The same at the end of the turn.
+  void fail_later(Amqp10Error error);
+  void detach_later(const AttachedLink& link, Amqp10Error error);
+  // For a link that is not, or no longer, in the table.
+  void send_detach(const LinkTerms& link, const Amqp10Error& error);
+  void delete_own_queue(const std::string& name);  // The name may be empty.
+  // No link may begin a delivery any more.
+  bool is_ending() const { return is_ending_; }
+
+ private:
+  // ---- ClientChannel ----
+  bool receives_content() const override { return part_bytes_ != 0; }
+  bool answers_with(const ProtocolError& error) override;
+  void forget_content() override {}  // before_release() has done that.
+  void on_flush() override;
+  void on_tick() override;
+  void report_more(std::vector<StatsEvent>& events) override;
+  void before_release() override;
+
+  // ---- ChannelOutput: amqp10_session_output.cc ----
+  std::string delivery_prefix(std::string_view /*consumer_tag*/) const override { return {}; }
+  void send_deliveries(const Consumer& consumer, DeliveryTag first, bool redelivered,
+                       std::span<const MessageRef> messages) override;
+  void send_stream_message(const Consumer& consumer, DeliveryTag tag, const MessageRef& message,
+                           QueuePosition offset) override;
+  void send_cancel(const Consumer& consumer) override;
+  void send_confirm(PublishSequence sequence, bool multiple, bool accepted) override;
+  void send_return(const MessageRef& message) override;
+  void note_refusal(PublishSequence first, std::uint32_t count, QueueId queue,
+                    QueueRefusal reason) override;
+  void send_on_credit(const Consumer& consumer, DeliveryTag first, DeliverMail& mail) override;
+  void send_available(const Consumer& consumer, std::uint64_t messages) override;
+  void send_activity(const Consumer& consumer, bool is_active) override;
+  void send_timed_out(const Consumer& consumer, DeliveryTag tag) override;
+  OutgoingLink* link_of(const Consumer& consumer) const;
+  ConsumerLink* consumer_link_of(const Consumer& consumer) const;
+
+  template <typename Performative>
+  bool decode_and_take(const amqp10::FrameBody& body);
+  void take(const amqp10::Transfer& transfer, std::string_view payload);
+  void take(const amqp10::Disposition& disposition);
+  void take(const amqp10::Flow& flow);
+  void take(const amqp10::Detach& detach);
+  void take(const amqp10::End& end);
+  AttachedLink* find_link(std::uint32_t handle);
+  void remove(AttachedLink& link);
+  AnswerLink* find_answer_link(std::string_view name);
+
+  SessionWire wire_;
+  LinkTable links_{*this};
+  SessionPublisher publisher_{*this};
+  SessionDeliveries deliveries_{wire_, subscriptions()};
+  DeliveredSections delivered_sections_;
+  LinkAttacher attacher_{*this};
+  ManagementNode management_;
+  std::string asking_pair_;  // The name of the links whose request the management node has.
+  std::unordered_map<ConsumerNumber, OutgoingLink*> consumers_;
+  const std::weak_ptr<const bool> shard_pin_;
+
+  std::function<bool(const ProtocolError&)> catcher_;
+  std::optional<Amqp10Error> due_failure_;
+  std::vector<std::pair<std::uint32_t, Amqp10Error>> due_detaches_;  // By handle.
+  std::size_t part_bytes_ = 0;
+  bool is_ending_ = false;
+  bool is_released_ = false;
+  bool has_unroutable_ = false;
+  SessionState reported_;
+};
+
+}  // namespace coney
