@@ -53,12 +53,10 @@ bool Call::check_not_default_exchange(const std::string& name) {
 
 void Call::catch_up(const std::function<void()>& then) {
   if (client.shard().server().cluster.self == NodeNumber{}) return then();
-  ClientScope& scope = client;
-  scope.requests().ask_topology(CatchUp{}, nullptr,
-                                scope.later([&scope, then](TopologyAnswer& done) {
-                                  if (!scope.closing())
-                                    done.error ? scope.fail(*done.error) : then();
-                                }));
+  const auto go_on = [&scope = client, then](TopologyAnswer& done) {
+    if (!scope.closing()) done.error ? scope.fail(*done.error) : scope.authorise(then);
+  };
+  client.requests().ask_topology(CatchUp{}, nullptr, client.later(go_on));
 }
 
 }  // namespace coney::management_link

@@ -37,6 +37,7 @@ class Call {
   bool check_not_default_exchange(const std::string& name);
 
   // Calls `then` when this node has all definitions that the cluster had committed before.
+  // Like a handler, it is run again if a login backend had to be asked.
   void catch_up(const std::function<void()>& then);
 
   ClientScope& client;

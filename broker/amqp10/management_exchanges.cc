@@ -87,11 +87,8 @@ SortedBindings find_alike(const Vhost& vhost, const BindingRecord& wanted) {
 // Clients remove what they find, so a node that is behind must not answer.
 void with_bindings(const CallPtr& call, const BindingRecord& wanted,
                    const std::function<void(const SortedBindings&)>& then) {
-  if (!may_look_at(call->client, wanted)) return;
   call->catch_up([call, wanted, then] {
-    call->client.authorise([call, wanted, then] {
-      if (may_look_at(call->client, wanted)) then(find_alike(call->client.vhost(), wanted));
-    });
+    if (may_look_at(call->client, wanted)) then(find_alike(call->client.vhost(), wanted));
   });
 }
 

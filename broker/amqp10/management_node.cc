@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "amqp/methods.h"
+#include "broker/amqp10/amqp10_error.h"
 #include "broker/amqp10/management_call.h"
 #include "broker/arguments/resource_text.h"
 #include "broker/log/log.h"
@@ -68,7 +69,7 @@ std::optional<Status> status_of(const ProtocolError& error, const Route& route) 
   const std::string& text = error.text;
   switch (error.code) {
     case ReplyCode::kAccessRefused:
-      if (text.find(" refused for user '") != std::string::npos) return std::nullopt;
+      if (is_missing_permission(error)) return std::nullopt;
       return Status::kForbidden;
     case ReplyCode::kNotFound:
       if (route.handle == get_queue && text.starts_with("no queue ")) return Status::kNotFound;

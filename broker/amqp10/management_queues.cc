@@ -166,8 +166,12 @@ void put_queue(const CallPtr& call) {
     return;
   if (record.name.empty())
     return call->refuse(Status::kBadRequest, "declare queue with empty name not allowed");
-  if (call->check_no_line_ends(record.name) && call->check_not_reserved("queue", record.name))
-    declare_and_describe(call, std::move(record));
+  if (!call->check_no_line_ends(record.name) || !call->check_not_reserved("queue", record.name))
+    return;
+  if (call->client.vhost().find_queue(record.name))
+    return declare_and_describe(call, std::move(record));
+  // The status says whether the queue is new, and this node may only be behind.
+  call->catch_up([call, record] { declare_and_describe(call, record); });
 }
 
 // The broker chooses the name.

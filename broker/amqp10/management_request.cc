@@ -237,7 +237,7 @@ Malformed read_fields(const amqp10::Value& body, std::string_view bad_entry,
   std::size_t allowed = kLargestBody / 4;
   if (body.data().size() > kLargestBody || !has_few_values(body, amqp::kMaxNesting, allowed))
     return "the body of the request is too large or nested too deeply";
-  if (body.type() != amqp10::Type::kMap || !body.is_well_formed())
+  if ((body.type() != amqp10::Type::kMap && !body.is_null()) || !body.is_well_formed())
     return "the body of the request is no map";
   for (amqp10::Items entries = body.items(); entries.left() != 0;) {
     const amqp10::Value key = entries.next();
