@@ -8,6 +8,7 @@ import struct
 from pathlib import Path
 
 import amqp10_connection_seeds
+import amqp10_request_seeds
 
 SEEDS = Path(__file__).parent / "seeds"
 
@@ -575,6 +576,8 @@ def main():
                           ("properties", properties()), ("methods", methods()),
                           ("connection", connections()), ("stomp", stomp()), ("stomp_connection", stomp()),
                           ("amqp10_connection", amqp10_connection_seeds.conversations()),
+                          ("amqp10_management", amqp10_request_seeds.management_requests()),
+                          ("filter", amqp10_request_seeds.filters()),
                           ("chunk", chunks()), ("segment", segments()),
                           ("log", logs()), ("changes", changes()), ("management", requests()),
                           ("mqtt", mqtt_packets()), ("mqtt_state", mqtt_states()),

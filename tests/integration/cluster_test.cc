@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 
+#include "tests/integration/amqp10_client.h"
 #include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
@@ -42,7 +43,8 @@ class ThreeNodes : public testing::Test {
     nodes_[node] = std::make_unique<LocalBroker>(config);
   }
   void stop(int node) { nodes_[node].reset(); }
-  Client connect(int node) { return Client(nodes_[node]->port()); }
+  std::uint16_t port(int node) { return nodes_[node]->port(); }
+  Client connect(int node) { return Client(port(node)); }
 
   // Publishes the numbers from `first` to before `end` to the queue "q", and waits for their acks.
   void publish(int node, int first, int end) {
@@ -88,6 +90,26 @@ TEST_F(ThreeNodes, AQuorumQueueKeepsItsMessagesWhileItsLeaderStopsAndReturns) {
   start(0);
   publish(0, 200, 300);
   expect_numbers(0, 300);
+}
+
+TEST_F(ThreeNodes, TheManagementLinkNamesTheLeaderThroughEveryNode) {
+  const auto describe = [this](int node, std::string_view method, const v10::Entries& fields = {}) {
+    const v10::Delivery answer = Amqp10Client(port(node)).manage(method, "/queues/q", fields);
+    const amqp10::Value body = answer.sections().first_body;
+    const auto entry = [&body](const char* key) {
+      return body.find(key).value_or(amqp10::Value());
+    };
+    return std::string(entry("leader").data()) + " of " +
+           std::to_string(entry("replicas").items().left());
+  };
+  const v10::Entries quorum{
+      {"arguments", v10::string_map({{"x-queue-type", std::string("quorum")}})}};
+  EXPECT_EQ(describe(1, "PUT", quorum), "rabbit@127.0.0.2 of 3");
+  EXPECT_EQ(describe(2, "GET"), "rabbit@127.0.0.2 of 3");
+  EXPECT_EQ(describe(0, "PUT", quorum), "rabbit@127.0.0.2 of 3");
+  stop(1);
+  const std::string moved = describe(0, "GET");
+  EXPECT_TRUE(moved == "rabbit@127.0.0.1 of 3" || moved == "rabbit@127.0.0.3 of 3") << moved;
 }
 
 }  // namespace
