@@ -273,7 +273,7 @@ phase_mqtt-all() {
 phase_peers() {
   use release
   need procps
-  suites plugins logins rabbitmq rabbitmqadmin ansible prometheus
+  suites plugins artemis logins rabbitmq rabbitmqadmin ansible prometheus
   suites random --seeds "$CONEY_SEED-$((CONEY_SEED + 49))"
 }
 

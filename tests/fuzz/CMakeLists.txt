@@ -36,6 +36,10 @@ foreach(target advanced_config changes config connection definitions link login 
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
 endforeach()
 
+add_executable(fuzz_bridge_client bridge_client.cc)
+target_link_libraries(fuzz_bridge_client PRIVATE coney_broker)
+target_link_options(fuzz_bridge_client PRIVATE -fsanitize=fuzzer)
+
 add_executable(fuzz_stomp stomp.cc)
 target_link_libraries(fuzz_stomp PRIVATE coney_protocols)
 target_link_options(fuzz_stomp PRIVATE -fsanitize=fuzzer)

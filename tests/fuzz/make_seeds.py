@@ -9,6 +9,7 @@ from pathlib import Path
 
 import amqp10_connection_seeds
 import amqp10_request_seeds
+import bridge_client_seeds
 
 SEEDS = Path(__file__).parent / "seeds"
 
@@ -581,6 +582,7 @@ def main():
                           ("chunk", chunks()), ("segment", segments()),
                           ("log", logs()), ("changes", changes()), ("management", requests()),
                           ("mqtt", mqtt_packets()), ("mqtt_state", mqtt_states()),
+                          ("bridge_client", bridge_client_seeds.conversations()),
                           ("http", http()), ("link", links()), ("websocket", websockets())):
         folder = SEEDS / target
         folder.mkdir(parents=True, exist_ok=True)

@@ -29,6 +29,19 @@ pageTest('a queue is fetched from another broker, and its shovel restarted and d
   }
 });
 
+pageTest('a shovel to an address of AMQP 1.0 is added and listed', {}, async (page, broker) => {
+  await open(page, broker, 'shovels');
+  await page.getByRole('button', { name: 'Add a shovel' }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Name', { exact: true }).fill('modern');
+  await dialog.getByLabel('From queue').fill('in');
+  await dialog.getByLabel('To protocol').selectOption('amqp10');
+  await dialog.getByLabel('To address').fill('/queues/out');
+  await dialog.getByRole('button', { name: 'Start', exact: true }).click();
+  await row(page, 'shovels', 'modern').getByText('/queues/out').waitFor();
+  await row(page, 'shovels', 'modern').getByText('(AMQP 1.0)').waitFor();
+});
+
 pageTest('a federation link says why it stands, without its password', {}, async (page, broker) => {
   await broker.api('PUT', '/parameters/federation-upstream/%2F/far', { value: { uri: `amqp://nobody:hush@127.0.0.1:${broker.amqpPort}` } });
   await broker.api('PUT', '/policies/%2F/far', { pattern: '^amq.topic$', definition: { 'federation-upstream': 'far' } });

@@ -215,19 +215,22 @@ void add_relay(World& world, Dice& dice, Client& client, const Route& route) {
 
 void add_shovel(World& world, Dice& dice, Queue& source) {
   source.shovelled_to = &add_queue(world, dice, source.name + ".shovelled", {}, Role::kTarget);
-  const auto uri = [&] {
-    return dice.one_in(2) || world.nodes.front().expects_proxy_header()
-               ? "amqp://"
-               : "amqp://guest:guest@" + world.any_node(dice).machine().name();
+  amqp::Table shovel{{"src-prefetch-count", Value::int64(20)},
+                     {"reconnect-delay", Value::int64(1)}};
+  const auto add_end = [&](const std::string& end, const std::string& queue) {
+    const bool is_direct = dice.one_in(2) || world.nodes.front().expects_proxy_header();
+    const bool is_amqp10 = dice.one_in(3);
+    shovel.set(end + "uri", Value::text(is_direct ? "amqp://"
+                                                  : "amqp://guest:guest@" +
+                                                        world.any_node(dice).machine().name() +
+                                                        "?heartbeat=10"));
+    shovel.set(end + "protocol", Value::text(is_amqp10 ? "amqp10" : "amqp091"));
+    shovel.set(end + (is_amqp10 ? "address" : "queue"),
+               Value::text(is_amqp10 ? "/queues/" + queue : queue));
+    shovel.set(end + "predeclared", Value::boolean(true));
   };
-  const amqp::Table shovel{{"src-uri", Value::text(uri())},
-                           {"src-queue", Value::text(source.name)},
-                           {"src-predeclared", Value::boolean(true)},
-                           {"src-prefetch-count", Value::int64(20)},
-                           {"dest-uri", Value::text(uri())},
-                           {"dest-queue", Value::text(source.shovelled_to->name)},
-                           {"dest-predeclared", Value::boolean(true)},
-                           {"reconnect-delay", Value::int64(1)}};
+  add_end("src-", source.name);
+  add_end("dest-", source.shovelled_to->name);
   source.consumer_credit += 1000;  // It connects again and again.
   const CommandResult set =
       world.any_node(dice).control({"set_parameter", "shovel", source.name, to_json(shovel)});

@@ -69,6 +69,20 @@ TEST_F(TransitTest, ConfirmsFromBeforeALostSourceAcknowledgeNothing) {
   EXPECT_TRUE(transit_.take_acknowledgements().empty());
 }
 
+TEST_F(TransitTest, WhatALostSourceHadSettledStays) {
+  deliver(2);
+  MessageRef settled = MessageDraft().finish();
+  tags_[&*settled] = 0;
+  transit_.add(0, std::move(settled));
+  send();
+  transit_.source_lost();
+  transit_.destination_lost();
+  EXPECT_EQ(send(), Tags{0});
+  transit_.confirm(1, false, true);
+  EXPECT_TRUE(transit_.take_acknowledgements().empty());
+  EXPECT_EQ(transit_.bytes(), 0U);
+}
+
 TEST_F(TransitTest, TheSourceKeepsExactlyWhatHasNotArrivedWhateverIsAnswered) {
   std::mt19937_64 random(1);
   deliver(500);

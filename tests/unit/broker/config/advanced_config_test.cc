@@ -209,6 +209,21 @@ TEST_F(AdvancedConfig, StaticShovelBecomesAValidDefinitionOrIsNamed) {
   }
 }
 
+TEST_F(AdvancedConfig, StaticShovelMaySpeakAmqp10) {
+  const Config config = load_both(R"([{rabbitmq_shovel, [{shovels, [{s, [
+      {source, [{source_address, <<"in">>}, {protocol, amqp10}, {uris, ["amqp://a"]}]},
+      {destination, [{protocol, amqp10}, {uris, ["amqp://b"]}, {target_address, <<"out">>},
+                     {properties, [{group_sequence, 1}]},
+                     {application_properties, [{<<"k">>, <<"v">>}]}]}]}]}]}].)")
+                            .config;
+  EXPECT_EQ(check_static_shovels(config), std::nullopt);
+  const BridgePlan plan{.definition = config.static_shovels.at("s")};
+  EXPECT_TRUE(plan.is_amqp10("src-") && plan.is_amqp10("dest-"));
+  EXPECT_EQ(plan.text("src-address"), "in");
+  EXPECT_EQ(plan.table("dest-application-properties"),
+            (amqp::Table{{"k", amqp::Value::text("v")}}));
+}
+
 TEST(AdvancedConfigSeeds, AreReadAtEveryLength) {
   run_seeds("advanced_config", fuzz::advanced_config);
 }

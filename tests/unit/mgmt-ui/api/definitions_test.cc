@@ -57,12 +57,12 @@ TEST_F(DefinitionsApiTest, DryRunTellsAndDoesNothing) {
             "Please create virtual host \"nosuch\" prior to importing definitions.");
 }
 
-// A shovel of AMQP 1.0 and an exchange of a plugin's type.
+// A property that AMQP 1.0 does not have, and an exchange of a plugin's type.
 constexpr auto kForeign = R"({"exchanges":[{"name":"x","vhost":"/","type":"x-of-a-plugin"}],
   "bindings":[{"source":"x","vhost":"/","destination":"q","destination_type":"queue"}],
   "parameters":[{"vhost":"/","component":"shovel","name":"s","value":{
     "src-uri":"amqp://","src-queue":"a","dest-protocol":"amqp10","dest-address":"b",
-    "dest-uri":"amqp://u:secret@partner"}}]})";
+    "dest-properties":{"colour":"red"},"dest-uri":"amqp://u:secret@partner"}}]})";
 
 TEST_F(DefinitionsApiTest, WhatHasNoEffectHereIsTold) {
   const json::value preview = json_of(post("/api/definitions?dry_run=true", kForeign));
