@@ -70,7 +70,8 @@ void Amqp10Session::send_activity(const Consumer& consumer, bool is_active) {
 
 void Amqp10Session::send_timed_out(const Consumer& consumer, DeliveryTag tag) {
   ConsumerLink* link = consumer_link_of(consumer);
-  if (link && link->take_timeout(tag)) return;
+  if (link && link->take_timeout(tag))
+    return subscriptions().settlements().settle(tag, false, Settlement::kGiveBack);
   deliveries_.note_timeout(tag);
   flush_later();
 }

@@ -43,6 +43,7 @@ struct StreamFilter {
 struct StreamReading {
   StreamStart start;
   StreamFilter filter;
+  std::string expression{};  // For MessageFilter::make(); only with link credit. May be empty.
 };
 
 }  // namespace coney

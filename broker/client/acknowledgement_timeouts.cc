@@ -15,13 +15,16 @@ constexpr TickCount kLongestWait = 20;
 }  // namespace
 
 // Milliseconds; nothing and 0: there is none.
-std::optional<std::int64_t> AcknowledgementTimeouts::find_limit(
-    QueueId id, std::string_view queue_name, std::optional<std::int64_t> argument) {
+std::optional<std::int64_t> AcknowledgementTimeouts::find_limit(QueueId id,
+                                                                std::string_view queue_name,
+                                                                const Consumer* consumer) {
   const Vhost* vhost = client_.catalog().find_vhost(client_.vhost_name());
   const CatalogQueue* queue = vhost ? vhost->find_queue(queue_name) : nullptr;
   if (!queue || queue->id != id || queue->settings->type == QueueType::kStream) return std::nullopt;
-  if (argument) return argument;
+  if (consumer && consumer->timeout) return consumer->timeout;
   if (queue->settings->consumer_timeout) return queue->settings->consumer_timeout;
+  if (consumer && consumer->link && queue->settings->type != QueueType::kQuorum)
+    return std::nullopt;
   const auto configured = client_.shard().server().live->consumer_timeout();
   return configured ? std::optional<std::int64_t>(configured->count()) : std::nullopt;
 }
@@ -29,9 +32,9 @@ std::optional<std::int64_t> AcknowledgementTimeouts::find_limit(
 // Of all who may have deliveries. Returns the earliest event of any.
 TickCount AcknowledgementTimeouts::look_up_allowances() {
   TickCount shortest = AckAllowance::kUnlimited;
-  consumers_.visit_holders([&](QueueId queue, std::string_view queue_name,
-                               std::optional<std::int64_t> argument, AckAllowance& allowance) {
-    allowance.set(find_limit(queue, queue_name, argument), Shard::kTickInterval);
+  consumers_.visit_holders([&](QueueId queue, std::string_view queue_name, const Consumer* consumer,
+                               AckAllowance& allowance) {
+    allowance.set(find_limit(queue, queue_name, consumer), Shard::kTickInterval);
     shortest = std::min(shortest, allowance.next_event());
   });
   return shortest;
@@ -45,8 +48,9 @@ TickCount AcknowledgementTimeouts::enforce(TickCount now) {
   if (!consumers_.take_new_holder() && now < next_look_) return next_look_;
   AckDeadlineScan scan(now, look_up_allowances());
   std::vector<ConsumerNumber> overdue;
+  std::vector<DeliveryTag> of_links;
   const AckAllowance* closes = nullptr;
-  unacked_.visit_while([&](DeliveryTag, const Unacked& unacked) {
+  unacked_.visit_while([&](DeliveryTag tag, const Unacked& unacked) {
     if (scan.stops_at(unacked.delivered)) return false;
     if (unacked.in_transaction) return true;
     const Holder holder = consumers_.find_holder(unacked.consumer, unacked.queue);
@@ -54,6 +58,10 @@ TickCount AcknowledgementTimeouts::enforce(TickCount now) {
     const auto verdict = scan.judge(unacked.delivered, *holder.allowance);
     if (verdict == AckDeadlineScan::Verdict::kWarn) warn(holder);
     if (verdict != AckDeadlineScan::Verdict::kOverdue) return true;
+    if (holder.consumer && holder.consumer->link) {
+      of_links.push_back(tag);
+      return true;
+    }
     if (!holder.consumer || !client_.connection().identity().consumer_cancel_notify) {
       closes = holder.allowance;
       return false;
@@ -66,6 +74,7 @@ TickCount AcknowledgementTimeouts::enforce(TickCount now) {
     return UINT32_MAX;
   }
   if (!overdue.empty()) cancel(overdue);
+  if (!of_links.empty()) take_back(of_links);
   return next_look_ = std::min(scan.next_look(), now + kLongestWait);
 }
 
@@ -117,6 +126,32 @@ void AcknowledgementTimeouts::cancel(const std::vector<ConsumerNumber>& overdue)
   });
   for (ConsumerNumber number : overdue) consumers_.remove(number);
   settlements_.tell_queues(taken, Settlement::kGiveBack);
+}
+
+void AcknowledgementTimeouts::take_back(const std::vector<DeliveryTag>& overdue) {
+  UnackedRuns taken;
+  std::vector<std::pair<ConsumerNumber, DeliveryTag>> notices;
+  for (const DeliveryTag tag : overdue) {
+    const Unacked unacked = unacked_.take_overdue(tag);
+    Consumer& consumer = *consumers_.find(unacked.consumer);
+    if (consumer.link->timed_out == 0) {
+      ++client_.shard().counters().consumer_timeouts;
+      log::warning(
+          log::Category::kChannel,
+          "channel {} of connection {}: consumer '{}' has not settled a delivery for {} "
+          "ms; the message is requeued, and the consumer gets no more until it has settled "
+          "the delivery",
+          client_.channel(), client_.connection().identity().title(), consumer.tag,
+          consumer.allowance.milliseconds);
+    }
+    consumers_.time_out(consumer, tag);
+    taken.add(unacked);
+    notices.emplace_back(unacked.consumer, tag);
+  }
+  settlements_.tell_queues(taken, Settlement::kGiveBack);
+  for (const auto& [number, tag] : notices) {
+    if (const Consumer* consumer = consumers_.find(number)) output_.send_timed_out(*consumer, tag);
+  }
 }
 
 }  // namespace coney

@@ -5,6 +5,10 @@
 // x-consumer-timeout, the queue's settings and the configuration the first that is given counts; 0
 // means no limit. Streams have none, nothing there waits for an acknowledgement, and neither have
 // queues that are gone. Lives in its Subscriptions; used on the connection's shard only.
+//
+// A consumer with link credit is suspended instead, and loses only the deliveries that are overdue.
+// The configuration does not apply to such a consumer of a classic queue, for which RabbitMQ has no
+// timeout at all.
 
 #include <cstdint>
 #include <optional>
@@ -36,11 +40,12 @@ class AcknowledgementTimeouts {
  private:
   using Holder = Consumers::Holder;
   std::optional<std::int64_t> find_limit(QueueId queue, std::string_view queue_name,
-                                         std::optional<std::int64_t> argument);
+                                         const Consumer* consumer);
   TickCount look_up_allowances();
   void warn(const Holder& holder);
   void close_channel(const AckAllowance& allowance);
   void cancel(const std::vector<ConsumerNumber>& overdue);
+  void take_back(const std::vector<DeliveryTag>& overdue);
 
   ClientScope& client_;
   ChannelOutput& output_;

@@ -39,6 +39,7 @@ class ChannelOutput {
   // ---- only for consumers with link credit; see Consumers::allow() ----
   // Takes the place of send_deliveries() and send_stream_message(). The messages have consecutive
   // tags from `first` on, and no headers with their counts. They may be moved out of the mail.
+  // Those of a stream have consecutive offsets from DeliverMail::position on.
   virtual void send_on_credit(const Consumer& /*consumer*/, DeliveryTag /*first*/,
                               DeliverMail& /*mail*/) {}
   // Answers Consumers::ask_available(), behind the deliveries that the question has waited for.
@@ -46,7 +47,8 @@ class ChannelOutput {
   // The consumer is, or is not, the single active consumer of a quorum queue. This is called after
   // the subscription, and with each change.
   virtual void send_activity(const Consumer& /*consumer*/, bool /*is_active*/) {}
-  // The consumer timeout has given the delivery back to its queue. The consumer stays.
+  // The consumer timeout has given the delivery back to its queue. The consumer stays, but as in
+  // RabbitMQ it gets nothing until Settlements has been called for each such tag.
   virtual void send_timed_out(const Consumer& /*consumer*/, DeliveryTag /*tag*/) {}
 
  protected:

@@ -60,6 +60,7 @@ class ClientConnection : public ShardClient {
   void on_queue_answer(QueueAnswerMail& mail) final;
   void on_topology_answer(TopologyAnswer& answer) final;
   void on_consumer_cancelled(const ConsumerKey& consumer) final;
+  void on_link_notice(const LinkNoticeMail& mail) final;
   void on_direct_reply(DirectReplyMail& mail) final;
   bool takes_direct_replies(const DirectReplyAddress& address) final;
   void on_node_lost(NodeNumber node) final;

@@ -94,6 +94,11 @@ void ClientConnection::on_consumer_cancelled(const ConsumerKey& consumer) {
     channel->subscriptions().consumers().cancelled_by_queue(consumer.number);
 }
 
+void ClientConnection::on_link_notice(const LinkNoticeMail& mail) {
+  if (ClientChannel* channel = running_channel(mail.consumer.channel))
+    channel->subscriptions().consumers().notified(mail.consumer.number, mail.notice);
+}
+
 void ClientConnection::on_node_lost(NodeNumber node) {
   if (state_ != State::kRunning) return;
   channels_.visit([node](ClientChannel& channel) { channel.subscriptions().node_lost(node); });

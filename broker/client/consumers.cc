@@ -38,6 +38,9 @@ void Consumers::remove(ConsumerNumber number) {
   if (ShardStats* stats = client_.shard().stats()) stats->tell(ConsumerClosed{consumer->key});
   announce_end(*consumer);
   tags_.erase(consumer->tag);
+  reply_keys_.erase(consumer->reply_key);
+  if (consumer->link && consumer->link->timed_out != 0)
+    std::erase_if(timed_out_, [number](const auto& each) { return each.second == number; });
   if (!consumer->no_ack) add_other_holder(consumer->queue, consumer->queue_name);
   consumers_.erase(number);
   if (!held_.empty()) go_on_();
@@ -64,7 +67,11 @@ Consumer Consumers::make(const SubscribeRequest& request) {
   Consumer consumer;
   consumer.number = ++last_number_;
   consumer.tag = request.tag.empty() ? "amq.ctag-" + random_name() : std::string(request.tag);
-  consumer.no_ack = request.no_ack;
+  consumer.no_ack = request.no_ack && !request.has_link_credit;
+  if (request.has_link_credit) {
+    consumer.link = std::make_unique<Consumer::Link>();
+    consumer.link->is_settled_by_protocol = request.no_ack;
+  }
   consumer.prefix = output_.delivery_prefix(consumer.tag);
   consumer.key = {client_.id().connection, client_.channel(), consumer.number};
   return consumer;
@@ -75,6 +82,28 @@ namespace {
 void note_beginning(const Consumer& consumer, const QueueAnswer& answer) {
   if (consumer.elsewhere) consumer.elsewhere->has_begun = true;
   if (answer.messages != SubscribeCall::kNotPlaced) consumer.reads_on_at(answer.messages);
+}
+
+// A link needs no prefetch. As in RabbitMQ, a stream ignores a link's priority and timeout, because
+// each of its consumers gets every message.
+auto check_arguments(ClientScope& client, SubscribeRequest& request, QueueType type,
+                     std::uint32_t prefetch) {
+  const bool is_link = request.has_link_credit;
+  if (is_link && type == QueueType::kStream) {
+    request.arguments.erase("x-priority");
+    request.arguments.erase("x-consumer-timeout");
+  }
+  auto checked = check_consumer_arguments({client.vhost_name(), request.queue, type,
+                                           request.no_ack && !is_link, is_link ? 1 : prefetch,
+                                           request.arguments, client.shard().wall_time()});
+  if (!checked || !is_link) return checked;
+  checked->reading.expression = std::move(request.filter);
+  const amqp::Value* const time = request.arguments.find("x-stream-offset-ms");
+  if (const auto milliseconds = time ? time->as_integer() : std::nullopt) {
+    checked->reading.start = {StreamStart::Kind::kTime,
+                              static_cast<std::uint64_t>(std::max<std::int64_t>(*milliseconds, 0))};
+  }
+  return checked;
 }
 
 // For the management. Null: nobody wants to know.
@@ -109,13 +138,13 @@ Consumers::Consumers(ClientScope& client, ChannelOutput& output,
 
 void Consumers::subscribe(SubscribeRequest request, Subscribed then) {
   if (!check_new(request.tag)) return;
-  if (request.queue == kDirectReplyQueue) return consume_direct_replies(request, then);
+  if (request.queue == kDirectReplyQueue && !request.has_link_credit)
+    return consume_direct_replies(request, then);
   const CatalogQueue* queue = client_.find_readable_queue(request.queue);
   if (!queue) return;
-  auto checked = check_consumer_arguments(
-      {client_.vhost_name(), request.queue,
-       parse_queue_type(queue->record->type).value_or(QueueType::kClassic), request.no_ack,
-       prefetch_, request.arguments, client_.shard().wall_time()});
+  auto checked = check_arguments(
+      client_, request, parse_queue_type(queue->record->type).value_or(QueueType::kClassic),
+      prefetch_);
   if (!checked) return client_.fail(checked.error());
   Consumer consumer = make(request);
   consumer.timeout = checked->timeout;
@@ -128,6 +157,7 @@ void Consumers::subscribe(SubscribeRequest request, Subscribed then) {
       {gate(), request.no_ack, request.exclusive, static_cast<std::int32_t>(priority),
        request.no_ack ? 0u : prefetch_, checked->cancel_on_failover},
       nullptr};
+  if (consumer.link) call.options = link_options(std::move(call.options));
   if (consumer.stream) {
     call.reading = std::make_unique<const StreamReading>(std::move(checked->reading));
   }
@@ -136,7 +166,7 @@ void Consumers::subscribe(SubscribeRequest request, Subscribed then) {
         Consumer::Subscription{queue->stored_id, call.options, {}});
     if (call.reading) consumer.elsewhere->reading = *call.reading;
   }
-  auto facts = facts_of(client_, consumer, request, prefetch_);
+  auto facts = facts_of(client_, consumer, request, consumer.link ? 0 : prefetch_);
   ask_queue(std::move(consumer), std::move(call), std::move(then), std::move(facts));
 }
 
@@ -172,6 +202,8 @@ void Consumers::subscribed(Consumer& consumer, QueueStatus status, const Subscri
   }
   then(consumer);
   consumer.is_asked_for = false;
+  if (consumer.link && consumer.link->is_active)
+    output_.send_activity(consumer, *consumer.link->is_active);
   consumer.is_cancelled ? cancelled_by_queue(consumer.number) : resume(consumer);
 }
 
@@ -261,12 +293,15 @@ bool Consumers::subscribe_again(Consumer& consumer) {
   consumer.queue = queue->id;
   SubscribeCall call{consumer.key, before->options, nullptr};
   if (before->reading) call.reading = std::make_unique<const StreamReading>(*before->reading);
+  // Grants do not wait with the subscription for a leader, so the credit is given afterwards.
+  if (consumer.link) call.link.sent = consumer.link->credit.sent;
   // The client has asked nothing, so its connection does not wait; this runs on the queue's shard.
   Shard* const there = client_.shard().server().shards[index_of(queue->id.shard)];
-  const auto then = [there,
+  const auto then = [there, is_link = consumer.link != nullptr,
                      turn = ConsumerTurn{queue->id, consumer.key}](const QueueAnswer& answer) {
     if (answer.status != QueueStatus::kOk) return there->cancel_consumer(turn.consumer);
     there->post(turn.queue.shard, ResumeMail{{turn}});
+    if (is_link) there->notify(turn.consumer, {.kind = LinkNotice::Kind::kMoved});
   };
   client_.shard().routes().tell(queue->id, std::move(call), {.then = then});
   return true;
@@ -279,6 +314,8 @@ std::function<void()> Consumers::cancel_all(std::function<void()> then) {
     if (--*left == 0 && then) then();
   };
   tags_.clear();
+  timed_out_.clear();
+  reply_keys_.clear();
   const auto consumers = std::exchange(consumers_, {});
   consumers.visit([&](const Consumer& consumer) {
     announce_end(consumer);

@@ -47,6 +47,14 @@ struct Consumer {
     bool has_begun = false;
   };
   std::unique_ptr<Subscription> elsewhere;
+  struct Link {
+    LinkCredit credit;                    // Its count is that of ChannelOutput::send_on_credit().
+    bool is_settled_by_protocol = false;  // See SubscribeRequest::has_link_credit.
+    std::optional<bool> is_active{};      // As the queue has last said.
+    std::size_t timed_out = 0;            // The deliveries that suspend the consumer.
+  };
+  std::unique_ptr<Link> link;   // Null without link credit.
+  std::uint64_t reply_key = 0;  // See Consumers::consume_replies().
 
   void reads_on_at(QueuePosition offset) const {
     if (stream && elsewhere) elsewhere->reading->start = {StreamStart::Kind::kOffset, offset};
@@ -91,26 +99,33 @@ class Consumers {
   Consumer* find(ConsumerNumber number) const { return consumers_.find(number); }
   Consumer* find_tag(std::string_view tag) const;
   // Null: the channel takes no direct replies with this key.
-  const Consumer* of_direct_replies(std::uint64_t key) const {
-    return direct_replies_.is_addressed_by(key) ? find(direct_replies_.number()) : nullptr;
-  }
+  const Consumer* of_direct_replies(std::uint64_t key) const;
   // Nothing when there is none.
   void remove(ConsumerNumber number);
 
   // ---- link credit ----
   // The queue may deliver until the consumer has had `limit` messages since its subscription, which
   // it begins with 0. A lower limit than before is allowed, also from within send_on_credit(), but
-  // deliveries that are on their way still arrive. The queue may deliver before this returns.
+  // deliveries that are on their way still arrive. Nothing is delivered before this returns.
   void allow(ConsumerNumber number, std::uint64_t limit);
   // Asks how many messages the queue has ready. With `drain`, the queue first delivers until the
   // limit is reached or no message is ready, and then lowers the limit to what it has delivered.
-  // The connection does not wait. ChannelOutput::send_available() answers once, perhaps before this
-  // returns, unless the consumer ends. REQUIRES: the last question has been answered.
+  // The answer thereby voids every allow() before it. The connection does not wait.
+  // ChannelOutput::send_available() answers once, in a later turn, unless the consumer ends. A
+  // consumer that the queue does not serve now is answered although messages are ready.
+  // REQUIRES: the last question has been answered.
   void ask_available(ConsumerNumber number, bool drain);
   // Adds a consumer of direct replies that has an address of its own, which is its queue_name. A
   // channel may have many. The replies come through ChannelOutput::send_deliveries().
   // Returns null if the client has been told of an error.
   const Consumer* consume_replies(std::string_view tag);
+  void notified(ConsumerNumber number, const LinkNotice& notice);
+  // The consumer timeout takes this delivery back, and the consumer is suspended until
+  // settled_late(). Call it before the queue is told. REQUIRES: the consumer has link credit.
+  void time_out(Consumer& consumer, DeliveryTag tag);
+  bool has_timed_out() const { return !timed_out_.empty(); }
+  // The client has settled the tags from `first` to `last`, of which some may have timed out.
+  void settled_late(DeliveryTag first, DeliveryTag last);
 
   // ---- prefetch ----
   // Of consumers to come, each.
@@ -140,15 +155,15 @@ class Consumers {
   void forget_other_holders() { other_holders_.clear(); }
   // Somebody new may have less time than all others: true once.
   bool take_new_holder() { return std::exchange(has_new_holder_, false); }
-  // Calls visit(queue, queue name, x-consumer-timeout, allowance).
+  // Calls visit(queue, queue name, consumer or null, allowance).
   template <typename Visit>
   void visit_holders(Visit&& visit) {
     consumers_.visit([&](Consumer& consumer) {
-      if (consumer.no_ack) return;
-      visit(consumer.queue, consumer.queue_name, consumer.timeout, consumer.allowance);
+      if (consumer.no_ack || (consumer.link && consumer.link->is_settled_by_protocol)) return;
+      visit(consumer.queue, consumer.queue_name, &consumer, consumer.allowance);
     });
     for (auto& [queue, holder] : other_holders_) {
-      visit(queue, holder.queue_name, std::optional<std::int64_t>(), holder.allowance);
+      visit(queue, holder.queue_name, nullptr, holder.allowance);
     }
   }
 
@@ -172,6 +187,9 @@ class Consumers {
                   const std::shared_ptr<const ConsumerFacts>& facts);
   void resume(const Consumer& consumer);
   const std::shared_ptr<ConsumerGate>& gate();
+  ConsumerOptions link_options(ConsumerOptions options);
+  Consumer* find_link(ConsumerNumber number) const;
+  void send_grant(const Consumer& consumer);
 
   ClientScope& client_;
   ChannelOutput& output_;
@@ -187,6 +205,9 @@ class Consumers {
   std::shared_ptr<ConsumerGate> gate_;
   Fifo<DeliverMail> held_;
   std::function<void()> go_on_;
+
+  std::map<DeliveryTag, ConsumerNumber> timed_out_;
+  std::unordered_map<std::uint64_t, ConsumerNumber> reply_keys_;
 
   std::map<QueueId, OtherHolder> other_holders_;
   bool has_new_holder_ = false;

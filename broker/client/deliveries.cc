@@ -15,6 +15,8 @@ void Deliveries::deliver(DeliverMail& mail) {
     // By mail, because the queue may still have the consumer and would deliver again at once.
     return client_.shard().post(mail.queue.shard, unseen(mail));
   }
+  if (consumer->link) [[unlikely]]
+    return send_on_credit(*consumer, mail);
   const bool is_remote = node_of(mail.queue.shard) != NodeNumber{};
   if (!is_remote || !consumers_.limit().active()) return send(*consumer, mail);
   for (std::uint32_t n = 0; n != mail.messages.size(); ++n) {
@@ -41,6 +43,24 @@ void Deliveries::send(const Consumer& consumer, DeliverMail& mail) {
     return;
   for (const MessageRef& message : messages)
     trace_delivered(client_, *message, consumer.queue_name, mail.redelivered);
+}
+
+[[gnu::noinline]] void Deliveries::send_on_credit(const Consumer& consumer, DeliverMail& mail) {
+  const std::uint32_t count = mail.messages.size();
+  stats_.delivered(mail.queue, false, mail.redelivered, count);
+  consumer.link->credit.sent += count;
+  consumer.reads_on_at(mail.position + count);
+  const DeliveryTag first = unacked_.add({.queue = mail.queue,
+                                          .delivered = client_.shard().ticks(),
+                                          .position = mail.position,
+                                          .consumer = consumer.number,
+                                          .stream = consumer.stream},
+                                         count);
+  if (client_.catalog().tracing() && !consumer.stream) {
+    for (const MessageRef& message : mail.messages.all())
+      trace_delivered(client_, *message, consumer.queue_name, mail.redelivered);
+  }
+  output_.send_on_credit(consumer, first, mail);
 }
 
 void Deliveries::go_on() {

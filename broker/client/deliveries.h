@@ -44,6 +44,7 @@ class Deliveries {
 
  private:
   void send(const Consumer& consumer, DeliverMail& mail);
+  void send_on_credit(const Consumer& consumer, DeliverMail& mail);
   DeliveryTag remember(const Consumer& consumer, const DeliverMail& mail);
   bool check_get(const CatalogQueue& queue);
   void send_got(QueueId queue, const std::string& queue_name, bool no_ack,

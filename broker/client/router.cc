@@ -234,6 +234,9 @@ void Router::settle(const ConfirmMail& mail) {
     awaited_ -= end - first;
     has_refusal_ = has_refusal_ || !mail.accepted;
   } else {
+    if (!mail.accepted) [[unlikely]]
+      output_.note_refusal(first - before_, static_cast<std::uint32_t>(end - first),
+                           mail.refused_by, mail.refusal);
     confirms_.settle(first - before_, end - before_, mail.accepted);
   }
 }

@@ -13,6 +13,8 @@ void Settlements::settle(DeliveryTag tag, bool multiple, Settlement settlement) 
                                       "unknown delivery tag " + std::to_string(tag)));
   }
   if (uncommitted_.transactional) return settle_at_commit(tag, multiple, settlement);
+  if (consumers_.has_timed_out()) [[unlikely]]
+    consumers_.settled_late(multiple ? 0 : tag, all ? UINT64_MAX : tag);
   // Queues may deliver, and end in here again, while they are told.
   UnackedRuns settled = std::move(settled_);
   settled.runs.clear();
@@ -23,6 +25,17 @@ void Settlements::settle(DeliveryTag tag, bool multiple, Settlement settlement) 
   }
   tell_queues(settled, settlement);
   settled_ = std::move(settled);
+}
+
+void Settlements::settle_annotated(DeliveryTag tag, Settlement settlement,
+                                   std::string_view annotations) {
+  assert(settlement != Settlement::kAcknowledge);
+  const Unacked* named = unacked_.find(tag);
+  if (!named || named->stream || named->limited || uncommitted_.transactional)
+    return settle(tag, false, settlement);
+  const Unacked taken = unacked_.take(tag);
+  client_.shard().routes().settle(
+      AnnotatedSettleMail{taken.queue, taken.position, settlement, std::string(annotations)});
 }
 
 void Settlements::settle_at_commit(DeliveryTag tag, bool multiple, Settlement settlement) {

@@ -5,6 +5,7 @@
 
 #include "broker/message/message_parts.h"
 #include "broker/message/stored_message.h"
+#include "broker/replication/link_parts.h"
 #include "persistence/fields.h"
 
 namespace coney {
@@ -52,6 +53,12 @@ class GroupReader : public BasicFieldReader<GroupReader> {
 };
 
 // ---- the fields of each type, for both reading and writing; new fields come last ----
+
+// A last field that is written only if it is set, so that other messages stay as they were.
+template <typename Field>
+void visit_if_set(auto& fields, Field& field) {
+  if (std::is_const_v<Field> ? static_cast<bool>(field) : !fields.at_end()) fields(field);
+}
 
 void visit_parts(auto& fields, Part<RaftEntry> auto& one) {
   fields(one.term);
@@ -117,6 +124,7 @@ void visit_parts(auto& fields, Part<SettleRequest> auto& one) {
   fields(one.how);
   fields(one.more);
   if (!fields.at_end()) fields(one.may_wait);
+  visit_if_set(fields, one.annotations);
 }
 void visit_parts(auto& fields, Part<CallRequest> auto& one) {
   fields(one.number);
@@ -126,12 +134,14 @@ void visit_parts(auto& fields, Part<CreditRequest> auto& one) {
   fields(one.consumer);
   fields(one.bytes);
   fields(one.settled);
+  visit_if_set(fields, one.grant);
 }
 void visit_parts(auto&, Part<LeadsNotice> auto&) {}
 void visit_parts(auto& fields, Part<PublishedNotice> auto& one) {
   fields(one.sequence);
   fields(one.stored);
   fields(one.count);
+  visit_if_set(fields, one.lacks_disk);
 }
 void visit_parts(auto& fields, Part<SettleAnswer> auto& one) {
   fields(one.sequence);
@@ -158,6 +168,10 @@ void visit_parts(auto& fields, Part<OwnDeliveryNotice> auto& one) {
 }
 void visit_parts(auto& fields, Part<CancelNotice> auto& one) {
   fields(one.consumer);
+}
+void visit_parts(auto& fields, Part<ConsumerNotice> auto& one) {
+  fields(one.consumer);
+  fields(one.notice);
 }
 void visit_parts(auto& fields, Part<LostNotice> auto& one) {
   fields(one.position);

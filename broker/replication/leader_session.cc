@@ -43,6 +43,16 @@ void LeaderSession::settle(QueuePosition first, std::uint64_t count, Settlement 
   }
 }
 
+void LeaderSession::settle_annotated(QueuePosition position, Settlement how, Payload annotations) {
+  if (held_.remove(position, 1).empty()) return;
+  settlements_.push_back({.sequence = next_settlement_++,
+                          .first = position,
+                          .how = how,
+                          .annotations = std::move(annotations)});
+  send(settlements_.back());
+  flushes_.settled({position, position}, how, committed_settlements_ + settlements_.size());
+}
+
 void LeaderSession::settle_all(ProxyConsumer consumer, Settlement how) {
   std::vector<QueuePosition> positions;
   for (const auto& [position, holder] : held_.all()) {
@@ -101,10 +111,10 @@ void LeaderSession::attach() {
 void LeaderSession::receive(const PublishedNotice& answer) {
   const Sequence end = std::min(answer.sequence + answer.count, next_);
   for (Sequence sequence = answer.sequence; sequence < end; ++sequence)
-    take_answer(sequence, answer.stored);
+    take_answer(sequence, answer);
 }
 
-void LeaderSession::take_answer(Sequence sequence, bool stored) {
+void LeaderSession::take_answer(Sequence sequence, const PublishedNotice& answer) {
   assert(sequence < next_);
   if (sequence <= answered()) return;
   Publish& publish = publishes_[sequence - answered() - 1];
@@ -113,7 +123,7 @@ void LeaderSession::take_answer(Sequence sequence, bool stored) {
   assert(bytes_ >= publish.message->size());
   bytes_ -= publish.message->size();
   while (!publishes_.empty() && publishes_.front().answered) publishes_.pop_front();
-  clients_.answered(sequence, stored);
+  answer.lacks_disk ? clients_.lacked_disk(sequence) : clients_.answered(sequence, answer.stored);
 }
 
 void LeaderSession::receive(const SettleAnswer& answer) {

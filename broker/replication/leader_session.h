@@ -23,6 +23,8 @@ class SessionClients {
   virtual ~SessionClients() = default;
   // Called once for each publish.
   virtual void answered(Sequence sequence, bool stored) = 0;
+  // Takes the place of answered() for a publish that the leader's disk had no room for.
+  virtual void lacked_disk(Sequence sequence) { answered(sequence, false); }
   // Also called for a call that was forgotten or already answered.
   virtual void call_answered(Sequence /*number*/, const Payload& /*answer*/) {}
   // Called once for each flush. `is_whole` means that no message was lost before it was settled.
@@ -32,6 +34,7 @@ class SessionClients {
   virtual void lost(QueuePosition position) = 0;
   virtual void cancelled(ProxyConsumer /*consumer*/) {}
   virtual void told(const StatisticsNotice& /*statistics*/) {}
+  virtual void notified(const ConsumerNotice& /*notice*/) {}
   // Returns the consumers to report to the next leader.
   virtual std::vector<Payload> consumers() const { return {}; }
 };
@@ -55,6 +58,7 @@ class LeaderSession {
   // SettleRequest for the flags; `may_wait` has no effect while a flush is pending.
   void settle(QueuePosition first, std::uint64_t count, Settlement how, bool more = false,
               bool may_wait = false);
+  void settle_annotated(QueuePosition position, Settlement how, Payload annotations);
 
   // Settles all messages that a consumer holds.
   void settle_all(ProxyConsumer consumer, Settlement how);
@@ -88,7 +92,8 @@ class LeaderSession {
   void receive(const LostNotice& notice);
   void receive(const CancelNotice& notice) { clients_.cancelled(notice.consumer); }
   void receive(const StatisticsNotice& notice) { clients_.told(notice); }
-  void take_answer(Sequence sequence, bool stored);
+  void receive(const ConsumerNotice& notice) { clients_.notified(notice); }
+  void take_answer(Sequence sequence, const PublishedNotice& answer);
   void answer_flushes();
   void attach();
   template <typename Request>

@@ -29,6 +29,7 @@ void ProxiedGroup::stopped_leading() {
   preparing_.clear();
   attached_.clear();
   settled_.clear();
+  without_disk_.clear();
   deferred_.clear();
   postponed_.clear();
   last_stored_ = {};
@@ -193,9 +194,10 @@ void ProxiedGroup::handle(const ProxyId& from, const PublishRequest& request) {
 
 void ProxiedGroup::take(const ProxyId& from, const PublishRequest& request) {
   assert(leads() && !was_quiescent_);
-  const LeaderQueue::Judgement judgement = fits_on_disk(*request.message)
-                                               ? queue_.judge(request)
-                                               : LeaderQueue::Judgement{.refused = true};
+  const bool fits = fits_on_disk(*request.message);
+  const LeaderQueue::Judgement judgement =
+      fits ? queue_.judge(request) : LeaderQueue::Judgement{.refused = true};
+  if (!fits && takes_reasons(from.node)) without_disk_.emplace(from.node, request.sequence);
   const PublishOrigin origin{from, request.sequence, request.answered};
   // A refusal is replicated too, or the next leader could store a message that was refused.
   if (judgement.refused) return log(RefuseOperation{origin});
@@ -249,20 +251,27 @@ void ProxiedGroup::deliver(NodeNumber node, DeliveryNotice delivery) {
   }
 }
 
+void ProxiedGroup::notify(NodeNumber node, const ConsumerNotice& notice) {
+  const auto attached = attached_.find(node);
+  if (attached != attached_.end()) send(attached->second.proxy, notice);
+}
+
 void ProxiedGroup::tell_all(const StatisticsNotice& statistics) {
   for (const auto& [node, attached] : attached_) send(attached.proxy, statistics);
 }
 
 void ProxiedGroup::noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) {
+  const bool lacks_disk = !stored && without_disk_.erase({origin.proxy.node, origin.sequence}) != 0;
   if (!leads() || !is_attached(origin.proxy)) return;
   const NodeNumber node = origin.proxy.node;
   if (stored) last_stored_ = {node, origin.sequence, *stored};
   if (!answers_.empty() && answers_.back().to == node && answers_.back().message.term == term()) {
     auto& run = std::get<PublishedNotice>(answers_.back().message.what);
-    if (run.stored == stored.has_value() && run.sequence + run.count == origin.sequence)
-      return void(++run.count);
+    const bool is_alike = run.stored == stored.has_value() && run.lacks_disk == lacks_disk;
+    if (is_alike && run.sequence + run.count == origin.sequence) return void(++run.count);
   }
-  answers_.push_back({node, {term(), PublishedNotice{origin.sequence, stored.has_value()}}});
+  answers_.push_back(
+      {node, {term(), PublishedNotice{origin.sequence, stored.has_value(), 1, lacks_disk}}});
 }
 
 std::vector<ProxiedGroup::Outgoing> ProxiedGroup::take_messages() {

@@ -82,6 +82,7 @@ class ProxiedGroup : public QueueGroup {
   void stop_waiting_for_commits();
   // Sends a delivery to the proxy on `node`.
   void deliver(NodeNumber node, DeliveryNotice delivery);
+  void notify(NodeNumber node, const ConsumerNotice& notice);
   bool is_attached(const ProxyId& proxy) const;
   void tell_all(const StatisticsNotice& statistics);
   // Whether the queue's consumers may have changed since this was last asked.
@@ -94,6 +95,8 @@ class ProxiedGroup : public QueueGroup {
   virtual bool admits(const Message& /*message*/) { return true; }
   // A message for which the disk has no room is refused.
   virtual bool fits_on_disk(const Message& /*message*/) { return true; }
+  // Whether the node's proxy wants to know that this was the reason.
+  virtual bool takes_reasons(NodeNumber /*node*/) const { return true; }
   bool has_postponed() const { return !postponed_.empty(); }
 
  private:
@@ -155,6 +158,8 @@ class ProxiedGroup : public QueueGroup {
   std::map<NodeNumber, Preparing> preparing_;
   std::map<NodeNumber, Attached> attached_;
   std::deque<Settled> settled_;
+  // The publishes that were refused for lack of disk, until the refusals are committed.
+  std::set<std::pair<NodeNumber, Sequence>> without_disk_;
   Fifo<Deferred> deferred_;
   std::vector<Outgoing> messages_;
   std::vector<Outgoing> answers_;  // Answers to publishes, which are sent after messages_.

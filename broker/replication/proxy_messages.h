@@ -4,9 +4,11 @@
 // Each message carries the leader's term. A receiver in another term ignores the message, because a
 // proxy resends all unanswered requests after a change of leader.
 
+#include <optional>
 #include <variant>
 #include <vector>
 
+#include "broker/link_credit.h"
 #include "broker/message/message.h"
 #include "broker/replication/settlement.h"
 #include "persistence/groups/queue_operations.h"
@@ -54,6 +56,7 @@ struct SettleRequest {
   Settlement how{};
   bool more = false;      // Further requests follow that are settled together with this one.
   bool may_wait = false;  // No client waits for the commit, so the leader may defer it briefly.
+  Payload annotations{};  // See Queue::settle_annotated(). The count is 1 with them.
 };
 struct CallRequest {
   Sequence number = 0;
@@ -63,7 +66,8 @@ struct CallRequest {
 struct CreditRequest {
   ProxyConsumer consumer = 0;
   std::uint64_t bytes = 0;
-  std::uint64_t settled = 0;  // Settled messages of a stream, which uses no SettleRequest.
+  std::uint64_t settled = 0;         // Settled messages of a stream, which uses no SettleRequest.
+  std::optional<LinkGrant> grant{};  // Only for a consumer with link credit.
 };
 
 struct ProxyMessage {
@@ -79,6 +83,7 @@ struct PublishedNotice {
   Sequence sequence = 0;
   bool stored = false;      // False if the publishes were refused.
   std::uint64_t count = 1;  // The number of consecutive publishes.
+  bool lacks_disk = false;  // The leader's disk was the reason for the refusal.
 };
 struct SettleAnswer {
   Sequence sequence = 0;  // All settlements up to this one are committed.
@@ -114,10 +119,15 @@ struct StatisticsNotice {
 struct CancelNotice {
   ProxyConsumer consumer = 0;
 };
+// Only for a consumer with link credit.
+struct ConsumerNotice {
+  ProxyConsumer consumer = 0;
+  LinkNotice notice;
+};
 struct LeaderMessage {
   RaftTerm term = 0;
   std::variant<LeadsNotice, PublishedNotice, SettleAnswer, CallAnswer, DeliveryNotice, LostNotice,
-               StatisticsNotice, OwnDeliveryNotice, CancelNotice>
+               StatisticsNotice, OwnDeliveryNotice, CancelNotice, ConsumerNotice>
       what;
 };
 

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -42,6 +43,20 @@ struct SettleMail {
   std::uint64_t count = 0;  // consecutive positions
   Settlement settlement{};
   bool more = false;  // see Queue::settle()
+};
+
+// See Queue::settle_annotated().
+struct AnnotatedSettleMail {
+  QueueId queue;
+  QueuePosition position = 0;
+  Settlement settlement{};
+  std::string annotations;
+};
+// Like a settlement, it does not wait for a queue that does not serve.
+struct LinkGrantMail {
+  QueueId queue;
+  ConsumerKey consumer;
+  LinkGrant grant;
 };
 
 // Of messages that have not reached their consumer.
@@ -226,7 +241,8 @@ using Mail =
                  TopologyAnswerMail, QueueRetiredMail, LogNewsMail, ChunkWrittenMail, ChunkReadMail,
                  SegmentsSyncedMail, CompactMail, RestoreQueueMail, AcceptedMail,
                  CloseConnectionMail, TaskMail, ShutDownMail, FarewellMail, AlarmMail, PeerLinkMail,
-                 PeerBatchMail, GroupForwardMail, ForwardMail>;
+                 PeerBatchMail, GroupForwardMail, ForwardMail, AnnotatedSettleMail, LinkGrantMail,
+                 LinkNoticeMail>;
 struct AnyMail {
   Mail mail;
 };

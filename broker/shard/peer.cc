@@ -18,6 +18,11 @@ namespace {
 // A batch of this size fits the other node's CPU cache, and is processed while the next arrives.
 constexpr std::size_t kFullBatch = std::size_t{96} << 10;
 
+// A stream's consumer and a consumer with link credit have limits of their own.
+bool is_under_channel_limit(const SubscribeCall& call) {
+  return !call.reading && !call.options.has_link_credit;
+}
+
 }  // namespace
 
 Peer::Peer(Shard& shard, PeerLinks& links, NodeNumber self, NodeNumber node)
@@ -110,14 +115,16 @@ struct Peer::Posting {
   }
   void operator()(QueueCallMail&& mail) {
     const bool nobody_waits = mail.caller.is_nobody();
-    if (!peer.connected_) {
+    const auto* subscribe = std::get_if<SubscribeCall>(&mail.call);
+    const bool is_too_new = subscribe && subscribe->options.has_link_credit && !peer.reads_links_;
+    if (!peer.connected_ || is_too_new) {
       return nobody_waits ? void()
                           : peer.shard_.answer(std::move(mail.caller), mail.queue,
                                                {.status = QueueStatus::kGone});
     }
     std::optional<ConsumerTurn> turn;
     std::optional<ConsumerKey> subscribes;
-    if (const auto* subscribe = std::get_if<SubscribeCall>(&mail.call)) {
+    if (subscribe) {
       peer.subscribe(to, *subscribe);
       subscribes = subscribe->key;
       if (!subscribe->reading) turn = {mail.queue, subscribe->key};
@@ -127,6 +134,17 @@ struct Peer::Posting {
     peer.write(to, PeerCall{number, mail.queue, std::move(mail.call)});
     // The consumer must be in the queue's rotation by the time that its client reads consume-ok.
     if (turn) peer.write(to, ResumeMail{{*turn}});
+  }
+  // The node may have come back with an older version. Its former consumers are gone then.
+  void operator()(LinkGrantMail&& mail) {
+    if (peer.reads_links_) peer.write(to, PeerMail(mail));
+  }
+  void operator()(LinkNoticeMail&& mail) {
+    if (peer.reads_links_) peer.write(to, PeerMail(mail));
+  }
+  void operator()(AnnotatedSettleMail&& mail) {
+    if (peer.reads_links_) return peer.write(to, PeerMail(std::move(mail)));
+    peer.write(to, PeerMail(SettleMail{mail.queue, mail.position, 1, mail.settlement}));
   }
   void operator()(PublishRequestMail&& mail) {
     if (!peer.connected_) return mail.then({});
@@ -167,6 +185,10 @@ struct Peer::Posting {
     if (std::exchange(mail.limited, false)) [[unlikely]]
       peer.limit(mail);
     peer.write_batch(to, mail);
+  }
+  void operator()(ConfirmMail&& mail) {
+    const bool has_reason = !mail.accepted && mail.refused_by.valid() && peer.reads_links_;
+    peer.write(to, has_reason ? PeerMail(PeerRefusal{mail}) : PeerMail(mail));
   }
   void operator()(PublishCreditMail&& mail) {
     if (!peer.withholds_credit()) return peer.write(to, mail);
@@ -271,7 +293,7 @@ void Peer::subscribe(ShardId to, const SubscribeCall& call) {
   const auto& [connection, channel, number] = call.key;
   Reader& reader = readers_[connection];
   reader.window = call.options.gate->window;
-  if (call.reading) return;  // A stream has its own limit.
+  if (!is_under_channel_limit(call)) return;
   Prefetch& prefetch = reader.prefetches[channel];
   prefetch.limit = call.options.gate->limit;
   const std::int32_t limit = prefetch.limit->limit();
@@ -438,6 +460,7 @@ struct Peer::Receiving {
     peer.publishes_.answered(mail.first, mail.count);
     handle(mail);
   }
+  void operator()(PeerRefusal& mail) { (*this)(mail.confirm); }
   void operator()(PublishCreditMail& mail) {
     const auto credit = peer.publish_credit_.find(mail.publisher);
     if (credit != peer.publish_credit_.end()) {
@@ -528,7 +551,7 @@ void Peer::ask(ShardId from, PeerCall call) {
   if (auto* subscribe = std::get_if<SubscribeCall>(&call.call)) {
     Client& client = clients_[subscribe->key.connection];
     client.consumers.emplace(call.queue, subscribe->key);
-    subscribe->options.gate = subscribe->reading
+    subscribe->options.gate = !is_under_channel_limit(*subscribe)
                                   ? std::make_shared<ConsumerGate>(ConsumerGate{
                                         client.window, std::make_shared<ChannelLimit>()})
                                   : client.gate(subscribe->key.channel);
@@ -587,6 +610,7 @@ void Peer::discard(QueueId queue, const QueueAnswer& answer) {
 void Peer::connected(const PeerLinkMail& link) {
   reads_batches_ = links_.versions().has(node_, link_version::kBatches);
   reads_pieces_ = links_.versions().has(node_, link_version::kPieces);
+  reads_links_ = links_.versions().has(node_, link_version::kAmqp10);
   connected_ = true;
   shards_ = std::max(link.shards, 1u);
 }

@@ -193,6 +193,27 @@ void visit_parts(auto& fields, Part<CloseConnectionMail> auto& one) {
   fields(one.reason);
 }
 
+void visit_parts(auto& fields, Part<AnnotatedSettleMail> auto& one) {
+  fields(one.queue);
+  fields(one.position);
+  fields(one.settlement);
+  fields(one.annotations);
+}
+void visit_parts(auto& fields, Part<LinkGrantMail> auto& one) {
+  fields(one.queue);
+  fields(one.consumer);
+  fields(one.grant);
+}
+void visit_parts(auto& fields, Part<LinkNoticeMail> auto& one) {
+  fields(one.consumer);
+  fields(one.notice);
+}
+void visit_parts(auto& fields, Part<PeerRefusal> auto& one) {
+  fields(one.confirm);
+  fields(one.confirm.refusal);
+  fields(one.confirm.refused_by);
+}
+
 void visit_parts(auto& fields, Part<PeerMark> auto& one) {
   fields(one.mark);
   fields(one.is_of_replication);

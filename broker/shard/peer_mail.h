@@ -78,6 +78,11 @@ struct PeerMark {
   bool is_echo = false;
 };
 
+// A ConfirmMail with the reason for its refusal.
+struct PeerRefusal {
+  ConfirmMail confirm;
+};
+
 // The decoded form of mail that carries a batch of several messages.
 template <typename Kind>
 struct PeerBatch {
@@ -85,14 +90,14 @@ struct PeerBatch {
 };
 
 // The index in this variant identifies the kind of mail on the wire, so new kinds come last.
-using PeerMail =
-    std::variant<PublishMail, SettleMail, StreamCreditMail, ResumeMail, PeerCall, PeerAnswer,
-                 DeliverMail, ConfirmMail, PublishCreditMail, ConsumerCancelledMail, DeliveryCredit,
-                 DeadLetterMail, DeadLetterArrivedMail, DeadLetterRoomMail, DirectReplyMail,
-                 PeerReplyQuery, TransactionMail, PeerPartEnded, PeerRequest, PeerRequestAnswer,
-                 PeerBrowse, PeerSlice, PeerPrefetch, GroupMail, PeerBatch<PublishMail>,
-                 PeerBatch<DeliverMail>, GroupPiece<std::string_view>, PeerMark,
-                 CloseConnectionMail>;
+// Those from AnnotatedSettleMail on need link_version::kAmqp10.
+using PeerMail = std::variant<
+    PublishMail, SettleMail, StreamCreditMail, ResumeMail, PeerCall, PeerAnswer, DeliverMail,
+    ConfirmMail, PublishCreditMail, ConsumerCancelledMail, DeliveryCredit, DeadLetterMail,
+    DeadLetterArrivedMail, DeadLetterRoomMail, DirectReplyMail, PeerReplyQuery, TransactionMail,
+    PeerPartEnded, PeerRequest, PeerRequestAnswer, PeerBrowse, PeerSlice, PeerPrefetch, GroupMail,
+    PeerBatch<PublishMail>, PeerBatch<DeliverMail>, GroupPiece<std::string_view>, PeerMark,
+    CloseConnectionMail, AnnotatedSettleMail, LinkGrantMail, LinkNoticeMail, PeerRefusal>;
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail);
 // Overloads for the most frequent mail, which avoid constructing a PeerMail.

@@ -109,6 +109,7 @@ void Shard::stand_in() {
 
 void Shard::turn() {
   bytes_this_turn_ = 0;
+  scan_work_ = 0;
   loop_->run_tasks(now_);
   while (bytes_this_turn_ < kBytesPerTurn && loop_->serve_socket()) {
   }

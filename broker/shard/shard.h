@@ -117,6 +117,7 @@ class Shard final : public QueueHost {
   void deliver(DeliverMail&& mail, const ConsumerOptions& consumer) override;
   void answer(QueueCaller caller, QueueId queue, QueueAnswer answer) override;
   void cancel_consumer(const ConsumerKey& consumer) override;
+  void notify(const ConsumerKey& consumer, const LinkNotice& notice) override;
   void send_dead_letter(DeadLetterMail mail) override;
   void publish_to(QueueId queue, std::vector<MessageRef>&& messages,
                   const ThenPublished& then) override;
@@ -126,6 +127,7 @@ class Shard final : public QueueHost {
                           bool accepted) override;
   void confirm(const ConfirmMail& confirm) override;
   void end_turn_later(QueueId queue) override;
+  void scan_later(QueueId queue) override;
   void queue_changed(QueueId queue) override;
   void queue_serves(QueueId queue) override;
   void tell_of_changes(QueueId queue) override;

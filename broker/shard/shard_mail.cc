@@ -43,6 +43,9 @@ ConnectionId addressee(const PublishCreditMail& mail) {
 ConnectionId addressee(const ConsumerCancelledMail& mail) {
   return mail.consumer.connection;
 }
+ConnectionId addressee(const LinkNoticeMail& mail) {
+  return mail.consumer.connection;
+}
 ConnectionId addressee(const DirectReplyMail& mail) {
   return mail.requester;
 }
@@ -85,6 +88,8 @@ struct Shard::MailHandler {
   }
 
   void operator()(SettleMail& mail) { shard.routes().settle(mail); }
+  void operator()(AnnotatedSettleMail& mail) { shard.routes().settle(std::move(mail)); }
+  void operator()(LinkGrantMail& mail) { shard.routes().grant(mail); }
   void operator()(StreamCreditMail& mail) { shard.routes().give_credit(mail); }
   void operator()(ResumeMail& mail) { shard.routes().resume(std::move(mail.turns)); }
   void operator()(QueueCallMail& mail) { shard.routes().handle_call(mail); }
@@ -142,6 +147,10 @@ struct Shard::MailHandler {
     if (ShardClient* client = shard.connections().find(mail.consumer.connection)) {
       client->on_consumer_cancelled(mail.consumer);
     }
+  }
+  void operator()(LinkNoticeMail& mail) {
+    if (ShardClient* client = shard.connections().find(mail.consumer.connection))
+      client->on_link_notice(mail);
   }
   void operator()(DirectReplyMail& mail) {
     if (ShardClient* client = shard.connections().find(mail.requester))

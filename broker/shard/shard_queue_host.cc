@@ -35,6 +35,10 @@ void Shard::end_turn_later(QueueId queue) {
   queues_->end_turn_later(queue);
 }
 
+void Shard::scan_later(QueueId queue) {
+  queues_->scan_later(queue);
+}
+
 void Shard::queue_serves(QueueId queue) {
   queues_->waiting_mail().release(queue);
 }
@@ -68,6 +72,10 @@ void Shard::answer(QueueCaller caller, QueueId queue, QueueAnswer answer) {
 
 void Shard::cancel_consumer(const ConsumerKey& consumer) {
   post(connections_->way_to(consumer.connection), ConsumerCancelledMail{consumer});
+}
+
+void Shard::notify(const ConsumerKey& consumer, const LinkNotice& notice) {
+  post(connections_->way_to(consumer.connection), LinkNoticeMail{consumer, notice});
 }
 
 // Uses mail even within this shard, because the target may be the queue that sends the dead letter.

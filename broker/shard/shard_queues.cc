@@ -155,6 +155,22 @@ void ShardQueues::end_turn() {
   }
 }
 
+void ShardQueues::scan_later(QueueId queue) {
+  scanning_.push_back(queue);
+  if (!std::exchange(has_scan_task_, true)) shard_.run_later([this] { scan(); });
+}
+
+// A stream that does not finish asks again, and then comes last.
+void ShardQueues::scan() {
+  for (std::size_t left = scanning_.size(); left != 0 && shard_.may_scan(); --left) {
+    const QueueId id = scanning_.front();
+    scanning_.pop_front();
+    if (Queue* queue = find(id)) queue->scan();
+  }
+  has_scan_task_ = !scanning_.empty();
+  if (has_scan_task_) shard_.run_later([this] { scan(); });
+}
+
 void ShardQueues::restore() {
   for (RestoreQueueMail& mail : std::exchange(recovered_, {})) {
     --restoring_;

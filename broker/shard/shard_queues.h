@@ -7,6 +7,7 @@
 #include <functional>
 #include <vector>
 
+#include "broker/fifo.h"
 #include "broker/ids.h"
 #include "broker/shard/queue_table.h"
 #include "broker/shard/queue_timers.h"
@@ -41,6 +42,7 @@ class ShardQueues final : public StorageHost {
   // See the methods of QueueHost that have these names.
   void end_turn_later(QueueId queue) { ending_turns_.push_back(queue); }
   void tell_of_changes(QueueId queue) { awaiting_changes_.push_back(queue); }
+  void scan_later(QueueId queue);
   // Calls Queue::end_turn() of the queues that have asked for it.
   void end_turn();
 
@@ -64,12 +66,15 @@ class ShardQueues final : public StorageHost {
   void put_members(const QueueMembersPut& change);
   void replicate(QueueId id);
   void forget_groups(const Change& change);
+  void scan();
 
   Shard& shard_;
   QueueTable table_;
   WaitingMail waiting_mail_;
   QueueTimers timers_;
   std::vector<QueueId> awaiting_changes_, ending_turns_;
+  Fifo<QueueId> scanning_;
+  bool has_scan_task_ = false;
   std::vector<RestoreQueueMail> recovered_;
   std::uint32_t restoring_ = 0;  // The number of queues that wait for their recovered messages.
 };

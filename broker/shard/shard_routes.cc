@@ -70,7 +70,9 @@ Pace ShardRoutes::publish_here(Queue& queue, MessageBatch& messages, const Publi
   for (std::uint32_t at = 0; at != count;) {
     const auto [taken, outcome] =
         queue.publish_some(messages.all().subspan(at), id.after(at), body_after(body, at));
-    const ConfirmMail next{id.after(at), taken, outcome == PublishOutcome::kTaken};
+    ConfirmMail next{id.after(at), taken};
+    if (outcome == PublishOutcome::kRefused) [[unlikely]]
+      next = {next.first, taken, false, QueueRefusal::kFull, queue.id()};
     at += taken;
     if (id.sequence == 0 || outcome == PublishOutcome::kLater || known.join(next)) continue;
     if (known.count != 0) answer(known);
@@ -138,6 +140,22 @@ void ShardRoutes::settle(const SettleMail& settled) {
     outbox_.post(settled.queue.shard, settled);
   } else if (Queue* queue = queues_.find(settled.queue)) {
     queue->settle(settled.first, settled.count, settled.settlement, settled.more);
+  }
+}
+
+void ShardRoutes::settle(AnnotatedSettleMail settled) {
+  if (const ShardId to = settled.queue.shard; to != id_) {
+    outbox_.post(to, std::move(settled));
+  } else if (Queue* queue = queues_.find(settled.queue)) {
+    queue->settle_annotated(settled.position, settled.settlement, settled.annotations);
+  }
+}
+
+void ShardRoutes::grant(const LinkGrantMail& mail) {
+  if (mail.queue.shard != id_) {
+    outbox_.post(mail.queue.shard, mail);
+  } else if (Queue* queue = queues_.find(mail.queue)) {
+    queue->grant(mail.consumer, mail.grant);
   }
 }
 

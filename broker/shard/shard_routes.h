@@ -41,7 +41,9 @@ class ShardRoutes {
   PublishProgress publish(std::span<const QueueId> queues, MessageBatch&& messages,
                           const PublishId& id, const std::string& vhost, bool may_share_body);
   void settle(const SettleMail& settled);
+  void settle(AnnotatedSettleMail settled);
   void give_credit(const StreamCreditMail& credit);
+  void grant(const LinkGrantMail& mail);
   void resume(const ConsumerTurn& consumer);
   // One after the other, the last one first.
   void resume(std::vector<ConsumerTurn> turns);

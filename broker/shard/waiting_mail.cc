@@ -63,7 +63,8 @@ void WaitingMail::refuse_publishes(QueueId queue) {
   };
   for (const Held& each : for_known_.take_if(queue, wants_answer)) {
     const auto& [to, messages, id, body] = std::get<PublishMail>(each.mail);
-    shard_.post(id.connection.shard, ConfirmMail{id, messages.size(), false});
+    shard_.post(id.connection.shard,
+                ConfirmMail{id, messages.size(), false, QueueRefusal::kUnavailable, queue});
     shard_.post(id.connection.shard, PublishCreditMail{id.connection, messages.bytes()});
   }
 }

@@ -9,6 +9,14 @@ namespace {
 // What a message takes in a chunk: its entry's head and the prefix of its bytes, roughly.
 constexpr std::size_t kEntryBytes = 20;
 
+// The work of a scan for each message or chunk, apart from its MessageFilter, and for each value of
+// a StreamFilter that is compared.
+constexpr std::uint64_t kWorkPerLook = 50, kWorkPerValue = 10;
+
+std::uint64_t work_of_look(const StreamFilter& filter) {
+  return kWorkPerLook + kWorkPerValue * filter.values.size();
+}
+
 std::size_t stored_bytes(const Message& message) {
   return kEntryBytes + message.routing().size() + message.header().size() + message.body().size();
 }
@@ -137,6 +145,7 @@ std::optional<QueuePosition> StreamCore::subscribe(const ConsumerKey& key,
   consumer.key = key;
   consumer.options = options;
   consumer.filter = reading.filter;
+  consumer.expression = reading.expression;
   start(consumer, reading.start, now);
   return consumer.placed ? std::optional(consumer.next) : std::nullopt;
 }
@@ -188,7 +197,7 @@ void StreamCore::credit(const ConsumerKey& key, std::uint64_t count) {
   if (at == consumers_.end()) return;
   Consumer& consumer = at->second;
   consumer.unacked -= static_cast<std::uint32_t>(std::min<std::uint64_t>(count, consumer.unacked));
-  serve(consumer);
+  if (!consumer.options.has_link_credit) serve(consumer);
 }
 
 std::vector<ConsumerKey> StreamCore::consumers() const {
@@ -202,16 +211,106 @@ std::vector<QueueCore::Subscription> StreamCore::subscriptions() const {
   for (const auto& [key, each] : consumers_) {
     StreamStart start{StreamStart::Kind::kOffset, each.next};
     if (each.from_time != 0) start = {StreamStart::Kind::kTime, each.from_time};
-    list.push_back(
-        {key, each.options, !each.paused, StreamReading{start, each.filter}, each.unacked});
+    list.push_back({key, each.options, !each.paused,
+                    StreamReading{start, each.filter, each.expression}, each.unacked, each.link});
   }
   return list;
 }
 
+// ---- link credit ----
+
+void StreamCore::begin_link(const ConsumerKey& key, const LinkCredit& link,
+                            std::unique_ptr<MessageFilter> selector, QueuePosition confirmed_end) {
+  Consumer& consumer = consumers_.at(key);
+  assert(consumer.options.has_link_credit);
+  consumer.link = link;
+  consumer.selector = std::move(selector);
+  consumer.drain_end = confirmed_end;
+}
+
+void StreamCore::grant(const ConsumerKey& key, const LinkGrant& grant,
+                       QueuePosition confirmed_end) {
+  const auto at = consumers_.find(key);
+  if (at == consumers_.end() || !at->second.options.has_link_credit) return;
+  if (at->second.link.take(grant)) at->second.drain_end = confirmed_end;
+  if (granted_.empty() || granted_.back() != key) granted_.push_back(key);
+}
+
+// A consumer may grant more while it is being served, until the sink refuses it.
+void StreamCore::use_grants() {
+  while (!granted_.empty()) {
+    for (const ConsumerKey& key : std::exchange(granted_, {})) {
+      if (const auto at = consumers_.find(key); at != consumers_.end()) serve(at->second);
+    }
+  }
+}
+
+void StreamCore::answer_questions() {
+  for (auto& [key, consumer] : consumers_) {
+    if (consumer.link.is_asked()) serve(consumer);
+  }
+}
+
+// A drain does not wait for later messages, because a slow filter might never catch up with them.
+void StreamCore::answer_if_due(Consumer& consumer) {
+  if (!consumer.placed || !sink_.may_answer()) return;
+  if (committed_ < std::min(consumer.drain_end, end_)) return;
+  const QueuePosition next = std::min(std::max(consumer.next, begin()), committed_);
+  const bool gets_more = consumer.has_room() && next < std::min(consumer.drain_end, committed_);
+  if (consumer.link.grant.drain && gets_more) return;
+  sink_.notify(consumer.key, consumer.link.answer(committed_ - next));
+}
+
+// ---- filters of links ----
+
+// If this returns false, the consumer waits for scan().
+bool StreamCore::may_scan(Consumer& consumer) {
+  if (sink_.may_scan()) return true;
+  if (!std::exchange(consumer.awaits_scan, true)) scanning_.push_back(consumer.key);
+  if (!std::exchange(has_asked_for_scan_, true)) sink_.scan_later();
+  return false;
+}
+
+void StreamCore::scan() {
+  has_asked_for_scan_ = false;
+  for (std::size_t left = scanning_.size(); left != 0 && sink_.may_scan(); --left) {
+    const auto at = consumers_.find(scanning_.front());
+    scanning_.pop_front();
+    if (at == consumers_.end()) continue;
+    at->second.awaits_scan = false;
+    serve(at->second);
+  }
+  if (!scanning_.empty() && !std::exchange(has_asked_for_scan_, true)) sink_.scan_later();
+}
+
+// Moves `at` to the next message that the consumer wants, or to the end of the page. Returns false
+// if the consumer has to stop before that.
+bool StreamCore::skips_unwanted(Consumer& consumer, const StreamPage& page, std::size_t& at) {
+  const std::uint64_t now = consumer.selector ? sink_.wall_time() : 0;
+  for (; at != page.messages.size(); ++at) {
+    const StreamMessage& each = page.messages[at];
+    if (each.offset >= committed_ || !consumer.has_room() || !may_scan(consumer)) return false;
+    std::uint64_t work = work_of_look(consumer.filter);
+    const bool is_wanted =
+        consumer.wants(each) &&
+        (!consumer.selector || consumer.selector->matches(*each.message, now, work));
+    sink_.count_scan(work);
+    if (is_wanted) return true;
+    consumer.next = each.offset + 1;
+  }
+  return true;
+}
+
 // ---- reading ----
 
-// Sends what it may be sent.
 void StreamCore::serve(Consumer& consumer) {
+  if (!consumer.awaits_scan) send_messages(consumer);
+  if (consumer.link.is_asked()) [[unlikely]]
+    answer_if_due(consumer);
+}
+
+// Sends what it may be sent.
+void StreamCore::send_messages(Consumer& consumer) {
   if (consumer.waits_for || (!consumer.placed && !place(consumer))) return;
   while (!consumer.paused && consumer.has_room() && consumer.next < committed_) {
     if (consumer.next >= tail_first()) {
@@ -263,6 +362,7 @@ bool StreamCore::serve_chunk(Consumer& consumer) {
     consumer.next = tail_first();
     return true;
   }
+  if (consumer.scans() && !may_scan(consumer)) return false;
   Chunk& chunk = chunks_[index];
   const bool skipped = chunk.count == 0 || (consumer.filter.active() && chunk.summary &&
                                             !chunk.summary->may_have(consumer.filter));
@@ -272,6 +372,8 @@ bool StreamCore::serve_chunk(Consumer& consumer) {
     if (consumer.filter.active() && !chunk.summary) chunk.summary = FilterSummary(*page);
     if (!serve_page(consumer, *page)) return false;
     if (chunk.positions.last >= committed_) return false;
+  } else if (consumer.scans()) {
+    sink_.count_scan(work_of_look(consumer.filter));
   }
   consumer.next = std::max(consumer.next, chunk.positions.last + 1);
   return true;
@@ -311,7 +413,12 @@ bool StreamCore::Consumer::wants(const StreamMessage& each) const {
 
 // False: the consumer can take no more now.
 bool StreamCore::serve_page(Consumer& consumer, const StreamPage& page) {
+  const bool scans = consumer.scans();
   for (std::size_t at = page.find(consumer.next); at != page.messages.size(); ++at) {
+    if (scans) [[unlikely]] {
+      if (!skips_unwanted(consumer, page, at)) return false;
+      if (at == page.messages.size()) break;
+    }
     const StreamMessage& each = page.messages[at];
     if (each.offset >= committed_) return false;
     if (!consumer.wants(each)) {
@@ -326,6 +433,7 @@ bool StreamCore::serve_page(Consumer& consumer, const StreamPage& page) {
     consumer.next = each.offset + 1;
     consumer.from_time = 0;  // those behind it came later
     ++consumer.unacked;
+    ++consumer.link.sent;
     sink_.deliver(consumer.key, consumer.options, each.offset, each.message);
   }
   return true;

@@ -13,10 +13,13 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "broker/arguments/stream_reading.h"
+#include "broker/filter/message_filter.h"
 #include "broker/ids.h"
+#include "broker/link_credit.h"
 #include "broker/queue/core/queue_core.h"
 #include "broker/queue/paging/queue_pages.h"
 #include "broker/stream/filter_summary.h"
@@ -36,6 +39,17 @@ class StreamSink {
   virtual StreamPagePtr page(ChunkNumber number) = 0;
   // The chunk will be needed soon.
   virtual void read_ahead(ChunkNumber number) = 0;
+
+  // ---- for consumers with link credit ----
+  virtual void notify(const ConsumerKey& /*key*/, const LinkNotice& /*notice*/) {}
+  // False while the stream may lack confirmed messages. StreamCore::answer_questions() follows.
+  virtual bool may_answer() { return true; }
+  // Whether filters may do more work now. If they may not, scan_later() asks for one call of
+  // StreamCore::scan().
+  virtual bool may_scan() { return true; }
+  virtual void count_scan(std::uint64_t /*work*/) {}
+  virtual void scan_later() {}
+  virtual std::uint64_t wall_time() { return 0; }
 };
 
 // A chunk of a stream has so many bytes, unless x-stream-max-segment-size-bytes asks for less.
@@ -130,6 +144,19 @@ class StreamCore {
   std::vector<ConsumerKey> consumers() const;
   std::vector<QueueCore::Subscription> subscriptions() const;
 
+  // ---- consumers with link credit ----
+  // Follows subscribe(). `selector` is made of StreamReading::expression, and may be null.
+  // REQUIRES: the options have link credit.
+  void begin_link(const ConsumerKey& key, const LinkCredit& link,
+                  std::unique_ptr<MessageFilter> selector, QueuePosition confirmed_end);
+  // A drain waits for the messages in front of `confirmed_end`. This delivers nothing, so the sink
+  // may call it. use_grants() has to follow.
+  void grant(const ConsumerKey& key, const LinkGrant& grant, QueuePosition confirmed_end);
+  void use_grants();
+  void answer_questions();
+  // The consumers whose filters were interrupted go on, in turns.
+  void scan();
+
   // ---- pages ----
   void page_arrived(ChunkNumber number);  // StreamSink::page() has it now
   void page_lost(ChunkNumber number);     // it cannot be had: its messages are gone
@@ -185,7 +212,19 @@ class StreamCore {
     ChunkNumber page_number{};
     std::weak_ptr<const StreamPage> page;
 
-    bool has_room() const { return options.prefetch == 0 || unacked < options.prefetch; }
+    // With link credit.
+    LinkCredit link;
+    QueuePosition drain_end = 0;
+    std::string expression;
+    std::unique_ptr<MessageFilter> selector;
+    bool awaits_scan = false;
+
+    bool has_room() const {
+      if (options.has_link_credit) [[unlikely]]
+        return link.left() != 0;
+      return options.prefetch == 0 || unacked < options.prefetch;
+    }
+    bool scans() const { return options.has_link_credit && (selector || filter.active()); }
     bool wants(const StreamMessage& each) const;
   };
 
@@ -201,6 +240,10 @@ class StreamCore {
   QueuePosition first_candidate(std::uint64_t time, std::uint64_t now) const;
   void start(Consumer& consumer, const StreamStart& start, std::uint64_t now) const;
   void serve(Consumer& consumer);
+  void send_messages(Consumer& consumer);
+  bool skips_unwanted(Consumer& consumer, const StreamPage& page, std::size_t& at);
+  bool may_scan(Consumer& consumer);
+  void answer_if_due(Consumer& consumer);
   bool place(Consumer& consumer);
   bool serve_chunk(Consumer& consumer);
   bool serve_page(Consumer& consumer, const StreamPage& page);
@@ -219,6 +262,9 @@ class StreamCore {
   std::uint64_t last_time_ = 0;
   std::optional<Fall> last_fall_;
   std::map<ConsumerKey, Consumer> consumers_;
+  std::vector<ConsumerKey> granted_;  // Until use_grants().
+  std::deque<ConsumerKey> scanning_;  // These consumers wait for scan().
+  bool has_asked_for_scan_ = false;
 };
 
 }  // namespace coney

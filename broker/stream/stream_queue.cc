@@ -150,6 +150,17 @@ void StreamQueue::resume(const ConsumerKey& consumer) {
   core_.resume(consumer);
 }
 
+void StreamQueue::grant(const ConsumerKey& consumer, const LinkGrant& grant) {
+  core_.grant(consumer, grant, confirmed_end());
+  request_end_turn();
+}
+
+void StreamQueue::notify(const ConsumerKey& key, const LinkNotice& notice) {
+  if (!replica_) return host_.notify(key, notice);
+  replica_->notify(LeaderConsumers::node_of(key), {key.number, notice});
+  host_.end_turn_later(id_);
+}
+
 bool StreamQueue::admit(const ConsumerOptions& consumer) {
   return admits(consumer);
 }
@@ -185,8 +196,15 @@ QueueAnswer StreamQueue::counts() const {
 }
 
 QueueAnswer StreamQueue::answer(const SubscribeCall& call) {
+  std::unique_ptr<MessageFilter> selector;
+  if (call.reading && !call.reading->expression.empty()) {
+    selector = MessageFilter::make(call.reading->expression);
+    if (!selector) return {.status = QueueStatus::kGone};
+  }
   const auto begin = core_.subscribe(
       call.key, call.options, call.reading ? *call.reading : StreamReading{}, host_.wall_time());
+  if (call.options.has_link_credit)
+    core_.begin_link(call.key, call.link, std::move(selector), confirmed_end());
   return {.messages = begin.value_or(SubscribeCall::kNotPlaced),
           .consumers = core_.consumer_count()};
 }

@@ -39,6 +39,8 @@ class StreamQueue final : public Queue,
   void settle(QueuePosition, std::uint64_t, Settlement, bool) override {}
   void credit(const ConsumerKey& consumer, std::uint64_t count) override;
   void resume(const ConsumerKey& consumer) override;
+  void grant(const ConsumerKey& consumer, const LinkGrant& grant) override;
+  void scan() override { core_.scan(); }
   std::optional<QueueAnswer> call(const QueueCall& call, QueueCaller&& caller) override;
   void browse(const BrowseCall& call, BrowseThen then) override;
   void on_time() override;
@@ -71,7 +73,10 @@ class StreamQueue final : public Queue,
   void restore(std::string_view /*snapshot*/) override {}
   QueuePosition end(QueueLevel) override { return core_.end(); }
   void lead() override;
-  void serve(bool) override {}  // what is committed may be read at any time
+  // What is committed may be read at any time, but only a leader with its lease knows all of it.
+  void serve(bool may) override {
+    if (may) core_.answer_questions();
+  }
   void follow() override;
   Judgement judge(const PublishRequest& publish) override;
   void attach(const ProxyId& proxy, const AttachRequest& request) override;
@@ -95,6 +100,14 @@ class StreamQueue final : public Queue,
   StreamPagePtr page(ChunkNumber number) override;
   void measure(QueueGauges& gauges) override;
   void read_ahead(ChunkNumber number) override;
+  void notify(const ConsumerKey& key, const LinkNotice& notice) override;
+  bool may_answer() override { return !replica_ || replica_->serves(); }
+  bool may_scan() override { return host_.may_scan(); }
+  void count_scan(std::uint64_t work) override { host_.count_scan(work); }
+  void scan_later() override { host_.scan_later(id_); }
+  std::uint64_t wall_time() override { return host_.wall_time(); }
+  // A replica has only messages that its group has committed.
+  QueuePosition confirmed_end() const { return replica_ ? core_.end() : core_.committed(); }
 
   void set_limits(const QueueSettings& settings);
   void commit();

@@ -43,8 +43,12 @@ ReplicaQueue StreamQueue::take_over(std::unique_ptr<StreamQueue> stream, Replica
 }
 
 void StreamQueue::end_turn() {
+  core_.use_grants();
+  end_turn_begins();
+  if (!replica_) return;
   replica_->end_turn();
   if (core_.committed() != core_.end()) commit();
+  core_.use_grants();  // The group may have postponed them until now.
 }
 
 QueueAnswer StreamQueue::answer(const StatusCall&) {
@@ -116,7 +120,8 @@ void StreamQueue::attach(const ProxyId& proxy, const AttachRequest& request) {
     auto* wanted = call ? std::get_if<SubscribeCall>(call) : nullptr;
     if (!wanted) continue;
     consumers_.add(proxy.node, *wanted);
-    answer(*wanted);
+    if (answer(*wanted).status != QueueStatus::kOk)
+      replica_->send(proxy, CancelNotice{wanted->key.number});
     core_.resume(wanted->key);
   }
 }
@@ -154,6 +159,7 @@ void StreamQueue::call(const ProxyId& proxy, const CallRequest& request) {
 
 void StreamQueue::credit(const ProxyId& proxy, const CreditRequest& request) {
   const ConsumerKey key = LeaderConsumers::key_of(proxy.node, request.consumer);
+  if (request.grant) grant(key, *request.grant);
   credit(key, request.settled);
   if (consumers_.credit(key, request.bytes)) core_.resume(key);
 }

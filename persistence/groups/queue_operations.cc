@@ -12,7 +12,8 @@ enum class OperationKind : std::uint8_t {
   kReturn,
   kState,
   kHorizon,
-  kRetention
+  kRetention,
+  kAnnotate
 };
 
 constexpr std::size_t kLargeEntry = 4096;
@@ -111,6 +112,12 @@ void append(std::string& to, const RetentionOperation& retention) {
   append(to, OperationKind::kRetention, numbers);
 }
 
+void append(std::string& to, const AnnotateOperation& annotate) {
+  Numbers numbers;
+  numbers.put(annotate.position);
+  append(to, OperationKind::kAnnotate, numbers, annotate.annotations);
+}
+
 void read_origin(encoding::Cursor& from, PublishOrigin& origin) {
   origin.proxy.node = static_cast<NodeNumber>(from.varint());
   origin.proxy.incarnation = from.varint();
@@ -173,6 +180,11 @@ HorizonOperation read_horizon(encoding::Cursor& from) {
   return horizon;
 }
 
+AnnotateOperation read_annotate(encoding::Cursor& from) {
+  const QueuePosition position = from.varint();
+  return {position, from.bytes(from.left())};
+}
+
 // Returns false if the kind is unknown.
 bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
   switch (kind) {
@@ -197,6 +209,9 @@ bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
       return true;
     case OperationKind::kRetention:
       into = RetentionOperation{from.varint()};
+      return true;
+    case OperationKind::kAnnotate:
+      into = read_annotate(from);
       return true;
   }
   return false;

@@ -79,9 +79,14 @@ struct HorizonOperation {
 struct RetentionOperation {
   QueuePosition first = 0;
 };
+// These are all annotations that consumers have added to a message. They replace earlier ones.
+struct AnnotateOperation {
+  QueuePosition position = 0;
+  std::string_view annotations;  // Opaque to this library.
+};
 using QueueOperation =
     std::variant<PublishOperation, RefuseOperation, SettleOperation, ReturnOperation,
-                 StateOperation, HorizonOperation, RetentionOperation>;
+                 StateOperation, HorizonOperation, RetentionOperation, AnnotateOperation>;
 
 class OperationWriter {
  public:

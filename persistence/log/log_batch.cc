@@ -127,6 +127,14 @@ void LogBatch::returned(StoredQueueId queue, QueuePosition first, std::uint64_t 
   record_done(store_varint(to, counts.acquired));
 }
 
+// Releases up to 0.3.0 take the record for a body that no queue uses, and so can read the log.
+void LogBatch::annotated(StoredQueueId queue, QueuePosition position,
+                         std::string_view annotations) {
+  char place[2 * encoding::kMaxVarint];
+  const char* const end = store_varint(store_varint(place, number(queue)), position);
+  body(BodyId{}, {{place, static_cast<std::size_t>(end - place)}, annotations, nullptr});
+}
+
 char* LogBatch::put_range(char* to, StoredQueueId queue, QueuePosition first, std::uint64_t count) {
   to = store_varint(to, number(queue));
   to = store_varint(to, first);

@@ -12,6 +12,7 @@
 // - Of all that log and chunks say of a message's counts the highest counts. So whatever is moved
 //   or logged again may say them once more.
 // - settle, returned and queue_state speak of positions wherever the message is, log or segment.
+// - annotated replaces the earlier annotations of its position, and ends with the message.
 // - queue_state replaces all that was said before it about positions below `next_position`: those
 //   in `live` are there, the others are gone. What was said of counts stays. So `live` has to name
 //   every position that is still needed: in the log, in a segment, delivered and unsettled, or part
@@ -86,6 +87,8 @@ class LogBatch {
   // Requeued: redelivered, and these are the counts of each now.
   void returned(StoredQueueId queue, QueuePosition first, std::uint64_t count,
                 DeliveryCounts counts);
+  // All annotations that consumers have added to the message, which are opaque to this library.
+  void annotated(StoredQueueId queue, QueuePosition position, std::string_view annotations);
   // REQUIRES: `live` ascends without overlaps, below next_position.
   void queue_state(StoredQueueId queue, QueuePosition next_position,
                    std::span<const PositionRange> live);

@@ -63,6 +63,7 @@ class Dispatcher {
         return visitor_.publish(record.queue, record.position, record.facts, record.prefix,
                                 record.data);
       case RecordKind::kBody:
+        if (record.body == BodyId{}) return tell_annotations(record);
         report_.last_body = std::max(report_.last_body, record.body);
         return visitor_.body(record.body, record.prefix, record.data);
       case RecordKind::kEnqueue:
@@ -81,6 +82,13 @@ class Dispatcher {
       case RecordKind::kAbort:
         return;  // take() saw to them
     }
+  }
+
+  void tell_annotations(const LogRecord& record) {
+    encoding::Cursor place(record.prefix);
+    const StoredQueueId queue{place.varint()};
+    const QueuePosition position = place.varint();
+    if (place.ok()) visitor_.annotated(queue, position, record.data);
   }
 
   LogVisitor& visitor_;

@@ -38,6 +38,8 @@ class LogVisitor {
                        BodyId body) = 0;
   virtual void settle(StoredQueueId queue, PositionRange positions) = 0;
   virtual void returned(StoredQueueId queue, PositionRange positions, DeliveryCounts counts) = 0;
+  virtual void annotated(StoredQueueId /*queue*/, QueuePosition /*position*/,
+                         std::string_view /*annotations*/) {}
   virtual void queue_state(StoredQueueId queue, QueuePosition next_position,
                            std::span<const PositionRange> live) = 0;
   virtual void group(StoredQueueId group, GroupRecord record) = 0;

@@ -116,6 +116,11 @@ void GroupMerge::apply(StoredQueueId id, const ReturnOperation& given_back) {
                    range_of(given_back.first, given_back.count), given_back.counts);
 }
 
+void GroupMerge::apply(StoredQueueId id, const AnnotateOperation& annotate) {
+  queues_.annotated(stored_lane(id, level_of(annotate.position)), place_of(annotate.position),
+                    annotate.annotations);
+}
+
 void GroupMerge::apply(StoredQueueId id, const StateOperation& state) {
   std::vector<PositionRange> live;
   for (const PositionRange& range : state.live)

@@ -47,6 +47,7 @@ class GroupMerge {
   void apply(StoredQueueId id, const StateOperation& state);
   void apply(StoredQueueId id, const HorizonOperation& horizon) { groups_[id].horizon = horizon; }
   void apply(StoredQueueId id, const RetentionOperation& retention);
+  void apply(StoredQueueId id, const AnnotateOperation& annotate);
 
   LogVisitor& queues_;
   std::unordered_map<StoredQueueId, Group> groups_;

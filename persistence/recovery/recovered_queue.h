@@ -2,6 +2,7 @@
 // What a data directory has of one queue, as recovery gives it to the queue.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -39,7 +40,8 @@ struct RecoveredQueue {
   // Of these the log knows no end: they had left when a chunk was written around them, and what
   // said so did not reach the disk. The log has to be told, as chunks do not stay.
   std::vector<PositionRange> unsaid;
-  std::uint64_t count() const {  // of messages
+  std::map<QueuePosition, std::string> annotations;  // See LogBatch::annotated().
+  std::uint64_t count() const {                      // of messages
     std::uint64_t count = messages.size();
     for (const RecoveredChunk& chunk : chunks) count += chunk.count;
     return count;

@@ -33,6 +33,7 @@ struct Building {
   PositionSet rewritten;    // what is to be taken from a copy that leaves nothing out
   PositionSet listed;       // what the newest checkpoint has in the queue
   PositionCounts counts;
+  std::map<QueuePosition, std::string> annotations;
   QueuePosition end = 0;  // behind every position of the log, and then of the chunks
 
   void seen(QueuePosition position) { end = std::max(end, position + 1); }
@@ -110,6 +111,8 @@ class LogMerge final : public LogVisitor {
     of->messages.erase(of->messages.lower_bound(range.first), of->messages.upper_bound(range.last));
     of->gone.add(range);
     of->counts.remove(range);
+    of->annotations.erase(of->annotations.lower_bound(range.first),
+                          of->annotations.upper_bound(range.last));
   }
 
   void returned(StoredQueueId queue, PositionRange range, DeliveryCounts counts) override {
@@ -117,6 +120,12 @@ class LogMerge final : public LogVisitor {
     if (!of) return;
     of->seen(range.last);
     of->counts.raise(range, counts);
+  }
+
+  void annotated(StoredQueueId queue, QueuePosition position,
+                 std::string_view annotations) override {
+    Building* of = find(queue);
+    if (of && !of->gone.contains(position)) of->annotations[position] = annotations;
   }
 
   void queue_state(StoredQueueId queue, QueuePosition next_position,
@@ -348,6 +357,10 @@ class Recovering {
     find_unsaid(building, queue);
     if (gets_rest) add_placeholders(find_missing(building), queue);
     count_messages(building, queue);
+    // A position behind the end may be given to another message.
+    building.annotations.erase(building.annotations.lower_bound(building.end),
+                               building.annotations.end());
+    queue.annotations = std::move(building.annotations);
     const auto mark = marks ? marks->find(id) : std::optional<QueuePosition>(0);
     queue.next_position = std::max(building.end, mark.value_or(0));
     queue.delivered = mark.value_or(queue.next_position);

@@ -17,6 +17,8 @@ struct ConsumerOptions {
   std::int32_t priority = 0;
   std::uint32_t prefetch = 0;       // unacknowledged messages at once; 0: no limit
   bool cancel_on_failover = false;  // of a replicated queue, when another node takes the lead
+  // The consumer gets what its LinkCredit allows. It acknowledges, and has no prefetch limit.
+  bool has_link_credit = false;
 };
 
 }  // namespace coney

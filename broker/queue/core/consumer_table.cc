@@ -17,7 +17,8 @@ ConsumerTable::Index ConsumerTable::find(const ConsumerKey& key) const {
   return found == alive_.end() ? kNobody : found->second;
 }
 
-void ConsumerTable::add(const ConsumerKey& key, const ConsumerOptions& options) {
+void ConsumerTable::add(const ConsumerKey& key, const ConsumerOptions& options,
+                        const LinkCredit& link) {
   assert(find(key) == kNobody);
   Index index;
   if (free_.empty()) {
@@ -29,6 +30,15 @@ void ConsumerTable::add(const ConsumerKey& key, const ConsumerOptions& options) 
   }
   consumers_[index] = Consumer{key, options, ++subscriptions_};
   consumers_[index].paused = true;
+  if (options.has_link_credit) {
+    assert(!options.no_ack);
+    ++link_count_;
+    consumers_[index].link = link;
+    set_link_room(index, link.left());
+  } else {
+    const bool is_unlimited = options.no_ack || options.prefetch == 0;
+    consumers_[index].room = is_unlimited ? kEndlessRoom : options.prefetch;
+  }
   alive_.emplace(key, index);
   exclusive_ = exclusive_ || options.exclusive;
   choose_active();
@@ -39,13 +49,17 @@ bool ConsumerTable::cancel(Index index) {
   assert(consumer.alive);
   unlist(index);
   if (consumer.options.exclusive) exclusive_ = false;
+  if (consumer.options.has_link_credit) {
+    --link_count_;
+    set_link_room(index, 0);
+  }
   consumer.alive = false;
   alive_.erase(consumer.key);
   if (consumer.unacked == 0) release(index);
-  if (index != active_) return false;
-  active_ = kNobody;
+  if (index == active_) active_ = kNobody;
   choose_active();
-  return true;
+  list_active();
+  return has_single_active();
 }
 
 void ConsumerTable::release(Index index) {
@@ -74,6 +88,7 @@ void ConsumerTable::clear() {
   alive_.clear();
   rings_.clear();
   active_ = kNobody;
+  link_credit_ = link_count_ = 0;
   exclusive_ = false;
 }
 
@@ -88,7 +103,7 @@ std::uint64_t ConsumerTable::beyond_credit(std::uint64_t count) const {
     if (ring.empty()) continue;
     Index index = ring.front;
     do {
-      if (consumers_[index].is_unlimited()) return 0;
+      if (room(index) == kUnlimited) return 0;
       count -= std::min<std::uint64_t>(count, room(index));
       index = consumers_[index].next_turn;
     } while (count != 0 && index != ring.front);
@@ -107,7 +122,11 @@ std::vector<ConsumerKey> ConsumerTable::keys() const {
 std::vector<ConsumerTable::Subscription> ConsumerTable::subscriptions() const {
   std::map<std::uint64_t, Subscription> all;
   for (const Consumer& each : consumers_) {
-    if (each.alive) all.emplace(each.number, Subscription{each.key, each.options, !each.paused});
+    if (!each.alive) continue;
+    all.emplace(
+        each.number,
+        Subscription{
+            .key = each.key, .options = each.options, .has_room = !each.paused, .link = each.link});
   }
   std::vector<Subscription> ordered;
   ordered.reserve(all.size());
@@ -115,11 +134,46 @@ std::vector<ConsumerTable::Subscription> ConsumerTable::subscriptions() const {
   return ordered;
 }
 
+void ConsumerTable::claimed(Index index) {
+  if (!consumers_[index].options.has_link_credit) return took(index, 1);
+  ++consumers_[index].unacked;
+}
+
+// ---- link credit ----
+
+bool ConsumerTable::grant(Index index, const LinkGrant& grant) {
+  LinkCredit& link = consumers_[index].link;
+  const bool was_suspended = link.grant.is_suspended;
+  const bool asks = link.take(grant);
+  set_link_room(index, link.left());
+  if (link.grant.is_suspended == was_suspended) return asks;
+  if (index == active_) active_ = kNobody;
+  choose_active();
+  list_active();
+  return asks;
+}
+
+LinkNotice ConsumerTable::answer(Index index, std::uint64_t available) {
+  LinkCredit& link = consumers_[index].link;
+  const LinkNotice notice = link.answer(available);
+  set_link_room(index, link.left());
+  return notice;
+}
+
+void ConsumerTable::set_link_room(Index index, std::uint64_t credit) {
+  Consumer& consumer = consumers_[index];
+  assert(consumer.options.has_link_credit && consumer.room >= 0);
+  credit = std::min<std::uint64_t>(credit, kEndlessRoom);
+  link_credit_ += credit - static_cast<std::uint64_t>(consumer.room);
+  consumer.room = static_cast<std::int64_t>(credit);
+  consumer.can_take() ? list(index) : unlist(index);
+}
+
 // ---- single active consumer ----
 
 void ConsumerTable::make_active(const ConsumerKey& key) {
   const Index index = has_single_active() ? find(key) : kNobody;
-  if (index == kNobody || index == active_) return;
+  if (index == kNobody || index == active_ || link(index).grant.is_suspended) return;
   if (active_ != kNobody) unlist(active_);
   active_ = index;
   if (consumers_[index].can_take()) list(index);
@@ -131,7 +185,7 @@ ConsumerTable::Index ConsumerTable::best_consumer() const {
   Index best = kNobody;
   for (Index index = 0; index != consumers_.size(); ++index) {
     const Consumer& one = consumers_[index];
-    if (!one.alive) continue;
+    if (!one.alive || one.link.grant.is_suspended) continue;
     const Consumer* other = best == kNobody ? nullptr : &consumers_[best];
     if (!other || one.options.priority > other->options.priority ||
         (one.options.priority == other->options.priority && one.number < other->number)) {
@@ -155,8 +209,12 @@ void ConsumerTable::choose_active() {
   }
   if (active_ != kNobody) return;
   active_ = best_consumer();
-  if (active_ == kNobody) return;
-  if (consumers_[active_].can_take()) list(active_);
+  list_active();
+}
+
+// This is also needed when the consumer that was to supersede the active one has left.
+void ConsumerTable::list_active() {
+  if (active_ != kNobody && consumers_[active_].can_take()) list(active_);
 }
 
 }  // namespace coney

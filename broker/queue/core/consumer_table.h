@@ -6,9 +6,12 @@
 // paused, that it has room, and that it is the active consumer if the queue has one. The listed
 // consumers of each priority form a ring, in which they take turns.
 //
+// A settlement makes room under a prefetch limit. With link credit, only a grant makes room.
+//
 // An unacknowledged message names its consumer by an index. A cancelled consumer keeps its index
 // until its last message is settled.
 
+#include <algorithm>
 #include <cassert>
 #include <cstdint>
 #include <functional>
@@ -19,6 +22,7 @@
 
 #include "broker/arguments/stream_reading.h"
 #include "broker/ids.h"
+#include "broker/link_credit.h"
 #include "broker/queue/core/consumer_options.h"
 
 namespace coney {
@@ -43,6 +47,7 @@ class ConsumerTable {
     // Of a stream: what it is to get next, and how many it has not settled.
     std::optional<StreamReading> reading{};
     std::uint64_t unsettled = 0;
+    LinkCredit link{};
   };
   struct Ring {
     Index front = kNobody;
@@ -65,8 +70,8 @@ class ConsumerTable {
   const ConsumerOptions& options(Index index) const { return consumers_[index].options; }
 
   // The consumer starts paused. REQUIRES: find(key) == kNobody
-  void add(const ConsumerKey& key, const ConsumerOptions& options);
-  // Returns true if it was the active consumer, which another may have replaced.
+  void add(const ConsumerKey& key, const ConsumerOptions& options, const LinkCredit& link = {});
+  // Returns true if a single active consumer may have been listed because of that.
   bool cancel(Index index);
   // Returns false if the consumer is unknown, or was not paused.
   bool resume(const ConsumerKey& key);
@@ -74,6 +79,19 @@ class ConsumerTable {
   void make_active(const ConsumerKey& key);
   // Forgets all consumers, so no message may name an index afterwards.
   void clear();
+
+  // ---- link credit; these REQUIRE options(index).has_link_credit ----
+  const LinkCredit& link(Index index) const { return consumers_[index].link; }
+  // See LinkCredit::take() and LinkCredit::answer().
+  bool grant(Index index, const LinkGrant& grant);
+  LinkNotice answer(Index index, std::uint64_t available);
+  // The number of consumers with link credit, and the sum of the credit that they have left.
+  std::uint32_t link_count() const { return link_count_; }
+  std::uint64_t link_credit() const { return link_credit_; }
+  // Whether the consumer has to wait because of the rule of a single active consumer.
+  bool is_waiting(Index index) const {
+    return has_single_active() && (index != active_ || is_superseded());
+  }
 
   // The ring of the highest priority that has a listed consumer, or null.
   Ring* next_ring() {
@@ -88,7 +106,7 @@ class ConsumerTable {
   std::uint32_t room(Index index) const {
     const Consumer& consumer = consumers_[index];
     assert(consumer.listed && consumer.has_room());
-    return consumer.is_unlimited() ? kUnlimited : consumer.options.prefetch - consumer.unacked;
+    return static_cast<std::uint32_t>(std::min<std::int64_t>(consumer.room, kUnlimited));
   }
   // How many of `count` messages the listed consumers together have no room for.
   std::uint64_t beyond_credit(std::uint64_t count) const;
@@ -96,25 +114,30 @@ class ConsumerTable {
   // has room.
   void took(Index index, std::uint32_t count) {
     Consumer& consumer = consumers_[index];
-    consumer.unacked += count;
+    spend(consumer, count);
     if (!consumer.has_room()) unlist(index);
   }
+  // The consumer holds a message from an earlier leader, for which its link credit has paid then.
+  void claimed(Index index);
   // Does nothing for kNobody.
   void settled(Index index, std::uint64_t count);
 
  private:
+  static constexpr std::int64_t kEndlessRoom = std::int64_t{1} << 48;
+
   struct Consumer {
     ConsumerKey key;
     ConsumerOptions options;
     std::uint64_t number = 0;  // in order of subscription
+    std::int64_t room = 0;     // For more messages. Claims may make it negative.
     std::uint32_t unacked = 0;
     bool alive = true;    // false: cancelled, still has unacked messages
     bool paused = false;  // the sink refused it
     bool listed = false;
     Index next_turn = 0, previous_turn = 0;  // while listed
+    LinkCredit link{};
 
-    bool is_unlimited() const { return options.no_ack || options.prefetch == 0; }
-    bool has_room() const { return is_unlimited() || unacked < options.prefetch; }
+    bool has_room() const { return room > 0; }
     bool can_take() const { return !paused && has_room(); }
   };
   struct KeyHash {
@@ -122,12 +145,15 @@ class ConsumerTable {
   };
 
   bool has_single_active() const { return sharing_ != Sharing::kTurns; }
+  void spend(Consumer& consumer, std::uint32_t count);
+  void set_link_room(Index index, std::uint64_t credit);
   void push_turn(Ring& ring, Index index);
   void remove_turn(Ring& ring, Index index);
   void list(Index index);
   void unlist(Index index);
   void release(Index index);
   void choose_active();
+  void list_active();
   Index best_consumer() const;
   bool is_superseded() const;
 
@@ -136,6 +162,8 @@ class ConsumerTable {
   std::unordered_map<ConsumerKey, Index, KeyHash> alive_;
   std::map<std::int32_t, Ring, std::greater<>> rings_;  // by priority, highest first
   std::uint64_t subscriptions_ = 0;                     // so far
+  std::uint64_t link_credit_ = 0;
+  std::uint32_t link_count_ = 0;
   Index active_ = kNobody;
   const Sharing sharing_;
   bool exclusive_ = false;
@@ -166,7 +194,7 @@ class ConsumerTable::Turn {
   void pass() { ring_.front = consumer_.next_turn; }
   // The consumer has got a message that counts against its prefetch.
   void take_one() {
-    ++consumer_.unacked;
+    table_.spend(consumer_, 1);
     consumer_.has_room() ? pass() : leave_ring();
   }
 
@@ -183,6 +211,15 @@ class ConsumerTable::Turn {
 };
 
 // The functions below run for each message, so they are inline.
+
+inline void ConsumerTable::spend(Consumer& consumer, std::uint32_t count) {
+  consumer.unacked += count;
+  consumer.room -= count;
+  if (!consumer.options.has_link_credit) [[likely]]
+    return;
+  consumer.link.sent += count;
+  link_credit_ -= count;
+}
 
 // Behind all that wait already.
 inline void ConsumerTable::push_turn(Ring& ring, Index index) {
@@ -210,7 +247,7 @@ inline void ConsumerTable::remove_turn(Ring& ring, Index index) {
 }
 
 inline void ConsumerTable::list(Index index) {
-  if (has_single_active() && (index != active_ || is_superseded())) return;
+  if (is_waiting(index)) return;
   Consumer& consumer = consumers_[index];
   if (consumer.listed) return;
   consumer.listed = true;
@@ -233,6 +270,7 @@ inline void ConsumerTable::settled(Index index, std::uint64_t count) {
     if (consumer.unacked == 0) release(index);
     return;
   }
+  if (!consumer.options.has_link_credit) consumer.room += static_cast<std::int64_t>(count);
   if (index == active_ && consumer.unacked == 0) choose_active();
   if (!consumer.listed && consumer.can_take()) list(index);
 }

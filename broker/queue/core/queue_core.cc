@@ -181,6 +181,8 @@ void QueueCore::dispatch() {
   while (MessageLane* lane = lanes_.next()) {
     ConsumerTable::Ring* ring = consumers_.next_ring();
     if (!ring || (lanes_.leaves_in_two_steps() && lane->is_at_horizon())) return;
+    if (retries_.expects_any() && sets_next_aside(*lane)) [[unlikely]]
+      continue;
     // A TTL of 0 still lets a message go to who waits for it, however long its commit has taken.
     if (lane->is_timed() && clock_.now() != 0 && ExpiryClock::is_expired(*lane, clock_.now() - 1) &&
         arriving_ != lanes_.position(*lane, lane->peek())) {
@@ -259,13 +261,40 @@ std::optional<QueueDelivery> QueueCore::get(bool no_ack, bool even_paused) {
 bool QueueCore::cancel(const ConsumerKey& key) {
   const ConsumerTable::Index index = consumers_.find(key);
   if (index == kNobody) return false;
-  const bool was_active = consumers_.cancel(index);
-  if (was_active) dispatch();
+  if (consumers_.cancel(index)) dispatch();
   return true;
 }
 
 void QueueCore::resume(const ConsumerKey& key) {
   if (consumers_.resume(key)) dispatch();
+}
+
+// ---- link credit ----
+
+ConsumerTable::Index QueueCore::find_link(const ConsumerKey& key) const {
+  const ConsumerTable::Index index = consumers_.find(key);
+  return index != kNobody && consumers_.options(index).has_link_credit ? index : kNobody;
+}
+
+bool QueueCore::grant(const ConsumerKey& key, const LinkGrant& grant) {
+  const ConsumerTable::Index index = find_link(key);
+  return index != kNobody && consumers_.grant(index, grant);
+}
+
+bool QueueCore::has_question(const ConsumerKey& key) const {
+  const ConsumerTable::Index index = find_link(key);
+  return index != kNobody && consumers_.link(index).is_asked();
+}
+
+// As in RabbitMQ, a quorum queue has no messages available for a consumer that is not active.
+std::optional<LinkNotice> QueueCore::answer_question(const ConsumerKey& key) {
+  assert(has_question(key));
+  const ConsumerTable::Index index = find_link(key);
+  const LinkCredit& link = consumers_.link(index);
+  const bool is_waiting = consumers_.is_waiting(index);
+  const bool gets_more = link.left() != 0 && ready_count() != 0 && !paused_ && !is_waiting;
+  if (link.grant.drain && gets_more) return std::nullopt;
+  return consumers_.answer(index, quorum_ && is_waiting ? 0 : ready_count());
 }
 
 // ---- settling ----
@@ -317,6 +346,21 @@ void QueueCore::requeue(QueuePosition first, std::uint64_t count, Return how, bo
   if (!more) serve_again();
 }
 
+void QueueCore::schedule(QueuePosition position, Return how, std::uint64_t delay) {
+  for_each_unacked(position, 1, [=, this](MessageLane& lane, QueuePosition place, Entry& entry) {
+    if (!survives_return(lane, place, entry, how)) return;
+    if (delay == 0) return lanes_.make_ready(lane, place, entry);
+    entry.holder = kDelayed;
+    retries_.schedule(position, delay);
+  });
+  serve_again();
+}
+
+bool QueueCore::is_with_client(QueuePosition position) {
+  MessageLane* lane = lanes_.find(level_of(position));
+  return lane && is_with_client(lane->find(place_of(position)));
+}
+
 // A consumer gets its messages in order, so the later ones of the same consumer are unseen too.
 bool QueueCore::is_overtaken(QueuePosition first, std::uint64_t count) {
   constexpr std::uint64_t kLongestLook = 1024;
@@ -354,15 +398,31 @@ void QueueCore::note_return(Entry& entry, Return how) {
   entry.set_counts(counts);
 }
 
-void QueueCore::give_back(MessageLane& lane, QueuePosition place, Entry& entry, Return how) {
+bool QueueCore::survives_return(MessageLane& lane, QueuePosition place, Entry& entry, Return how) {
   note_return(entry, how);
   const bool too_often = delivery_limit_ >= 0 && how == Return::kFailed &&
                          entry.counts().returned > static_cast<std::uint64_t>(delivery_limit_);
-  if (too_often) return die(lane, place, entry, DeathReason::kDeliveryLimit);
+  if (too_often) die(lane, place, entry, DeathReason::kDeliveryLimit);
+  return !too_often;
+}
+
+void QueueCore::give_back(MessageLane& lane, QueuePosition place, Entry& entry, Return how) {
+  if (!survives_return(lane, place, entry, how)) return;
   const std::uint64_t delay = delay_of(entry, how);
   if (delay == 0) return lanes_.make_ready(lane, place, entry);
   entry.holder = kDelayed;
   retries_.add(lanes_.position(lane, place), delay);
+}
+
+// A delivery time may lie years ahead, and nothing else would remove such a message.
+std::uint64_t QueueCore::purge() {
+  const std::vector<QueuePosition> scheduled = retries_.take_scheduled();
+  retries_.forget_expected();
+  for (const QueuePosition position : scheduled) {
+    MessageLane& lane = lanes_.of(position);
+    lane.erase(place_of(position), *lane.find(place_of(position)));
+  }
+  return scheduled.size() + lanes_.purge();
 }
 
 std::uint64_t QueueCore::remove(Level level, const std::vector<ReadyMessage>& messages) {
@@ -416,7 +476,7 @@ bool QueueCore::claim(QueuePosition position, const ConsumerKey* consumer) {
   const ConsumerTable::Index index = consumer ? consumers_.find(*consumer) : kNobody;
   MessageLane* lane = lanes_.find(level_of(position));
   if (!lane || !lane->claim(place_of(position), index)) return false;
-  if (index != kNobody) consumers_.took(index, 1);
+  if (index != kNobody) consumers_.claimed(index);
   return true;
 }
 

@@ -80,6 +80,12 @@ class QueueCore final : private LaneOwner {
   }
   // Clients see how often a message came back.
   bool shows_counts() const { return delivery_limit_ >= 0 || quorum_; }
+  // A consumer with link credit sees the failed deliveries in any queue.
+  DeliveryCounts counts_for(const ConsumerOptions& consumer, DeliveryCounts counts) const {
+    if (counts == DeliveryCounts{} || shows_counts()) [[likely]]
+      return counts;
+    return {.returned = consumer.has_link_credit ? counts.returned : 0};
+  }
 
   std::uint64_t ready_count() const { return lanes_.ready_count(); }
   std::uint64_t unacked_count() const { return lanes_.unacked_count() - dead_ - retries_.size(); }
@@ -122,14 +128,24 @@ class QueueCore final : private LaneOwner {
 
   // REQUIRES: no consumer with this key. It gets nothing before the first resume(), so that its
   // channel can announce it first.
-  void subscribe(const ConsumerKey& key, const ConsumerOptions& options) {
-    consumers_.add(key, options);
+  void subscribe(const ConsumerKey& key, const ConsumerOptions& options,
+                 const LinkCredit& link = {}) {
+    consumers_.add(key, options, link);
   }
   // The consumer gets nothing more; what it has not acknowledged stays with its channel.
   // False when there is no such consumer.
   bool cancel(const ConsumerKey& key);
   // The sink would admit the consumer again.
   void resume(const ConsumerKey& key);
+
+  // ---- link credit; a consumer that is unknown or has none is ignored ----
+  // Returns whether the grant brings a new question. This delivers nothing, so the sink may call
+  // it. use_grants() has to follow.
+  bool grant(const ConsumerKey& key, const LinkGrant& grant);
+  void use_grants() { dispatch(); }
+  bool has_question(const ConsumerKey& key) const;
+  // Returns nullopt while a drain waits for deliveries. REQUIRES: has_question(key)
+  std::optional<LinkNotice> answer_question(const ConsumerKey& key);
 
   // basic.get. With `no_ack` the message leaves the queue. nullopt also when the next message is
   // paged out. REQUIRES: !is_at_horizon() after expire().
@@ -148,6 +164,14 @@ class QueueCore final : private LaneOwner {
   // `more`: others come back together with these, in calls that follow at once. Before the last of
   // them nothing is delivered.
   void requeue(QueuePosition first, std::uint64_t count, Return how, bool more = false);
+  // Like requeue() of one message, which waits for so many milliseconds whatever the settings say.
+  void schedule(QueuePosition position, Return how, std::uint64_t delay);
+  // A ready message was scheduled before a restart or a change of leader, and has to wait again.
+  void schedule_again(QueuePosition position, std::uint64_t delay) {
+    retries_.expect(position, delay);
+  }
+  // Whether a client holds the message.
+  bool is_with_client(QueuePosition position);
   // Whether a client may have seen a later message than these unacknowledged ones.
   bool is_overtaken(QueuePosition first, std::uint64_t count);
   // Dead letters that must arrive and have not, which count where publishes are refused: else
@@ -158,8 +182,8 @@ class QueueCore final : private LaneOwner {
   // A dead letter that was kept need not be kept any longer.
   void release_dead(QueuePosition position);
 
-  // Drops every ready message, returns how many.
-  std::uint64_t purge() { return lanes_.purge(); }
+  // Drops every ready or scheduled message, returns how many.
+  std::uint64_t purge();
   // Drops those of these (ascending) that are ready and in memory, returns how many.
   std::uint64_t remove(Level level, const std::vector<ReadyMessage>& messages);
   // While it is paused nobody is delivered anything, and get() gives nothing but to who insists.
@@ -234,7 +258,11 @@ class QueueCore final : private LaneOwner {
   static void note_return(Entry& entry, Return how);
   std::uint64_t delay_of(const Entry& entry, Return how) const;
   void try_delayed_again();
+  bool survives_return(MessageLane& lane, QueuePosition place, Entry& entry, Return how);
   void give_back(MessageLane& lane, QueuePosition place, Entry& entry, Return how);
+  bool sets_next_aside(MessageLane& lane);
+  void set_scheduled_aside();
+  ConsumerTable::Index find_link(const ConsumerKey& key) const;
   template <typename Visit>
   void for_each_unacked(QueuePosition first, std::uint64_t count, Visit&& visit);
 

@@ -67,9 +67,12 @@ void QueueCore::expire() {
     try_delayed_again();
   if (idle_ || relays_) [[unlikely]]
     return;
+  if (retries_.expects_any()) [[unlikely]]
+    set_scheduled_aside();
   MessageLane* lane = lanes_.next();
   for (; lane && lane->is_timed() && clock_.due_time(*lane) <= clock_.now(); lane = lanes_.next()) {
     if (!let_die(*lane, DeathReason::kExpired)) return;
+    if (retries_.expects_any()) set_scheduled_aside();
   }
 }
 
@@ -123,6 +126,24 @@ std::uint64_t QueueCore::delay_of(const Entry& entry, Return how) const {
   return static_cast<std::uint64_t>(settings_->delayed_retry_min > longest / times
                                         ? longest
                                         : settings_->delayed_retry_min * times);
+}
+
+// Returns false unless the lane's next message was expected, and has to wait.
+// REQUIRES: lane.has_next()
+bool QueueCore::sets_next_aside(MessageLane& lane) {
+  if (!retries_.schedule_if_expected(lanes_.position(lane, lane.peek()))) return false;
+  QueuePosition place = 0;
+  Entry& entry = lane.take(place);
+  entry.set_state(State::kUnacked);
+  entry.set_redelivered();
+  entry.holder = kDelayed;
+  return true;
+}
+
+void QueueCore::set_scheduled_aside() {
+  MessageLane* lane = lanes_.next();
+  while (lane && sets_next_aside(*lane)) lane = lanes_.next();
+  if (ready_count() == 0) retries_.forget_expected();
 }
 
 void QueueCore::try_delayed_again() {

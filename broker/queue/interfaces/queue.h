@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "broker/queue/interfaces/backlog.h"
@@ -22,7 +23,7 @@ namespace coney {
 // What became of a message that was published to a queue.
 enum class PublishOutcome : std::uint8_t {
   kTaken,
-  kRefused,  // basic.nack
+  kRefused,  // basic.nack, because of a length limit
   kLater,    // the publisher is sent a ConfirmMail
 };
 
@@ -74,9 +75,17 @@ class Queue {
   // `more`: the same settles others of its messages, in calls that follow at once.
   virtual void settle(QueuePosition first, std::uint64_t count, Settlement settlement,
                       bool more) = 0;
+  // Like settle() of one message; see Settlements::settle_annotated().
+  virtual void settle_annotated(QueuePosition position, Settlement settlement,
+                                std::string_view /*annotations*/) {
+    settle(position, 1, settlement, false);
+  }
   // Instead of settle(), for deliveries of a stream: so many, in whatever way.
   virtual void credit(const ConsumerKey& /*consumer*/, std::uint64_t /*count*/) {}
   virtual void resume(const ConsumerKey& consumer) = 0;
+  // For a consumer with link credit. A lower limit holds at once. Deliveries and answers follow at
+  // the end of the turn, so this may be called from within a delivery.
+  virtual void grant(const ConsumerKey& consumer, const LinkGrant& grant) = 0;
   // nullopt: the queue has taken the caller, and answers through QueueHost::answer().
   virtual std::optional<QueueAnswer> call(const QueueCall& call, QueueCaller&& caller = {}) = 0;
   // A slice of its messages; `then` is called at once or when the disk has answered.
@@ -96,6 +105,8 @@ class Queue {
   virtual void on_time() = 0;
   // The answer to QueueHost::end_turn_later().
   virtual void end_turn() {}
+  // The answer to QueueHost::scan_later().
+  virtual void scan() {}
   // It has expired or lost its last consumer, and answers no calls any more. It still stores what
   // is published, because the deletion may take long or never happen.
   bool is_being_deleted() const { return is_being_deleted_; }

@@ -30,6 +30,7 @@ struct SubscribeCall {
   std::unique_ptr<const StreamReading> reading;  // of a stream
   // Set by a proxy, which has its own key for the consumer: the key that the channel uses.
   ConsumerKey client{};
+  LinkCredit link{};  // Where a consumer with link credit begins or continues.
 };
 struct CancelCall {
   ConsumerKey key;

@@ -5,9 +5,11 @@
 #include <cstdint>
 
 #include "broker/ids.h"
+#include "broker/link_credit.h"
 #include "broker/message/message.h"
 #include "broker/message/message_batch.h"
 #include "broker/queue/interfaces/queue_call.h"
+#include "broker/queue/interfaces/refusal.h"
 #include "persistence/message_facts.h"
 
 namespace coney {
@@ -31,13 +33,21 @@ struct ConfirmMail {
   PublishId first;
   std::uint32_t count = 1;  // The number of consecutive sequences.
   bool accepted = true;     // false: basic.nack
+  // Why the messages were not accepted, and by which queue if that is known.
+  QueueRefusal refusal = QueueRefusal::kUnavailable;
+  QueueId refused_by{};
 
   // Merges `next` into this confirm if it follows directly, and returns whether it did.
   bool join(const ConfirmMail& next) {
     if (first.after(count) != next.first || accepted != next.accepted) return false;
+    if (!accepted && (refusal != next.refusal || refused_by != next.refused_by)) return false;
     count += next.count;
     return true;
   }
+};
+struct LinkNoticeMail {
+  ConsumerKey consumer;
+  LinkNotice notice;
 };
 // The flow control that a queue imposes on a publisher.
 enum class Pace : std::uint8_t {
@@ -72,6 +82,7 @@ class QueueClient {
   virtual void on_queue_answer(QueueAnswerMail& mail) = 0;
   // The queue has cancelled the consumer.
   virtual void on_consumer_cancelled(const ConsumerKey& consumer) = 0;
+  virtual void on_link_notice(const LinkNoticeMail& mail) = 0;
 };
 
 }  // namespace coney

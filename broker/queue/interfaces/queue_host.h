@@ -70,6 +70,8 @@ class QueueHost {
   // REQUIRES: the consumer's window is open.
   virtual void deliver(DeliverMail&& mail, const ConsumerOptions& consumer) = 0;
   virtual void cancel_consumer(const ConsumerKey& consumer) = 0;
+  // The notice arrives behind the deliveries so far.
+  virtual void notify(const ConsumerKey& consumer, const LinkNotice& notice) = 0;
   virtual void send_dead_letter(DeadLetterMail mail) = 0;
   // `then` is called in a later turn, once the accepted messages are as safe as confirmed ones.
   using ThenPublished = std::function<void(PublishAnswer)>;
@@ -89,6 +91,12 @@ class QueueHost {
   // ---- the queue itself ----
   // Requests a call of Queue::end_turn() before this turn's records are handed to the log.
   virtual void end_turn_later(QueueId queue) = 0;
+  // The filters of all streams share this much work in each turn; see MessageFilter::matches().
+  static constexpr std::uint64_t kScanWorkPerTurn = 1'000'000;
+  bool may_scan() const { return scan_work_ < kScanWorkPerTurn; }
+  void count_scan(std::uint64_t work) { scan_work_ += work; }
+  // Requests one call of Queue::scan() in a later turn, behind the queues that have asked before.
+  virtual void scan_later(QueueId queue) = 0;
   // The queue's statistics have changed. Queue::report() is called once if anybody collects them.
   virtual void queue_changed(QueueId queue) = 0;
   // The queue's state is kServing again, so the mail that has waited for it is handled now.
@@ -106,7 +114,8 @@ class QueueHost {
   ShardCounters counters_;
   Clock::time_point now_;
   std::uint32_t ticks_ = 0;
-  std::thread::id thread_;  // Empty before the thread starts and after it ends.
+  std::uint64_t scan_work_ = 0;  // In this turn.
+  std::thread::id thread_;       // Empty before the thread starts and after it ends.
 };
 
 }  // namespace coney

@@ -245,6 +245,8 @@ void MessageQueue::dead_letter(DeadLetter letter) {
   const auto reason = static_cast<std::size_t>(letter.reason);
   ++host_.counters().dead_lettered[type][reason];
   ++counters_.dead_letters[reason];
+  if (annotations_)
+    letter.message = annotations_->applied_to(letter.position, std::move(letter.message));
   lanes_.dead_letters().take(std::move(letter));
 }
 
@@ -302,6 +304,7 @@ void MessageQueue::compact() {
     touched();
   });
   if (core_.settings().is_of_exchange()) delete_if_forgotten();
+  if (annotations_) annotations_->table().sweep(4096);
   if (PendingLetters* letters = lanes_.pending_letters()) letters->lane().compact();
 }
 
@@ -359,6 +362,7 @@ void MessageQueue::join(std::unique_ptr<QueueReplication> replication) {
   replicated_ = true;
   replication_ = std::move(replication);
   lanes_.join(*replication_);
+  links_.reset();
 }
 
 QueueReplication::Progress MessageQueue::replication_progress() const {
@@ -373,6 +377,7 @@ bool MessageQueue::is_idle() {
   const bool waits_for_time =
       wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX || is_unused();
   const PendingLetters* letters = lanes_.pending_letters();
+  if (links_ && links_->has_questions()) return false;
   return !waits_for_time && waiting_calls_.empty() && (rests_ || !core_.lanes().is_stalled()) &&
          !core_.defers_deaths() && !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
          (!letters || letters->count() == 0);
@@ -386,6 +391,7 @@ void MessageQueue::stop_leading() {
   if (lanes_.find_dead_letters()) lanes_.dead_letters().start_over();
   is_being_deleted_ = false;  // The next leader decides that for itself.
   waiting_calls_.clear();
+  links_.reset();
   if (relay_) relay_->start_over();
 }
 
@@ -396,7 +402,7 @@ void MessageQueue::changed() {
   if (rests_ && needs_head()) [[unlikely]]
     stop_resting();
   lanes_.store_changes();
-  if (lanes_.find_dead_letters() || replication_) [[unlikely]]
+  if (lanes_.find_dead_letters() || replication_ || links_) [[unlikely]]
     tell_of_changes();
   arm_timer();
 }
@@ -405,11 +411,13 @@ void MessageQueue::tell_of_changes() {
   if (lanes_.find_dead_letters())
     core_.leads() ? lanes_.send_dead_letters() : lanes_.store_letters();
   if (replication_) replication_->changed();
+  if (links_) links_->changed();
 }
 
 void MessageQueue::visit_tenants(const std::function<void(DiskTenant&)>& visit) {
   for (auto& lane : lanes_.storages()) visit(*lane.storage);
   if (replication_) visit(replication_->tenant());
+  if (annotations_) visit(*annotations_);
 }
 
 void MessageQueue::transaction_ended(TxId id) {
@@ -423,6 +431,7 @@ void MessageQueue::bootstrap() {
 void MessageQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
   set_time();
   lanes_.restore(lanes);
+  restore_annotations(lanes);
   core_.expire();
   used();
   changed();
@@ -460,12 +469,14 @@ void MessageQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consum
                            QueuePosition position, const MessageFacts& facts, MessageRef message) {
   if (position == watched_) [[unlikely]]
     watched_left();
+  if (annotations_) [[unlikely]]
+    message = annotations_->applied_to(position, std::move(message));
   if (replication_) return replication_->deliver(key, consumer, position, facts, message);
   DeliverMail mail;
   mail.consumer = key;
   mail.position = position;
   mail.redelivered = facts.redelivered;
-  if (core_.shows_counts()) mail.counts = facts.counts;
+  mail.counts = core_.counts_for(consumer, facts.counts);
   mail.messages.add(std::move(message));
   send(std::move(mail), consumer);
 }
@@ -542,6 +553,7 @@ bool MessageQueue::defers_removal(QueueCaller& caller, QueueAnswer& answer) {
 
 void MessageQueue::browse(const BrowseCall& call, BrowseThen then) {
   if (is_being_deleted_) return then({.gone = true});
+  if (annotations_) then = annotations_->applied_before(std::move(then));
   QueueBrowser(*this, call, QueueBrowser::Purpose::kOperator).browse(then);
 }
 
@@ -641,6 +653,7 @@ void MessageQueue::measure_lanes(QueueGauges& gauges) {
                                                  static_cast<double>(messages));
   gauges.memory = sizeof *this + gauges.message_bytes_unacknowledged + resident +
                   gauges.messages_ram * sizeof(MessageLane::Entry);
+  if (annotations_) gauges.memory += annotations_->table().bytes();
 }
 
 void MessageQueue::measure_age(MessageLane& lane, QueueGauges& gauges) const {
@@ -669,6 +682,10 @@ QueueAnswer MessageQueue::answer(const GetCall& call) {
     return answer;
   }
   if (answer.delivery->position == watched_) watched_left();
+  if (annotations_) {
+    MessageRef& message = answer.delivery->message;
+    message = annotations_->applied_to(answer.delivery->position, std::move(message));
+  }
   if (replication_ && replication_->was_seen(answer.delivery->position)) {
     answer.delivery->facts.redelivered = true;
   }
@@ -687,7 +704,11 @@ QueueAnswer MessageQueue::answer(const SubscribeCall& call) {
        (core_.consumers().count() != 0 || core_.settings().single_active_consumer))) {
     return {.status = QueueStatus::kExclusiveUse};
   }
-  core_.subscribe(call.key, options);
+  core_.subscribe(call.key, options, call.link);
+  if (options.has_link_credit) {
+    if (!links_) links_ = std::make_unique<LinkConsumers>(*this);
+    links_->subscribed(call.key);
+  }
   return counts();
 }
 

@@ -12,7 +12,9 @@
 #include "broker/queue/core/duplicate_filter.h"
 #include "broker/queue/core/queue_core.h"
 #include "broker/queue/interfaces/queue.h"
+#include "broker/queue/local/link_consumers.h"
 #include "broker/queue/local/message_relay.h"
+#include "broker/queue/local/queue_annotations.h"
 #include "broker/queue/local/queue_lanes.h"
 #include "broker/queue/local/queue_replication.h"
 
@@ -37,7 +39,10 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
     return Backlog{core_.ready_count(), core_.ready_bytes(), counters_.deliveries.deliver_get()};
   }
   void settle(QueuePosition first, std::uint64_t count, Settlement settlement, bool more) override;
+  void settle_annotated(QueuePosition position, Settlement settlement,
+                        std::string_view added) override;
   void resume(const ConsumerKey& consumer) override;
+  void grant(const ConsumerKey& consumer, const LinkGrant& grant) override;
   std::optional<QueueAnswer> call(const QueueCall& call, QueueCaller&& caller) override;
   void browse(const BrowseCall& call, BrowseThen then) override;
   void node_lost(NodeNumber node) override;
@@ -45,7 +50,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void retry_dead_letters() override;
   void turned_away(QueueId source) override { lanes_.dead_letters().turn_away(source); }
   void on_time() override;
-  void end_turn() override { replication_->end_turn(); }
+  void end_turn() override;
   void retire() override;
   void compact() override;
   StoredQueue& disk() override { return *this; }
@@ -79,6 +84,13 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // The exchange whose messages this queue holds; null: there is none now.
   const Exchange* own_exchange();
   ConsumerKey client_of(const ConsumerKey& consumer) const;
+
+  // ---- annotations ----
+  // Null until a consumer has annotated a message.
+  QueueAnnotations* find_annotations() { return annotations_.get(); }
+  QueueAnnotations& annotations();
+  // See QueueCore::schedule().
+  void schedule(QueuePosition position, Return how, std::uint64_t delay);
 
   // ---- replication ----
   // Nothing is on its way to the disk or to a dead letter exchange that a group would do again.
@@ -131,6 +143,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void measure_age(MessageLane& lane, QueueGauges& gauges) const;
 
   void tell_of_changes();
+  void restore_annotations(std::vector<RecoveredLane>& lanes);
   void requeue(QueuePosition first, std::uint64_t count, Return how, bool more);
   bool keeps(const Message& message) const;
   std::uint32_t batchable_count(std::span<const MessageRef> messages);
@@ -174,7 +187,9 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   std::unique_ptr<MessageRelay> relay_;            // null: its messages are for consumers
   std::unique_ptr<DuplicateFilter> duplicates_;    // null: it takes them
   std::unique_ptr<QueueReplication> replication_;  // null: it is not replicated
-  std::uint64_t wakes_at_ = UINT64_MAX;            // for its messages; milliseconds since 1970
+  std::unique_ptr<LinkConsumers> links_;           // Null until a consumer has link credit.
+  std::unique_ptr<QueueAnnotations> annotations_;
+  std::uint64_t wakes_at_ = UINT64_MAX;  // for its messages; milliseconds since 1970
   // Milliseconds of QueueHost::uptime().
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
   std::uint64_t last_used_ = 0;  // for its expiry

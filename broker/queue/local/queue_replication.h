@@ -31,6 +31,8 @@ class QueueReplication {
   // Whether every replica of a classic queue knows the lane of dead letters. Up to 0.3.0, a replica
   // takes that lane for a priority.
   virtual bool all_keep_dead_letters() const { return false; }
+  // Whether every replica knows AnnotateOperation.
+  virtual bool all_keep_annotations() const = 0;
   // See Replica::repair().
   virtual void repair(QueueLevel level, PositionRange positions, const StorageError& error,
                       QueueJournal::ChunkThen then) = 0;
@@ -45,6 +47,8 @@ class QueueReplication {
   virtual void deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
                        QueuePosition position, const MessageFacts& facts,
                        const MessageRef& message) = 0;
+  // Sends a notice to the consumer's proxy, behind its deliveries.
+  virtual void notify(const ConsumerKey& key, const LinkNotice& notice) = 0;
   // The key by which a proxy's consumer is known to its channel.
   virtual ConsumerKey client_of(const ConsumerKey& consumer) const = 0;
   // Whether an earlier leader may have delivered this message.

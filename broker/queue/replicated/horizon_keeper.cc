@@ -47,7 +47,11 @@ void HorizonKeeper::plan() {
   const std::uint64_t margin = has_clients ? DeliveryHorizon::kMargin : 0;
   const std::uint64_t credit = prefetch.value_or(kUnlimitedCredit) + margin;
   const std::uint64_t used = prefetch ? std::min(*prefetch, core_.unacked_count()) : 0;
-  plan(credit - used, credit < std::exchange(credit_, credit));
+  // Link credit falls with each delivery, which is no reason to retreat.
+  const std::uint32_t links = core_.consumers().link_count();
+  const bool has_fewer_links = links < std::exchange(links_, links);
+  const std::uint64_t granted = std::min(core_.consumers().link_credit(), kUnlimitedCredit);
+  plan(credit - used + granted, credit < std::exchange(credit_, credit) || has_fewer_links);
 }
 
 void HorizonKeeper::prepare_handover() {

@@ -51,6 +51,7 @@ class HorizonKeeper {
   // By level: earlier leaders may have delivered the messages before this place.
   std::map<QueueLevel, QueuePosition> seen_;
   std::uint64_t credit_ = 0;  // The clients' credit at the last plan().
+  std::uint32_t links_ = 0;   // The number of consumers with link credit then.
   bool has_getter_ = false;   // A client has used basic.get in this term.
 };
 

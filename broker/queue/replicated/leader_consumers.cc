@@ -10,16 +10,17 @@ void LeaderConsumers::add(NodeNumber node, SubscribeCall& call) {
   if (coney::node_of(shard) == NodeNumber{}) shard = shard_of(node, index_of(shard));
   remove(call.key);
   const std::uint32_t prefetch = call.options.no_ack ? 0 : call.options.prefetch;
-  known_[call.key] = {call.options.gate, call.client, prefetch};
+  const bool is_unlimited = prefetch == 0 && !call.options.has_link_credit;
+  known_[call.key] = {call.options.gate, call.client, prefetch, is_unlimited};
   prefetch_ += prefetch;
-  unlimited_ += prefetch == 0 ? 1 : 0;
+  unlimited_ += is_unlimited ? 1 : 0;
 }
 
 void LeaderConsumers::remove(const ConsumerKey& key) {
   const auto removed = known_.extract(key);
   if (!removed) return;
   prefetch_ -= removed.mapped().prefetch;
-  unlimited_ -= removed.mapped().prefetch == 0 ? 1 : 0;
+  unlimited_ -= removed.mapped().is_unlimited ? 1 : 0;
 }
 
 ConsumerKey LeaderConsumers::client_of(const ConsumerKey& key) const {

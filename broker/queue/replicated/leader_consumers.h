@@ -27,6 +27,7 @@ class LeaderConsumers {
   void remove_all(NodeNumber node);
   void clear() { *this = {}; }
   // The sum of the consumers' prefetch counts, or nullopt if any consumer has no limit.
+  // Consumers with link credit do not count.
   std::optional<std::uint64_t> prefetch() const {
     return unlimited_ != 0 ? std::nullopt : std::optional(prefetch_);
   }
@@ -37,7 +38,8 @@ class LeaderConsumers {
   struct Known {
     std::shared_ptr<ConsumerGate> gate;
     ConsumerKey client;
-    std::uint32_t prefetch = 0;  // 0: no limit
+    std::uint32_t prefetch = 0;
+    bool is_unlimited = false;
   };
   std::map<ConsumerKey, Known> known_;
   std::uint64_t prefetch_ = 0, unlimited_ = 0;

@@ -36,6 +36,8 @@ void MessageCopier::begin_copy(std::string_view snapshot) {
               "queue '{}' in vhost '{}': this replica copies its missing messages from the leader",
               queue_.record().name, queue_.record().vhost);
   if (std::exchange(has_led_, false) || snapshot.empty()) queue_.lanes().clear();
+  if (QueueAnnotations* annotations = queue_.find_annotations())
+    annotations->table().forget_if([](QueuePosition) { return true; });
   OperationReader reader(snapshot);
   while (const QueueOperation* operation = reader.next()) {
     const auto* state = std::get_if<StateOperation>(operation);

@@ -161,6 +161,8 @@ void MessageLeader::settle(const ProxyId& proxy, const SettleRequest& request) {
     ++runs.back().count;
     got_.erase(at);
   }
+  if (request.annotations && !runs.empty())
+    return queue_.settle_annotated(request.first, request.how, *request.annotations);
   for (const PositionRun& run : runs) {
     queue_.settle(run.first, run.count, request.how, request.more || &run != &runs.back());
   }
@@ -176,7 +178,7 @@ void MessageLeader::deliver(const ConsumerKey& key, const ConsumerOptions& consu
                         .consumer = key.number,
                         .kept = !consumer.no_ack};
   latest_ = std::max(latest_, position);
-  if (queue_.core().shows_counts()) notice.counts = facts.counts;
+  notice.counts = queue_.core().counts_for(consumer, facts.counts);
   consumer.gate->window->mailed(static_cast<std::int64_t>(message->size()));
   queue_.counters().deliveries.delivered(consumer.no_ack, notice.redelivered);
   queue_.request_end_turn();
@@ -185,6 +187,7 @@ void MessageLeader::deliver(const ConsumerKey& key, const ConsumerOptions& consu
 
 void MessageLeader::credit(const ProxyId& proxy, const CreditRequest& request) {
   const ConsumerKey key = LeaderConsumers::key_of(proxy.node, request.consumer);
+  if (request.grant) queue_.grant(key, *request.grant);
   if (consumers_.credit(key, request.bytes)) queue_.resume(key);
 }
 

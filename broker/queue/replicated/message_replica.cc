@@ -87,6 +87,7 @@ void MessageReplica::lead() {
   queue_.set_time();
   queue_.used();  // This replica does not know when the queue was last used at the former leader.
   horizon_.begin_leading();
+  if (QueueAnnotations* annotations = queue_.find_annotations()) annotations->begin_to_decide();
 }
 
 void MessageReplica::serve(bool may) {
@@ -174,6 +175,11 @@ void MessageReplica::apply(const QueueOperation& operation) {
   if (const auto* horizon = std::get_if<HorizonOperation>(&operation)) {
     return horizon_.apply(*horizon);
   }
+  if (const auto* annotate = std::get_if<AnnotateOperation>(&operation)) {
+    // The leader may have newer annotations already.
+    if (replica_.leads()) return;
+    return queue_.annotations().table().put(annotate->position, std::string(annotate->annotations));
+  }
   QueueLanes& lanes = queue_.lanes();
   if (const auto* settle = std::get_if<SettleOperation>(&operation)) {
     lanes.storage_of(level_of(settle->first)).left({place_of(settle->first), settle->count});
@@ -227,6 +233,7 @@ std::string MessageReplica::snapshot() const {
   OperationWriter operations;
   for (const auto& lane : queue_.lanes().storages()) lane.storage->describe(operations);
   horizon_.describe(operations);
+  if (QueueAnnotations* annotations = queue_.find_annotations()) annotations->describe(operations);
   return std::string(*operations.take());
 }
 

@@ -47,6 +47,7 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   QueueGroup& group() override { return replica_; }
   LogEpoch epoch() const override { return replica_.epoch(); }
   bool all_keep_dead_letters() const override { return replica_.all_keep_dead_letters(); }
+  bool all_keep_annotations() const override { return replica_.all_keep_annotations(); }
   void changed() override { replica_.note_decisions(); }
   void repair(QueueLevel level, PositionRange positions, const StorageError& error,
               QueueJournal::ChunkThen then) override {
@@ -62,6 +63,9 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition position,
                const MessageFacts& facts, const MessageRef& message) override {
     leader_.deliver(key, consumer, position, facts, message);
+  }
+  void notify(const ConsumerKey& key, const LinkNotice& notice) override {
+    replica_.notify(LeaderConsumers::node_of(key), {key.number, notice});
   }
   ConsumerKey client_of(const ConsumerKey& key) const override { return consumers_.client_of(key); }
   bool was_seen(QueuePosition position) const override { return horizon_.was_seen(position); }

@@ -24,7 +24,8 @@ void ProxyConsumers::take_over(const QueueClients& clients) {
                                                   .is_known = true,
                                                   .has_begun = each.has_room,
                                                   .reading = each.reading,
-                                                  .unsettled = each.unsettled});
+                                                  .unsettled = each.unsettled,
+                                                  .link = each.link});
     numbers_[each.key] = last_consumer_;
     note_node(last_consumer_, each.key);
   }
@@ -44,7 +45,7 @@ void ProxyConsumers::note_node(ProxyConsumer number, const ConsumerKey& key) {
 
 ProxyConsumer ProxyConsumers::add(const SubscribeCall& call) {
   const ProxyConsumer number = ++last_consumer_;
-  Consumer consumer{.key = call.key, .options = call.options};
+  Consumer consumer{.key = call.key, .options = call.options, .link = call.link};
   if (call.reading) consumer.reading = *call.reading;
   consumers_.emplace(number, std::move(consumer));
   numbers_[call.key] = number;
@@ -54,7 +55,7 @@ ProxyConsumer ProxyConsumers::add(const SubscribeCall& call) {
 
 Payload ProxyConsumers::subscription(ProxyConsumer number) const {
   const Consumer& consumer = consumers_.at(number);
-  SubscribeCall call{{.number = number}, consumer.options, nullptr, consumer.key};
+  SubscribeCall call{{.number = number}, consumer.options, nullptr, consumer.key, consumer.link};
   if (consumer.reading) {
     call.options.prefetch = 0;
     call.reading = std::make_unique<const StreamReading>(*consumer.reading);
@@ -78,6 +79,9 @@ void ProxyConsumers::subscribed(ProxyConsumer number, const QueueAnswer& answer)
   if (reading && answer.messages != SubscribeCall::kNotPlaced) {
     reading->start = {StreamStart::Kind::kOffset, answer.messages};
   }
+  // The subscription that this leader has got may be older than the last grant.
+  if (consumer->second.is_known && consumer->second.options.has_link_credit)
+    credit_of(number).grant.emplace();
   if (consumer->second.is_known) return;
   owed_.forget(number);
   numbers_.erase(consumer->second.key);
@@ -135,6 +139,16 @@ void ProxyConsumers::cancel_all() {
   for (const auto& [key, number] : std::exchange(numbers_, {})) proxy_.host().cancel_consumer(key);
 }
 
+void ProxyConsumers::cancel_links() {
+  for (auto next = numbers_.begin(); next != numbers_.end();) {
+    const ProxyConsumer number = next++->second;
+    const Consumer& consumer = consumers_.at(number);
+    if (!consumer.options.has_link_credit || !consumer.is_known) continue;
+    session_.call(encode_call(QueueCall(CancelCall{{.number = number}})));
+    cancel(number);
+  }
+}
+
 void ProxyConsumers::node_lost(NodeNumber node) {
   send_gathered();
   const auto [first, end] = of_other_nodes_.equal_range(node);
@@ -156,6 +170,7 @@ void ProxyConsumers::deliver(const DeliveryNotice& delivery) {
     if (gathers_ != delivery.consumer) send_gathered();
     gathers_ = delivery.consumer;
     consumer->second.waiting.push_back(delivery);
+    ++consumer->second.link.sent;
   } else {
     credit_of(consumer->first).bytes += delivery.message->size();
   }
@@ -189,17 +204,19 @@ void ProxyConsumers::credit(const ConsumerKey& key, std::uint64_t count) {
   Consumer& consumer = consumers_.at(number->second);
   consumer.unsettled -= std::min(count, consumer.unsettled);
   credit_of(number->second).settled += count;
-  serve(number->second, consumer);
+  if (!consumer.options.has_link_credit) serve(number->second, consumer);
 }
 
 void ProxyConsumers::serve(ProxyConsumer number, Consumer& consumer) {
   while (consumer.has_begun && !consumer.waiting.empty() && consumer.has_room() &&
          proxy_.admits(consumer.options)) {
-    DeliverMail mail = next_mail(consumer, consumer.reading ? 0 : proxy_.room_of(consumer.options));
+    const bool takes_batches = !consumer.reading || consumer.options.has_link_credit;
+    DeliverMail mail = next_mail(consumer, takes_batches ? proxy_.room_of(consumer.options) : 0);
     credit_of(number).bytes += mail.messages.bytes();
     ++consumer.unsettled;
     proxy_.send(std::move(mail), consumer.options);
   }
+  if (!consumer.notices.empty()) send_notices(consumer);
 }
 
 // Takes the next message, and consecutive ones until the batch has `room` bytes.
@@ -228,7 +245,54 @@ CreditRequest& ProxyConsumers::credit_of(ProxyConsumer number) {
 
 void ProxyConsumers::give_credit() {
   owed_.give_back([this](ProxyConsumer number, const CreditRequest& credit) {
-    session_.give_credit({number, credit.bytes, credit.settled});
+    CreditRequest request{number, credit.bytes, credit.settled};
+    if (credit.grant) request.grant = consumers_.at(number).link.grant;
+    session_.give_credit(request);
+  });
+}
+
+// ---- link credit ----
+
+// The grants of a turn travel as one. But a grant that takes credit away goes at once, or a
+// settlement could overtake it and bring its message straight back to this consumer.
+void ProxyConsumers::grant(const ConsumerKey& key, const LinkGrant& grant) {
+  const auto number = numbers_.find(key);
+  if (number == numbers_.end()) return;
+  Consumer& consumer = consumers_.at(number->second);
+  if (!consumer.options.has_link_credit) return;
+  const LinkGrant before = consumer.link.grant;
+  consumer.link.take(grant);
+  const LinkGrant& now = consumer.link.grant;
+  if (now.limit < before.limit || now.is_suspended != before.is_suspended) {
+    session_.give_credit({.consumer = number->second, .grant = now});
+    proxy_.request_end_turn();
+  } else if (consumer.is_known) {
+    credit_of(number->second).grant.emplace();
+  }
+}
+
+void ProxyConsumers::notified(const ConsumerNotice& notice) {
+  const auto found = consumers_.find(notice.consumer);
+  if (found == consumers_.end()) return;
+  Consumer& consumer = found->second;
+  const bool is_answer = notice.notice.kind == LinkNotice::Kind::kAvailable;
+  if (is_answer && !consumer.link.take(notice.notice)) return;
+  // Only the latest activity matters to a consumer that does not read.
+  if (!is_answer) {
+    std::erase_if(consumer.notices, [](const auto& each) {
+      return each.second.kind != LinkNotice::Kind::kAvailable;
+    });
+  }
+  consumer.notices.emplace_back(consumer.link.sent, notice.notice);
+  serve(notice.consumer, consumer);
+}
+
+void ProxyConsumers::send_notices(Consumer& consumer) {
+  const std::uint64_t passed = consumer.link.sent - consumer.waiting.size();
+  std::erase_if(consumer.notices, [&](const auto& each) {
+    if (each.first > passed) return false;
+    proxy_.host().notify(consumer.key, each.second);
+    return true;
   });
 }
 

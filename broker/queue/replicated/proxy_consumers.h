@@ -1,12 +1,14 @@
 #pragma once
 // The consumers that a replicated queue has on this node. They stay subscribed when the leader
 // changes. For a stream's consumers, the proxy tracks the next offset and applies the prefetch
-// limit. Used on the queue's shard.
+// limit. It counts the deliveries to a consumer with link credit, so that a new leader neither
+// repeats nor loses credit. Used on the queue's shard.
 
 #include <cstdint>
 #include <deque>
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "broker/owed_credit.h"
@@ -42,6 +44,8 @@ class ProxyConsumers {
   // The same for one consumer, unless its client is cancelling it already.
   void cancel(ProxyConsumer number);
   void cancel_all();
+  // Cancels the consumers with link credit, here and at the leader.
+  void cancel_links();
   // Clients of another node may have subscribed here before the queue was replicated.
   void node_lost(NodeNumber node);
 
@@ -55,6 +59,10 @@ class ProxyConsumers {
   // Tells the leader how many bytes have reached the consumers in this turn.
   void give_credit();
 
+  // ---- link credit ----
+  void grant(const ConsumerKey& key, const LinkGrant& grant);
+  void notified(const ConsumerNotice& notice);
+
  private:
   struct Consumer {
     ConsumerKey key;
@@ -64,6 +72,9 @@ class ProxyConsumers {
     std::deque<DeliveryNotice> waiting;    // Deliveries that wait until the consumer has room.
     std::optional<StreamReading> reading;  // Streams only: where the consumer continues.
     std::uint64_t unsettled = 0;           // Streams only.
+    LinkCredit link{};                     // Its count includes the waiting deliveries.
+    // Each notice waits until the consumer has been sent so many deliveries.
+    std::vector<std::pair<std::uint64_t, LinkNotice>> notices{};
 
     bool has_room() const {
       return !reading || options.prefetch == 0 || unsettled < options.prefetch;
@@ -76,6 +87,7 @@ class ProxyConsumers {
 
   void note_node(ProxyConsumer number, const ConsumerKey& key);
   void serve(ProxyConsumer number, Consumer& consumer);
+  void send_notices(Consumer& consumer);
   static DeliverMail next_mail(Consumer& consumer, std::uint64_t room);
   CreditRequest& credit_of(ProxyConsumer number);
 

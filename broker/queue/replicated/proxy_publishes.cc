@@ -13,7 +13,7 @@ void ProxyPublishes::send(MessageRef message, const MessageFacts& facts,
   publishers_.emplace_back(publisher);
 }
 
-void ProxyPublishes::answered(Sequence sequence, bool stored) {
+void ProxyPublishes::answered(Sequence sequence, bool stored, QueueRefusal refusal) {
   if (sequence - first_ >= publishers_.size()) return;  // The queue is deleted.
   const Publisher publisher = *std::exchange(publishers_[sequence - first_], std::nullopt);
   for (; !publishers_.empty() && !publishers_.front(); ++first_) publishers_.pop_front();
@@ -21,7 +21,7 @@ void ProxyPublishes::answered(Sequence sequence, bool stored) {
     if (!letter->source.valid()) return;
     return proxy_.host().answer_dead_letter(letter->source, letter->position, proxy_.id(), stored);
   }
-  const ConfirmMail next{.first = std::get<PublishId>(publisher), .accepted = stored};
+  const ConfirmMail next{std::get<PublishId>(publisher), 1, stored, refusal, proxy_.id()};
   if (next.first.sequence == 0) return;
   if (confirms_.empty() || !confirms_.back().join(next)) confirms_.push_back(next);
 }

@@ -24,7 +24,7 @@ class ProxyPublishes {
   ProxyPublishes(Queue& proxy, LeaderSession& session) : proxy_(proxy), session_(session) {}
 
   void send(MessageRef message, const MessageFacts& facts, const Publisher& publisher);
-  void answered(Sequence sequence, bool stored);
+  void answered(Sequence sequence, bool stored, QueueRefusal refusal = QueueRefusal::kUnavailable);
   // Sends the confirms that were gathered during the turn.
   void send_confirms();
   // A deleted queue confirms all outstanding publishes.

@@ -133,9 +133,18 @@ void QueueProxy::hear(NodeNumber from, const LeaderMessage& message) {
   if (leads) calls_.forget_timed_out();
   if (leads && term_ == 0) links_.note_bootstrapped(stored_id_);
   if (leads && std::exchange(term_, message.term) != 0) consumers_.cancel_on_failover();
+  const bool may_subscribe = std::holds_alternative<LeadsNotice>(message.what) ||
+                             std::holds_alternative<CallAnswer>(message.what);
   session_.receive(from, message);
+  if (may_subscribe && !knows_links(session_.leader())) consumers_.cancel_links();
   // The replica reports no further change until report() has asked it, which only a leader does.
   if (leads) touched();
+}
+
+// A node may have been taken back to a version that would ignore link credit.
+bool QueueProxy::knows_links(NodeNumber node) const {
+  return node == NodeNumber{} || node == self() ||
+         links_.versions().has(node, link_version::kAmqp10);
 }
 
 // While the queue does not serve, its mail is buffered and counts against the publishers' credit.
@@ -150,6 +159,10 @@ void QueueProxy::update_state() {
   } else if (!serves()) {
     begin_to_serve();
   }
+}
+
+void QueueProxy::scan() {
+  if (local_.queue()) local_.queue()->scan();
 }
 
 void QueueProxy::on_time() {
@@ -310,6 +323,12 @@ PublishOutcome QueueProxy::publish(MessageRef message, const PublishId& id, Body
   return id.sequence == 0 ? PublishOutcome::kTaken : PublishOutcome::kLater;
 }
 
+// A leader that repeats its predecessor's refusal does not know the reason, so the settings decide.
+void QueueProxy::answered(Sequence sequence, bool stored) {
+  const bool is_full = !stored && local_.settings().overflow != Overflow::kDropHead;
+  publishes_.answered(sequence, stored, is_full ? QueueRefusal::kFull : QueueRefusal::kUnavailable);
+}
+
 bool QueueProxy::take_dead_letter(const DeadLetterMail& letter) {
   if (is_being_deleted_) return false;
   pass_on(letter.message, letter.facts, ProxyPublishes::DeadLetter{letter.source, letter.position});
@@ -329,6 +348,14 @@ void QueueProxy::settle(QueuePosition first, std::uint64_t count, Settlement set
   // A node that stops cancels its consumers, which makes the leader log the deferred acks.
   const bool may_wait = settlement == Settlement::kAcknowledge && consumers_.has_subscribed();
   session_.settle(first, count, settlement, more, may_wait);
+  request_end_turn();
+}
+
+void QueueProxy::settle_annotated(QueuePosition position, Settlement settlement,
+                                  std::string_view annotations) {
+  if (local_.settings().type != QueueType::kQuorum || !knows_links(session_.leader()))
+    return settle(position, 1, settlement, false);
+  session_.settle_annotated(position, settlement, Payload::of(std::string(annotations)));
   request_end_turn();
 }
 

@@ -49,6 +49,11 @@ class QueueProxy : public Queue, private SessionClients {
     return leads_here() ? local_.queue()->backlog() : std::nullopt;
   }
   void settle(QueuePosition first, std::uint64_t count, Settlement settlement, bool more) override;
+  void settle_annotated(QueuePosition position, Settlement settlement,
+                        std::string_view annotations) override;
+  void grant(const ConsumerKey& key, const LinkGrant& grant) override {
+    consumers_.grant(key, grant);
+  }
   void credit(const ConsumerKey& key, std::uint64_t count) override {
     consumers_.credit(key, count);
   }
@@ -60,6 +65,7 @@ class QueueProxy : public Queue, private SessionClients {
   void retry_dead_letters() override;
   void on_time() override;
   void end_turn() override;
+  void scan() override;
   void retire() override;
   void compact() override;
   QueueUpdate report() override;
@@ -69,7 +75,8 @@ class QueueProxy : public Queue, private SessionClients {
 
  private:
   // ---- SessionClients ----
-  void answered(Sequence sequence, bool stored) override { publishes_.answered(sequence, stored); }
+  void answered(Sequence sequence, bool stored) override;
+  void lacked_disk(Sequence sequence) override { publishes_.answered(sequence, false); }
   void call_answered(Sequence number, const Payload& answer) override {
     calls_.answered(number, answer);
   }
@@ -78,11 +85,13 @@ class QueueProxy : public Queue, private SessionClients {
   void lost(QueuePosition /*position*/) override {}
   void cancelled(ProxyConsumer consumer) override { consumers_.cancel(consumer); }
   void told(const StatisticsNotice& notice) override;
+  void notified(const ConsumerNotice& notice) override { consumers_.notified(notice); }
   std::vector<Payload> consumers() const override { return consumers_.subscriptions(); }
 
   NodeNumber self() const { return links_.self().node; }
   bool leads_here() const { return local_.queue() && session_.leader() == self(); }
   bool has_stepped_down() const;
+  bool knows_links(NodeNumber node) const;
   void pass_on(MessageRef message, MessageFacts facts, const ProxyPublishes::Publisher& publisher);
   bool exchange_messages();
   void hear(NodeNumber from, const LeaderMessage& message);

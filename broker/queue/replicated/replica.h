@@ -137,6 +137,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   bool all_keep_dead_letters() const {
     return place_.links->versions().all_have(link_version::kWaitingDeadLetters);
   }
+  bool all_keep_annotations() const {
+    return place_.links->versions().all_have(link_version::kAmqp10);
+  }
   // See RecentMessages.
   void share(MessageRef& message) const { place_.links->memory().recent.share(message); }
 
@@ -164,6 +167,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   RaftOptions options() const;
   bool admits(const Message& message) override;
   bool fits_on_disk(const Message& message) override { return journal_.admits_to_entry(message); }
+  bool takes_reasons(NodeNumber node) const override {
+    return node == node_of(self()) || place_.links->versions().has(node, link_version::kAmqp10);
+  }
   void account_for_memory();
   std::vector<MemberId> left_behind() const;
   bool stays_behind(const RaftMessage& message);

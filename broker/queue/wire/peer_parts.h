@@ -11,6 +11,7 @@
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/wire/peer_fields.h"
+#include "broker/replication/link_parts.h"
 #include "broker/stats/stats_event.h"
 #include "broker/steady_time.h"
 
@@ -59,20 +60,26 @@ void visit_parts(auto& fields, Part<GetCall> auto& one) {
 // The gate is not sent: only the consumer's node knows whether the consumer has room, and the
 // queue's node counts the bytes in flight.
 void visit_parts(auto& fields, Part<SubscribeCall> auto& one) {
+  constexpr bool kIsRead = !std::is_const_v<std::remove_reference_t<decltype(one)>>;
+  // Up to 0.3.0 the flags were one boolean. Other mail may follow, so the end cannot tell.
+  constexpr std::uint8_t kReads = 1, kHasLink = 2;
   fields(one.key);
   fields(one.options.no_ack);
   fields(one.options.exclusive);
   fields(one.options.priority);
   fields(one.options.prefetch);
   fields(one.client);
-  bool reads = one.reading != nullptr;
-  fields(reads);
-  if (!reads) return;
+  auto flags = static_cast<std::uint8_t>((one.reading ? kReads : 0) |
+                                         (one.options.has_link_credit ? kHasLink : 0));
+  fields(flags);
+  const bool has_link = (flags & kHasLink) != 0;
+  if constexpr (kIsRead) one.options.has_link_credit = has_link && !one.options.no_ack;
+  if (has_link) fields(one.link);
+  if ((flags & kReads) == 0) return;
   StreamReading reading = one.reading ? *one.reading : StreamReading{};
   fields(reading);
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(one)>>) {
-    one.reading = std::make_unique<const StreamReading>(std::move(reading));
-  }
+  if (has_link) fields(reading.expression);
+  if constexpr (kIsRead) one.reading = std::make_unique<const StreamReading>(std::move(reading));
 }
 void visit_parts(auto& fields, Part<CancelCall> auto& one) {
   fields(one.key);

@@ -53,7 +53,11 @@ class Links final : public GroupLinks, private NodeVersions {
   }
   const NodeVersions& versions() const override { return *this; }
   bool has(NodeNumber node, std::uint64_t version) const override {
+    if (older.contains(node)) return version < link_version::kAmqp10;
     return version <= link_version::kCurrent + (newer.contains(node) ? 1 : 0);
+  }
+  bool all_have(std::uint64_t version) const override {
+    return older.empty() ? version <= link_version::kCurrent : version < link_version::kAmqp10;
   }
   void send(NodeNumber to, StoredQueueId, const GroupMessage& message) override {
     if (linked.contains(to)) wire_.push_back({number(node_), to, message});
@@ -62,6 +66,7 @@ class Links final : public GroupLinks, private NodeVersions {
   std::set<NodeNumber> linked{number(1), number(2), number(3)};
   std::set<NodeNumber> forgotten;
   std::set<NodeNumber> newer;  // These nodes run the next version.
+  std::set<NodeNumber> older;  // These nodes do not know AMQP 1.0.
 
  private:
   const std::size_t node_;

@@ -30,6 +30,11 @@ class FakeHost final : public QueueHost {
     for (std::uint32_t n = 0; n != mail.messages.size(); ++n) delivered.push_back(mail.one(n));
   }
   void cancel_consumer(const ConsumerKey& consumer) override { cancelled.push_back(consumer); }
+  void notify(const ConsumerKey& consumer, const LinkNotice& notice) override {
+    notices.push_back({consumer, notice, delivered.size()});
+  }
+  void scan_later(QueueId) override { ++scans_wanted; }
+  void begin_turn() { scan_work_ = 0; }
   void confirm(const ConfirmMail& confirm) override { confirms.push_back(confirm); }
   void end_turn_later(QueueId) override { turn_ends = true; }
   void send_dead_letter(DeadLetterMail letter) override { letters.push_back(std::move(letter)); }
@@ -42,6 +47,13 @@ class FakeHost final : public QueueHost {
   std::uint64_t time = 1;  // milliseconds, of both clocks
   std::vector<DeliverMail> delivered;
   std::vector<ConsumerKey> cancelled;
+  struct Notice {
+    ConsumerKey consumer;
+    LinkNotice notice;
+    std::size_t behind = 0;  // So many deliveries came before it.
+  };
+  std::vector<Notice> notices;
+  int scans_wanted = 0;
   std::vector<ConfirmMail> confirms;
   std::vector<DeadLetterMail> letters;
   bool turn_ends = false;  // the queue has asked for it

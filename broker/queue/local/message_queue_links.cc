@@ -1,0 +1,57 @@
+// Consumers with link credit, and the annotations that they add to messages.
+
+#include "broker/queue/local/message_queue.h"
+
+namespace coney {
+
+void MessageQueue::grant(const ConsumerKey& consumer, const LinkGrant& grant) {
+  host_.check_thread();
+  if (links_) links_->grant(consumer, grant);
+}
+
+// A consumer of this shard may grant more while it is being served, until its connection is full.
+// A group hands on the grants that it has postponed at the end of its own turn.
+void MessageQueue::end_turn() {
+  do {
+    if (links_ && links_->take_granted()) {
+      if (core_.is_timed()) set_time();
+      core_.use_grants();
+      changed();
+    }
+    replication_ ? replication_->end_turn() : end_turn_begins();
+  } while (links_ && links_->has_grants());
+  if (links_) links_->send_notices();
+}
+
+QueueAnnotations& MessageQueue::annotations() {
+  if (!annotations_) annotations_ = std::make_unique<QueueAnnotations>(*this);
+  return *annotations_;
+}
+
+void MessageQueue::settle_annotated(QueuePosition position, Settlement settlement,
+                                    std::string_view added) {
+  host_.check_thread();
+  const bool keeps = core_.settings().type == QueueType::kQuorum && !added.empty();
+  if (!keeps || is_being_deleted_ || !core_.is_with_client(position))
+    return settle(position, 1, settlement, false);
+  annotations().settle(position, settlement, added);
+}
+
+void MessageQueue::schedule(QueuePosition position, Return how, std::uint64_t delay) {
+  set_time();
+  core_.set_steady_time(host_.uptime());
+  core_.schedule(position, how, delay);
+  if (QueueStorage* storage = lanes_.find_storage(level_of(position)))
+    storage->returned(place_of(position), 1);
+  changed();
+}
+
+void MessageQueue::restore_annotations(std::vector<RecoveredLane>& lanes) {
+  for (RecoveredLane& lane : lanes) {
+    for (auto& [place, map] : lane.queue.annotations)
+      annotations().table().put(at_level(lane.level, place), std::move(map));
+  }
+  if (annotations_ && !replication_) annotations_->begin_to_decide();
+}
+
+}  // namespace coney
