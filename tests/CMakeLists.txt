@@ -61,6 +61,9 @@ foreach(library amqp protocols persistence broker bench)
     list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/persistence/failing_vfs.cc)
     list(APPEND more PRECOMPILED <broker/shard/mail.h>)
   endif()
+  if(library STREQUAL protocols)  # Only this test program links Proton, to check the codec of AMQP 1.0.
+    set(more qpid-proton)
+  endif()
   if(library STREQUAL bench)  # its TLS needs certificates
     list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/test_certificates.cc)
   endif()

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import amqp10_connection_seeds
 import amqp10_request_seeds
+import amqp10_seeds
 import bridge_client_seeds
 
 SEEDS = Path(__file__).parent / "seeds"
@@ -579,6 +580,7 @@ def main():
                           ("amqp10_connection", amqp10_connection_seeds.conversations()),
                           ("amqp10_management", amqp10_request_seeds.management_requests()),
                           ("filter", amqp10_request_seeds.filters()),
+                          ("amqp10", amqp10_seeds.codec()), ("amqp10_message", amqp10_seeds.messages()),
                           ("chunk", chunks()), ("segment", segments()),
                           ("log", logs()), ("changes", changes()), ("management", requests()),
                           ("mqtt", mqtt_packets()), ("mqtt_state", mqtt_states()),
