@@ -20,8 +20,11 @@ SessionPublisher::SessionPublisher(Amqp10Session& session)
 // ---- routing ----
 
 void SessionPublisher::publish(IncomingLink& link, const IncomingDelivery& delivery) {
-  if (auto fault = sections_.take(delivery.payload)) [[unlikely]]
-    return session_.detach(link, {condition::kDecodeError, std::move(*fault)});
+  if (auto fault = sections_.take(delivery.payload)) [[unlikely]] {
+    if (!delivery.settled && sections_.condition() != condition::kDecodeError)
+      send_outcome(delivery.id, 1, false, amqp10::Released{});
+    return session_.detach(link, {sections_.condition(), std::move(*fault)});
+  }
   const LinkTarget* target = find_target(link, delivery);
   if (!target) return;
   if (delivery.settled != is_settled_) [[unlikely]] {
