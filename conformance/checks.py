@@ -16,6 +16,11 @@ def check(about):
     return register
 
 
+def forget_all() -> None:
+    """Drops the checks that imported modules have registered."""
+    _REGISTERED.clear()
+
+
 def expect(got, want):
     if got != want:
         raise AssertionError(f"got {got!r} instead of {want!r}")

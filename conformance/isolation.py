@@ -1,8 +1,9 @@
 """Runs other people's tests in a network namespace that has only loopback, because some default to a public broker.
 
-    python3 isolation.py COMMAND...
+    python3 isolation.py [--usual-ports] COMMAND...
 
 The command finds the broker on 127.0.0.1, at the ports that AMQP_URL, MANAGEMENT_URL and the listeners' variables name.
+With --usual-ports it finds the broker at 5672, 15672 and each listener's usual port instead, whatever these say.
 A socket belongs to the namespace in which it was made. So this program opens the listening sockets inside, and
 passes their connections on from outside. It needs no root where users may create namespaces.
 """
@@ -32,6 +33,12 @@ def _places() -> list[Place]:
             *((host, int(os.environ[name])) for name in map(variable_of, LISTENERS) if name in os.environ)]
 
 
+def _usual_ports() -> list[int]:
+    """In the order of _places()."""
+    return [*(port for name, port in {"AMQP_URL": 5672, "MANAGEMENT_URL": 15672}.items() if name in os.environ),
+            *(listener.usual_port for name, listener in LISTENERS.items() if variable_of(name) in os.environ)]
+
+
 def _on_loopback(url: str) -> str:
     parts = urllib.parse.urlsplit(url)
     login, at, _ = parts.netloc.rpartition("@")
@@ -40,7 +47,10 @@ def _on_loopback(url: str) -> str:
 
 def _inside(channel: socket.socket, command: list[str]) -> None:
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    listening = [socket.create_server(("127.0.0.1", port)) for _, port in _places()]
+    ports = [port for _, port in _places()]
+    if command[0] == "--usual-ports":
+        ports, command = _usual_ports(), command[1:]
+    listening = [socket.create_server(("127.0.0.1", port)) for port in ports]
     socket.send_fds(channel, [b"."], [each.fileno() for each in listening])
     channel.close()
     os.environ.update({name: _on_loopback(os.environ[name]) for name in _URLS if name in os.environ})

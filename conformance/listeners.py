@@ -1,4 +1,4 @@
-"""The listeners of MQTT and STOMP, which Coney and RabbitMQ configure with the same keys."""
+"""The listeners that a suite may ask for, which Coney and RabbitMQ configure with the same keys."""
 
 import dataclasses
 from collections.abc import Iterable, Mapping
@@ -12,7 +12,7 @@ class Listener:
 
 
 # A listener with TLS also needs the settings of its certificates.
-LISTENERS = {
+OF_PLUGINS = {
     "mqtt": Listener("mqtt.listeners.tcp.default", "rabbitmq_mqtt", 1883),
     "stomp": Listener("stomp.listeners.tcp.default", "rabbitmq_stomp", 61613),
     "web_mqtt": Listener("web_mqtt.tcp.port", "rabbitmq_web_mqtt", 15675),
@@ -22,6 +22,7 @@ LISTENERS = {
     "web_mqtt_tls": Listener("web_mqtt.ssl.port", "rabbitmq_web_mqtt", 15676),
     "web_stomp_tls": Listener("web_stomp.ssl.port", "rabbitmq_web_stomp", 15673),
 }
+LISTENERS = OF_PLUGINS | {"amqp_tls": Listener("listeners.ssl.default", "rabbitmq_auth_mechanism_ssl", 5671)}
 WITHOUT_TLS = ("mqtt", "stomp", "web_mqtt", "web_stomp")
 
 

@@ -64,7 +64,8 @@ class Plan:
             # The same goes for those of MQTT and STOMP, which such a broker may not even serve.
             is_served = not suite.listeners or isinstance(target, targets.OwnTarget)
             may = target.own or (is_served and not suite.name.startswith("http-")) or suite.name in chosen.names
-            if suite.name in self.names and may and not suite.own_brokers:
+            is_too_old = suite.needs_rabbitmq_4 and target.kind == "rabbitmq-3"
+            if suite.name in self.names and may and not suite.own_brokers and not is_too_old:
                 for check in self.checks_of(suite, target, kills):
                     board.add(target, f"suite {suite.name}", check)
 

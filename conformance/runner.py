@@ -5,6 +5,7 @@ import contextlib
 import dataclasses
 import hashlib
 import os
+import shutil
 import signal
 import subprocess
 import threading
@@ -155,6 +156,7 @@ def _aimed(suite, ports):
     """Returns the suite with the ports of its listeners in its environment, and with its checks isolated if it asks."""
     variables = tuple((variable_of(name), str(ports[name])) for name in suite.listeners if ports)
     wrapper = ("python3", str(HERE / "isolation.py")) if suite.is_isolated else ()
+    wrapper += ("--usual-ports",) if suite.has_fixed_ports else ()
     return dataclasses.replace(suite, environment=suite.environment + variables,
                                check=tuple(wrapper + words for words in suite.check))
 
@@ -164,6 +166,13 @@ def _programs(suite, broker):
     for words in suite.check:
         yield from _program(suite, words, f"amqp://guest:guest@localhost:{broker.port}/",
                             f"http://localhost:{broker.management_port}")
+
+
+def _broker_for(suite, kind):
+    broker = kind(settings=[_filled(line, suite) for line in suite.settings], listeners=suite.listeners)
+    for node in getattr(broker, "nodes", [broker]) if suite.advanced_config else ():
+        shutil.copyfile(_filled(suite.advanced_config, suite), node.directory / "advanced.config")
+    return broker
 
 
 def run(suite, uri=None, kind=Broker, kills=0, management=None, ports=None):
@@ -184,7 +193,7 @@ def run(suite, uri=None, kind=Broker, kills=0, management=None, ports=None):
             yield from _program(suite, words, uri, management)
         return
     try:
-        broker = kind(settings=suite.settings, listeners=suite.listeners).start()
+        broker = _broker_for(suite, kind).start()
     except BrokerFailed as error:
         yield Check("the broker starts", "failed", str(error))
         return

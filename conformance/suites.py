@@ -30,6 +30,9 @@ class Suite:
     listeners: tuple = ()        # what it needs of listeners.py
     settings: tuple = ()         # of a Coney that is started for it
     is_isolated: bool = False    # its checks reach only the broker; see isolation.py
+    has_fixed_ports: bool = False    # its isolated checks insist on the usual ports
+    advanced_config: str = ""        # the path of that file, for a Coney that is started for it
+    needs_rabbitmq_4: bool = False   # or Coney; it is not run against an older RabbitMQ
 
     def with_only(self, scripts):
         """Keeps the commands that name one of the scripts."""
@@ -57,6 +60,20 @@ INSTALL_MAVEN = ("mvn", "--quiet", "--batch-mode", "-Dmaven.repo.local={cache}/m
                  "-DoutputDirectory={cache}/lib")
 NEEDS_ISOLATION = ("ip:iproute2", "unshare:util-linux")
 NEEDS_JAVA = ("java:default-jdk-headless", "javac:default-jdk-headless", "mvn:maven")
+NEEDS_TO_BUILD_PROTON = ("python3:python3-venv", "gcc:build-essential", "pkg-config:pkgconf",
+                         "/usr/include/openssl/ssl.h:libssl-dev", "/usr/include/python3.11/Python.h:python3-dev")
+_GO_OF_TESTS = (("GOMODCACHE", "{cache}/../go/mod"), ("GOCACHE", "{cache}/../go/build"), *_GO[2:])
+_JAVA_TUTORIAL = ((("java", "-XX:TieredStopAtLevel=1", "-cp", "{cache}/classes:{cache}/lib/*", "Check"),),
+                  (INSTALL_MAVEN, ("../java/compile", "{cache}", "../amqp10/Tap.java")),
+                  ("pom.xml", ".", "../amqp10/Tap.java"), NEEDS_JAVA)
+_CI = "{cache}/sources/.ci"  # RabbitMQ's Go client keeps the certificates and the users of its tests here.
+_OF_RABBITMQ_GO = (f"ssl_options.cacertfile = {_CI}/certs/ca_certificate.pem",
+                   f"ssl_options.certfile = {_CI}/certs/server_localhost_certificate.pem",
+                   f"ssl_options.keyfile = {_CI}/certs/server_localhost_key.pem",
+                   "ssl_options.verify = verify_peer", "ssl_options.fail_if_no_peer_cert = false",
+                   "auth_mechanisms.1 = PLAIN", "auth_mechanisms.2 = ANONYMOUS", "auth_mechanisms.3 = EXTERNAL",
+                   "auth_backends.1 = internal", "auth_backends.2 = oauth2",
+                   f"load_definitions = {_CI}/ubuntu/definitions.json")
 
 
 def _scripts(names):
@@ -87,10 +104,10 @@ SUITES = (
           ("requirements.txt",), ("python3:python3-venv",)),
     Suite("nodes", "several nodes that are one broker, while some are killed or cut off, come and go",
           _scripts("replicated seen upgrade kills"),  # These measure times or rates, or load both processors.
-          INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv", "ip:iproute2"), patience=600,
+          INSTALL_PYTHON, ("requirements.txt",), (*NEEDS_TO_BUILD_PROTON, "ip:iproute2"), patience=600,
           own_brokers=True,
           side_by_side=_scripts("formation incidents damage guarantees membership operating check backups streams "
-                                "lost_logs lost_majority released moves mqtt_clients")),
+                                "lost_logs lost_majority released moves mqtt_clients amqp10_clients")),
     Suite("sameness", "random programs on replicated queues, beside a single node", (("python3", "check.py"),),
           own_brokers=True),
     Suite("plugins", "delayed messages, history, deduplication, events, shovels and federation",
@@ -103,8 +120,9 @@ SUITES = (
           own_brokers=True),
     Suite("logins", "logins by HTTP, OAuth 2 and LDAP",
           ((*PYTHON, "check.py", "by_http", "in_cluster", "lasting", "publishing", "sharing"),
-           (*PYTHON, "check.py", "by_token", "by_ldap", "image_layout")),
-          INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), servers=(SLAPD,), own_brokers=True),
+           (*PYTHON, "check.py", "by_token", "by_ldap", "image_layout"),
+           (*PYTHON, "over_amqp10.py")),
+          INSTALL_PYTHON, ("requirements.txt",), NEEDS_TO_BUILD_PROTON, servers=(SLAPD,), own_brokers=True),
     Suite("stomp", "STOMP over raw sockets: the protocol, the settings, logins and a cluster",
           (("python3", "check.py", "--quick"), ("python3", "check.py", "--slow")), own_brokers=True),
     Suite("ruby-stomp", "STOMP: the tests of Ruby's stomp gem", (("python3", "check.py"),),
@@ -144,6 +162,23 @@ SUITES = (
     Suite("mqtt-js", "MQTT: MQTT.js in Node.js and in Chromium", (("node", "check.js"),), INSTALL_NODE,
           ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm", "chromium:chromium", *NEEDS_ISOLATION),
           NODE, listeners=("mqtt", "web_mqtt"), is_isolated=True),
+    Suite("rabbitmq-go", "AMQP 1.0: the tests of RabbitMQ's Go client", (("python3", "check.py"),),
+          (("../go-amqp/fetch", "{cache}", "github.com/rabbitmq/rabbitmq-amqp-go-client@v0.4.0", "./pkg/rabbitmqamqp"),),
+          ("../go-amqp/fetch",), ("go:golang-go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=1000,
+          listeners=("amqp_tls",), settings=_OF_RABBITMQ_GO, advanced_config=f"{_CI}/ubuntu/advanced.config",
+          is_isolated=True, has_fixed_ports=True, needs_rabbitmq_4=True),
+    Suite("go-amqp", "AMQP 1.0: the tests of Azure's go-amqp", (("python3", "check.py"),),
+          (("./fetch", "{cache}", "github.com/Azure/go-amqp@v1.7.0", "."),), ("fetch",),
+          ("go:golang-go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=1200, is_isolated=True, needs_rabbitmq_4=True,
+          settings=("session_max_per_connection = 128",)),  # One test opens 100 sessions.
+    Suite("qpid-proton", "AMQP 1.0: Qpid Proton for Python", (("/usr/bin/python3", "check.py"),),
+          needs=("/usr/lib/python3/dist-packages/proton:python3-qpid-proton",), needs_rabbitmq_4=True),
+    Suite("rhea", "AMQP 1.0: rhea for Node.js", (("node", "check.js"),), INSTALL_NODE,
+          ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE, needs_rabbitmq_4=True),
+    Suite("qpid-jms", "AMQP 1.0: Qpid JMS", *_JAVA_TUTORIAL, needs_rabbitmq_4=True),
+    Suite("rabbitmq-java", "AMQP 1.0: RabbitMQ's Java client", *_JAVA_TUTORIAL, needs_rabbitmq_4=True),
+    Suite("rabbitmq-python", "AMQP 1.0: RabbitMQ's Python client", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
+          ("requirements.txt",), NEEDS_TO_BUILD_PROTON, needs_rabbitmq_4=True),
     Suite("celery", "Python: Celery over amqp://", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
           ("requirements.txt",), ("python3:python3-venv",)),
 )

@@ -31,6 +31,7 @@ further_phases=(
   "mqtt-all        all of MQTT's suites: other people's tests, real clients, settings and restarts"
   "peers           shovels, federation, definitions and random programs with RabbitMQ; Prometheus"
   "stomp-all       all of STOMP's suites: Ruby's tests, real clients, settings and a cluster"
+  "amqp10          AMQP 1.0: the tests of two Go clients, and tutorials with five more clients"
   "dashboard       every test of the dashboard"
   "nodes           the multi-node suites"
   "sameness        the wire suite, the recordings and random programs on three nodes"
@@ -280,6 +281,14 @@ phase_peers() {
 phase_stomp-all() {
   use release
   suites stomp ruby-stomp stomp-js spring
+}
+
+phase_amqp10() {
+  use release
+  need_for_suites rabbitmq-go go-amqp qpid-proton rhea qpid-jms rabbitmq-java rabbitmq-python
+  side_by_side 'conformance/run rabbitmq-go' \
+    'conformance/run qpid-proton rhea qpid-jms rabbitmq-java rabbitmq-python'
+  suites go-amqp
 }
 
 phase_dashboard() {

@@ -17,6 +17,7 @@ import pika
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
+from conformance.amqp10.client import FROM_FIRST, Client, Refused, at_exchange, at_queue, durable
 from conformance.broker import SLOWDOWN, binary
 from conformance.checks import check, expect, run_all
 from conformance.mqtt.packets import Reason
@@ -41,6 +42,7 @@ LONGEST = 5.0 * SLOWDOWN    # seconds without a confirm
 LISTS = (("list_queues", "name", "type", "policy", "members", "state"), ("list_exchanges", "name", "type"),
          ("list_bindings",), ("list_policies",), ("list_users",))
 OF_MQTT = {"mqtt.classic": {}, "mqtt.quorum": QUORUM, "mqtt.stream": STREAM}  # These get messages from MQTT.
+BOTH_WAYS = {"both.classic": {}, "both.quorum": QUORUM, "both.stream": STREAM}  # For AMQP 0-9-1 and 1.0.
 clients: list[Traffic] = []
 
 
@@ -238,6 +240,58 @@ def read_what_mqtt_published():
             expect((method.routing_key, properties.headers["k"], properties.correlation_id), ("v1.2.x", "v", "7"))
 
 
+def amqp10_answer(number):
+    """Returns "open", the text with which the node refuses the client, or None if its version has no AMQP 1.0."""
+    try:
+        Client(cluster.nodes[number].host, cluster.nodes[number].port).close()
+    except Refused as refused:
+        return None if "header" in refused.text else refused.text
+    return "open"
+
+
+def try_amqp10():
+    """Clients of AMQP 1.0 are refused, with the reason, while any node has a version without it."""
+    def is_as_due():
+        answers = {amqp10_answer(number) for number in range(SIZE)}
+        if None not in answers:
+            return answers == {"open"}
+        return all("upgrade" in text for text in answers - {None})
+
+    until("all nodes to accept AMQP 1.0, or none", is_as_due, pause=0.2)
+
+
+def publish_for_amqp10():
+    properties = pika.BasicProperties(delivery_mode=2, message_id="old", headers={"k": "v"})
+    with channel_at(0) as channel:
+        channel.confirm_delivery()
+        for queue, arguments in BOTH_WAYS.items():
+            channel.queue_declare(queue, durable=True, arguments=arguments)
+            channel.queue_bind(queue, "amq.direct", "both")
+        channel.basic_publish("amq.direct", "both", b"from before", properties)
+
+
+def use_amqp10():
+    """Reads what the earlier version has stored, and leaves messages that have a trailer."""
+    for number, (queue, arguments) in enumerate(BOTH_WAYS.items()):
+        with Client(cluster.nodes[number].host, cluster.nodes[number].port) as client:
+            got = client.receiver(at_queue(queue), FROM_FIRST if arguments is STREAM else None).drain(10)
+        expect([(each.body, each.message.id, each.message.properties) for each in got],
+               [(b"from before", "old", {"k": "v"})])
+    with Client(cluster.nodes[1].host, cluster.nodes[1].port) as client:
+        message = durable(b"from AMQP 1.0", id="new", subject="s", group_id="g", properties={"k": "w"})
+        expect(client.sender(at_exchange("amq.direct", "both")).send(message), "accepted")
+
+
+def read_what_amqp10_published():
+    for number, (queue, arguments) in enumerate(BOTH_WAYS.items()):
+        with channel_at((number + 1) % SIZE) as channel:
+            channel.basic_qos(prefetch_count=1)
+            _, properties, body = next(channel.consume(
+                queue, arguments={"x-stream-offset": 1} if arguments is STREAM else {}, inactivity_timeout=LONGEST))
+            expect(body, b"from AMQP 1.0")
+            expect((properties.message_id, properties.headers["k"]), ("new", "w"))
+
+
 def definitions_at(number):
     """To 0.2.0 the cluster's id is a parameter like any other, and it exports it."""
     parts = {key: part for key, part in api("definitions", number).items() if not key.endswith("version")}
@@ -262,6 +316,7 @@ def look():
 
 def begin():
     let_retention_delete_files()
+    publish_for_amqp10()
     coneyctl("set_policy", "mirrored", "^mirrored$", '{"ha-mode": "all"}')
     for number in range(SIZE):
         with channel_at(number) as channel:
@@ -286,6 +341,7 @@ def step(number, program, name):
     elif program == binary():
         until("the cluster version to rise", lambda: try_new_type(0))
     try_mqtt()
+    try_amqp10()
     look()
 
 
@@ -324,7 +380,9 @@ def main():
                 functools.partial(step, number, program, f"{way}.{number}"))
         if way == "upgraded":
             check("an MQTT client publishes to ordinary queues")(publish_by_mqtt)
+            check("clients of AMQP 1.0 read the earlier version's messages, and publish")(use_amqp10)
     check("these queues still have the message from MQTT")(read_what_mqtt_published)
+    check("the queues still have the message from AMQP 1.0")(read_what_amqp10_published)
     check("clients went on, and all that was confirmed has come in its order")(is_kept)
     check("no node has an alarming line in its log")(is_calm)
     return run(run_all)

@@ -20,12 +20,12 @@ from websockets.exceptions import InvalidStatus, WebSocketException
 from conformance.broker import Broker, free_port, serves
 from conformance.certificates import certificate, tls_settings
 from conformance.checks import SEED, check, expect, run_all
-from conformance.listeners import LISTENERS
+from conformance.listeners import OF_PLUGINS
 from conformance.transports.clients import Link, Mqtt, Stomp
 from conformance.waiting import PATIENCE, until
 
 WEB = ("web_mqtt", "web_stomp")
-SECURE = [name for name in LISTENERS if name.endswith("_tls")]
+SECURE = [name for name in OF_PLUGINS if name.endswith("_tls")]
 _folder = tempfile.TemporaryDirectory(prefix="coney-certificates-")
 FOLDER = pathlib.Path(_folder.name)
 TLS = [line.replace("ssl_options", prefix) for line in tls_settings(FOLDER)
@@ -47,7 +47,7 @@ def for_both_web(*settings):
 class Node(contextlib.ExitStack):
     """A broker with all eight listeners, unless it is given others."""
 
-    def __init__(self, *settings, listeners=tuple(LISTENERS)):
+    def __init__(self, *settings, listeners=tuple(OF_PLUGINS)):
         super().__init__()
         self.broker = Broker(settings=[*TLS, "prometheus.tcp = none", *settings], listeners=listeners).start()
         self.callback(lambda: expect(self.broker.stop(), []))
@@ -120,7 +120,7 @@ def every_listener():
              "https/web-stomp")
     with Node() as node:
         expect([node.listeners()[name] for name in names], list(node.broker.ports.values()))
-        for listener in LISTENERS:
+        for listener in OF_PLUGINS:
             echo(node.client(listener), b"a", random.Random(SEED).randbytes(3_000_000), b"b")
 
 
@@ -164,13 +164,13 @@ def proxy_protocol():
 @check("drain closes all listeners and their clients, and revive opens them again")
 def maintenance():
     with Node() as node:
-        clients = [node.client(listener) for listener in LISTENERS]
+        clients = [node.client(listener) for listener in OF_PLUGINS]
         node.ctl("drain")
-        for listener, client in zip(LISTENERS, clients, strict=True):
+        for listener, client in zip(OF_PLUGINS, clients, strict=True):
             client.link.await_end()
             assert node.refuses(listener), listener
         node.ctl("revive")
-        for listener in LISTENERS:
+        for listener in OF_PLUGINS:
             echo(node.client(listener), b"a")
 
 
