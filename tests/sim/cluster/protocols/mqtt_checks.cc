@@ -15,6 +15,7 @@ constexpr Activity kMqttActivities[] = {
     {"take over a client id", 3, Activity::kLingers, take_over_client_id},
     {"leave wills", 2, Activity::kLingers, leave_wills},
     {"retain messages", 2, Activity::kLingers, retain_messages},
+    {"race retained messages", 2, Activity::kLingers, race_retained_messages},
     {"lose the node of a will", 1, kFaultInCluster, lose_node_of_will},
     {"cut off a bystander", 1, kFaultInCluster, cut_off_bystander},
 };
