@@ -96,8 +96,14 @@ bool StompConnection::take_frame(StompChannel& channel, const stomp::Frame& fram
 
 void StompConnection::refuse_bytes(stomp::FrameFault fault) {
   if (StompChannel* open = channel()) open->end_batch();
-  const char* message = fault == stomp::FrameFault::kTooLarge ? "Frame too large" : "Bad frame";
-  close(to_protocol_error({message, std::string(to_string(fault))}));
+  if (fault != stomp::FrameFault::kTooLarge)
+    return close(to_protocol_error({"Bad frame", std::string(to_string(fault))}));
+  const std::size_t limit = reader_.max_size();
+  const bool is_general = limit == shard().config().stomp.max_frame_size;
+  close(to_protocol_error(
+      {"Frame too large", "The frame has more than the " + std::to_string(limit) +
+                              " bytes that stomp.max_frame_size" +
+                              (is_general ? "" : "_unauthenticated") + " allows."}));
 }
 
 void StompConnection::disconnect(StompChannel& channel, const stomp::Frame& frame) {

@@ -55,12 +55,16 @@ def sizes(place):
         client = place.connect()
         client.call("SEND", "x" * 2000, destination="/topic/t")
         client.write("SEND", "x" * size, destination="/topic/t")
-        expect(client.expect("ERROR").headers["message"], message)
+        error = client.expect("ERROR")
+        expect(error.headers["message"], message)
+    assert b"3000 bytes that stomp.max_frame_size allows" in error.body, error
 
 
 @with_settings("a smaller limit applies before the login", "stomp.max_frame_size_unauthenticated = 100")
 def size_before_login(place):
-    expect(place.attempt(padding="x" * 100).expect("ERROR").headers["message"], "Frame too large")
+    error = place.attempt(padding="x" * 100).expect("ERROR")
+    expect(error.headers["message"], "Frame too large")
+    assert b"100 bytes that stomp.max_frame_size_unauthenticated allows" in error.body, error
     place.connect().call("SEND", "x" * 100, destination="/topic/t")
 
 

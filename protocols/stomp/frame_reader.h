@@ -45,6 +45,7 @@ class FrameReader {
   explicit FrameReader(std::size_t max_size) : max_size_(max_size) {}
 
   // Both apply from the next frame on. The version decides whether values keep leading spaces.
+  std::size_t max_size() const { return max_size_; }
   void set_max_size(std::size_t max_size) { max_size_ = max_size; }
   void set_version(Version version) { version_ = version; }
 
