@@ -137,7 +137,9 @@ void MqttFilters::subscribe(const mqtt::Subscribe& packet) {
     if (mqtt::is_shared(filter) && !mqtt::is_failure(request_->reasons[n]))
       request_->reasons[n] = add_share({filter, options});
   }
-  save_shares(&MqttFilters::plan_subscriptions);
+  // A retained message that came before the request is not to arrive as a live one, too.
+  session_.publisher().after_retained_messages(
+      [this] { save_shares(&MqttFilters::plan_subscriptions); });
 }
 
 mqtt::Reason MqttFilters::add_share(const mqtt::Subscribe::Item& item) {
@@ -249,6 +251,10 @@ void MqttFilters::restore() {
 
 void MqttFilters::unsubscribe(const mqtt::Subscribe& packet) {
   if (!begin_request(packet, mqtt::Kind::kUnsuback)) return;
+  session_.publisher().after_own_messages([this] { plan_unsubscriptions(); });
+}
+
+void MqttFilters::plan_unsubscriptions() {
   for (std::size_t n = 0; n != request_->items.size(); ++n) {
     const std::string& filter = request_->items[n].filter;
     if (mqtt::is_failure(request_->reasons[n])) continue;

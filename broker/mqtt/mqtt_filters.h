@@ -58,6 +58,7 @@ class MqttFilters {
   template <typename Command>
   void plan_binding(const BindingRecord& binding);
   void plan_subscriptions();
+  void plan_unsubscriptions();
 
   void save_shares(Step next);
   void send_commands(Step next);

@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/message/message_draft.h"
 #include "broker/mqtt/mqtt_session.h"
 #include "broker/mqtt_state/mqtt_service.h"
 #include "broker/mqtt_state/retained_store.h"
+#include "broker/mqtt_state/session_queues.h"
+#include "broker/rules/access_rules.h"
 #include "broker/rules/publish_rules.h"
 #include "protocols/mqtt/broker_packets.h"
 #include "protocols/mqtt/topic.h"
@@ -27,6 +30,11 @@ std::uint64_t token_of(std::uint64_t seed, const mqtt::Publish& publish) {
 bool is_reserved_in_mosquitto(std::string_view topic) {
   return topic.starts_with("$share") ||
          (topic.starts_with("$SYS") && !mqtt::matches("$SYS/broker/connection/+/state", topic));
+}
+
+std::uint64_t credit_for_holding(const Message& message) {
+  constexpr std::uint64_t kOverhead = 512;
+  return message.size() + kOverhead;
 }
 
 }  // namespace
@@ -120,15 +128,22 @@ void MqttPublisher::publish(mqtt::Publish& publish) {
   }
   if (publish.properties.message_expiry) origin.now = session_.scope().shard().wall_time();
   const ConvertedPublish converted(session_.config(), publish, origin);
-  if (!batch_.empty() && batch_.front()->persistent() != (publish.qos != 0)) end_batch();
-  Router& router = session_.router();
-  router.skip_confirms(publish.qos == 0);
-  router.destination_changes();
   const bool is_known = publish.payload.size() <= session_.scope().config().max_message_size &&
-                        router.finds_known_route(converted.envelope(), batch_);
+                        finds_known_route(converted.envelope());
   if (MaybeError error = is_known ? std::nullopt : check(converted.envelope()))
     return refuse(publish, std::move(*error));
-  route(publish, converted, is_known);
+  if (publish.qos != 0) note_unanswered(publish, origin.token);
+  if (publish.retain || !held_.empty()) return hold(publish, converted);
+  route(converted.envelope(), converted.message(), is_known);
+}
+
+void MqttPublisher::note_unanswered(const mqtt::Publish& publish, std::uint64_t token) {
+  if (publish.qos == 2) reserve(publish.id).is_routing = true;
+  unanswered_.push_back({.sequence = ++last_sequence_,
+                         .id = publish.id,
+                         .qos = publish.qos,
+                         .awaits_queues = true,
+                         .token = token});
 }
 
 void MqttPublisher::refuse(const mqtt::Publish& publish, ProtocolError error) {
@@ -149,34 +164,31 @@ void MqttPublisher::discard(const mqtt::Publish& publish, const ProtocolError& e
   send_answers();
 }
 
-// A message is retained before it is routed. So a new subscription that the routing misses finds
-// it.
-void MqttPublisher::route(const mqtt::Publish& publish, const ConvertedPublish& converted,
-                          bool is_known) {
+// ---- routing: the messages with QoS 1 and 2 are mandatory and persistent ----
+
+bool MqttPublisher::finds_known_route(const Envelope& envelope) {
+  if (!batch_.empty() && batch_.front()->persistent() != envelope.mandatory) end_batch();
+  Router& router = session_.router();
+  router.skip_confirms(!envelope.mandatory);
+  router.destination_changes();
+  return router.finds_known_route(envelope, batch_);
+}
+
+void MqttPublisher::route(const Envelope& envelope, MessageRef message, bool is_known) {
   constexpr std::size_t kMostMessages = 256, kMostBytes = std::size_t{1} << 20;
   Router& router = session_.router();
-  MessageRef message = converted.message();
-  if (publish.qos == 2) reserve(publish.id).is_routing = true;
-  if (publish.qos != 0) {
-    unanswered_.push_back({.sequence = ++last_sequence_,
-                           .id = publish.id,
-                           .qos = publish.qos,
-                           .awaits_queues = true,
-                           .awaits_retaining = publish.retain,
-                           .token = publish.qos == 2 ? MqttTrailer::of(*message).token : 0});
-  }
-  if (publish.retain) retain(publish, converted.topic(), message);
+  if (envelope.mandatory) ++routed_;
   if (is_known && router.takes_batches()) {
     session_.scope().shard().counters().count_messages(session_.connection().identity().protocol,
-                                                       publish.payload.size(), 1);
+                                                       envelope.body_size, 1);
     batch_.add(std::move(message));
     if (batch_.size() == kMostMessages || batch_.bytes() * router.queue_count() >= kMostBytes)
       end_batch();
     return;
   }
   end_batch();
-  is_known ? router.dispatch(std::move(message), publish.qos != 0)
-           : router.publish(converted.envelope(), [&message] { return std::move(message); });
+  is_known ? router.dispatch(std::move(message), envelope.mandatory)
+           : router.publish(envelope, [&message] { return std::move(message); });
 }
 
 void MqttPublisher::end_batch() {
@@ -184,24 +196,92 @@ void MqttPublisher::end_batch() {
   session_.confirm_later();
 }
 
-// The message counts against the connection's credit until it is stored.
-void MqttPublisher::retain(const mqtt::Publish& publish, const std::string& topic,
-                           const MessageRef& message) {
-  constexpr std::uint64_t kOverhead = 512;
-  MqttConnection& connection = session_.connection();
-  const std::uint64_t bytes = message->size() + kOverhead;
-  connection.flow().mailed(bytes);
-  const auto stored = [this, &connection, bytes, sequence = publish.qos == 0 ? 0 : last_sequence_] {
-    if (Unanswered* waiting = sequence == 0 ? nullptr : find_unanswered(sequence)) {
-      waiting->awaits_retaining = false;
-      on_stored(*waiting);
-      send_answers();
-    }
-    connection.on_publish_credit({connection.id(), bytes});
+// ---- held messages ----
+
+bool MqttPublisher::has_room_for(const mqtt::Packet& packet) {
+  constexpr std::uint8_t kRetainFlag = 1;
+  constexpr std::chrono::milliseconds kNextLook{100};
+  if ((packet.first & kRetainFlag) == 0 || !session_.hold().is_retained_store_full()) return true;
+  session_.scope().requests().pause(kNextLook, [] {});
+  return false;
+}
+
+void MqttPublisher::hold(const mqtt::Publish& publish, const ConvertedPublish& converted) {
+  Held& held = held_.emplace_back(Held{converted.message(), publish.retain});
+  session_.connection().flow().mailed(credit_for_holding(*held.message));
+  if (!publish.retain) return;
+  const auto stored = session_.later<>([this, &held] {
+    held.awaits_store = false;
+    route_stored();
+  });
+  session_.service().with_retained(
+      session_.scope().vhost_name(),
+      [topic = converted.topic(), message = held.message, stored](RetainedStore& store) {
+        store.put(topic, message, stored);
+      });
+}
+
+void MqttPublisher::route_stored() {
+  std::uint64_t credit = 0;
+  while (!held_.empty() && !held_.front().awaits_store) {
+    const MessageRef message = std::move(held_.front().message);
+    held_.pop_front();
+    credit += credit_for_holding(*message);
+    route_held(message);
+  }
+  end_batch();
+  session_.connection().on_publish_credit({session_.connection().id(), credit});
+}
+
+// The message was permitted when it came, and no login backend can be asked between packets.
+void MqttPublisher::route_held(const MessageRef& message) {
+  const amqp::PropertyList properties = property_list_of(*message);
+  const MqttTrailer trailer = MqttTrailer::of(*message);
+  const Envelope envelope{.exchange = message->exchange(),
+                          .routing_key = message->routing_key(),
+                          .properties = &properties,
+                          .body_size = message->body().size(),
+                          .mandatory = trailer.qos != 0,
+                          .is_plain = !properties.expiration,
+                          .mqtt_topic = trailer.topic};
+  const bool is_known = finds_known_route(envelope);
+  if (is_known || is_still_permitted(envelope)) return route(envelope, message, is_known);
+  end_batch();
+  if (envelope.mandatory) ++routed_;
+  Uncommitted::Publish unchecked{.message = message, .mandatory = envelope.mandatory};
+  ClientScope& scope = session_.scope();
+  for (const CatalogQueue* queue : queues_of_message(scope.shard(), scope.vhost_name(), *message))
+    unchecked.queues.push_back(queue->id);
+  session_.router().publish(unchecked);
+}
+
+bool MqttPublisher::is_still_permitted(const Envelope& envelope) {
+  ClientScope& scope = session_.scope();
+  const std::string& vhost = scope.vhost_name();
+  const Exchange* exchange = scope.vhost().find_exchange(envelope.exchange);
+  const auto is_granted = [&scope](const Question& question) {
+    return scope.rights().find(question) == true;
   };
-  session_.service().with_retained(session_.scope().vhost_name(),
-                                   [topic, message, then = session_.later<>(stored)](
-                                       RetainedStore& store) { store.put(topic, message, then); });
+  return exchange && is_granted(exchange_question(vhost, Access::kWrite, envelope.exchange)) &&
+         (exchange->record->type != "topic" ||
+          is_granted(topic_question(scope, vhost, Access::kWrite, envelope.exchange,
+                                    envelope.routing_key)));
+}
+
+void MqttPublisher::after_own_messages(std::function<void()> then) {
+  held_.empty() ? then() : after_retained_messages(std::move(then));
+}
+
+void MqttPublisher::after_retained_messages(std::function<void()> then) {
+  session_.service().with_retained(
+      session_.scope().vhost_name(),
+      [wake = session_.await<>(std::move(then))](RetainedStore& store) { store.after_puts(wake); });
+}
+
+std::vector<MessageRef> MqttPublisher::take_unrouted() {
+  std::vector<MessageRef> messages;
+  for (; !held_.empty(); held_.pop_front()) messages.push_back(std::move(held_.front().message));
+  return messages;
 }
 
 // ---- answers ----
@@ -224,7 +304,7 @@ void MqttPublisher::confirm(PublishSequence sequence, bool multiple, bool accept
 }
 
 void MqttPublisher::on_stored(Unanswered& message) {
-  if (message.qos != 2 || message.awaits_queues || message.awaits_retaining) return;
+  if (message.qos != 2 || message.awaits_queues) return;
   IncomingQos2* incoming = find_id(message.id);
   if (!incoming || !std::exchange(incoming->is_routing, false)) return;
   incoming->is_routed = !mqtt::is_failure(message.reason);
@@ -246,7 +326,7 @@ void MqttPublisher::on_stored(Unanswered& message) {
 void MqttPublisher::send_answers() {
   while (!unanswered_.empty()) {
     const Unanswered next = unanswered_.front();
-    if (next.awaits_queues || next.awaits_retaining || next.awaits_record) return;
+    if (next.awaits_queues || next.awaits_record) return;
     answer(next);
     unanswered_.pop_front();
     if (next.token != 0 && session_.connection().is_running()) session_.deliveries().send_waiting();

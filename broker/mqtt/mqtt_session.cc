@@ -136,6 +136,7 @@ bool MqttSession::take(const mqtt::Packet& packet, std::string_view bytes) {
   const mqtt::Kind kind = packet.kind();
   if (kind == kPublish) {
     if (!bytes.empty() && !hold_.is_verified()) return false;
+    if (!bytes.empty() && !publisher_.has_room_for(packet)) return false;
     if (!publisher_.has_reserved(packet, bytes)) return false;
     decode<mqtt::Publish>(packet, [this](mqtt::Publish& publish) { publisher_.publish(publish); });
     return true;
@@ -170,10 +171,10 @@ void MqttSession::take_disconnect(const mqtt::Disconnect& disconnect) {
                                   "DISCONNECT prolongs a session that ends with its connection");
   }
   record.expiry = allowed_expiry(disconnect.session_expiry.value_or(record.expiry));
-  if (record.will.empty() || disconnect.reason != mqtt::Reason::kSuccess)
-    return connection_.leave();
+  const auto leave = [this] { publisher_.after_own_messages([this] { connection_.leave(); }); };
+  if (record.will.empty() || disconnect.reason != mqtt::Reason::kSuccess) return leave();
   record.drop_will();
-  hold_.save(await<>([this] { connection_.leave(); }));
+  hold_.save(await<>(leave));
 }
 
 // ---- the end ----
@@ -191,7 +192,7 @@ void MqttSession::end(bool is_taken_over) {
     }
   }
   retained_.leave_rest_to_successor();
-  hold_.release();
+  hold_.release(publisher_.take_unrouted());
 }
 
 void MqttSession::note_refusal(const ProtocolError& error) {

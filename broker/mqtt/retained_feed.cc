@@ -6,29 +6,61 @@
 #include "broker/arguments/mqtt_queues.h"
 #include "broker/mqtt/mqtt_session.h"
 #include "broker/mqtt_state/mqtt_service.h"
+#include "broker/mqtt_state/retained_store.h"
 
 namespace coney {
+namespace {
+
+// What a filter or a topic takes in a list.
+std::size_t bytes_of_name(std::string_view name) {
+  constexpr std::size_t kOverhead = 64;
+  return name.size() + kOverhead;
+}
+
+}  // namespace
 
 void RetainedFeed::add(const std::string& filter) {
-  constexpr std::size_t kMostLookups = 65'536;
+  constexpr std::size_t kMostLookupBytes = std::size_t{4} << 20;
   if (!state_) state_ = std::make_unique<State>();
-  if (state_->lookups.empty()) state_->newest.clear();
-  if (state_->lookups.size() == kMostLookups)
-    session_.disconnect_later(mqtt::Reason::kQuotaExceeded, "too many retained messages are due");
+  if (state_->lookups.empty()) {
+    state_->newest.clear();
+    state_->topic_bytes = 0;
+  }
+  if (state_->lookup_bytes >= kMostLookupBytes) {
+    return session_.disconnect_later(mqtt::Reason::kQuotaExceeded,
+                                     "too many retained messages are due");
+  }
+  state_->lookup_bytes += bytes_of_name(filter);
   state_->lookups.push_back({filter});
   ++state_->unanswered;
 }
 
-void RetainedFeed::ask(const Lookup& lookup,
+// One search makes up for all bindings that precede it.
+void RetainedFeed::ask(const Lookup& lookup, bool waits,
                        std::function<void(std::optional<RetainedPage>)> then) {
-  session_.service().find_retained(
-      {session_.scope().vhost_name(), shown_topic(session_.config(), lookup.filter), lookup.from},
-      std::move(then));
+  using Answer = std::optional<RetainedPage>;
+  const auto found = [this, requests = state_->requests, then = std::move(then)](Answer page) {
+    if (page) state_->followed_requests = requests;
+    then(std::move(page));
+  };
+  const std::string& vhost = session_.scope().vhost_name();
+  session_.service().with_retained(
+      vhost,
+      [query = RetainedQuery{vhost, shown_topic(session_.config(), lookup.filter), lookup.from},
+       answer = waits ? session_.await<Answer>(found) : session_.later<Answer>(found),
+       follows_binding = state_->followed_requests != state_->requests](RetainedStore& store) {
+        store.find(query, answer, follows_binding);
+      });
 }
 
 // ---- before SUBACK ----
 
 void RetainedFeed::look_up(const std::function<void()>& then) {
+  if (state_) ++state_->requests;
+  look_up_next(then);
+}
+
+void RetainedFeed::look_up_next(const std::function<void()>& then) {
   constexpr std::size_t kMostHeld = std::size_t{1} << 20;
   if (!state_ || state_->is_feeding || state_->held_bytes >= kMostHeld) return then();
   const auto is_tried = [](const Lookup& each) { return each.is_tried; };
@@ -39,9 +71,9 @@ void RetainedFeed::look_up(const std::function<void()>& then) {
     if (!page) return then();
     for (const RetainedMessage& each : page->messages) state_->held_bytes += each.message->size();
     lookup.page = std::move(page);
-    look_up(then);
+    look_up_next(then);
   };
-  ask(*next, session_.await<std::optional<RetainedPage>>(found));
+  ask(*next, true, found);
 }
 
 // ---- after SUBACK ----
@@ -71,15 +103,17 @@ void RetainedFeed::feed() {
     Lookup& lookup = lookups.front();
     const CatalogQueue* queue = session_.filters().queue_of(lookup.filter);
     if (queue && !lookup.page) {
-      return ask(lookup, session_.later<std::optional<RetainedPage>>(
-                             [this, &lookup](const std::optional<RetainedPage>& page) {
-                               lookup.page = page;
-                               page ? feed() : pause(kTryAgain, [this] { feed(); });
-                             }));
+      return ask(lookup, false, [this, &lookup](const std::optional<RetainedPage>& page) {
+        lookup.page = page;
+        page ? feed() : pause(kTryAgain, [this] { feed(); });
+      });
     }
     const RetainedPage page = std::exchange(lookup.page, std::nullopt).value_or(RetainedPage{});
     lookup.from = page.next.value_or("");
-    if (!queue || !page.next) lookups.pop_front();
+    if (!queue || !page.next) {
+      state_->lookup_bytes -= bytes_of_name(lookup.filter);
+      lookups.pop_front();
+    }
     if (queue && !page.messages.empty())
       return enqueue(queue->id, !is_mqtt_qos0_queue(*queue->record), page);
   }
@@ -123,15 +157,22 @@ void RetainedFeed::pause(std::uint64_t milliseconds, std::function<void()> then)
 
 // ---- deliveries ----
 
+void RetainedFeed::note_live(std::string_view topic, std::size_t hash) {
+  constexpr std::size_t kMostTopicBytes = std::size_t{256} << 10;
+  if (const auto known = state_->newest.find(topic); known != state_->newest.end()) {
+    known->second = hash;
+  } else if (state_->topic_bytes < kMostTopicBytes) {
+    state_->topic_bytes += bytes_of_name(topic);
+    state_->newest.emplace(topic, hash);
+  }
+}
+
 bool RetainedFeed::admits(const MqttView& view) {
-  constexpr std::size_t kMostTopics = 1024;
   const MqttTrailer& trailer = view.trailer();
   if (!state_ && !trailer.is_retained_copy) return true;
   const std::size_t hash = std::hash<std::string_view>{}(view.message().body());
   if (!trailer.is_retained_copy) {
-    const auto known = state_->newest.find(view.routed_topic());
-    if (known != state_->newest.end()) known->second = hash;
-    if (state_->newest.size() < kMostTopics) state_->newest.emplace(view.routed_topic(), hash);
+    note_live(view.routed_topic(), hash);
     return true;
   }
   bool is_current = view.expiry(session_.scope().shard()) != 0;

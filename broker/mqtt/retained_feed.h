@@ -22,7 +22,8 @@ class RetainedFeed {
  public:
   explicit RetainedFeed(MqttSession& session) : session_(session) {}
 
-  // `filter` is in its routed form. Is called before the binding is made.
+  // `filter` is in its routed form. Is called before the binding is made. A client that has too
+  // many lookups due is disconnected.
   void add(const std::string& filter);
   // Looks up the first pages, so that nothing that the client publishes after SUBACK is among them.
   // No packet is handled until `then` is called.
@@ -46,14 +47,21 @@ class RetainedFeed {
   };
   struct State {
     Fifo<Lookup> lookups;
+    std::size_t lookup_bytes = 0;  // Of their filters.
     std::size_t held_bytes = 0;    // Of the pages.
     std::size_t queued_pages = 0;  // Their last copies have not come back.
     std::size_t unanswered = 0;    // The last lookups, which wait for their binding and SUBACK.
     bool is_feeding = false;
+    // The requests that have made bindings, and those of them that a search has followed.
+    std::uint64_t requests = 0, followed_requests = 0;
+    std::size_t topic_bytes = 0;                             // Of `newest`.
     std::map<std::string, std::size_t, std::less<>> newest;  // The hash of a body, by topic.
   };
 
-  void ask(const Lookup& lookup, std::function<void(std::optional<RetainedPage>)> then);
+  void look_up_next(const std::function<void()>& then);
+  void note_live(std::string_view topic, std::size_t hash);
+  // `then` runs on this shard. With `waits`, no packet is handled until then.
+  void ask(const Lookup& lookup, bool waits, std::function<void(std::optional<RetainedPage>)> then);
   void feed();
   void enqueue(QueueId queue, bool keeps_backlog, const RetainedPage& page);
   void await_empty(QueueId queue);

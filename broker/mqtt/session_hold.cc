@@ -10,6 +10,11 @@
 #include "broker/mqtt_state/session_store.h"
 
 namespace coney {
+namespace {
+
+std::atomic<std::uint32_t> claims_of_process{0};
+
+}  // namespace
 
 std::uint64_t random_number() {
   std::uint64_t number = 0;
@@ -20,7 +25,7 @@ std::uint64_t random_number() {
 
 void SessionHold::claim(SessionRecord wanted, bool clean_start, std::function<void(bool)> then) {
   stalls_ = session_.service().stalls(session_.scope().shard().now());
-  nonce_ = (random_number() << 1) | 2;
+  nonce_ = nonce_of_claim(session_.scope().shard().wall_time(), wanted.node, ++claims_of_process);
   const auto answered = [this, then = std::move(then)](std::optional<SessionGrant> grant) {
     if (!grant) {
       return session_.connection().disconnect(
@@ -30,6 +35,7 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start, std::function<vo
     }
     is_granted_ = true;
     record_ = std::move(grant->record);
+    is_retained_store_full_ = grant->is_retained_store_full;
     then(grant->is_present);
   };
   session_.service().with_sessions(
@@ -55,12 +61,14 @@ bool SessionHold::is_verified() {
   return false;
 }
 
-void SessionHold::release() {
+void SessionHold::release(std::vector<MessageRef> unrouted) {
   if (nonce_ == 0) return;
-  session_.service().with_sessions(session_.scope().vhost_name(),
-                                   [nonce = std::exchange(nonce_, 0),
-                                    last = is_granted_ ? std::optional(record_) : std::nullopt](
-                                       SessionStore& store) { store.release(nonce, last); });
+  session_.service().with_sessions(
+      session_.scope().vhost_name(),
+      [nonce = std::exchange(nonce_, 0), last = is_granted_ ? std::optional(record_) : std::nullopt,
+       unrouted = std::move(unrouted)](SessionStore& store) {
+        store.release(nonce, last, unrouted);
+      });
 }
 
 void SessionHold::save(std::function<void()> then) {

@@ -2,10 +2,13 @@
 // A connection's hold on its client id, with its copy of the session's record. See
 // mqtt_state/session_store.h. Lives in its MqttSession, and is used only on that shard.
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <vector>
 
+#include "broker/message/message.h"
 #include "broker/mqtt_state/session_record.h"
 
 namespace coney {
@@ -21,12 +24,18 @@ class SessionHold {
 
   // `then` learns whether a session goes on. If the claim fails, the client is refused instead.
   void claim(SessionRecord wanted, bool clean_start, std::function<void(bool is_present)> then);
-  // Passes the record on for the last time. Does nothing without a claim.
-  void release();
+  // Passes the record on for the last time, with the messages that the connection has not routed
+  // yet. Does nothing without a claim.
+  void release(std::vector<MessageRef> unrouted);
 
   // While this node stood still, the client may have gone on elsewhere, and its old messages would
   // overwrite newer ones. Returns false, and stops the parsing, until the claim is verified.
   bool is_verified();
+
+  // See RetainedStore::is_full().
+  bool is_retained_store_full() const {
+    return is_retained_store_full_ && *is_retained_store_full_;
+  }
 
   SessionRecord& record() { return record_; }
   // The session outlives the connection.
@@ -41,6 +50,7 @@ class SessionHold {
  private:
   MqttSession& session_;
   SessionRecord record_;
+  std::shared_ptr<const std::atomic<bool>> is_retained_store_full_;
   std::uint64_t nonce_ = 0;   // 0: there is no claim.
   std::uint32_t stalls_ = 0;  // MqttService::stalls() when the claim was last known to hold.
   bool is_granted_ = false;

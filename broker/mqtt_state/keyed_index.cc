@@ -10,6 +10,7 @@ namespace coney {
 namespace {
 
 constexpr std::uint8_t kKeyedFormat = 1;
+constexpr std::uint64_t kBytesPerGarbage = 128;  // Besides those of its message.
 
 }  // namespace
 
@@ -92,6 +93,7 @@ void KeyedIndex::uncount(const Entry& entry) {
 void KeyedIndex::discard(const Entry& entry, std::string_view key, std::uint64_t now) {
   if (entry.position == kNotLogged) return;
   garbage_.push_back({{entry.position, entry.size, true}, now});
+  garbage_bytes_ += entry.size + kBytesPerGarbage;
   if (entry.is_tombstone) garbage_.back().tombstone_of = key;
 }
 
@@ -115,6 +117,7 @@ void KeyedIndex::forget_garbage(std::size_t count) {
   assert(count <= garbage_.size());
   for (; count != 0; --count, garbage_.pop_front()) {
     const Garbage& gone = garbage_.front();
+    garbage_bytes_ -= gone.message.body_bytes + kBytesPerGarbage;
     const auto at = gone.tombstone_of ? entries_.find(*gone.tombstone_of) : entries_.end();
     if (at != entries_.end() && at->second.position == gone.message.position) entries_.erase(at);
   }

@@ -62,6 +62,8 @@ class KeyedIndex {
   // Of the entries that have a value.
   std::uint64_t count() const { return count_; }
   std::uint64_t bytes() const { return bytes_; }
+  // What the garbage takes, in the log and in memory.
+  std::uint64_t garbage_bytes() const { return garbage_bytes_; }
   // The position behind the last message that was applied; 0 before the first.
   QueuePosition end() const { return end_; }
   // Is higher than the epoch of each message that was written before those applied here.
@@ -97,7 +99,7 @@ class KeyedIndex {
   std::uint64_t cache_bytes_;
   Entries entries_;
   Fifo<Garbage> garbage_;
-  std::uint64_t count_ = 0, bytes_ = 0, cached_ = 0, highest_epoch_ = 0;
+  std::uint64_t count_ = 0, bytes_ = 0, cached_ = 0, garbage_bytes_ = 0, highest_epoch_ = 0;
   QueuePosition end_ = 0;
 };
 

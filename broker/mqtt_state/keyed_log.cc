@@ -10,6 +10,12 @@
 namespace coney {
 namespace {
 
+// A mark is a tombstone with this key, which is no topic.
+constexpr std::string_view kMarkKey = "#";
+// The limit for the waiting writes, and that for the waiting readers.
+constexpr std::uint64_t kMostWaitingBytes = std::uint64_t{32} << 20;
+constexpr std::uint64_t kBytesPerRequest = 256;  // Besides those that its caller names.
+
 std::vector<BrowsedMessage> messages_in(const BrowseSlice& slice) {
   std::uint64_t unreadable = 0;
   return slice.chunk ? messages_of(*slice.chunk, unreadable) : slice.messages;
@@ -51,11 +57,14 @@ bool KeyedLog::is_current() const {
 
 // ---- requests ----
 
-void KeyedLog::catch_up(std::function<void(bool)> then, bool creates) {
+void KeyedLog::catch_up(std::function<void(bool)> then, LogReading reading) {
   shard_.check_thread();
   if (writes_.empty() && is_current()) return then(true);
-  readers_.push_back(std::move(then));
-  readers_create_ = readers_create_ || creates;
+  if (reader_bytes_ >= kMostWaitingBytes) return then(false);
+  reading.leaves_mark = reading.leaves_mark && shard_.is_in_cluster();
+  reader_bytes_ += reading.bytes + kBytesPerRequest;
+  readers_.push_back({std::move(then), reading});
+  readers_create_ = readers_create_ || reading.creates;
   writes_before_readers_ = writes_.size() - (round_ ? round_->writes : 0);
   begin_round();
 }
@@ -63,7 +72,20 @@ void KeyedLog::catch_up(std::function<void(bool)> then, bool creates) {
 void KeyedLog::write(const KeyedRecord& record, std::function<void()> then) {
   shard_.check_thread();
   writes_.push_back({record.encode(), std::move(then)});
+  set_write_bytes(write_bytes_ + writes_.back().message->size() + kBytesPerRequest);
   begin_round();
+}
+
+void KeyedLog::set_write_bytes(std::uint64_t bytes) {
+  write_bytes_ = bytes;
+  if ((bytes >= kMostWaitingBytes) != is_full()) *is_full_ = !is_full();
+}
+
+void KeyedLog::answer(const std::vector<Reader>& readers, bool has_read, bool has_marked) {
+  for (const auto& [then, reading] : readers) {
+    reader_bytes_ -= reading.bytes + kBytesPerRequest;
+    then(has_read && (has_marked || !reading.leaves_mark));
+  }
 }
 
 void KeyedLog::write_transient(const KeyedRecord& record, std::function<void()> then) {
@@ -102,7 +124,7 @@ void KeyedLog::tick() {
   if (round_ && round_->queue.valid() && (!queue || queue->id != round_->queue)) end_round(false);
   if (round_ && shard_.uptime() > round_->began_at + kPatience) {
     std::ranges::move(std::exchange(round_->readers, {}), std::back_inserter(readers_));
-    for (const auto& reader : std::exchange(readers_, {})) reader(false);
+    answer(std::exchange(readers_, {}), false, false);
   }
   if (!round_ && (!writes_.empty() || !is_current())) catch_up([](bool) {});
   collect_garbage();
@@ -130,6 +152,8 @@ void KeyedLog::begin_round() {
     bytes += writes_[round_->writes++].message->size();
   const bool has_earlier_writes = round_->writes < std::min(writable, writes_before_readers_);
   if (!has_earlier_writes) round_->readers = std::exchange(readers_, {});
+  const auto leaves_mark = [](const Reader& each) { return each.reading.leaves_mark; };
+  round_->marks = std::ranges::any_of(round_->readers, leaves_mark) ? 1 : 0;
   writes_before_readers_ -= std::min(writes_before_readers_, round_->writes);
   round_->creates = std::exchange(readers_create_, false) || round_->writes != 0;
   use_queue();
@@ -155,9 +179,10 @@ void KeyedLog::use_queue() {
   if (!queue->id.valid()) return end_round(false);
   round_->queue = queue->id;
   round_->end_before = is_loaded_ ? index_.end() : 0;
-  if (round_->writes == 0) return count();
+  if (round_->writes + round_->marks == 0) return count();
   std::vector<MessageRef> messages;
   for (std::size_t n = 0; n != round_->writes; ++n) messages.push_back(writes_[n].message);
+  if (round_->marks != 0) messages.push_back(KeyedRecord{kMarkKey}.encode());
   shard_.publish_to(queue->id, std::move(messages), in_this_round(&KeyedLog::on_published));
 }
 
@@ -169,9 +194,9 @@ void KeyedLog::on_declared(const TopologyAnswer& /*answer*/) {
 
 // A confirm shows that the leader has committed all earlier messages. So does a count.
 void KeyedLog::on_published(const PublishAnswer& answer) {
-  if (answer.taken == round_->writes) return read();
-  has_failed_write_ = true;
-  round_->writes = 0;
+  if (answer.taken == round_->writes + round_->marks) return read();
+  has_failed_write_ = round_->has_failed_mark = true;
+  round_->writes = round_->marks = 0;
   count();
 }
 
@@ -219,7 +244,7 @@ void KeyedLog::on_slice(const BrowseSlice& slice) {
   if (slice.next) return browse(slice.next);
   if (round_->rebuilt) {
     replace_index(std::move(*round_->rebuilt));
-  } else if (index_.end() < round_->end_before + round_->writes) {
+  } else if (index_.end() < round_->end_before + round_->writes + round_->marks) {
     is_loaded_ =
         false;  // The queue has lost its last messages, and has used their positions again.
     return read();
@@ -232,7 +257,9 @@ bool KeyedLog::apply(const BrowsedMessage& browsed) {
   const QueuePosition position = browsed.place.position;
   if (position != KeyedIndex::kNotLogged && index_.end() != 0 && position != index_.end())
     return false;
+  const bool is_first = index_.end() == 0;
   const auto replaced = index_.apply(position, browsed.message, shard_.uptime());
+  if (is_first || (replaced && replaced->key == kMarkKey)) ++marks_;
   if (replaced && observer_) {
     observer_(replaced->key, replaced->before ? &*replaced->before : nullptr,
               index_.find(replaced->key));
@@ -251,6 +278,7 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   const KeyedIndex old = std::exchange(index_, std::move(rebuilt));
   is_loaded_ = true;
   ++rebuilds_;
+  ++marks_;
   fetched_ = {};
   if (!observer_) return;
   for (const auto& [key, entry] : old.entries()) {
@@ -270,10 +298,11 @@ void KeyedLog::end_round(bool has_read) {
   for (round->writes = has_read ? round->writes : 0; round->writes != 0;) {
     --round->writes;
     const std::function<void()> then = std::move(writes_.front().then);
+    set_write_bytes(write_bytes_ - writes_.front().message->size() - kBytesPerRequest);
     writes_.pop_front();
     then();
   }
-  for (const auto& reader : std::exchange(round->readers, {})) reader(has_read);
+  answer(std::exchange(round->readers, {}), has_read, !round->has_failed_mark);
   round_.reset();
   begin_round();
 }
@@ -284,6 +313,8 @@ void KeyedLog::end_round(bool has_read) {
 void KeyedLog::collect_garbage() {
   constexpr std::uint64_t kKeptFor = 10'000;  // Milliseconds, in which the other nodes read it.
   constexpr std::size_t kMostAtOnce = 4096;
+  constexpr std::uint64_t kMostKeptBytes = std::uint64_t{16} << 20;
+  if (keeps_garbage_ && index_.garbage_bytes() < kMostKeptBytes) return;
   const CatalogQueue* queue = find_queue();
   if (is_collecting_ || !is_loaded_ || !queue || queue->stored_id != indexed_queue_ ||
       !queue->id.valid() || shard_.uptime() < kKeptFor)

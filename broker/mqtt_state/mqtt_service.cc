@@ -38,6 +38,7 @@ void MqttService::delete_retained(std::string vhost, std::string topic,
   };
   with_retained(std::move(vhost),
                 [this, topic = std::move(topic), once, kPatience](RetainedStore& store) {
+                  if (store.is_full()) return once(false);
                   shard_.run_after(kPatience, [once] { once(false); });
                   store.put(topic, {}, [once] { once(true); });
                 });

@@ -52,10 +52,70 @@ RetainedStore::RetainedStore(Shard& shard, const std::string& vhost)
       vhost_(vhost),
       log_(std::make_shared<KeyedLog>(shard, vhost, kMqttRetainedQueue, kRetainedCacheBytes)) {}
 
-// ---- changes ----
+// ---- the answers to publishers ----
+
+std::function<void()> RetainedStore::in_next_turn(std::function<void()> then) {
+  return [&shard = shard_, then = std::move(then)] { shard.run_later(then); };
+}
 
 void RetainedStore::put(const std::string& topic, const MessageRef& message,
                         std::function<void()> then) {
+  put_will(topic, message, in_next_turn(std::move(then)));
+}
+
+void RetainedStore::put_will(const std::string& topic, const MessageRef& message,
+                             std::function<void()> then) {
+  puts_.push_back({std::move(then), shard_.uptime()});
+  write(topic, message, [this, &waiting = puts_.back()] {
+    waiting.marks = shard_.is_in_cluster() ? log_->marks() : 0;
+    answer_puts();
+  });
+}
+
+void RetainedStore::after_puts(std::function<void()> then) {
+  if (shard_.is_ending()) return then();
+  followers_.push_back({in_next_turn(std::move(then)), answered_puts_ + puts_.size()});
+  answer_followers();
+}
+
+void RetainedStore::answer_puts() {
+  while (!puts_.empty() && puts_.front().marks) {
+    if (puts_.front().marks > heeded_marks_) return update_catalog();
+    const std::function<void()> then = std::move(puts_.front().then);
+    puts_.pop_front();
+    ++answered_puts_;
+    then();
+    answer_followers();
+  }
+}
+
+void RetainedStore::answer_followers() {
+  constexpr std::uint64_t kStuckAfter = 5000;  // Milliseconds.
+  const bool is_stuck = !puts_.empty() && shard_.uptime() > puts_.front().since + kStuckAfter;
+  for (; !followers_.empty() && (is_stuck || followers_.front().puts <= answered_puts_);
+       followers_.pop_front())
+    followers_.front().then();
+}
+
+// After a failure, the next tick tries again.
+void RetainedStore::update_catalog() {
+  if (std::exchange(updates_catalog_, true)) return;
+  const auto updated = [self = weak_from_this(),
+                        marks = log_->marks()](const TopologyAnswer& answer) {
+    const auto store = self.lock();
+    if (!store) return;
+    store->updates_catalog_ = false;
+    if (answer.error) return;
+    store->heeded_marks_ = marks;
+    store->answer_puts();
+  };
+  shard_.topology().submit(CatchUp{}, shard_.back_here<TopologyAnswer>(updated));
+}
+
+// ---- changes ----
+
+void RetainedStore::write(const std::string& topic, const MessageRef& message,
+                          std::function<void()> then) {
   if (!message || message->body().empty()) return log_->write({topic}, std::move(then));
   if (!has_room(topic, message->size())) {
     ++refused_;
@@ -85,6 +145,8 @@ bool RetainedStore::has_room(const std::string& topic, std::uint64_t size) const
 void RetainedStore::tick() {
   constexpr std::uint64_t kBetweenWarnings = 10'000;  // Milliseconds.
   log_->tick();
+  answer_puts();
+  answer_followers();
   if (refused_ == 0 || shard_.uptime() < next_warning_) return;
   next_warning_ = shard_.uptime() + kBetweenWarnings;
   log::warning(log::Category::kQueue,
@@ -103,7 +165,9 @@ void RetainedStore::make_room() {
   for (const auto& [topic, entry] : log_->index().entries()) {
     if (entry.message && !unexpired(entry.message)) expired.push_back(topic);
   }
-  for (const std::string& topic : expired) log_->write({topic}, [] {});
+  for (const std::string& topic : expired) {
+    if (!is_full()) log_->write({topic}, [] {});
+  }
 }
 
 // ---- searches ----
@@ -135,11 +199,14 @@ struct RetainedStore::Search {
   }
 };
 
-void RetainedStore::find(RetainedQuery query,
-                         std::function<void(std::optional<RetainedPage>)> then) {
+void RetainedStore::find(RetainedQuery query, std::function<void(std::optional<RetainedPage>)> then,
+                         bool follows_binding) {
+  const LogReading reading{.leaves_mark = follows_binding,
+                           .bytes = query.filter.size() + query.from.size()};
   const auto search = std::make_shared<Search>(Search{std::move(query), std::move(then)});
   log_->catch_up(
-      [this, search](bool is_current) { is_current ? go_on(search) : search->then(std::nullopt); });
+      [this, search](bool is_current) { is_current ? go_on(search) : search->then(std::nullopt); },
+      reading);
 }
 
 void RetainedStore::go_on(const std::shared_ptr<Search>& search) {

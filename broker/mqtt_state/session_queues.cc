@@ -5,6 +5,7 @@
 
 #include "broker/mqtt_state/queue_names.h"
 #include "broker/shard/shard_routes.h"
+#include "broker/topology/exchange_queues.h"
 
 namespace coney {
 namespace {
@@ -35,6 +36,14 @@ std::vector<const CatalogQueue*> lasting_queues(Shard& shard, std::string_view v
     if (queue && !queue->record->exclusive) queues.push_back(queue);
   }
   return queues;
+}
+
+std::vector<const CatalogQueue*> queues_of_message(Shard& shard, std::string_view vhost,
+                                                   const Message& message) {
+  const Vhost* known = shard.catalog().find_vhost(vhost);
+  const Exchange* exchange = known ? known->find_exchange(message.exchange()) : nullptr;
+  if (!exchange) return {};
+  return queues_for(shard.catalog(), *exchange, message);
 }
 
 amqp::Value expires_after(std::uint64_t seconds) {

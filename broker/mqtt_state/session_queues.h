@@ -41,6 +41,9 @@ const CatalogQueue* find_queue_in(Shard& shard, std::string_view vhost, std::str
 // Returns those of the client's two queues that exist and outlive its connection.
 std::vector<const CatalogQueue*> lasting_queues(Shard& shard, std::string_view vhost,
                                                 std::string_view client_id);
+// Routes the message by its own exchange, which may be gone. Includes unreachable queues.
+std::vector<const CatalogQueue*> queues_of_message(Shard& shard, std::string_view vhost,
+                                                   const Message& message);
 // The value of x-expires for this time.
 amqp::Value expires_after(std::uint64_t seconds);
 

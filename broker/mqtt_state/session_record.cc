@@ -46,18 +46,52 @@ void visit_parts(auto& fields, SessionPart<SessionRecord> auto& record) {
   fields(record.due_retained);
 }
 
-std::string SessionRecord::encode() const {
+void visit_parts(auto& fields, SessionPart<OwedWill> auto& will) {
+  fields(will.node);
+  fields(will.message);
+  fields(will.queues);
+}
+
+namespace {
+
+std::string bytes_of_record(const auto& record) {
   std::string bytes;
   FieldWriter writer(bytes);
-  writer(*this);
+  writer(record);
   return bytes;
 }
 
-std::optional<SessionRecord> SessionRecord::decode(std::string_view bytes) {
-  SessionRecord record;
+template <typename Record>
+std::optional<Record> record_in(std::string_view bytes) {
+  Record record;
   FieldReader reader(bytes);
   reader(record);
   return reader.ok() ? std::optional(std::move(record)) : std::nullopt;
+}
+
+}  // namespace
+
+std::string SessionRecord::encode() const {
+  return bytes_of_record(*this);
+}
+
+std::optional<SessionRecord> SessionRecord::decode(std::string_view bytes) {
+  return record_in<SessionRecord>(bytes);
+}
+
+std::string OwedWill::encode() const {
+  return bytes_of_record(*this);
+}
+
+std::optional<OwedWill> OwedWill::decode(std::string_view bytes) {
+  return record_in<OwedWill>(bytes);
+}
+
+// From the top: 36 bits of time in steps of 16 ms, 8 for the node, 18 of the count, a 1 and a 0.
+std::uint64_t nonce_of_claim(std::uint64_t wall_time, NodeNumber node, std::uint32_t count) {
+  constexpr std::uint64_t kCounts = std::uint64_t{1} << 18;
+  return (wall_time / 16) << 28 | static_cast<std::uint64_t>(node) << 20 | (count % kCounts) << 2 |
+         2;
 }
 
 }  // namespace coney

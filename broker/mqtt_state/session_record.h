@@ -76,4 +76,19 @@ struct SessionRecord {
   }
 };
 
+// A will that has left its session's record, and has not reached all its queues.
+struct OwedWill {
+  NodeNumber node{};      // It goes on trying.
+  std::string message{};  // As StoredMessage encodes it.
+  std::vector<std::string> queues{};
+
+  std::string encode() const;
+  static std::optional<OwedWill> decode(std::string_view bytes);
+};
+
+// Names a connection's claim of its client id; `count` numbers the claims of the node. The nonce is
+// even and not 0. A later claim has a higher one, as far as the nodes' clocks agree, so it wins
+// against a claim with the same epoch that was held up on its way to the log.
+std::uint64_t nonce_of_claim(std::uint64_t wall_time, NodeNumber node, std::uint32_t count);
+
 }  // namespace coney

@@ -1,0 +1,57 @@
+#pragma once
+// What the parts of a SessionStore share: the log with the sessions' records, and this node's
+// connections that hold or want a client id. Used on the shard of the MqttService.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "broker/mqtt_state/keyed_log.h"
+#include "broker/mqtt_state/node_watch.h"
+#include "broker/mqtt_state/session_record.h"
+#include "broker/mqtt_state/share_counts.h"
+
+namespace coney {
+
+// The log's other keys are those of owed wills. They begin with NUL, which no client id contains.
+inline bool is_client_id(std::string_view key) {
+  return !key.starts_with('\0');
+}
+
+// Returns the defaults for null.
+SessionRecord record_of(const KeyedIndex::Entry* entry);
+
+struct SessionTable {
+  // A connection of this node that has claimed a client id and has not released it.
+  struct Holder {
+    std::string client_id;
+    std::uint64_t epoch = 0;  // Is 0 until the claim is stored.
+  };
+
+  SessionTable(Shard& its_shard, const std::string& its_vhost, KeyedLog::Observer observer);
+
+  const KeyedIndex::Entry* entry_of(std::string_view key) const { return log->index().find(key); }
+  std::optional<SessionRecord> find(const std::string& client_id) const;
+  bool wins(const std::string& client_id, KeyVersion version) const;
+  void write(const std::string& client_id, KeyVersion version, const SessionRecord& record,
+             std::function<void()> then) const;
+
+  // With both, `step` runs only if the store still exists.
+  std::function<void()> if_alive(std::function<void()> step) const;
+  void after(std::uint64_t milliseconds, std::function<void()> step) const;
+
+  Shard& shard;
+  const std::string vhost;
+  const std::shared_ptr<KeyedLog> log;  // Nobody else owns it.
+  NodeWatch nodes;
+  ShareCounts shares;
+  std::unordered_map<std::uint64_t, Holder> holders;  // By nonce.
+  std::set<std::string> claiming;                     // The client ids with a claim under way.
+};
+
+}  // namespace coney
