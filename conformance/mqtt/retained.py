@@ -3,7 +3,7 @@
 from conformance.checks import expect
 
 from .client import NO_RETAINED, RETAIN_AS_PUBLISHED, RETAINED_IF_NEW
-from .packets import V5, V311, Kind, subscribe
+from .packets import V5, V311, Kind, Reason, Will, framed, sized, subscribe
 from .stage import LASTING, in_fresh_vhost
 from .steps import PROPERTIES, expect_full_window, expect_retained, matches
 
@@ -99,6 +99,35 @@ def after_suback(place):
     client.write(b"".join(subscribe(V5, {topic: 0}, int(topic)) for topic in topics))
     order = [(packet.kind, packet.topic or str(packet.id)) for packet in (client.receive() for _ in topics * 2)]
     expect([topic for topic in topics if order.index((Kind.PUBLISH, topic)) < order.index((Kind.SUBACK, topic))], [])
+
+
+@in_fresh_vhost("retained and other messages stay in order, also if their connection ends right behind them")
+def order(place):
+    reader = place.connect("reader").subscribe("t", 0)
+    for ending in (framed(Kind.DISCONNECT), b"\xff\0", b""):
+        writer = place.connect("writer", will=Will("t", "will"))
+        for number in range(30):
+            writer.send("t", str(number), qos=0, retain=number % 3 == 0)
+        writer.write(ending)
+        writer.drop()
+        expect(reader.texts(30), [str(number) for number in range(30)])
+        if ending != framed(Kind.DISCONNECT):
+            expect(reader.texts(1), ["will"])
+
+
+@in_fresh_vhost("a retained message that the broker has read before a subscription comes once, as a retained one")
+def not_also_live(place):
+    client = place.connect("client")
+    for topic in "abc":
+        client.send(topic, qos=0, retain=True)
+        expect_retained(client, topic, [topic])
+
+
+@in_fresh_vhost("the filters whose retained messages are due may have 4 MiB")
+def due_limit(place):
+    client, item = place.connect("client"), sized("x" * 60_000) + b"\0"
+    client.write(framed(Kind.SUBSCRIBE, b"\0\1\0" + item * 75))
+    expect(client.end(), Reason.QUOTA)
 
 
 @in_fresh_vhost("a retained message that was not acknowledged comes again")

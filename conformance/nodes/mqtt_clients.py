@@ -3,13 +3,15 @@
 import contextlib
 import itertools
 import pathlib
+import select
 import sys
+import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
 from conformance.mqtt.client import Closed
-from conformance.mqtt.packets import Kind, Reason, Will
+from conformance.mqtt.packets import V5, Kind, Reason, Will, framed, subscribe
 from conformance.mqtt.stage import LASTING, Place, queue_of
 from conformance.mqtt.steps import expect_retained
 from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, run, until, without
@@ -72,6 +74,57 @@ def retained_outlive(*places):
         expect_retained(patiently(place, "reader"), "#", ["kept", f"down/{number}"])
 
 
+@across_nodes("while their log elects a leader, retained messages and wills reach a concurrent subscription")
+def retained_race(first, second, _third):
+    first.connect("writer").publish("any", retain=True)
+    with without(*EVERY_NODE):
+        pass
+    reader, writer = patiently(second, "reader"), patiently(first, "writer")
+    missing = set()
+    for number in range(20):
+        device = patiently(first, f"device-{number}", will=Will(f"r/{number}/will", retain=True))
+        writer.send(f"r/{number}/a", retain=True)
+        device.drop()
+        reader.write(subscribe(V5, {f"r/{number}/+": 1}, number + 1))
+        missing |= {f"r/{number}/a", f"r/{number}/will"}
+    while missing:
+        missing.discard(reader.take().topic)
+
+
+@across_nodes("a retained message is routed only when it is stored, and the messages behind it keep their order")
+def stored_before_routed(first, *_):
+    first.connect("first").publish("any", retain=True)
+    reader, writer, leaver = first.connect("reader").subscribe("t/+", 0), first.connect("writer"), first.connect("gone")
+    with without(1, 2):
+        for number in range(6):
+            writer.send("t/stays", str(number), qos=number % 2, retain=number % 3 == 0)
+            leaver.send("t/leaves", str(number), qos=0, retain=number % 3 == 0)
+        for client in (writer, leaver, reader):
+            client.ping()
+        expect(list(reader.unasked), [])
+        leaver.drop()
+    got = [reader.take() for _ in range(12)]
+    for topic in ("t/stays", "t/leaves"):
+        expect([int(message.payload) for message in got if message.topic == topic], list(range(6)))
+
+
+@across_nodes("a node takes no more retained messages while 32 MiB of them wait, even if their clients have gone")
+def retained_backlog(first, *_):
+    first.connect("first").publish("any", retain=True)
+    floods, late = [first.connect(f"flood-{number}") for number in range(11)], first.connect("late")
+    with without(1, 2):
+        for client in floods:
+            client.send("large", bytes(3 << 20), qos=0, retain=True)
+            client.ping()
+            client.drop()
+        expect(select.select([late.link], [], [], 0.2)[0], [])
+        late.send("small", retain=True)
+        late.write(framed(Kind.PINGREQ))
+        expect(select.select([late.link], [], [], 0.5)[0], [])
+    late.wait(Kind.PINGRESP)
+    late.wait(Kind.PUBACK)
+
+
 @across_nodes("a halted node does not route what a connection has sent before its client went on elsewhere")
 def halted_publisher(*places):
     old = places[0].connect("door")
@@ -114,6 +167,28 @@ def wills(first, second, third):
         expect_retained(third.connect("late"), "wills/+", ["wills/prompt"])
     patiently(first, "prompt")
     assert {message.topic for message in watcher.rest()} <= {"wills/delayed"}
+
+
+@across_nodes("a will for a queue whose node is down outlives its session, its successor and a crash of its own node")
+def owed_wills(first, second, third):
+    for kind, more in (("classic", {}), ("quorum", {"x-quorum-initial-group-size": 1})):
+        first.amqp.call("queue.declare", queue=kind, durable=True, arguments={"x-queue-type": kind, **more})
+        first.amqp.call("queue.bind", queue=kind, exchange="amq.topic", routing_key="will")
+    with without(0):
+        watcher = patiently(third, "watcher").subscribe("will")
+        patiently(second, "lost", will=Will("will", "lost")).drop()
+        expect(watcher.texts(1), ["lost"])
+        patiently(second, "replaced", will=Will("will", "replaced"))
+        for client_id in ("lost", "replaced"):
+            patiently(second, client_id).disconnect()
+        with without(1, 2):
+            pass
+    reader = Place(cluster.nodes[0], first.vhost)
+    with reader:
+        for kind in ("classic", "quorum"):
+            missing = {b"lost", b"replaced"}
+            while missing:
+                missing.discard(reader.amqp.get(kind).body)
 
 
 @across_nodes("a node that stops answering is given up, and its client's will is published")
@@ -217,6 +292,21 @@ def partition(first, second, third):
     old.end()
     patiently(first, "writer").publish("orders", "after")
     expect((new.texts(1), third.connect("late").subscribe("status").texts(1)), (["after"], ["online"]))
+
+
+@across_nodes("the late write of a node that was cut off does not revive a session that has ended elsewhere")
+def late_write(first, second, _third):
+    if not cluster.network:
+        print("# skipped: this user may not make network namespaces", flush=True)
+        return
+    old = first.connect("device", **LASTING)
+    with cut_off(0):
+        old.answer(Kind.PUBREL, 1)  # The session's record is written before PUBCOMP.
+        patiently(second, "device").disconnect()
+        second.connect("other", **LASTING)
+        time.sleep(13)  # Garbage is otherwise removed after ten seconds.
+    old.end()
+    assert not patiently(second, "device", **LASTING).connack.session_present
 
 
 @across_nodes("sessions and retained messages outlive kill -9 of all nodes")

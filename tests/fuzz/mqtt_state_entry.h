@@ -41,6 +41,13 @@ inline void session_record(std::string_view bytes) {
   if (const MessageRef will = StoredMessage::decode(record->will, true)) mqtt_trailer(*will);
 }
 
+inline void owed_will(std::string_view bytes) {
+  const auto will = OwedWill::decode(bytes);
+  if (!will) return;
+  const auto again = OwedWill::decode(will->encode());
+  check(again && again->encode() == will->encode(), "an owed will survives its encoding");
+}
+
 inline void keyed_record(std::string_view bytes) {
   const MessageRef message = message_of_parts(bytes);
   const auto record = KeyedRecord::decode(*message);
@@ -59,10 +66,11 @@ inline void keyed_record(std::string_view bytes) {
     mqtt_trailer(*retained);
 }
 
-// The input is read as a message's trailer, as a session, and as a record of either log.
+// The input is read as a message's trailer, as a session, as a will, and as a record of either log.
 inline void mqtt_state(std::string_view input) {
   mqtt_trailer(*message_of_parts("body", input));
   session_record(input);
+  owed_will(input);
   keyed_record(input);
 }
 

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "broker/mqtt_state/session_record.h"
+
 namespace coney {
 namespace {
 
@@ -22,6 +24,27 @@ TEST(KeyedIndex, ALateWriteOfAnOlderVersionLoses) {
   EXPECT_FALSE(index.apply(2, KeyedRecord{"k", {4, 9}}.encode(), 0));
   EXPECT_EQ(index.find("k")->value(), "new");
   EXPECT_EQ(index.next_epoch(), 6U);
+}
+
+TEST(KeyedIndex, AClaimThatWasHeldUpLosesAgainstALaterOneWithItsEpoch) {
+  constexpr std::uint64_t kNoon = 1'800'000'000'000;
+  const KeyVersion held_up{5, nonce_of_claim(kNoon, NodeNumber{255}, UINT32_MAX)};
+  const KeyVersion later{5, nonce_of_claim(kNoon + 16, NodeNumber{1}, 0)};
+  KeyedIndex index(UINT64_MAX);
+  EXPECT_TRUE(index.apply(0, KeyedRecord{"k", later, "later"}.encode(), 0));
+  EXPECT_FALSE(index.apply(1, KeyedRecord{"k", held_up, "held up"}.encode(), 0));
+  EXPECT_EQ(held_up.nonce % 2, 0U);
+  EXPECT_NE(nonce_of_claim(kNoon, NodeNumber{1}, 1), nonce_of_claim(kNoon, NodeNumber{1}, 2));
+}
+
+TEST(KeyedIndex, GarbageIsCountedInBytesUntilItIsForgotten) {
+  KeyedIndex index(UINT64_MAX);
+  index.apply(0, KeyedRecord{"k", {}, std::string(1000, 'x')}.encode(), 0);
+  EXPECT_EQ(index.garbage_bytes(), 0U);
+  index.apply(1, KeyedRecord{"k", {}, "b"}.encode(), 0);
+  EXPECT_GT(index.garbage_bytes(), 1000U);
+  index.forget_garbage(1);
+  EXPECT_EQ(index.garbage_bytes(), 0U);
 }
 
 TEST(KeyedIndex, GarbageWaitsForItsTimeAndTheLastMessageStays) {

@@ -111,6 +111,12 @@ TEST(SessionRecordFormat, TheFieldsOfALaterReleaseAreSkipped) {
   EXPECT_EQ(SessionRecord::decode(kSession + "later").value_or(SessionRecord{}).encode(), kSession);
 }
 
+TEST(OwedWillFormat, HasEveryFieldInItsPlace) {
+  const std::string golden = bytes("02 01 77 02 01 61 01 62");
+  EXPECT_EQ((OwedWill{NodeNumber{2}, "w", {"a", "b"}}.encode()), golden);
+  EXPECT_EQ(OwedWill::decode(golden).value_or(OwedWill{}).encode(), golden);
+}
+
 TEST(FuzzSeeds, MqttState) {
   run_seeds("mqtt_state", fuzz::mqtt_state);
 }
