@@ -178,6 +178,24 @@ Result<Term> cluster_nodes(Context& context, const std::vector<Term>&) {
   return names;
 }
 
+Result<Term> other_nodes(Context& context, const std::vector<Term>& arguments) {
+  auto names = cluster_nodes<true>(context, arguments);
+  if (names) std::erase(names->elements, atom(node_name(context)));
+  return names;
+}
+
+// A feature that Coney does not have is not permitted.
+Result<Term> is_permitted(Context& context, const std::vector<Term>& arguments) {
+  if (arguments[0].kind != Kind::kAtom)
+    return bad_argument("rabbit_deprecated_features:is_permitted", arguments);
+  const auto rows = context.node.list("/api/deprecated-features");
+  if (!rows) return rows.error();
+  const bool permits = std::ranges::any_of(*rows, [&arguments](const json::object& row) {
+    return text_at(row, "name") == arguments[0].text && text_at(row, "state") == "permitted";
+  });
+  return atom(permits ? "true" : "false");
+}
+
 Result<Term> is_running(Context& context, const std::vector<Term>&) {
   const auto self = context.node.get("/api/coney/node");
   if (!self) return self.error();
@@ -214,6 +232,7 @@ Result<Term> member(Context&, const std::vector<Term>& arguments) {
 constexpr Function kFunctions[] = {
     {"", "node", 0, 0, node},
     {"erlang", "node", 0, 0, node},
+    {"", "nodes", 0, 0, other_nodes},
     {"", "length", 1, 1, length},
     {"", "element", 2, 2, element},
     {"", "list_to_binary", 1, 1, list_to_binary},
@@ -229,6 +248,7 @@ constexpr Function kFunctions[] = {
     {"rabbit_nodes", "list_members", 0, 0, cluster_nodes<false>},
     {"rabbit_nodes", "list_running", 0, 0, cluster_nodes<true>},
     {"rabbit_nodes", "all_running", 0, 0, cluster_nodes<true>},
+    {"rabbit_deprecated_features", "is_permitted", 1, 1, is_permitted},
     {"rabbit", "is_running", 0, 0, is_running},
     {"rabbit_access_control", "check_user_pass_login", 2, 2, check_login},
 };

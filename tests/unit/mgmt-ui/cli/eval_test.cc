@@ -107,7 +107,10 @@ TEST_F(EvalTest, TheFactsOfDeploymentToolsAreAnswered) {
   output_of("rabbitmqctl set_cluster_name shop");
   EXPECT_EQ(eval("rabbit_nodes:cluster_name()."), "<<\"shop\">>\n");
   EXPECT_EQ(eval("rabbit_nodes:list_running()."), "[rabbit@test]\n");
+  EXPECT_EQ(eval("nodes()."), "[]\n");
   EXPECT_EQ(eval("rabbit:is_running()."), "true\n");
+  EXPECT_EQ(eval("rabbit_deprecated_features:is_permitted(amqp_address_v1)."), "true\n");
+  EXPECT_EQ(eval("rabbit_deprecated_features:is_permitted(ram_node_type)."), "false\n");
   EXPECT_TRUE(eval("application:get_env(rabbit, plugins_dir).").starts_with("{ok,\"/"));
 }
 
