@@ -186,8 +186,9 @@ void Amqp10Opening::take_open(const amqp10::Open& open) {
 void Amqp10Opening::end_open(const Admission::Result& result) {
   if (!result.refusal) return go_on({open_frame(false), Next::kOpen});
   const bool is_limit = result.refusal->ends_with(") is reached");
+  // With these words, RabbitMQ's Java client throws the same exception as for RabbitMQ's refusal.
   refuse({is_limit ? condition::kResourceLimitExceeded : condition::kUnauthorizedAccess,
-          *result.refusal});
+          "Connection refused: " + *result.refusal});
 }
 
 // A close frame can only follow an open frame. Qpid JMS waits for it if the property says so.
