@@ -112,16 +112,26 @@ void LinkAttacher::declare_own_queue(std::string_view prefix, const Then& then) 
 }
 
 // As in RabbitMQ, the name says whose queue it is, so that permissions can refer to that.
-void LinkAttacher::declare_dynamic_queue(const amqp10::Symbols& capabilities, const Then& then) {
+void LinkAttacher::declare_dynamic_queue(const Then& then) {
   constexpr std::size_t kLongestPrefix = 230;
-  if (std::ranges::count(capabilities, "temporary-topic") != 0)
-    return refuse({condition::kNotImplemented, "temporary topics are not supported"});
   const std::string prefix = without_line_ends(
       fmt::format("amq.dyn-{}-{}-", client_.connection().identity().container_id, attach_.name));
   declare_own_queue(prefix.size() <= kLongestPrefix ? prefix : "amq.dyn-", [this, then] {
     terms_.address = amqp10::queue_address(terms_.own_queue);
     then();
   });
+}
+
+// A temporary topic is a random key of amq.topic, so nothing has to be declared or deleted.
+// Returns nullopt if the link has been refused.
+std::optional<amqp10::Address> LinkAttacher::make_temporary_topic() {
+  if (!client_.config().amqp10.permits_old_addresses) {
+    refuse({condition::kNotImplemented,
+            "temporary topics need deprecated_features.permit.amqp_address_v1"});
+    return std::nullopt;
+  }
+  terms_.address = "/topic/amq.dyn-" + random_name();
+  return amqp10::parse_source(terms_.address);
 }
 
 void LinkAttacher::declare_if_missing(const std::string& queue, bool durable, const Then& then) {

@@ -35,7 +35,8 @@ class LinkAttacher {
   std::optional<amqp10::Address> permitted(std::optional<amqp10::Address> address);
   bool is_pair();
   void declare_own_queue(std::string_view prefix, const Then& then);
-  void declare_dynamic_queue(const amqp10::Symbols& capabilities, const Then& then);
+  void declare_dynamic_queue(const Then& then);
+  std::optional<amqp10::Address> make_temporary_topic();
   void declare_if_missing(const std::string& queue, bool durable, const Then& then);
   template <typename Terminus>
   void describe_dynamic(Terminus& terminus) const;

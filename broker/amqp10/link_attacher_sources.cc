@@ -44,7 +44,11 @@ void LinkAttacher::attach_source() {
   if (source_.dynamic) {
     if (std::ranges::count(source_.capabilities, "rabbitmq:volatile-queue") != 0)
       return attach_replies();
-    return declare_dynamic_queue(source_.capabilities, [this] {
+    if (std::ranges::count(source_.capabilities, "temporary-topic") != 0) {
+      if (const auto topic = make_temporary_topic()) attach_from_address(*topic);
+      return;
+    }
+    return declare_dynamic_queue([this] {
       describe_dynamic(source_);
       attach_queue(terms_.own_queue);
     });

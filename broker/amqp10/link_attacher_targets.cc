@@ -19,8 +19,14 @@ void LinkAttacher::attach_target() {
   terms_.address = target_.address.value_or("");
   terms_.max_message_size =
       std::min(client_.config().amqp10.max_message_size, client_.config().max_message_size);
+  if (target_.dynamic && std::ranges::count(target_.capabilities, "temporary-topic") != 0) {
+    const auto topic = make_temporary_topic();
+    if (!topic) return;
+    describe_dynamic(target_);
+    return attach_to_address(*topic);
+  }
   if (target_.dynamic) {
-    return declare_dynamic_queue(target_.capabilities, [this] {
+    return declare_dynamic_queue([this] {
       describe_dynamic(target_);
       check_target({Kind::kQueue, "", terms_.own_queue});
     });
