@@ -35,6 +35,7 @@ final class Check {
     check("topics", Check::topics);
     check("topics by the addresses of 3.x", Check::oldTopics);
     check("RPC with a temporary queue", Check::rpc);
+    check("a selector on a stream is its filter", Check::selectorOnStream);
     check("a temporary topic reaches each of its subscribers", Check::temporaryTopic);
     check("receive with a timeout gets what there is, and then returns", Check::timeout);
     check("a queue browser removes nothing", Check::browser);
@@ -153,6 +154,19 @@ final class Check {
     }
     replies.delete();
     expectRefusal("not-found", () -> client.createProducer(new JmsQueue(replies.getQueueName())));
+  }
+
+  private static void selectorOnStream(Scene scene) throws Exception {
+    Queue stream = scene.queue("stream");
+    Session session = scene.session();
+    MessageConsumer reader = session.createConsumer(stream, "weight BETWEEN 2 AND 4 AND JMSType = 'even'");
+    for (int weight = 0; weight < 6; ++weight) {
+      Message message = session.createTextMessage("" + weight);
+      message.setIntProperty("weight", weight);
+      message.setJMSType(weight % 2 == 0 ? "even" : "odd");
+      session.createProducer(stream).send(message);
+    }
+    Scene.expectTexts(reader, "2", "4");
   }
 
   private static void temporaryTopic(Scene scene) throws Exception {
