@@ -3,8 +3,10 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 
+#include "tests/bench/amqp10_links.h"
 #include "tests/bench/event_queue.h"
 #include "tests/bench/inbound.h"
 #include "tests/bench/shared_load.h"
@@ -22,8 +24,9 @@ class ConsumerLoop {
  public:
   ConsumerLoop(SharedLoad& shared, const ConsumerHabits& habits);
 
-  // REQUIRES: before run(). The socket is non-blocking and consumes on channel 1.
-  void add(Socket socket, std::string unread);
+  // REQUIRES: before run(). The socket is non-blocking and consumes on channel 1, or has sent the
+  // opening() of `links`.
+  void add(Socket socket, std::string unread, std::optional<Amqp10Receiver> links = {});
   // Until shared.stopped(). Failures go to shared.
   void run();
 
@@ -35,6 +38,7 @@ class ConsumerLoop {
     std::uint32_t unacked = 0;
     std::string output;
     bool waits_for_writable = false;
+    std::optional<Amqp10Receiver> links{};
   };
   struct Handler;
 

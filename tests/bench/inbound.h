@@ -3,6 +3,7 @@
 // keeps only the start of a frame that has not arrived whole.
 
 #include <cerrno>
+#include <concepts>
 #include <cstring>
 #include <memory>
 #include <string>
@@ -54,9 +55,15 @@ class Inbound {
     return static_cast<std::size_t>(got) == ReadBuffer::kReadSize;
   }
 
+  // A handler that is a function reads the frames itself, and returns their size.
   template <typename Handler>
   void scan(std::string_view bytes, Handler& handler) {
-    const std::size_t taken = scanner_.scan(bytes, handler);
+    std::size_t taken = 0;
+    if constexpr (std::invocable<Handler, std::string_view>) {
+      taken = handler(bytes);
+    } else {
+      taken = scanner_.scan(bytes, handler);
+    }
     carry_.assign(bytes.substr(taken));
     if (carry_.size() > ReadBuffer::kMaxCarry) throw Failure("a frame is too large");
   }

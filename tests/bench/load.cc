@@ -6,6 +6,8 @@
 #include <memory>
 #include <thread>
 
+#include "tests/bench/amqp10_client.h"
+#include "tests/bench/amqp10_transfer.h"
 #include "tests/bench/consumer_loop.h"
 #include "tests/bench/interruption.h"
 #include "tests/bench/process_usage.h"
@@ -143,69 +145,106 @@ class LoadRun {
   std::uint64_t messages_through() const { return of_interest(shared_.totals()); }
   std::uint64_t start_of(const Moment& start) const { return of_interest(start.totals); }
 
+  ClientOptions client_options() const { return {common_.heartbeat, common_.timeout_seconds}; }
+  // In AMQP 1.0, a client cannot decline the broker's wish for heartbeats.
+  std::uint16_t heartbeat() const {
+    constexpr std::uint16_t kUnasked = 10;
+    return load_.is_amqp10 && common_.heartbeat == 0 ? kUnasked : common_.heartbeat;
+  }
+
   void add_consumers(const Route& route) {
     const int threads = std::min(load_.consumer_threads, load_.consumers);
-    const ConsumerHabits habits{load_.auto_ack ? 0 : load_.ack_every, common_.heartbeat,
+    const ConsumerHabits habits{load_.auto_ack ? 0 : load_.ack_every, heartbeat(),
                                 load_.consumer_rate / std::max(threads, 1)};
     for (int i = 0; i < threads; ++i) {
       consumer_loops_.push_back(std::make_unique<ConsumerLoop>(shared_, habits));
     }
     const auto consumers = static_cast<std::size_t>(load_.consumers);
     for (std::size_t i = 0; i < consumers; ++i) {
-      Client client(common_.uri, {common_.heartbeat, common_.timeout_seconds});
-      subscribe(client, picked(route.queues, share_of(i, consumers, route.queues.size())), load_);
-      std::string unread;
-      Socket socket = client.release(unread);
-      consumer_loops_[i % consumer_loops_.size()]->add(std::move(socket), std::move(unread));
+      ConsumerLoop& loop = *consumer_loops_[i % consumer_loops_.size()];
+      const auto queues = picked(route.queues, share_of(i, consumers, route.queues.size()));
+      load_.is_amqp10 ? add_receiver(loop, queues) : add_consumer(loop, queues);
     }
+  }
+
+  void add_consumer(ConsumerLoop& loop, const std::vector<std::string>& queues) {
+    Client client(common_.uri, client_options());
+    subscribe(client, queues, load_);
+    std::string unread;
+    Socket socket = client.release(unread);
+    loop.add(std::move(socket), std::move(unread));
+  }
+
+  void add_receiver(ConsumerLoop& loop, const std::vector<std::string>& queues) {
+    constexpr std::uint32_t kAmpleCredit = 1'000'000;
+    Amqp10Receiver links({load_.auto_ack || load_.prefetch == 0 ? kAmpleCredit : load_.prefetch,
+                          load_.auto_ack ? 0 : load_.ack_every});
+    std::string unread;
+    Socket socket =
+        Amqp10Client(common_.uri, client_options()).release(links.opening(queues), unread);
+    loop.add(std::move(socket), std::move(unread), std::move(links));
   }
 
   void add_publishers(const Route& route) {
     const PublisherLimits limits{load_.confirm_window, load_.rate / std::max(load_.publishers, 1),
-                                 common_.heartbeat, load_.per_write};
+                                 heartbeat(), load_.per_write, load_.is_amqp10};
     for (int i = 0; i < std::min(load_.publisher_threads, load_.publishers); ++i) {
       publisher_loops_.push_back(std::make_unique<PublisherLoop>(shared_, limits));
     }
     const auto publishers = static_cast<std::size_t>(load_.publishers);
+    const std::size_t groups = load_.to_all_queues ? 1 : publishers;
     for (std::size_t i = 0; i < publishers; ++i) {
-      Client client(common_.uri, {common_.heartbeat, common_.timeout_seconds});
-      if (limits.confirm_window > 0) {
-        client.call<amqp::ConfirmSelectOk>(amqp::ConfirmSelect{});
-      }
-      auto batch = batch_for(route, i, client.frame_max());
-      std::string unread;
-      Socket socket = client.release(unread);
-      publisher_loops_[i % publisher_loops_.size()]->add(std::move(socket), std::move(unread),
-                                                         std::move(batch));
+      PublisherLoop& loop = *publisher_loops_[i % publisher_loops_.size()];
+      const auto share = share_of(i % groups, groups, route.routing_keys.size());
+      const PublishForm form = form_for(route.exchange, picked(route.routing_keys, share));
+      load_.is_amqp10 ? add_sender(loop, form) : add_publisher(loop, form);
     }
   }
 
+  void add_publisher(PublisherLoop& loop, const PublishForm& form) {
+    Client client(common_.uri, client_options());
+    if (load_.confirm_window > 0) client.call<amqp::ConfirmSelectOk>(amqp::ConfirmSelect{});
+    auto batch = batch_for(form, client.frame_max());
+    std::string unread;
+    Socket socket = client.release(unread);
+    loop.add(std::move(socket), std::move(unread), std::move(batch));
+  }
+
+  void add_sender(PublisherLoop& loop, const PublishForm& form) {
+    Amqp10Client client(common_.uri, client_options());
+    auto batch = batch_for(form, client.frame_max());
+    std::string unread;
+    Socket socket =
+        client.release(Amqp10Sender::opening(common_address(form), form.is_settled), unread);
+    loop.add(std::move(socket), std::move(unread), std::move(batch));
+  }
+
+  PublishForm form_for(const std::string& exchange, std::vector<std::string> keys) const {
+    return {.exchange = exchange,
+            .routing_keys = std::move(keys),
+            .body_size = load_.body_size,
+            .persistent = load_.persistent,
+            .priorities = load_.priorities,
+            .expirations = load_.expirations,
+            .varied = load_.varied,
+            .as_applications = load_.as_applications,
+            .largest_body_size = load_.largest_body_size,
+            .is_amqp10 = load_.is_amqp10,
+            .is_settled = load_.confirm_window == 0};
+  }
+
   // Publishers with the same routing keys share a batch.
-  std::shared_ptr<const PublishBatch> batch_for(const Route& route, std::size_t index,
-                                                std::uint32_t frame_max) {
-    const auto groups = static_cast<std::size_t>(load_.to_all_queues ? 1 : load_.publishers);
-    const auto share = share_of(index % groups, groups, route.routing_keys.size());
-    auto& batch = batches_[share.front()];
-    if (batch == nullptr) {
-      const PublishForm form{route.exchange,
-                             picked(route.routing_keys, share),
-                             load_.body_size,
-                             load_.persistent,
-                             frame_max,
-                             load_.priorities,
-                             load_.expirations,
-                             load_.varied,
-                             load_.as_applications,
-                             load_.largest_body_size};
-      batch = std::make_shared<PublishBatch>(form, kBatchBytes);
-    }
+  std::shared_ptr<const PublishBatch> batch_for(PublishForm form, std::uint32_t frame_max) {
+    auto& batch = batches_[form.routing_keys.front()];
+    form.frame_max = frame_max;
+    if (batch == nullptr) batch = std::make_shared<PublishBatch>(form, kBatchBytes);
     return batch;
   }
 
   const CommonOptions& common_;
   const LoadOptions& load_;
   SharedLoad shared_;
-  std::map<std::size_t, std::shared_ptr<const PublishBatch>> batches_;
+  std::map<std::string, std::shared_ptr<const PublishBatch>> batches_;
   std::vector<std::unique_ptr<PublisherLoop>> publisher_loops_;
   std::vector<std::unique_ptr<ConsumerLoop>> consumer_loops_;
   std::vector<std::thread> publisher_threads_;

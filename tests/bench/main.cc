@@ -1,4 +1,4 @@
-// coney-bench: a load generator for AMQP 0-9-1 brokers. One subcommand per question; see README.md.
+// coney-bench: a load generator for AMQP brokers. One subcommand per question; see README.md.
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
@@ -19,7 +19,7 @@ namespace bench {
 namespace {
 
 struct CommandLine {
-  CLI::App app{"Load generator for AMQP 0-9-1 brokers"};
+  CLI::App app{"Load generator for brokers of AMQP 0-9-1 and 1.0"};
   std::string uri = "amqp://guest:guest@localhost:5672/";
   std::string ca_file;
   std::string json_file;
@@ -27,6 +27,7 @@ struct CommandLine {
   LimitOptions limit;
   LoadOptions load;
   bool identical = false;
+  std::string protocol = "0-9-1";
   LoadOptions latency;
   LoadOptions routing;
   ChurnOptions churn;
@@ -103,6 +104,10 @@ void add_load(CLI::App& mode, LoadOptions& load) {
 void add_throughput(CommandLine& line) {
   CLI::App* mode = line.app.add_subcommand("throughput", "Messages per second");
   add_load(*mode, line.load);
+  mode->add_option("--protocol", line.protocol,
+                   "The version of AMQP that publishers and consumers use")
+      ->capture_default_str()
+      ->check(CLI::IsMember({"0-9-1", "1.0"}));
   mode->add_option("--max-backlog", line.load.max_backlog,
                    "Publishers pause when so many messages wait; 0: never; default 100000 or "
                    "256 MiB of bodies");
@@ -205,6 +210,8 @@ void complete(LoadOptions& load) {
   if (load.publishers < 0 || load.consumers < 0 || load.publishers + load.consumers == 0) {
     throw Failure("nothing to do without publishers and consumers");
   }
+  if (load.is_amqp10 && !load.consume_arguments.empty())
+    throw Failure("--consume-argument needs --protocol 0-9-1");
   if (!load.auto_ack && load.prefetch > 0 && load.ack_every > load.prefetch) {
     throw Failure("--ack-every above --prefetch would wait for ever");
   }
@@ -215,6 +222,7 @@ Report run(CommandLine& line) {
   if (line.app.got_subcommand("throughput")) {
     if (!line.identical && !line.load.varied)
       act_as_applications(*line.app.get_subcommand("throughput"), line.load);
+    line.load.is_amqp10 = line.protocol == "1.0";
     complete(line.load);
     return run_throughput(line.common, line.load);
   }

@@ -19,6 +19,7 @@ struct CommonOptions {
 enum class ExchangeKind : std::uint8_t { kDefault, kDirect, kFanout, kTopic };
 
 struct LoadOptions {
+  bool is_amqp10 = false;  // Of publishers and consumers. The topology is declared over 0-9-1.
   int publishers = 1;
   int consumers = 1;
   int queues = 1;

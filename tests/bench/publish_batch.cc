@@ -3,6 +3,7 @@
 #include <random>
 
 #include "amqp/table.h"
+#include "tests/bench/amqp10_transfer.h"
 #include "tests/bench/login.h"
 
 namespace bench {
@@ -76,7 +77,8 @@ void append_publish(std::string& out, std::uint16_t channel, std::string_view ex
   amqp::append_body_frames(out, channel, body, frame_max);
 }
 
-PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes) {
+PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes)
+    : is_amqp10_(form.is_amqp10) {
   const std::string longest(std::max(form.body_size, form.largest_body_size), 'x');
   std::uniform_int_distribution<std::size_t> body_size(form.body_size, longest.size());
   std::minstd_rand random;  // the same batch each time
@@ -90,8 +92,10 @@ PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes) {
         properties.headers = headers;
       }
       if (form.as_applications) add_properties_of_task(properties);
-      append_publish(bytes_, 1, form.exchange, key, properties, {longest.data(), body_size(random)},
-                     form.frame_max);
+      const std::string_view body(longest.data(), body_size(random));
+      form.is_amqp10
+          ? append_transfer(bytes_, form, key, properties, body)
+          : append_publish(bytes_, 1, form.exchange, key, properties, body, form.frame_max);
       offsets_.push_back(bytes_.size());
       if (form.as_applications) places_.push_back(places_in(range(messages() - 1, 1)));
     }
@@ -105,12 +109,12 @@ PublishBatch::Places PublishBatch::places_in(std::string_view message) {
     id = message.find(kId, at);
     at = id + kId.size();
   }
-  places.timestamp = message.find(kTimestamp, at);
+  places.timestamp = message.find(kTimestamp);
   return places;
 }
 
 // Multiplying by an odd number maps different serial numbers to different ids.
-void PublishBatch::renew(char* message, const Places& places, std::uint64_t serial) {
+void PublishBatch::renew(char* message, const Places& places, std::uint64_t serial) const {
   constexpr std::uint32_t kOdd = 2'654'435'761;
   constexpr std::uint64_t kFirstTimestamp = 1'700'000'000;
   auto number = static_cast<std::uint32_t>(serial + 1);
@@ -118,18 +122,22 @@ void PublishBatch::renew(char* message, const Places& places, std::uint64_t seri
     number *= kOdd;
     amqp::wire::store(message + id, letters_of(number));
   }
-  amqp::wire::store(message + places.timestamp, kFirstTimestamp + serial);
+  amqp::wire::store(message + places.timestamp,
+                    (kFirstTimestamp + serial) * (is_amqp10_ ? 1000 : 1));
   if (places.key_number == std::string_view::npos) return;
   for (std::size_t at = 0; at != kKeyNumber.size(); ++at, number /= 10)
     message[places.key_number + at] = static_cast<char>('0' + number % 10);
 }
 
 std::string_view PublishBatch::renewed(std::size_t first, std::size_t count, std::uint64_t serial,
-                                       std::string& buffer) const {
-  if (places_.empty()) return range(first, count);
+                                       std::string& buffer, std::uint32_t delivery_id) const {
+  if (places_.empty() && !is_amqp10_) return range(first, count);
   buffer.assign(range(first, count));
-  for (std::size_t n = 0; n != count; ++n)
-    renew(buffer.data() + offsets_[first + n] - offsets_[first], places_[first + n], serial + n);
+  for (std::size_t n = 0; n != count; ++n) {
+    char* const message = buffer.data() + offsets_[first + n] - offsets_[first];
+    if (!places_.empty()) renew(message, places_[first + n], serial + n);
+    if (is_amqp10_) number_transfer(message, delivery_id++);
+  }
   return buffer;
 }
 

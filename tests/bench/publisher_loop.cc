@@ -40,6 +40,7 @@ void PublisherLoop::add(Socket socket, std::string unread,
   const std::size_t start = publishers_.size() % batch->messages();
   publishers_.push_back(
       {std::move(socket), Inbound(std::move(unread)), std::move(batch), {}, start, 0, {}, true});
+  if (limits_.is_amqp10) publishers_.back().link.emplace();
 }
 
 void PublisherLoop::run() {
@@ -87,6 +88,7 @@ std::size_t PublisherLoop::allowance(const Publisher& publisher, std::uint64_t n
     const auto used = static_cast<std::int64_t>(publisher.window.unconfirmed());
     most = std::min(most, limits_.confirm_window - used);
   }
+  if (publisher.link) most = std::min(most, publisher.link->allowance(publisher.sent));
   if (limits_.rate > 0) {
     const double due = static_cast<double>(now - started_) / 1e9 * limits_.rate;
     most =
@@ -97,8 +99,9 @@ std::size_t PublisherLoop::allowance(const Publisher& publisher, std::uint64_t n
 }
 
 void PublisherLoop::choose_pending(Publisher& publisher, std::size_t count) {
-  publisher.pending = publisher.batch->renewed(publisher.next, count, shared_.take_serials(count),
-                                               publisher.buffer);
+  publisher.pending =
+      publisher.batch->renewed(publisher.next, count, shared_.take_serials(count), publisher.buffer,
+                               static_cast<std::uint32_t>(publisher.sent));
   publisher.next = (publisher.next + count) % publisher.batch->messages();
   publisher.sent += count;
   if (limits_.confirm_window > 0) publisher.window.publish(count);
@@ -119,7 +122,11 @@ bool PublisherLoop::write_pending(Publisher& publisher) {
 
 void PublisherLoop::read(Publisher& publisher) {
   Handler handler{publisher, counters_};
-  while (publisher.inbound.read(publisher.socket, buffer_, handler)) {
+  auto scan_amqp10 = [&](std::string_view bytes) {
+    return publisher.link->scan(bytes, publisher.window, counters_);
+  };
+  while (publisher.link ? publisher.inbound.read(publisher.socket, buffer_, scan_amqp10)
+                        : publisher.inbound.read(publisher.socket, buffer_, handler)) {
   }
 }
 
@@ -129,7 +136,9 @@ void PublisherLoop::send_heartbeats(std::uint64_t now) {
   static constexpr std::string_view kHeartbeat{"\x08\0\0\0\0\0\0\xCE", 8};
   for (Publisher& publisher : publishers_) {
     // A connection in the middle of a write is not idle.
-    if (publisher.pending.empty()) publisher.pending = kHeartbeat, write_pending(publisher);
+    if (!publisher.pending.empty()) continue;
+    publisher.pending = publisher.link ? amqp10::kHeartbeat : kHeartbeat;
+    write_pending(publisher);
   }
 }
 

@@ -4,9 +4,11 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
+#include "tests/bench/amqp10_links.h"
 #include "tests/bench/confirm_window.h"
 #include "tests/bench/event_queue.h"
 #include "tests/bench/inbound.h"
@@ -21,6 +23,7 @@ struct PublisherLimits {
   double rate = 0;                   // messages per second of each connection, 0: no limit
   std::uint16_t heartbeat = 0;
   std::size_t per_write = 0;  // The most messages in one write; 0 means no limit.
+  bool is_amqp10 = false;     // Each connection has sent Amqp10Sender::opening().
 };
 
 class PublisherLoop {
@@ -43,6 +46,7 @@ class PublisherLoop {
     ConfirmWindow window;
     bool writable = true;
     std::string buffer;  // Holds `pending` if the batch gives each message new ids.
+    std::optional<Amqp10Sender> link{};
   };
   struct Handler;
 
