@@ -33,6 +33,31 @@ TEST(GroupCoding, LargeEntriesAreSharedAndSmallOnesKeepNoBatchAlive) {
   EXPECT_NE(read.list[1].payload.owner(), whole.owner());
 }
 
+TEST(GroupCoding, FieldsOfLinksTakeNoBytesUnlessTheyAreSet) {
+  using namespace std::string_literals;
+  const ProxyId from{NodeNumber{2}, 3};
+  EXPECT_EQ(bytes_of(ProxyMessage{from, 4, CreditRequest{5, 6, 7}}), "\1\2\3\4\4\5\6\7"s);
+  EXPECT_EQ(bytes_of(ProxyMessage{from, 4, SettleRequest{5, 6, 7}}), "\1\2\3\4\2\5\6\7\0\0\0"s);
+  EXPECT_EQ(bytes_of(LeaderMessage{4, PublishedNotice{5, false, 7}}), "\2\4\1\5\0\7"s);
+}
+
+TEST(GroupCoding, FieldsOfLinksAreReadAsTheyWereWritten) {
+  const auto asked = [](auto request) {
+    const GroupMessage read = message_of(bytes_of(ProxyMessage{{}, 4, request})).value();
+    return std::get<decltype(request)>(std::get<ProxyMessage>(read).what);
+  };
+  const auto said = [](auto notice) {
+    const GroupMessage read = message_of(bytes_of(LeaderMessage{4, notice})).value();
+    return std::get<decltype(notice)>(std::get<LeaderMessage>(read).what);
+  };
+  const LinkGrant grant{300, 2, true, true};
+  EXPECT_EQ(asked(CreditRequest{.grant = grant}).grant, grant);
+  EXPECT_EQ(*asked(SettleRequest{.annotations = Payload::of("map")}).annotations, "map");
+  EXPECT_TRUE(said(PublishedNotice{.lacks_disk = true}).lacks_disk);
+  const LinkNotice notice{LinkNotice::Kind::kAvailable, 2, 9};
+  EXPECT_EQ(said(ConsumerNotice{1, notice}).notice, notice);
+}
+
 TEST(GroupCoding, MessageIsReadAsItWasWritten) {
   RaftMessage message{};
   message.kind = kEngineInstall;

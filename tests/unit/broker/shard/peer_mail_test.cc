@@ -52,6 +52,53 @@ TEST(PeerMail, SubscriptionBringsAllButTheGate) {
   EXPECT_EQ(subscribe.reading->filter, reading.filter);
 }
 
+TEST(PeerMail, SubscriptionWithoutLinkCreditHasTheBytesOfRelease030) {
+  SubscribeCall call{{.number = 2}, {.prefetch = 50}, nullptr};
+  call.reading = std::make_unique<const StreamReading>(
+      StreamReading{{StreamStart::Kind::kOffset, 40}, {{"a"}, true}});
+  PeerWriter writer(kHere);
+  write_peer_mail(writer, PeerMail(PeerCall{8, {}, std::move(call)}));
+  EXPECT_EQ(writer.take(), std::string("\4\10\0\2"
+                                       "\0\0\2"
+                                       "\0\0\0\62"
+                                       "\0\0\0"
+                                       "\1\3\50\1\1a\1",
+                                       21));
+}
+
+TEST(PeerMail, SubscriptionBringsItsLinkCreditAndItsFilter) {
+  const LinkCredit link{7, 2, {9, 3, true, true}};
+  SubscribeCall call{{kClientHere, 1, 2}, {.has_link_credit = true}, nullptr, {}, link};
+  call.reading = std::make_unique<const StreamReading>(StreamReading{{}, {}, "filter"});
+  const PeerCall read = sent(PeerCall{8, kQueueThere, std::move(call)});
+  const auto& subscribe = std::get<SubscribeCall>(read.call);
+  EXPECT_TRUE(subscribe.options.has_link_credit);
+  EXPECT_EQ(subscribe.link, link);
+  ASSERT_TRUE(subscribe.reading);
+  EXPECT_EQ(subscribe.reading->expression, "filter");
+}
+
+TEST(PeerMail, MailOfLinksIsReadAsItWasWritten) {
+  const LinkGrant grant{300, 2, true, false};
+  EXPECT_EQ(sent(LinkGrantMail{kQueueThere, {kClientHere, 1, 2}, grant}).grant, grant);
+  const LinkNotice notice{LinkNotice::Kind::kAvailable, 2, 70'000};
+  EXPECT_EQ(sent(LinkNoticeMail{{kClientHere, 1, 2}, notice}).notice, notice);
+  const auto settled = sent(AnnotatedSettleMail{kQueueThere, 9, Settlement::kRequeue, "map"});
+  EXPECT_EQ(settled.position, 9U);
+  EXPECT_EQ(settled.settlement, Settlement::kRequeue);
+  EXPECT_EQ(settled.annotations, "map");
+}
+
+TEST(PeerMail, RefusalNamesItsQueueAsTheReaderKnowsIt) {
+  const ConfirmMail refusal{
+      {kClientHere, 1, 5}, 2, false, QueueRefusal::kFull, {local_shard(1), 4, 5}};
+  const ConfirmMail read = sent(PeerRefusal{refusal}).confirm;
+  EXPECT_EQ(read.count, 2U);
+  EXPECT_FALSE(read.accepted);
+  EXPECT_EQ(read.refusal, QueueRefusal::kFull);
+  EXPECT_EQ(read.refused_by, (QueueId{shard_of(kHere, 1), 4, 5}));
+}
+
 TEST(PeerMail, AnswerBringsItsMessage) {
   PeerAnswer answer{3, {.messages = 4, .consumers = 1, .delete_now = true}};
   answer.answer.delivery = QueueDelivery{

@@ -44,6 +44,16 @@ TEST(QueueOperations, ComeBackAsTheyWere) {
   EXPECT_EQ(std::get<StateOperation>(list[4]).live, (std::vector<PositionRange>{{1, 1}, {10, 49}}));
 }
 
+TEST(QueueOperations, AnnotationsHaveKind8ForEver) {
+  const std::string frozen = "\x08\x05\xac\x02map";
+  OperationWriter writer;
+  writer.add(AnnotateOperation{300, "map"});
+  EXPECT_EQ(*writer.take(), frozen);
+  const auto read = std::get<AnnotateOperation>(read_all(frozen).at(0));
+  EXPECT_EQ(read.position, 300U);
+  EXPECT_EQ(read.annotations, "map");
+}
+
 TEST(QueueOperations, KindsOfLaterVersionsArePassedOver) {
   OperationWriter writer;
   writer.add(SettleOperation{7, 1});

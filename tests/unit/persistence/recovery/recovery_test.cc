@@ -7,6 +7,7 @@
 #include <set>
 
 #include "persistence/groups/publish_sessions.h"
+#include "persistence/groups/queue_operations.h"
 #include "persistence/recovery/position_set.h"
 #include "persistence/segments/segment_directory.h"
 #include "persistence/segments/segment_format.h"
@@ -77,6 +78,43 @@ TEST_F(Recovering, WhatIsInTheLogOnlyComesInOrderWithoutWhatWasSettled) {
   EXPECT_EQ(queue.next_position, 6u);
   EXPECT_EQ(queue.count(), 3u);
   EXPECT_THAT(texts(recovery.queues.at(kOther)), IsEmpty());
+}
+
+TEST_F(Recovering, TheLastAnnotationsOfAMessageStayUntilItLeaves) {
+  LogBatch batch;
+  for (QueuePosition i = 0; i < 4; ++i) batch.publish(kQueue, i, payload("", std::to_string(i)));
+  for (const QueuePosition i : {0, 1, 3, 9}) batch.annotated(kQueue, i, "older");
+  batch.annotated(kQueue, 0, "newer");
+  batch.settle(kQueue, 1);
+  log(batch);
+  store({test_chunk(kQueue, 0, 2)});
+  EXPECT_EQ(recovered().queues.at(kQueue).annotations,
+            (std::map<QueuePosition, std::string>{{0, "newer"}, {3, "older"}}));
+}
+
+// This form is frozen. Releases up to 0.3.0 read it as a body that no queue uses.
+TEST_F(Recovering, AnnotationsAreABodyRecordWithTheId0) {
+  LogBatch batch;
+  batch.publish(kQueue, 300, payload("", "message"));
+  batch.body(BodyId{}, payload("\x01\xac\x02", "map"));
+  log(batch);
+  EXPECT_EQ(recovered().queues.at(kQueue).annotations.at(300), "map");
+}
+
+TEST_F(Recovering, AGroupsAnnotationsCountOnceTheyAreCommitted) {
+  const auto entry = [](RaftIndex index, const QueueOperation& operation) {
+    OperationWriter writer;
+    writer.add(operation);
+    return EntryRecord{index, index - 1, {1, RaftEntry::Kind::kOperations, writer.take()}};
+  };
+  LogBatch batch;
+  batch.group(kQueue,
+              SnapshotRecord{{1, 1, 1, {{MemberId{1}, true}, {MemberId{2}, true}}, nullptr}});
+  batch.group(kQueue, entry(2, PublishOperation{at_level(4, 0), {}, {}, {}, "message"}));
+  batch.group(kQueue, entry(3, AnnotateOperation{at_level(4, 0), "committed"}));
+  batch.group(kQueue, entry(4, AnnotateOperation{at_level(4, 0), "uncommitted"}));
+  log(batch);
+  EXPECT_EQ(recovered().queues.at(stored_lane(kQueue, 4)).annotations.at(0), "committed");
 }
 
 TEST_F(Recovering, AMessageThatWentToSeveralQueuesIsSharedByThem) {
