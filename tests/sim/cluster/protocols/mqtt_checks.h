@@ -22,6 +22,7 @@ void lose_node_of_will(World& world, Dice& dice);
 void cut_off_bystander(World& world, Dice& dice);
 void retain_messages(World& world, Dice& dice);
 void race_retained_messages(World& world, Dice& dice);
+void cut_off_retainer(World& world, Dice& dice);
 
 // A new client of either version, whose session ends with its connection. Its queues have to be
 // gone in the end.
