@@ -334,7 +334,7 @@ void MqttFilters::answer() {
                                                        request->id, request->reasons));
   if (request->refusal && session_.config().disconnect_on_unauthorized)
     return session_.scope().fail(*request->refusal);
-  if (request->refusal) session_.note_refusal(*request->refusal);
+  if (request->refusal) session_.record_refusal(*request->refusal);
   session_.retained().begin();
 }
 

@@ -158,7 +158,7 @@ void MqttPublisher::refuse(const mqtt::Publish& publish, ProtocolError error) {
 
 void MqttPublisher::discard(const mqtt::Publish& publish, const ProtocolError& error) {
   if (publish.qos == 2) forget_id(publish.id);
-  session_.note_refusal(error);
+  session_.record_refusal(error);
   if (publish.qos == 0) return;
   unanswered_.push_back({last_sequence_, publish.id, publish.qos, mqtt::Reason::kNotAuthorized});
   send_answers();

@@ -195,7 +195,7 @@ void MqttSession::end(bool is_taken_over) {
   hold_.release(publisher_.take_unrouted());
 }
 
-void MqttSession::note_refusal(const ProtocolError& error) {
+void MqttSession::record_refusal(const ProtocolError& error) {
   audit_refusal(connection_, error);
   log::warning(log::Category::kConnection, "connection {}: {}", connection_.identity().title(),
                error.text);

@@ -48,7 +48,7 @@ class MqttSession final : public ClientChannel {
   MqttDeliveries& deliveries() { return deliveries_; }
   RetainedFeed& retained() { return retained_; }
   // Logs that a request was refused although the connection stays open.
-  void note_refusal(const ProtocolError& error);
+  void record_refusal(const ProtocolError& error);
   // For callers that have a queue or the consumers on their stack. `text` is a literal.
   void disconnect_later(mqtt::Reason reason, std::string_view text);
 
