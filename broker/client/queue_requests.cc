@@ -82,7 +82,8 @@ const CatalogQueue* find_redeclared(ClientScope& client, const std::string& name
   const CatalogQueue* queue =
       client.requests().is_joining() ? nullptr : client.vhost().find_queue(name);
   if (!queue) return nullptr;
-  if (!queue->id.valid()) return queue->record->durable ? queue : nullptr;
+  if (!queue->id.valid())
+    return queue->record->durable && !queue->record->exclusive ? queue : nullptr;
   return queue->owner.valid() && queue->owner != client.id().connection ? nullptr : queue;
 }
 
