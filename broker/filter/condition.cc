@@ -49,7 +49,7 @@ bool Condition::matches(const Message& message, std::uint64_t now, std::uint64_t
 }
 
 bool Condition::run() {
-  constexpr std::uint64_t kWorkOfInstruction = 20;
+  constexpr std::uint64_t kWorkOfInstruction = 30;
   for (std::size_t at = 0; at != program_.size(); ++at) {
     if (!message_.spend(kWorkOfInstruction)) return false;
     const Instruction instruction = program_[at];

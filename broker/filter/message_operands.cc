@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace coney::filtering {
 namespace {
@@ -15,7 +16,7 @@ constexpr std::array<std::string_view, 13> kPropertyNames{
 constexpr std::uint8_t kDefaultPriority = 4, kHighestJmsPriority = 9;
 
 // The work of reading a message's sections, and of looking at one application property.
-constexpr std::uint64_t kWorkOfMessage = 150, kWorkOfEntry = 40;
+constexpr std::uint64_t kWorkOfMessage = 150, kWorkOfEntry = 100;
 
 Operand or_zero(const Operand& operand) {
   return operand.is_unknown() ? Operand::integer(0) : operand;
@@ -73,7 +74,7 @@ std::uint32_t MessageOperands::add_name(std::string_view name) {
 
 void MessageOperands::take(const Message& message) {
   fields_.take(message);
-  has_read_application_properties_ = false;
+  has_read_properties_ = has_read_application_properties_ = false;
   jms_message_id_.clear();
   jms_correlation_id_.clear();
   is_exhausted_ = false;
@@ -105,8 +106,20 @@ Operand MessageOperands::field(Field field) {
   }
 }
 
-Operand MessageOperands::property(Field field) {
+// A publisher may put a compound value in place of an id or a time, and decoding looks at all of
+// it.
+const amqp10::Properties& MessageOperands::properties() {
   const amqp10::Properties& all = fields_.properties();
+  if (std::exchange(has_read_properties_, true)) return all;
+  for (const amqp10::Value* value :
+       {&all.message_id, &all.correlation_id, &all.absolute_expiry_time, &all.creation_time}) {
+    if (value->type() >= amqp10::Type::kList) spend(kWorkOfEntry * value->data().size());
+  }
+  return all;
+}
+
+Operand MessageOperands::property(Field field) {
+  const amqp10::Properties& all = properties();
   switch (field) {
     case Field::kMessageId:
       return Operand::of(all.message_id);
@@ -142,7 +155,7 @@ Operand MessageOperands::property(Field field) {
 // `text` keeps a converted id, so that it is converted once for each message.
 Operand MessageOperands::jms_id(Field field, std::string& text) {
   const bool is_message_id = field == Field::kJmsMessageId;
-  const amqp10::Properties& all = fields_.properties();
+  const amqp10::Properties& all = properties();
   const amqp10::Value& id = is_message_id ? all.message_id : all.correlation_id;
   if (text.empty() && spend(50 + 8 * id.data().size())) text = converted_jms_id(id, is_message_id);
   return Operand::text(text.empty() ? id.as_text() : std::string_view(text));
@@ -160,6 +173,7 @@ void MessageOperands::read_application_properties() {
   has_read_application_properties_ = true;
   application_properties_.assign(numbers_.size(), std::nullopt);
   std::size_t missing = numbers_.size();
+  properties();  // MessageFields reads both sections together.
   amqp10::Items entries = fields_.application_properties().items();
   while (missing != 0 && entries.left() != 0) {
     const std::optional<std::string_view> key = entries.next().as_text();

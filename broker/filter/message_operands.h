@@ -67,6 +67,7 @@ class MessageOperands {
   std::uint64_t work() const { return work_; }
 
  private:
+  const amqp10::Properties& properties();
   Operand property(Field field);
   Operand jms_id(Field field, std::string& text);
   void read_application_properties();
@@ -74,7 +75,7 @@ class MessageOperands {
   std::map<std::string, std::uint32_t, std::less<>> numbers_;
   MessageFields fields_;
   std::vector<std::optional<Operand>> application_properties_;  // By number.
-  bool has_read_application_properties_ = false;
+  bool has_read_properties_ = false, has_read_application_properties_ = false;
   std::string jms_message_id_, jms_correlation_id_;  // They are empty until they are asked for.
   std::uint64_t work_ = 0;
   bool is_exhausted_ = false;

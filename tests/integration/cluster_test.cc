@@ -67,6 +67,13 @@ class ThreeNodes : public testing::Test {
       ASSERT_TRUE(becomes_true([&] { return client.queue_exists("q"); }));
     }
   }
+  // The leader and the number of replicas, as the management link of AMQP 1.0 names them.
+  std::string replicas_seen_from(int node) {
+    const v10::Delivery answer = Amqp10Client(port(node)).manage("GET", "/queues/q");
+    const amqp10::Value body = answer.sections().first_body, none;
+    return std::string(body.find("leader").value_or(none).data()) + " of " +
+           std::to_string(body.find("replicas").value_or(none).items().left());
+  }
 
  private:
   static std::string host(int node) { return "127.0.0." + std::to_string(node + 1); }
@@ -78,6 +85,7 @@ class ThreeNodes : public testing::Test {
 
 TEST_F(ThreeNodes, AClassicQueueIsUsedThroughTheOtherNodes) {
   declare(0);
+  EXPECT_EQ(replicas_seen_from(1), "rabbit@127.0.0.1 of 1");
   publish(1, 0, 200);
   expect_numbers(2, 200);
 }
@@ -85,31 +93,14 @@ TEST_F(ThreeNodes, AClassicQueueIsUsedThroughTheOtherNodes) {
 TEST_F(ThreeNodes, AQuorumQueueKeepsItsMessagesWhileItsLeaderStopsAndReturns) {
   declare(0, {{"x-queue-type", amqp::Value::text("quorum")}});
   publish(1, 0, 100);
+  EXPECT_EQ(replicas_seen_from(2), "rabbit@127.0.0.1 of 3");
   stop(0);
   publish(2, 100, 200);
+  const std::string moved = replicas_seen_from(1);
+  EXPECT_TRUE(moved == "rabbit@127.0.0.2 of 3" || moved == "rabbit@127.0.0.3 of 3") << moved;
   start(0);
   publish(0, 200, 300);
   expect_numbers(0, 300);
-}
-
-TEST_F(ThreeNodes, TheManagementLinkNamesTheLeaderThroughEveryNode) {
-  const auto describe = [this](int node, std::string_view method, const v10::Entries& fields = {}) {
-    const v10::Delivery answer = Amqp10Client(port(node)).manage(method, "/queues/q", fields);
-    const amqp10::Value body = answer.sections().first_body;
-    const auto entry = [&body](const char* key) {
-      return body.find(key).value_or(amqp10::Value());
-    };
-    return std::string(entry("leader").data()) + " of " +
-           std::to_string(entry("replicas").items().left());
-  };
-  const v10::Entries quorum{
-      {"arguments", v10::string_map({{"x-queue-type", std::string("quorum")}})}};
-  EXPECT_EQ(describe(1, "PUT", quorum), "rabbit@127.0.0.2 of 3");
-  EXPECT_EQ(describe(2, "GET"), "rabbit@127.0.0.2 of 3");
-  EXPECT_EQ(describe(0, "PUT", quorum), "rabbit@127.0.0.2 of 3");
-  stop(1);
-  const std::string moved = describe(0, "GET");
-  EXPECT_TRUE(moved == "rabbit@127.0.0.1 of 3" || moved == "rabbit@127.0.0.3 of 3") << moved;
 }
 
 }  // namespace

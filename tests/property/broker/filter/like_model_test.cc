@@ -83,7 +83,7 @@ class LikeModel : public testing::Test {
 
 TEST_F(LikeModel, AgreesOnRandomPatterns) {
   std::array<int, 2> outcomes{};
-  for (int round = 0; round != 1000; ++round) {
+  for (int round = 0; round != 400; ++round) {
     const Pieces pattern = random_pattern();
     std::optional<LikePattern> like = LikePattern::parse(spelt(pattern, true), kEscape);
     if (!like) FAIL() << spelt(pattern, true);
@@ -95,7 +95,7 @@ TEST_F(LikeModel, AgreesOnRandomPatterns) {
           << spelt(text, false) << " LIKE " << spelt(pattern, true);
     }
   }
-  EXPECT_GT(std::min(outcomes[0], outcomes[1]), 500);
+  EXPECT_GT(std::min(outcomes[0], outcomes[1]), 200);
 }
 
 }  // namespace

@@ -254,6 +254,17 @@ TEST(FilterWork, AMessageThatCostsTooMuchDoesNotMatch) {
   EXPECT_EQ(work_of(repeated("a < a OR ", 40) + "TRUE", *large, false), kMost);
 }
 
+TEST(FilterWork, CountsEveryValueThatIsRead) {
+  Values entries;
+  for (int n = 0; n != 1000; ++n) entries.insert(entries.end(), {text(std::to_string(n)), kNull});
+  const MessageRef message = message_with(entries);
+  EXPECT_GT(work_of("[999] IS NULL", *message, true),
+            work_of("[0] IS NULL", *message, true) + 10'000);
+  const std::string id = list_of(entries);
+  EXPECT_GT(work_of("a IS NULL", *message_with({}, {.message_id = amqp10::Value::of(id)}), true),
+            10'000U);
+}
+
 TEST(FilterWork, OneFilterServesManyMessages) {
   const auto filter = MessageFilter::make(read_set(sql("n = 1")).expression);
   std::uint64_t work = 0;
