@@ -176,7 +176,7 @@ void MessageQueue::on_time() {
   if (is_being_deleted_ || !serves()) return;
   set_time();
   core_.set_steady_time(uptime);
-  if (core_.is_held() && uptime >= held_until_) let_go();
+  if (is_held_ && uptime >= held_until_) let_go();
   const bool had_deferred = core_.defers_deaths();
   core_.resume_deaths();
   core_.expire();
@@ -222,7 +222,7 @@ void MessageQueue::arm_timer() {
 // woken for these, because it would let the time pass and ask again at once.
 std::uint64_t MessageQueue::next_uptime_event() {
   std::uint64_t next = core_.next_retry().value_or(UINT64_MAX);
-  if (core_.is_held()) next = std::min(next, held_until_);
+  if (is_held_) next = std::min(next, held_until_);
   if (!core_.leads()) return next;
   if (core_.defers_deaths()) next = std::min(next, next_try_of_deaths());
   if (is_unused()) next = std::min(next, last_used_ + expiry());
@@ -386,6 +386,8 @@ bool MessageQueue::is_idle() {
 void MessageQueue::stop_leading() {
   core_.lead(false);
   core_.start_over();
+  unstored_holds_ = 0;
+  hold_core();
   for (auto& lane : lanes_.storages()) lane.storage->stop_reading_up();
   core_.pause(false);  // This replica would not hear that the next leader was told to resume.
   if (lanes_.find_dead_letters()) lanes_.dead_letters().start_over();
@@ -768,15 +770,17 @@ QueueAnswer MessageQueue::answer(const RemoveCall& call) {
 }
 
 QueueAnswer MessageQueue::answer(const HoldCall&) {
-  if (core_.is_held()) return {.status = QueueStatus::kInUse};
-  core_.hold(true);
+  if (std::exchange(is_held_, true)) return {.status = QueueStatus::kInUse};
+  hold_core();
   held_until_ = host_.uptime() + HoldCall::kLongest;
   return {.messages = ++last_hold_};
 }
 
 // Not of who has let it expire.
 QueueAnswer MessageQueue::answer(const LetGoCall& call) {
-  if (core_.is_held() && call.hold == last_hold_) core_.hold(false);
+  if (!is_held_ || call.hold != last_hold_) return counts();
+  is_held_ = false;
+  hold_core();
   return counts();
 }
 
@@ -793,7 +797,8 @@ QueueAnswer MessageQueue::answer(const TransferCall& call) {
 }
 
 void MessageQueue::let_go() {
-  core_.hold(false);
+  is_held_ = false;
+  hold_core();
   changed();
   serve_calls();
 }

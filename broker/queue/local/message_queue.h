@@ -11,6 +11,7 @@
 
 #include "broker/queue/core/duplicate_filter.h"
 #include "broker/queue/core/queue_core.h"
+#include "broker/queue/interfaces/lifetime.h"
 #include "broker/queue/interfaces/queue.h"
 #include "broker/queue/local/link_consumers.h"
 #include "broker/queue/local/message_relay.h"
@@ -89,6 +90,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // Null until a consumer has annotated a message.
   QueueAnnotations* find_annotations() { return annotations_.get(); }
   QueueAnnotations& annotations();
+  // No message is delivered until the records of this turn are committed, or on disk.
+  void hold_until_stored();
   // See QueueCore::schedule().
   void schedule(QueuePosition position, Return how, std::uint64_t delay);
 
@@ -168,6 +171,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   QueueAnswer answer(const TransferCall& call);
   QueueAnswer answer(const FlushCall&) { return counts(); }
   void let_go();
+  void hold_core() { core_.hold(is_held_ || unstored_holds_ != 0); }
   void log_earlier_removals(const RemoveCall& call);
   static std::optional<MessageCall> message_call(const QueueCall& call);
   bool must_wait(const WaitingCall& call);
@@ -195,7 +199,10 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   std::uint64_t last_used_ = 0;  // for its expiry
   std::uint64_t held_until_ = 0;
   std::uint64_t refuses_consumers_until_ = 0;
-  std::uint64_t last_hold_ = 0;  // number
+  std::uint64_t last_hold_ = 0;       // number
+  bool is_held_ = false;              // By a HoldCall.
+  std::uint32_t unstored_holds_ = 0;  // See hold_until_stored().
+  Lifetime lifetime_;
   QueuePosition watched_ = kNone;
   std::chrono::steady_clock::time_point watched_since_{};
 };

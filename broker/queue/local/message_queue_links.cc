@@ -37,6 +37,21 @@ void MessageQueue::settle_annotated(QueuePosition position, Settlement settlemen
   annotations().settle(position, settlement, added);
 }
 
+// Only the message itself would have to wait, but later messages must not overtake it.
+void MessageQueue::hold_until_stored() {
+  QueueCaller stored{.then = lifetime_.guard([this](const QueueAnswer& /*answer*/) {
+    --unstored_holds_;
+    set_time();
+    hold_core();
+    changed();
+    serve_calls();
+  })};
+  QueueAnswer unused;
+  if (!defers_removal(stored, unused)) return;
+  ++unstored_holds_;
+  hold_core();
+}
+
 void MessageQueue::schedule(QueuePosition position, Return how, std::uint64_t delay) {
   set_time();
   core_.set_steady_time(host_.uptime());

@@ -45,6 +45,7 @@ void QueueAnnotations::settle(QueuePosition position, Settlement settlement,
 void QueueAnnotations::keep(QueuePosition position, std::string map) {
   if (table_.has_room_for(position, map)) {
     write(position, map);
+    queue_.hold_until_stored();  // A crash must not lose annotations that a consumer has seen.
     return table_.put(position, std::move(map), queue_.journal().epoch());
   }
   if (std::exchange(has_warned_, true)) return;

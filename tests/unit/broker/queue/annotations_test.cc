@@ -72,6 +72,26 @@ TEST(AnnotationsWithoutReplicas, ARestartBringsBackAnnotationsAndDeliveryTimes) 
   EXPECT_EQ(link.news(), LinkNews{"b"});
 }
 
+TEST(AnnotationsWithoutReplicas, DeliveriesWaitForTheDiskAndThenForAnOperatorsHold) {
+  FakeHost host;
+  FakeJournal journal(true);
+  MessageQueue queue(host, journal, Node::kQueue, queue_record("q"),
+                     std::make_shared<QueueSettings>(QueueSettings{.type = QueueType::kQuorum}),
+                     Node::kStored);
+  TestLink link(host, 1);
+  link.subscribe(queue);
+  link.allow(queue, 10);
+  queue.publish(queue_message("a"), {}, {}, {});
+  queue.settle_annotated(link.last().position, Settlement::kGiveBack, annotation_map("x-a", "b"));
+  EXPECT_EQ(link.news(), LinkNews{"a"});
+  const std::optional<QueueAnswer> hold = queue.call(HoldCall{}, {});
+  ASSERT_EQ(hold.value().status, QueueStatus::kOk);
+  journal.waiting_for_disk.at(0)(true);
+  EXPECT_EQ(link.news(), LinkNews{});
+  queue.call(LetGoCall{hold->messages}, {});
+  EXPECT_EQ(link.news(), LinkNews{"a"});
+}
+
 // The consumer is on node 3, and has the message "a".
 class ReplicatedAnnotations : public QueueNodes {
  protected:
@@ -104,6 +124,19 @@ TEST_F(ReplicatedAnnotations, NewerOnesAreMergedWithOlderOnes) {
   EXPECT_TRUE(last_mentions("second") && last_mentions("third"));
   EXPECT_FALSE(last_mentions("first"));
   EXPECT_EQ(link_.last().counts, (DeliveryCounts{1, 3}));
+}
+
+TEST_F(ReplicatedAnnotations, NoConsumerSeesThemOrALaterMessageBeforeTheirCommit) {
+  publish(1, "b");
+  run();
+  held_raft_.emplace();
+  modify(Settlement::kGiveBack, annotation_map("x-why", "busy"));
+  allow(3);
+  EXPECT_EQ(link_.news(), LinkNews{});
+  wire_ = std::move(*held_raft_);
+  held_raft_.reset();
+  run();
+  EXPECT_EQ(link_.news(), (LinkNews{"a", "b"}));
 }
 
 TEST_F(ReplicatedAnnotations, TheyOutliveTheLeader) {
