@@ -86,7 +86,8 @@ void Notes::check(MessageId id, const v10::Delivery& delivery) {
   std::vector<Time>& notes = queue_.copies[id].notes;
   for (std::size_t n = 0; n != notes.size(); ++n) {
     const amqp10::Value value = delivery.annotation(key_of_note(queue_, n));
-    if (value.as_unsigned() == id) {
+    // A message of another protocol keeps the annotation as a header, which is signed.
+    if (value.as_integer() == static_cast<std::int64_t>(id)) {
       notes[n] = std::min(notes[n], now());
       seen_.emplace(id, n);
     } else if (!value.is_null()) {
