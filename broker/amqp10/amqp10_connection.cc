@@ -225,11 +225,22 @@ void Amqp10Connection::begin_session(std::uint16_t channel, const amqp10::Value&
   }
   if (auto error = channels().count_one_more())
     return close_with({condition::kResourceLimitExceeded, std::move(error->text)});
-  const auto renew_token = [this](std::string token, const auto& then) {
-    update_secret(*this, changeable_identity(), std::move(token), then);
-  };
+  const auto renew_token = std::bind_front(&Amqp10Connection::renew_token, this);
   channels().add(std::make_unique<Amqp10Session>(
       *this, Amqp10Session::Start{channel, begin, client_frame_size_, renew_token, shard_pin_}));
+}
+
+// The sessions end after the answer, which may be sent on one of them.
+void Amqp10Connection::renew_token(std::string token,
+                                   const std::function<void(std::optional<ProtocolError>)>& then) {
+  update_secret(*this, changeable_identity(), std::move(token),
+                [this, then](const std::optional<ProtocolError>& error) {
+                  then(error);
+                  if (error) return;
+                  channels().visit([](ClientChannel& channel) {
+                    static_cast<Amqp10Session&>(channel).check_rights();
+                  });
+                });
 }
 
 // ---- closing ----

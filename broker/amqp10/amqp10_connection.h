@@ -51,6 +51,8 @@ class Amqp10Connection final : public ClientConnection {
   bool admits_transfer(std::size_t size);
   void handle(std::uint16_t channel, const amqp10::FrameBody& body);
   void begin_session(std::uint16_t channel, const amqp10::Value& fields);
+  void renew_token(std::string token,
+                   const std::function<void(std::optional<ProtocolError>)>& then);
   void take_close(const amqp10::Value& fields);
   void end_batch();
 

@@ -5,6 +5,7 @@
 #include "broker/amqp10/answer_link.h"
 #include "broker/deletion_reasons.h"
 #include "broker/log/log.h"
+#include "broker/rules/access_rules.h"
 
 // The client's frames, and the end of links and of the session.
 
@@ -212,6 +213,24 @@ void Amqp10Session::take(const amqp10::End& /*end*/) {
     set_closing();
     wire_.send(amqp10::End{});
     scope().connection().channels().remove(number());
+  });
+}
+
+// The messages of an anonymous link are checked when they come.
+void Amqp10Session::check_rights() {
+  using Kind = LinkTarget::Kind;
+  ClientScope& client = scope();
+  const auto check = [this, &client](const Question& question) {
+    if (client.rights().find(question) == false)
+      fail_later(to_amqp10_error(access_refusal(client, question)));
+  };
+  links_.visit([&](const AttachedLink& link) {
+    if (!link.terms().queue.empty())
+      check(queue_question(client.vhost_name(), Access::kRead, link.terms().queue));
+    if (!link.is_incoming()) return;
+    const LinkTarget& target = static_cast<const IncomingLink&>(link).target();
+    if (target.kind != Kind::kAnonymous && target.kind != Kind::kManagement)
+      check(exchange_question(client.vhost_name(), Access::kWrite, target.exchange));
   });
 }
 

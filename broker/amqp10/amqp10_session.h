@@ -47,6 +47,8 @@ class Amqp10Session final : public ClientChannel {
   bool take(const amqp10::FrameBody& body);
   // Has to follow take() before the connection does anything else.
   void end_batch();
+  // The user has a new token. The session ends if one of its links has lost its permission.
+  void check_rights();
   // REQUIRES: closing()
   void send_end(const Amqp10Error& error);
 

@@ -2,7 +2,6 @@
 #include "broker/amqp10/consumer_link.h"
 #include "broker/amqp10/reply_link.h"
 #include "broker/arguments/resource_text.h"
-#include "broker/rules/access_rules.h"
 
 // What the shared layer has for the client.
 
@@ -76,16 +75,14 @@ void Amqp10Session::send_timed_out(const Consumer& consumer, DeliveryTag tag) {
   flush_later();
 }
 
+// A consumer that has lost its permission ends its whole session; see check_rights().
 void Amqp10Session::send_cancel(const Consumer& consumer) {
   namespace condition = amqp10::condition;
   ConsumerLink* link = consumer_link_of(consumer);
   if (!link) return;
   ClientScope& client = scope();
-  const Question reads = queue_question(client.vhost_name(), Access::kRead, consumer.queue_name);
   const std::string queue = queue_text(consumer.queue_name, client.vhost_name());
-  if (client.rights().find(reads) == false) {
-    link->give_up(to_amqp10_error(access_refusal(client, reads)));
-  } else if (!client.shard().exists(consumer.queue.shard)) {
+  if (!client.shard().exists(consumer.queue.shard)) {
     link->give_up({condition::kIllegalState, "the node of " + queue + " is down or inaccessible"});
   } else {
     link->give_up({condition::kResourceDeleted, queue + " was deleted"});

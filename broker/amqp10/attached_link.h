@@ -21,6 +21,7 @@ struct LinkTerms {
   std::uint8_t send_mode = amqp10::kSendsMixed;
   std::uint8_t receive_mode = amqp10::kSettlesFirst;
   std::uint64_t max_message_size = 0;  // 0 is no limit.
+  std::string queue{};                 // The queue that an outgoing link reads, if there is one.
   std::string own_queue{};             // A queue that is deleted when the link ends.
 };
 
@@ -63,6 +64,7 @@ inline LinkState AttachedLink::describe() const {
   return {.handle = terms_.handle,
           .name = terms_.name,
           .address = terms_.address,
+          .queue = terms_.queue,
           .settle_mode = terms_.send_mode,
           .delivery_count = delivery_count_,
           .credit = credit_,

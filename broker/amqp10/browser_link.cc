@@ -2,13 +2,11 @@
 
 #include "broker/amqp10/amqp10_session.h"
 #include "broker/arguments/resource_text.h"
-#include "broker/rules/access_rules.h"
 
 namespace coney {
 
 LinkState BrowserLink::describe() const {
   LinkState state = AttachedLink::describe();
-  state.queue = source_.name;
   state.filters = source_.filters;
   return state;
 }
@@ -56,15 +54,10 @@ void BrowserLink::go_on_later() {
                                      while_attached([this] { session_.links().wake(*this); }));
 }
 
-// The user's token may have been replaced since the attach.
 void BrowserLink::ask_for_slice() {
-  ClientScope& client = session_.scope();
-  const Question reads = queue_question(client.vhost_name(), Access::kRead, source_.name);
-  if (client.rights().find(reads) == false)
-    return session_.detach(*this, to_amqp10_error(access_refusal(client, reads)));
   slice_ = {};
   next_in_slice_ = 0;
-  Shard& shard = client.shard();
+  Shard& shard = session_.scope().shard();
   const auto then = while_attached([this](BrowseSlice slice) { take_slice(std::move(slice)); });
   shard.post(source_.queue.shard, BrowseMail{source_.queue,
                                              {.from = next_place_, .unacked = false},
@@ -75,7 +68,7 @@ void BrowserLink::take_slice(BrowseSlice slice) {
   if (slice.gone) {
     return session_.detach_later(
         *this, {amqp10::condition::kResourceDeleted,
-                queue_text(source_.name, session_.scope().vhost_name()) + " is gone"});
+                queue_text(terms_.queue, session_.scope().vhost_name()) + " is gone"});
   }
   std::uint64_t unreadable = 0;
   slice_ = slice.chunk ? messages_of(*slice.chunk, unreadable) : std::move(slice.messages);

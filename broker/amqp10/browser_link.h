@@ -17,7 +17,6 @@ class BrowserLink final : public OutgoingLink {
  public:
   struct Source {
     QueueId queue;
-    std::string name;
     std::string filters{};                    // The encoded map of those in force.
     std::unique_ptr<MessageFilter> filter{};  // May be null.
   };

@@ -12,7 +12,6 @@ ConsumerLink::ConsumerLink(Amqp10Session& session, LinkTerms terms, const Consum
     : OutgoingLink(session, std::move(terms)),
       consumer_(consumer.number),
       tag_(consumer.tag),
-      queue_(consumer.queue_name),
       filters_(std::move(filters)),
       type_(settings.type) {
   if (type_ == QueueType::kQuorum && !settings.single_active_consumer) untold_activity_ = true;
@@ -24,7 +23,6 @@ Consumers& ConsumerLink::consumers() {
 
 LinkState ConsumerLink::describe() const {
   LinkState state = AttachedLink::describe();
-  state.queue = queue_;
   state.filters = filters_;
   state.consumer = consumer_;
   state.has_timed_out = has_timed_out_;

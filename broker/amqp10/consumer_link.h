@@ -64,7 +64,7 @@ class ConsumerLink final : public OutgoingLink {
   Consumers& consumers();
 
   const ConsumerNumber consumer_;
-  const std::string tag_, queue_, filters_;
+  const std::string tag_, filters_;
   const QueueType type_;
   std::uint64_t received_ = 0, allowed_ = 0;  // See Consumers::allow().
   Fifo<Held> held_;

@@ -46,10 +46,12 @@ bool IncomingLink::begin_delivery(const amqp10::Transfer& transfer) {
     session_.detach(*this, {condition::kInvalidField, "a delivery begins without a delivery-id"});
     return false;
   }
-  if (!transfer.state.is_null()) [[unlikely]] {
+  constexpr amqp10::Descriptor kTransactionalState{0x34, "amqp:transactional-state:list"};
+  if (transfer.resume == true ||
+      (!transfer.state.is_null() && transfer.state.is_described_as(kTransactionalState)))
+      [[unlikely]] {
     session_.detach(*this, {condition::kNotImplemented,
-                            "a transfer has a state, but transactions and resumed deliveries are "
-                            "not supported"});
+                            "transactions and resumed deliveries are not supported"});
     return false;
   }
   --credit_;

@@ -100,6 +100,7 @@ void LinkAttacher::attach_queue(const std::string& name) {
   client_.authorise([this, name] {
     const CatalogQueue* queue = client_.find_readable_queue(name);
     if (!queue) return;
+    terms_.queue = name;
     FilteredSource kind = FilteredSource::kStream;
     if (queue->settings->type != QueueType::kStream)
       kind =
@@ -116,7 +117,7 @@ void LinkAttacher::attach_queue(const std::string& name) {
     }
     if (kind != FilteredSource::kBrowser) return subscribe(*queue, std::move(filters));
     answer_source("copy", filters.accepted, false);
-    BrowserLink::Source source{queue->id, name, std::move(filters.accepted)};
+    BrowserLink::Source source{queue->id, std::move(filters.accepted)};
     if (!filters.expression.empty()) source.filter = MessageFilter::make(filters.expression);
     session_.links().add(std::make_unique<BrowserLink>(session_, terms_, std::move(source)));
   });
