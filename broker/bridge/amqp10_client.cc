@@ -43,6 +43,12 @@ Amqp10Client::Amqp10Client(AmqpUri uri, std::string name, Amqp10Terminus terminu
   }
 }
 
+// RabbitMQ refuses an open without a word.
+void Amqp10Client::lose(const std::string& reason) {
+  if (step_ != Step::kOpen) return fail(reason);
+  fail(reason + " (open got no answer: check the vhost or hostname, and the user's permissions)");
+}
+
 bool Amqp10Client::is_idle() const {
   return step_ == Step::kLinked && error_.empty() && !(sender_ && sender_->is_in_a_message()) &&
          !(receiver_ && receiver_->state() == Amqp10Link::State::kDetaching);

@@ -22,6 +22,7 @@ class Amqp10Client final : public BridgeSession, private SessionListener {
   Amqp10Client(AmqpUri uri, std::string name, Amqp10Terminus terminus, SessionListener& listener);
 
   std::size_t receive(std::string_view bytes) override;
+  void lose(const std::string& reason) override;
   bool is_open() const override { return step_ >= Step::kLinked; }
   bool is_idle() const override;
   Heartbeats heartbeats() const override;

@@ -86,8 +86,8 @@ void BridgeEnd::on_readable() {
   do {
     const IoResult result = transport_->read(buffer);
     if (result.status == IoStatus::kEof)
-      return session_->fail("the server has closed the connection");
-    if (result.status == IoStatus::kError) return session_->fail(result.error);
+      return session_->lose("the server has closed the connection");
+    if (result.status == IoStatus::kError) return session_->lose(result.error);
     if (result.bytes == 0) return;
     heard_at_ = Clock::now();
     unparsed_.append(buffer.data(), result.bytes);

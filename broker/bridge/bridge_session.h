@@ -57,6 +57,8 @@ class BridgeSession {
   void fail(std::string reason) {
     if (error_.empty()) error_ = std::move(reason);
   }
+  // The socket has ended or failed.
+  virtual void lose(const std::string& reason) { fail(reason); }
   virtual bool is_open() const = 0;
   // It is open, and everything that it was asked to do is done.
   virtual bool is_idle() const = 0;

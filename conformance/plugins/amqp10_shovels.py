@@ -3,6 +3,7 @@
 import contextlib
 import functools
 import itertools
+import signal
 import socket
 
 from conformance import targets
@@ -170,7 +171,8 @@ def external():
     with targets.coney(1, settings) as target, Stage(target) as s:
         s.put("users", "client", body={"password_hash": "", "tags": ""})
         s.ctl("set_permissions", "client", ".*", ".*", ".*")
-        files = "cacertfile={0}/ca.pem&certfile={0}/client.pem&keyfile={0}/client.key".format(target.certificates)
+        folder = target.certificates
+        files = f"cacertfile={folder}/ca.pem&certfile={folder}/client.pem&keyfile={folder}/client.key"
         shovel(s, source := s.queue(b"1"), destination := s.queue(),
                dest_uri=f"amqps://localhost:{target.tls_port}?sasl=external&versions=tlsv1.2&{files}")
         expect(s.get(destination).body, b"1")
@@ -188,6 +190,21 @@ def failures():
             shovel(s, source := s.queue(), s.queue(), src_uri=f"amqp://nobody:hush@{place}")
             wait_for_reason(s, source, words)
         assert "hush" not in s.ctl("shovel_status") + s.target.own.log.read_text()
+
+
+@check("a shovel notices a server that has stopped")
+def silence():
+    with Stage(coney()) as s, Stage(far_coney()) as there:
+        shovel(s, source := s.queue(), destination := there.queue(),
+               dest_uri=f"{there.target.uri()}?idle_time_out=1000")
+        s.row("shovels", name=source, state="running")
+        there.target.own.process.send_signal(signal.SIGSTOP)
+        try:
+            s.publish(source, b"1")
+            wait_for_reason(s, source, "missed heartbeats")
+        finally:
+            there.target.own.process.send_signal(signal.SIGCONT)
+        expect(there.get(destination).body, b"1")
 
 
 @check("a static shovel speaks AMQP 1.0")

@@ -100,6 +100,9 @@ def no_detours():
             for component, value in {"shovel": shovel, "federation-upstream": {"uri": "amqp://", "exchange": name},
                                      "federation-upstream-set": [{"upstream": "any", "exchange": name}]}.items():
                 expect(status_of(policymaker, "PUT", "parameters", component, "/", "p", body={"value": value}), 401)
+        shovel = {"src-protocol": "amqp10", "src-uri": "amqp://", "src-address": "/exchange/amq.rabbitmq.event/#",
+                  "dest-uri": "amqp://", "dest-queue": queue}
+        expect(status_of(policymaker, "PUT", "parameters", "shovel", "/", "p", body={"value": shovel}), 401)
         listen(s, "policy.set")
         s.put("policies", "/", "detour", body={"pattern": "event", "definition": {"alternate-exchange": loot}})
         s.put("users", "unseen", body={"password": "hush", "tags": ""})

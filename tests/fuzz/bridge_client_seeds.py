@@ -1,7 +1,27 @@
 """The seeds of the fuzzer bridge_client, which make_seeds.py writes. See bridge_client_entry.h."""
-from amqp10_connection_seeds import (ACCEPTED, ANNOTATIONS, BEGIN, CLOSE, DETACH, END, MODIFIED, OPEN, PAUSE, PROPERTIES,
-                                     REJECTED, TRANSFER, VALUE, attach, described, flow, frame, message, settle, symbol,
-                                     transfer)
+from amqp10_connection_seeds import (
+    ACCEPTED,
+    ANNOTATIONS,
+    BEGIN,
+    CLOSE,
+    DETACH,
+    END,
+    MODIFIED,
+    OPEN,
+    PAUSE,
+    PROPERTIES,
+    REJECTED,
+    TRANSFER,
+    VALUE,
+    attach,
+    described,
+    flow,
+    frame,
+    message,
+    settle,
+    symbol,
+    transfer,
+)
 
 SENDS, RECEIVES, RECEIVES_AND_EDITS = b"\0\x0f", b"\1\x0f", b"\5\x0f"
 OPENING = (b"AMQP\3\1\0\0" + frame(0x40, symbol("PLAIN")) + frame(0x44, b"\x50\0") + b"AMQP\0\1\0\0" +

@@ -190,6 +190,13 @@ TEST_F(Amqp10ClientTest, SaysWhyItCannotLogIn) {
   EXPECT_THAT(client_->output(), testing::Not(HasSubstr("secret")));
 }
 
+TEST_F(Amqp10ClientTest, ASocketThatEndsInsteadOfAnOpenPointsToTheVhost) {
+  connect("amqp://host/missing");
+  log_in();
+  client_->lose("reset");
+  EXPECT_THAT(client_->error(), HasSubstr("reset (open got no answer: check the vhost"));
+}
+
 TEST_F(Amqp10ClientTest, AServersReasonBecomesOneLineOfText) {
   begin(a10::kSender);
   refuse_link();
