@@ -408,7 +408,9 @@ StreamPagePtr StreamCore::ask(std::size_t index) {
 
 bool StreamCore::Consumer::wants(const StreamMessage& each) const {
   if (each.offset < timed_until && each.time < from_time) return false;
-  return !filter.active() || filter.wants(filter_value(*each.message));
+  if (!filter.active()) return true;
+  const std::optional<std::string_view> value = filter_value(*each.message);
+  return filter.wants(value) || (value == "" && filter.match_unfiltered);  // As in RabbitMQ.
 }
 
 // False: the consumer can take no more now.

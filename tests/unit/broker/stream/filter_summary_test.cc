@@ -37,6 +37,13 @@ TEST(FilterSummary, DeniesMostOfWhatIsNotThere) {
   EXPECT_LT(claims, 50);
 }
 
+TEST(FilterSummary, CountsAnEmptyValueAsUnfiltered) {
+  FilterSummary summary;
+  summary.add("");
+  EXPECT_TRUE(summary.may_have({{"green"}, true}));
+  EXPECT_TRUE(summary.may_have({{""}, false}));
+}
+
 TEST(FilterSummary, KnowsOfMessagesWithoutAValue) {
   FilterSummary summary;
   summary.add("red");
