@@ -16,6 +16,9 @@ namespace coney::management_link {
 // ---- messages ----
 
 std::optional<std::string> read_request(std::string& message, Request& request) {
+  // RabbitMQ's Python client writes a null body in the place of the header.
+  constexpr std::string_view kNullBody{"\x00\x53\x77\x40", 4};
+  if (message.starts_with(kNullBody)) message.erase(0, kNullBody.size());
   amqp10::Sections sections;
   std::optional<std::string_view> fault = amqp10::split_message(message, sections);
   if (fault && sections.body_count == 0) {  // Proton writes no section for a null body.

@@ -34,6 +34,15 @@ TEST(ManagementRequest, NeedsATargetAMethodAndTheReplyAddress) {
   EXPECT_FALSE(is_request({.to = "/queues/q", .subject = "GET", .reply_to = "/queues/r"}));
 }
 
+TEST(ManagementRequest, MayBeginWithANullBody) {
+  std::string message =
+      std::string("\x00\x53\x77\x40", 4) +
+      amqp10::encoded(amqp10::Properties{.to = "/queues/q", .subject = "GET", .reply_to = "$me"});
+  Request request;
+  EXPECT_EQ(read_request(message, request), std::nullopt);
+  EXPECT_EQ(request.method, "GET");
+}
+
 TEST(ManagementRequest, ANameIsAShortStringOfUtf8) {
   std::string name;
   EXPECT_FALSE(read_name("a+b%20%2F%C3%A9", name));
