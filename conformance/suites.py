@@ -164,7 +164,7 @@ SUITES = (
           NODE, listeners=("mqtt", "web_mqtt"), is_isolated=True),
     Suite("rabbitmq-go", "AMQP 1.0: the tests of RabbitMQ's Go client", (("python3", "check.py"),),
           (("../go-amqp/fetch", "{cache}", "github.com/rabbitmq/rabbitmq-amqp-go-client@v0.4.0", "./pkg/rabbitmqamqp"),),
-          ("../go-amqp/fetch",), ("go:golang-go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=1000,
+          ("../go-amqp/fetch",), ("go:golang-go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=600,
           listeners=("amqp_tls",), settings=_OF_RABBITMQ_GO, advanced_config=f"{_CI}/ubuntu/advanced.config",
           is_isolated=True, has_fixed_ports=True, needs_rabbitmq_4=True),
     Suite("go-amqp", "AMQP 1.0: the tests of Azure's go-amqp", (("python3", "check.py"),),

@@ -43,6 +43,15 @@ amqp::Table table_of_properties(const amqp10::Value& map) {
   return table;
 }
 
+bool is_rabbitmq_java_client(const amqp::Table& properties) {
+  const auto says = [&properties](std::string_view key, std::string_view wanted) {
+    const amqp::Value* value = properties.find(key);
+    const std::string* text = value ? value->as_string() : nullptr;
+    return text && *text == wanted;
+  };
+  return says("product", "RabbitMQ") && says("platform", "Java");
+}
+
 }  // namespace
 
 Amqp10Opening::Amqp10Opening(Environment environment, ConnectionIdentity& identity)
@@ -185,10 +194,12 @@ void Amqp10Opening::take_open(const amqp10::Open& open) {
 
 void Amqp10Opening::end_open(const Admission::Result& result) {
   if (!result.refusal) return go_on({open_frame(false), Next::kOpen});
-  const bool is_limit = result.refusal->ends_with(") is reached");
-  // With these words, RabbitMQ's Java client throws the same exception as for RabbitMQ's refusal.
-  refuse({is_limit ? condition::kResourceLimitExceeded : condition::kUnauthorizedAccess,
-          "Connection refused: " + *result.refusal});
+  if (result.refusal->ends_with(") is reached"))
+    return refuse({condition::kResourceLimitExceeded, *result.refusal});
+  // RabbitMQ drops the socket. Its Java client then throws AmqpConnectionException and goes on
+  // recovering, but would give up after unauthorized-access.
+  const bool recovers = is_rabbitmq_java_client(*identity_.client_properties);
+  refuse({recovers ? condition::kNotAllowed : condition::kUnauthorizedAccess, *result.refusal});
 }
 
 // A close frame can only follow an open frame. Qpid JMS waits for it if the property says so.

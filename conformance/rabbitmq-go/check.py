@@ -14,7 +14,7 @@ LEFT_OUT = ("one correct uri|wrong Port|wrong Host|all the wrong uris|Environmen
 
 with tempfile.NamedTemporaryFile(prefix="coney-ginkgo-") as report:
     done = subprocess.run([CACHE / "tests", "-test.run", "^Test", "-ginkgo.seed", "1", "-ginkgo.skip", LEFT_OUT,
-                           "-ginkgo.timeout", "15m", "-ginkgo.no-color", "-ginkgo.json-report", report.name,
+                           "-ginkgo.timeout", "8m", "-ginkgo.no-color", "-ginkgo.json-report", report.name,
                            *sys.argv[1:]],
                           cwd=CACHE / "sources" / "pkg" / "rabbitmqamqp", check=False, text=True, errors="replace",
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)

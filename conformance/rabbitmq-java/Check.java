@@ -1,3 +1,4 @@
+import com.rabbitmq.client.amqp.AmqpException;
 import com.rabbitmq.client.amqp.Connection;
 import com.rabbitmq.client.amqp.ConsumerBuilder.StreamOffsetSpecification;
 import com.rabbitmq.client.amqp.ConsumerBuilder.StreamOptions;
@@ -31,6 +32,7 @@ final class Check {
     check("topics, from a publisher without an address", Check::topics);
     check("RPC with direct reply-to", Check::rpc);
     check("a stream with a filter", Check::stream);
+    check("a missing vhost is a connection error, after which the client would recover", Check::missingVhost);
     Tap.exit();
   }
 
@@ -153,6 +155,15 @@ final class Check {
     Tap.expect(read(scene.from(stream).stream().filterValues("red"), 3), "024");
     Tap.expect(read(scene.from(stream).stream().filter().subject("&s:ue").stream(), 3), "135");
     Tap.expect(read(scene.from(stream).stream().filter().sql("weight > 3").stream(), 2), "45");
+  }
+
+  private static void missingVhost(Scene scene) {
+    try {
+      scene.builder().virtualHost(Tap.freshName()).build();
+    } catch (AmqpException.AmqpConnectionException expected) {
+      return;
+    }
+    throw new AssertionError("the connection is open");
   }
 
   private static String read(StreamOptions options, int count) throws Exception {

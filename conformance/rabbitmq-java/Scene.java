@@ -1,4 +1,5 @@
 import com.rabbitmq.client.amqp.Connection;
+import com.rabbitmq.client.amqp.ConnectionBuilder;
 import com.rabbitmq.client.amqp.ConnectionSettings;
 import com.rabbitmq.client.amqp.Consumer;
 import com.rabbitmq.client.amqp.ConsumerBuilder;
@@ -57,9 +58,13 @@ final class Scene implements AutoCloseable {
   final Management management = connection.management();
 
   Connection connect() {
+    return builder().build();
+  }
+
+  ConnectionBuilder builder() {
     // The client takes a trailing slash for the vhost with the empty name.
     String uri = System.getenv("AMQP_URL").replaceFirst("/$", "");
-    return environment.connectionBuilder().uri(uri).saslMechanism(ConnectionSettings.SASL_MECHANISM_PLAIN).build();
+    return environment.connectionBuilder().uri(uri).saslMechanism(ConnectionSettings.SASL_MECHANISM_PLAIN);
   }
 
   String declare(Management.QueueSpecification queue) {
