@@ -173,6 +173,9 @@ SUITES = (
           settings=("session_max_per_connection = 128",)),  # One test opens 100 sessions.
     Suite("qpid-proton", "AMQP 1.0: Qpid Proton for Python", (("/usr/bin/python3", "check.py"),),
           needs=("/usr/lib/python3/dist-packages/proton:python3-qpid-proton",), needs_rabbitmq_4=True),
+    Suite("amqp10-messages", "AMQP 1.0: the bare message, and conversions for other protocols",
+          (("/usr/bin/python3", "check.py"),), needs=("/usr/lib/python3/dist-packages/proton:python3-qpid-proton",),
+          own_brokers=True),
     Suite("rhea", "AMQP 1.0: rhea for Node.js", (("node", "check.js"),), INSTALL_NODE,
           ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE, needs_rabbitmq_4=True),
     Suite("qpid-jms", "AMQP 1.0: Qpid JMS", *_JAVA_TUTORIAL, needs_rabbitmq_4=True),

@@ -287,7 +287,7 @@ phase_amqp10() {
   use release
   need_for_suites rabbitmq-go go-amqp qpid-proton rhea qpid-jms rabbitmq-java rabbitmq-python
   side_by_side 'conformance/run rabbitmq-go' \
-    'conformance/run qpid-proton rhea qpid-jms rabbitmq-java rabbitmq-python'
+    'conformance/run amqp10-messages qpid-proton rhea qpid-jms rabbitmq-java rabbitmq-python'
   suites go-amqp
 }
 
