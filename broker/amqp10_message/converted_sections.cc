@@ -214,7 +214,8 @@ void write_user_properties(amqp10::Writer& to, const mqtt::Properties& from) {
 
 }  // namespace
 
-amqp10::Header header_section_of(const Message& message, const amqp::PropertyList& properties) {
+[[gnu::noinline]] amqp10::Header header_section_of(const Message& message,
+                                                   const amqp::PropertyList& properties) {
   amqp10::Header header{.durable = properties.delivery_mode == 2, .priority = properties.priority};
   if (!properties.expiration || MqttTrailer::of(message).is_from_mqtt) return header;
   if (const auto time = parse_expiration(*properties.expiration))

@@ -5,6 +5,7 @@
 #include "broker/amqp10_message/annotation_names.h"
 #include "broker/amqp10_message/converted_sections.h"
 #include "broker/amqp10_message/kept_buffer.h"
+#include "broker/message/message_options.h"
 
 namespace coney {
 namespace {
@@ -53,6 +54,19 @@ char* store_header_section(char* to, const amqp10::Header& header) {
   return amqp::wire::store_short_string(store_code(to, amqp10::code::kString8), name);
 }
 
+// Sets the properties that header_section_of() reads. REQUIRES: the message has no other of them.
+[[gnu::flatten]] void read_only_delivery_mode(const Message& message, amqp::PropertyList& into) {
+  using amqp::Property;
+  amqp::Decoder from(message.header().substr(amqp::kContentHeaderSize));
+  const std::uint16_t flags = from.u16();
+  if (has_property(flags, Property::kContentType)) from.short_string();
+  if (has_property(flags, Property::kContentEncoding)) from.short_string();
+  if (has_property(flags, Property::kHeaders)) from.long_string();
+  into.delivery_mode = has_property(flags, Property::kDeliveryMode) ? from.u8() : 1;
+  into.priority.reset();
+  into.expiration.reset();
+}
+
 // Takes the head of a data section, and returns the size of its contents.
 std::size_t take_data_head(std::string_view& heads) {
   amqp10::Reader descriptor(heads.substr(1));
@@ -66,21 +80,25 @@ std::size_t take_data_head(std::string_view& heads) {
 }  // namespace
 
 void DeliveredSections::take(const Message& message, const DeliveryFacts& facts) {
-  if (properties_.read(message.header().substr(amqp::kContentHeaderSize))) properties_ = {};
   reuse(annotations_);
   reuse(bare_front_);
   reuse(later_sections_);
   body_ = message.body();
   back_ = {};
   const std::optional<Amqp10Trailer> trailer = Amqp10Trailer::of(message);
+  const bool is_as_published = trailer && trailer->changed_headers.empty() &&
+                               facts.acquired_count == 0 && !facts.stream_offset;
+  if (is_as_published && !has_priority(message) && !has_expiration(message)) [[likely]] {
+    read_only_delivery_mode(message, properties_);
+  } else if (properties_.read(message.header().substr(amqp::kContentHeaderSize))) {
+    properties_ = {};
+  }
   if (!trailer) {
     return write_front(message, facts, convert_annotations(message, facts),
                        convert_bare_front(message));
   }
   back_ = trailer->footer;
   if (!trailer->later_heads.empty()) take_later_sections(*trailer);
-  const bool is_as_published =
-      trailer->changed_headers.empty() && facts.acquired_count == 0 && !facts.stream_offset;
   write_front(message, facts,
               is_as_published ? Annotations{trailer->annotations, trailer->annotation_count}
                               : convert_annotations(message, facts),
@@ -133,8 +151,10 @@ void DeliveredSections::take_later_sections(const Amqp10Trailer& trailer) {
   back_ = later_sections_ += trailer.footer;
 }
 
-void DeliveredSections::write_front(const Message& message, const DeliveryFacts& facts,
-                                    const Annotations& annotations, std::string_view bare_front) {
+[[gnu::flatten]] void DeliveredSections::write_front(const Message& message,
+                                                     const DeliveryFacts& facts,
+                                                     const Annotations& annotations,
+                                                     std::string_view bare_front) {
   // This is more than the header, the head of the map and the two keys take.
   constexpr std::size_t kFixedSize = 80;
   const std::size_t most =

@@ -1,6 +1,7 @@
 #include "broker/amqp10_message/derived_header.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "broker/amqp10_message/annotation_names.h"
@@ -17,6 +18,31 @@ namespace {
 std::optional<std::string_view> if_short(std::optional<std::string_view> text) {
   return text && text->size() <= UINT8_MAX ? text : std::nullopt;
 }
+
+// Most headers are short texts. Collecting them here is much faster than append_header().
+class TextHeaders {
+ public:
+  explicit TextHeaders(std::string& table) : table_(table) {}
+
+  // Returns false if the entry does not fit.
+  [[gnu::always_inline]] bool add(std::string_view key, std::string_view text) {
+    constexpr std::size_t kSizesAndType = 6;
+    if (key.size() > UINT8_MAX || size_ + kSizesAndType + key.size() + text.size() > sizeof bytes_)
+      return false;
+    char* to = amqp::wire::store_short_string(bytes_ + size_, key);
+    to = amqp::wire::store(amqp::wire::store(to, 'S'), static_cast<std::uint32_t>(text.size()));
+    size_ = static_cast<std::size_t>(amqp::wire::store_bytes(to, text) - bytes_);
+    return true;
+  }
+  void flush() {
+    if (size_ != 0) table_.append(bytes_, std::exchange(size_, 0));
+  }
+
+ private:
+  std::string& table_;
+  char bytes_[1024];  // NOLINT(*-member-init): size_ says what is set.
+  std::size_t size_ = 0;
+};
 
 // Keeps the small headers that the broker may act on, and then the others by ascending size.
 std::string fitting_headers(std::string_view table) {
@@ -124,7 +150,8 @@ void DerivedHeader::take_properties(const amqp10::Properties& properties) {
   list_.app_id = if_short(properties.group_id);
   if (const auto time = properties.creation_time.as_timestamp())
     list_.timestamp = static_cast<std::uint64_t>(*time / 1000);
-  if (properties.reply_to) list_.reply_to = if_short(queue_name_in(*properties.reply_to));
+  if (!properties.reply_to) return;
+  list_.reply_to = if_short(queue_name_in(*properties.reply_to));
   // The router would take this name for a request by a channel of 0-9-1.
   if (list_.reply_to == kDirectReplyQueue) {
     list_.reply_to.reset();
@@ -137,6 +164,7 @@ std::optional<std::string_view> DerivedHeader::take_id(const amqp10::Value& id,
                                                        std::string_view header,
                                                        std::string& buffer) {
   if (id.is_null()) return std::nullopt;
+  if (id.type() == amqp10::Type::kString && id.data().size() <= UINT8_MAX) return id.data();
   const std::optional<std::string_view> text = if_short(text_of_id(id, buffer));
   if (!text) append_header(unsorted_, header, id);
   return text;
@@ -157,12 +185,18 @@ std::optional<std::string_view> DerivedHeader::queue_name_in(std::string_view ad
 }
 
 // As headers, CC and BCC would add routes now, or when the message dies.
-void DerivedHeader::take_application_properties(const amqp10::Value& map) {
+[[gnu::flatten]] void DerivedHeader::take_application_properties(const amqp10::Value& map) {
+  TextHeaders texts(unsorted_);
   for (amqp10::Items all = map.items(); all.left() != 0;) {
-    const std::optional<std::string_view> key = all.next().as(amqp10::Type::kString);
-    const amqp10::Value value = all.next();
-    if (key && key != annotation::kCcHeader && key != "BCC") append_header(unsorted_, *key, value);
+    const amqp10::Value key = all.next(), value = all.next();
+    if (key.type() != amqp10::Type::kString || key.data() == annotation::kCcHeader ||
+        key.data() == "BCC")
+      continue;
+    if (value.type() == amqp10::Type::kString && texts.add(key.data(), value.data())) continue;
+    texts.flush();
+    append_header(unsorted_, key.data(), amqp10::Value(value));
   }
+  texts.flush();
 }
 
 void DerivedHeader::sort_headers() {

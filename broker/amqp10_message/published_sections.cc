@@ -144,10 +144,11 @@ void PublishedSections::keep_later_heads() {
 
 void PublishedSections::keep_annotations() {
   const amqp10::Value& map = sections_.message_annotations;
+  reuse(annotations_);
+  if (map.is_null()) return;
   amqp10::Items all = map.items();
   trailer_.annotation_count = all.left() / 2;
   trailer_.annotations = map.data().substr(amqp10::size_width(map.format_code()));
-  reuse(annotations_);
   if (!has_routing_annotations_) return;
   amqp10::Writer to(annotations_);
   while (all.left() != 0) {

@@ -16,7 +16,8 @@ namespace {
 using amqp10::Type;
 
 constexpr std::string_view kUuidPrefix = "urn:uuid:";
-constexpr std::size_t kUuidSize = 16;
+constexpr std::size_t kUuidSize = 16, kHyphens = 4;
+constexpr std::size_t kUrnSize = kUuidPrefix.size() + 2 * kUuidSize + kHyphens;
 
 bool has_hyphen_in_front(std::size_t byte) {
   return byte == 4 || byte == 6 || byte == 8 || byte == 10;
@@ -24,12 +25,13 @@ bool has_hyphen_in_front(std::size_t byte) {
 
 std::string_view urn_of(std::string_view uuid, std::string& buffer) {
   constexpr std::string_view kDigits = "0123456789abcdef";
-  buffer = kUuidPrefix;
-  for (std::size_t at = 0; at != uuid.size(); ++at) {
-    if (has_hyphen_in_front(at)) buffer += '-';
+  buffer.resize(kUrnSize);
+  char* to = amqp::wire::store_bytes(buffer.data(), kUuidPrefix);
+  for (std::size_t at = 0; at != kUuidSize; ++at) {
+    if (has_hyphen_in_front(at)) *to++ = '-';
     const auto byte = static_cast<std::uint8_t>(uuid[at]);
-    buffer += kDigits[byte >> 4];
-    buffer += kDigits[byte & 15];
+    *to++ = kDigits[byte >> 4];
+    *to++ = kDigits[byte & 15];
   }
   return buffer;
 }
@@ -240,7 +242,8 @@ std::optional<amqp::Value> to_amqp091(const amqp10::Value& value) {
   return decoded ? std::optional(std::move(*decoded)) : std::nullopt;
 }
 
-bool append_header(std::string& table, std::string_view key, const amqp10::Value& value) {
+[[gnu::noinline]] bool append_header(std::string& table, std::string_view key,
+                                     const amqp10::Value& value) {
   if (key.size() > UINT8_MAX) return false;
   const std::size_t before = table.size();
   amqp::Encoder(table).short_string(key);
@@ -280,10 +283,7 @@ void write_header_value(amqp10::Writer& to, const HeaderValue& value) {
 }
 
 std::optional<std::string> uuid_in_urn(std::string_view text) {
-  constexpr std::size_t kHyphens = 4;
-  if (text.size() != kUuidPrefix.size() + 2 * kUuidSize + kHyphens ||
-      !text.starts_with(kUuidPrefix))
-    return std::nullopt;
+  if (text.size() != kUrnSize || !text.starts_with(kUuidPrefix)) return std::nullopt;
   const char* next = text.data() + kUuidPrefix.size();
   std::string uuid;
   for (std::size_t at = 0; at != kUuidSize; ++at, next += 2) {

@@ -51,7 +51,7 @@ struct Amqp10Trailer {
   void write(std::string& out) const;
 };
 
-inline std::optional<Amqp10Trailer> Amqp10Trailer::read(std::string_view trailer) {
+[[gnu::flatten]] inline std::optional<Amqp10Trailer> Amqp10Trailer::read(std::string_view trailer) {
   if (!trailer.starts_with(kTag)) return std::nullopt;
   amqp::Decoder from(trailer.substr(1));
   const auto part = [&from] { return from.at_end() ? std::string_view() : from.long_string(); };

@@ -24,7 +24,8 @@ concept Composite = requires {
   T::kDescriptor;
 };
 
-// Returns false if `list` is no list, a mandatory field is null, or a field has the wrong type.
+// Returns false if `list` is no well-formed list, a mandatory field is null, or a field has the
+// wrong type.
 template <Composite T>
 bool decode_fields(const Value& list, T& into);
 template <Composite T>
@@ -53,7 +54,11 @@ namespace detail {
 class FieldReader {
  public:
   explicit FieldReader(const Value& list) : items_(list) {}
-  bool ok() const { return ok_ && items_.ok(); }
+  // Fields that a later version of the protocol may add only have to be well-formed.
+  bool finish() {
+    while (ok_ && items_.left() != 0) ok_ = items_.next().is_well_formed();
+    return ok_ && items_.is_complete();
+  }
 
   FieldReader& mandatory() {
     is_mandatory_ = true;
@@ -151,11 +156,11 @@ class FieldWriter {
 }  // namespace detail
 
 template <Composite T>
-bool decode_fields(const Value& list, T& into) {
+[[gnu::flatten]] bool decode_fields(const Value& list, T& into) {
   if (list.type() != Type::kList) return false;
   detail::FieldReader reader(list);
   T::fields(into, reader);
-  return reader.ok();
+  return reader.finish();
 }
 
 template <Composite T>

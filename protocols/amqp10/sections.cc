@@ -24,11 +24,16 @@ constexpr std::array kSectionKinds{
     SectionKind{kAmqpValue, Type::kInvalid, nullptr, BodyKind::kValue},
     SectionKind{kFooter, Type::kMap, &Sections::footer}};
 
-const SectionKind* kind_of(const Value& descriptor) {
-  if (descriptor.type() == Type::kUlong) {
-    const std::uint64_t index = descriptor.as_unsigned().value_or(0) - Header::kDescriptor.number;
-    return index < kSectionKinds.size() ? &kSectionKinds.at(index) : nullptr;
-  }
+const SectionKind* kind_with_number(std::uint64_t number) {
+  const std::uint64_t index = number - Header::kDescriptor.number;
+  return index < kSectionKinds.size() ? &kSectionKinds.at(index) : nullptr;
+}
+
+const SectionKind* kind_of(Value descriptor) {
+  if (descriptor.format_code() == code::kSmallUlong) [[likely]]
+    return kind_with_number(static_cast<std::uint8_t>(descriptor.data().front()));
+  if (descriptor.type() == Type::kUlong)
+    return kind_with_number(descriptor.as_unsigned().value_or(0));
   for (const SectionKind& kind : kSectionKinds) {
     if (descriptor.as(Type::kSymbol) == kind.descriptor.name) return &kind;
   }
@@ -44,7 +49,8 @@ bool may_follow(const SectionKind& next, const SectionKind* last) {
 // Some encoders write an empty section as null. RabbitMQ refuses that for the body.
 bool is_valid(const SectionKind& kind, const Value& value) {
   if (!kind.member) return kind.type == Type::kInvalid || value.type() == kind.type;
-  return value.is_null() || (value.type() == kind.type && value.is_well_formed());
+  if (value.type() != kind.type) return value.is_null();
+  return kind.type == Type::kList || value.is_well_formed();
 }
 
 void extend(std::string_view& range, const char* begin, const char* end) {
@@ -53,7 +59,8 @@ void extend(std::string_view& range, const char* begin, const char* end) {
 
 }  // namespace
 
-std::optional<std::string_view> split_message(std::string_view payload, Sections& sections) {
+[[gnu::flatten]] std::optional<std::string_view> split_message(std::string_view payload,
+                                                               Sections& sections) {
   sections = {};
   const SectionKind* last = nullptr;
   while (!payload.empty()) {

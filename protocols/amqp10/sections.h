@@ -9,6 +9,8 @@
 
 namespace amqp10 {
 
+enum class BodyKind : std::uint8_t { kNone, kData, kSequence, kValue };
+
 inline constexpr Descriptor kDeliveryAnnotations{0x71, "amqp:delivery-annotations:map"};
 inline constexpr Descriptor kMessageAnnotations{0x72, "amqp:message-annotations:map"};
 inline constexpr Descriptor kApplicationProperties{0x74, "amqp:application-properties:map"};
@@ -67,8 +69,6 @@ struct Properties {
   }
 };
 
-enum class BodyKind : std::uint8_t { kNone, kData, kSequence, kValue };
-
 // The values have no descriptors, and are null if the section is missing.
 struct Sections {
   Value header{}, delivery_annotations{}, message_annotations{};
@@ -81,7 +81,7 @@ struct Sections {
 };
 
 // Returns nullopt, or what is wrong: an unknown section, a wrong order, a missing body, a wrong
-// type, or a malformed value outside the body. The body is the application's, and is not entered.
+// type, or a malformed map outside the body. The body is the application's, and is not entered.
 // The fields of the header and the properties are left to decode_fields().
 std::optional<std::string_view> split_message(std::string_view payload, Sections& sections);
 

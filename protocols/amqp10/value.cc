@@ -5,41 +5,43 @@
 namespace amqp10 {
 
 // A descriptor may be described itself. A counter takes the place of recursion.
-Value Reader::next_described() {
-  const std::string_view begin = from_.rest();
-  for (std::size_t missing = 2; missing != 0 && from_.ok();) {
-    const std::uint8_t format_code = from_.u8();
-    if (format_code == code::kDescribed) {
+std::size_t Reader::size_of_described(std::uint8_t format_code, std::string_view bytes) {
+  if (format_code != code::kDescribed) return SIZE_MAX;
+  Reader parts(bytes);
+  for (std::size_t missing = 2; missing != 0;) {
+    if (parts.at_end()) return SIZE_MAX;
+    const std::uint8_t next_code = parts.take_byte();
+    if (next_code == code::kDescribed) {
       ++missing;
     } else {
-      next_without_code(format_code);
+      parts.next_without_code(next_code);
       --missing;
     }
   }
-  if (!from_.ok()) return {};
-  return {code::kDescribed, begin.substr(0, begin.size() - from_.remaining())};
+  return parts.ok() ? bytes.size() - parts.remaining() : SIZE_MAX;
 }
 
 // next() would walk a chain of described values again on each of its levels.
 bool Reader::skip_well_formed(int max_nesting) {
-  if (at_end() || from_.peek() != code::kDescribed)
-    return next().is_well_formed(max_nesting) && ok();
-  from_.u8();
+  if (at_end() || *next_ != code::kDescribed) return next().is_well_formed(max_nesting) && ok();
+  take_byte();
   return max_nesting != 0 && skip_well_formed(max_nesting - 1) && skip_well_formed(max_nesting - 1);
 }
 
-void Items::begin_array() {
-  is_array_ = true;
-  if (left_ == 0 && reader_.at_end()) return;  // Some encoders give an empty array no type.
-  element_code_ = reader_.from_.u8();
-  if (element_code_ == code::kDescribed) {
-    element_descriptor_ = reader_.next();
-    element_code_ = reader_.from_.u8();
+Items::ElementType Items::read_element_type(std::string_view bytes, std::uint32_t count) {
+  Reader from(bytes);
+  std::string_view descriptor;
+  if (bytes.starts_with(static_cast<char>(code::kDescribed))) {
+    from.take_byte();
+    from.next();
+    descriptor = bytes.substr(1, bytes.size() - 1 - from.remaining());
   }
-  const bool takes_no_bytes = element_code_ < code::kUbyte;
-  if (element_code_ == code::kDescribed || type_of(element_code_) == Type::kInvalid ||
-      (takes_no_bytes && left_ > kMaxEmptyElements))
-    reader_.from_.fail();
+  if (from.at_end()) return {};
+  const std::uint8_t format_code = from.take_byte();
+  const bool takes_no_bytes = format_code < code::kUbyte;
+  if (type_of(format_code) == Type::kInvalid || (takes_no_bytes && count > kMaxEmptyElements))
+    return {};
+  return {format_code, descriptor, from.rest()};
 }
 
 std::optional<std::int64_t> Value::as_integer() const {
@@ -90,15 +92,15 @@ bool Value::is_described_as(const Descriptor& wanted) const {
   return name.as(Type::kSymbol) == wanted.name;
 }
 
-bool Value::is_well_formed(int max_nesting) const {
-  if (type() < Type::kList) return true;
+bool Value::has_well_formed_parts(std::uint8_t format_code, std::string_view data,
+                                  int max_nesting) {
   if (max_nesting == 0) return false;
-  if (type() == Type::kDescribed) {
-    Reader parts(data_);
+  if (format_code == code::kDescribed) {
+    Reader parts(data);
     return parts.skip_well_formed(max_nesting - 1) && parts.skip_well_formed(max_nesting - 1);
   }
-  Items all = items();
-  if (type() == Type::kMap && all.left() % 2 != 0) return false;
+  Items all(Value(format_code, data));
+  if (type_of(format_code) == Type::kMap && all.left() % 2 != 0) return false;
   if (!all.element_descriptor().is_well_formed(max_nesting - 1)) return false;
   all.skip_empty_elements();
   while (all.left() != 0) {

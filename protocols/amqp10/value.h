@@ -58,6 +58,8 @@ enum class Type : std::uint8_t {
 };
 
 namespace detail {
+inline constexpr std::uint8_t kHasShortSize = 0x80, kHasLongSize = 0x81, kHasNoSize = 0x82;
+
 struct TypeTable {
   constexpr TypeTable() {
     using namespace code;
@@ -84,8 +86,14 @@ struct TypeTable {
     of[kList0] = of[kList8] = of[kList32] = Type::kList;
     of[kMap8] = of[kMap32] = Type::kMap;
     of[kArray8] = of[kArray32] = Type::kArray;
+    for (unsigned each = 0; each != 256; ++each) {
+      const auto fixed_size = static_cast<std::uint8_t>((1U << (each >> 4)) >> 5);  // 0, 1 ... 16
+      size[each] = each < kBinary8 ? fixed_size : (each & 0x10) != 0 ? kHasLongSize : kHasShortSize;
+      if (each == kDescribed || of[each] == Type::kInvalid) size[each] = kHasNoSize;
+    }
   }
   Type of[256]{};
+  std::uint8_t size[256]{};  // The size of a value's data, or one of the three constants above.
 };
 inline constexpr TypeTable kTypes;
 }  // namespace detail
@@ -144,87 +152,124 @@ class Value {
 
   // Looks at every nested value, in linear time. The Reader has checked only the outer size, and
   // the accessors give nulls for what is malformed.
-  bool is_well_formed(int max_nesting = kMaxNesting) const;
+  bool is_well_formed(int max_nesting = kMaxNesting) const {
+    return type() < Type::kList || has_well_formed_parts(code_, data_, max_nesting);
+  }
 
  private:
   friend class Reader;
   Value(std::uint8_t format_code, std::string_view data) : data_(data), code_(format_code) {}
+  static bool has_well_formed_parts(std::uint8_t format_code, std::string_view data,
+                                    int max_nesting);
 
   std::string_view data_;
   std::uint8_t code_ = code::kNull;
 };
 
 // Reads one value after the other. After a fault it stays failed and returns nulls.
+//
+// No function that is not inlined gets the address of a Reader, so a local one stays in registers.
 class Reader {
  public:
-  explicit Reader(std::string_view bytes) : from_(bytes) {}
+  explicit Reader(std::string_view bytes) : next_(bytes.data()), end_(next_ + bytes.size()) {}
 
-  bool ok() const { return from_.ok(); }
-  bool at_end() const { return from_.at_end(); }
-  std::string_view rest() const { return from_.rest(); }
+  bool ok() const { return end_ != &kFailed; }
+  bool at_end() const { return next_ == end_; }
+  std::string_view rest() const { return {next_, remaining()}; }
 
-  Value next() {
-    const std::uint8_t format_code = from_.u8();
-    return format_code == code::kDescribed ? next_described() : next_without_code(format_code);
-  }
+  [[gnu::always_inline]] Value next() { return at_end() ? fail() : next_without_code(take_byte()); }
 
  private:
   friend class Items;
   friend class Value;
-  Value next_described();
-  bool skip_well_formed(int max_nesting);
-  Value next_without_code(std::uint8_t format_code) {
-    if (type_of(format_code) == Type::kInvalid) from_.fail();
-    const std::string_view data = from_.bytes(take_size(format_code));
-    return from_.ok() ? Value(format_code, data) : Value();
-  }
-  std::size_t take_size(std::uint8_t format_code) {
-    if (format_code < 0xa0) return (std::size_t{1} << (format_code >> 4)) >> 5;  // 0, 1, 2 ... 16
-    return size_width(format_code) == 1 ? from_.u8() : from_.u32();
-  }
+  static constexpr char kFailed = 0;  // Both pointers of a failed Reader have this address.
 
-  amqp::Decoder from_;
+  std::size_t remaining() const { return static_cast<std::size_t>(end_ - next_); }
+  Value fail() {
+    next_ = end_ = &kFailed;
+    return {};
+  }
+  // REQUIRES: !at_end().
+  std::uint8_t take_byte() { return static_cast<std::uint8_t>(*next_++); }
+  // Takes a size or a count of 1 or 4 bytes. Returns SIZE_MAX if they are missing.
+  [[gnu::always_inline]] std::size_t take_number(std::size_t width) {
+    if (remaining() < width) return SIZE_MAX;
+    return width == 1 ? take_byte() : amqp::wire::load<std::uint32_t>((next_ += 4) - 4);
+  }
+  [[gnu::always_inline]] Value next_without_code(std::uint8_t format_code) {
+    std::size_t size = detail::kTypes.size[format_code];
+    if (size == detail::kHasShortSize) {
+      size = take_number(1);
+    } else if (size > detail::kHasShortSize) {
+      size = size == detail::kHasLongSize ? take_number(4) : size_of_described(format_code, rest());
+    }
+    if (size > remaining()) [[unlikely]]
+      return fail();
+    return {format_code, {(next_ += size) - size, size}};
+  }
+  // Returns SIZE_MAX for any other format code, and if the value is malformed.
+  static std::size_t size_of_described(std::uint8_t format_code, std::string_view bytes);
+  bool skip_well_formed(int max_nesting);
+
+  const char* next_;
+  const char* end_;
 };
 
 class Items {
  public:
-  explicit Items(const Value& compound);
+  [[gnu::always_inline]] inline explicit Items(const Value& compound);
 
   // The number of items that next() has not returned yet. It is 0 after a fault.
   std::uint32_t left() const { return reader_.ok() ? left_ : 0; }
   // Returns null behind the last item, which is what an omitted field means.
-  Value next() {
+  [[gnu::always_inline]] Value next() {
     if (left_ == 0) return {};
     --left_;
-    return is_array_ ? reader_.next_without_code(element_code_) : reader_.next();
+    if (element_code_ == 0 && reader_.at_end()) [[unlikely]]
+      return reader_.fail();
+    return reader_.next_without_code(element_code_ != 0 ? element_code_ : reader_.take_byte());
   }
   bool ok() const { return reader_.ok(); }
   // All items have been read, and they have filled the compound value exactly.
   bool is_complete() const { return reader_.ok() && left_ == 0 && reader_.at_end(); }
   // An array may describe all its elements at once. next() returns them without this descriptor.
-  const Value& element_descriptor() const { return element_descriptor_; }
+  Value element_descriptor() const {
+    return element_descriptor_.empty() ? Value() : Value::of(element_descriptor_);
+  }
 
  private:
   friend class Value;
-  void begin_array();
+  // What stands between an array's count and its elements. The code is 0 if that is malformed.
+  struct ElementType {
+    std::uint8_t format_code = 0;
+    std::string_view descriptor{}, elements{};
+  };
+  static ElementType read_element_type(std::string_view bytes, std::uint32_t count);
   void skip_empty_elements() {
-    if (is_array_ && element_code_ < code::kUbyte) left_ = 0;
+    if (element_code_ != 0 && element_code_ < code::kUbyte) left_ = 0;
   }
 
   Reader reader_;
   std::uint32_t left_ = 0;
-  bool is_array_ = false;
-  std::uint8_t element_code_ = code::kNull;
-  Value element_descriptor_;
+  std::uint8_t element_code_ = 0;  // Only an array has one.
+  std::string_view element_descriptor_;
 };
 
 inline Items::Items(const Value& compound) : reader_(compound.data()) {
   if (compound.format_code() < code::kList8) return;
-  left_ = size_width(compound.format_code()) == 1 ? reader_.from_.u8() : reader_.from_.u32();
-  if (compound.format_code() >= code::kArray8) begin_array();
+  const std::size_t count = reader_.take_number(size_width(compound.format_code()));
+  count == SIZE_MAX ? void(reader_.fail()) : void(left_ = static_cast<std::uint32_t>(count));
+  // Some encoders give an empty array no type.
+  if (compound.format_code() < code::kArray8 || (left_ == 0 && reader_.at_end())) [[likely]]
+    return;
+  const ElementType type = read_element_type(reader_.rest(), left_);
+  element_code_ = type.format_code;
+  element_descriptor_ = type.descriptor;
+  reader_ = Reader(type.elements);
+  if (element_code_ == 0) reader_.fail();
 }
 
-inline Items Value::items() const {
+[[gnu::always_inline]] inline Items Value::items() const {
   return Items(*this);
 }
 
@@ -239,6 +284,7 @@ inline std::optional<bool> Value::as_bool() const {
 
 inline std::optional<std::uint64_t> Value::as_unsigned() const {
   if (type() < Type::kUbyte || type() > Type::kUlong) return std::nullopt;
+  if (data_.size() == 4) return amqp::wire::load<std::uint32_t>(data_.data());
   std::uint64_t number = 0;
   for (const char byte : data_) number = number << 8 | static_cast<std::uint8_t>(byte);
   return number;

@@ -74,6 +74,16 @@ TEST(Amqp10Composite, AMissingOrWrongFieldIsRefused) {
     EXPECT_FALSE(decode<Open>(Value::of(bad))) << hex(bad);
 }
 
+TEST(Amqp10Composite, FurtherFieldsHaveToBeWellFormed) {
+  const auto is_decoded = [](const std::string& fields) {
+    const std::string bytes = section(End::kDescriptor, fields);
+    return decode<End>(Value::of(bytes)).has_value();
+  };
+  EXPECT_TRUE(is_decoded(list({null_value, map({yes, yes})})));
+  EXPECT_FALSE(is_decoded(list({null_value, map({yes})})));
+  EXPECT_FALSE(is_decoded(list({null_value + yes})));
+}
+
 TEST(Amqp10Composite, SymbolsMayBeOneOrSeveral) {
   const auto names = [](const std::string& field) {
     const std::string bytes = section(SaslMechanisms::kDescriptor, list({field}));
@@ -111,7 +121,7 @@ TEST(Amqp10Sections, AMalformedMessageIsRefused) {
         data_section + value_section, data_section + footer_section + data_section,
         section(kData, str("d")), section(kData, null_value), section(Open::kDescriptor, list({})),
         section(kApplicationProperties, map({yes})) + data_section,
-        section(Properties::kDescriptor, nested_lists(kMaxNesting + 1)) + data_section}) {
+        section(kMessageAnnotations, map({yes, nested_lists(kMaxNesting)})) + data_section}) {
     Sections sections;
     EXPECT_TRUE(split_message(bad, sections)) << hex(bad);
   }
