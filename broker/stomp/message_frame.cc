@@ -54,7 +54,7 @@ void append_own_headers(std::string& out, const amqp::PropertyList& properties) 
   if (!properties.headers || properties.headers->empty()) return;
   for (const auto& [name, value] : read_headers(*properties.headers)) {
     if (is_written_by_broker(name, properties)) continue;
-    if (value.tag == 'S') {
+    if (value.tag == 'S' || value.tag == 'x') {
       stomp::append_header(out, name, value.data);
     } else if (const auto number = integer_of(value)) {
       stomp::append_header(out, name, std::to_string(*number));

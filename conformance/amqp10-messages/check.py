@@ -140,6 +140,16 @@ def features():
         expect([each.body for each in client.receiver(at_queue("ranked")).grant(2).take(2)], [b"high", b"low"])
 
 
+@check("a foreign user id and a bad x-cc end the link with their conditions")
+def refused():
+    with connect() as client:
+        for message, condition in ((durable(b"", user_id=b"\xff"), "amqp:unauthorized-access"),
+                                   (durable(b"", annotations={symbol("x-cc"): "key"}), "amqp:invalid-field")):
+            sender = client.sender(at_exchange("amq.direct"))
+            sender.start(message)
+            expect(client.ending(sender.link).condition, condition)
+
+
 @check("the HTTP API shows a string value as text, beside the payload of 0-9-1")
 def shown():
     with connect() as client:
@@ -178,9 +188,9 @@ def with_stomp():
         expect((bytes(got.body), got.properties["colour"], got.annotations["x-note"], got.correlation_id),
                (b"out", "red", "n", "c"))
         other.call("SUBSCRIBE", destination="/amq/queue/texts", id="1")
-        send(client, at_queue("texts"), durable(b"back", properties={"count": 3}, reply_to=at_queue("r")))
+        send(client, at_queue("texts"), durable(b"back", properties={"n": 3, "b": b"b"}, reply_to=at_queue("r")))
         frame = other.message()
-        expect((frame.body, frame.headers["count"], frame.headers["reply-to"]), (b"back", "3", "/reply-queue/r"))
+        expect([frame.body, *map(frame.headers.get, ("n", "b", "reply-to"))], [b"back", "3", "b", "/reply-queue/r"])
 
 
 @check("with event_exchange.protocol = amqp_1_0, the fields of an event are annotations")
