@@ -160,6 +160,8 @@ void SessionPublisher::refuse(IncomingLink& link, const IncomingDelivery& delive
     if (!delivery.settled) send_outcome(delivery.id, 1, false, amqp10::Released{});
   } else if (check_claimed_user(client.catalog(), client.principal(), sections_.properties())) {
     refusal.condition = condition::kUnauthorizedAccess;
+    // The text quotes the user id, which is binary.
+    if (!amqp::is_utf8(refusal.description)) refusal.description = "user_id property is not UTF-8";
   }
   session_.detach(link, std::move(refusal));
 }
