@@ -119,6 +119,9 @@ void ClientConnection::open(Heartbeats heartbeats) {
     announce_connection_created(*this, *facts);
     stats->tell(ConnectionOpened{id_, std::move(facts)});
     told_opened_ = true;
+    // Metrics count deliveries differently from the first such client on, so all nodes have to
+    // hear of it before it consumes.
+    if (identity_.protocol == ClientProtocol::kAmqp10) stats->tell_all_of(*this);
   }
   log::info(log::Category::kConnection,
             "connection {}: user '{}' authenticated and granted access to vhost '{}'",

@@ -1,7 +1,8 @@
 // The sessions and links of AMQP 1.0, and what holds them up.
 import assert from 'node:assert/strict';
+import { test } from 'node:test';
 import { amqp10Client } from './support/amqp10.mjs';
-import { until } from './support/broker.mjs';
+import { Broker, until } from './support/broker.mjs';
 import { open } from './support/browser.mjs';
 import { pageTest, row } from './support/suite.mjs';
 
@@ -48,5 +49,20 @@ pageTest("a closed window is named as the reason, despite the link's credit", {}
   await openConnection(page, broker, 'stuck');
   await page.getByText("The client's session window is closed").waitFor();
   await row(page, 'Consuming links of Session 0', 'worker').getByText('window closed').waitFor();
+  client.end();
+});
+
+test("every node shows a session's links, and counts their deliveries", { timeout: 120_000 }, async (t) => {
+  const nodes = await Broker.startCluster();
+  t.after(() => Promise.all(nodes.map((node) => node.stop())));
+  await nodes[1].api('PUT', '/queues/%2F/far', { durable: true });
+  await nodes[1].api('POST', '/exchanges/%2F/amq.default/publish', { routing_key: 'far', payload: 'x', payload_encoding: 'string', properties: {} });
+  const client = await amqp10Client(nodes[0].amqpPort, 'near');
+  client.receiver('worker', '/queues/far')(3);
+  await until('the delivery', async () => (await nodes[2].api('GET', '/queues/%2F/far')).message_stats?.deliver === 1);
+  const [consumer] = await nodes[2].api('GET', '/consumers');
+  assert.equal(consumer.channel_details.container_id, 'near');
+  const sessions = `/connections/${encodeURIComponent(consumer.channel_details.connection_name)}/sessions`;
+  for (const node of nodes) await until('the used credit', async () => (await node.api('GET', sessions))[0].outgoing_links[0].credit === 2);
   client.end();
 });

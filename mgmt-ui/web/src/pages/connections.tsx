@@ -179,6 +179,7 @@ export function ConnectionPage(props: { name: string }) {
               { name: 'To client', value: `${bytes(connection.send_oct_details?.rate ?? 0)}/s`, more: `${bytes(connection.send_oct)} in total` },
             ]}
           />
+          {hasSessions(connection) && <Sessions connection={connection.name} vhost={connection.vhost ?? '/'} />}
           <div class="charts">
             <ChartPanel
               title="Traffic"
@@ -187,7 +188,6 @@ export function ConnectionPage(props: { name: string }) {
             />
           </div>
           <Details connection={connection} />
-          {hasSessions(connection) && <Sessions connection={connection.name} vhost={connection.vhost ?? '/'} />}
           {!isMqtt(connection) && !hasSessions(connection) && (
             <Panel title="Channels">
               <ChannelRows channels={channels.data} />

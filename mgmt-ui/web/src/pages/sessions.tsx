@@ -83,7 +83,7 @@ function SessionPanel(props: { session: Session; vhost: string; isAlone: boolean
         facts={[
           ["Client's window", frames(session.remote_incoming_window)],
           ["Broker's window", frames(session.incoming_window)],
-          ['Unsettled deliveries', count(session.outgoing_unsettled_deliveries)],
+          ['Unsettled', count(session.outgoing_unsettled_deliveries)],
         ]}
       />
       <h3 class="links-title">Publishing links</h3>
