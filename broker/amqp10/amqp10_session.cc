@@ -86,6 +86,8 @@ void Amqp10Session::take(const amqp10::Transfer& transfer, std::string_view payl
   if (!wire_.count_transfer()) [[unlikely]]
     return fail({condition::kWindowViolation, "a transfer exceeds the incoming window"});
   flush_later();  // For the window.
+  // As in RabbitMQ, a message for a deleted queue meets a detached link and gets no outcome.
+  publisher_.check_targets();
   AttachedLink* link = find_link(transfer.handle);
   if (!link) return;
   if (link->is_incoming()) return static_cast<IncomingLink*>(link)->take(transfer, payload);
