@@ -6,6 +6,7 @@ only while one of its calls waits.
 
 import contextlib
 import dataclasses
+import functools
 import select
 import socket
 import urllib.parse
@@ -17,6 +18,8 @@ import proton
 from proton import Delivery, Described, Endpoint, Link, Message, symbol
 
 from conformance.waiting import until
+
+_OUTCOMES = {Delivery.ACCEPTED: "accepted", Delivery.RELEASED: "released", Delivery.REJECTED: "rejected"}
 
 
 class Refused(Exception):
@@ -65,7 +68,7 @@ class Received:
     encoded: bytes
     delivery: Delivery
 
-    @property
+    @functools.cached_property  # Proton 0.40 gives out views of the body, which last only as long as the Message.
     def message(self) -> Message:
         message = Message()
         message.decode(self.encoded)
@@ -85,7 +88,7 @@ class Sender:
         """Sends without waiting for the outcome. Bytes are an encoded message."""
         self.client.wait("credit", lambda: self.link.credit > 0, self.link)
         delivery = self.link.delivery(uuid.uuid4().hex)
-        self.link.stream(message if isinstance(message, bytes) else message.encode())
+        self.link.stream(message.encode() if isinstance(message, Message) else message)
         self.link.advance()
         if self.link.snd_settle_mode == Link.SND_SETTLED:
             delivery.settle()
@@ -94,7 +97,7 @@ class Sender:
 
     def outcome(self, delivery: Delivery) -> str:
         self.client.wait("an outcome", lambda: delivery.settled, self.link)
-        state = str(delivery.remote_state).rpartition(".")[2].lower()
+        state = _OUTCOMES[delivery.remote_state]
         delivery.settle()
         return state
 
