@@ -107,7 +107,9 @@ class StreamQueue final : public Queue,
   void scan_later() override { host_.scan_later(id_); }
   std::uint64_t wall_time() override { return host_.wall_time(); }
   // A replica has only messages that its group has committed.
-  QueuePosition confirmed_end() const { return replica_ ? core_.end() : core_.committed(); }
+  QueuePosition confirmed_end() const {
+    return replica_ || !storage_ ? core_.end() : storage_->confirmed_end();
+  }
 
   void set_limits(const QueueSettings& settings);
   void commit();

@@ -86,6 +86,7 @@ void StreamStorage::await_turn() {
 void StreamStorage::logged(bool durable) {
   const Turn turn = turns_.front();
   turns_.pop_front();
+  if (durable) written_ = turn.end;
   if (turn.number < relogged_in_) return;
   log_has_failed_ = log_has_failed_ || !durable;
   if (log_has_failed_) return journal_.retry_soon();

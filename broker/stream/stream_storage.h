@@ -7,6 +7,7 @@
 // chunk has at an offset never becomes another message. Of a replicated stream the log has what its
 // group writes there, and only committed messages get here.
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -53,6 +54,9 @@ class StreamStorage final : public DiskTenant {
   void transaction_ended(TxId id);
   // Everything in front of it is committed.
   QueuePosition committed() const;
+  // No message from here on has been confirmed. This is ahead of committed() while earlier messages
+  // wait for their transaction, or for a second try after a failed write.
+  QueuePosition confirmed_end() const { return std::max(durable_, written_); }
   // Makes chunks of what is committed and fills one.
   void seal_full();
   void dropped(const StreamCore::Dropped& dropped);
@@ -137,6 +141,7 @@ class StreamStorage final : public DiskTenant {
   std::vector<OpenTransaction> open_transactions_;
   std::deque<Turn> turns_;
   QueuePosition durable_ = 0;      // everything in front of it is in the log, or in a chunk
+  QueuePosition written_ = 0;      // The end of the last turn that has reached the log.
   bool log_has_failed_ = false;    // what is not durable has to be logged again
   std::uint64_t relogged_in_ = 0;  // earlier turns say nothing any more
 };

@@ -94,6 +94,28 @@ TEST_F(StreamScans, ADrainWaitsForAPageOnDisk) {
   EXPECT_EQ(deliveries(), (Log{"1:yes", "1:0 left"}));
 }
 
+TEST(StreamLinksWithoutReplicas, ADrainWaitsForAConfirmedMessageBehindAFailedWrite) {
+  std::deque<OnItsWay> wire;
+  Node node(1, wire, 1, false, QueueType::kStream);
+  StreamQueue stream(node.host, node.journal, node.pages, Node::kQueue, queue_record("q"),
+                     node.settings, Node::kStored);
+  for (const bool is_written : {false, true}) {
+    stream.publish(queue_message(is_written ? "confirmed" : "refused"), {}, {}, {});
+    node.journal.submit();
+    stream.logged(is_written);
+  }
+  TestLink link(node.host, 1);
+  link.subscribe(stream, 0, StreamReading{{StreamStart::Kind::kFirst}, {}});
+  link.allow(stream, 5);
+  link.ask(stream, true);
+  stream.end_turn();
+  EXPECT_EQ(link.news(), LinkNews{});
+  stream.retry_disk();
+  node.journal.submit();
+  stream.logged(true);
+  EXPECT_EQ(link.news(), (LinkNews{"refused", "confirmed", "0 left"}));
+}
+
 class ReplicatedStreamLinks : public QueueNodes {
  protected:
   ReplicatedStreamLinks() : QueueNodes(QueueType::kStream) {
