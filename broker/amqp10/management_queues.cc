@@ -126,10 +126,17 @@ void get_known_queue(const CallPtr& call, const std::string& name) {
 
 // ---- changes ----
 
+std::optional<StoredQueueId> stored_id_of(ClientScope& client, const std::string& name) {
+  const CatalogQueue* queue = client.vhost().find_queue(name);
+  return queue ? std::optional(queue->stored_id) : std::nullopt;
+}
+
+// A declare may replace a queue of the same name that was on its way out.
 void declare_and_describe(const CallPtr& call, QueueRecord record) {
   record.vhost = call->client.vhost_name();
-  const bool is_new = !call->client.vhost().find_queue(record.name);
-  declare_queue(call->client, std::move(record), [call, is_new](const QueueCounts& counts) {
+  const auto before = stored_id_of(call->client, record.name);
+  declare_queue(call->client, std::move(record), [call, before](const QueueCounts& counts) {
+    const bool is_new = stored_id_of(call->client, counts.name) != before;
     describe_queue(call, is_new ? Status::kCreated : Status::kOk, counts);
   });
 }
