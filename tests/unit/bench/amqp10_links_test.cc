@@ -54,7 +54,7 @@ TEST(Amqp10Transfers, CarryApplicationTrafficWithTheirOwnIdsAndAddresses) {
     ASSERT_TRUE(amqp10::decode_fields(sections.properties, properties));
     EXPECT_THAT(std::string(properties.to.value_or("")),
                 testing::MatchesRegex("/exchanges/x%20y/q\\.created\\.[0-9]{5}"));
-    EXPECT_EQ(properties.creation_time.as_timestamp(), 1'700'000'000'000 + 1000 * n);
+    EXPECT_EQ(properties.creation_time.as_timestamp(), 1'700'000'000'000 + std::int64_t{1000} * n);
     EXPECT_EQ(sections.header.items().next().as_bool(), true);
     EXPECT_EQ(sections.application_properties.items().left(), 12U);
     EXPECT_EQ(sections.first_body.data().size(), 300U);
