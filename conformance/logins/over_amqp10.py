@@ -140,8 +140,8 @@ def ldap():
     expect([admits(node, *login) for login in logins], [True, False, False])
     with connect(node, "bob", "bob-password") as bob:
         expect([allows(lambda name=name: bob.declare(name)) for name in ("bob-own", "any")], [True, False])
-        expect([send(bob, at_exchange(*names)) for names in (("amq.topic", "open"), ("amq.topic", "x"), ["amq.fanout"])],
-               [True, False, False])
+        targets = at_exchange("amq.topic", "open"), at_exchange("amq.topic", "x"), at_exchange("amq.fanout")
+        expect([send(bob, target) for target in targets], [True, False, False])
 
 
 @check("a token is the password, and its scopes are the permissions")

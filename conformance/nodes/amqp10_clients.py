@@ -194,8 +194,8 @@ def sessions(first, second, _third):
         return [each for each in http("GET", "connections") if each.get("container_id") == second.connection.container]
 
     def links(direction, *fields):
-        return [[link[field] for field in fields] for session in http("GET", "connections", connection["name"], "sessions")
-                for link in session[f"{direction}_links"]]
+        shown = http("GET", "connections", connection["name"], "sessions")
+        return [[link[field] for field in fields] for session in shown for link in session[f"{direction}_links"]]
 
     until("the connection to be listed", listed)
     connection = listed()[0]

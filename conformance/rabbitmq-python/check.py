@@ -43,8 +43,8 @@ class Scene(contextlib.ExitStack):
 
     def __init__(self):
         super().__init__()
-        self.environment = rabbit.Environment(os.environ["AMQP_URL"].removesuffix("%2F"),  # It does not decode vhosts.
-                                              recovery_configuration=rabbit.RecoveryConfiguration(active_recovery=False))
+        uri = os.environ["AMQP_URL"].removesuffix("%2F")  # The client does not decode the vhost.
+        self.environment = rabbit.Environment(uri, recovery_configuration=rabbit.RecoveryConfiguration(False))
         self.management = self.enter_context(contextlib.closing(self.connect())).management()
         self.connection = self.connect()
 
