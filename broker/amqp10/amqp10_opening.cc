@@ -43,6 +43,11 @@ amqp::Table table_of_properties(const amqp10::Value& map) {
   return table;
 }
 
+// That client says nothing of itself, so this is also true of a recent Proton with its defaults.
+bool may_be_rabbitmq_python_client(const amqp10::Open& open) {
+  return open.properties.is_null() && open.max_frame_size == 32768 && open.channel_max == 32767;
+}
+
 bool is_rabbitmq_java_client(const amqp::Table& properties) {
   const auto says = [&properties](std::string_view key, std::string_view wanted) {
     const amqp::Value* value = properties.find(key);
@@ -188,8 +193,13 @@ void Amqp10Opening::take_open(const amqp10::Open& open) {
   const std::string vhost = host.starts_with(kVhostPrefix)
                                 ? std::string(host.substr(kVhostPrefix.size()))
                                 : config.defaults.vhost;
-  const auto later = [this](const Admission::Result& result) { end_open(result); };
-  if (const auto result = admission_.enter_vhost(vhost, later)) end_open(*result);
+  const auto end = [this,
+                    drops = may_be_rabbitmq_python_client(open)](const Admission::Result& result) {
+    // After a close frame, RabbitMQ's Python client would connect again without end.
+    if (result.refusal && drops) return go_on({{}, Next::kDrop, {{}, *result.refusal}});
+    end_open(result);
+  };
+  if (const auto result = admission_.enter_vhost(vhost, end)) end(*result);
 }
 
 void Amqp10Opening::end_open(const Admission::Result& result) {

@@ -153,6 +153,7 @@ class Client(contextlib.AbstractContextManager["Client"]):
         self.connection, self.transport = proton.Connection(), proton.Transport()
         self.connection.container, self.connection.hostname = str(uuid.uuid4()), f"vhost:{vhost}"
         self.connection.user, self.connection.password = user, password
+        self.connection.properties = {symbol("product"): "conformance"}
         sasl = self.transport.sasl()
         sasl.allow_insecure_mechs = True
         sasl.allowed_mechs(mechanism)

@@ -8,11 +8,14 @@ import uuid
 
 import rabbitmq_amqp_python_client as rabbit
 from rabbitmq_amqp_python_client import AddressHelper, ExchangeType, Message
+from rabbitmq_amqp_python_client.qpid.proton import ConnectionException
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
 from conformance.waiting import PATIENCE
+
+URI = os.environ["AMQP_URL"].removesuffix("%2F")  # The client does not decode the vhost.
 
 
 class Inbox(rabbit.AMQPMessagingHandler):
@@ -43,8 +46,7 @@ class Scene(contextlib.ExitStack):
 
     def __init__(self):
         super().__init__()
-        uri = os.environ["AMQP_URL"].removesuffix("%2F")  # The client does not decode the vhost.
-        self.environment = rabbit.Environment(uri, recovery_configuration=rabbit.RecoveryConfiguration(False))
+        self.environment = rabbit.Environment(URI, recovery_configuration=rabbit.RecoveryConfiguration(False))
         self.management = self.enter_context(contextlib.closing(self.connect())).management()
         self.connection = self.connect()
 
@@ -180,6 +182,16 @@ def single_active_consumer():
         first.connection.close()
         scene.publish(address, "yours")
         expect((second.texts(1), states), (["yours"], [False, True]))
+
+
+@check("a missing vhost is an error, although the client recovers by default")
+def missing_vhost():
+    connection = rabbit.Environment(f"{URI}{uuid.uuid4()}").connection()
+    # The client's own handler would connect again, and never return if each attempt got a close frame.
+    connection._on_disconnection = lambda: expect("a recovery", "an error")
+    with contextlib.suppress(ConnectionException):
+        connection.dial()
+        raise AssertionError("the connection is open")
 
 
 sys.exit(run_all())
