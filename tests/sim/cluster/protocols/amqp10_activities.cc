@@ -1,6 +1,10 @@
 // Applications that use what only AMQP 1.0 has. Each declares a queue of its own through the
 // management link, and ends with a check that the audit waits for.
 
+#include <fmt/ranges.h>
+
+#include <climits>
+
 #include "tests/sim/cluster/activities/reconnect.h"
 #include "tests/sim/cluster/consumer.h"
 #include "tests/sim/cluster/protocols/amqp10_session.h"
@@ -127,6 +131,7 @@ void pull_by_draining(World& world, Dice& dice) {
   Queue& queue = application.queue();
   constexpr std::uint16_t kMostCredit = 20;
   std::size_t abandoned_credit = 0;  // The links of earlier sessions may hold so many messages.
+  std::optional<MessageId> poison;   // It comes back, with its annotations, throughout the faults.
   bool is_finished = false;
   const auto work = [&](Amqp10Session& session) {
     session.pull_only();
@@ -142,16 +147,17 @@ void pull_by_draining(World& world, Dice& dice) {
         violate(8, "a drain of {} has left credit unused, but message {} was ready", queue.name,
                 left.back());
       }
-      while (consumer.unsettled() != 0) {
-        const bool keeps = now() >= world.busy_until || !dice.one_in(4);
+      for (const MessageId id : consumer.unsettled_messages()) {
+        if (!poison) poison = id;
+        const bool keeps = now() >= world.busy_until || (id != poison && !dice.one_in(4));
         consumer.settle(keeps ? Verdict::kAck : Verdict::kRequeue);
       }
       return is_empty;
     });
     session.ignore_deliveries();
   };
-  application.run(
-      dice, [&] { return !is_finished; }, work);
+  const auto goes_on = [&] { return !is_finished; };
+  application.run(dice, goes_on, work);
 }
 
 struct StreamFilter {
@@ -235,49 +241,68 @@ void filter_stream(World& world, Dice& dice) {
       return is_at_end;
     });
   };
-  application.run(
-      dice, [&] { return !is_finished; }, work);
+  const auto goes_on = [&] { return !is_finished; };
+  application.run(dice, goes_on, work);
 }
 
-void stand_by(World& world, Dice& dice, Application& application,
-              std::set<const Amqp10Session*>& sessions) {
+// The subscribed sessions of a queue with a single active consumer, and their priorities.
+using Candidates = std::map<const Amqp10Session*, int>;
+
+void stand_by(World& world, Dice& dice, Application& application, Candidates& candidates,
+              int priority) {
   const Time longest_session = pick<Time>(dice, {2s, 10s, 1h});
-  const auto work = [&](Amqp10Session& session) {
-    ConsumerOptions options{.prefetch = pick<std::uint16_t>(dice, {1, 20})};
-    if (dice.one_in(3)) options.priority = pick(dice, {-1, 5});
-    Consumer consumer(world, session, application.queue(), options);
+  const auto is_busy = [&] { return now() < world.busy_until; };
+  const auto goes_on = [&] { return !world.is_over; };
+  application.run(dice, goes_on, [&](Amqp10Session& session) {
+    Consumer consumer(world, session, application.queue(),
+                      {.prefetch = pick<std::uint16_t>(dice, {1, 20}), .priority = priority});
     const Serving serving(application.queue());
-    sessions.insert(&session);
-    const std::shared_ptr<void> listed(nullptr, [&](void*) { sessions.erase(&session); });
+    candidates[&session] = priority;
+    const std::shared_ptr<void> listed(nullptr, [&](void*) { candidates.erase(&session); });
     const Time leaves_at = now() + os::draw(dice, 0s, longest_session);
-    const auto is_busy = [&] { return now() < world.busy_until; };
-    while (!world.is_over && !session.has_lost_subscription() &&
-           (now() < leaves_at || !is_busy())) {
+    while (goes_on() && !session.has_lost_subscription() && (now() < leaves_at || !is_busy())) {
       session.serve(now() + 500ms, [&] { return consumer.unsettled() != 0; });
       if (is_busy()) session.serve(now() + os::draw(dice, 0s, 200ms));
       while (consumer.unsettled() != 0)
         consumer.settle(is_busy() && dice.one_in(4) ? Verdict::kRequeue : Verdict::kAck);
     }
     session.ignore_deliveries();
+  });
+}
+
+void check_one_is_active(const World& world, const Queue& queue, const Candidates& candidates,
+                         int highest_priority) {
+  std::vector<int> active;
+  const auto is_right = [&] {
+    active.clear();
+    for (const auto& [session, priority] : candidates) {
+      if (session->is_active()) active.push_back(priority);
+    }
+    return active == std::vector{highest_priority} || world.may_be_gone(queue);
   };
-  application.run(
-      dice, [&] { return !world.is_over; }, work);
+  if (becomes_true(10s, is_right)) return;
+  violate(8, "the consumers of {} that believe they are active have the priorities [{}], not [{}]",
+          queue.name, fmt::join(active, ", "), highest_priority);
 }
 
 void share_single_active_queue(World& world, Dice& dice) {
-  std::set<const Amqp10Session*> sessions;
+  Candidates candidates;
   Application application(world, dice, QueueType::kQuorum);
   Queue& queue = application.queue();
   queue.settings.arguments.set("x-single-active-consumer", amqp::Value::boolean(true));
   if (!application.begin(dice)) return;
-  for (std::uint64_t n = dice.between(2, 3); n != 0; --n) {
-    application.start(dice, "candidate",
-                      [&](Dice& own) { stand_by(world, own, application, sessions); });
-  }
+  int highest = INT_MIN;
+  const auto add_candidate = [&](int priority) {
+    highest = std::max(highest, priority);
+    application.start(dice, "candidate", [&, priority](Dice& own) {
+      stand_by(world, own, application, candidates, priority);
+    });
+  };
+  for (std::uint64_t n = dice.between(2, 3); n != 0; --n) add_candidate(pick(dice, {-1, 0, 0, 5}));
   while (!world.is_audited) sleep(200ms);
-  const auto active = [&] { return std::ranges::count_if(sessions, &Amqp10Session::is_active); };
-  if (!becomes_true(10s, [&] { return active() == 1 || world.may_be_gone(queue); }))
-    violate(8, "{} consumers of {} believe that they are active", active(), queue.name);
+  check_one_is_active(world, queue, candidates, highest);
+  add_candidate(highest + 1);
+  check_one_is_active(world, queue, candidates, highest);
 }
 
 constexpr Activity kAmqp10Activities[] = {

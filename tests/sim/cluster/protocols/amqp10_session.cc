@@ -37,9 +37,10 @@ Time Amqp10Session::excused_until() const {
 bool Amqp10Session::serve(Time deadline, const std::function<bool()>& is_done) {
   for (;;) {
     steer();
-    Time wakes_at = std::min(deadline, now() + 1s);
-    if (next_whim_ > now()) wakes_at = std::min(wakes_at, next_whim_);
-    if (Connection::serve(wakes_at, is_done)) return true;
+    const Time whim = next_whim_;
+    const Time wakes_at = std::min({deadline, now() + 1s, whim > now() ? whim : os::kNever});
+    Connection::serve(wakes_at, [&] { return next_whim_ != whim || (is_done && is_done()); });
+    if (is_done && is_done()) return true;
     if (now() >= deadline) return false;
   }
 }
@@ -217,7 +218,10 @@ void Amqp10Session::steer() {
   if (is_pulling_) return;
   if (is_busy() && longest_whim_ != 0s && now() >= next_whim_) act_on_whim();
   if (receiver_->is_draining || (is_busy() && now() < holds_credit_until_)) return;
-  if (room() != 0 && receiver_->credit() <= room() / 2) protocol_.grant(*receiver_, room());
+  if (room() == 0 || receiver_->credit() > room() / 2) return;
+  protocol_.grant(*receiver_, room());
+  // A flow is most likely to cross deliveries right after new credit.
+  if (dice_.one_in(4)) next_whim_ = now() + os::draw(dice_, 50us, 3ms);
 }
 
 // Most whims wait for the answer to a drain, so that a missing answer shows.
@@ -254,6 +258,11 @@ void Amqp10Session::check_drain_is_answered() const {
 
 bool Amqp10Session::pull(std::uint32_t credit) {
   const std::int64_t drained = receiver_->drained;
+  if (dice_.one_in(3)) {  // The drain crosses the deliveries for the same credit.
+    protocol_.grant(*receiver_, credit);
+    serve(now(), [] { return true; });
+    sleep(os::draw(dice_, 0s, 10ms));
+  }
   drain(credit);
   while (!serve(now() + 1s, [this] { return !receiver_->is_draining || receiver_->detached; })) {
   }
