@@ -56,10 +56,13 @@ TEST(Amqp10BareMessage, OutlastsEveryChangeOfTheMessage) {
   const std::string short_data = described(sym(amqp10::kData.name), "\xa0\1s");
   const std::string sequence = section(amqp10::kSequence, list({yes}));
   const std::string no_data = section(amqp10::kData, bin(""));
-  for (const std::string& bare :
-       {data, no_data, front + data + footer,
-        front + no_data + short_data + data + no_data + footer,
-        section(amqp10::kAmqpValue, str("text")) + footer, front + sequence + sequence}) {
+  const std::string messages[] = {data,
+                                  no_data,
+                                  front + data + footer,
+                                  front + no_data + short_data + data + no_data + footer,
+                                  section(amqp10::kAmqpValue, str("text")) + footer,
+                                  front + sequence + sequence};
+  for (const std::string& bare : messages) {
     for (const bool unwraps : {false, true}) {
       MessageRef message = published(outer + bare, {.unwraps_values = unwraps});
       for (const Change change : changes) {

@@ -88,7 +88,7 @@ class Delivered {
   }
   // Shows the annotations behind x-routing-key and x-exchange.
   std::string own_annotations() const {
-    const std::string all = shown(sections_.message_annotations);
+    std::string all = shown(sections_.message_annotations);
     const std::string_view routing = "{:x-routing-key 'k', :x-exchange 'x'";
     if (!all.starts_with(routing)) return all;
     return "{" + all.substr(std::min(routing.size() + 2, all.size() - 1));

@@ -114,14 +114,24 @@ TEST(Amqp10Sections, TheBareMessageLiesBetweenAnnotationsAndFooter) {
 }
 
 TEST(Amqp10Sections, AMalformedMessageIsRefused) {
-  for (const std::string& bad :
-       {""s, bin("d"), header_section, data_section.substr(0, 8), data_section + '\0',
-        properties_section + header_section + data_section, data_section + properties_section,
-        header_section + header_section + data_section, value_section + value_section,
-        data_section + value_section, data_section + footer_section + data_section,
-        section(kData, str("d")), section(kData, null_value), section(Open::kDescriptor, list({})),
-        section(kApplicationProperties, map({yes})) + data_section,
-        section(kMessageAnnotations, map({yes, nested_lists(kMaxNesting)})) + data_section}) {
+  const std::string messages[] = {
+      ""s,
+      bin("d"),
+      header_section,
+      data_section.substr(0, 8),
+      data_section + '\0',
+      properties_section + header_section + data_section,
+      data_section + properties_section,
+      header_section + header_section + data_section,
+      value_section + value_section,
+      data_section + value_section,
+      data_section + footer_section + data_section,
+      section(kData, str("d")),
+      section(kData, null_value),
+      section(Open::kDescriptor, list({})),
+      section(kApplicationProperties, map({yes})) + data_section,
+      section(kMessageAnnotations, map({yes, nested_lists(kMaxNesting)})) + data_section};
+  for (const std::string& bad : messages) {
     Sections sections;
     EXPECT_TRUE(split_message(bad, sections)) << hex(bad);
   }
