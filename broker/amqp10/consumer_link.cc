@@ -145,9 +145,14 @@ void ConsumerLink::take_activity(bool is_active) {
   announce_activity();
 }
 
-// As in RabbitMQ, the first notice follows the first credit.
+void ConsumerLink::on_credit() {
+  has_had_flow_ = true;
+  announce_activity();
+}
+
+// As in RabbitMQ, the first notice follows the first credit, also if the client detaches at once.
 void ConsumerLink::announce_activity() {
-  if (!untold_activity_ || !has_had_flow_ || is_closing_ || session_.is_ending()) return;
+  if (!untold_activity_ || !has_had_flow_ || session_.is_ending()) return;
   std::string properties;
   amqp10::Writer to(properties);
   const amqp10::Writer::Mark map = to.begin();

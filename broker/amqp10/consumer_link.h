@@ -52,7 +52,7 @@ class ConsumerLink final : public OutgoingLink {
     bool is_exhausted = false;                 // The queue had fewer messages than the limit.
   };
 
-  void on_credit() override { has_had_flow_ = true; }
+  void on_credit() override;
   bool send_one(const MessageRef& message, DeliveryTag tag, const DeliveryFacts& facts);
   void send_held();
   void update_limit();
