@@ -43,7 +43,9 @@ amqp10::Error Amqp10Error::on_wire(std::uint32_t max_frame_size) const {
   constexpr std::size_t kOtherFields = 128;
   const std::size_t room =
       max_frame_size - std::min<std::size_t>(max_frame_size, kOtherFields + info.size());
-  return {condition, at_most(description, room), amqp10::Value::of(info)};
+  const std::string_view text = at_most(description, room);
+  return {condition, amqp::is_utf8(text) ? text : "the description is not UTF-8",
+          amqp10::Value::of(info)};
 }
 
 // RabbitMQ's clients expect its conditions for a connection that the broker closes.

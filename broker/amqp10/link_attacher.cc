@@ -86,7 +86,9 @@ std::optional<amqp10::Address> LinkAttacher::permitted(std::optional<amqp10::Add
                           ? "/queues/NAME, /exchanges/NAME or /exchanges/NAME/KEY"
                           : "/queues/NAME";
   refuse({condition::kInvalidField,
-          fmt::format("Attach refused: the address {} is not {}, with percent-encoded names",
+          fmt::format("Attach refused: the address {} is not {}. Names and keys are "
+                      "percent-encoded UTF-8 of at most 255 bytes, and the default exchange is "
+                      "reached through /queues/NAME.",
                       quoted_in_error(terms_.address), forms)});
   return std::nullopt;
 }
@@ -136,6 +138,11 @@ std::optional<amqp10::Address> LinkAttacher::make_temporary_topic() {
 
 void LinkAttacher::declare_if_missing(const std::string& queue, bool durable, const Then& then) {
   if (client_.vhost().find_queue(queue)) return then();
+  if (terms_.address.starts_with("queues/") || terms_.address.starts_with("exchanges/")) {
+    return refuse({condition::kInvalidField, "Attach refused: the address " +
+                                                 quoted_in_error(terms_.address) +
+                                                 " lacks its leading slash"});
+  }
   if (queue != without_line_ends(queue))
     return refuse({condition::kInvalidField, "the name of a new queue cannot have line ends"});
   client_.authorise([this, queue, durable, then] {
