@@ -1,6 +1,6 @@
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <cstring>
 #include <random>
 
 #include "tests/fuzz/amqp10_connection_entry.h"
@@ -51,6 +51,6 @@ extern "C" std::size_t LLVMFuzzerCustomMutator(std::uint8_t* data, std::size_t s
   const std::string changed =
       mutated({reinterpret_cast<const char*>(data) + kAmqp10Head, size - kAmqp10Head}, seed / 4);
   if (kAmqp10Head + changed.size() > max_size) return LLVMFuzzerMutate(data, size, max_size);
-  std::memcpy(data + kAmqp10Head, changed.data(), changed.size());
+  std::ranges::copy(changed, data + kAmqp10Head);
   return kAmqp10Head + changed.size();
 }
