@@ -62,8 +62,8 @@ final class Scene implements AutoCloseable {
   }
 
   ConnectionBuilder builder() {
-    // The client takes a trailing slash for the vhost with the empty name.
-    String uri = System.getenv("AMQP_URL").replaceFirst("/$", "");
+    // The default vhost is left out, because a vhost in the URI would win over virtualHost().
+    String uri = System.getenv("AMQP_URL").replaceFirst("/(%2F)?$", "");
     return environment.connectionBuilder().uri(uri).saslMechanism(ConnectionSettings.SASL_MECHANISM_PLAIN);
   }
 
