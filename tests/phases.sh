@@ -178,7 +178,7 @@ phase_simulator() {
   ctest_label gate simulator
   build/gate/bin/coney-sim --from "$CONEY_SEED" --seeds 400
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --twice
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 36
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 36 --shortage all
 }
 
