@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "broker/amqp10/make_amqp10_connection.h"
+#include "broker/client/connection_limits.h"
 #include "broker/client/secret_update.h"
 #include "broker/log/log.h"
 #include "broker/shard/peer_links.h"
@@ -20,7 +21,9 @@ Amqp10Connection::Amqp10Connection(Shard& shard, ConnectionId id,
     : ClientConnection(ClientProtocol::kAmqp10, shard, id, std::move(transport), client, server,
                        listener) {}
 
-Amqp10Connection::~Amqp10Connection() = default;
+Amqp10Connection::~Amqp10Connection() {
+  uncount_bytes_in_alarm();
+}
 
 bool Amqp10Connection::may_move() const {
   return ClientConnection::may_move() && shard_pin_.use_count() == 1;
@@ -168,7 +171,7 @@ void Amqp10Connection::take_held_frames() {
 
 bool Amqp10Connection::stops_publishers() {
   const bool is_stopped = !flow().alarm_reason().empty();
-  if (!is_stopped) bytes_in_alarm_ = 0;
+  if (!is_stopped) uncount_bytes_in_alarm();
   channels().visit([is_stopped](ClientChannel& channel) {
     if (!channel.closing()) static_cast<Amqp10Session&>(channel).wire().stop_transfers(is_stopped);
   });
@@ -178,10 +181,17 @@ bool Amqp10Connection::stops_publishers() {
 bool Amqp10Connection::admits_transfer(std::size_t size) {
   if (flow().alarm_reason().empty()) [[likely]]
     return true;
+  if (!shard().server().limits->add_bytes_in_alarm(size)) {
+    block();
+    return false;
+  }
   bytes_in_alarm_ += size;
-  if (bytes_in_alarm_ <= kBytesInAlarm) return true;
-  block();
-  return false;
+  return true;
+}
+
+void Amqp10Connection::uncount_bytes_in_alarm() {
+  if (bytes_in_alarm_ != 0)
+    shard().server().limits->remove_bytes_in_alarm(std::exchange(bytes_in_alarm_, 0));
 }
 
 // ---- sessions ----

@@ -24,10 +24,6 @@ class Amqp10Connection final : public ClientConnection {
   bool may_move() const override;
 
  private:
-  // Transfers may have been on their way when an alarm closed the windows. The connection is read
-  // for so many more bytes of them, so that its consumers can go on.
-  static constexpr std::size_t kBytesInAlarm = std::size_t{1} << 20;
-
   // ---- ClientConnection ----
   void begin() override;
   std::size_t take(std::string_view bytes) override;
@@ -48,6 +44,7 @@ class Amqp10Connection final : public ClientConnection {
   bool take_frame(const amqp10::Frame& frame);
   bool hold_frame(const amqp10::Frame& frame, const amqp10::FrameBody& body);
   void take_held_frames();
+  void uncount_bytes_in_alarm();
   bool admits_transfer(std::size_t size);
   void handle(std::uint16_t channel, const amqp10::FrameBody& body);
   void begin_session(std::uint16_t channel, const amqp10::Value& fields);
@@ -67,8 +64,8 @@ class Amqp10Connection final : public ClientConnection {
   std::uint32_t client_frame_size_ = amqp10::kMinMaxFrameSize;
   HeldFrames held_frames_;
   std::optional<std::uint16_t> batching_;  // The channel whose session has had the last frame.
-  std::size_t bytes_in_alarm_ = 0;
-  std::optional<Amqp10Error> own_error_;  // For send_close(), which gets only a reply code.
+  std::size_t bytes_in_alarm_ = 0;         // See ConnectionLimits::kBytesInAlarm.
+  std::optional<Amqp10Error> own_error_;   // For send_close(), which gets only a reply code.
   // The sessions' links hold it while they wait for a task on this shard. It outlives them.
   std::shared_ptr<const bool> shard_pin_ = std::make_shared<const bool>();
 };

@@ -79,7 +79,11 @@ amqp10::Attach LinkAttacher::answer() const {
 }
 
 // Returns nullopt if the link has been refused.
-std::optional<amqp10::Address> LinkAttacher::permitted(std::optional<amqp10::Address> address) {
+std::optional<amqp10::Address> LinkAttacher::permitted(std::optional<amqp10::Address> address,
+                                                       const amqp10::Symbols& capabilities) {
+  // A JMS client says with a capability whether a bare name is a queue or a topic.
+  if (address && !terms_.address.starts_with('/') && std::ranges::count(capabilities, "topic") != 0)
+    address = amqp10::parse_source("/topic/" + terms_.address);
   if (address && (!address->is_version_1 || client_.config().amqp10.permits_old_addresses))
     return address;
   const char* forms = attach_.role == amqp10::kSender
@@ -136,7 +140,8 @@ std::optional<amqp10::Address> LinkAttacher::make_temporary_topic() {
   return amqp10::parse_source(terms_.address);
 }
 
-void LinkAttacher::declare_if_missing(const std::string& queue, bool durable, const Then& then) {
+// The queue is durable whatever the terminus says, because it may get durable messages.
+void LinkAttacher::declare_if_missing(const std::string& queue, const Then& then) {
   if (client_.vhost().find_queue(queue)) return then();
   if (terms_.address.starts_with("queues/") || terms_.address.starts_with("exchanges/")) {
     return refuse({condition::kInvalidField, "Attach refused: the address " +
@@ -145,8 +150,8 @@ void LinkAttacher::declare_if_missing(const std::string& queue, bool durable, co
   }
   if (queue != without_line_ends(queue))
     return refuse({condition::kInvalidField, "the name of a new queue cannot have line ends"});
-  client_.authorise([this, queue, durable, then] {
-    declare_queue(client_, {.vhost = client_.vhost_name(), .name = queue, .durable = durable},
+  client_.authorise([this, queue, then] {
+    declare_queue(client_, {.vhost = client_.vhost_name(), .name = queue, .durable = true},
                   [then](const QueueCounts&) { then(); });
   });
 }

@@ -32,12 +32,13 @@ class LinkAttacher {
   bool check_handle();
   void refuse(const Amqp10Error& error);
   amqp10::Attach answer() const;
-  std::optional<amqp10::Address> permitted(std::optional<amqp10::Address> address);
+  std::optional<amqp10::Address> permitted(std::optional<amqp10::Address> address,
+                                           const amqp10::Symbols& capabilities);
   bool is_pair();
   void declare_own_queue(std::string_view prefix, const Then& then);
   void declare_dynamic_queue(const Then& then);
   std::optional<amqp10::Address> make_temporary_topic();
-  void declare_if_missing(const std::string& queue, bool durable, const Then& then);
+  void declare_if_missing(const std::string& queue, const Then& then);
   template <typename Terminus>
   void describe_dynamic(Terminus& terminus) const;
 

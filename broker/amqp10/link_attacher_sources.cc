@@ -58,7 +58,8 @@ void LinkAttacher::attach_source() {
     terms_.send_mode = amqp10::kSendsSettled;
     answer_source("move", {}, false);
     session_.links().add(std::make_unique<AnswerLink>(session_, terms_));
-  } else if (const auto address = permitted(amqp10::parse_source(terms_.address))) {
+  } else if (const auto address =
+                 permitted(amqp10::parse_source(terms_.address), source_.capabilities)) {
     attach_from_address(*address);
   }
 }
@@ -66,8 +67,12 @@ void LinkAttacher::attach_source() {
 void LinkAttacher::attach_from_address(const amqp10::Address& address) {
   if (address.kind == amqp10::Address::Kind::kQueue) return attach_queue(address.name);
   if (address.kind == amqp10::Address::Kind::kQueueOrNew) {
-    return declare_if_missing(address.name, source_.durable != 0,
-                              [this, name = address.name] { attach_queue(name); });
+    return declare_if_missing(address.name, [this, name = address.name] { attach_queue(name); });
+  }
+  if (source_.durable != 0 && source_.expiry_policy == "never") {
+    return refuse({condition::kNotImplemented,
+                   "durable subscriptions are not supported; bind a durable queue to the exchange, "
+                   "and consume from /queues/NAME"});
   }
   declare_own_queue("amq.gen-", [this, address] {
     describe_dynamic(source_);
@@ -111,7 +116,8 @@ void LinkAttacher::attach_queue(const std::string& name) {
                      std::move(*filters.refusal)});
     }
     if (!filters.left_out.empty()) {
-      log::warning(log::Category::kChannel, "link {} of connection {}: {}",
+      log::warning(log::Category::kChannel,
+                   "link {} of connection {} gets messages without these filters: {}",
                    quoted_in_error(terms_.name), client_.connection().identity().title(),
                    filters.left_out);
     }

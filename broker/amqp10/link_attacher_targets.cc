@@ -34,7 +34,8 @@ void LinkAttacher::attach_target() {
   if (terms_.address.empty()) return add_incoming({Kind::kAnonymous});
   if (terms_.address == amqp10::kManagementAddress) {
     if (is_pair()) add_incoming({Kind::kManagement});
-  } else if (const auto address = permitted(amqp10::parse_target(terms_.address))) {
+  } else if (const auto address =
+                 permitted(amqp10::parse_target(terms_.address), target_.capabilities)) {
     attach_to_address(*address);
   }
 }
@@ -51,8 +52,7 @@ void LinkAttacher::attach_to_address(const amqp10::Address& address) {
       return check_target(queue);
     case amqp10::Address::Kind::kQueueOrNew:
       if (is_direct_reply_address(address.name)) return check_target(queue);
-      return declare_if_missing(address.name, target_.durable != 0,
-                                [this, queue] { check_target(queue); });
+      return declare_if_missing(address.name, [this, queue] { check_target(queue); });
   }
 }
 

@@ -40,6 +40,18 @@ void ConnectionLimits::set_elsewhere(NodeNumber node, ConnectionCounts counts) {
   elsewhere_[node] = std::move(counts);
 }
 
+bool ConnectionLimits::add_bytes_in_alarm(std::uint64_t bytes) {
+  const std::lock_guard lock(mutex_);
+  if (bytes_in_alarm_ + bytes > kBytesInAlarm) return false;
+  bytes_in_alarm_ += bytes;
+  return true;
+}
+
+void ConnectionLimits::remove_bytes_in_alarm(std::uint64_t bytes) {
+  const std::lock_guard lock(mutex_);
+  bytes_in_alarm_ -= bytes;
+}
+
 bool ConnectionLimits::add_node_connection(std::optional<std::int64_t> limit) {
   std::lock_guard lock(mutex_);
   if (reached(node_, limit)) return false;

@@ -1,6 +1,7 @@
 #pragma once
 // Counts of connections and channels that user, vhost and node limits are held against. One of the
-// few objects with a mutex: it is taken when a connection or channel opens or closes.
+// few objects with a mutex: it is taken when a connection or channel opens or closes, and in
+// alarms.
 
 #include <cstdint>
 #include <map>
@@ -31,6 +32,12 @@ class ConnectionLimits {
   void remove_vhost_connection(std::string_view vhost);
   void remove_user_channels(std::string_view user, std::int64_t count);
 
+  // Clients that are told to stop publishing in an alarm may have sent more already. The node reads
+  // so many of those bytes, because the frames of their consumers stand behind them.
+  static constexpr std::uint64_t kBytesInAlarm = std::uint64_t{64} << 20;
+  bool add_bytes_in_alarm(std::uint64_t bytes);
+  void remove_bytes_in_alarm(std::uint64_t bytes);
+
   // In a cluster users and vhosts have their connections on all nodes. Of this one, when they are
   // others than the last time.
   std::optional<ConnectionCounts> take_changed();
@@ -47,6 +54,7 @@ class ConnectionLimits {
 
   std::mutex mutex_;
   std::int64_t node_ = 0;
+  std::uint64_t bytes_in_alarm_ = 0;
   ConnectionCounts own_;
   std::map<NodeNumber, ConnectionCounts> elsewhere_;
   bool changed_ = false;

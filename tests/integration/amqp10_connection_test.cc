@@ -137,6 +137,21 @@ TEST_F(Amqp10Connection, HoldsUpPublishersDuringAnAlarmAndServesConsumers) {
   EXPECT_EQ(client.take(receiver).body(), "late");
 }
 
+TEST_F(Amqp10Connection, ServesItsConsumerBehindLargeMessagesThatAnAlarmFindsOnTheirWay) {
+  fill(1);
+  Amqp10Client client(port());
+  v10::Link& sender = client.sender(kQueue);
+  const v10::Message large{std::string(std::size_t{1} << 20, 'x')};
+  Amqp10Client watcher(port());
+  set_memory_alarm(true);
+  watcher.await_frame([](const v10::Frame& frame) {
+    return frame.is<amqp10::Flow>() && frame.as<amqp10::Flow>().incoming_window == 0;
+  });
+  for (int n = 0; n != 3; ++n) client->send(sender, large.encoded(), {.piece = 100'000});
+  EXPECT_LT(client.take(client.receiver({kQueue}, 1)).body().size(), large.body.size());
+  set_memory_alarm(false);
+}
+
 TEST_F(Amqp10Session, RenewsWindowAndCreditWhileIdsWrapAround) {
   config_.amqp10.max_incoming_window = 6;
   config_.amqp10.max_link_credit = 4;

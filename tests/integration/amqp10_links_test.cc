@@ -256,6 +256,25 @@ TEST_F(Amqp10Address, OfVersion3DeclaresWhatItNeeds) {
               testing::ElementsAre("by address", "by subject"));
 }
 
+TEST_F(Amqp10Address, OfAJmsTopicReachesEverySubscriber) {
+  Amqp10Client client(port());
+  const amqp10::Source topic{.address = "news", .capabilities = {"topic"}};
+  v10::Link& first = client.receiver(topic, 1);
+  v10::Link& second = client.receiver(topic, 1);
+  EXPECT_EQ(client.publish(client.sender("/topic/news"), {"for all"}), "accepted");
+  EXPECT_EQ(client.take(first).body(), "for all");
+  EXPECT_EQ(client.take(second).body(), "for all");
+}
+
+TEST_F(Amqp10Address, IsRefusedWhereMessagesWouldGoAstray) {
+  Amqp10Client client(port());
+  const amqp10::Source durable{.address = "/topic/news", .durable = 2, .expiry_policy = "never"};
+  EXPECT_THAT(ending_of([&] { client.receiver(durable); }),
+              testing::StartsWith("detach amqp:not-implemented"));
+  EXPECT_THAT(ending_of([&] { client.sender("queues/q"); }),
+              testing::StartsWith("detach amqp:invalid-field"));
+}
+
 TEST_F(Amqp10Address, OfVersion3CanBeForbidden) {
   config_.amqp10.permits_old_addresses = false;
   Amqp10Client client(port());
