@@ -14,8 +14,8 @@ namespace {
 
 std::string_view purpose_of(std::string_view protocol) {
   constexpr std::pair<std::string_view, std::string_view> kPurposes[] = {
-      {"amqp", "AMQP 0-9-1 and AMQP 1.0"},
-      {"amqp/ssl", "AMQP 0-9-1 and AMQP 1.0 over TLS"},
+      {"amqp", "AMQP 0-9-1"},
+      {"amqp/ssl", "AMQP 0-9-1 over TLS"},
       {"mqtt", "MQTT"},
       {"mqtt/ssl", "MQTT over TLS"},
       {"stomp", "STOMP"},

@@ -9,7 +9,7 @@ enum class Of : std::uint8_t { kNode, kCluster };
 
 // {"node", "port", "protocol", "interface", "purpose"} by interface and port.
 Result<std::vector<boost::json::object>> get_listeners(Context& context, Of scope = Of::kNode);
-// "Interface: [::], port: 5672, protocol: amqp, purpose: AMQP 0-9-1 and AMQP 1.0"
+// "Interface: [::], port: 5672, protocol: amqp, purpose: AMQP 0-9-1"
 std::string listener_line(const boost::json::object& listener);
 // "5672, 15672"
 std::string port_list(const std::vector<boost::json::object>& listeners);

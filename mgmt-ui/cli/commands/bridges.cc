@@ -14,6 +14,7 @@ namespace {
 struct Field {
   const char* column;
   const char* of_api = column;
+  bool is_optional = false;  // The column is shown only if some row has the field.
 };
 
 Outcome status_table(Context& context, const std::string& path,
@@ -21,11 +22,14 @@ Outcome status_table(Context& context, const std::string& path,
   auto rows = context.node.list(path);
   if (!rows) return rows.error();
   Table table;
-  for (const Field& field : fields) table.columns.emplace_back(field.column);
-  for (const json::object& row : *rows) {
-    json::object& shown = table.rows.emplace_back();
-    for (const Field& field : fields)
-      shown[field.column] = row.contains(field.of_api) ? row.at(field.of_api) : "";
+  table.rows.resize(rows->size());
+  for (const Field& field : fields) {
+    const auto has_it = [&field](const json::object& row) { return row.contains(field.of_api); };
+    if (field.is_optional && std::ranges::none_of(*rows, has_it)) continue;
+    table.columns.emplace_back(field.column);
+    auto shown = table.rows.begin();
+    for (const json::object& row : *rows)
+      (*shown++)[field.column] = has_it(row) ? row.at(field.of_api) : "";
   }
   return table;
 }
@@ -53,8 +57,8 @@ Outcome shovel_status(Context& context) {
                        {"remaining_unacked"},
                        {"forwarded"},
                        {"node"},
-                       {"source_address", "src_address"},
-                       {"destination_address", "dest_address"}});
+                       {"source_address", "src_address", true},
+                       {"destination_address", "dest_address", true}});
 }
 
 Outcome federation_status(Context& context) {
