@@ -140,19 +140,22 @@ void ConsumerLink::use_answer() {
 
 // ---- the single active consumer ----
 
+// As in RabbitMQ, the notice does not wait for credit. Its Python client expects it with the
+// attach.
 void ConsumerLink::take_activity(bool is_active) {
   untold_activity_ = is_active;
+  may_announce_ = true;
   announce_activity();
 }
 
+// In a queue without a single active consumer, the notice follows the first credit.
 void ConsumerLink::on_credit() {
-  has_had_flow_ = true;
+  may_announce_ = true;
   announce_activity();
 }
 
-// As in RabbitMQ, the first notice follows the first credit, also if the client detaches at once.
 void ConsumerLink::announce_activity() {
-  if (!untold_activity_ || !has_had_flow_ || session_.is_ending()) return;
+  if (!untold_activity_ || !may_announce_ || session_.is_ending()) return;
   std::string properties;
   amqp10::Writer to(properties);
   const amqp10::Writer::Mark map = to.begin();

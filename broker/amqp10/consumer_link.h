@@ -70,7 +70,7 @@ class ConsumerLink final : public OutgoingLink {
   Fifo<Held> held_;
   std::optional<Question> question_;
   std::optional<bool> untold_activity_;
-  bool has_had_flow_ = false;
+  bool may_announce_ = false;
   bool has_timed_out_ = false;
   bool is_closing_ = false;
 };

@@ -177,12 +177,11 @@ def single_active_consumer():
     with Scene() as scene:
         address, states = scene.queue(rabbit.QuorumQueueSpecification, single_active_consumer=True), []
         options = rabbit.QuorumConsumerOptions(sac_state_handler=states.append)
-        Inbox(scene, address, options).connection.close()  # Its credit and its detach arrive together.
         first, second = Inbox(scene, address), Inbox(scene, address, options)
-        second.connection._conn.wait(lambda: len(states) == 2, PATIENCE)
+        second.connection._conn.wait(lambda: states, PATIENCE)
         first.connection.close()
         scene.publish(address, "yours")
-        expect((second.texts(1), states), (["yours"], [True, False, True]))
+        expect((second.texts(1), states), (["yours"], [False, True]))
 
 
 @check("a missing vhost is an error, although the client recovers by default")
