@@ -42,6 +42,7 @@ struct MqttFilters::Request {
 
   std::optional<mqtt::Kind> answer{};  // A session that goes on gets none.
   mqtt::PacketId id = 0;
+  std::uint64_t began = 0;  // By Shard::uptime().
   std::vector<Item> items{};
   std::vector<mqtt::Reason> reasons{};  // For each item.
   MaybeError refusal{};
@@ -125,7 +126,15 @@ bool MqttFilters::begin_request(const mqtt::Subscribe& packet, mqtt::Kind answer
   }
   if (session_.scope().rights().has_questions()) return false;
   request_ = std::move(request);
+  request_->began = session_.scope().shard().uptime();
   return true;
+}
+
+// Each step of a request has a time limit of its own, but the client is to hear within a minute.
+bool MqttFilters::is_overdue() const {
+  constexpr std::uint64_t kPatience = 57'000;
+  return request_ && request_->answer &&
+         session_.scope().shard().uptime() > request_->began + kPatience;
 }
 
 // ---- subscribing ----

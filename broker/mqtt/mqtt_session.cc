@@ -231,6 +231,11 @@ void MqttSession::send_return(const MessageRef& /*message*/) {
   publisher_.note_unroutable();
 }
 
+void MqttSession::on_tick() {
+  if (filters_.is_overdue())
+    disconnect_later(mqtt::Reason::kServerUnavailable, "the cluster has not answered in time");
+}
+
 void MqttSession::on_flush() {
   if (!connection_.is_running()) return;
   if (due_disconnect_) return connection_.disconnect(*due_disconnect_);

@@ -89,6 +89,7 @@ class MqttSession final : public ClientChannel {
   void send_return(const MessageRef& message) override;
   void forget_content() override {}
   void on_flush() override;
+  void on_tick() override;
 
   std::weak_ptr<MqttSession*> watch();
   void claim(const mqtt::Connect& connect);
