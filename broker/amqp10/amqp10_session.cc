@@ -160,7 +160,6 @@ void Amqp10Session::take(const amqp10::Detach& detach) {
   AttachedLink* link = links_.find(detach.handle);
   if (!link) return links_.forget_detached(detach.handle);
   std::erase_if(due_detaches_, [&detach](const auto& due) { return due.first == detach.handle; });
-  wire_.drop_rest_of(detach.handle);
   link->close([this, link, answer = amqp10::Detach{detach.handle, detach.closed}] {
     if (closing()) return;
     router().send_confirms();

@@ -31,6 +31,7 @@ LinkState ConsumerLink::describe() const {
 
 void ConsumerLink::go_on() {
   if (is_closing_) return;
+  acknowledge_finished();
   send_held();
   use_answer();
   update_limit();
@@ -60,9 +61,20 @@ void ConsumerLink::deliver(DeliveryTag first, DeliverMail& mail) {
 bool ConsumerLink::send_one(const MessageRef& message, DeliveryTag tag,
                             const DeliveryFacts& facts) {
   if (is_closing_ || !may_send() || !send(message, facts)) return false;
-  SessionDeliveries& deliveries = session_.deliveries();
-  sends_settled() ? deliveries.acknowledge(tag) : deliveries.await_outcome(tag, handle());
+  if (!sends_settled()) {
+    session_.deliveries().await_outcome(tag, handle());
+    return true;
+  }
+  if (unfinished_) session_.deliveries().acknowledge(*unfinished_);  // The wire was free again.
+  unfinished_ = tag;
+  acknowledge_finished();
   return true;
+}
+
+void ConsumerLink::acknowledge_finished() {
+  if (!unfinished_) return;
+  if (session_.wire().has_rest_of(handle())) return session_.links().wake_with_window(*this);
+  session_.deliveries().acknowledge(*std::exchange(unfinished_, std::nullopt));
 }
 
 // A queue whose node was lost has given its messages to others.
@@ -113,11 +125,12 @@ void ConsumerLink::allow(std::uint64_t limit) {
 
 // ---- drain and echo ----
 
-// A drain that cannot go on waits for the window. It takes several questions if the credit is more
-// than the queue is allowed at once.
+// A drain takes several questions if the credit is more than the queue is allowed at once. Without
+// a window it asks once whether the queue is empty, and otherwise waits.
 void ConsumerLink::ask_queue() {
   if (!owes_answer() || question_) return;
-  if (drains() && credit_ != 0 && allowed_ <= received_) return;
+  const bool lacks_window = drains() && credit_ != 0 && allowed_ <= received_;
+  if (lacks_window && std::exchange(asked_without_window_, questions()) == questions()) return;
   question_ = Question{questions(), drains(), allowed_};
   consumers().ask_available(consumer_, drains());
 }
@@ -125,7 +138,7 @@ void ConsumerLink::ask_queue() {
 void ConsumerLink::take_available(std::uint64_t messages) {
   assert(question_);
   question_->available = messages;
-  question_->is_exhausted = question_->drains && received_ < question_->limit;
+  question_->is_exhausted = question_->drains && (received_ < question_->limit || messages == 0);
   if (question_->drains) allowed_ = received_;
   session_.links().wake(*this);
 }
@@ -170,6 +183,8 @@ void ConsumerLink::announce_activity() {
 // The consumer ends first, because the messages that go back are not for it.
 void ConsumerLink::close(const std::function<void()>& then) {
   is_closing_ = true;
+  acknowledge_finished();
+  session_.wire().drop_rest_of(handle());
   consumers().cancel(tag_, [this, then] {
     if (!session_.closing()) give_back();
     then();
@@ -178,14 +193,20 @@ void ConsumerLink::close(const std::function<void()>& then) {
 
 void ConsumerLink::give_up(const Amqp10Error& error) {
   if (std::exchange(is_closing_, true)) return;
+  acknowledge_finished();
   session_.detach_later(*this, error);
 }
 
 void ConsumerLink::abandon() {
-  is_closing_ = true;
-  if (!session_.is_ending()) return give_back();
+  if (!std::exchange(is_closing_, true)) acknowledge_finished();
   // The release of the session requeues the rest.
-  for (const Held& held : std::exchange(held_, {})) session_.deliveries().return_unseen(held.tag);
+  session_.is_ending() ? return_unseen() : give_back();
+}
+
+void ConsumerLink::return_unseen() {
+  SessionDeliveries& deliveries = session_.deliveries();
+  if (unfinished_) deliveries.return_unseen(*std::exchange(unfinished_, std::nullopt));
+  for (const Held& held : std::exchange(held_, {})) deliveries.return_unseen(held.tag);
 }
 
 // As in RabbitMQ, a detach counts as a failed delivery only in classic queues.
@@ -193,7 +214,7 @@ void ConsumerLink::give_back() {
   SessionDeliveries& deliveries = session_.deliveries();
   deliveries.settle_all_of(
       handle(), type_ == QueueType::kQuorum ? Settlement::kGiveBack : Settlement::kRequeue);
-  for (const Held& held : std::exchange(held_, {})) deliveries.return_unseen(held.tag);
+  return_unseen();
   deliveries.tell_queues();
 }
 

@@ -54,6 +54,7 @@ class ConsumerLink final : public OutgoingLink {
 
   void on_credit() override;
   bool send_one(const MessageRef& message, DeliveryTag tag, const DeliveryFacts& facts);
+  void acknowledge_finished();
   void send_held();
   void update_limit();
   void allow(std::uint64_t limit);
@@ -61,6 +62,7 @@ class ConsumerLink final : public OutgoingLink {
   void ask_queue();
   void announce_activity();
   void give_back();
+  void return_unseen();
   Consumers& consumers();
 
   const ConsumerNumber consumer_;
@@ -68,7 +70,10 @@ class ConsumerLink final : public OutgoingLink {
   const QueueType type_;
   std::uint64_t received_ = 0, allowed_ = 0;  // See Consumers::allow().
   Fifo<Held> held_;
+  // A delivery that is sent settled is acknowledged only when its last transfer is written.
+  std::optional<DeliveryTag> unfinished_;
   std::optional<Question> question_;
+  std::uint64_t asked_without_window_ = 0;  // The number of a question.
   std::optional<bool> untold_activity_;
   bool may_announce_ = false;
   bool has_timed_out_ = false;

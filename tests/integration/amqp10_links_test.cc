@@ -190,6 +190,23 @@ TEST_F(Amqp10Consumer, ThatTakesSettledMessagesLosesNoneThatItHasNotGot) {
   EXPECT_EQ(old().get("q").value_or(Delivery{}).body, "2");
 }
 
+TEST_F(Amqp10Consumer, ThatTakesSettledMessagesLosesNoneThatItHasGotInPart) {
+  Amqp10Client client(port(), {.max_frame_size = 512, .window = 2, .reopens_window = false});
+  const v10::Message large{std::string(5000, 'x')};
+  EXPECT_EQ(client.publish(client.sender(kQueue), large), "accepted");
+  v10::Link& link = client.receiver({kQueue}, 1, {amqp10::kSendsSettled});
+  client.await_frame([](const v10::Frame& frame) { return frame.is<amqp10::Transfer>(); });
+  client.detach(link);
+  EXPECT_TRUE(comes_to_hold(1));
+}
+
+TEST_F(Amqp10Consumer, HasItsDrainOfAnEmptyQueueAnsweredWithoutAWindow) {
+  Amqp10Client client(port(), {.window = 0, .reopens_window = false});
+  v10::Link& link = client.receiver({kQueue});
+  client.drain(link, 5);
+  EXPECT_EQ(link.drained, 5);
+}
+
 TEST_F(Amqp10Consumer, LosesItsSessionRatherThanAMessageThatIsTooLarge) {
   Amqp10Client client(port());
   client.publish(client.sender(kQueue), {std::string(2000, 'x')});
