@@ -12,6 +12,7 @@
 #include "amqp/frame.h"
 #include "amqp/methods.h"
 #include "amqp/properties.h"
+#include "protocols/amqp10/frame.h"
 #include "tests/fuzz/check.h"
 
 namespace amqp::fuzz {
@@ -69,6 +70,10 @@ class BrokerStream {
     if (bytes.size() < kProtocolHeader.size()) return false;
     begun_ = true;
     if (!bytes.starts_with("AMQP")) return true;
+    if (bytes.starts_with(amqp10::kSaslHeader)) {  // AMQP 1.0 has a fuzz target of its own.
+      begun_ = false;
+      return false;
+    }
     check(bytes == kProtocolHeader, "a protocol header is all that the broker sends");
     bytes = {};
     return true;

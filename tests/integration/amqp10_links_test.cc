@@ -195,7 +195,8 @@ TEST_F(Amqp10Consumer, ThatTakesSettledMessagesLosesNoneThatItHasGotInPart) {
   const v10::Message large{std::string(5000, 'x')};
   EXPECT_EQ(client.publish(client.sender(kQueue), large), "accepted");
   v10::Link& link = client.receiver({kQueue}, 1, {amqp10::kSendsSettled});
-  client.await_frame([](const v10::Frame& frame) { return frame.is<amqp10::Transfer>(); });
+  client.flush();
+  EXPECT_TRUE(comes_to_hold(0));
   client.detach(link);
   EXPECT_TRUE(comes_to_hold(1));
 }
