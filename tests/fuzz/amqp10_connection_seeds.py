@@ -83,7 +83,8 @@ def logins():
     def login(mechanism, response, *more):
         return b"\0\7AMQP\3\1\0\0" + frame(0x41, symbol(mechanism), sized(0xA0, response)) + b"".join(more)
 
-    opening = b"AMQP\0\1\0\0" + frame(OPEN, "c", "vhost:/", 512, b"\x60\0\3", 1000, None, None, None, None, {symbol("a"): 1})
+    opening = b"AMQP\0\1\0\0" + frame(OPEN, "c", "vhost:/", 512, b"\x60\0\3", 1000,
+                                      None, None, None, None, {symbol("a"): 1})
     yield "plain", login("PLAIN", b"\0guest\0guest", opening, frame(BEGIN, None, 0xFFFFFFFF, 1, 1, channel=3),
                          frame(END, channel=3), frame(CLOSE))
     yield "anonymous", login("ANONYMOUS", b"", opening, PAUSE)
@@ -95,7 +96,8 @@ def conversations():
     filled = attach(0, target=["/queue/q"]) + b"".join(transfer(0, n, message(300 * n)) for n in range(4))
     yield "outcomes", (OPENED + filled + attach(1, ["/queues/q"]) + flow(1, 9) + PAUSE + settle(0, ACCEPTED) +
                        settle(1, REJECTED) + settle(2, MODIFIED, True, False, {symbol("x-opt-b"): 2}) +
-                       settle(3, RELEASED, last=9) + flow(1, 20, drain=True) + PAUSE + frame(DETACH, 1, True) + frame(END))
+                       settle(3, RELEASED, last=9) + flow(1, 20, drain=True) + PAUSE + frame(DETACH, 1, True) +
+                       frame(END))
     yield "window", (OPENED + filled + attach(1, ["q"], settled=True) + flow(1, 9, window=2) + PAUSE +
                      flow(1, 1, window=4) + flow(1, 3, drain=True) + PAUSE + frame(CLOSE))
     yield "browser", (OPENED + filled + attach(1, ["q", *[None] * 5, symbol("copy")], settled=True) +
@@ -107,15 +109,17 @@ def conversations():
     dynamic = [None, None, symbol("link-detach"), None, True]
     yield "dynamic", (OPENED + attach(1, [*dynamic, *[None] * 5, symbol("temporary-queue")]) +
                       attach(3, [*dynamic, *[None] * 5, symbol("rabbitmq:volatile-queue")], settled=True) + flow(3, 1) +
-                      attach(0, target=[*dynamic, None, symbol("temporary-queue")]) + transfer(0, 0, message()) + PAUSE +
-                      frame(DETACH, 0, True) + frame(DETACH, 1))
+                      attach(0, target=[*dynamic, None, symbol("temporary-queue")]) + transfer(0, 0, message()) +
+                      PAUSE + frame(DETACH, 0, True) + frame(DETACH, 1))
     binding = {"source": "e", "destination_queue": "q", "binding_key": "k", "arguments": {}}
     yield "management", (OPENED + management(
-        ("PUT", "/queues/q", {"durable": True, "arguments": {"x-max-length": 5}}), ("PUT", "/exchanges/e", {"type": "topic"}),
+        ("PUT", "/queues/q", {"durable": True, "arguments": {"x-max-length": 5}}),
+        ("PUT", "/exchanges/e", {"type": "topic"}),
         ("POST", "/bindings", binding), ("GET", "/bindings?src=e&dstq=q&key=k", None),
         ("DELETE", "/queues/q/messages", None)) + attach(3, ["/queues/q"]) + PAUSE)
     filters = {symbol("sql-filter"): b"\0" + symbol("amqp:sql-filter") + encode("n = 1 AND p.subject LIKE 'a%'"),
                symbol("start"): b"\0" + symbol("rabbitmq:stream-offset-spec") + encode("first")}
-    yield "stream", (OPENED + management(("PUT", "/queues/s", {"durable": True, "arguments": {"x-queue-type": "stream"}})) +
+    yield "stream", (OPENED +
+                     management(("PUT", "/queues/s", {"durable": True, "arguments": {"x-queue-type": "stream"}})) +
                      attach(2, target=["/queues/s"]) + transfer(2, 1, message()) +
                      attach(3, ["/queues/s", *[None] * 6, filters]) + flow(3, 5, drain=True) + PAUSE)
