@@ -163,7 +163,7 @@ void SessionPublisher::refuse(IncomingLink& link, const IncomingDelivery& delive
     // The text quotes the user id, which is binary.
     if (!amqp::is_utf8(refusal.description)) refusal.description = "user_id property is not UTF-8";
   }
-  session_.detach(link, std::move(refusal));
+  session_.detach(link, refusal);
 }
 
 // A message that was sent settled can have no outcome, so its link ends.
@@ -179,7 +179,7 @@ void SessionPublisher::reject(IncomingLink& link, const IncomingDelivery& delive
   to.symbol("delivery-tag");
   to.binary(delivery.tag.substr(0, kLongestTag));
   to.end_map(map);
-  session_.detach(link, std::move(error));
+  session_.detach(link, error);
 }
 
 void SessionPublisher::accept(const IncomingLink& link, const IncomingDelivery& delivery) {
