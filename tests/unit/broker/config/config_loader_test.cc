@@ -8,6 +8,7 @@
 #include <random>
 
 #include "broker/config/config_key.h"
+#include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {
 namespace {
@@ -656,18 +657,13 @@ TEST(ConfigLoader, PatternsHaveToCompile) {
 
 class ConfigFiles : public testing::Test {
  protected:
-  ConfigFiles() : directory_(testing::TempDir() + "coney_config_files") {
-    std::filesystem::remove_all(directory_);
-    std::filesystem::create_directories(directory_);
-  }
-  ~ConfigFiles() override { std::filesystem::remove_all(directory_); }
-
   std::string write(const std::string& name, std::string_view text) {
     std::ofstream(directory_ + "/" + name) << text;
     return directory_ + "/" + name;
   }
 
-  std::string directory_;
+  TemporaryDirectory temporary_;
+  std::string directory_ = temporary_.path().string();
 };
 
 TEST_F(ConfigFiles, FileIsReadByPathOrByVariable) {

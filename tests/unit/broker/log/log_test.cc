@@ -14,6 +14,7 @@
 
 #include "broker/log/log_line.h"
 #include "broker/log/log_output.h"
+#include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney::log {
 namespace {
@@ -51,15 +52,11 @@ TEST(LogLine, BytesThatAreNotUtf8AreReplaced) {
 
 class LogFile : public testing::Test {
  protected:
-  LogFile() : directory_(testing::TempDir() + "coney_log_test") {
-    std::filesystem::remove_all(directory_);
+  LogFile() {
     config_.console = false;
     config_.file = directory_ + "/deep/coney.log";
   }
-  ~LogFile() override {
-    stop();
-    std::filesystem::remove_all(directory_);
-  }
+  ~LogFile() override { stop(); }
 
   void set_level(Category category, Level level) {
     config_.category_level[static_cast<size_t>(category)] = level;
@@ -77,7 +74,8 @@ class LogFile : public testing::Test {
     return text(config_.file);
   }
 
-  std::string directory_;
+  TemporaryDirectory temporary_;
+  std::string directory_ = temporary_.path().string();
   LogConfig config_;
 };
 
