@@ -18,6 +18,9 @@ struct LinkGrant {
   bool drain = false;  // The answer waits for the deliveries, and voids the rest of the credit.
   // After a consumer timeout, the consumer gets nothing and is not the single active consumer.
   bool is_suspended = false;
+  // Of a member of a stream's group: it may be reading, as of the last notice that it has heard.
+  bool holds_turn = false;
+  std::uint32_t turn = 0;  // LinkNotice::question of that notice.
 
   friend bool operator==(const LinkGrant&, const LinkGrant&) = default;
 };
@@ -31,7 +34,7 @@ struct LinkNotice {
     kMoved,      // Another queue serves the consumer now, and may have missed grants.
   };
   Kind kind{};
-  std::uint64_t question = 0;
+  std::uint64_t question = 0;  // For a member of a stream's group, the number of the notice.
   std::uint64_t available = 0;
 
   friend bool operator==(const LinkNotice&, const LinkNotice&) = default;

@@ -29,8 +29,10 @@ inline constexpr std::uint64_t kWaitingDeadLetters = 5;
 inline constexpr std::uint64_t kMqtt = 6;
 // Queues serve consumers with link credit, and nodes tell the sessions of their clients.
 inline constexpr std::uint64_t kAmqp10 = 7;
+// Streams store runs and tracking, and answer a StreamCall.
+inline constexpr std::uint64_t kStreams = 8;
 // The version of this program. It must also rise with each new version of StoredMessage.
-inline constexpr std::uint64_t kCurrent = 7;
+inline constexpr std::uint64_t kCurrent = 8;
 
 }  // namespace link_version
 

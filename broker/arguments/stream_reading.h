@@ -40,10 +40,19 @@ struct StreamFilter {
   bool operator==(const StreamFilter&) const = default;
 };
 
+// A consumer with link credit that is sent nothing, because it asks for its messages; see
+// stream_call.h. It subscribes to be counted, to be cancelled, and to take turns in its group.
+struct StreamReader {
+  std::string group{};  // Only one member of a group is active. Empty: there is no group.
+  std::optional<std::uint32_t> partition{};  // The stream's index in the group's super stream.
+  std::uint64_t joined_at = 0;  // Milliseconds since 1970. Orders the members under any leader.
+};
+
 struct StreamReading {
   StreamStart start;
   StreamFilter filter;
   std::string expression{};  // For MessageFilter::make(); only with link credit. May be empty.
+  std::optional<StreamReader> reader{};
 };
 
 }  // namespace coney

@@ -47,6 +47,10 @@ class ChannelOutput {
   // The consumer is, or is not, the single active consumer of a quorum queue. This is called after
   // the subscription, and with each change.
   virtual void send_activity(const Consumer& /*consumer*/, bool /*is_active*/) {}
+  // Takes the place of send_activity() for a StreamReader with a group. The member is to begin or
+  // to stop reading, and may be told so although it is in that state already.
+  // Consumers::report_turn() has to follow before this returns.
+  virtual void send_turn(const Consumer& /*consumer*/, bool /*is_active*/) {}
   // The consumer timeout has given the delivery back to its queue. The consumer stays, but as in
   // RabbitMQ it gets nothing until Settlements has been called for each such tag.
   virtual void send_timed_out(const Consumer& /*consumer*/, DeliveryTag /*tag*/) {}

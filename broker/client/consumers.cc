@@ -71,6 +71,7 @@ Consumer Consumers::make(const SubscribeRequest& request) {
   if (request.has_link_credit) {
     consumer.link = std::make_unique<Consumer::Link>();
     consumer.link->is_settled_by_protocol = request.no_ack;
+    consumer.link->takes_turns = request.reader && !request.reader->group.empty();
   }
   consumer.prefix = output_.delivery_prefix(consumer.tag);
   consumer.key = {client_.id().connection, client_.channel(), consumer.number};
@@ -98,6 +99,7 @@ auto check_arguments(ClientScope& client, SubscribeRequest& request, QueueType t
                                            request.arguments, client.shard().wall_time()});
   if (!checked || !is_link) return checked;
   checked->reading.expression = std::move(request.filter);
+  checked->reading.reader = request.reader;
   const amqp::Value* const time = request.arguments.find("x-stream-offset-ms");
   if (const auto milliseconds = time ? time->as_integer() : std::nullopt) {
     checked->reading.start = {StreamStart::Kind::kTime,
@@ -202,8 +204,7 @@ void Consumers::subscribed(Consumer& consumer, QueueStatus status, const Subscri
   }
   then(consumer);
   consumer.is_asked_for = false;
-  if (consumer.link && consumer.link->is_active)
-    output_.send_activity(consumer, *consumer.link->is_active);
+  if (consumer.link && consumer.link->is_active) tell_activity(consumer, *consumer.link->is_active);
   consumer.is_cancelled ? cancelled_by_queue(consumer.number) : resume(consumer);
 }
 

@@ -51,6 +51,7 @@ struct Consumer {
     LinkCredit credit;                    // Its count is that of ChannelOutput::send_on_credit().
     bool is_settled_by_protocol = false;  // See SubscribeRequest::has_link_credit.
     std::optional<bool> is_active{};      // As the queue has last said.
+    bool takes_turns = false;             // It is a StreamReader with a group.
     std::size_t timed_out = 0;            // The deliveries that suspend the consumer.
   };
   std::unique_ptr<Link> link;   // Null without link credit.
@@ -72,6 +73,8 @@ struct SubscribeRequest {
   // does so by itself. Thus a message that waits in the connection is not lost.
   bool has_link_credit = false;
   std::string filter{};  // Of a stream; see MessageFilter::make().
+  // Of a stream, with link credit and `no_ack`. The consumer gets no credit.
+  std::optional<StreamReader> reader{};
 };
 
 class Consumers {
@@ -126,6 +129,14 @@ class Consumers {
   bool has_timed_out() const { return !timed_out_.empty(); }
   // The client has settled the tags from `first` to `last`, of which some may have timed out.
   void settled_late(DeliveryTag first, DeliveryTag last);
+
+  // ---- a StreamReader ----
+  // Tells the group how its member is. A member `holds` the turn from being told to begin until it
+  // has stopped reading and its client has answered, or has become silent. The group goes on
+  // without a silent member, unless all members are silent.
+  void report_turn(ConsumerNumber number, bool holds, bool is_silent);
+  // For the statistics of the stream, which only its leader keeps.
+  void count_read(ConsumerNumber number, std::uint64_t messages);
 
   // ---- prefetch ----
   // Of consumers to come, each.
@@ -190,6 +201,7 @@ class Consumers {
   ConsumerOptions link_options(ConsumerOptions options);
   Consumer* find_link(ConsumerNumber number) const;
   void send_grant(const Consumer& consumer);
+  void tell_activity(const Consumer& consumer, bool is_active);
 
   ClientScope& client_;
   ChannelOutput& output_;

@@ -51,8 +51,29 @@ void Consumers::notified(ConsumerNumber number, const LinkNotice& notice) {
   }
   const bool is_active = notice.kind == LinkNotice::Kind::kActive;
   // A notice may overtake the answer to the subscription, and is then passed on by subscribed().
-  if (std::exchange(link.is_active, is_active) != is_active && !consumer->is_asked_for)
-    output_.send_activity(*consumer, is_active);
+  const bool is_news = std::exchange(link.is_active, is_active) != is_active || link.takes_turns;
+  if (link.takes_turns) link.credit.grant.turn = static_cast<std::uint32_t>(notice.question);
+  if (is_news && !consumer->is_asked_for) tell_activity(*consumer, is_active);
+}
+
+void Consumers::tell_activity(const Consumer& consumer, bool is_active) {
+  if (consumer.link->takes_turns) return output_.send_turn(consumer, is_active);
+  output_.send_activity(consumer, is_active);
+}
+
+// ---- readers of streams ----
+
+void Consumers::report_turn(ConsumerNumber number, bool holds, bool is_silent) {
+  const Consumer* const consumer = find_link(number);
+  if (!consumer) return;
+  consumer->link->credit.grant.holds_turn = holds;
+  consumer->link->credit.grant.is_suspended = is_silent;
+  send_grant(*consumer);
+}
+
+void Consumers::count_read(ConsumerNumber number, std::uint64_t messages) {
+  if (const Consumer* const consumer = find_link(number))
+    client_.shard().routes().give_credit({consumer->queue, consumer->key, messages});
 }
 
 // ---- the consumer timeout ----

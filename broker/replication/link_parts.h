@@ -12,6 +12,8 @@ void visit_parts(auto& fields, Part<LinkGrant> auto& one) {
   fields(one.question);
   fields(one.drain);
   fields(one.is_suspended);
+  fields(one.holds_turn);
+  fields(one.turn);
 }
 void visit_parts(auto& fields, Part<LinkCredit> auto& one) {
   fields(one.sent);

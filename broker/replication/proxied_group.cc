@@ -201,6 +201,7 @@ void ProxiedGroup::take(const ProxyId& from, const PublishRequest& request) {
   const PublishOrigin origin{from, request.sequence, request.answered};
   // A refusal is replicated too, or the next leader could store a message that was refused.
   if (judgement.refused) return log(RefuseOperation{origin});
+  if (judgement.is_duplicate) return log(AcceptOperation{origin});
   const StoredMessage stored(judgement.changed ? *judgement.changed : *request.message);
   queue_.taken(
       publish(judgement.level, {0, origin, judgement.facts, stored.prefix(), stored.data()}));
@@ -260,18 +261,20 @@ void ProxiedGroup::tell_all(const StatisticsNotice& statistics) {
   for (const auto& [node, attached] : attached_) send(attached.proxy, statistics);
 }
 
-void ProxiedGroup::noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) {
-  const bool lacks_disk = !stored && without_disk_.erase({origin.proxy.node, origin.sequence}) != 0;
+void ProxiedGroup::noted(const PublishOrigin& origin, bool is_accepted,
+                         std::optional<QueuePosition> stored) {
+  const bool lacks_disk =
+      !is_accepted && without_disk_.erase({origin.proxy.node, origin.sequence}) != 0;
   if (!leads() || !is_attached(origin.proxy)) return;
   const NodeNumber node = origin.proxy.node;
   if (stored) last_stored_ = {node, origin.sequence, *stored};
   if (!answers_.empty() && answers_.back().to == node && answers_.back().message.term == term()) {
     auto& run = std::get<PublishedNotice>(answers_.back().message.what);
-    const bool is_alike = run.stored == stored.has_value() && run.lacks_disk == lacks_disk;
+    const bool is_alike = run.stored == is_accepted && run.lacks_disk == lacks_disk;
     if (is_alike && run.sequence + run.count == origin.sequence) return void(++run.count);
   }
   answers_.push_back(
-      {node, {term(), PublishedNotice{origin.sequence, stored.has_value(), 1, lacks_disk}}});
+      {node, {term(), PublishedNotice{origin.sequence, is_accepted, 1, lacks_disk}}});
 }
 
 std::vector<ProxiedGroup::Outgoing> ProxiedGroup::take_messages() {

@@ -23,7 +23,8 @@ class LeaderQueue {
     bool refused = false;
     QueueLevel level = 0;
     MessageFacts facts;
-    MessageRef changed{};  // If this is set, it is stored in place of the published message.
+    MessageRef changed{};       // If this is set, it is stored in place of the published message.
+    bool is_duplicate = false;  // The publish is confirmed behind its original, and not stored.
   };
 
   virtual ~LeaderQueue() = default;
@@ -131,7 +132,8 @@ class ProxiedGroup : public QueueGroup {
   void began_to_lead(Milliseconds now) override;
   void stopped_leading() override;
   bool knows_consumers(Milliseconds now) override;
-  void noted(const PublishOrigin& origin, std::optional<QueuePosition> stored) override;
+  void noted(const PublishOrigin& origin, bool is_accepted,
+             std::optional<QueuePosition> stored) override;
 
   bool must_postpone(const ProxyMessage& message);
   void dispatch(const ProxyMessage& message);

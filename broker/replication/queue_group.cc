@@ -64,7 +64,8 @@ QueuePosition QueueGroup::publish(QueueLevel level, PublishOperation publish) {
   auto next = next_.find(level);
   if (next == next_.end())
     next = next_.emplace(level, std::max(queue_.end(level), lowest_free_[level])).first;
-  publish.position = next->second++;
+  publish.position = next->second + publish.facts.further;
+  next->second = publish.position + 1;
   log(publish);
   return publish.position;
 }
@@ -88,19 +89,22 @@ void QueueGroup::apply(RaftIndex index, const RaftEntry& entry) {
   OperationReader reader(*entry.payload);
   while (const QueueOperation* operation = reader.next()) {
     if (const auto* refused = std::get_if<RefuseOperation>(operation))
-      note(refused->origin, std::nullopt);
+      note(refused->origin, false, std::nullopt);
+    if (const auto* accepted = std::get_if<AcceptOperation>(operation))
+      note(accepted->origin, true, std::nullopt);
     if (const auto* publish = std::get_if<PublishOperation>(operation))
-      note(publish->origin, publish->position);
+      note(publish->origin, true, publish->position);
     queue_.apply(*operation);
     if (has_stopped_) return;
   }
 }
 
-void QueueGroup::note(const PublishOrigin& origin, std::optional<QueuePosition> stored) {
+void QueueGroup::note(const PublishOrigin& origin, bool is_accepted,
+                      std::optional<QueuePosition> stored) {
   using Outcome = PublishSessions::Outcome;
   if (origin.sequence == 0) return;  // The publish has no proxy that would resend it.
-  sessions_.note(origin, stored ? Outcome::kStored : Outcome::kRefused);
-  noted(origin, stored);
+  sessions_.note(origin, is_accepted ? Outcome::kStored : Outcome::kRefused);
+  noted(origin, is_accepted, stored);
 }
 
 Payload QueueGroup::state() const {

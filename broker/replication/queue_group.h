@@ -70,8 +70,9 @@ class QueueGroup : public GroupMachine {
   virtual void stopped_leading() {}
   // Whether the queue knows which messages the consumers hold. Otherwise it would redeliver them.
   virtual bool knows_consumers(Milliseconds /*now*/) { return true; }
-  // Called before a committed publish is applied. A refused publish has no position.
-  virtual void noted(const PublishOrigin& /*origin*/, std::optional<QueuePosition> /*stored*/) {}
+  // Called before a committed publish is applied. A refused publish or a duplicate has no position.
+  virtual void noted(const PublishOrigin& /*origin*/, bool /*is_accepted*/,
+                     std::optional<QueuePosition> /*stored*/) {}
 
   // May be called from GroupedQueue::apply(). The next begin_turn() gives up the leadership.
   void stop_applying() { has_stopped_ = true; }
@@ -92,7 +93,7 @@ class QueueGroup : public GroupMachine {
   void begin_to_lead(RaftTerm term, Milliseconds now);
   void stop_leading();
   void serve(bool may);
-  void note(const PublishOrigin& origin, std::optional<QueuePosition> stored);
+  void note(const PublishOrigin& origin, bool is_accepted, std::optional<QueuePosition> stored);
 
   GroupedQueue& queue_;
   PublishSessions sessions_;

@@ -6,6 +6,7 @@
 #include "amqp/properties.h"
 #include "amqp/table.h"
 #include "amqp/wire.h"
+#include "broker/message/stream_run.h"
 
 namespace coney {
 namespace {
@@ -22,6 +23,7 @@ void for_each_bit(std::string_view value, Visit visit) {
 }  // namespace
 
 std::optional<std::string_view> filter_value(const Message& message) {
+  if (const auto run = StreamRun::of(message)) return run->filter_value;
   const auto header = amqp::decode_content_header(message.header());
   if (!header) return std::nullopt;
   const auto flags = amqp::wire::load<std::uint16_t>(header->properties.data());

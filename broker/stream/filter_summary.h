@@ -13,7 +13,8 @@
 
 namespace coney {
 
-// The message's header x-stream-filter-value. The view lives as long as the message.
+// The message's header x-stream-filter-value, or the value of a run. The view lives as long as the
+// message.
 std::optional<std::string_view> filter_value(const Message& message);
 
 class FilterSummary {

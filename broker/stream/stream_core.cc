@@ -3,6 +3,8 @@
 #include <cassert>
 #include <utility>
 
+#include "broker/message/stream_run.h"
+
 namespace coney {
 namespace {
 
@@ -13,9 +15,8 @@ constexpr std::size_t kEntryBytes = 20;
 // a StreamFilter that is compared.
 constexpr std::uint64_t kWorkPerLook = 50, kWorkPerValue = 10;
 
-std::uint64_t work_of_look(const StreamFilter& filter) {
-  return kWorkPerLook + kWorkPerValue * filter.values.size();
-}
+// A read takes whole pages, so the disk has to be further ahead of it.
+constexpr std::size_t kPagesAheadOfRead = 4;
 
 std::size_t stored_bytes(const Message& message) {
   return kEntryBytes + message.routing().size() + message.header().size() + message.body().size();
@@ -54,20 +55,21 @@ void StreamCore::note_time(QueuePosition offset, std::uint64_t time) {
   last_time_ = time_after(last_time_, time);
 }
 
-QueuePosition StreamCore::append(MessageRef message, std::uint64_t time) {
+QueuePosition StreamCore::append(MessageRef message, std::uint64_t time, std::uint32_t further) {
   note_time(end_, time);
   tail_bytes_ += stored_bytes(*message);
-  tail_.messages.push_back({end_, last_time_, std::move(message)});
-  ++count_;
+  end_ += further;
+  tail_.messages.push_back({end_, last_time_, std::move(message), further});
+  count_ += std::uint64_t{further} + 1;
   return end_++;
 }
 
 void StreamCore::place(StreamMessage message) {
   end_ = std::max(end_, message.offset + 1);
-  note_time(message.offset, message.time);
+  note_time(message.first(), message.time);
   tail_bytes_ += stored_bytes(*message.message);
+  count_ += message.count();
   tail_.messages.push_back(std::move(message));
-  ++count_;
 }
 
 void StreamCore::commit(QueuePosition end) {
@@ -82,8 +84,9 @@ void StreamCore::commit(QueuePosition end) {
 std::optional<StreamCore::Sealed> StreamCore::seal(std::size_t chunk_bytes, QueuePosition end) {
   std::vector<StreamMessage>& messages = tail_.messages;
   const std::size_t most = std::min<std::size_t>(tail_.find(end), kChunkTargetMessages);
-  std::size_t count = 0, bytes = 0;
+  std::size_t count = 0, bytes = 0, offsets = 0;
   while (count != most && (count == 0 || bytes < chunk_bytes)) {
+    offsets += messages[count].count();
     bytes += stored_bytes(*messages[count++].message);
   }
   if (count == 0) return std::nullopt;
@@ -96,7 +99,8 @@ std::optional<StreamCore::Sealed> StreamCore::seal(std::size_t chunk_bytes, Queu
     messages.erase(messages.begin(), behind);
   }
   tail_bytes_ -= bytes;
-  Chunk chunk{{page->first(), page->last()}, static_cast<std::uint32_t>(count), bytes, {}, {}};
+  Chunk chunk{{page->first(), page->last()}, static_cast<std::uint32_t>(offsets), bytes, {}, {}};
+  last_sealed_ = page->messages.back().first();
   chunk.times = times_of(*page);
   add_chunk(std::move(chunk));
   return Sealed{number_of(chunks_.size() - 1), std::move(page)};
@@ -117,6 +121,13 @@ void StreamCore::set_bytes(ChunkNumber number, std::uint64_t bytes) {
   if (!chunk) return;
   chunk_bytes_ += bytes - chunk->bytes;
   chunk->bytes = bytes;
+}
+
+void StreamCore::set_count(ChunkNumber number, std::uint32_t count) {
+  Chunk* chunk = find(number);
+  if (!chunk) return;
+  count_ = count_ - chunk->count + count;
+  chunk->count = count;
 }
 
 // ---- looking at it ----
@@ -146,7 +157,9 @@ std::optional<QueuePosition> StreamCore::subscribe(const ConsumerKey& key,
   consumer.options = options;
   consumer.filter = reading.filter;
   consumer.expression = reading.expression;
+  consumer.reader = reading.reader;
   start(consumer, reading.start, now);
+  consumer.unread = consumer.next;
   return consumer.placed ? std::optional(consumer.next) : std::nullopt;
 }
 
@@ -202,19 +215,28 @@ void StreamCore::credit(const ConsumerKey& key, std::uint64_t count) {
 
 std::vector<ConsumerKey> StreamCore::consumers() const {
   std::vector<ConsumerKey> keys;
-  for (const auto& [key, consumer] : consumers_) keys.push_back(key);
+  for (const auto& [key, consumer] : consumers_) {
+    if (!consumer.read) keys.push_back(key);
+  }
   return keys;
 }
 
 std::vector<QueueCore::Subscription> StreamCore::subscriptions() const {
   std::vector<QueueCore::Subscription> list;
   for (const auto& [key, each] : consumers_) {
+    if (each.read) continue;
     StreamStart start{StreamStart::Kind::kOffset, each.next};
     if (each.from_time != 0) start = {StreamStart::Kind::kTime, each.from_time};
     list.push_back({key, each.options, !each.paused,
-                    StreamReading{start, each.filter, each.expression}, each.unacked, each.link});
+                    StreamReading{start, each.filter, each.expression, each.reader}, each.unacked,
+                    each.link});
   }
   return list;
+}
+
+bool StreamCore::is_reader(const ConsumerKey& key) const {
+  const auto at = consumers_.find(key);
+  return at != consumers_.end() && at->second.reader;
 }
 
 // ---- link credit ----
@@ -263,6 +285,10 @@ void StreamCore::answer_if_due(Consumer& consumer) {
 
 // ---- filters of links ----
 
+std::uint64_t StreamCore::work_of_look(const StreamFilter& filter) {
+  return kWorkPerLook + kWorkPerValue * filter.values.size();
+}
+
 // If this returns false, the consumer waits for scan().
 bool StreamCore::may_scan(Consumer& consumer) {
   if (sink_.may_scan()) return true;
@@ -291,6 +317,7 @@ bool StreamCore::skips_unwanted(Consumer& consumer, const StreamPage& page, std:
     const StreamMessage& each = page.messages[at];
     if (each.offset >= committed_ || !consumer.has_room() || !may_scan(consumer)) return false;
     std::uint64_t work = work_of_look(consumer.filter);
+    if (StreamRun::of(*each.message) && consumer.wants(each)) return true;
     const bool is_wanted =
         consumer.wants(each) &&
         (!consumer.selector || consumer.selector->matches(*each.message, now, work));
@@ -307,6 +334,8 @@ void StreamCore::serve(Consumer& consumer) {
   if (!consumer.awaits_scan) send_messages(consumer);
   if (consumer.link.is_asked()) [[unlikely]]
     answer_if_due(consumer);
+  if (consumer.read) [[unlikely]]
+    end_read_if_due(consumer);
 }
 
 // Sends what it may be sent.
@@ -393,7 +422,10 @@ StreamPagePtr StreamCore::page_for(Consumer& consumer, std::size_t index) {
   }
   consumer.page_number = number;
   consumer.page = page;
-  if (entered && index + 1 != chunks_.size()) sink_.read_ahead(number_of(index + 1));
+  if (!entered || (consumer.read && consumer.read->only_looks())) return page;
+  const std::size_t last =
+      std::min(index + (consumer.read ? kPagesAheadOfRead : 1), chunks_.size() - 1);
+  while (index != last) sink_.read_ahead(number_of(++index));
   return page;
 }
 
@@ -407,6 +439,7 @@ StreamPagePtr StreamCore::ask(std::size_t index) {
 }
 
 bool StreamCore::Consumer::wants(const StreamMessage& each) const {
+  if (is_in_run) return true;
   if (each.offset < timed_until && each.time < from_time) return false;
   if (!filter.active()) return true;
   const std::optional<std::string_view> value = filter_value(*each.message);
@@ -415,6 +448,7 @@ bool StreamCore::Consumer::wants(const StreamMessage& each) const {
 
 // False: the consumer can take no more now.
 bool StreamCore::serve_page(Consumer& consumer, const StreamPage& page) {
+  if (consumer.read) return collect(consumer, page);
   const bool scans = consumer.scans();
   for (std::size_t at = page.find(consumer.next); at != page.messages.size(); ++at) {
     if (scans) [[unlikely]] {
@@ -428,6 +462,10 @@ bool StreamCore::serve_page(Consumer& consumer, const StreamPage& page) {
       continue;
     }
     if (!consumer.has_room()) return false;
+    if (StreamRun::of(*each.message)) [[unlikely]] {
+      if (!serve_run(consumer, each)) return false;
+      continue;
+    }
     if (!sink_.admit(consumer.options)) {
       consumer.paused = true;
       return false;
@@ -439,6 +477,25 @@ bool StreamCore::serve_page(Consumer& consumer, const StreamPage& page) {
     sink_.deliver(consumer.key, consumer.options, each.offset, each.message);
   }
   return true;
+}
+
+bool StreamCore::serve_run(Consumer& consumer, const StreamMessage& run) {
+  assert(!consumer.is_in_run);
+  if (!consumer.unpacked || consumer.unpacked_run != run.offset) {
+    consumer.unpacked = sink_.unpack(run);
+    consumer.unpacked_run = run.offset;
+    if (consumer.scans()) sink_.count_scan(kWorkPerLook * run.count() + run.message->size());
+  }
+  consumer.next = std::max(run.first(), consumer.unread);
+  consumer.is_in_run = true;
+  const bool is_done = serve_page(consumer, *consumer.unpacked);
+  consumer.is_in_run = false;
+  if (is_done) {
+    consumer.next = run.offset + 1;
+    consumer.unpacked.reset();
+  }
+  consumer.unread = consumer.next;
+  return is_done;
 }
 
 // ---- pages ----
@@ -491,7 +548,7 @@ void StreamCore::clear(QueuePosition end) {
   chunks_.clear();
   tail_ = {};
   last_fall_.reset();
-  tail_bytes_ = chunk_bytes_ = count_ = 0;
+  tail_bytes_ = chunk_bytes_ = count_ = last_sealed_ = 0;
   end_ = committed_ = end;
 }
 
@@ -502,6 +559,7 @@ ChunkNumber StreamCore::restore_chunk(PositionRange positions, std::uint64_t cou
   add_chunk({positions, static_cast<std::uint32_t>(count), bytes, {}, {}});
   count_ += count;
   end_ = std::max(end_, positions.last + 1);
+  last_sealed_ = positions.last;
   return number_of(chunks_.size() - 1);
 }
 

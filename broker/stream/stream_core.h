@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "broker/arguments/stream_reading.h"
@@ -21,6 +22,7 @@
 #include "broker/ids.h"
 #include "broker/link_credit.h"
 #include "broker/queue/core/queue_core.h"
+#include "broker/queue/interfaces/stream_call.h"
 #include "broker/queue/paging/queue_pages.h"
 #include "broker/stream/filter_summary.h"
 #include "broker/stream/stream_page.h"
@@ -50,7 +52,17 @@ class StreamSink {
   virtual void count_scan(std::uint64_t /*work*/) {}
   virtual void scan_later() {}
   virtual std::uint64_t wall_time() { return 0; }
+
+  // ---- for runs and reads ----
+  // The messages of a StreamRun, for a consumer.
+  virtual StreamPagePtr unpack(const StreamMessage& /*run*/) {
+    return std::make_shared<StreamPage>();
+  }
+  // Asks for StreamCore::take_due_reads().
+  virtual void read_is_due() {}
 };
+
+using ReadNumber = std::uint64_t;
 
 // A chunk of a stream has so many bytes, unless x-stream-max-segment-size-bytes asks for less.
 inline constexpr std::size_t kStreamChunkBytes = kChunkTargetBytes - 4096;
@@ -92,7 +104,12 @@ class StreamCore {
   // Milliseconds since 1970, of the oldest message; 0: there is none, or it has not been seen since
   // the start.
   std::uint64_t first_time() const;
-  std::uint32_t consumer_count() const { return static_cast<std::uint32_t>(consumers_.size()); }
+  std::uint32_t consumer_count() const {
+    return static_cast<std::uint32_t>(consumers_.size() - reads_);
+  }
+  StreamExtent extent() const;
+  StreamTracking& tracking() { return tracking_; }
+  const StreamTracking& tracking() const { return tracking_; }
 
   // ---- in ----
   // The time of a message that arrives at `now`, behind one with the time `last` (ms since 1970).
@@ -101,7 +118,7 @@ class StreamCore {
     return now + kClockTolerance < last ? now : std::max(last, now);
   }
   // Returns its offset.
-  QueuePosition append(MessageRef message, std::uint64_t time);
+  QueuePosition append(MessageRef message, std::uint64_t time, std::uint32_t further = 0);
   // The message has its offset already. REQUIRES: it is not below end().
   void place(StreamMessage message);
   std::uint64_t last_time() const { return last_time_; }
@@ -118,6 +135,8 @@ class StreamCore {
   std::optional<Sealed> seal(std::size_t chunk_bytes, QueuePosition end = UINT64_MAX);
   // What the chunk takes on disk, once that is known.
   void set_bytes(ChunkNumber number, std::uint64_t bytes);
+  // A repaired chunk may have a run that begins in the chunks before it, which are then lost.
+  void set_count(ChunkNumber number, std::uint32_t count);
 
   // ---- looking at it ----
   struct ChunkPlace {
@@ -157,6 +176,17 @@ class StreamCore {
   // The consumers whose filters were interrupted go on, in turns.
   void scan();
 
+  // ---- reads: stream_core_reads.cc ----
+  // The consumer has subscribed as a StreamReader.
+  bool is_reader(const ConsumerKey& key) const;
+  // Begins a ReadEntries, or a FindStart if `most_bytes` is 0. Each number is used once.
+  void read(ReadNumber number, const StreamReading& reading, std::uint32_t most_bytes,
+            std::uint64_t now);
+  // The reads that have become due since the last call. Some may have been ended meanwhile.
+  std::vector<ReadNumber> take_due_reads() { return std::exchange(due_reads_, {}); }
+  // Returns what the read has found so far, or nullopt for a FindStart that is not due.
+  std::optional<StreamAnswer> end_read(ReadNumber number);
+
   // ---- pages ----
   void page_arrived(ChunkNumber number);  // StreamSink::page() has it now
   void page_lost(ChunkNumber number);     // it cannot be had: its messages are gone
@@ -195,6 +225,17 @@ class StreamCore {
     std::optional<FilterSummary> summary;  // once a consumer has looked for values in it
   };
 
+  struct Read {
+    ReadNumber number = 0;
+    std::uint32_t most_bytes = 0;
+    std::uint64_t bytes = 0;
+    std::vector<StreamMessage> entries{};
+    bool is_due = false;
+
+    bool only_looks() const { return most_bytes == 0; }
+    bool is_full() const { return !entries.empty() && bytes >= most_bytes; }
+  };
+
   struct Consumer {
     ConsumerKey key;
     ConsumerOptions options;
@@ -211,6 +252,15 @@ class StreamCore {
     // The page that it is in, as long as anybody has it.
     ChunkNumber page_number{};
     std::weak_ptr<const StreamPage> page;
+    // The messages of the run that it is in, and the offset of that run.
+    StreamPagePtr unpacked;
+    QueuePosition unpacked_run = 0;
+    bool is_in_run =
+        false;  // It is being served these, which its filter values have chosen as one.
+    // Within runs it goes on here, because `next` also passes over the lost chunks that a repaired
+    // run may begin in.
+    QueuePosition unread = 0;
+    std::unique_ptr<Read> read;  // Null for a subscription.
 
     // With link credit.
     LinkCredit link;
@@ -218,13 +268,18 @@ class StreamCore {
     std::string expression;
     std::unique_ptr<MessageFilter> selector;
     bool awaits_scan = false;
+    std::optional<StreamReader> reader;
 
     bool has_room() const {
       if (options.has_link_credit) [[unlikely]]
         return link.left() != 0;
+      if (read) [[unlikely]]
+        return !read->is_full();
       return options.prefetch == 0 || unacked < options.prefetch;
     }
-    bool scans() const { return options.has_link_credit && (selector || filter.active()); }
+    bool scans() const {
+      return (options.has_link_credit || read) && (selector || filter.active());
+    }
     bool wants(const StreamMessage& each) const;
   };
 
@@ -241,12 +296,16 @@ class StreamCore {
   void start(Consumer& consumer, const StreamStart& start, std::uint64_t now) const;
   void serve(Consumer& consumer);
   void send_messages(Consumer& consumer);
+  static std::uint64_t work_of_look(const StreamFilter& filter);
   bool skips_unwanted(Consumer& consumer, const StreamPage& page, std::size_t& at);
   bool may_scan(Consumer& consumer);
   void answer_if_due(Consumer& consumer);
   bool place(Consumer& consumer);
   bool serve_chunk(Consumer& consumer);
   bool serve_page(Consumer& consumer, const StreamPage& page);
+  bool serve_run(Consumer& consumer, const StreamMessage& run);
+  bool collect(Consumer& consumer, const StreamPage& page);
+  void end_read_if_due(Consumer& consumer);
   StreamPagePtr page_for(Consumer& consumer, std::size_t index);
   StreamPagePtr ask(std::size_t index);
 
@@ -265,6 +324,10 @@ class StreamCore {
   std::vector<ConsumerKey> granted_;  // Until use_grants().
   std::deque<ConsumerKey> scanning_;  // These consumers wait for scan().
   bool has_asked_for_scan_ = false;
+  std::size_t reads_ = 0;  // Of consumers_.
+  std::vector<ReadNumber> due_reads_;
+  QueuePosition last_sealed_ = 0;  // StreamExtent::last_run of the chunks.
+  StreamTracking tracking_;
 };
 
 }  // namespace coney

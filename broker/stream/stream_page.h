@@ -8,16 +8,9 @@
 #include <memory>
 #include <vector>
 
-#include "broker/message/message.h"
-#include "persistence/stored_ids.h"
+#include "broker/message/stream_message.h"
 
 namespace coney {
-
-struct StreamMessage {
-  QueuePosition offset = 0;
-  std::uint64_t time = 0;  // of its arrival, ms since 1970; see StreamCore::time_after()
-  MessageRef message;
-};
 
 struct StreamPage {
   std::vector<StreamMessage> messages;  // offsets ascend, holes are allowed
@@ -26,7 +19,7 @@ struct StreamPage {
   // REQUIRES for both: !empty()
   QueuePosition first() const {
     assert(!empty());
-    return messages.front().offset;
+    return messages.front().first();
   }
   QueuePosition last() const {
     assert(!empty());

@@ -16,7 +16,7 @@ constexpr std::uint64_t kShortestWait = 1000, kLongestWait = 60'000;
 StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& pages, QueueId id,
                          std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
                          StoredQueueId stored_id, ReplicaPlacement place)
-    : Queue(host, journal, id, std::move(record), stored_id), core_(*this) {
+    : Queue(host, journal, id, std::move(record), stored_id), core_(*this), pages_(pages) {
   if (place.links) join_group(std::move(place));
   if (logs()) {
     storage_ = std::make_unique<StreamStorage>(journal, pages, core_, id, stored_id,
@@ -55,6 +55,8 @@ PublishOutcome StreamQueue::publish(MessageRef message, const PublishId& id, Bod
                                     const MessageFacts&) {
   host_.check_thread();
   touched();
+  if (const auto run = StreamRun::of(*message)) [[unlikely]]
+    return publish_run(message, *run, id);
   core_.append(std::move(message), host_.wall_time());
   if (!storage_) {
     core_.commit(core_.end());
@@ -81,7 +83,9 @@ void StreamQueue::transaction_ended(TxId id) {
 
 void StreamQueue::commit() {
   touched();
-  core_.commit(storage_->committed());
+  core_.commit(storage_ ? storage_->committed() : core_.end());
+  confirm_runs(core_.committed());
+  if (!storage_) return;
   if (core_.tail_is_full(limits_.chunk_bytes)) storage_->seal_full();
   trim();
 }
@@ -131,6 +135,7 @@ void StreamQueue::arm_timer() {
 
 void StreamQueue::on_time() {
   if (replica_) replica_->on_time();
+  end_reads_until(host_.uptime());
   if (host_.uptime() < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
   note_age();
@@ -141,7 +146,8 @@ void StreamQueue::on_time() {
 // ---- consumers ----
 
 void StreamQueue::credit(const ConsumerKey& consumer, std::uint64_t count) {
-  counters_.deliveries.ack += count;
+  (readers_ != 0 && core_.is_reader(consumer) ? counters_.deliveries.deliver_no_ack
+                                              : counters_.deliveries.ack) += count;
   touched();
   core_.credit(consumer, count);
 }
@@ -152,6 +158,7 @@ void StreamQueue::resume(const ConsumerKey& consumer) {
 
 void StreamQueue::grant(const ConsumerKey& consumer, const LinkGrant& grant) {
   core_.grant(consumer, grant, confirmed_end());
+  groups_.report(consumer, grant);
   request_end_turn();
 }
 
@@ -185,10 +192,19 @@ void StreamQueue::read_ahead(ChunkNumber number) {
 
 // ---- calls ----
 
-std::optional<QueueAnswer> StreamQueue::call(const QueueCall& call, QueueCaller&&) {
+std::optional<QueueAnswer> StreamQueue::call(const QueueCall& call, QueueCaller&& caller) {
   host_.check_thread();
-  touched();
-  return std::visit([this](const auto& each) { return answer(each); }, call);
+  const auto take = [this, &caller]<typename Call>(const Call& each) -> std::optional<QueueAnswer> {
+    if constexpr (std::is_same_v<Call, StreamCall>) {
+      return std::visit(
+          [this, &caller](const auto& what) { return this->answer(what, std::move(caller)); },
+          each.what);
+    } else {
+      touched();
+      return answer(each);
+    }
+  };
+  return std::visit(take, call);
 }
 
 QueueAnswer StreamQueue::counts() const {
@@ -205,13 +221,28 @@ QueueAnswer StreamQueue::answer(const SubscribeCall& call) {
       call.key, call.options, call.reading ? *call.reading : StreamReading{}, host_.wall_time());
   if (call.options.has_link_credit)
     core_.begin_link(call.key, call.link, std::move(selector), confirmed_end());
+  if (call.reading && call.reading->reader) {
+    ++readers_;
+    if (!call.reading->reader->group.empty())
+      groups_.join(call.key, *call.reading->reader, call.link.grant);
+    request_end_turn();
+  }
   return {.messages = begin.value_or(SubscribeCall::kNotPlaced),
           .consumers = core_.consumer_count()};
 }
 
 QueueAnswer StreamQueue::answer(const CancelCall& call) {
-  core_.cancel(call.key);
+  end_subscription(call.key);
   return counts();
+}
+
+void StreamQueue::end_subscription(const ConsumerKey& key) {
+  if (core_.is_reader(key)) {
+    --readers_;
+    groups_.leave(key);
+    request_end_turn();
+  }
+  core_.cancel(key);
 }
 
 // As RabbitMQ says it, no messages went.
@@ -234,6 +265,8 @@ void StreamQueue::measure(QueueGauges& gauges) {
 
 void StreamQueue::retire() {
   if (!replica_) cancel(core_.consumers());
+  end_reads_until(UINT64_MAX);
+  confirm_runs(UINT64_MAX);
   if (storage_) storage_->deleted();
 }
 

@@ -3,15 +3,20 @@
 // to the disk. Used on the stream's shard only.
 //
 // All replicas of a stream have the same committed messages at the same offsets. The leader assigns
-// the offsets, and serves the consumers of all nodes. Each replica applies retention by itself, as
-// in RabbitMQ. But a follower deletes by age only what the leader has deleted, because its own
-// clock may be wrong.
+// the offsets, and serves the consumers of all nodes, but any replica answers reads. Each replica
+// applies retention by itself, as in RabbitMQ. But a follower deletes by age only what the leader
+// has deleted, because its own clock may be wrong.
 
+#include <deque>
+#include <functional>
+#include <map>
 #include <memory>
 
 #include "broker/queue/interfaces/lifetime.h"
 #include "broker/queue/replicated/leader_consumers.h"
 #include "broker/queue/replicated/replica_queue.h"
+#include "broker/stream/consumer_groups.h"
+#include "broker/stream/publishing_ids.h"
 #include "broker/stream/stream_core.h"
 #include "broker/stream/stream_storage.h"
 
@@ -69,8 +74,7 @@ class StreamQueue final : public Queue,
  private:
   void apply(const QueueOperation& operation) override;
   std::string snapshot() const override;
-  // The stream has it already: see MessageReplica::restore().
-  void restore(std::string_view /*snapshot*/) override {}
+  void restore(std::string_view snapshot) override;
   QueuePosition end(QueueLevel) override { return core_.end(); }
   void lead() override;
   // What is committed may be read at any time, but only a leader with its lease knows all of it.
@@ -79,6 +83,7 @@ class StreamQueue final : public Queue,
   }
   void follow() override;
   Judgement judge(const PublishRequest& publish) override;
+  void taken(QueuePosition position) override;
   void attach(const ProxyId& proxy, const AttachRequest& request) override;
   void detach(const ProxyId& proxy) override;
   void settle(const ProxyId&, const SettleRequest&) override {}
@@ -106,6 +111,8 @@ class StreamQueue final : public Queue,
   void count_scan(std::uint64_t work) override { host_.count_scan(work); }
   void scan_later() override { host_.scan_later(id_); }
   std::uint64_t wall_time() override { return host_.wall_time(); }
+  StreamPagePtr unpack(const StreamMessage& run) override;
+  void read_is_due() override { request_end_turn(); }
   // A replica has only messages that its group has committed.
   QueuePosition confirmed_end() const {
     return replica_ || !storage_ ? core_.end() : storage_->confirmed_end();
@@ -135,6 +142,25 @@ class StreamQueue final : public Queue,
   QueueAnswer answer(const TransferCall& call);
   QueueAnswer answer(const FlushCall&) { return counts(); }
 
+  // ---- for the stream protocol: stream_queue_calls.cc ----
+  PublishOutcome publish_run(const MessageRef& message, const StreamRun& run, const PublishId& id);
+  void confirm_runs(QueuePosition end);
+  Judgement judge_run(const MessageRef& message, const StreamRun& run, Judgement judgement);
+  void track(const TrackOperation& operation);
+  void begin_read(const StreamReading& reading, std::uint32_t most_bytes, QueueCaller caller);
+  void end_read(ReadNumber number);
+  void wake_for_reads();
+  void end_reads_until(std::uint64_t uptime);
+  void serve_readers();
+  std::optional<QueueAnswer> answer(const ReadEntries& call, QueueCaller&& caller);
+  std::optional<QueueAnswer> answer(const FindStart& call, QueueCaller&& caller);
+  std::optional<QueueAnswer> answer(const QueryTracked& call, QueueCaller&& caller);
+  std::optional<QueueAnswer> answer(const StoreOffset& call, QueueCaller&& caller);
+  std::optional<QueueAnswer> answer(const InspectStream& call, QueueCaller&& caller);
+  std::optional<QueueAnswer> answer(const ActivateGroup& call, QueueCaller&& caller);
+  static std::optional<QueueAnswer> answer(const LocateStream& call, QueueCaller&& caller);
+
+  void end_subscription(const ConsumerKey& key);
   void join_group(ReplicaPlacement place);
   void browse_tail(const BrowseCall& call, QueuePosition from, BrowseSlice& slice) const;
   void deliver_to_proxy(const ConsumerKey& key, const ConsumerOptions& consumer,
@@ -154,6 +180,27 @@ class StreamQueue final : public Queue,
   std::vector<AgeMark> age_marks_;       // The oldest first.
   QueuePosition aged_end_ = 0;           // The messages in front of it have been here for max_age.
   std::uint64_t wakes_at_ = UINT64_MAX;  // an uptime
+
+  PageCache& pages_;
+  PublishingIds publishing_ids_{core_.tracking()};
+  MessageRef judged_;  // A run with a name, from judge() until taken().
+  // Without replicas: a run, a duplicate or a question that waits until `end` is committed.
+  struct UnconfirmedRun {
+    QueuePosition end = 0;
+    PublishId id{};
+    MessageRef tracked{};  // Its publishing id counts from then on. May be null.
+    std::function<void()> then{};
+  };
+  std::deque<UnconfirmedRun> unconfirmed_runs_;
+  struct WaitingRead {
+    QueueCaller caller;
+    std::uint64_t deadline = 0;  // an uptime
+  };
+  std::map<ReadNumber, WaitingRead> reads_;
+  ReadNumber last_read_ = 0;
+  std::uint64_t reads_wake_at_ = UINT64_MAX;
+  ConsumerGroups groups_;
+  std::size_t readers_ = 0;  // The subscriptions of StreamReaders.
   Lifetime lifetime_;
 };
 

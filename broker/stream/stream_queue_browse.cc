@@ -27,7 +27,7 @@ void StreamQueue::browse_tail(const BrowseCall& call, QueuePosition from,
     const std::uint64_t age = now - std::min(now, each.time);
     slice.messages.push_back({.place = {0, each.offset},
                               .message = each.message,
-                              .facts = {.time = each.time},
+                              .facts = each.facts(),
                               .age = {age, age}});
   }
 }

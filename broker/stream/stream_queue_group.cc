@@ -45,10 +45,12 @@ ReplicaQueue StreamQueue::take_over(std::unique_ptr<StreamQueue> stream, Replica
 void StreamQueue::end_turn() {
   core_.use_grants();
   end_turn_begins();
-  if (!replica_) return;
+  if (!replica_) return serve_readers();
+  replica_->tell_commits_at_once(readers_ != 0);
   replica_->end_turn();
   if (core_.committed() != core_.end()) commit();
   core_.use_grants();  // The group may have postponed them until now.
+  serve_readers();
 }
 
 QueueAnswer StreamQueue::answer(const StatusCall&) {
@@ -66,11 +68,12 @@ QueueAnswer StreamQueue::answer(const TransferCall& call) {
 
 // A publish that is applied again is ignored, because the stream already has its message.
 void StreamQueue::apply(const QueueOperation& operation) {
+  if (const auto* tracked = std::get_if<TrackOperation>(&operation)) return track(*tracked);
   const auto* publish = std::get_if<PublishOperation>(&operation);
   if (!publish || publish->position < core_.end()) return;
   MessageRef message = StoredMessage::decode(publish->stored(), true);
   if (!message) return replica_->stop_at(publish->position, publish->stored());
-  core_.place({publish->position, publish->facts.time, std::move(message)});
+  core_.place({publish->position, publish->facts.time, std::move(message), publish->facts.further});
   storage_->placed();
 }
 
@@ -79,8 +82,19 @@ std::string StreamQueue::snapshot() const {
   if (core_.begin() != core_.end()) state.live.push_back({core_.begin(), core_.end() - 1});
   OperationWriter operations;
   operations.add(state);
+  core_.tracking().write(operations);
   operations.add(RetentionOperation{core_.begin()});
   return std::string(*operations.take());
+}
+
+// The stream has the messages already; see MessageReplica::restore(). At a start the snapshot has
+// no state, and the tracking has come from the log.
+void StreamQueue::restore(std::string_view snapshot) {
+  OperationReader reader(snapshot);
+  while (const QueueOperation* operation = reader.next()) {
+    if (std::holds_alternative<StateOperation>(*operation)) core_.tracking() = {};
+    if (const auto* tracked = std::get_if<TrackOperation>(operation)) track(*tracked);
+  }
 }
 
 // Lets a restart tell the files that retention has deleted from files that were lost.
@@ -99,17 +113,20 @@ void StreamQueue::lead() {
   host_.wake_queue_at_uptime(id(), wakes_at_);
 }
 
-StreamQueue::Judgement StreamQueue::judge(const PublishRequest&) {
+StreamQueue::Judgement StreamQueue::judge(const PublishRequest& publish) {
   count_publish();
   const std::uint64_t now = StreamCore::time_after(core_.last_time(), host_.wall_time());
   last_time_ = StreamCore::time_after(last_time_, now);
-  return {.facts = {.time = last_time_}};
+  const Judgement judgement{.facts = {.time = last_time_}};
+  const auto run = StreamRun::of(*publish.message);
+  return run ? judge_run(publish.message, *run, judgement) : judgement;
 }
 
 // The proxies subscribe their consumers again at the next leader.
 void StreamQueue::follow() {
-  for (const ConsumerKey& key : core_.consumers()) core_.cancel(key);
+  for (const ConsumerKey& key : core_.consumers()) end_subscription(key);
   consumers_.clear();
+  publishing_ids_.forget();
 }
 
 void StreamQueue::attach(const ProxyId& proxy, const AttachRequest& request) {
@@ -128,7 +145,7 @@ void StreamQueue::attach(const ProxyId& proxy, const AttachRequest& request) {
 
 void StreamQueue::detach(const ProxyId& proxy) {
   for (const ConsumerKey& key : core_.consumers()) {
-    if (LeaderConsumers::node_of(key) == proxy.node) core_.cancel(key);
+    if (LeaderConsumers::node_of(key) == proxy.node) end_subscription(key);
   }
   consumers_.remove_all(proxy.node);
   touched();
@@ -153,7 +170,8 @@ void StreamQueue::call(const ProxyId& proxy, const CallRequest& request) {
     cancel->key = LeaderConsumers::key_of(proxy.node, cancel->key.number);
     consumers_.remove(cancel->key);
   }
-  then(encode_answer(*this->call(call, {})));
+  const auto answer_later = [then](const QueueAnswer& given) { then(encode_answer(given)); };
+  if (const auto given = this->call(call, {.then = answer_later})) answer_later(*given);
   if (subscribe) core_.resume(subscribe->key);
 }
 
@@ -190,6 +208,7 @@ void StreamQueue::begin_copy(std::string_view snapshot) {
     begin = state->live.empty() ? state->next : state->live.front().first;
     if (begin <= core_.end()) return;
   }
+  core_.tracking() = {};
   forget_ages();
   storage_->clear(begin);
 }

@@ -35,21 +35,23 @@ void StreamStorage::published(BodyId body) {
     open_transactions_.push_back({open, message.offset});
     journal_.joins_transaction(open, id_);
   }
-  ++journal_.traffic().written;
+  journal_.traffic().written += message.count();
   log(message, body);
   await_turn();
 }
 
 void StreamStorage::placed() {
   label(replica_->epoch());
-  ++journal_.traffic().written;
+  const StreamMessage& message = core_.tail().messages.back();
+  if (StreamRun::of(*message.message)) journal_.use_stream_formats();
+  journal_.traffic().written += message.count();
   durable_ = core_.end();
 }
 
 // Of the last message.
 void StreamStorage::label(LogEpoch epoch) {
   if (!labels_.empty() && labels_.back().epoch == epoch) return;
-  labels_.push_back({epoch, core_.tail().last()});
+  labels_.push_back({epoch, core_.tail().messages.back().first()});
 }
 
 void StreamStorage::clear(QueuePosition begin) {
@@ -60,7 +62,8 @@ void StreamStorage::clear(QueuePosition begin) {
 }
 
 void StreamStorage::log(const StreamMessage& each, BodyId body) {
-  const MessageFacts facts{.time = each.time};
+  if (const auto run = StreamRun::of(*each.message)) return log_run(each, *run);
+  const MessageFacts facts = each.facts();
   if (body != BodyId{}) {
     journal_.log().enqueue(stored_id_, each.offset, body, facts);
   } else {
@@ -68,6 +71,28 @@ void StreamStorage::log(const StreamMessage& each, BodyId body) {
     journal_.log().publish(stored_id_, each.offset, QueueJournal::payload(stored, each.message),
                            facts);
   }
+}
+
+// One record has the messages and their publishing id, so that a crash leaves both or neither.
+void StreamStorage::log_run(const StreamMessage& each, const StreamRun& run) {
+  journal_.use_stream_formats();
+  const StoredMessage stored(*each.message);
+  OperationWriter operations;
+  if (run.publisher) {
+    operations.add(TrackOperation{Tracked::kPublishingId, run.publisher->name, run.last_id(),
+                                  run.publisher->previous_id});
+  }
+  operations.add(PublishOperation{each.offset, {}, each.facts(), stored.prefix(), stored.data()});
+  journal_.log().operations(stored_id_, operations.take());
+}
+
+void StreamStorage::log_tracking(const TrackOperation& track,
+                                 const std::function<void(bool)>& then) {
+  assert(!replica_);
+  OperationWriter operations;
+  operations.add(track);
+  journal_.log().operations(stored_id_, operations.take());
+  durability_ == Durability::kNone ? then(true) : journal_.call_when(durability_, then);
 }
 
 // What was logged in this turn waits for it to be durable.
@@ -120,7 +145,7 @@ bool StreamStorage::seal(QueuePosition end) {
   ChunkBuilder builder;
   for (const StreamMessage& each : sealed->page->messages) {
     const StoredMessage stored(*each.message);
-    builder.add(each.offset, true, {.time = each.time}, stored.prefix(), stored.data());
+    builder.add(each.offset, true, each.facts(), stored.prefix(), stored.data());
   }
   if (core_.consumer_count() != 0) {
     pages_.put(id_, sealed->number, sealed->page);
@@ -189,13 +214,14 @@ void StreamStorage::ask(Stored& stored, ChunkNumber number) {
 StreamPagePtr StreamStorage::keep_page(ChunkNumber number, const Stored& stored,
                                        const Chunk& chunk) {
   auto page = std::make_shared<StreamPage>();
-  page->messages.reserve(chunk.header().count);
+  page->messages.reserve(std::min(chunk.header().count, kChunkTargetMessages));
   std::uint64_t unreadable = 0;
   ChunkEntry entry;
   for (ChunkReader reader = chunk.read(); reader.next(entry);) {
     if (!is_in(stored.lives, entry.position)) continue;
     if (MessageRef message = StoredMessage::decode(entry.payload, true)) {
-      page->messages.push_back({entry.position, entry.facts.time, std::move(message)});
+      page->messages.push_back(
+          {entry.position, entry.facts.time, std::move(message), entry.facts.further});
     } else {
       ++unreadable;
     }
@@ -210,8 +236,10 @@ StreamPagePtr StreamStorage::keep_page(ChunkNumber number, const Stored& stored,
 void StreamStorage::read(ChunkNumber number, StorageResult<std::shared_ptr<const Chunk>> chunk) {
   Stored* stored = find(number);
   if (!stored) return;
-  if (chunk && is_placeholder(stored->chunk.place()))
+  if (chunk && is_placeholder(stored->chunk.place())) {
     core_.set_bytes(number, (*chunk)->bytes().size());
+    core_.set_count(number, (*chunk)->header().count);
+  }
   const QueueChunk::Read read = stored->chunk.read();
   if (read.moves && chunk) {
     const auto copy = stored->chunk.copy(**chunk, [stored](const ChunkEntry& entry) {
@@ -324,6 +352,10 @@ void StreamStorage::moved_out(LogEpoch up_to, bool) {
   std::vector<PositionRange> live;
   if (core_.begin() != core_.end()) live.push_back({core_.begin(), core_.end() - 1});
   if (core_.end() != 0) journal_.log().queue_state(stored_id_, core_.end(), live);
+  if (core_.tracking().empty()) return;
+  OperationWriter operations;
+  core_.tracking().write(operations);
+  journal_.log().operations(stored_id_, operations.take());
 }
 
 // ---- out of a segment file ----
@@ -351,9 +383,10 @@ void StreamStorage::restore(RecoveredQueue& recovered) {
   for (const auto& [first, last] : recovered.unsaid) {
     if (!replica_) journal_.log().settle(stored_id_, first, last - first + 1);
   }
+  if (recovered.tracking) core_.tracking() = std::move(*recovered.tracking);
   const RecoveredMessage* next = recovered.messages.data();
   const RecoveredMessage* const end = next + recovered.messages.size();
-  if (next != end) labels_.push_back({LogEpoch{}, next->position});
+  if (next != end) labels_.push_back({LogEpoch{}, next->position - next->facts.further});
   for (RecoveredChunk& chunk : recovered.chunks) {
     const RecoveredMessage* const behind = std::find_if(
         next, end,
@@ -376,15 +409,12 @@ void StreamStorage::restore_chunk(RecoveredChunk chunk) {
 
 void StreamStorage::restore_between(const RecoveredMessage* first, const RecoveredMessage* end) {
   ChunkBuilder builder;
-  const RecoveredMessage* begin = first;
   auto finish = [&] {
     if (builder.empty()) return;
-    const std::uint32_t count = builder.count();
     auto chunk = std::make_shared<const Chunk>(builder.finish(stored_id_, SegmentStream::kDurable));
-    const ChunkNumber number = core_.restore_chunk({begin->position, std::prev(first)->position},
-                                                   count, chunk->bytes().size());
+    const ChunkNumber number = core_.restore_chunk(chunk->header().positions, chunk->header().count,
+                                                   chunk->bytes().size());
     add(number, std::move(chunk));
-    begin = first;
   };
   for (; first != end; ++first) {
     if (!builder.has_room_for(first->payload->size())) finish();
@@ -395,7 +425,7 @@ void StreamStorage::restore_between(const RecoveredMessage* first, const Recover
 
 void StreamStorage::restore_tail(const RecoveredMessage& each) {
   if (MessageRef message = StoredMessage::decode(*each.payload, true)) {
-    core_.place({each.position, each.facts.time, std::move(message)});
+    core_.place({each.position, each.facts.time, std::move(message), each.facts.further});
   } else if (replica_) {
     replica_->stop_at(each.position, *each.payload);
   } else {

@@ -10,11 +10,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <vector>
 
 #include "broker/config/config.h"
 #include "broker/ids.h"
+#include "broker/message/stream_run.h"
 #include "broker/queue/interfaces/disk_tenant.h"
 #include "broker/queue/interfaces/queue_journal.h"
 #include "broker/queue/paging/queue_chunk.h"
@@ -45,7 +47,9 @@ class StreamStorage final : public DiskTenant {
   // ---- what happens to the stream ----
   // The last message of the tail was published. `body` 0: it is logged here.
   void published(BodyId body);
-  // The same in a replicated stream.
+  // `then` learns whether the operation is durable. REQUIRES: the stream is not replicated.
+  void log_tracking(const TrackOperation& track, const std::function<void(bool)>& then);
+  // The same as published() in a replicated stream.
   void placed();
   // Its messages are gone, and are to come anew from `begin` on.
   void clear(QueuePosition begin);
@@ -114,6 +118,7 @@ class StreamStorage final : public DiskTenant {
   ChunkNumber number_of(std::size_t index) const { return ChunkNumber{first_number_ + index}; }
   LaneId lane() const { return {id_, 0}; }
   void log(const StreamMessage& each, BodyId body);
+  void log_run(const StreamMessage& each, const StreamRun& run);
   void await_turn();
   void log_again();
   bool seal(QueuePosition end);

@@ -1,5 +1,6 @@
 #include "persistence/groups/queue_operations.h"
 
+#include <algorithm>
 #include <array>
 
 namespace coney {
@@ -13,10 +14,15 @@ enum class OperationKind : std::uint8_t {
   kState,
   kHorizon,
   kRetention,
-  kAnnotate
+  kAnnotate,
+  kAccept,
+  kTrack,
 };
 
 constexpr std::size_t kLargeEntry = 4096;
+
+// The flags of a TrackOperation.
+constexpr std::uint64_t kTracksId = 1, kTracksValue = 2, kTrackFollows = 4;
 
 // Collects the varints of an operation.
 class Numbers {
@@ -53,7 +59,7 @@ void append(std::string& to, const PublishOperation& publish) {
   numbers.put(publish.facts.time);
   numbers.put(publish.facts.counts.returned);
   numbers.put(publish.facts.counts.acquired);
-  numbers.put(publish.facts.redelivered ? 1 : 0);
+  numbers.put(std::uint64_t{publish.facts.further} * 2 + (publish.facts.redelivered ? 1 : 0));
   numbers.put(publish.prefix.size());
   append(to, OperationKind::kPublish, numbers, publish.prefix, publish.data);
 }
@@ -118,6 +124,21 @@ void append(std::string& to, const AnnotateOperation& annotate) {
   append(to, OperationKind::kAnnotate, numbers, annotate.annotations);
 }
 
+void append(std::string& to, const AcceptOperation& accept) {
+  Numbers numbers;
+  numbers.put(accept.origin);
+  append(to, OperationKind::kAccept, numbers);
+}
+
+void append(std::string& to, const TrackOperation& track) {
+  Numbers numbers;
+  numbers.put((track.kind == Tracked::kPublishingId ? kTracksId : 0) |
+              (track.value ? kTracksValue : 0) | (track.follows ? kTrackFollows : 0));
+  if (track.value) numbers.put(*track.value);
+  if (track.follows) numbers.put(*track.follows);
+  append(to, OperationKind::kTrack, numbers, track.name);
+}
+
 void read_origin(encoding::Cursor& from, PublishOrigin& origin) {
   origin.proxy.node = static_cast<NodeNumber>(from.varint());
   origin.proxy.incarnation = from.varint();
@@ -137,7 +158,10 @@ void read_publish(encoding::Cursor& from, PublishOperation& publish) {
   read_origin(from, publish.origin);
   publish.facts.time = from.varint();
   publish.facts.counts = read_counts(from);
-  publish.facts.redelivered = from.varint() != 0;
+  const std::uint64_t both = from.varint();
+  if (both / 2 > std::min<std::uint64_t>(place_of(publish.position), UINT32_MAX)) from.fail();
+  publish.facts.redelivered = (both & 1) != 0;
+  publish.facts.further = static_cast<std::uint32_t>(both / 2);
   publish.prefix = from.bytes(from.varint());
   publish.data = from.bytes(from.left());
 }
@@ -185,6 +209,15 @@ AnnotateOperation read_annotate(encoding::Cursor& from) {
   return {position, from.bytes(from.left())};
 }
 
+TrackOperation read_track(encoding::Cursor& from) {
+  const std::uint64_t flags = from.varint();
+  TrackOperation track{(flags & kTracksId) != 0 ? Tracked::kPublishingId : Tracked::kOffset, {}};
+  if ((flags & kTracksValue) != 0) track.value = from.varint();
+  if ((flags & kTrackFollows) != 0) track.follows = from.varint();
+  track.name = from.bytes(from.left());
+  return track;
+}
+
 // Returns false if the kind is unknown.
 bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
   switch (kind) {
@@ -212,6 +245,12 @@ bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
       return true;
     case OperationKind::kAnnotate:
       into = read_annotate(from);
+      return true;
+    case OperationKind::kAccept:
+      read_origin(from, into.emplace<AcceptOperation>().origin);
+      return true;
+    case OperationKind::kTrack:
+      into = read_track(from);
       return true;
   }
   return false;

@@ -9,6 +9,7 @@
 // Pure; views live as long as the entry's payload.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -84,9 +85,24 @@ struct AnnotateOperation {
   QueuePosition position = 0;
   std::string_view annotations;  // Opaque to this library.
 };
+// A publish is confirmed and not stored, because the queue has its message already.
+struct AcceptOperation {
+  PublishOrigin origin;
+};
+enum class Tracked : std::uint8_t { kOffset, kPublishingId };
+// Changes a number that a stream keeps under a name; see stream_tracking.h.
+struct TrackOperation {
+  Tracked kind{};
+  std::string_view name;
+  std::optional<std::uint64_t> value{};  // Without one, the name is forgotten.
+  // The operation counts only if the name has at least this value. A stream without replicas needs
+  // that, because its log may lose one record and keep the next.
+  std::optional<std::uint64_t> follows{};
+};
 using QueueOperation =
     std::variant<PublishOperation, RefuseOperation, SettleOperation, ReturnOperation,
-                 StateOperation, HorizonOperation, RetentionOperation, AnnotateOperation>;
+                 StateOperation, HorizonOperation, RetentionOperation, AnnotateOperation,
+                 AcceptOperation, TrackOperation>;
 
 class OperationWriter {
  public:

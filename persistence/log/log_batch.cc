@@ -135,6 +135,12 @@ void LogBatch::annotated(StoredQueueId queue, QueuePosition position,
   body(BodyId{}, {{place, static_cast<std::size_t>(end - place)}, annotations, nullptr});
 }
 
+void LogBatch::operations(StoredQueueId queue, const Payload& operations) {
+  const LogPayload payload{{}, *operations, operations.owner()};
+  char* to = start_of_queue(RecordKind::kOperations, queue, payload);
+  by_reference(payload) ? put_reference(to, payload) : put_payload(to, payload);
+}
+
 char* LogBatch::put_range(char* to, StoredQueueId queue, QueuePosition first, std::uint64_t count) {
   to = store_varint(to, number(queue));
   to = store_varint(to, first);
@@ -165,14 +171,14 @@ void LogBatch::group(StoredQueueId group, const GroupRecord& record) {
   std::visit([this, group](const auto& each) { put(group, each); }, record);
 }
 
-char* LogBatch::start_group(RecordKind record, StoredQueueId group, const LogPayload& payload) {
+char* LogBatch::start_of_queue(RecordKind record, StoredQueueId group, const LogPayload& payload) {
   const std::size_t copied = by_reference(payload) ? 0 : payload.data.size();
   return store_varint(start(room(kMaxHead + payload.prefix.size() + copied), record),
                       number(group));
 }
 
 void LogBatch::put(StoredQueueId group, const VoteRecord& vote) {
-  char* to = start_group(RecordKind::kVote, group, {});
+  char* to = start_of_queue(RecordKind::kVote, group, {});
   to = store_varint(to, vote.term);
   record_done(store_varint(to, number(vote.vote)));
 }
@@ -181,7 +187,7 @@ void LogBatch::put(StoredQueueId group, const EntryRecord& record) {
   const Payload& bytes = record.entry.payload;
   const LogPayload payload{
       {}, bytes ? std::string_view(*bytes) : std::string_view(), bytes.owner()};
-  char* to = start_group(RecordKind::kEntry, group, payload);
+  char* to = start_of_queue(RecordKind::kEntry, group, payload);
   to = store_varint(to, record.index);
   to = store_varint(to, record.commit);
   to = store_varint(to, record.entry.term);
@@ -195,7 +201,7 @@ void LogBatch::put(StoredQueueId group, const SnapshotRecord& record) {
   const Payload& state = snapshot.state;
   const LogPayload payload{*members, state ? std::string_view(*state) : std::string_view(),
                            state.owner()};
-  char* to = start_group(RecordKind::kState, group, payload);
+  char* to = start_of_queue(RecordKind::kState, group, payload);
   to = store_varint(to, snapshot.index);
   to = store_varint(to, snapshot.term);
   to = store_varint(to, snapshot.members_index);

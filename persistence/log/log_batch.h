@@ -13,6 +13,8 @@
 //   or logged again may say them once more.
 // - settle, returned and queue_state speak of positions wherever the message is, log or segment.
 // - annotated replaces the earlier annotations of its position, and ends with the message.
+// - operations holds publish and track operations of a stream without replicas. They count
+// together.
 // - queue_state replaces all that was said before it about positions below `next_position`: those
 //   in `live` are there, the others are gone. What was said of counts stays. So `live` has to name
 //   every position that is still needed: in the log, in a segment, delivered and unsettled, or part
@@ -89,6 +91,8 @@ class LogBatch {
                 DeliveryCounts counts);
   // All annotations that consumers have added to the message, which are opaque to this library.
   void annotated(StoredQueueId queue, QueuePosition position, std::string_view annotations);
+  // See groups/queue_operations.h.
+  void operations(StoredQueueId queue, const Payload& operations);
   // REQUIRES: `live` ascends without overlaps, below next_position.
   void queue_state(StoredQueueId queue, QueuePosition next_position,
                    std::span<const PositionRange> live);
@@ -135,7 +139,8 @@ class LogBatch {
   void put_reference(char* to, const LogPayload& payload);
   char* put_range(char* to, StoredQueueId queue, QueuePosition first, std::uint64_t count);
   void transaction(log_format::RecordKind record, TxMark mark);
-  char* start_group(log_format::RecordKind record, StoredQueueId group, const LogPayload& payload);
+  char* start_of_queue(log_format::RecordKind record, StoredQueueId group,
+                       const LogPayload& payload);
   void put(StoredQueueId group, const VoteRecord& vote);
   void put(StoredQueueId group, const EntryRecord& entry);
   void put(StoredQueueId group, const SnapshotRecord& state);

@@ -82,6 +82,7 @@ enum class RecordKind : std::uint8_t {
   kBody = 2,        // body, prefix length, data length, prefix, data
   kEnqueue = 3,     // queue, position, [facts], body
   kSettle = 4,      // queue, first position, count
+  kOperations = 5,  // queue, 0, length, operations
   kQueueState = 6,  // queue, next position, number of ranges, {gap before it, length - 1}...
   kCommit = 7,      // transaction
   kAbort = 8,       // transaction

@@ -78,6 +78,8 @@ class Dispatcher {
       case RecordKind::kVote:
       case RecordKind::kState:
         return visitor_.group(record.queue, std::move(record_.group));
+      case RecordKind::kOperations:
+        return visitor_.operations(record.queue, record.data);
       case RecordKind::kCommit:
       case RecordKind::kAbort:
         return;  // take() saw to them

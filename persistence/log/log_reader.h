@@ -23,6 +23,8 @@
 
 namespace coney {
 
+struct TrackOperation;
+
 // Hears the records in the order in which they count; persistence/log/log_batch.h says what they
 // mean. Views live until the call returns.
 class LogVisitor {
@@ -40,9 +42,13 @@ class LogVisitor {
   virtual void returned(StoredQueueId queue, PositionRange positions, DeliveryCounts counts) = 0;
   virtual void annotated(StoredQueueId /*queue*/, QueuePosition /*position*/,
                          std::string_view /*annotations*/) {}
+  virtual void operations(StoredQueueId /*queue*/, std::string_view /*operations*/) {}
   virtual void queue_state(StoredQueueId queue, QueuePosition next_position,
                            std::span<const PositionRange> live) = 0;
   virtual void group(StoredQueueId group, GroupRecord record) = 0;
+  // Only GroupMerge calls these two. A snapshot, which has all tracking, follows the second.
+  virtual void track(StoredQueueId /*queue*/, const TrackOperation& /*track*/) {}
+  virtual void forget_tracking(StoredQueueId /*queue*/) {}
 };
 
 struct LogFileReport {

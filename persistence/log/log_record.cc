@@ -46,6 +46,10 @@ bool LogRecord::read(Cursor& cursor) {
     case RecordKind::kSettle:
       read_range(cursor);
       break;
+    case RecordKind::kOperations:
+      queue = StoredQueueId{cursor.varint()};
+      read_payload(cursor);
+      break;
     case RecordKind::kReturned:
       read_range(cursor);
       facts.counts.returned = read_count(cursor);

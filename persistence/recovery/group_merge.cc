@@ -40,6 +40,7 @@ void GroupMerge::take(StoredQueueId id, GroupRecord record) {
   group.sessions = PublishSessions::read(bytes);
   group.horizon = {};
   group.has_retention_records = false;
+  queues_.forget_tracking(id);
   apply(id, group, bytes.bytes(bytes.left()));
 }
 
@@ -98,6 +99,9 @@ void GroupMerge::apply(StoredQueueId id, Group& group, std::string_view operatio
       group.sessions.note(publish->origin, Outcome::kStored);
     if (const auto* refused = std::get_if<RefuseOperation>(operation))
       group.sessions.note(refused->origin, Outcome::kRefused);
+    const auto* accepted = std::get_if<AcceptOperation>(operation);
+    if (accepted && accepted->origin.sequence != 0)
+      group.sessions.note(accepted->origin, Outcome::kStored);
   }
   applying_ = false;
 }

@@ -48,6 +48,8 @@ class GroupMerge {
   void apply(StoredQueueId id, const HorizonOperation& horizon) { groups_[id].horizon = horizon; }
   void apply(StoredQueueId id, const RetentionOperation& retention);
   void apply(StoredQueueId id, const AnnotateOperation& annotate);
+  void apply(StoredQueueId, const AcceptOperation&) {}
+  void apply(StoredQueueId id, const TrackOperation& track) { queues_.track(id, track); }
 
   LogVisitor& queues_;
   std::unordered_map<StoredQueueId, Group> groups_;

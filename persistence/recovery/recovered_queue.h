@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "persistence/groups/stream_tracking.h"
 #include "persistence/recovery/position_counts.h"
 #include "persistence/segments/segment_file.h"
 #include "persistence/stored_ids.h"
@@ -41,8 +42,10 @@ struct RecoveredQueue {
   // said so did not reach the disk. The log has to be told, as chunks do not stay.
   std::vector<PositionRange> unsaid;
   std::map<QueuePosition, std::string> annotations;  // See LogBatch::annotated().
+  std::shared_ptr<StreamTracking> tracking;          // Null for most queues.
   std::uint64_t count() const {                      // of messages
     std::uint64_t count = messages.size();
+    for (const RecoveredMessage& message : messages) count += message.facts.further;
     for (const RecoveredChunk& chunk : chunks) count += chunk.count;
     return count;
   }

@@ -13,6 +13,7 @@
 #include "persistence/recovery/missing_chunks.h"
 #include "persistence/recovery/missing_logs.h"
 #include "persistence/recovery/position_set.h"
+#include "persistence/recovery/recovered_tracking.h"
 #include "persistence/segments/chunk.h"
 #include "persistence/segments/segment_directory.h"
 
@@ -34,6 +35,7 @@ struct Building {
   PositionSet listed;       // what the newest checkpoint has in the queue
   PositionCounts counts;
   std::map<QueuePosition, std::string> annotations;
+  std::optional<RecoveredTracking> tracking;
   QueuePosition end = 0;  // behind every position of the log, and then of the chunks
 
   void seen(QueuePosition position) { end = std::max(end, position + 1); }
@@ -126,6 +128,25 @@ class LogMerge final : public LogVisitor {
                  std::string_view annotations) override {
     Building* of = find(queue);
     if (of && !of->gone.contains(position)) of->annotations[position] = annotations;
+  }
+
+  void operations(StoredQueueId queue, std::string_view operations) override {
+    if (!find(queue)) return;
+    OperationReader reader(operations);
+    while (const QueueOperation* operation = reader.next()) {
+      if (const auto* one = std::get_if<PublishOperation>(operation))
+        publish(queue, one->position, one->facts, one->prefix, one->data);
+      if (const auto* one = std::get_if<TrackOperation>(operation)) track(queue, *one);
+    }
+  }
+
+  void track(StoredQueueId queue, const TrackOperation& track) override {
+    Building* of = queues_.find(queue);
+    if (of) (of->tracking ? *of->tracking : of->tracking.emplace()).take(track);
+  }
+
+  void forget_tracking(StoredQueueId queue) override {
+    if (Building* of = queues_.find(queue)) of->tracking.reset();
   }
 
   void queue_state(StoredQueueId queue, QueuePosition next_position,
@@ -269,9 +290,9 @@ class Recovering {
     }
     for (const StoredChunk& chunk : building.chunks) {
       if (chunk.left_out != 0 || !with_marks.intersects(chunk.positions)) continue;
-      std::vector<QueuePosition> positions;
-      read_positions(chunk.ref, positions);
-      for (QueuePosition position : positions) building.rewritten.add({position, position});
+      std::vector<PositionRange> messages;
+      read_positions(chunk.ref, messages);
+      for (const PositionRange& message : messages) building.rewritten.add(message);
     }
   }
 
@@ -361,6 +382,7 @@ class Recovering {
     building.annotations.erase(building.annotations.lower_bound(building.end),
                                building.annotations.end());
     queue.annotations = std::move(building.annotations);
+    if (building.tracking) queue.tracking = building.tracking->finish();
     const auto mark = marks ? marks->find(id) : std::optional<QueuePosition>(0);
     queue.next_position = std::max(building.end, mark.value_or(0));
     queue.delivered = mark.value_or(queue.next_position);
@@ -374,7 +396,8 @@ class Recovering {
   static std::vector<PositionRange> find_missing(const Building& building) {
     PositionSet known = building.gone;
     for (const StoredChunk& chunk : building.chunks) known.add(chunk.positions);
-    for (const auto& [position, message] : building.messages) known.add({position, position});
+    for (const auto& [position, message] : building.messages)
+      known.add({position - message.facts.further, position});
     std::vector<PositionRange> missing;
     for (const PositionRange& range : building.listed.all()) {
       const auto parts = known.missing(range);
@@ -406,17 +429,18 @@ class Recovering {
     if (chunk.count == 0 || (touched && building.gone.missing(stored.positions).empty())) {
       return leave_behind(stored, queue);
     }
-    std::vector<QueuePosition> positions;
+    std::vector<PositionRange> messages;
     // A chunk that cannot be read is left as it is: what is wrong is said when it is needed.
     const bool is_sparse = is_replicated && has_holes(stored);
     const bool is_replaced = was_rewritten(stored, building);
-    if ((copy || touched || is_sparse || is_replaced) && read_positions(stored.ref, positions)) {
+    if ((copy || touched || is_sparse || is_replaced) && read_positions(stored.ref, messages)) {
       chunk.count = 0;
-      for (QueuePosition position : positions) {
+      for (const PositionRange& message : messages) {
+        const QueuePosition position = message.last;
         if (is_replaced && building.rewritten.contains(position)) continue;
         if (building.gone.contains(position) || (copy && covered.contains(position))) continue;
-        ++chunk.count;
-        add(chunk.lives, position);
+        chunk.count += static_cast<std::uint32_t>(message.last - message.first + 1);
+        add(chunk.lives, message);
       }
       if (chunk.count == 0) return leave_behind(stored, queue);
       assert(!chunk.lives.empty());
@@ -449,11 +473,11 @@ class Recovering {
   }
 
   void add_positions(const RecoveredChunk& chunk, PositionSet& to) {
-    std::vector<QueuePosition> positions;
+    std::vector<PositionRange> messages;
     if (!chunk.lives.empty()) {
       for (const PositionRange& range : chunk.lives) to.add(range);
-    } else if (read_positions(chunk.place, positions)) {
-      for (QueuePosition position : positions) to.add({position, position});
+    } else if (read_positions(chunk.place, messages)) {
+      for (const PositionRange& message : messages) to.add(message);
     } else {
       to.add(chunk.positions);
     }
@@ -465,12 +489,12 @@ class Recovering {
     if (files.empty() || files.back() != stored.ref.file) files.push_back(stored.ref.file);
   }
 
-  static void add(std::vector<PositionRange>& ranges, QueuePosition position) {
-    assert(ranges.empty() || ranges.back().last < position);  // Chunk::parse() checks the order.
-    if (!ranges.empty() && ranges.back().last + 1 == position) {
-      ++ranges.back().last;
+  static void add(std::vector<PositionRange>& ranges, PositionRange next) {
+    assert(ranges.empty() || ranges.back().last < next.first);  // Chunk::parse() checks the order.
+    if (!ranges.empty() && ranges.back().last + 1 == next.first) {
+      ranges.back().last = next.last;
     } else {
-      ranges.push_back({position, position});
+      ranges.push_back(next);
     }
   }
 
@@ -517,12 +541,14 @@ class Recovering {
     return std::move(*chunk);
   }
 
-  bool read_positions(const ChunkRef& ref, std::vector<QueuePosition>& positions) {
+  // Appends the positions that each message occupies.
+  bool read_positions(const ChunkRef& ref, std::vector<PositionRange>& messages) {
     auto chunk = read_chunk(ref);
     if (!chunk) return false;
     ChunkEntry entry;
     for (ChunkReader reader = chunk->read(); reader.next(entry);) {
-      if (!entry.left_out) positions.push_back(entry.position);
+      if (!entry.left_out)
+        messages.push_back({entry.position - entry.facts.further, entry.position});
     }
     return true;
   }

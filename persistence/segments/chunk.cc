@@ -19,18 +19,25 @@ constexpr std::size_t kChecked = 8;  // the header's checksum covers what follow
 // Bits of an entry's flags; the others are zero.
 constexpr std::uint8_t kPersistent = 0x01;
 constexpr std::uint8_t kRedelivered = 0x02;
+constexpr std::uint8_t kHasFurther = 0x04;
 constexpr std::uint8_t kHasTime = 0x08;
 constexpr std::uint8_t kHasCounts = 0x10;
 constexpr std::uint8_t kLeftOut = 0x20;
-constexpr std::uint8_t kKnownFlags = kPersistent | kRedelivered | kHasTime | kHasCounts | kLeftOut;
+constexpr std::uint8_t kKnownFlags =
+    kPersistent | kRedelivered | kHasFurther | kHasTime | kHasCounts | kLeftOut;
 
-// Position, flags, time, two counts and length at their longest.
-constexpr std::size_t kMaxEntryHead = 5 * encoding::kMaxVarint + 1;
+// Position, flags, time, two counts, further positions and length at their longest.
+constexpr std::size_t kMaxEntryHead = 6 * encoding::kMaxVarint + 1;
 
 void read_facts(encoding::Cursor& cursor, std::uint8_t flags, MessageFacts& facts) {
   facts = {};
   facts.redelivered = flags & kRedelivered;
   if (flags & kHasTime) facts.time = cursor.varint();
+  if (flags & kHasFurther) [[unlikely]] {
+    const std::uint64_t further = cursor.varint();
+    if (further >= UINT32_MAX) return cursor.fail();
+    facts.further = static_cast<std::uint32_t>(further);
+  }
   if (flags & kHasCounts) {
     const std::uint64_t returned = cursor.varint();
     const std::uint64_t acquired = cursor.varint();
@@ -55,11 +62,13 @@ void read_entry(encoding::Cursor& cursor, QueuePosition& expected, ChunkEntry& e
 
 int chunk_flags_of(const MessageFacts& facts) {
   return (facts.redelivered ? kRedelivered : 0) | (facts.time != 0 ? kHasTime : 0) |
-         (facts.counts != DeliveryCounts{} ? kHasCounts : 0);
+         (facts.counts != DeliveryCounts{} ? kHasCounts : 0) |
+         (facts.further != 0 ? kHasFurther : 0);
 }
 
 char* store_chunk_facts(char* to, const MessageFacts& facts) {
   if (facts.time != 0) to = store_varint(to, facts.time);
+  if (facts.further != 0) to = store_varint(to, facts.further);
   if (facts.counts == DeliveryCounts{}) return to;
   to = store_varint(to, facts.counts.returned);
   return store_varint(to, facts.counts.acquired);
@@ -71,13 +80,15 @@ bool entries_match(const ChunkHeader& header, std::string_view payload) {
   QueuePosition expected = header.positions.first;
   QueuePosition floor = expected;
   ChunkEntry entry;
-  std::uint32_t count = 0, left_out = 0;
+  std::uint64_t count = 0, left_out = 0;
   while (cursor.left() != 0 && count < header.count) {
     read_entry(cursor, expected, entry);
     if (!cursor.ok() || entry.position < floor || entry.position > header.positions.last) {
       return false;
     }
-    if (count++ == 0 && entry.position != header.positions.first) return false;
+    const std::uint64_t skipped = entry.position - floor;
+    if (count == 0 ? skipped != entry.facts.further : skipped < entry.facts.further) return false;
+    count += std::uint64_t{entry.facts.further} + 1;
     left_out += entry.left_out ? 1 : 0;
     floor = expected;
   }
@@ -90,7 +101,7 @@ bool plausible(const ChunkHeader& header) {
   const auto [first, last] = header.positions;
   return header.stream <= SegmentStream::kSpill && first <= last && last + 1 != 0 &&
          header.count >= 1 && header.left_out <= header.count && header.count - 1 <= last - first &&
-         header.payload_bytes >= header.count * kSmallestEntry;
+         header.payload_bytes >= kSmallestEntry;
 }
 
 StorageError corrupt(const ChunkHeader& header, std::string_view what) {
@@ -175,12 +186,14 @@ void ChunkBuilder::make_room(std::size_t bytes) {
 
 std::uint32_t ChunkBuilder::add(QueuePosition position, bool persistent, const MessageFacts& facts,
                                 std::string_view prefix, std::string_view data, bool left_out) {
-  assert(count_ == 0 || position > positions_.last);
+  assert(position >= facts.further);
+  const QueuePosition first = position - facts.further;
+  assert(count_ == 0 || first > positions_.last);
   const std::size_t payload = prefix.size() + data.size();
   if (count_ == 0) {
     make_room(ChunkHeader::kBytes + kMaxEntryHead + payload);
     next_ = buffer_.data() + ChunkHeader::kBytes;
-    positions_ = {position, position - 1};
+    positions_ = {first, first - 1};
   } else {
     make_room(kMaxEntryHead + payload);
   }
@@ -199,6 +212,7 @@ std::uint32_t ChunkBuilder::add(QueuePosition position, bool persistent, const M
   next_ = at;
   positions_.last = position;
   ++count_;
+  further_ += facts.further;
   if (left_out) ++left_out_;
   return bytes;
 }
@@ -211,7 +225,7 @@ Chunk ChunkBuilder::finish(StoredQueueId queue, SegmentStream stream) {
   header.stream = stream;
   header.queue = queue;
   header.positions = positions_;
-  header.count = count_;
+  header.count = count_ + std::exchange(further_, 0);
   header.left_out = std::exchange(left_out_, 0);
   header.payload_bytes = static_cast<std::uint32_t>(total - ChunkHeader::kBytes);
   header.payload_crc = crc32c(buffer_.view().substr(ChunkHeader::kBytes));

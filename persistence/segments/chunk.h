@@ -38,8 +38,8 @@ struct ChunkHeader {
   std::uint32_t payload_crc = 0;
   SegmentStream stream = SegmentStream::kDurable;
   StoredQueueId queue{};
-  PositionRange positions;     // of the first and the last message
-  std::uint32_t count = 0;     // of messages, at least 1
+  PositionRange positions;     // the first and the last that its messages occupy
+  std::uint32_t count = 0;     // of occupied positions, at least 1
   std::uint16_t left_out = 0;  // of them, at a restart
   std::uint32_t payload_bytes = 0;
   // These are set by the store when it writes the chunk: the file that it is in, and how many bytes
@@ -106,7 +106,7 @@ class ChunkBuilder {
  public:
   // The payload is prefix and data back to back; both are copied. A reader gets them as one, so
   // what is in front has to tell its own length. Returns what the message takes in the chunk.
-  // REQUIRES: position is higher than the last one added; the payload is at most
+  // REQUIRES: its positions are higher than the last one added; the payload is at most
   // kMaxStoredPayload.
   std::uint32_t add(QueuePosition position, bool persistent, const MessageFacts& facts,
                     std::string_view prefix, std::string_view data, bool left_out = false);
@@ -137,6 +137,7 @@ class ChunkBuilder {
   char* next_ = nullptr;  // behind the last entry
   PositionRange positions_;
   std::uint32_t count_ = 0;
+  std::uint32_t further_ = 0;  // The sum of MessageFacts::further.
   std::uint16_t left_out_ = 0;
   std::size_t usual_bytes_ = 0;  // of the chunk before, so that the next need not grow
 };

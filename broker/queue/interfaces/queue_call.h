@@ -11,6 +11,7 @@
 
 #include "broker/arguments/stream_reading.h"
 #include "broker/queue/core/queue_core.h"
+#include "broker/queue/interfaces/stream_call.h"
 #include "broker/replication/settlement.h"
 
 namespace coney {
@@ -81,16 +82,23 @@ struct FlushCall {
 
 using QueueCall =
     std::variant<CountCall, GetCall, SubscribeCall, CancelCall, PurgeCall, DeleteCall, PauseCall,
-                 RemoveCall, HoldCall, LetGoCall, StatusCall, TransferCall, FlushCall>;
+                 RemoveCall, HoldCall, LetGoCall, StatusCall, TransferCall, FlushCall, StreamCall>;
+
+// Returns null unless the call is a StreamCall of this kind.
+template <typename Kind>
+const Kind* stream_call_in(const QueueCall& call) {
+  const auto* const of_stream = std::get_if<StreamCall>(&call);
+  return of_stream ? std::get_if<Kind>(&of_stream->what) : nullptr;
+}
 
 // Settlements do not wait for a queue's leader, and a FlushCall has to stay in front of them.
 inline bool waits_for_leader(const QueueCall& call) {
-  return !std::holds_alternative<FlushCall>(call);
+  return !std::holds_alternative<FlushCall>(call) && !stream_call_in<LocateStream>(call);
 }
 
 // Milliseconds after which a call to a replicated queue is answered with kNoLeader.
 inline std::uint64_t patience_of(const QueueCall& call) {
-  if (std::holds_alternative<StatusCall>(call)) return 2000;
+  if (std::holds_alternative<StatusCall>(call) || stream_call_in<InspectStream>(call)) return 2000;
   const bool needs_no_leader =
       std::holds_alternative<DeleteCall>(call) || std::holds_alternative<CancelCall>(call);
   return needs_no_leader ? 5000 : 55'000;
@@ -130,8 +138,9 @@ struct QueueAnswer {
   // Whoever gets the answer has the topology delete the queue: a DeleteCall has passed, or it was
   // auto-delete and has lost its last consumer.
   bool delete_now = false;
-  GroupStatus group{};      // of StatusCall
-  bool wants_more = false;  // the same: QueueCore::wants_more()
+  GroupStatus group{};                           // of StatusCall
+  bool wants_more = false;                       // the same: QueueCore::wants_more()
+  std::shared_ptr<const StreamAnswer> stream{};  // Is set if a StreamCall has kOk.
 };
 
 // The queue has not carried out the call, or nobody knows: it has no leader, its node is down, or

@@ -56,6 +56,10 @@ class QueueJournal {
   // A part of the open transaction is logged only at the end of the turn, so the commit must wait.
   void part_follows() { part_follows_ = true; }
 
+  // Precedes each run or tracking that a stream stores. Releases up to 0.3.0 would take these for
+  // damage, so they must refuse the data directory from then on.
+  virtual void use_stream_formats() {}
+
   // ---- how far queues have delivered ----
   virtual StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue) = 0;
   virtual void release_delivery_slot(StoredQueueId queue) = 0;

@@ -170,6 +170,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   QueueAnswer answer(const StatusCall&);
   QueueAnswer answer(const TransferCall& call);
   QueueAnswer answer(const FlushCall&) { return counts(); }
+  QueueAnswer answer(const StreamCall&) { return {.status = QueueStatus::kGone}; }
   void let_go();
   void hold_core() { core_.hold(is_held_ || unstored_holds_ != 0); }
   void log_earlier_removals(const RemoveCall& call);

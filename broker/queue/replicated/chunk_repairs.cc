@@ -69,8 +69,10 @@ void ChunkRepairs::take(Repair& repair, const Payload& messages) {
     if (!publish || publish->position < repair.positions.first ||
         publish->position > repair.positions.last)
       continue;
-    repair.messages.try_emplace(publish->position,
-                                Found{publish->facts, messages.part(publish->stored())});
+    const Found found{publish->facts, messages.part(publish->stored())};
+    if (!repair.messages.try_emplace(publish->position, found).second) continue;
+    repair.found += 1 + std::min<std::uint64_t>(found.facts.further,
+                                                publish->position - repair.positions.first);
   }
 }
 

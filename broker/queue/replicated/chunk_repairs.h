@@ -65,8 +65,9 @@ class ChunkRepairs {
     Milliseconds pause = 0, due_at = 0;
     std::map<NodeNumber, Source> sources{};
     std::map<QueuePosition, Found> messages{};
+    std::uint64_t found = 0;  // The number of `positions` that these occupy.
 
-    bool has_every_position() const { return messages.size() > positions.last - positions.first; }
+    bool has_every_position() const { return found > positions.last - positions.first; }
     bool is_whole() const;
     bool has_heard_all() const;
   };

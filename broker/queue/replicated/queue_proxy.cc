@@ -362,7 +362,33 @@ void QueueProxy::settle_annotated(QueuePosition position, Settlement settlement,
 std::optional<QueueAnswer> QueueProxy::call(const QueueCall& call, QueueCaller&& caller) {
   host_.check_thread();
   if (is_being_deleted_) return QueueAnswer{.status = QueueStatus::kGone};
+  if (stream_call_in<LocateStream>(call)) return locate();
+  if (stream_call_in<ReadEntries>(call) && reads_here())
+    return local_.queue()->call(call, std::move(caller));
   return calls_.call(call, std::move(caller));
+}
+
+// As far as the leader has said.
+bool QueueProxy::keeps_up(NodeNumber node) const {
+  return std::ranges::none_of(statistics_.gauges.replicas, [node](const ReplicaState& replica) {
+    return node_of(replica.id) == node && replica.progress == ReplicaState::Progress::kBehind;
+  });
+}
+
+bool QueueProxy::reads_here() const {
+  return local_.replica() && local_.replica()->is_readable() && (leads_here() || keeps_up(self()));
+}
+
+QueueAnswer QueueProxy::locate() const {
+  if (session_.leader() == NodeNumber{} || has_stepped_down())
+    return {.status = QueueStatus::kNoLeader};
+  StreamAnswer answer{.leader = session_.leader(), .is_read_here = reads_here()};
+  for (const MemberId member : local_.nodes()) {
+    const NodeNumber node = node_of(member);
+    if (node != answer.leader && links_.nodes().contains(node) && keeps_up(node))
+      answer.replicas.push_back(node);
+  }
+  return {.stream = std::make_shared<const StreamAnswer>(std::move(answer))};
 }
 
 // The proxy considers its own node the leader until it hears of another leader.

@@ -91,6 +91,9 @@ class QueueProxy : public Queue, private SessionClients {
   NodeNumber self() const { return links_.self().node; }
   bool leads_here() const { return local_.queue() && session_.leader() == self(); }
   bool has_stepped_down() const;
+  bool keeps_up(NodeNumber node) const;
+  bool reads_here() const;
+  QueueAnswer locate() const;
   bool knows_links(NodeNumber node) const;
   void pass_on(MessageRef message, MessageFacts facts, const ProxyPublishes::Publisher& publisher);
   bool exchange_messages();

@@ -95,6 +95,7 @@ void Replica::end_turn() {
   ProxiedGroup::end_turn(*raft_, host_.uptime());
   if (has_stopped()) return;  // stop_at() has asked for another turn.
   if (needs_checkpoint_ && has_others()) checkpoint();
+  if (tells_commits_) raft_->tell_commit(host_.uptime());
   flush_raft_output();
   arm_timer();
   account_for_memory();

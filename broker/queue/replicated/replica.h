@@ -64,6 +64,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void keep(const Payload& operations) { write(copied(operations)); }
   // Writes this turn's decisions to the log, and sends them to the other replicas.
   void end_turn();
+  // Followers otherwise learn of a commit with the next entry or heartbeat, which their readers
+  // would have to wait for.
+  void tell_commits_at_once(bool is_on) { tells_commits_ = is_on; }
   // The queue may have logged decisions, which then have to go into an entry in this turn.
   void note_decisions();
   void logged(bool durable);
@@ -93,6 +96,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   GroupStatus status() const;
   const ReplicaCensus& census() const { return census_; }
   bool votes_here() const { return !has_stopped() && census_.votes_here(); }
+  // The replica is a member that is given each entry, and has no gaps that a copy has yet to fill.
+  bool is_readable() const { return votes_here() && !raft_->needs_snapshot() && !spares_disk_; }
   // A reachable node that lacks much or all of the queue, or 0 if there is none.
   NodeNumber behind() const;
   // Of a stream: the first offset that the leader has last reported, or 0 before its first report.
@@ -211,6 +216,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::uint64_t checkpoint_turn_ = 0;  // The log's answers for earlier turns are ignored.
 
   std::tuple<RaftTerm, MemberId, std::size_t> logged_state_;  // see log_change_of_lead()
+  bool tells_commits_ = false;
   bool has_lost_others_ = false;
   bool knows_other_copy_ = false;
   std::uint64_t majority_lost_at_ = 0;

@@ -11,6 +11,7 @@
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/wire/peer_fields.h"
+#include "broker/queue/wire/stream_parts.h"
 #include "broker/replication/link_parts.h"
 #include "broker/stats/stats_event.h"
 #include "broker/steady_time.h"
@@ -36,12 +37,6 @@ void visit_parts(auto& fields, Part<DirectReplyAddress> auto& one) {
   fields(one.connection);
   fields(one.channel);
   fields(one.key);
-}
-void visit_parts(auto& fields, Part<StreamReading> auto& one) {
-  fields(one.start.kind);
-  fields(one.start.value);
-  fields(one.filter.values);
-  fields(one.filter.match_unfiltered);
 }
 void visit_parts(auto& fields, Part<QueueDelivery> auto& one) {
   fields(one.message);
@@ -79,6 +74,7 @@ void visit_parts(auto& fields, Part<SubscribeCall> auto& one) {
   StreamReading reading = one.reading ? *one.reading : StreamReading{};
   fields(reading);
   if (has_link) fields(reading.expression);
+  if (has_link) fields(reading.reader);
   if constexpr (kIsRead) one.reading = std::make_unique<const StreamReading>(std::move(reading));
 }
 void visit_parts(auto& fields, Part<CancelCall> auto& one) {
@@ -126,8 +122,21 @@ void visit_parts(auto& fields, Part<QueueAnswer> auto& one) {
   fields(one.consumers);
   fields(one.delete_now);
   fields(one.group);
-  fields(one.wants_more);
+  // Up to 0.3.0 the flags were one boolean.
+  constexpr std::uint8_t kWantsMore = 1, kIsOfStream = 2;
+  auto flags =
+      static_cast<std::uint8_t>((one.wants_more ? kWantsMore : 0) | (one.stream ? kIsOfStream : 0));
+  fields(flags);
   fields(one.delivery);
+  if constexpr (std::is_const_v<std::remove_reference_t<decltype(one)>>) {
+    if (one.stream) fields(*one.stream);
+  } else {
+    one.wants_more = (flags & kWantsMore) != 0;
+    if ((flags & kIsOfStream) == 0) return;
+    auto stream = std::make_shared<StreamAnswer>();
+    fields(*stream);
+    one.stream = std::move(stream);
+  }
 }
 
 // ---- browsing ----

@@ -1,0 +1,93 @@
+#pragma once
+// What the stream protocol and the management ask of a stream, and the answer. These calls may go
+// to a stream only, and only while all nodes have link_version::kStreams. Plain values.
+//
+// A reader asks for one batch after the other, and keeps its own place. So any replica can answer,
+// and nothing has to move when a replica or the leader changes.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "broker/arguments/stream_reading.h"
+#include "broker/ids.h"
+#include "broker/message/stream_message.h"
+#include "persistence/groups/stream_tracking.h"
+
+namespace coney {
+
+// Gives `entries`, `next` and the extent. The replica on the caller's node answers if it keeps up,
+// and otherwise the leader. The answer waits for the first entry, but at most for kLongestWait.
+struct ReadEntries {
+  static constexpr std::uint64_t kLongestWait = 10'000;  // Milliseconds.
+
+  QueuePosition from = 0;  // A run that holds this offset is given whole.
+  StreamFilter filter{};
+  std::uint32_t most_bytes = 1;  // The answer ends with the entry that makes it this large.
+};
+// Gives `next`, `time` and the extent, as the leader knows them. `next` is the first offset of the
+// message or run at which a reader would begin, or the end of the stream if there is none yet.
+struct FindStart {
+  StreamStart start;
+};
+// Gives `value`, which is at least as new as all that was confirmed or stored before the call.
+struct QueryTracked {
+  Tracked kind{};
+  std::string name;
+};
+// Is answered when the change is as safe as a confirmed message. `value` is the offset before it.
+struct StoreOffset {
+  std::string name;                       // At most StreamTracking::kLongestName bytes.
+  std::optional<std::uint64_t> offset{};  // Without one, the name is forgotten.
+};
+// Gives `offsets`, `publishers`, `members` and the extent.
+struct InspectStream {};
+// The group stops waiting for members that have been told to hand over. `value` is the number of
+// its members.
+struct ActivateGroup {
+  std::string name;
+};
+// Gives `leader`, `replicas` and `is_read_here` at once, as this node sees them, or kNoLeader.
+struct LocateStream {};
+
+struct StreamCall {
+  std::variant<ReadEntries, FindStart, QueryTracked, StoreOffset, InspectStream, ActivateGroup,
+               LocateStream>
+      what;
+};
+
+// The committed messages of a replica stand in [begin, end).
+struct StreamExtent {
+  QueuePosition begin = 0, end = 0;
+  // The first offset of the last message or run. After a restart it may be a later offset of that
+  // run; FindStart knows it exactly.
+  QueuePosition last_run = 0;
+};
+
+// A subscription with a single active consumer.
+struct GroupMember {
+  std::string group;
+  // On the leader's answer from a replicated stream, the shard has the number of the client's node.
+  ConsumerKey client;
+  std::optional<std::uint32_t> partition{};
+  bool is_active = false;
+  bool is_silent = false;  // It has left a hand-over unanswered, and is passed over.
+};
+
+struct StreamAnswer {
+  StreamExtent extent{};
+  std::vector<StreamMessage> entries{};  // Ascending. A filter or a loss leaves gaps.
+  QueuePosition next = 0;                // Where reading goes on.
+  std::uint64_t time = 0;                // The arrival of the message at `next`; 0 is none.
+  std::optional<std::uint64_t> value{};
+  std::vector<TrackedValue> offsets{}, publishers{};
+  std::vector<GroupMember> members{};  // By group, and in the order of joining.
+  // 0 if the stream is not replicated: the shard of its QueueId then tells its node.
+  NodeNumber leader{};
+  std::vector<NodeNumber> replicas{};  // The followers that can be reached and keep up.
+  bool is_read_here = false;           // A replica on this node answers ReadEntries.
+};
+
+}  // namespace coney
