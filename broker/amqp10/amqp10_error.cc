@@ -64,11 +64,6 @@ ProtocolError to_connection_error(const Amqp10Error& error) {
                           error.description);
 }
 
-bool is_missing_permission(const ProtocolError& error) {
-  return error.code == ReplyCode::kAccessRefused &&
-         error.text.find(" refused for user '") != std::string::npos;
-}
-
 std::string quoted_in_error(std::string_view text) {
   constexpr std::size_t kLongest = 300;
   text = at_most(text, kLongest);

@@ -25,7 +25,9 @@ Amqp10Error to_amqp10_error(const ProtocolError& error);
 ProtocolError to_connection_error(const Amqp10Error& error);
 
 // As in RabbitMQ, a missing permission ends the session, and other refusals only the link.
-bool is_missing_permission(const ProtocolError& error);
+inline bool is_missing_permission(const ProtocolError& error) {
+  return error.kind == ErrorKind::kNoPermission;
+}
 
 // Quotes a client's text in a description: its beginning, and only as UTF-8.
 std::string quoted_in_error(std::string_view text);

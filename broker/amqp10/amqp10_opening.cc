@@ -204,7 +204,7 @@ void Amqp10Opening::take_open(const amqp10::Open& open) {
 
 void Amqp10Opening::end_open(const Admission::Result& result) {
   if (!result.refusal) return go_on({open_frame(false), Next::kOpen});
-  if (result.refusal->ends_with(") is reached"))
+  if (result.kind == Admission::Kind::kConnectionLimit)
     return refuse({condition::kResourceLimitExceeded, *result.refusal});
   // RabbitMQ drops the socket. Its Java client then throws AmqpConnectionException and goes on
   // recovering, but would give up after unauthorized-access.

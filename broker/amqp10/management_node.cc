@@ -72,7 +72,7 @@ std::optional<Status> status_of(const ProtocolError& error, const Route& route) 
       if (is_missing_permission(error)) return std::nullopt;
       return Status::kForbidden;
     case ReplyCode::kNotFound:
-      if (route.handle == get_queue && text.starts_with("no queue ")) return Status::kNotFound;
+      if (route.handle == get_queue && error.kind == ErrorKind::kNoQueue) return Status::kNotFound;
       return route.handle == remove_messages ? Status::kNotFound : Status::kBadRequest;
     case ReplyCode::kPreconditionFailed:
       if (text.starts_with("cannot declare queue ")) return Status::kForbidden;

@@ -88,7 +88,7 @@ Admission::Result Admission::end_login(LoginOutcome outcome) {
   const std::vector<std::string> local = environment_.live.read().loopback_users;
   if (!was_broker && std::ranges::count(local, identity_.user) != 0 &&
       !identity_.client.is_loopback()) {
-    return refuse_login("the user may only connect from localhost");
+    return refuse_login("the user may only connect from localhost", Kind::kLoopbackUser);
   }
   environment_.on_login(std::nullopt);
   return {};
@@ -112,11 +112,11 @@ std::optional<Admission::Result> Admission::log_in(const SaslStep& step,
   return log_in(Credentials{anonymous_user, environment_.config.anonymous_password}, later);
 }
 
-Admission::Result Admission::refuse_login(std::string reason) {
+Admission::Result Admission::refuse_login(std::string reason, Kind kind) {
   environment_.on_login(reason);
   log::warning(log::Category::kConnection, "{}: {} login of user '{}' refused: {}",
                identity_.title(), identity_.auth_mechanism, identity_.user, reason);
-  return {std::move(reason)};
+  return {std::move(reason), kind};
 }
 
 // ---- the vhost ----
@@ -135,15 +135,15 @@ std::optional<Admission::Result> Admission::enter_vhost(const std::string& vhost
     return std::nullopt;
   }
   const Verdict own = at_once == true || identity_.is_broker() ? Verdict::allowed("") : Verdict{};
-  Result result{count_in(vhost, answered ? *answered : own)};
+  Result result = count_in(vhost, answered ? *answered : own);
   if (!result.refusal) identity_.vhost = vhost;
   return result;
 }
 
 // Limits come before permissions, as in RabbitMQ. What was counted before a refusal is given back.
-std::optional<std::string> Admission::count_in(std::string_view name, const Verdict& verdict) {
+Admission::Result Admission::count_in(std::string_view name, const Verdict& verdict) {
   const Vhost* vhost = environment_.catalog.find_vhost(name);
-  if (!vhost) return "vhost " + std::string(name) + " not found";
+  if (!vhost) return {"vhost " + std::string(name) + " not found", Kind::kUnknownVhost};
   const User* user = environment_.catalog.find_user(identity_.user);
   const auto user_limit = user ? user->record->max_connections : std::nullopt;
   const auto vhost_limit = vhost->record->max_connections;
@@ -153,15 +153,17 @@ std::optional<std::string> Admission::count_in(std::string_view name, const Verd
   const bool node_counted = limits.add_node_connection(node_limit);
   const bool vhost_counted = node_counted && limits.add_vhost_connection(name, vhost_limit);
   const bool user_counted = vhost_counted && limits.add_user_connection(identity_.user, user_limit);
-  if (user_counted && verdict.is_allowed()) return std::nullopt;
+  if (user_counted && verdict.is_allowed()) return {};
 
   if (user_counted) limits.remove_user_connection(identity_.user);
   if (vhost_counted) limits.remove_vhost_connection(name);
   if (node_counted) limits.remove_node_connection();
-  if (!node_counted) return node_limit_text(*node_limit);
-  if (!vhost_counted) return vhost_limit_text(name, identity_.user, *vhost_limit);
-  if (!user_counted) return user_limit_text(identity_.user, *user_limit);
-  return no_access_text(name, identity_.user) + refusal_detail(identity_.principal, verdict);
+  if (!node_counted) return {node_limit_text(*node_limit), Kind::kConnectionLimit};
+  if (!vhost_counted)
+    return {vhost_limit_text(name, identity_.user, *vhost_limit), Kind::kConnectionLimit};
+  if (!user_counted) return {user_limit_text(identity_.user, *user_limit), Kind::kConnectionLimit};
+  return {no_access_text(name, identity_.user) + refusal_detail(identity_.principal, verdict),
+          Kind::kNoPermission};
 }
 
 void Admission::leave(ConnectionLimits& limits, const ConnectionIdentity& identity) {

@@ -2,6 +2,7 @@
 // Lets a client of any protocol in: first the login, then the way into a vhost with its limits. It
 // has no socket and no clock. Used on the connection's shard.
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -33,8 +34,17 @@ class Admission {
     std::function<void(const std::optional<std::string>&)> on_login = [](const auto&) {};
     Suspend suspend{};
   };
+  enum class Kind : std::uint8_t {
+    kAdmitted,
+    kBadLogin,         // From the login: the credentials are wrong or missing, or a backend failed.
+    kLoopbackUser,     // From the login: the credentials are right, but only from localhost.
+    kUnknownVhost,     // This and the following kinds come from enter_vhost().
+    kConnectionLimit,  // The limit of the node, the vhost or the user.
+    kNoPermission,
+  };
   struct Result {
-    std::optional<std::string> refusal;
+    std::optional<std::string> refusal;  // It is set unless the kind is kAdmitted.
+    Kind kind = Kind::kAdmitted;
   };
   // If a backend has to be asked, a step returns nullopt and calls this later. The function may
   // destroy the admission.
@@ -65,7 +75,7 @@ class Admission {
   std::optional<Result> log_in(const SaslStep& step, const std::string& anonymous_user,
                                const Later& later);
   // Records a login that has failed before there were credentials to check.
-  Result refuse_login(std::string reason);
+  Result refuse_login(std::string reason, Kind kind = Kind::kBadLogin);
 
   // The refusal is for the client. Without one, the connection counts against the limits of its
   // node, user and vhost until leave(). REQUIRES: the login has succeeded.
@@ -74,7 +84,7 @@ class Admission {
 
  private:
   Result end_login(LoginOutcome outcome);
-  std::optional<std::string> count_in(std::string_view vhost, const Verdict& verdict);
+  Result count_in(std::string_view vhost, const Verdict& verdict);
 
   Environment environment_;
   ConnectionIdentity& identity_;

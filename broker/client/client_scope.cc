@@ -62,21 +62,24 @@ CatalogQueue* ClientScope::find_readable_queue(std::string_view name) {
 }
 
 void ClientScope::fail_without_queue(std::string_view name) {
-  fail(channel_error(ReplyCode::kNotFound, "no " + queue_text(name, vhost_name())));
+  fail(channel_error(ReplyCode::kNotFound, "no " + queue_text(name, vhost_name()),
+                     ErrorKind::kNoQueue));
 }
 
 void ClientScope::fail_without_leader(std::string_view queue) {
   fail(channel_error(
       ReplyCode::kNotFound,
-      "failed to perform operation on " + queue_text(queue, vhost_name()) + " due to timeout"));
+      "failed to perform operation on " + queue_text(queue, vhost_name()) + " due to timeout",
+      ErrorKind::kNoLeader));
 }
 
 void ClientScope::fail_without_home(const CatalogQueue& queue) {
   const std::string home(catalog().node_name(queue.home));
-  fail(channel_error(ReplyCode::kNotFound, "home node '" + home + "' of " +
-                                               (queue.record->durable ? "durable " : "") +
-                                               queue_text(queue.record->name, queue.record->vhost) +
-                                               " is down or inaccessible"));
+  fail(channel_error(ReplyCode::kNotFound,
+                     "home node '" + home + "' of " + (queue.record->durable ? "durable " : "") +
+                         queue_text(queue.record->name, queue.record->vhost) +
+                         " is down or inaccessible",
+                     ErrorKind::kNoLeader));
 }
 
 // ---- the topology ----

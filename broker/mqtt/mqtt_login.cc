@@ -120,10 +120,10 @@ void MqttLogin::enter_vhost(const Admission::Result& login) {
   if (login.refusal) return then_(Refusal{Reason::kBadUserNameOrPassword, "the login was refused"});
   const auto later = [this](const Admission::Result& result) {
     if (!result.refusal) return then_(std::nullopt);
-    const bool exists = admission_.environment().catalog.find_vhost(vhost_) != nullptr;
-    then_(Refusal{!exists                                    ? Reason::kBadUserNameOrPassword
-                  : result.refusal->ends_with(" is reached") ? Reason::kQuotaExceeded
-                                                             : Reason::kNotAuthorized,
+    using Kind = Admission::Kind;
+    then_(Refusal{result.kind == Kind::kUnknownVhost      ? Reason::kBadUserNameOrPassword
+                  : result.kind == Kind::kConnectionLimit ? Reason::kQuotaExceeded
+                                                          : Reason::kNotAuthorized,
                   *result.refusal});
   };
   if (const auto result = admission_.enter_vhost(vhost_, later)) later(*result);

@@ -16,9 +16,8 @@ Question topic_question(const Requester& requester, std::string_view vhost, Acce
 }
 
 ProtocolError access_refusal(const Requester& requester, const Question& question) {
-  return channel_error(ReplyCode::kAccessRefused, to_string(question) + " refused for user '" +
-                                                      requester.user() + "'" +
-                                                      requester.refusal_detail(question));
+  return permission_error(to_string(question) + " refused for user '" + requester.user() + "'" +
+                          requester.refusal_detail(question));
 }
 
 MaybeError check_access(Requester& requester, const Question& question) {

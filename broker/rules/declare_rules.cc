@@ -133,10 +133,9 @@ MaybeError check_bind(Requester& requester, const BindingRecord& binding) {
       !is_closed_event_exchange(binding.source, requester.principal().tags(requester.catalog()),
                                 requester.config()))
     return std::nullopt;
-  return channel_error(ReplyCode::kAccessRefused,
-                       "read access to " + exchange_text(binding.source, binding.vhost) +
-                           " refused for user '" + requester.user() +
-                           "': reading events requires the monitoring or administrator tag");
+  return permission_error("read access to " + exchange_text(binding.source, binding.vhost) +
+                          " refused for user '" + requester.user() +
+                          "': reading events requires the monitoring or administrator tag");
 }
 
 MaybeError check_topic_permit(Requester& requester, const BindingRecord& binding,

@@ -91,7 +91,7 @@ void StompLogin::end(const Admission::Result& entry) {
   if (entry.refusal) {
     log::warning(log::Category::kConnection, "connection {}: {}", identity_.title(),
                  shown_in_stomp_error(*entry.refusal));
-    const bool is_limit = entry.refusal->ends_with("is reached");
+    const bool is_limit = entry.kind == Admission::Kind::kConnectionLimit;
     return finish(stomp::Error{
         "Bad CONNECT",
         is_limit ? *entry.refusal

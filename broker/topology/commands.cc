@@ -15,8 +15,8 @@ TopologyAnswer failed(ProtocolError error) {
   return {.error = std::move(error)};
 }
 
-TopologyAnswer not_found(const std::string& what) {
-  return failed(channel_error(ReplyCode::kNotFound, "no " + what));
+TopologyAnswer not_found(const std::string& what, ErrorKind kind = ErrorKind::kOther) {
+  return failed(channel_error(ReplyCode::kNotFound, "no " + what, kind));
 }
 
 TopologyAnswer no_vhost(const std::string& name) {
@@ -373,7 +373,7 @@ std::optional<ProtocolError> Execution::check_destination(const Vhost& vhost,
   const CatalogQueue* queue = vhost.find_queue(binding.destination);
   if (queue && !queue->is_of_exchange()) return std::nullopt;
   const std::string text = queue_text(binding.destination, binding.vhost);
-  if (!queue) return not_found(text).error;
+  if (!queue) return not_found(text, ErrorKind::kNoQueue).error;
   const bool is_of_mqtt = queue->settings->purpose == QueuePurpose::kMqttState;
   return channel_error(ReplyCode::kAccessRefused,
                        text + (is_of_mqtt ? " belongs to MQTT" : " belongs to an exchange"));

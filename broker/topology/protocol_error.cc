@@ -71,12 +71,16 @@ std::string frame_text(std::uint8_t type, std::string_view payload) {
          " octets = " + erlang_binary(payload.substr(0, kShown));
 }
 
-ProtocolError channel_error(ReplyCode code, std::string text) {
-  return {code, std::move(text), false, {}};
+ProtocolError channel_error(ReplyCode code, std::string text, ErrorKind kind) {
+  return {code, std::move(text), false, {}, kind};
 }
 
 ProtocolError connection_error(ReplyCode code, std::string text) {
   return {code, std::move(text), true, {}};
+}
+
+ProtocolError permission_error(std::string text) {
+  return channel_error(ReplyCode::kAccessRefused, std::move(text), ErrorKind::kNoPermission);
 }
 
 ProtocolError undecodable(amqp::DecodeError error, const amqp::MethodInfo& method) {

@@ -32,11 +32,20 @@ enum class ReplyCode : std::uint16_t {
   kInternalError = 541,
 };
 
+// Tells apart errors that share a reply code, for protocols that answer them differently.
+enum class ErrorKind : std::uint8_t {
+  kOther,         // The reply code says all that is known.
+  kNoPermission,  // With kAccessRefused: the user lacks a permission. Another user may succeed.
+  kNoQueue,       // With kNotFound: the queue does not exist.
+  kNoLeader,      // With kNotFound: the queue exists, but its leader or home node does not answer.
+};
+
 struct ProtocolError {
   ReplyCode code{};
   std::string text;                // Follows "NAME - ". If it is empty, only the name is sent.
   bool closes_connection = false;  // Otherwise the error closes the channel.
   amqp::MethodId method;           // The method that failed; 0,0 if there is none.
+  ErrorKind kind = ErrorKind::kOther;
 };
 
 // "NOT_FOUND - no queue 'q' in vhost '/'"
@@ -47,8 +56,9 @@ std::string reply_text(const ProtocolError& error);
 // "type 8, all octets = <<\"abc\">>". Only the first 16 octets of a longer payload are shown.
 std::string frame_text(std::uint8_t type, std::string_view payload);
 
-ProtocolError channel_error(ReplyCode code, std::string text);
+ProtocolError channel_error(ReplyCode code, std::string text, ErrorKind kind = ErrorKind::kOther);
 ProtocolError connection_error(ReplyCode code, std::string text);
+ProtocolError permission_error(std::string text);
 // The error for malformed arguments of a method of class connection. It does not quote the
 // arguments, because some contain a password.
 ProtocolError undecodable(amqp::DecodeError error, const amqp::MethodInfo& method);

@@ -15,7 +15,7 @@ std::optional<ProtocolError> check_topic_binding(const Catalog& catalog, const T
   text.append(routing_key).append("' in exchange '");
   text.append(record.name).append("' in vhost '").append(record.vhost);
   text.append("' refused for user '").append(user.name).append("'");
-  return channel_error(ReplyCode::kAccessRefused, std::move(text));
+  return permission_error(std::move(text));
 }
 
 }  // namespace coney
