@@ -275,9 +275,6 @@ Amqp10Error SessionPublisher::refusal_of(const Pending& pending) {
   if (pending.refusal == QueueRefusal::kFull) {
     error = {condition::kResourceLimitExceeded, queue + " exceeded maximum length"};
     reason = "maxlen";
-  } else if (pending.refusal == QueueRefusal::kDuplicate) {
-    error.description = queue + " has had this message already";
-    reason = "duplicate";
   }
   amqp10::Writer to(error.info);
   const amqp10::Writer::Mark map = to.begin();

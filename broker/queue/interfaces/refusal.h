@@ -8,7 +8,6 @@ namespace coney {
 enum class QueueRefusal : std::uint8_t {
   kUnavailable,  // The queue, its majority or its disk cannot store the message now.
   kFull,         // A length limit with x-overflow set to reject-publish.
-  kDuplicate,    // x-message-deduplication.
 };
 
 }  // namespace coney
