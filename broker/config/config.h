@@ -170,7 +170,7 @@ struct Config {
   TlsConfig tls;
   TcpListenConfig tcp_listen;
   bool proxy_protocol = false;
-  ProtocolListeners mqtt_listeners, stomp_listeners;
+  ProtocolListeners mqtt_listeners, stomp_listeners, stream_listeners;
   WebSocketListeners web_mqtt, web_stomp;
   std::vector<Network> proxy_trusted_sources = {
       {{127, 0, 0, 0}, 8}, {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}, 128}};
@@ -229,7 +229,7 @@ struct Config {
   std::map<std::string, Durability, std::less<>> vhost_durability;  // of vhosts with their own
   std::string server_product = "RabbitMQ";
   std::string server_version = "4.3.6";
-  // The names in RabbitMQ's file `enabled_plugins`. They open the listeners of MQTT and STOMP, and
+  // The names in RabbitMQ's file `enabled_plugins`. They open the listeners of other protocols, and
   // some features take a name as the operator's choice of a behaviour.
   std::set<std::string, std::less<>> enabled_plugins;
   std::string plugins_file;  // It need not exist. The path is empty if a variable gives the names.
@@ -252,6 +252,7 @@ struct Config {
   Amqp10Config amqp10;
   MqttConfig mqtt;
   StompConfig stomp;
+  StreamConfig stream;
 
   ClusterConfig cluster;
   ManagementConfig management;

@@ -33,10 +33,11 @@ enum class Section : uint8_t {
   kAmqp10,
   kMqtt,
   kStomp,
+  kStream,
   kWebSockets,
   kRefused,
 };
-inline constexpr std::array<std::string_view, 18> kSectionNames = {"Listeners",
+inline constexpr std::array<std::string_view, 19> kSectionNames = {"Listeners",
                                                                    "TLS",
                                                                    "Connections",
                                                                    "Access control",
@@ -52,6 +53,7 @@ inline constexpr std::array<std::string_view, 18> kSectionNames = {"Listeners",
                                                                    "AMQP 1.0",
                                                                    "MQTT",
                                                                    "STOMP",
+                                                                   "Stream protocol",
                                                                    "WebSockets",
                                                                    "Not supported and refused"};
 
@@ -76,7 +78,7 @@ struct WebDraft {
   HttpLimits limits;
 };
 
-// What the keys of the listeners of MQTT or STOMP say.
+// What the keys of the listeners of MQTT, STOMP or the stream protocol say.
 struct ProtocolDraft {
   ProtocolListeners config;
   std::optional<bool> is_enabled;  // If it is unset, `enabled_plugins` decides.
@@ -111,7 +113,7 @@ struct ConfigDraft {
   Numbered<Listener> tcp_listeners;
   Numbered<Listener> tls_listeners;
   TlsDraft tls;
-  ProtocolDraft mqtt, stomp;
+  ProtocolDraft mqtt, stomp, stream;
   WebSocketDraft web_mqtt, web_stomp;
   TlsDraft web_mqtt_tls, web_stomp_tls;
   Numbered<std::string> auth_mechanisms;

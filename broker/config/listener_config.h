@@ -35,7 +35,8 @@ struct TcpListenConfig {
 // Devices and browsers reconnect in crowds. The kernel cuts this to `net.core.somaxconn`.
 inline constexpr int kCrowdBacklog = 16'384;
 
-// The listeners of MQTT or of STOMP without WebSockets. TLS has the options of Config::tls.
+// The listeners of MQTT or STOMP without WebSockets, or of the stream protocol. TLS has the options
+// of Config::tls.
 struct ProtocolListeners {
   std::vector<Listener> tcp, tls;
   TcpListenConfig sockets{.backlog = kCrowdBacklog};

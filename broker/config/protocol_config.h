@@ -1,6 +1,6 @@
 #pragma once
-// The settings of AMQP 1.0, MQTT and STOMP. They are parts of Config, and follow the rules of
-// config.h.
+// The settings of AMQP 1.0, MQTT, STOMP and the stream protocol. They are parts of Config, and
+// follow the rules of config.h.
 
 #include <chrono>
 #include <cstdint>
@@ -75,6 +75,28 @@ struct StompConfig {
   std::chrono::milliseconds login_timeout{10'000};
 
   bool operator==(const StompConfig&) const = default;
+};
+
+// `stream.*`
+struct StreamConfig {
+  // An empty host and the port 0 are not set. See shard/stream_addresses.h for their use.
+  std::string advertised_host, advertised_tls_host;
+  std::uint16_t advertised_port = 0, advertised_tls_port = 0;
+  std::uint32_t frame_max = 1 << 20;          // Bytes, as offered in Tune; 0 is no limit.
+  std::uint32_t initial_frame_max = 8 << 10;  // Bytes, until a login has succeeded; 0 is no limit.
+  std::chrono::seconds heartbeat{60};         // As offered in Tune; zero is none.
+  std::chrono::milliseconds handshake_step_timeout{10'000};  // Zero is no limit.
+  // Each unconfirmed entry takes one of its connection's credits. A connection without credits is
+  // not read until it has `credits_for_unblocking`, which is at most `initial_credits`.
+  std::uint32_t initial_credits = 50'000;
+  std::uint32_t credits_for_unblocking = 12'500;
+  std::optional<std::uint64_t> max_connections;  // Of this node. Unset is no limit, as below.
+  std::optional<std::uint64_t> max_super_stream_partitions = 1'000;
+  std::uint32_t max_unpacked_batch_size = 64 << 20;  // Bytes of a sub-entry batch.
+  // A client with a verified certificate is offered EXTERNAL, whatever `auth_mechanisms` says.
+  bool certificate_login = false;
+
+  bool operator==(const StreamConfig&) const = default;
 };
 
 }  // namespace coney

@@ -12,6 +12,7 @@
 #include "broker/config/config.h"
 #include "broker/ids.h"
 #include "broker/shard/shard_client.h"
+#include "broker/shard/stream_addresses.h"
 #include "broker/trace/audit_event.h"
 #include "broker/transport/endpoint.h"
 #include "broker/transport/socket_address.h"
@@ -76,6 +77,7 @@ struct ServerContext {
   LiveSettings* live = nullptr;
   Logins* logins = nullptr;
   MqttService* mqtt = nullptr;
+  std::shared_ptr<StreamAddresses> stream_addresses = std::make_shared<StreamAddresses>();
   StatsReceiver* stats = nullptr;  // null: nobody wants to know
   AuditReceiver* audit_log = nullptr;
   void audit(AuditEvent event) const {

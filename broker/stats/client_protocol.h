@@ -18,6 +18,7 @@ enum class ClientProtocol : std::uint8_t {
   kStomp11,
   kStomp12,
   kAmqp10,
+  kStream,
 };
 
 constexpr bool is_mqtt(ClientProtocol protocol) {
@@ -47,7 +48,8 @@ constexpr ProtocolNames names_of(ClientProtocol protocol) {
                               ProtocolNames{"STOMP 1.0", "{'STOMP',\"1.0\"}", "stomp"},
                               ProtocolNames{"STOMP 1.1", "{'STOMP',\"1.1\"}", "stomp"},
                               ProtocolNames{"STOMP 1.2", "{'STOMP',\"1.2\"}", "stomp"},
-                              ProtocolNames{"AMQP 1-0", "{1,0}", "amqp10"}};
+                              ProtocolNames{"AMQP 1-0", "{1,0}", "amqp10"},
+                              ProtocolNames{"stream", "stream", "stream"}};
   return kNames.at(static_cast<std::size_t>(protocol));
 }
 

@@ -17,6 +17,9 @@ struct ShardCounters {
       100, 1'000, 10'000, 100'000, 1'000'000, 10'000'000, 50'000'000, 100'000'000};
   // In the order of DeathReason.
   static constexpr std::size_t kDeathReasons = 4;
+  // RabbitMQ counts the codes from "stream does not exist" to "publisher does not exist".
+  static constexpr std::uint16_t kFirstStreamError = 2;
+  static constexpr std::size_t kStreamErrors = 17;
 
   struct Sizes {
     std::array<std::uint64_t, kSizeLimits.size() + 1> counts{};
@@ -41,6 +44,8 @@ struct ShardCounters {
   // MQTT's part of message_sizes, by mqtt_version_index(). It is empty before MQTT is used.
   std::vector<Sizes> mqtt_sizes;
   Sizes amqp10_sizes;  // AMQP 1.0's part of message_sizes.
+  // By the stream protocol's response code, from kFirstStreamError on.
+  std::array<std::uint64_t, kStreamErrors> stream_errors{};
 
   static std::size_t size_class(std::size_t size) {
     std::size_t limit = 0;
@@ -51,8 +56,16 @@ struct ShardCounters {
     message_sizes[size_class(size)] += count;
     message_bytes += size * count;
   }
-  // For callers that may serve MQTT or AMQP 1.0.
+  // A stream client has been sent this response code. Codes that RabbitMQ does not count, such as
+  // that of success, are ignored.
+  void count_stream_response(std::uint16_t code, std::uint64_t count = 1) {
+    const std::size_t index = std::size_t{code} - kFirstStreamError;
+    if (index < kStreamErrors) stream_errors[index] += count;
+  }
+  // For callers that may serve other protocols than AMQP 0-9-1. As in RabbitMQ, the sizes of stream
+  // clients' messages are not counted.
   void count_messages(ClientProtocol protocol, std::size_t size, std::uint64_t count) {
+    if (protocol == ClientProtocol::kStream) return;
     count_messages(size, count);
     if (protocol == ClientProtocol::kAmqp10) return amqp10_sizes.add(size, count);
     if (!is_mqtt(protocol)) return;

@@ -16,6 +16,7 @@
 #include "broker/stats/replica_state.h"
 #include "broker/stats/session_state.h"
 #include "broker/stats/shard_counters.h"
+#include "broker/stats/stream_client_state.h"
 #include "broker/stats/unroutable.h"
 #include "broker/transport/peer_identity.h"
 
@@ -142,6 +143,12 @@ struct ConnectionUpdate {
   std::uint32_t channels = 0;
   std::uint64_t send_pend = 0;  // bytes that wait for the socket
 };
+// Of a connection of the stream protocol, whenever its state has changed. Its messages are also
+// counted by its channel, one by one and not by runs, and its subscriptions are also consumers.
+struct StreamClientUpdate {
+  ConnectionId id;
+  StreamClientState state;
+};
 // One side has said that it is over; the socket may stay a little longer.
 struct ConnectionClosed {
   ConnectionId id;
@@ -251,6 +258,6 @@ using StatsEvent =
     std::variant<QueueOpened, QueueUpdate, QueueGone, ExchangeUpdate, ConnectionOpened,
                  ConnectionUpdate, ConnectionClosed, ChannelOpened, ChannelUpdate, ChannelClosed,
                  TrafficUpdate, UnroutableUpdate, ConsumerOpened, ConsumerClosed, ShardRestoring,
-                 ShardRestored, ShardUpdate, SessionUpdate>;
+                 ShardRestored, ShardUpdate, SessionUpdate, StreamClientUpdate>;
 
 }  // namespace coney

@@ -127,6 +127,7 @@ class Collector final : public StatsReceiver {
   void note(const ConsumerOpened& event) { consumers_.emplace(event.key, event); }
   void note(const ConsumerClosed& event) { consumers_.erase(event.key); }
   void note(const SessionUpdate&) {}
+  void note(const StreamClientUpdate&) {}
   void note(const ShardRestoring& event) { restoring_.insert(event.id); }
   void note(const ShardRestored& event) {
     restoring_.erase(event.id);
