@@ -4,6 +4,7 @@
 
 #include "broker/amqp10/amqp10_session.h"
 #include "broker/arguments/resource_text.h"
+#include "broker/client/batch_limits.h"
 #include "broker/login/claimed_user.h"
 #include "protocols/amqp10/address.h"
 #include "protocols/amqp10/outcome.h"
@@ -93,16 +94,14 @@ bool SessionPublisher::read_address(std::string_view to) {
   return true;
 }
 
-// A batch stays in the processor's cache, and does not go far beyond the connection's credit.
 void SessionPublisher::add_to_batch(IncomingLink& link, const IncomingDelivery& delivery,
                                     const Envelope& envelope) {
-  constexpr std::size_t kMessages = 256, kBytes = std::size_t{1} << 20;
   if (!batch_.empty() && batch_.front()->persistent() != sections_.is_durable()) end_batch();
   MessageRef message = take_message(link, delivery, envelope);
   session_.scope().shard().counters().count_messages(ClientProtocol::kAmqp10,
                                                      message->body().size(), 1);
   batch_.add(std::move(message));
-  if (batch_.size() >= kMessages || batch_.bytes() * router_.queue_count() >= kBytes) end_batch();
+  if (is_full_batch(batch_, router_.queue_count())) end_batch();
 }
 
 void SessionPublisher::end_batch() {

@@ -1,17 +1,11 @@
 #include "broker/channel/publisher.h"
 
 #include "amqp/frame.h"
+#include "broker/client/batch_limits.h"
 
 namespace coney {
 
 namespace {
-
-// `bytes`: of one message for all its queues. A batch stays in the processor's cache, and does not
-// go far beyond the connection's credit: for queues of other nodes it is copied.
-std::size_t longest_batch(std::size_t bytes) {
-  constexpr std::size_t kMessages = 256, kBytes = std::size_t{1} << 20;
-  return bytes * kMessages <= kBytes ? kMessages : kBytes / bytes + 1;
-}
 
 // Frames that are the same as `frames`, the last message's, but for the bytes of the body need no
 // second look. Adds such messages from the beginning of `bytes`, and drops them there.
@@ -59,7 +53,7 @@ std::size_t Publisher::take_batch(std::string_view bytes, std::uint32_t max_payl
       if (!batch.empty() && batch.front()->persistent() != incoming_.persistent())
         router_.end_batch(batch);
       const std::size_t before = batch.size(),
-                        most = longest_batch(frames.size() * router_.queue_count());
+                        most = longest_batch(frames.size(), router_.queue_count());
       // A batch that stays at one message needs no memory.
       if (before == (is_repeated ? 0 : 1))
         batch.reserve(std::min(most, before + 1 + left.size() / frames.size()));

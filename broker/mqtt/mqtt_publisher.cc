@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/client/batch_limits.h"
 #include "broker/message/message_draft.h"
 #include "broker/mqtt/mqtt_session.h"
 #include "broker/mqtt_state/mqtt_service.h"
@@ -175,15 +176,13 @@ bool MqttPublisher::finds_known_route(const Envelope& envelope) {
 }
 
 void MqttPublisher::route(const Envelope& envelope, MessageRef message, bool is_known) {
-  constexpr std::size_t kMostMessages = 256, kMostBytes = std::size_t{1} << 20;
   Router& router = session_.router();
   if (envelope.mandatory) ++routed_;
   if (is_known && router.takes_batches()) {
     session_.scope().shard().counters().count_messages(session_.connection().identity().protocol,
                                                        envelope.body_size, 1);
     batch_.add(std::move(message));
-    if (batch_.size() == kMostMessages || batch_.bytes() * router.queue_count() >= kMostBytes)
-      end_batch();
+    if (is_full_batch(batch_, router.queue_count())) end_batch();
     return;
   }
   end_batch();

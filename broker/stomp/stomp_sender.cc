@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "amqp/methods.h"
+#include "broker/client/batch_limits.h"
 #include "broker/rules/declared_name.h"
 
 namespace coney {
@@ -125,8 +126,6 @@ Envelope StompSender::envelope_of(const stomp::Frame& frame) {
 
 // Returns false if the message needs the Router's checks.
 bool StompSender::add_to_batch(const Envelope& envelope) {
-  // A batch stays in the processor's cache, and does not go far beyond the connection's credit.
-  constexpr std::size_t kMostMessages = 256, kMostBytes = std::size_t{1} << 20;
   Router& router = channel_.router();
   if (!router.finds_known_route(envelope, batch_)) return false;
   MessageRef message = message_.build(envelope.exchange, envelope.routing_key);
@@ -139,8 +138,7 @@ bool StompSender::add_to_batch(const Envelope& envelope) {
     router.dispatch(std::move(message), false);
   }
   answer();
-  if (batch_.size() >= kMostMessages || batch_.bytes() * router.queue_count() >= kMostBytes)
-    end_batch();
+  if (is_full_batch(batch_, router.queue_count())) end_batch();
   return true;
 }
 
