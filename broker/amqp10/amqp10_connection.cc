@@ -134,9 +134,10 @@ bool Amqp10Connection::take_frame(const amqp10::Frame& frame) {
   if (requests().has_commands()) [[unlikely]]
     return requests().join_commands(false, [] {});
   if (requests().awaited().has_suspended()) [[unlikely]] {
-    if (body->performative == amqp10::Close::kDescriptor.number ||
-        requests().awaited().is_suspended(Amqp10Session::number_of(frame.channel)))
-      return hold_frame(frame, *body);
+    const bool is_close = body->performative == amqp10::Close::kDescriptor.number;
+    const ChannelNumber number = is_close ? 0 : Amqp10Session::number_of(frame.channel);
+    if (is_close || requests().awaited().is_suspended(number))
+      return held_frames_.hold({frame.type, number, frame.body}, requests().awaited());
   }
   if (body->performative == amqp10::Transfer::kDescriptor.number &&
       !admits_transfer(frame.body.size()))
@@ -145,26 +146,12 @@ bool Amqp10Connection::take_frame(const amqp10::Frame& frame) {
   return true;
 }
 
-// Returns false if the whole connection has to wait instead.
-bool Amqp10Connection::hold_frame(const amqp10::Frame& frame, const amqp10::FrameBody& body) {
-  if (body.performative != amqp10::Close::kDescriptor.number &&
-      held_frames_.push_back({frame.type, frame.channel, frame.body}))
-    return true;
-  requests().awaited().block_until_tick();
-  return false;
-}
-
-// Afterwards only suspended sessions have frames, or parsing has stopped. So no frame is overtaken.
 void Amqp10Connection::take_held_frames() {
-  for (const std::uint16_t channel : held_frames_.channels()) {
-    while (may_parse() && !requests().awaited().is_suspended(Amqp10Session::number_of(channel))) {
-      std::optional<HeldFrames::Frame> frame = held_frames_.pop_front(channel);
-      if (!frame) break;
-      if (take_frame({frame->type, channel, frame->payload})) continue;
-      assert(!may_parse());
-      held_frames_.push_front(channel, std::move(*frame));
-    }
-  }
+  held_frames_.resume(
+      requests().awaited(), [this] { return may_parse(); },
+      [this](const amqp::Frame& frame) {
+        return take_frame({frame.type, Amqp10Session::channel_of(frame.channel), frame.payload});
+      });
 }
 
 // ---- alarms ----

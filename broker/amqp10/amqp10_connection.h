@@ -42,7 +42,6 @@ class Amqp10Connection final : public ClientConnection {
   void refuse_bytes(const amqp10::FrameRead& read, std::uint32_t limit);
   void take_step(const Amqp10Opening::Step& step);
   bool take_frame(const amqp10::Frame& frame);
-  bool hold_frame(const amqp10::Frame& frame, const amqp10::FrameBody& body);
   void take_held_frames();
   void uncount_bytes_in_alarm();
   bool admits_transfer(std::size_t size);

@@ -30,6 +30,9 @@ class Amqp10Session final : public ClientChannel {
   static ChannelNumber number_of(std::uint16_t channel) {
     return static_cast<ChannelNumber>(channel + 1);
   }
+  static std::uint16_t channel_of(ChannelNumber number) {
+    return static_cast<std::uint16_t>(number - 1);
+  }
 
   struct Start {
     std::uint16_t channel = 0;

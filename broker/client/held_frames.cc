@@ -13,6 +13,25 @@ std::size_t memory_for(std::string_view payload) {
 
 }  // namespace
 
+bool HeldFrames::hold(const amqp::Frame& frame, AwaitedAnswers& awaited) {
+  if (frame.channel != 0 && push_back(frame)) return true;
+  awaited.block_until_tick();
+  return false;
+}
+
+void HeldFrames::resume(const AwaitedAnswers& awaited, const std::function<bool()>& may_parse,
+                        const std::function<bool(const amqp::Frame&)>& take) {
+  for (const ChannelNumber channel : channels()) {
+    while (may_parse() && !awaited.is_suspended(channel)) {
+      std::optional<Frame> frame = pop_front(channel);
+      if (!frame) break;
+      if (take({frame->type, channel, frame->payload})) continue;
+      assert(!may_parse());
+      push_front(channel, std::move(*frame));
+    }
+  }
+}
+
 std::vector<ChannelNumber> HeldFrames::channels() const {
   std::vector<ChannelNumber> numbers;
   numbers.reserve(frames_.size());

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <map>
 #include <optional>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "amqp/frame.h"
+#include "broker/client/awaited_answers.h"
 #include "broker/ids.h"
 
 namespace coney {
@@ -25,15 +27,25 @@ class HeldFrames {
   };
 
   bool empty() const { return frames_.empty(); }
-  std::vector<ChannelNumber> channels() const;
+
+  // Copies a frame that has to wait for a suspended channel. Returns false, and has the whole
+  // connection wait instead, if there is no room or the frame is for the connection (channel 0).
+  bool hold(const amqp::Frame& frame, AwaitedAnswers& awaited);
+  // Gives `take` the frames of the channels that are no longer suspended, while `may_parse`. So
+  // no later frame overtakes them. `take` returns false if it has stopped parsing and wants the
+  // frame again, and it may drop all held frames.
+  void resume(const AwaitedAnswers& awaited, const std::function<bool()>& may_parse,
+              const std::function<bool(const amqp::Frame&)>& take);
 
   // Copies the frame. Returns false if there is no room for it.
   bool push_back(const amqp::Frame& frame);
   std::optional<Frame> pop_front(ChannelNumber channel);
+
+ private:
+  std::vector<ChannelNumber> channels() const;
   // Undoes pop_front().
   void push_front(ChannelNumber channel, Frame frame);
 
- private:
   std::map<ChannelNumber, std::list<Frame>> frames_;  // No list is empty.
   std::size_t bytes_ = 0;
 };

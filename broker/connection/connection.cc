@@ -101,31 +101,17 @@ void Connection::handle_fault(const amqp::FrameRead& read) {
 // False: put off.
 bool Connection::take_frame(const amqp::Frame& frame) {
   if (requests().awaited().has_suspended() && waits_for_suspended_channel(frame)) [[unlikely]]
-    return hold_frame(frame);
+    return held_frames_.hold(frame, requests().awaited());
   if (requests().has_commands())
     return requests().join_commands(may_join_commands(frame), [&] { handle_frame(frame); });
   handle_frame(frame);
   return true;
 }
 
-// Returns false if the whole connection has to wait instead.
-bool Connection::hold_frame(const amqp::Frame& frame) {
-  if (frame.channel != 0 && held_frames_.push_back(frame)) return true;
-  requests().awaited().block_until_tick();
-  return false;
-}
-
-// Afterwards only suspended channels have frames, or parsing has stopped. So no frame is overtaken.
 void Connection::take_held_frames() {
-  for (const ChannelNumber channel : held_frames_.channels()) {
-    while (may_parse() && !requests().awaited().is_suspended(channel)) {
-      std::optional<HeldFrames::Frame> frame = held_frames_.pop_front(channel);
-      if (!frame) break;
-      if (take_frame({frame->type, channel, frame->payload})) continue;
-      assert(!may_parse());
-      held_frames_.push_front(channel, std::move(*frame));
-    }
-  }
+  held_frames_.resume(
+      requests().awaited(), [this] { return may_parse(); },
+      [this](const amqp::Frame& frame) { return take_frame(frame); });
 }
 
 void Connection::handle_frame(const amqp::Frame& frame) {

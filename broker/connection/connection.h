@@ -40,7 +40,6 @@ class Connection final : public ClientConnection {
   // connection.cc: frames
   std::size_t take_one(std::string_view bytes);
   bool take_frame(const amqp::Frame& frame);
-  bool hold_frame(const amqp::Frame& frame);
   void take_held_frames();
   std::uint32_t max_payload() const;
   void handle_fault(const amqp::FrameRead& read);
