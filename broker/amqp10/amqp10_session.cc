@@ -2,12 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "broker/amqp10/answer_link.h"
-#include "broker/deletion_reasons.h"
 #include "broker/log/log.h"
 #include "broker/rules/access_rules.h"
 
-// The client's frames, and the end of links and of the session.
+// The client's frames, and the end of the session.
 
 namespace coney {
 
@@ -17,11 +15,7 @@ Amqp10Session::Amqp10Session(ClientConnection& connection, const Start& start)
     : ClientChannel(connection, number_of(start.channel)),
       wire_(connection, start.channel, start.begin, start.frame_size),
       delivered_sections_(connection.shard().config().amqp10),
-      management_(scope(), start.renew_token,
-                  [this](std::string answer) {
-                    AnswerLink* link = closing() ? nullptr : find_answer_link(asking_pair_);
-                    if (link) link->add(std::move(answer));
-                  }),
+      management_(*this, start.renew_token),
       shard_pin_(start.shard_pin) {}
 
 Amqp10Session::~Amqp10Session() {
@@ -124,88 +118,6 @@ bool Amqp10Session::count_part(std::size_t size) {
   return true;
 }
 
-// ---- the management node ----
-
-void Amqp10Session::manage(IncomingLink& link, const IncomingDelivery& request) {
-  const AnswerLink* answers = find_answer_link(link.terms().name);
-  if (!answers) {
-    return fail({condition::kPreconditionFailed,
-                 "the management link pair has no link for answers with the same name"});
-  }
-  if (answers->is_full()) {
-    return fail({condition::kResourceLimitExceeded,
-                 "too many answers of the management node wait for credit"});
-  }
-  end_batch();
-  scope().begin_request();
-  publisher_.accept(link, request);
-  asking_pair_ = link.terms().name;
-  catch_errors([this](const ProtocolError& error) { return management_.answer_with(error); });
-  if (auto fault = management_.handle(std::string(request.payload)))
-    detach(link, {condition::kDecodeError, std::move(*fault)});
-}
-
-AnswerLink* Amqp10Session::find_answer_link(std::string_view name) {
-  AnswerLink* found = nullptr;
-  links_.visit([&found, name](AttachedLink& link) {
-    if (!found && link.terms().name == name) found = dynamic_cast<AnswerLink*>(&link);
-  });
-  return found;
-}
-
-// ---- the end of a link ----
-
-// Links cannot be resumed, so one that is only detached ends too.
-void Amqp10Session::take(const amqp10::Detach& detach) {
-  AttachedLink* link = links_.find(detach.handle);
-  if (!link) return links_.forget_detached(detach.handle);
-  std::erase_if(due_detaches_, [&detach](const auto& due) { return due.first == detach.handle; });
-  link->close([this, link, answer = amqp10::Detach{detach.handle, detach.closed}] {
-    if (closing()) return;
-    router().send_confirms();
-    remove(*link);
-    wire_.send(answer);
-  });
-}
-
-void Amqp10Session::detach(AttachedLink& link, const Amqp10Error& error) {
-  end_batch();
-  router().send_confirms();
-  remove(link);
-  send_detach(link.terms(), error);
-}
-
-void Amqp10Session::detach_later(const AttachedLink& link, Amqp10Error error) {
-  due_detaches_.emplace_back(link.handle(), std::move(error));
-  flush_later();
-}
-
-void Amqp10Session::send_detach(const LinkTerms& link, const Amqp10Error& error) {
-  log::warning(log::Category::kChannel, "link {} of connection {}: {}: {}",
-               quoted_in_error(link.name), scope().connection().identity().title(), error.condition,
-               error.description);
-  links_.mark_detached(link.handle);
-  wire_.send(amqp10::Detach{link.handle, true, wire_.on_wire(error)});
-}
-
-void Amqp10Session::remove(AttachedLink& link) {
-  link.abandon();
-  std::erase_if(consumers_, [&link](const auto& entry) { return entry.second == &link; });
-  wire_.drop_rest_of(link.handle());
-  links_.remove(link);
-  links_.window_has_opened();  // The rest of its delivery may have been in the way.
-  delete_own_queue(link.terms().own_queue);
-}
-
-// If this fails, the queue goes with the connection, because it is exclusive.
-void Amqp10Session::delete_own_queue(const std::string& name) {
-  const Vhost* vhost = name.empty() ? nullptr : scope().catalog().find_vhost(scope().vhost_name());
-  const CatalogQueue* queue = vhost ? vhost->find_queue(name) : nullptr;
-  if (!queue) return;
-  scope().shard().topology().submit(
-      {}, DeleteQueue{scope().vhost_name(), name, queue->stored_id, deletion_reason::kLinkEnded});
-}
-
 // ---- the end of the session ----
 
 void Amqp10Session::take(const amqp10::End& /*end*/) {
@@ -242,7 +154,7 @@ bool Amqp10Session::answers_with(const ProtocolError& error) {
 
 void Amqp10Session::fail(const Amqp10Error& error) {
   if (closing()) return;
-  log::error(log::Category::kChannel, "session {} of connection {}: {}: {}", number() - 1,
+  log::error(log::Category::kChannel, "session {} of connection {}: {}: {}", channel_of(number()),
              scope().connection().identity().title(), error.condition, error.description);
   end_batch();
   set_closing();
@@ -262,10 +174,7 @@ void Amqp10Session::send_end(const Amqp10Error& error) {
 void Amqp10Session::before_release() {
   if (std::exchange(is_released_, true)) return;
   is_ending_ = true;
-  links_.visit([this](AttachedLink& link) {
-    link.abandon();
-    delete_own_queue(link.terms().own_queue);
-  });
+  detacher_.abandon_all();
   deliveries_.tell_queues();
 }
 
@@ -274,9 +183,7 @@ void Amqp10Session::before_release() {
 void Amqp10Session::on_flush() {
   if (is_released_) return;
   if (due_failure_) return fail(*due_failure_);
-  for (const auto& [handle, error] : std::exchange(due_detaches_, {})) {
-    if (AttachedLink* link = links_.find(handle)) detach(*link, error);
-  }
+  detacher_.detach_due();
   if (std::exchange(has_unroutable_, false)) publisher_.check_targets();
   links_.go_on();
   deliveries_.tell_queues();

@@ -1,27 +1,26 @@
 #pragma once
 // A session of AMQP 1.0 (section 2.5), which is a channel of the shared layer. It passes the
-// client's frames and the queues' mail to its parts and links, and ends them. Lives in its
+// client's frames and the queues' mail to its parts and links. Lives in its
 // connection's ChannelTable, and is used only on the connection's shard.
 
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
-#include <unordered_map>
 #include <vector>
 
 #include "broker/amqp10/link_attacher.h"
+#include "broker/amqp10/link_detacher.h"
 #include "broker/amqp10/link_table.h"
-#include "broker/amqp10/management_node.h"
-#include "broker/amqp10/outgoing_link.h"
+#include "broker/amqp10/management_links.h"
 #include "broker/amqp10/session_deliveries.h"
 #include "broker/amqp10/session_publisher.h"
 #include "broker/amqp10/session_wire.h"
+#include "broker/amqp10_message/delivered_sections.h"
 #include "broker/client/client_channel.h"
 
 namespace coney {
 
-class AnswerLink;
 class ConsumerLink;
 
 class Amqp10Session final : public ClientChannel {
@@ -58,14 +57,14 @@ class Amqp10Session final : public ClientChannel {
   // ---- for its parts and links ----
   SessionWire& wire() { return wire_; }
   LinkTable& links() { return links_; }
+  LinkDetacher& detacher() { return detacher_; }
+  ManagementLinks& management() { return management_; }
   SessionPublisher& publisher() { return publisher_; }
   SessionDeliveries& deliveries() { return deliveries_; }
   DeliveredSections& delivered_sections() { return delivered_sections_; }
   // The connection stays on its shard while somebody holds the result.
   std::shared_ptr<const bool> shard_pin() const { return shard_pin_.lock(); }
 
-  void add_consumer(ConsumerNumber number, std::unique_ptr<OutgoingLink> link);
-  void manage(IncomingLink& link, const IncomingDelivery& request);
   // Counts the bytes of incomplete messages. Returns false if the session has ended for them.
   bool count_part(std::size_t size);
   void uncount_parts(std::size_t size) { part_bytes_ -= size; }
@@ -76,15 +75,10 @@ class Amqp10Session final : public ClientChannel {
   void catch_errors(std::function<bool(const ProtocolError&)> catcher) {
     catcher_ = std::move(catcher);
   }
-  // These two must not be called while a queue is on the stack.
+  // This must not be called while a queue is on the stack.
   void fail(const Amqp10Error& error);
-  void detach(AttachedLink& link, const Amqp10Error& error);
   // The same at the end of the turn.
   void fail_later(Amqp10Error error);
-  void detach_later(const AttachedLink& link, Amqp10Error error);
-  // For a link that is not, or no longer, in the table.
-  void send_detach(const LinkTerms& link, const Amqp10Error& error);
-  void delete_own_queue(const std::string& name);  // The name may be empty.
   // No link may begin a delivery any more.
   bool is_ending() const { return is_ending_; }
 
@@ -113,7 +107,6 @@ class Amqp10Session final : public ClientChannel {
   void send_available(const Consumer& consumer, std::uint64_t messages) override;
   void send_activity(const Consumer& consumer, bool is_active) override;
   void send_timed_out(const Consumer& consumer, DeliveryTag tag) override;
-  OutgoingLink* link_of(const Consumer& consumer) const;
   ConsumerLink* consumer_link_of(const Consumer& consumer) const;
 
   template <typename Performative>
@@ -121,11 +114,9 @@ class Amqp10Session final : public ClientChannel {
   void take(const amqp10::Transfer& transfer, std::string_view payload);
   void take(const amqp10::Disposition& disposition);
   void take(const amqp10::Flow& flow);
-  void take(const amqp10::Detach& detach);
+  void take(const amqp10::Detach& detach) { detacher_.take(detach); }
   void take(const amqp10::End& end);
   AttachedLink* find_link(std::uint32_t handle);
-  void remove(AttachedLink& link);
-  AnswerLink* find_answer_link(std::string_view name);
 
   SessionWire wire_;
   LinkTable links_{*this};
@@ -133,14 +124,12 @@ class Amqp10Session final : public ClientChannel {
   SessionDeliveries deliveries_{wire_, subscriptions()};
   DeliveredSections delivered_sections_;
   LinkAttacher attacher_{*this};
-  ManagementNode management_;
-  std::string asking_pair_;  // The name of the links whose request the management node has.
-  std::unordered_map<ConsumerNumber, OutgoingLink*> consumers_;
+  LinkDetacher detacher_{*this};
+  ManagementLinks management_;
   const std::weak_ptr<const bool> shard_pin_;
 
   std::function<bool(const ProtocolError&)> catcher_;
   std::optional<Amqp10Error> due_failure_;
-  std::vector<std::pair<std::uint32_t, Amqp10Error>> due_detaches_;  // By handle.
   std::size_t part_bytes_ = 0;
   bool is_ending_ = false;
   bool is_released_ = false;

@@ -25,24 +25,15 @@ void Amqp10Session::note_refusal(PublishSequence first, std::uint32_t count, Que
 
 // ---- consumers ----
 
-void Amqp10Session::add_consumer(ConsumerNumber number, std::unique_ptr<OutgoingLink> link) {
-  consumers_.emplace(number, &links_.add(std::move(link)));
-}
-
-OutgoingLink* Amqp10Session::link_of(const Consumer& consumer) const {
-  const auto found = consumers_.find(consumer.number);
-  return found == consumers_.end() ? nullptr : found->second;
-}
-
 ConsumerLink* Amqp10Session::consumer_link_of(const Consumer& consumer) const {
   assert(!consumer.direct_reply);
-  return static_cast<ConsumerLink*>(link_of(consumer));
+  return static_cast<ConsumerLink*>(links_.of_consumer(consumer.number));
 }
 
 void Amqp10Session::send_deliveries(const Consumer& consumer, DeliveryTag /*first*/,
                                     bool /*redelivered*/, std::span<const MessageRef> messages) {
   assert(consumer.direct_reply);
-  auto* link = static_cast<ReplyLink*>(link_of(consumer));
+  auto* link = static_cast<ReplyLink*>(links_.of_consumer(consumer.number));
   if (!link) return;
   for (const MessageRef& reply : messages) link->deliver(reply);
 }

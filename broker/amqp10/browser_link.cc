@@ -66,7 +66,7 @@ void BrowserLink::ask_for_slice() {
 
 void BrowserLink::take_slice(BrowseSlice slice) {
   if (slice.gone) {
-    return session_.detach_later(
+    return session_.detacher().detach_later(
         *this, {amqp10::condition::kResourceDeleted,
                 queue_text(terms_.queue, session_.scope().vhost_name()) + " is gone"});
   }

@@ -194,7 +194,7 @@ void ConsumerLink::close(const std::function<void()>& then) {
 void ConsumerLink::give_up(const Amqp10Error& error) {
   if (std::exchange(is_closing_, true)) return;
   acknowledge_finished();
-  session_.detach_later(*this, error);
+  session_.detacher().detach_later(*this, error);
 }
 
 void ConsumerLink::abandon() {

@@ -39,19 +39,21 @@ void IncomingLink::take(const amqp10::Transfer& transfer, std::string_view paylo
 // Returns false if the link has ended.
 bool IncomingLink::begin_delivery(const amqp10::Transfer& transfer) {
   if (credit_ == 0) [[unlikely]] {
-    session_.detach(*this, {condition::kTransferLimitExceeded, "the link has no credit"});
+    session_.detacher().detach(*this,
+                               {condition::kTransferLimitExceeded, "the link has no credit"});
     return false;
   }
   if (!transfer.delivery_id) [[unlikely]] {
-    session_.detach(*this, {condition::kInvalidField, "a delivery begins without a delivery-id"});
+    session_.detacher().detach(
+        *this, {condition::kInvalidField, "a delivery begins without a delivery-id"});
     return false;
   }
   constexpr amqp10::Descriptor kTransactionalState{0x34, "amqp:transactional-state:list"};
   if (transfer.resume == true ||
       (!transfer.state.is_null() && transfer.state.is_described_as(kTransactionalState)))
       [[unlikely]] {
-    session_.detach(*this, {condition::kNotImplemented,
-                            "transactions and resumed deliveries are not supported"});
+    session_.detacher().detach(*this, {condition::kNotImplemented,
+                                       "transactions and resumed deliveries are not supported"});
     return false;
   }
   --credit_;
@@ -66,7 +68,7 @@ void IncomingLink::take_part(const amqp10::Transfer& transfer, std::string_view 
                    .tag = std::string(transfer.delivery_tag.value_or(""))};
   }
   if (transfer.delivery_id.value_or(parts_->id) != parts_->id) {
-    return session_.detach(
+    return session_.detacher().detach(
         *this, {condition::kInvalidField, "the delivery-id has changed before the last transfer"});
   }
   if (!fits(parts_->payload.size() + payload.size()) || !session_.count_part(payload.size()))
@@ -97,13 +99,14 @@ bool IncomingLink::fits(std::size_t size) {
 
 void IncomingLink::pass_on(const IncomingDelivery& delivery) {
   if (terms_.send_mode == (delivery.settled ? amqp10::kSendsUnsettled : amqp10::kSendsSettled)) {
-    return session_.detach(
+    return session_.detacher().detach(
         *this, {condition::kInvalidField,
                 fmt::format("sender settle mode is '{}' but transfer settled flag is interpreted "
                             "as being '{}'",
                             delivery.settled ? "unsettled" : "settled", delivery.settled)});
   }
-  if (target_.kind == LinkTarget::Kind::kManagement) return session_.manage(*this, delivery);
+  if (target_.kind == LinkTarget::Kind::kManagement)
+    return session_.management().take(*this, delivery);
   session_.publisher().publish(*this, delivery);
 }
 

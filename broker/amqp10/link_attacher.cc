@@ -30,7 +30,7 @@ bool LinkAttacher::take(const amqp10::Value& fields) {
             .receive_mode = attach_.rcv_settle_mode};
   session_.catch_errors([this](const ProtocolError& error) {
     if (!is_missing_permission(error)) return refuse(to_amqp10_error(error)), true;
-    session_.delete_own_queue(terms_.own_queue);
+    session_.detacher().delete_own_queue(terms_.own_queue);
     return false;
   });
   if (attach_.name.size() > kLongestName) {
@@ -61,8 +61,8 @@ bool LinkAttacher::check_handle() {
 // Some clients see a refusal only if the answer has neither terminus.
 void LinkAttacher::refuse(const Amqp10Error& error) {
   session_.wire().send(answer());
-  session_.delete_own_queue(terms_.own_queue);
-  session_.send_detach(terms_, error);
+  session_.detacher().delete_own_queue(terms_.own_queue);
+  session_.detacher().send_detach(terms_, error);
 }
 
 // The caller adds the termini.

@@ -98,7 +98,8 @@ void LinkAttacher::attach_replies() {
   terms_.address = amqp10::queue_address(consumer->queue_name);
   describe_dynamic(source_);
   answer_source("move", {}, false);
-  session_.add_consumer(consumer->number, std::make_unique<ReplyLink>(session_, terms_, *consumer));
+  session_.links().add_consumer(consumer->number,
+                                std::make_unique<ReplyLink>(session_, terms_, *consumer));
 }
 
 void LinkAttacher::attach_queue(const std::string& name) {
@@ -138,8 +139,9 @@ void LinkAttacher::subscribe(const CatalogQueue& queue, SourceFilters filters) {
                            accepted = std::move(filters.accepted)](const Consumer& consumer) {
     const bool is_stream = settings->type == QueueType::kStream;
     answer_source(is_stream ? "copy" : "move", accepted, is_stream);
-    session_.add_consumer(consumer.number, std::make_unique<ConsumerLink>(
-                                               session_, terms_, consumer, *settings, accepted));
+    session_.links().add_consumer(
+        consumer.number,
+        std::make_unique<ConsumerLink>(session_, terms_, consumer, *settings, accepted));
   };
   session_.subscriptions().consumers().subscribe(
       {.queue = queue.record->name,

@@ -9,6 +9,7 @@ AttachedLink* LinkTable::look_up(std::uint32_t handle) {
 
 void LinkTable::remove(AttachedLink& link) {
   last_ = nullptr;
+  std::erase_if(consumers_, [&link](const auto& entry) { return entry.second == &link; });
   if (link.awaits_window_) std::erase(awaiting_window_, link.handle());
   removed_.push_back(std::move(links_.extract(link.handle()).mapped()));
   channel_.flush_later();

@@ -1,11 +1,12 @@
 #pragma once
-// The links of one session by their handles, and whose turn it is. Lives in its session, and is
-// used only on the connection's shard.
+// The links of one session by their handles and consumers, and whose turn it is. Lives in its
+// session, and is used only on the connection's shard.
 
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <set>
+#include <unordered_map>
 #include <vector>
 
 #include "broker/amqp10/attached_link.h"
@@ -22,6 +23,11 @@ class LinkTable {
   AttachedLink* find(std::uint32_t handle) {
     return last_ && last_->handle() == handle ? last_ : look_up(handle);
   }
+  // Returns null if the consumer has no link yet, or no longer.
+  AttachedLink* of_consumer(ConsumerNumber number) const {
+    const auto found = consumers_.find(number);
+    return found == consumers_.end() ? nullptr : found->second;
+  }
   // `each` must not add or remove a link.
   template <typename Each>
   void visit(Each&& each) const {
@@ -34,6 +40,10 @@ class LinkTable {
     detached_.erase(added.handle());
     links_.emplace(added.handle(), std::move(link));
     return added;
+  }
+  // The same for a link that gets the deliveries of this consumer.
+  void add_consumer(ConsumerNumber number, std::unique_ptr<AttachedLink> link) {
+    consumers_.emplace(number, &add(std::move(link)));
   }
   // The link is destroyed in the next go_on(), because its own code may be on the stack.
   void remove(AttachedLink& link);
@@ -55,6 +65,7 @@ class LinkTable {
 
   ClientChannel& channel_;
   std::map<std::uint32_t, std::unique_ptr<AttachedLink>> links_;
+  std::unordered_map<ConsumerNumber, AttachedLink*> consumers_;
   AttachedLink* last_ = nullptr;
   std::set<std::uint32_t> detached_;
   std::vector<std::unique_ptr<AttachedLink>> removed_;

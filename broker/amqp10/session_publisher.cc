@@ -24,7 +24,7 @@ void SessionPublisher::publish(IncomingLink& link, const IncomingDelivery& deliv
   if (auto fault = sections_.take(delivery.payload)) [[unlikely]] {
     if (!delivery.settled && sections_.condition() != condition::kDecodeError)
       send_outcome(delivery.id, 1, false, amqp10::Released{});
-    return session_.detach(link, {sections_.condition(), std::move(*fault)});
+    return session_.detacher().detach(link, {sections_.condition(), std::move(*fault)});
   }
   const LinkTarget* target = find_target(link, delivery);
   if (!target) return;
@@ -162,7 +162,7 @@ void SessionPublisher::refuse(IncomingLink& link, const IncomingDelivery& delive
     // The text quotes the user id, which is binary.
     if (!amqp::is_utf8(refusal.description)) refusal.description = "user_id property is not UTF-8";
   }
-  session_.detach(link, refusal);
+  session_.detacher().detach(link, refusal);
 }
 
 // A message that was sent settled can have no outcome, so its link ends.
@@ -178,7 +178,7 @@ void SessionPublisher::reject(IncomingLink& link, const IncomingDelivery& delive
   to.symbol("delivery-tag");
   to.binary(delivery.tag.substr(0, kLongestTag));
   to.end_map(map);
-  session_.detach(link, error);
+  session_.detacher().detach(link, error);
 }
 
 void SessionPublisher::accept(const IncomingLink& link, const IncomingDelivery& delivery) {
@@ -201,8 +201,9 @@ void SessionPublisher::check_targets() {
       ended.push_back(link);
   });
   for (IncomingLink* link : ended) {
-    session_.detach(*link, {condition::kResourceDeleted,
-                            queue_text(link->target().key, client.vhost_name()) + " was deleted"});
+    session_.detacher().detach(
+        *link, {condition::kResourceDeleted,
+                queue_text(link->target().key, client.vhost_name()) + " was deleted"});
   }
 }
 
