@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "broker/log/log.h"
 #include "broker/rules/access_rules.h"
 
@@ -16,7 +18,8 @@ Amqp10Session::Amqp10Session(ClientConnection& connection, const Start& start)
       wire_(connection, start.channel, start.begin, start.frame_size),
       delivered_sections_(connection.shard().config().amqp10),
       management_(*this, start.renew_token),
-      shard_pin_(start.shard_pin) {}
+      shard_pin_(start.shard_pin),
+      part_bytes_(start.part_bytes) {}
 
 Amqp10Session::~Amqp10Session() {
   Amqp10Session::before_release();
@@ -106,15 +109,18 @@ void Amqp10Session::take(const amqp10::Flow& flow) {
   }
 }
 
+// A client may interleave the messages of many links, also where max_message_size is small.
 bool Amqp10Session::count_part(std::size_t size) {
-  constexpr std::size_t kLargestMessages = 4;
-  const std::size_t limit = kLargestMessages * scope().config().amqp10.max_message_size;
-  if (part_bytes_ + size > limit) {
-    fail({condition::kResourceLimitExceeded,
-          fmt::format("the incomplete messages of a session may have {} bytes together", limit)});
+  constexpr std::size_t kLargestMessages = 4, kLeastBytes = std::size_t{128} << 20;
+  const std::size_t limit =
+      std::max(kLeastBytes, kLargestMessages * scope().config().amqp10.max_message_size);
+  if (*part_bytes_ + size > limit) {
+    fail(
+        {condition::kResourceLimitExceeded,
+         fmt::format("the incomplete messages of a connection may have {} bytes together", limit)});
     return false;
   }
-  part_bytes_ += size;
+  *part_bytes_ += size;
   return true;
 }
 

@@ -39,6 +39,7 @@ class Amqp10Session final : public ClientChannel {
     std::uint32_t frame_size = 0;  // The largest that the client takes.
     ManagementNode::RenewToken renew_token;
     std::weak_ptr<const bool> shard_pin;
+    std::shared_ptr<std::size_t> part_bytes;  // All sessions of the connection share it.
   };
   // Answers the client's begin.
   Amqp10Session(ClientConnection& connection, const Start& start);
@@ -65,9 +66,10 @@ class Amqp10Session final : public ClientChannel {
   // The connection stays on its shard while somebody holds the result.
   std::shared_ptr<const bool> shard_pin() const { return shard_pin_.lock(); }
 
-  // Counts the bytes of incomplete messages. Returns false if the session has ended for them.
+  // Counts the bytes of incomplete messages against the limit of the connection. Returns false if
+  // they exceed it, which ends this session.
   bool count_part(std::size_t size);
-  void uncount_parts(std::size_t size) { part_bytes_ -= size; }
+  void uncount_parts(std::size_t size) { *part_bytes_ -= size; }
 
   // ---- errors ----
   // Until the next frame, the errors of the shared layer go to `catcher`. If it is null or returns
@@ -84,7 +86,8 @@ class Amqp10Session final : public ClientChannel {
 
  private:
   // ---- ClientChannel ----
-  bool receives_content() const override { return part_bytes_ != 0; }
+  // An alarm closes the window instead; see Amqp10Connection::stops_publishers().
+  bool receives_content() const override { return false; }
   bool answers_with(const ProtocolError& error) override;
   void forget_content() override {}  // before_release() has done that.
   void on_flush() override;
@@ -127,10 +130,10 @@ class Amqp10Session final : public ClientChannel {
   LinkDetacher detacher_{*this};
   ManagementLinks management_;
   const std::weak_ptr<const bool> shard_pin_;
+  const std::shared_ptr<std::size_t> part_bytes_;
 
   std::function<bool(const ProtocolError&)> catcher_;
   std::optional<Amqp10Error> due_failure_;
-  std::size_t part_bytes_ = 0;
   bool is_ending_ = false;
   bool is_released_ = false;
   bool has_unroutable_ = false;

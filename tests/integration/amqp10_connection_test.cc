@@ -152,6 +152,36 @@ TEST_F(Amqp10Connection, ServesItsConsumerBehindLargeMessagesThatAnAlarmFindsOnT
   set_memory_alarm(false);
 }
 
+TEST_F(Amqp10Connection, LimitsTheIncompleteMessagesOfAllItsSessionsTogether) {
+  Amqp10Client client(port());
+  const std::string target = amqp10::encoded(amqp10::Target{kQueue});
+  const std::string piece(std::size_t{120} << 10, 'x');
+  const auto begin_15_mib = [&](std::uint16_t channel) {
+    client->send_frame(amqp10::Begin{{}, 0, 10, 10}, {}, channel);
+    client->send_frame(
+        amqp10::Attach{
+            .name = "link", .role = amqp10::kSender, .target = amqp10::Value::of(target)},
+        {}, channel);
+    for (int n = 0; n != 128; ++n) {
+      client->send_frame(amqp10::Transfer{0, 0, "t", 0, false, true}, piece, channel);
+      client.write_out();
+    }
+  };
+  const auto next_end = [&client] {
+    const v10::Frame end = client.await_frame(&v10::Frame::is<amqp10::End>);
+    return std::to_string(end.channel) + " " +
+           std::string(end.error().value_or(amqp10::Error{"ok"}).condition);
+  };
+  for (std::uint16_t channel = 1; channel <= 9; ++channel) begin_15_mib(channel);
+  EXPECT_EQ(next_end(), "9 amqp:resource-limit-exceeded");
+
+  client->send_frame(amqp10::End{}, {}, 1);
+  EXPECT_EQ(next_end(), "1 ok");
+  begin_15_mib(10);  // It fits because the sessions that have ended count no longer.
+  client->send_frame(amqp10::End{}, {}, 10);
+  EXPECT_EQ(next_end(), "10 ok");
+}
+
 TEST_F(Amqp10Session, RenewsWindowAndCreditWhileIdsWrapAround) {
   config_.amqp10.max_incoming_window = 6;
   config_.amqp10.max_link_credit = 4;
