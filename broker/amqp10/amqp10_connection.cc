@@ -139,8 +139,7 @@ bool Amqp10Connection::take_frame(const amqp10::Frame& frame) {
     if (is_close || requests().awaited().is_suspended(number))
       return held_frames_.hold({frame.type, number, frame.body}, requests().awaited());
   }
-  if (body->performative == amqp10::Transfer::kDescriptor.number &&
-      !admits_transfer(frame.body.size()))
+  if (body->performative == amqp10::Transfer::kDescriptor.number && !admits_transfer(frame))
     return false;
   handle(frame.channel, *body);
   return true;
@@ -165,9 +164,13 @@ bool Amqp10Connection::stops_publishers() {
   return true;
 }
 
-bool Amqp10Connection::admits_transfer(std::size_t size) {
+bool Amqp10Connection::admits_transfer(const amqp10::Frame& frame) {
   if (flow().alarm_reason().empty()) [[likely]]
     return true;
+  // A transfer that will be dropped must not use up the room of other connections.
+  Amqp10Session* session = find_session(frame.channel);
+  if (!session || session->closing() || !session->wire().expects_transfer()) return true;
+  const std::size_t size = frame.body.size();
   if (!shard().server().limits->add_bytes_in_alarm(size)) {
     block();
     return false;
@@ -176,9 +179,14 @@ bool Amqp10Connection::admits_transfer(std::size_t size) {
   return true;
 }
 
+// The messages stay when the connection ends, so they count as long as this node's alarm lasts.
+// Another node's alarm holds them back by itself; see GroupLinks::lets_pass_alarm().
 void Amqp10Connection::uncount_bytes_in_alarm() {
-  if (bytes_in_alarm_ != 0)
-    shard().server().limits->remove_bytes_in_alarm(std::exchange(bytes_in_alarm_, 0));
+  if (bytes_in_alarm_ == 0) return;
+  shard().run_after_alarm(
+      [limits = shard().server().limits, bytes = std::exchange(bytes_in_alarm_, 0)] {
+        limits->remove_bytes_in_alarm(bytes);
+      });
 }
 
 // ---- sessions ----

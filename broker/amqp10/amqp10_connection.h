@@ -44,7 +44,7 @@ class Amqp10Connection final : public ClientConnection {
   bool take_frame(const amqp10::Frame& frame);
   void take_held_frames();
   void uncount_bytes_in_alarm();
-  bool admits_transfer(std::size_t size);
+  bool admits_transfer(const amqp10::Frame& frame);
   void handle(std::uint16_t channel, const amqp10::FrameBody& body);
   void begin_session(std::uint16_t channel, const amqp10::Value& fields);
   void renew_token(std::string token,

@@ -92,7 +92,7 @@ std::optional<Amqp10Error> SessionWire::take_flow(const amqp10::Flow& flow) {
 // ---- the client's transfers ----
 
 bool SessionWire::count_transfer() {
-  if (incoming_window_ == 0) return false;
+  if (!expects_transfer()) return false;
   --incoming_window_;
   ++next_incoming_id_;
   if (remote_outgoing_window_ != 0) --remote_outgoing_window_;

@@ -50,7 +50,9 @@ class SessionWire {
   std::optional<Amqp10Error> take_flow(const amqp10::Flow& flow);
 
   // ---- the client's transfers ----
-  // Returns false if the client was never given a window for it.
+  // The client was given a window for one more transfer.
+  bool expects_transfer() const { return incoming_window_ != 0; }
+  // Returns false unless expects_transfer().
   bool count_transfer();
   // Opens the incoming window again if half of it is used.
   void renew_window();

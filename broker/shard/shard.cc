@@ -148,6 +148,10 @@ void Shard::run_after(Clock::duration delay, std::function<void()> task) {
   loop_->post_at(Clock::now() + delay, std::move(task));
 }
 
+void Shard::run_after_alarm(std::function<void()> task) {
+  alarm_.empty() ? task() : after_alarm_.push_back(std::move(task));
+}
+
 std::unique_ptr<SocketWatch> Shard::watch(int fd, SocketHandler& handler) {
   return loop_->watch(fd, handler);
 }

@@ -100,6 +100,8 @@ class Shard final : public QueueHost {
   // The reason for this node's alarm. It is empty while there is no alarm.
   const std::string& alarm() const { return alarm_; }
   bool has_memory_alarm() const { return alarm_.ends_with("memory"); }
+  // Runs `task` when this node's alarm ends, and at once if there is none.
+  void run_after_alarm(std::function<void()> task);
 
   // Bytes were read from a socket: much of that ends the turn.
   void count_read(std::size_t bytes) { bytes_this_turn_ += bytes; }
@@ -165,6 +167,7 @@ class Shard final : public QueueHost {
   std::size_t bytes_this_turn_ = 0;
   std::atomic<std::uint32_t> progress_{0};
   std::string alarm_;
+  std::vector<std::function<void()>> after_alarm_;
   Shutdown shutdown_;
 
   Inbox inbox_;

@@ -204,6 +204,9 @@ struct Shard::MailHandler {
     if (shard.groups_) shard.groups_->set_alarm(mail.node, mail.reason);
     if (mail.node != NodeNumber{}) return shard.peer(mail.node).set_alarm(std::move(mail.reason));
     shard.alarm_ = std::move(mail.reason);
+    if (shard.alarm_.empty()) {
+      for (const auto& task : std::exchange(shard.after_alarm_, {})) task();
+    }
     shard.connections().for_each([this](ShardClient& client) { client.on_alarm(shard.alarm_); });
   }
 

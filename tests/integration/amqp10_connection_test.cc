@@ -5,6 +5,7 @@
 #include <array>
 #include <fstream>
 
+#include "broker/client/connection_limits.h"
 #include "tests/fuzz/amqp10_connection_entry.h"
 #include "tests/integration/amqp10_fixture.h"
 #include "tests/integration/conversation.h"
@@ -150,6 +151,48 @@ TEST_F(Amqp10Connection, ServesItsConsumerBehindLargeMessagesThatAnAlarmFindsOnT
   for (int n = 0; n != 3; ++n) client->send(sender, large.encoded(), {.piece = 100'000});
   EXPECT_LT(client.take(client.receiver({kQueue}, 1)).body().size(), large.body.size());
   set_memory_alarm(false);
+}
+
+// A client that has not read since the alarm began sends as if its window were open.
+TEST_F(Amqp10Connection, ThatEndsDuringAnAlarmMakesNoRoomForOthersUntilTheAlarmEnds) {
+  config_.threads = 1;
+  config_.amqp10.max_incoming_window = 1000;
+  old().declare("watched", kDurable);
+  Amqp10Client second(port());
+  v10::Link& late = second.sender(kQueue);
+  {
+    Amqp10Client first(port());
+    first.receiver({"/queues/watched"});
+    v10::Link& link = first.sender(kQueue);
+    set_memory_alarm(true);
+    const std::string large = v10::Message{std::string(std::size_t{1} << 20, 'x')}.encoded();
+    for (int n = 0; n != 63; ++n) first->send(link, large);
+    const std::size_t rest = ConnectionLimits::kBytesInAlarm - first->output().size() - 1024;
+    ASSERT_EQ(first.publish(link, {std::string(rest, 'x')}), "accepted");
+  }
+  ASSERT_TRUE(becomes_true([this] { return old().counts("watched").consumers == 0; }));
+
+  const v10::Message too_large{std::string(16'000, 'x')};
+  const std::uint32_t fits = second->send(late, v10::Message{"small"}.encoded());
+  const std::uint32_t waits = second->send(late, too_large.encoded());
+  EXPECT_EQ(second.await_outcome(fits), "accepted");
+  EXPECT_EQ(old().counts("q").messages, 65U);
+  set_memory_alarm(false);
+  EXPECT_EQ(second.await_outcome(waits), "accepted");
+
+  set_memory_alarm(true);
+  EXPECT_EQ(second.publish(late, too_large), "accepted");
+}
+
+TEST_F(Amqp10Connection, ThatOpensDuringAnAlarmCannotPublish) {
+  port();
+  set_memory_alarm(true);
+  Amqp10Client client(port());
+  EXPECT_EQ(client.await<amqp10::Begin>().incoming_window, 0U);
+  client->send_frame(amqp10::Transfer{client.sender(kQueue).handle, 0, "t"},
+                     v10::Message{"early"}.encoded());
+  EXPECT_EQ(client.await_ending(), "end amqp:session:window-violation");
+  EXPECT_EQ(old().counts("q").messages, 0U);
 }
 
 TEST_F(Amqp10Connection, LimitsTheIncompleteMessagesOfAllItsSessionsTogether) {
