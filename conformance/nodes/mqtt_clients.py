@@ -11,10 +11,11 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
 from conformance.mqtt.client import Closed
-from conformance.mqtt.packets import V5, Kind, Reason, Will, framed, subscribe
+from conformance.mqtt.packets import V5, Kind, Reason, Will, framed, sized, subscribe
 from conformance.mqtt.stage import LASTING, Place, queue_of
 from conformance.mqtt.steps import expect_retained
 from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, run, until, without
+from conformance.waiting import SLOWDOWN
 
 TICKTIME = 10  # Seconds after which a silent node is given up, and the wills of its clients are published.
 vhosts = (f"v{number}" for number in itertools.count())
@@ -123,6 +124,22 @@ def retained_backlog(first, *_):
         expect(select.select([late.link], [], [], 0.5)[0], [])
     late.wait(Kind.PINGRESP)
     late.wait(Kind.PUBACK)
+
+
+@across_nodes("without a majority, UNSUBSCRIBE ends its connection within a minute, whatever it waits for")
+def unsubscribe_without_majority(first, *_):
+    first.connect("first").publish("any", retain=True)
+    filters = {"plain": "t", "sharing": "$share/g/t", "retaining": "t"}
+    clients = {name: first.connect(name, **LASTING).subscribe(each) for name, each in filters.items()}
+    with without(1, 2):
+        clients["retaining"].send("other", qos=0, retain=True)  # UNSUBSCRIBE waits until this is stored.
+        for name, client in clients.items():
+            client.write(framed(Kind.UNSUBSCRIBE, b"\0\2\0" + sized(filters[name])))
+        deadline = time.monotonic() + 60 * SLOWDOWN
+        for name, client in clients.items():
+            client.link.settimeout(max(deadline - time.monotonic(), 0.1))
+            assert client.end() in (Reason.UNAVAILABLE, Reason.IMPLEMENTATION_SPECIFIC), name
+            expect(list(client.unasked), [])
 
 
 @across_nodes("a halted node does not route what a connection has sent before its client went on elsewhere")

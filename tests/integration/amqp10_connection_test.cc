@@ -155,7 +155,7 @@ TEST_F(Amqp10Connection, ServesItsConsumerBehindLargeMessagesThatAnAlarmFindsOnT
 
 // A client that has not read since the alarm began sends as if its window were open.
 TEST_F(Amqp10Connection, ThatEndsDuringAnAlarmMakesNoRoomForOthersUntilTheAlarmEnds) {
-  config_.threads = 1;
+  config_.shards = 1;
   config_.amqp10.max_incoming_window = 1000;
   old().declare("watched", kDurable);
   Amqp10Client second(port());

@@ -274,6 +274,22 @@ TEST_F(Amqp10Address, OfVersion3DeclaresWhatItNeeds) {
               testing::ElementsAre("by address", "by subject"));
 }
 
+TEST_F(Amqp10Address, ThatIsABareNameDeclaresADurableQueue) {
+  Amqp10Client client(port());
+  client.sender("by-target");
+  client.receiver({"by-source"});
+  for (const std::string name : {"by-target", "by-source"}) {
+    ASSERT_TRUE(old().queue_exists(name));
+    EXPECT_NO_THROW(old().declare(name, kDurable)) << name;  // Other flags would be inequivalent.
+  }
+}
+
+TEST_F(Amqp10Address, ThatIsReservedCostsOnlyItsLinkWhateverItsNameSays) {
+  Amqp10Client client(port());
+  EXPECT_EQ(ending_of([&] { client.sender("amq.x refused for user 'x'"); }),
+            "detach amqp:unauthorized-access");
+}
+
 TEST_F(Amqp10Address, OfAJmsTopicReachesEverySubscriber) {
   Amqp10Client client(port());
   const amqp10::Source topic{.address = "news", .capabilities = {"topic"}};

@@ -529,6 +529,28 @@ TEST_F(HandshakeTest, VhostMustExistAndBePermitted) {
                "NOT_ALLOWED - access to vhost '/' refused for user 'noperm'", {10, 40});
 }
 
+TEST_F(HandshakeTest, AdmissionTellsTheKindOfEachRefusal) {
+  using Kind = Admission::Kind;
+  VhostRecord full = vhost_record("full");
+  full.max_connections = 0;
+  put(catalog_, full);
+  const auto kind_of = [this](const char* user, const char* password, const char* vhost) {
+    begin();
+    Admission admission({config_, catalog_, limits_, live_, logins_}, identity_);
+    auto result = admission.log_in(Credentials{user, password}, nullptr);
+    if (result && !result->refusal) result = admission.enter_vhost(vhost, nullptr);
+    return result ? std::optional(result->kind) : std::nullopt;
+  };
+  EXPECT_EQ(kind_of("guest", "guest", "/"), Kind::kAdmitted);
+  EXPECT_EQ(kind_of("guest", "guest", "absent"), Kind::kUnknownVhost);
+  EXPECT_EQ(kind_of("guest", "guest", "full"), Kind::kConnectionLimit);
+  EXPECT_EQ(kind_of("noperm", "noperm", "/"), Kind::kNoPermission);
+  config_.loopback_users = {"guest"};
+  identity_.client = *SocketAddress::parse("192.0.2.1", 50'000);
+  EXPECT_EQ(kind_of("guest", "guest", "/"), Kind::kLoopbackUser);
+  EXPECT_EQ(kind_of("guest", "wrong", "/"), Kind::kBadLogin);
+}
+
 TEST_F(HandshakeTest, UserLimitIsHeld) {
   UserRecord limited = user_record("one", "one");
   limited.max_connections = 1;
