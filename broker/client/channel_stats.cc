@@ -35,6 +35,13 @@ void ChannelStats::published_by(const std::shared_ptr<ExchangeCounters>& exchang
   if (messages != 0) traffic().published(exchange->record, queues, messages);
 }
 
+void ChannelStats::published_to(QueueId queue, std::uint64_t count) {
+  counters_.publish += count;
+  counters_.routed += count;
+  noted_publishes_ += count;
+  traffic().published(client_.vhost().find_exchange("")->record, {&queue, 1}, count);
+}
+
 void ChannelStats::unroutable(const Message& message, bool returned) {
   ++(returned ? counters_.return_unroutable : counters_.drop_unroutable);
   // In MQTT, a topic without subscribers is no mistake that an operator should hear of.

@@ -32,6 +32,8 @@ class ChannelStats {
   // Which way those have gone that were published since the last call.
   void published_by(const std::shared_ptr<ExchangeCounters>& exchange,
                     const std::vector<QueueId>& queues);
+  // Some went straight to a queue. They are shown as if they had passed the default exchange.
+  void published_to(QueueId queue, std::uint64_t count);
   void confirmed(std::uint64_t messages) { counters_.confirm = messages; }  // of all
   void unroutable(const Message& message, bool returned);
 

@@ -39,7 +39,7 @@ class ChannelTable {
 
   // Counts one more channel of the user, or returns the error that says that the limit is reached.
   std::optional<ProtocolError> count_one_more();
-  // REQUIRES: count_one_more() has allowed the channel, and its number is free.
+  // REQUIRES: its number is free, and count_one_more() has allowed a channel that may be removed.
   void add(std::unique_ptr<ClientChannel> channel);
   // The channel is destroyed in a later turn, because its own code may be on the stack.
   void remove(ChannelNumber number);

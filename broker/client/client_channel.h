@@ -71,6 +71,8 @@ class ClientChannel : protected ChannelOutput {
  protected:
   ClientChannel(ClientConnection& connection, ChannelNumber number) : scope_(connection, number) {}
 
+  ChannelStats& stats() { return stats_; }
+
   // Drops the part of a message that has arrived.
   virtual void forget_content() = 0;
   // Follows the confirms of a flush(). No queue is on the stack then.

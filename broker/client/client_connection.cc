@@ -188,6 +188,16 @@ void ClientConnection::go_on() {
   read_again();
 }
 
+void ClientConnection::release_input() {
+  if (!is_input_held_ || std::exchange(is_release_due_, true)) return;
+  shard_->run_later([this, id = id_, &shard = *shard_] {
+    if (shard.connections().find(id) != this) return;
+    is_input_held_ = is_release_due_ = false;
+    socket_.count_as_read(shard.now());  // The client's heartbeats are yet to be read.
+    go_on();
+  });
+}
+
 // ---- writing ----
 
 void ClientConnection::tell_window() {
@@ -219,6 +229,10 @@ void ClientConnection::write_output() {
     return drop(state_ == State::kClosed ? "" : result.error);
   tell_window();
   if (window_->take_starved()) channels_.resume_consumers();
+  if (awaits_output_room_ && output().size() < DeliveryWindow::kLimit / 2) {
+    awaits_output_room_ = false;
+    on_output_room();
+  }
   if (state_ == State::kClosed && output().empty() && !std::exchange(shut_down_, true)) {
     socket_.shut_down();
     deadline_ = shard_->now() + std::chrono::seconds(1);

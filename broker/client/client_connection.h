@@ -47,7 +47,7 @@ class ClientConnection : public ShardClient {
   void force_close(std::string reason) override;
   void report(std::vector<StatsEvent>& events) final;
   bool may_move() const override {
-    return takes_messages() && requests_.empty() && !holds_frames();
+    return takes_messages() && requests_.empty() && !holds_frames() && !is_input_held_;
   }
   void move_to(Shard& shard) final;
   void on_vhost_deleted(const std::string& vhost) final;
@@ -88,6 +88,13 @@ class ClientConnection : public ShardClient {
     return state_ == State::kRunning && !flow_.has_alarm() && !requests_.has_commands() &&
            !requests_.awaits_answer() && !flow_.stops_parsing() && !removed_;
   }
+  // Stops parsing and reading, for a reason that only the protocol knows.
+  void hold_input() { is_input_held_ = true; }
+  // If the input is held, take() is called again in the next turn. It may hold the input again.
+  void release_input();
+  // Has on_output_room() called once, when less than half a DeliveryWindow waits for the socket.
+  // REQUIRES: more than that waits now.
+  void await_output_room() { awaits_output_room_ = true; }
   void exclusive_queue_declared() { has_exclusive_queues_ = true; }
   // Closes the channel, or the connection if the error says so.
   void fail(ChannelNumber channel, ProtocolError error);
@@ -115,7 +122,7 @@ class ClientConnection : public ShardClient {
   State state() const { return state_; }
   bool may_parse() const {
     return state_ != State::kClosed && !requests_.stops_parsing() && !flow_.stops_parsing() &&
-           !removed_;
+           !is_input_held_ && !removed_;
   }
   const Transport& transport() const { return socket_.transport(); }
   // Replaces the time that is left for the handshake or for closing. Zero is no limit.
@@ -170,6 +177,10 @@ class ClientConnection : public ShardClient {
   virtual bool stops_publishers() { return false; }
   virtual void on_blocked(const std::string& reason) = 0;
   virtual void on_unblocked() = 0;
+  // Returns true if the answer is to a call that the protocol has made without ClientRequests, and
+  // for which parsing has therefore not stopped.
+  virtual bool takes_own_answer(QueueAnswerMail& /*mail*/) { return false; }
+  virtual void on_output_room() {}
 
  private:
   // Other shards read the window with each delivery, so it is written in steps.
@@ -222,6 +233,8 @@ class ClientConnection : public ShardClient {
   State state_ = State::kTlsHandshake;
   bool flush_scheduled_ = false;
   bool parsing_ = false;
+  bool is_input_held_ = false, is_release_due_ = false;
+  bool awaits_output_room_ = false;
   bool removed_ = false;    // The shard destroys the connection at the end of this turn.
   bool shut_down_ = false;  // The broker's side of the stream has ended.
   bool is_admitted_ = false;

@@ -59,6 +59,7 @@ void ClientConnection::close(ProtocolError error) {
   channels_.uncount();
   forget_requests();
   flow_.lift();
+  release_input();
   send_close(error);
 }
 

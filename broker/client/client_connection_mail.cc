@@ -8,7 +8,7 @@ namespace coney {
 // ---- answers ----
 
 void ClientConnection::on_queue_answer(QueueAnswerMail& mail) {
-  if (requests_.take(mail)) go_on();
+  if (!takes_own_answer(mail) && requests_.take(mail)) go_on();
 }
 
 void ClientConnection::on_topology_answer(TopologyAnswer& answer) {

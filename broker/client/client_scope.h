@@ -76,8 +76,10 @@ class ClientScope final : public Requester {
   void fail_without_home(const CatalogQueue& queue);
 
   // ---- waiting: the channel gets no request until the answer is there ----
-  // All calls to queues for one request share the time that begins here.
-  void begin_request() { request_began_at_ = shard().now(); }
+  // All calls to queues for one request share the time that begins here, less what is `spent`.
+  void begin_request(Shard::Clock::duration spent = {}) {
+    request_began_at_ = shard().now() - spent;
+  }
   // Wraps a continuation, whose errors are about the present request again.
   template <typename Then>
   auto later(Then then) {

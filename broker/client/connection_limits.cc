@@ -64,6 +64,18 @@ void ConnectionLimits::remove_node_connection() {
   --node_;
 }
 
+bool ConnectionLimits::add_stream_connection(std::optional<std::uint64_t> limit) {
+  const std::lock_guard lock(mutex_);
+  if (limit && of_streams_ >= *limit) return false;
+  ++of_streams_;
+  return true;
+}
+
+void ConnectionLimits::remove_stream_connection() {
+  const std::lock_guard lock(mutex_);
+  --of_streams_;
+}
+
 bool ConnectionLimits::add_user_connection(std::string_view user,
                                            std::optional<std::int64_t> limit) {
   return add(&ConnectionCounts::users, user, limit);

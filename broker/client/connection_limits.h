@@ -27,6 +27,8 @@ class ConnectionLimits {
   bool add_user_connection(std::string_view user, std::optional<std::int64_t> limit);
   bool add_vhost_connection(std::string_view vhost, std::optional<std::int64_t> limit);
   bool add_user_channel(std::string_view user, std::optional<std::int64_t> limit);
+  bool add_stream_connection(std::optional<std::uint64_t> limit);  // Of the stream protocol.
+  void remove_stream_connection();
   void remove_node_connection();
   void remove_user_connection(std::string_view user);
   void remove_vhost_connection(std::string_view vhost);
@@ -54,6 +56,7 @@ class ConnectionLimits {
 
   std::mutex mutex_;
   std::int64_t node_ = 0;
+  std::uint64_t of_streams_ = 0;
   std::uint64_t bytes_in_alarm_ = 0;
   ConnectionCounts own_;
   std::map<NodeNumber, ConnectionCounts> elsewhere_;

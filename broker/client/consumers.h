@@ -137,6 +137,8 @@ class Consumers {
   void report_turn(ConsumerNumber number, bool holds, bool is_silent);
   // For the statistics of the stream, which only its leader keeps.
   void count_read(ConsumerNumber number, std::uint64_t messages);
+  // Ends the consumer at once, which is possible because its queue sends it no messages.
+  void cancel_reader(ConsumerNumber number);
 
   // ---- prefetch ----
   // Of consumers to come, each.

@@ -76,6 +76,13 @@ void Consumers::count_read(ConsumerNumber number, std::uint64_t messages) {
     client_.shard().routes().give_credit({consumer->queue, consumer->key, messages});
 }
 
+void Consumers::cancel_reader(ConsumerNumber number) {
+  const Consumer* const consumer = find_link(number);
+  if (!consumer) return;
+  client_.shard().routes().tell(consumer->queue, CancelCall{consumer->key});
+  remove(number);
+}
+
 // ---- the consumer timeout ----
 
 void Consumers::time_out(Consumer& consumer, DeliveryTag tag) {

@@ -142,20 +142,27 @@ void Router::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
 // ---- on its way ----
 
 // The connection reads more slowly when queues or the disk cannot keep up.
-void Router::send(MessageBatch&& messages, const std::vector<QueueId>& queues) {
+inline PublishProgress Router::pass_on(MessageBatch&& messages, std::span<const QueueId> queues,
+                                       PublishSequence first, bool may_share_body) {
   ClientConnection& connection = client_.connection();
   Shard& shard = connection.shard();
-  const std::uint32_t count = messages.size();
-  for (const QueueId queue : queues) connection.affinity().note(queue.shard, count);
-  const PublishId id{connection.id(), client_.channel(), wants_answers() ? last_sequence() + 1 : 0};
-  const bool may_share_body = route_.has_lasting_queues || &queues != &route_.queues;
-  const PublishProgress progress =
+  for (const QueueId queue : queues) connection.affinity().note(queue.shard, messages.size());
+  const PublishId id{connection.id(), client_.channel(), first};
+  PublishProgress progress =
       shard.routes().publish(queues, std::move(messages), id, client_.vhost_name(), may_share_body);
   FlowControl& flow = connection.flow();
   flow.mailed(progress.mailed);
   if (progress.pace != Pace::kFree) flow.keep_pace(progress.pace);
   if (shard.storage().was_congested() && flow.wait_for_storage())
     shard.connections().wait_for_storage(connection.id());
+  return progress;
+}
+
+void Router::send(MessageBatch&& messages, const std::vector<QueueId>& queues) {
+  const std::uint32_t count = messages.size();
+  const PublishProgress progress =
+      pass_on(std::move(messages), queues, wants_answers() ? last_sequence() + 1 : 0,
+              route_.has_lasting_queues || &queues != &route_.queues);
   if (tracks_confirms()) await_confirms(progress.answers, count);
   if (uncommitted_.transactional) {
     committed_ += count;
@@ -188,6 +195,20 @@ void Router::publish(Uncommitted::Publish& work) {
   send_direct_replies(work.message, work.requesters);
   if (!work.queues.empty()) return send(std::move(work.message), work.queues);
   send_to_no_queue(work.message, work.requesters, work.mandatory);
+}
+
+// The confirm is awaited first, because a stream may confirm a duplicate while it takes the run.
+PublishSequence Router::publish_run(QueueId stream, MessageRef run, std::uint32_t messages) {
+  assert(tracks_confirms() && messages != 0);
+  stats_.published_to(stream, messages);
+  client_.connection().affinity().note(stream.shard, messages - 1);
+  further_unconfirmed_ += messages - 1;
+  await_confirms(1, 1);
+  const PublishSequence sequence = last_sequence();
+  const PublishProgress progress = pass_on(std::move(run), {&stream, 1}, sequence, false);
+  if (progress.answers == 0) confirms_.settle(sequence - before_, true);
+  for (const ConfirmMail& confirm : progress.at_once) settle(confirm);
+  return sequence - before_;
 }
 
 void Router::await_confirms(std::uint32_t answers, std::uint32_t count) {
@@ -257,13 +278,13 @@ void Router::measure_latency() {
 // ---- statistics ----
 
 void Router::measure(ChannelGauges& gauges) const {
-  gauges.messages_unconfirmed = confirms_.open_count();
+  gauges.messages_unconfirmed = confirms_.open_count() + further_unconfirmed_;
   gauges.confirm = confirm_mode_;
 }
 
 void Router::count() {
   stats_.published_by(route_.exchange, route_.queues);
-  stats_.confirmed(confirms_.accepted());
+  stats_.confirmed(confirms_.accepted() + further_confirmed_);
 }
 
 }  // namespace coney

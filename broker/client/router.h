@@ -73,6 +73,16 @@ class Router {
     permitted_ = {};
   }
 
+  // ---- runs of the stream protocol ----
+  // Sends a StreamRun of so many messages to its stream, without a check. Returns the sequence of
+  // its confirm. REQUIRES: confirms().
+  PublishSequence publish_run(QueueId stream, MessageRef run, std::uint32_t messages);
+  // Has to follow the confirm of each run, so that the statistics count messages.
+  void count_confirm_of_run(std::uint32_t messages, bool accepted) {
+    further_unconfirmed_ -= messages - 1;
+    further_confirmed_ += accepted ? messages - 1 : 0;
+  }
+
   // ---- the messages of a transaction ----
   void publish(Uncommitted::Publish& work);
   // Some queue has not answered yet.
@@ -127,6 +137,8 @@ class Router {
   void take_route(const std::shared_ptr<ExchangeCounters>& exchange);
   void dispatch(MessageRef&& message, bool mandatory, Requesters requesters);
   void send(MessageBatch&& messages, const std::vector<QueueId>& queues);
+  PublishProgress pass_on(MessageBatch&& messages, std::span<const QueueId> queues,
+                          PublishSequence first, bool may_share_body);
   bool tracks_confirms() const { return confirm_mode_ && !skips_confirms_; }
   bool wants_answers() const { return tracks_confirms() || uncommitted_.transactional; }
   void await_confirms(std::uint32_t answers, std::uint32_t count);
@@ -153,6 +165,8 @@ class Router {
   bool confirm_mode_ = false;
   bool skips_confirms_ = false;
   ConfirmTracker confirms_;
+  // The messages of runs, beyond the one for each run that `confirms_` counts.
+  std::uint64_t further_unconfirmed_ = 0, further_confirmed_ = 0;
   // One publish at a time is watched until it is confirmed; 0 is none.
   PublishSequence watched_ = 0;
   Shard::Clock::time_point watched_since_{};

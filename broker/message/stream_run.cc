@@ -47,6 +47,12 @@ std::optional<StreamRun> StreamRun::read(std::string_view trailer) {
 }
 
 MessageRef StreamRun::with_body(std::string_view body) const {
+  MessageBuilder run = builder(body.size());
+  run.append(body);
+  return run.finish();
+}
+
+MessageBuilder StreamRun::builder(std::size_t body_size) const {
   assert(entries != 0 && messages >= entries && messages <= kMostMessages);
   std::string trailer(1, kTag);
   amqp::Encoder out(trailer);
@@ -62,9 +68,7 @@ MessageRef StreamRun::with_body(std::string_view body) const {
     out.u64(publisher->first_id);
     if (publisher->previous_id) out.u64(*publisher->previous_id);
   }
-  MessageBuilder builder({}, {}, header_of_run(body.size()), body.size(), true, trailer);
-  builder.append(body);
-  return builder.finish();
+  return {{}, {}, header_of_run(body_size), body_size, true, trailer};
 }
 
 MessageRef StreamRun::behind(const Message& run, std::uint64_t id) {

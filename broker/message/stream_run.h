@@ -47,6 +47,8 @@ struct StreamRun {
   }
   // REQUIRES: `body` is `entries` whole entries with `messages` messages, and none is empty.
   MessageRef with_body(std::string_view body) const;
+  // The same for a body of this size that the caller appends in parts.
+  MessageBuilder builder(std::size_t body_size) const;
   // Returns the entries behind this publishing id. REQUIRES: `run` has the id, and a later one.
   static MessageRef behind(const Message& run, std::uint64_t id);
 

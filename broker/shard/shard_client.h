@@ -29,6 +29,7 @@ class ShardClient : public QueueClient, public SocketHandler {
   virtual void force_close(std::string reason) = 0;
   virtual void on_vhost_deleted(const std::string& vhost) = 0;
   virtual void on_user_deleted(const std::string& user) = 0;
+  virtual void on_stream_deleted() {}  // The catalog has lost some stream.
   // The node's queues have become unreachable, and take back the messages that they have delivered.
   virtual void on_node_lost(NodeNumber node) = 0;
   virtual void on_alarm(const std::string& reason) = 0;  // An empty reason ends the alarm.

@@ -24,9 +24,22 @@ ShardQueues::ShardQueues(Shard& shard, EventLoop& loop, Shard::Clock::time_point
       waiting_mail_(shard, table_),
       timers_(shard, made_at, loop, table_) {}
 
+namespace {
+
+bool deletes_stream(const Catalog& catalog, const Change& change) {
+  const auto* removed = std::get_if<QueueRemoved>(&change);
+  const Vhost* vhost = removed ? catalog.find_vhost(removed->vhost) : nullptr;
+  const CatalogQueue* queue = vhost ? vhost->find_queue(removed->name) : nullptr;
+  return queue && queue->record->type == "stream";
+}
+
+}  // namespace
+
 void ShardQueues::apply(const Changes& changes) {
+  bool has_deleted_stream = false;
   for (const Change& change : changes) {
     if (groups()) forget_groups(change);
+    has_deleted_stream = has_deleted_stream || deletes_stream(shard_.catalog(), change);
     shard_.catalog().apply(change);
     const bool is_of_node =
         std::holds_alternative<NodePut>(change) || std::holds_alternative<NodeRemoved>(change);
@@ -50,6 +63,8 @@ void ShardQueues::apply(const Changes& changes) {
           [user](ShardClient& client) { client.on_user_deleted(user->name); });
     }
   }
+  if (has_deleted_stream)
+    shard_.connections().for_each([](ShardClient& client) { client.on_stream_deleted(); });
   for (QueueId id : std::exchange(awaiting_changes_, {})) {
     if (Queue* queue = find(id)) queue->retry_dead_letters();
   }
