@@ -18,12 +18,11 @@ std::optional<std::string> check_annotation_key(const amqp10::Value& key) {
   return unparsable("the key of an annotation must be a symbol that begins with 'x-'");
 }
 
-bool is_list_of_strings(const amqp10::Value& value) {
-  if (value.type() != amqp10::Type::kList) return false;
-  for (amqp10::Items all = value.items(); all.left() != 0;) {
-    if (all.next().type() != amqp10::Type::kString) return false;
-  }
-  return true;
+// Fields of the wrong type are tolerated, but malformed ones are not.
+template <typename Fields>
+bool decode_leniently(const amqp10::Value& section, Fields& fields) {
+  fields = {};
+  return section.is_null() || amqp10::decode_fields(section, fields) || section.is_well_formed();
 }
 
 // Passes the head and the contents of each data section.
@@ -36,6 +35,14 @@ void for_each_data_section(std::string_view sections, auto&& visit) {
 }
 
 }  // namespace
+
+bool is_valid_cc(const amqp10::Value& value) {
+  if (value.type() != amqp10::Type::kList) return value.is_null();
+  for (amqp10::Items all = value.items(); all.left() != 0;) {
+    if (all.next().type() != amqp10::Type::kString) return false;
+  }
+  return true;
+}
 
 std::optional<std::string> PublishedSections::take(std::string_view payload) {
   payload_ = payload;
@@ -52,9 +59,24 @@ std::optional<std::string> PublishedSections::take(std::string_view payload) {
     condition_ = amqp10::condition::kUnauthorizedAccess;
     return "user_id property is longer than 255 bytes";
   }
+  derive(header);
+  return std::nullopt;
+}
+
+bool PublishedSections::take_leniently(std::string_view payload) {
+  payload_ = payload;
+  amqp10::Header header;
+  if (amqp10::split_message(payload, sections_) || !decode_leniently(sections_.header, header) ||
+      !decode_leniently(sections_.properties, properties_) || check_annotation_sections())
+    return false;
+  if (properties_.user_id && properties_.user_id->size() > UINT8_MAX) properties_.user_id.reset();
+  derive(header);
+  return true;
+}
+
+void PublishedSections::derive(const amqp10::Header& header) {
   choose_body();
   header_.take(sections_, header, properties_, trailer_.body == Amqp10Trailer::Body::kEncoded);
-  return std::nullopt;
 }
 
 std::optional<std::string> PublishedSections::check_annotation_sections() {
@@ -66,7 +88,7 @@ std::optional<std::string> PublishedSections::check_annotation_sections() {
     const amqp10::Value key = all.next(), value = all.next();
     if (auto fault = check_annotation_key(key)) return fault;
     if (annotation::is_routing(key.data())) has_routing_annotations_ = true;
-    if (key.data() == annotation::kCc && !value.is_null() && !is_list_of_strings(value)) {
+    if (key.data() == annotation::kCc && !is_valid_cc(value)) {
       condition_ = amqp10::condition::kInvalidField;
       return "bad value for 'x-cc' message-annotation: it must be a list of strings";
     }

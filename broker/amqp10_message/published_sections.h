@@ -17,6 +17,9 @@ namespace coney {
 
 struct Amqp10Config;
 
+// Whether a publisher may give the annotation x-cc this value.
+bool is_valid_cc(const amqp10::Value& value);
+
 class PublishedSections {
  public:
   // `config` outlives this object.
@@ -25,12 +28,16 @@ class PublishedSections {
   // Returns nullopt, or the description of an error; only condition() may be called then. The views
   // of the other methods hold as long as `payload` does, and until the next call.
   std::optional<std::string> take(std::string_view payload);
-  // The condition of that error: amqp:decode-error, amqp:invalid-field for a bad x-cc, or
+  // The same for a message that can no longer be refused: the fields of its header and properties
+  // may have any type. Returns false in place of an error.
+  bool take_leniently(std::string_view payload);
+  // The condition of take()'s error: amqp:decode-error, amqp:invalid-field for a bad x-cc, or
   // amqp:unauthorized-access for a user id that is too long to be checked.
   std::string_view condition() const { return condition_; }
 
   std::optional<std::string_view> to() const;
   std::optional<std::string_view> subject() const;
+  const amqp10::Value& message_annotations() const { return sections_.message_annotations; }
   bool is_durable() const;
   // For the Envelope. The annotation x-cc is the header CC there.
   const amqp::PropertyList& properties() const;
@@ -41,6 +48,7 @@ class PublishedSections {
 
  private:
   std::optional<std::string> check_annotation_sections();
+  void derive(const amqp10::Header& header);
   void choose_body();
   void keep_annotations();
   void keep_later_heads();
