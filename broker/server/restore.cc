@@ -60,6 +60,9 @@ StorageResult<void> fill(const DataDirectoryPaths& data, const fs::path& backup,
     auto copied = read_checked(backup, file, path == data.definitions_path() ? draft : path);
     if (!copied) return copied;
   }
+  if (DataDirectory::has_stream_formats(DataDirectoryPaths(backup))) {
+    if (auto raised = DataDirectory::use_stream_formats(data); !raised) return raised;
+  }
   StorageResult<void> done;
   if (has_content(data.cluster_path())) {
     if (const auto failure = start_new_cluster(data)) return restore_error(*failure);

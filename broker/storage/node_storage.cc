@@ -185,12 +185,26 @@ void NodeStorage::memory_used(std::uint64_t used, std::uint64_t limit) {
 void NodeStorage::look_after_disk(std::uint64_t free_limit) {
   constexpr std::chrono::milliseconds kShrinkInterval{200};
   reserve_.set_free_limit(free_limit);
+  if (format_has_failed_) raise_format();
   reserve_.restore();
   const auto now = std::chrono::steady_clock::now();
   if (now < shrinks_at_ || !reserve_.is_disk_low()) return;
   shrinks_at_ = now + kShrinkInterval;
   log_->shrink();
   segments_->shrink();
+}
+
+// A failure refuses no messages, because the version only protects them from a downgrade.
+void NodeStorage::raise_format() {
+  const std::lock_guard lock(format_mutex_);
+  if (uses_stream_formats_ && !format_has_failed_) return;
+  (void)reserve_.claim(DiskUse::kStart, 0);  // Some file systems need space to overwrite a block.
+  const auto raised = DataDirectory::use_stream_formats(directory_);
+  if (!format_has_failed_.exchange(!raised) && !raised) {
+    log::error(kCategory, "cannot raise the version of the data directory, and will try again: {}",
+               raised.error().message);
+  }
+  uses_stream_formats_.store(true, std::memory_order_release);
 }
 
 // Segments and the next log file may take all free space meanwhile, hence the margin.

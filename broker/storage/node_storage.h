@@ -78,6 +78,13 @@ class NodeStorage final : private CompactionSink {
   // As DeliveryMap::slot(), but it uses the reserve on a full disk.
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue);
 
+  // See QueueJournal::use_stream_formats(). The first call blocks until the version is on disk. If
+  // it fails, look_after_disk() tries again. Any thread.
+  void use_stream_formats() {
+    if (!uses_stream_formats_.load(std::memory_order_acquire)) [[unlikely]]
+      raise_format();
+  }
+
   // Publishers should wait, because the disk is full or too much is on its way there.
   bool congested() const;
   // So many bytes more (or fewer) of chunks wait in memory for the disk to take them.
@@ -93,11 +100,13 @@ class NodeStorage final : private CompactionSink {
   NodeStorage(const StorageOptions& options, const DataDirectoryPaths& directory,
               std::vector<ShardStorage*> shards)
       : options_(options),
+        directory_(directory),
         shards_(std::move(shards)),
         reserve_(directory.path(), options.reserve_bytes),
         queue_window_(options.queue_window),
         shard_spaces_(shards_.size()) {}
 
+  void raise_format();
   void use_delivery_map(Recovery& recovery);
   StorageResult<void> start_writers(const DataDirectoryPaths& directory, const Recovery& recovery);
 
@@ -106,6 +115,7 @@ class NodeStorage final : private CompactionSink {
   void trouble(const StorageError& error) override;
 
   const StorageOptions options_;
+  const DataDirectoryPaths directory_;
   const std::vector<ShardStorage*> shards_;
   DiskReserve reserve_;
   std::atomic<std::uint64_t> claimed_bytes_{0};
@@ -119,6 +129,8 @@ class NodeStorage final : private CompactionSink {
   StoredQueueId last_queue_{};
   LogFileNumber first_file_{};
   bool has_damaged_log_ = false;
+  std::mutex format_mutex_;  // Other shards wait here while the first raises the version.
+  std::atomic<bool> uses_stream_formats_{false}, format_has_failed_{false};
   std::unique_ptr<Recovery> recovery_;  // Until start().
   std::vector<KnownQueue> queues_;      // Until start().
   // Not on the way of any message: taken by shards every few seconds, and by who asks.

@@ -46,6 +46,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   void tell_when(Durability durability, QueueId queue) override;
   void call_when(Durability durability, Done then) override;
   void joins_transaction(TxId id, QueueId queue) override { joined_[id].push_back(queue); }
+  void use_stream_formats() override { node_->use_stream_formats(); }
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue) override {
     return node_->delivery_slot(queue);
   }

@@ -24,7 +24,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int kFormatVersion = 2;
+constexpr int kPlainFormat = 2, kStreamFormat = 3;
 constexpr std::string_view kFormatWord = "coney-data ";
 
 class Descriptor {
@@ -116,16 +116,29 @@ StorageResult<int> take_lock(const fs::path& directory) {
   return file.release();
 }
 
+std::string format_line(int version) {
+  return std::string(kFormatWord) + std::to_string(version) + "\n";
+}
+
 // Complete or not there at all, whenever the machine stops.
 StorageResult<void> write_format(FileSystem& files, const fs::path& directory) {
   fs::path path = directory / "format";
   fs::path draft = directory / "format.new";
   Descriptor file(::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  std::string line = std::string(kFormatWord) + std::to_string(kFormatVersion) + "\n";
+  const std::string line = format_line(kPlainFormat);
   bool written = file.ok() && write_all(file.get(), line) && ::fsync(file.get()) == 0 &&
                  ::rename(draft.c_str(), path.c_str()) == 0;
   if (!written) return system_error(errno, "cannot write", path);
   return files.sync_directory(directory);
+}
+
+// Only one byte changes, so this needs no space, and a crash or a backup sees one version or the
+// other. It is written even if it reads as wanted, because an earlier sync may have failed.
+StorageResult<void> change_format(const fs::path& directory, int version) {
+  auto file = real_file_system().open(directory / "format", OpenMode::kReadWrite);
+  if (!file) return file.error();
+  if (auto written = (*file)->write_at(0, format_line(version)); !written) return written;
+  return (*file)->sync();
 }
 
 std::optional<int> parse_format(std::string_view line) {
@@ -152,12 +165,12 @@ StorageResult<std::optional<int>> read_format(const fs::path& directory) {
     return StorageError{StorageErrorCode::kCorrupt,
                         path.string() + " does not contain a valid data directory format version"};
   }
-  if (*version > kFormatVersion) {
+  if (*version > kStreamFormat) {
     return StorageError{StorageErrorCode::kOtherVersion,
                         "data directory " + directory.string() + " has format " +
                             std::to_string(*version) +
                             ", but this version of Coney supports formats up to " +
-                            std::to_string(kFormatVersion) + ": run a newer version of Coney"};
+                            std::to_string(kStreamFormat) + ": run a newer version of Coney"};
   }
   return version;
 }
@@ -175,7 +188,7 @@ StorageResult<void> bring_up_to_date(FileSystem& files, const DataDirectoryPaths
   auto version = read_format(paths.path());
   if (!version) return version.error();
   if (auto created = create_folders(files, paths); !created) return created;
-  if (*version == kFormatVersion) return {};
+  if (*version >= kPlainFormat) return {};
   if (auto synced = sync_way_to(files, paths.path()); !synced) return synced;
   return write_format(files, paths.path());
 }
@@ -247,8 +260,18 @@ StorageResult<void> DataDirectory::clear() {
     cleared = remove_all({database + "-wal", database + "-shm", database + "-journal", database});
   }
   if (cleared) cleared = remove_all({restored_path()});
-  if (!cleared) return cleared;
-  return create_folders(real_file_system(), *this);
+  if (cleared) cleared = create_folders(real_file_system(), *this);
+  if (!cleared || !has_stream_formats(*this)) return cleared;
+  return change_format(path(), kPlainFormat);
+}
+
+bool DataDirectory::has_stream_formats(const DataDirectoryPaths& directory) {
+  const auto version = read_format(directory.path());
+  return !version || *version == kStreamFormat;
+}
+
+StorageResult<void> DataDirectory::use_stream_formats(const DataDirectoryPaths& directory) {
+  return change_format(directory.path(), kStreamFormat);
 }
 
 StorageResult<DataDirectoryPaths> DataDirectory::inspect(const fs::path& path) {

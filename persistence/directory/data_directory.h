@@ -14,9 +14,9 @@
 //   history.sqlite       expendable: see persistence/history/history_store.h
 //   audit.sqlite         expendable: see persistence/history/audit_store.h
 //   restored             after `coney --restore`: the manifest of that backup
-// Version 1 had no more than the first three. A directory of any older version is taken as it is
-// and becomes one of the present version when it is opened. A folder `log` beside these is the
-// default place of the text log and no part of the layout.
+// Version 1 had no more than the first three, and becomes version 2 when it is opened. Version 3
+// has the same layout, and its files may hold the runs and the tracking of streams. A folder `log`
+// beside these is the default place of the text log and no part of the layout.
 
 #include <filesystem>
 #include <utility>
@@ -30,7 +30,7 @@ namespace coney {
 // Opened once at start, before anything in it is touched.
 class DataDirectory : public DataDirectoryPaths {
  public:
-  // Takes the lock and brings the directory to the present version. Creates the directory (and its
+  // Takes the lock and brings the directory to version 2 or later. Creates the directory (and its
   // parents, readable by the owner only) and its folders where they are missing; all of them are on
   // the disk then. `files` makes and syncs directories. Errors: kLocked naming the holder's pid,
   // kOtherVersion, kCorrupt (`format` is not ours), kCannotOpen, kNoSpace, kIo.
@@ -41,6 +41,12 @@ class DataDirectory : public DataDirectoryPaths {
   // knows. Changes nothing and takes no lock, so a broker may be using it. Errors: kCannotOpen,
   // kOtherVersion, kCorrupt.
   static StorageResult<DataDirectoryPaths> inspect(const std::filesystem::path& path);
+
+  // Durably raises the version to 3, which releases up to 0.3.0 refuse. It may be repeated after an
+  // error. REQUIRES: this process has the directory open. Errors: kCannotOpen, kNoSpace, kIo.
+  static StorageResult<void> use_stream_formats(const DataDirectoryPaths& directory);
+  // Is also true if the version cannot be read.
+  static bool has_stream_formats(const DataDirectoryPaths& directory);
 
   // Removes everything that a node has stored: afterwards the directory is as a new one is. What is
   // in quarantine stays, and so does the reserve. REQUIRES: nothing in it is open. Errors: kIo.

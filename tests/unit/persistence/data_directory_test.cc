@@ -118,11 +118,11 @@ TEST(DataDirectory, LockOfAKilledProcessIsFree) {
 
 TEST(DataDirectory, NewerFormatIsRefused) {
   TemporaryDirectory temporary;
-  std::ofstream(temporary / "format") << "coney-data 3\n";
+  std::ofstream(temporary / "format") << "coney-data 4\n";
   auto directory = DataDirectory::open(temporary.path());
   ASSERT_FALSE(directory);
   EXPECT_EQ(directory.error().code, StorageErrorCode::kOtherVersion);
-  EXPECT_EQ(content(temporary / "format"), "coney-data 3\n");
+  EXPECT_EQ(content(temporary / "format"), "coney-data 4\n");
   EXPECT_FALSE(std::filesystem::exists(temporary / "wal"));
   EXPECT_EQ(DataDirectory::inspect(temporary.path()).error().code, StorageErrorCode::kOtherVersion);
 }

@@ -76,6 +76,7 @@ class FakeJournal final : public QueueJournal {
 
   std::set<StoredQueueId> delivery_slots;  // that were asked for
   std::vector<std::function<void(bool)>> waiting_for_disk;
+  bool uses_stream_formats = false;
 
   // What was said in this turn of groups.
   std::vector<GroupRecord> take_group_records() {
@@ -110,6 +111,7 @@ class FakeJournal final : public QueueJournal {
     return DeliverySlot();
   }
   void release_delivery_slot(StoredQueueId) override {}
+  void use_stream_formats() override { uses_stream_formats = true; }
   void write(const LaneId&, ChunkNumber, std::shared_ptr<const Chunk>) override {}
   void read(const LaneId&, ChunkNumber, const ChunkRef&) override {}
   void read_once(const ChunkRef&, ChunkThen) override {}
