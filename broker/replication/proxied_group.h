@@ -83,6 +83,9 @@ class ProxiedGroup : public QueueGroup {
   void stop_waiting_for_commits();
   // Sends a delivery to the proxy on `node`.
   void deliver(NodeNumber node, DeliveryNotice delivery);
+  // The publish that is being applied differs from what consumers get at its position, so its
+  // proxy cannot deliver its own copy.
+  void deliver_in_full() { last_stored_ = {}; }
   void notify(NodeNumber node, const ConsumerNotice& notice);
   bool is_attached(const ProxyId& proxy) const;
   void tell_all(const StatisticsNotice& statistics);

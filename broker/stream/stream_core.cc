@@ -19,7 +19,7 @@ constexpr std::uint64_t kWorkPerLook = 50, kWorkPerValue = 10;
 constexpr std::size_t kPagesAheadOfRead = 4;
 
 std::size_t stored_bytes(const Message& message) {
-  return kEntryBytes + message.routing().size() + message.header().size() + message.body().size();
+  return kEntryBytes + message.bytes().size();
 }
 
 }  // namespace
@@ -123,25 +123,41 @@ void StreamCore::set_bytes(ChunkNumber number, std::uint64_t bytes) {
   chunk->bytes = bytes;
 }
 
-void StreamCore::set_count(ChunkNumber number, std::uint32_t count) {
+void StreamCore::set_repaired(ChunkNumber number, PositionRange positions, std::uint32_t count) {
   Chunk* chunk = find(number);
   if (!chunk) return;
   count_ = count_ - chunk->count + count;
   chunk->count = count;
+  chunk->positions = positions;
+  for (std::size_t index = static_cast<std::uint64_t>(number) - first_number_;
+       index != 0 && chunks_[index - 1].positions.first >= positions.first; --index)
+    count_ -= std::exchange(chunks_[index - 1].count, 0);
 }
 
 // ---- looking at it ----
 
-std::optional<StreamCore::ChunkPlace> StreamCore::chunk_at_or_behind(QueuePosition offset) const {
+// As chunk_at(), but a repaired chunk takes the place of the lost chunks that its run begins in.
+std::size_t StreamCore::holder_of(QueuePosition offset) const {
   const std::size_t index = chunk_at(offset);
+  std::size_t next = index;
+  while (next != chunks_.size() && chunks_[next].count == 0 &&
+         chunks_[next].positions.last - offset < StreamRun::kMostMessages)
+    ++next;
+  return next != chunks_.size() && chunks_[next].positions.first <= offset ? next : index;
+}
+
+std::optional<StreamCore::ChunkPlace> StreamCore::chunk_at_or_behind(QueuePosition offset) const {
+  const std::size_t index = holder_of(offset);
   if (index == chunks_.size()) return std::nullopt;
   return ChunkPlace{number_of(index), chunks_[index].positions, chunks_[index].count == 0};
 }
 
 std::optional<StreamCore::ChunkPlace> StreamCore::chunk_before(QueuePosition offset) const {
-  if (chunks_.empty() || chunks_.front().positions.first >= offset) return std::nullopt;
-  std::size_t index = chunk_at(offset);
-  if (index == chunks_.size() || chunks_[index].positions.first >= offset) --index;
+  if (offset == 0) return std::nullopt;
+  std::size_t index = holder_of(offset - 1);
+  if (index == chunks_.size() || chunks_[index].positions.first >= offset) {
+    if (index-- == 0) return std::nullopt;
+  }
   return ChunkPlace{number_of(index), chunks_[index].positions, chunks_[index].count == 0};
 }
 
@@ -482,9 +498,9 @@ bool StreamCore::serve_page(Consumer& consumer, const StreamPage& page) {
 bool StreamCore::serve_run(Consumer& consumer, const StreamMessage& run) {
   assert(!consumer.is_in_run);
   if (!consumer.unpacked || consumer.unpacked_run != run.offset) {
+    if (!may_scan(consumer)) return false;
     consumer.unpacked = sink_.unpack(run);
     consumer.unpacked_run = run.offset;
-    if (consumer.scans()) sink_.count_scan(kWorkPerLook * run.count() + run.message->size());
   }
   consumer.next = std::max(run.first(), consumer.unread);
   consumer.is_in_run = true;

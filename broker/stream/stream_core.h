@@ -54,7 +54,7 @@ class StreamSink {
   virtual std::uint64_t wall_time() { return 0; }
 
   // ---- for runs and reads ----
-  // The messages of a StreamRun, for a consumer.
+  // The messages of a StreamRun, for a consumer. The sink counts this as work of a scan.
   virtual StreamPagePtr unpack(const StreamMessage& /*run*/) {
     return std::make_shared<StreamPage>();
   }
@@ -135,8 +135,9 @@ class StreamCore {
   std::optional<Sealed> seal(std::size_t chunk_bytes, QueuePosition end = UINT64_MAX);
   // What the chunk takes on disk, once that is known.
   void set_bytes(ChunkNumber number, std::uint64_t bytes);
-  // A repaired chunk may have a run that begins in the chunks before it, which are then lost.
-  void set_count(ChunkNumber number, std::uint32_t count);
+  // What a placeholder has after its repair. Placeholders divide the offsets without regard to
+  // runs, so a run may begin in the placeholders before it, which then count as lost.
+  void set_repaired(ChunkNumber number, PositionRange positions, std::uint32_t count);
 
   // ---- looking at it ----
   struct ChunkPlace {
@@ -255,8 +256,8 @@ class StreamCore {
     // The messages of the run that it is in, and the offset of that run.
     StreamPagePtr unpacked;
     QueuePosition unpacked_run = 0;
-    bool is_in_run =
-        false;  // It is being served these, which its filter values have chosen as one.
+    // It is being served these, which its filter values have chosen as one.
+    bool is_in_run = false;
     // Within runs it goes on here, because `next` also passes over the lost chunks that a repaired
     // run may begin in.
     QueuePosition unread = 0;
@@ -288,6 +289,7 @@ class StreamCore {
   ChunkNumber number_of(std::size_t index) const { return ChunkNumber{first_number_ + index}; }
   Chunk* find(ChunkNumber number);
   std::size_t chunk_at(QueuePosition offset) const;  // the first that ends there or later
+  std::size_t holder_of(QueuePosition offset) const;
   QueuePosition tail_first() const { return tail_.empty() ? end_ : tail_.first(); }
   void add_chunk(Chunk chunk);
   static Times times_of(const StreamPage& page);

@@ -16,7 +16,9 @@ constexpr std::uint64_t kShortestWait = 1000, kLongestWait = 60'000;
 StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& pages, QueueId id,
                          std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
                          StoredQueueId stored_id, ReplicaPlacement place)
-    : Queue(host, journal, id, std::move(record), stored_id), core_(*this), pages_(pages) {
+    : Queue(host, journal, id, std::move(record), stored_id),
+      core_(*this),
+      runs_(host, pages, id, record_) {
   if (place.links) join_group(std::move(place));
   if (logs()) {
     storage_ = std::make_unique<StreamStorage>(journal, pages, core_, id, stored_id,

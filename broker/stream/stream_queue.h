@@ -17,6 +17,7 @@
 #include "broker/queue/replicated/replica_queue.h"
 #include "broker/stream/consumer_groups.h"
 #include "broker/stream/publishing_ids.h"
+#include "broker/stream/run_pages.h"
 #include "broker/stream/stream_core.h"
 #include "broker/stream/stream_storage.h"
 
@@ -111,7 +112,7 @@ class StreamQueue final : public Queue,
   void count_scan(std::uint64_t work) override { host_.count_scan(work); }
   void scan_later() override { host_.scan_later(id_); }
   std::uint64_t wall_time() override { return host_.wall_time(); }
-  StreamPagePtr unpack(const StreamMessage& run) override;
+  StreamPagePtr unpack(const StreamMessage& run) override { return runs_.unpack(run); }
   void read_is_due() override { request_end_turn(); }
   // A replica has only messages that its group has committed.
   QueuePosition confirmed_end() const {
@@ -162,6 +163,7 @@ class StreamQueue final : public Queue,
 
   void end_subscription(const ConsumerKey& key);
   void join_group(ReplicaPlacement place);
+  void browse_stored(const BrowseCall& call, const BrowseThen& then);
   void browse_tail(const BrowseCall& call, QueuePosition from, BrowseSlice& slice) const;
   void deliver_to_proxy(const ConsumerKey& key, const ConsumerOptions& consumer,
                         QueuePosition offset, const MessageRef& message);
@@ -181,7 +183,7 @@ class StreamQueue final : public Queue,
   QueuePosition aged_end_ = 0;           // The messages in front of it have been here for max_age.
   std::uint64_t wakes_at_ = UINT64_MAX;  // an uptime
 
-  PageCache& pages_;
+  const RunPages runs_;
   PublishingIds publishing_ids_{core_.tracking()};
   MessageRef judged_;  // A run with a name, from judge() until taken().
   // Without replicas: a run, a duplicate or a question that waits until `end` is committed.

@@ -1,6 +1,5 @@
 // What a stream does for the stream protocol: runs, reads, tracking and groups.
 
-#include "broker/amqp10_message/run_messages.h"
 #include "broker/stream/stream_queue.h"
 
 namespace coney {
@@ -28,15 +27,19 @@ PublishOutcome StreamQueue::publish_run(const MessageRef& message, const StreamR
     core_.append(verdict.fresh, host_.wall_time(), further_of(*verdict.fresh));
     if (storage_) storage_->published({});
   }
-  unconfirmed_runs_.push_back({core_.end(), id, run.publisher ? verdict.fresh : MessageRef()});
-  commit();
-  return id.sequence == 0 ? PublishOutcome::kTaken : PublishOutcome::kLater;
+  // Its publisher takes no confirm while it is still publishing.
+  const bool waits = storage_ && storage_->committed() != core_.end();
+  unconfirmed_runs_.push_back(
+      {core_.end(), waits ? id : PublishId{}, run.publisher ? verdict.fresh : MessageRef()});
+  if (!waits) commit();
+  return waits && id.sequence != 0 ? PublishOutcome::kLater : PublishOutcome::kTaken;
 }
 
+// A confirm may make its publisher publish again at once.
 void StreamQueue::confirm_runs(QueuePosition end) {
-  for (; !unconfirmed_runs_.empty() && unconfirmed_runs_.front().end <= end;
-       unconfirmed_runs_.pop_front()) {
-    const UnconfirmedRun& run = unconfirmed_runs_.front();
+  while (!unconfirmed_runs_.empty() && unconfirmed_runs_.front().end <= end) {
+    const UnconfirmedRun run = std::move(unconfirmed_runs_.front());
+    unconfirmed_runs_.pop_front();
     if (run.tracked) track(PublishingIds::track_of(*run.tracked).value());
     if (run.id.sequence != 0) host_.confirm({run.id});
     if (run.then) run.then();
@@ -49,6 +52,7 @@ StreamQueue::Judgement StreamQueue::judge_run(const MessageRef& message, const S
   count_publish(run.messages - 1);
   PublishingIds::Verdict verdict = publishing_ids_.judge(message, run);
   if (!verdict.fresh) return {.refused = verdict.is_refused, .is_duplicate = true};
+  journal_.use_stream_formats();
   judgement.facts.further = further_of(*verdict.fresh);
   judgement.changed = verdict.fresh;
   if (run.publisher) judged_ = std::move(verdict.fresh);
@@ -64,21 +68,6 @@ void StreamQueue::track(const TrackOperation& operation) {
   if (storage_) journal_.use_stream_formats();
   core_.tracking().apply(operation);
   publishing_ids_.committed(operation);
-}
-
-// Consumers at the same place share the messages.
-StreamPagePtr StreamQueue::unpack(const StreamMessage& run) {
-  const ChunkNumber number{std::uint64_t{1} << 63 | run.offset};
-  if (StreamPagePtr page = pages_.find(id_, number)) return page;
-  auto page = std::make_shared<StreamPage>();
-  QueuePosition offset = run.first();
-  for (MessageRef& message : messages_in_run(*run.message, record_->name, host_.config())) {
-    if (message && offset <= run.offset)
-      page->messages.push_back({offset, run.time, std::move(message)});
-    ++offset;
-  }
-  pages_.put(id_, number, page);
-  return page;
 }
 
 // ---- reads ----
@@ -135,8 +124,8 @@ std::optional<QueueAnswer> StreamQueue::answer(const FindStart& call, QueueCalle
   return std::nullopt;
 }
 
-// A publisher that is told an old id would number new messages as duplicates. So a leader without
-// its lease commits an entry first, which a deposed leader cannot do.
+// A publisher that is told an old id would number new messages as duplicates. So a leader commits
+// an entry first, which a deposed leader cannot do. Its lease may have ended during a pause.
 std::optional<QueueAnswer> StreamQueue::answer(const QueryTracked& call, QueueCaller&& caller) {
   const auto found = [this, call] {
     return answer_with({.value = core_.tracking().find(call.kind, call.name)});
@@ -149,7 +138,7 @@ std::optional<QueueAnswer> StreamQueue::answer(const QueryTracked& call, QueueCa
     return std::nullopt;
   }
   if (!replica_) return found();
-  if (!replica_->serves()) replica_->log(AcceptOperation{});
+  replica_->log(AcceptOperation{});
   replica_->when_committed(then(std::move(caller)));
   return std::nullopt;
 }

@@ -73,6 +73,7 @@ void StreamQueue::apply(const QueueOperation& operation) {
   if (!publish || publish->position < core_.end()) return;
   MessageRef message = StoredMessage::decode(publish->stored(), true);
   if (!message) return replica_->stop_at(publish->position, publish->stored());
+  if (StreamRun::of(*message)) replica_->deliver_in_full();
   core_.place({publish->position, publish->facts.time, std::move(message), publish->facts.further});
   storage_->placed();
 }
@@ -243,13 +244,13 @@ void StreamQueue::read_copy(const CopyRequest& request, CopyThen then) {
     if (!messages.empty()) part.messages = messages.take();
     then(part);
   };
-  browse({.from = MessagePlace{0, from}}, lifetime_.guard(read));
+  browse_stored({.from = MessagePlace{0, from}}, lifetime_.guard(read));
 }
 
 // Without the commit, the slice would lack the messages that were applied in this turn.
 void StreamQueue::read_slice(const BrowseCall& call, BrowseThen then) {
   commit();
-  browse(call, std::move(then));
+  browse_stored(call, then);
 }
 
 }  // namespace coney

@@ -78,11 +78,11 @@ void StreamStorage::log_run(const StreamMessage& each, const StreamRun& run) {
   journal_.use_stream_formats();
   const StoredMessage stored(*each.message);
   OperationWriter operations;
+  operations.add(PublishOperation{each.offset, {}, each.facts(), stored.prefix(), stored.data()});
   if (run.publisher) {
     operations.add(TrackOperation{Tracked::kPublishingId, run.publisher->name, run.last_id(),
                                   run.publisher->previous_id});
   }
-  operations.add(PublishOperation{each.offset, {}, each.facts(), stored.prefix(), stored.data()});
   journal_.log().operations(stored_id_, operations.take());
 }
 
@@ -238,7 +238,7 @@ void StreamStorage::read(ChunkNumber number, StorageResult<std::shared_ptr<const
   if (!stored) return;
   if (chunk && is_placeholder(stored->chunk.place())) {
     core_.set_bytes(number, (*chunk)->bytes().size());
-    core_.set_count(number, (*chunk)->header().count);
+    core_.set_repaired(number, (*chunk)->header().positions, (*chunk)->header().count);
   }
   const QueueChunk::Read read = stored->chunk.read();
   if (read.moves && chunk) {
@@ -352,6 +352,10 @@ void StreamStorage::moved_out(LogEpoch up_to, bool) {
   std::vector<PositionRange> live;
   if (core_.begin() != core_.end()) live.push_back({core_.begin(), core_.end() - 1});
   if (core_.end() != 0) journal_.log().queue_state(stored_id_, core_.end(), live);
+  log_all_tracking();
+}
+
+void StreamStorage::log_all_tracking() {
   if (core_.tracking().empty()) return;
   OperationWriter operations;
   core_.tracking().write(operations);
@@ -383,7 +387,11 @@ void StreamStorage::restore(RecoveredQueue& recovered) {
   for (const auto& [first, last] : recovered.unsaid) {
     if (!replica_) journal_.log().settle(stored_id_, first, last - first + 1);
   }
-  if (recovered.tracking) core_.tracking() = std::move(*recovered.tracking);
+  if (recovered.tracking) {
+    journal_.use_stream_formats();
+    core_.tracking() = std::move(*recovered.tracking);
+    if (recovered.has_tracking_gaps && !replica_) log_all_tracking();
+  }
   const RecoveredMessage* next = recovered.messages.data();
   const RecoveredMessage* const end = next + recovered.messages.size();
   if (next != end) labels_.push_back({LogEpoch{}, next->position - next->facts.further});
@@ -425,6 +433,7 @@ void StreamStorage::restore_between(const RecoveredMessage* first, const Recover
 
 void StreamStorage::restore_tail(const RecoveredMessage& each) {
   if (MessageRef message = StoredMessage::decode(*each.payload, true)) {
+    if (StreamRun::of(*message)) journal_.use_stream_formats();
     core_.place({each.position, each.facts.time, std::move(message), each.facts.further});
   } else if (replica_) {
     replica_->stop_at(each.position, *each.payload);

@@ -119,6 +119,7 @@ class StreamStorage final : public DiskTenant {
   LaneId lane() const { return {id_, 0}; }
   void log(const StreamMessage& each, BodyId body);
   void log_run(const StreamMessage& each, const StreamRun& run);
+  void log_all_tracking();
   void await_turn();
   void log_again();
   bool seal(QueuePosition end);

@@ -18,7 +18,7 @@ bool StreamTracking::apply(const TrackOperation& track) {
     table.values.splice(table.values.end(), table.values, place);
     return true;
   }
-  if (table.places.size() == kMostNames) {
+  if (is_full(track.kind)) {
     table.places.erase(table.values.front().name);
     table.values.pop_front();
   }

@@ -41,6 +41,7 @@ class StreamTracking {
   // The name that has been unchanged for the longest time comes first.
   std::vector<TrackedValue> all(Tracked kind) const;
   bool empty() const { return tables_[0].places.empty() && tables_[1].places.empty(); }
+  bool is_full(Tracked kind) const { return table_of(kind).places.size() == kMostNames; }
   // Adds the operations that make an empty table equal to this one.
   void write(OperationWriter& to) const;
 

@@ -14,7 +14,7 @@
 // - settle, returned and queue_state speak of positions wherever the message is, log or segment.
 // - annotated replaces the earlier annotations of its position, and ends with the message.
 // - operations holds publish and track operations of a stream without replicas. They count
-// together.
+//   together.
 // - queue_state replaces all that was said before it about positions below `next_position`: those
 //   in `live` are there, the others are gone. What was said of counts stays. So `live` has to name
 //   every position that is still needed: in the log, in a segment, delivered and unsettled, or part

@@ -117,7 +117,7 @@ class Checking {
       messages += queue.count() - missing;
       contents[stored_queue(id)].messages += queue.count() - missing;
       contents[stored_queue(id)].missing += missing;
-      contents[stored_queue(id)].in_log += queue.messages.size();
+      contents[stored_queue(id)].in_log += queue.count_in_log();
     }
     text_ << "queues: " << queues.size() << " durable, " << messages << " messages\n";
     for (std::size_t i = 0; i < queues.size(); ++i) {

@@ -39,13 +39,21 @@ struct RecoveredQueue {
   // Where chunks lie of which nothing lives. The log alone knows that.
   std::vector<std::shared_ptr<SegmentFile>> left_behind;
   // Of these the log knows no end: they had left when a chunk was written around them, and what
-  // said so did not reach the disk. The log has to be told, as chunks do not stay.
+  // said so did not reach the disk. The log has to be told, as chunks do not stay. The orphans of
+  // a stream (recovered_tracking.h) are here too.
   std::vector<PositionRange> unsaid;
   std::map<QueuePosition, std::string> annotations;  // See LogBatch::annotated().
   std::shared_ptr<StreamTracking> tracking;          // Null for most queues.
-  std::uint64_t count() const {                      // of messages
+  // The log lacks some of the publishing ids before those in `tracking`, and has to be told all.
+  bool has_tracking_gaps = false;
+
+  std::uint64_t count_in_log() const {  // The number of positions that `messages` occupy.
     std::uint64_t count = messages.size();
     for (const RecoveredMessage& message : messages) count += message.facts.further;
+    return count;
+  }
+  std::uint64_t count() const {  // of messages
+    std::uint64_t count = count_in_log();
     for (const RecoveredChunk& chunk : chunks) count += chunk.count;
     return count;
   }

@@ -39,6 +39,9 @@ struct Building {
   QueuePosition end = 0;  // behind every position of the log, and then of the chunks
 
   void seen(QueuePosition position) { end = std::max(end, position + 1); }
+  void track(const TrackOperation& operation, PositionRange run) {
+    (tracking ? *tracking : tracking.emplace()).take(operation, run, gone);
+  }
 
   // The one that has this position between its first and last, or null. REQUIRES: the chunks are
   // sorted.
@@ -131,18 +134,21 @@ class LogMerge final : public LogVisitor {
   }
 
   void operations(StoredQueueId queue, std::string_view operations) override {
-    if (!find(queue)) return;
+    Building* of = find(queue);
+    if (!of) return;
+    PositionRange run;
     OperationReader reader(operations);
     while (const QueueOperation* operation = reader.next()) {
-      if (const auto* one = std::get_if<PublishOperation>(operation))
+      if (const auto* one = std::get_if<PublishOperation>(operation)) {
         publish(queue, one->position, one->facts, one->prefix, one->data);
-      if (const auto* one = std::get_if<TrackOperation>(operation)) track(queue, *one);
+        run = {one->position - one->facts.further, one->position};
+      }
+      if (const auto* one = std::get_if<TrackOperation>(operation)) of->track(*one, run);
     }
   }
 
   void track(StoredQueueId queue, const TrackOperation& track) override {
-    Building* of = queues_.find(queue);
-    if (of) (of->tracking ? *of->tracking : of->tracking.emplace()).take(track);
+    if (Building* of = queues_.find(queue)) of->track(track, {});
   }
 
   void forget_tracking(StoredQueueId queue) override {
@@ -371,6 +377,7 @@ class Recovering {
       if (!gets_rest) building.seen(stored.positions.last);
       leave_behind(stored, queue);
     }
+    finish_tracking(building, queue);
     for (auto& [position, message] : building.messages) {
       assert(message.position == position && message.payload);
       if (!covered.contains(position)) queue.messages.push_back(std::move(message));
@@ -382,13 +389,27 @@ class Recovering {
     building.annotations.erase(building.annotations.lower_bound(building.end),
                                building.annotations.end());
     queue.annotations = std::move(building.annotations);
-    if (building.tracking) queue.tracking = building.tracking->finish();
     const auto mark = marks ? marks->find(id) : std::optional<QueuePosition>(0);
     queue.next_position = std::max(building.end, mark.value_or(0));
     queue.delivered = mark.value_or(queue.next_position);
     // What was delivered may be in entries that are not known to be committed: they are to come.
     if (is_replicated) queue.next_position = building.end;
     return queue;
+  }
+
+  // Only committed messages are in chunks. After damage to the log, any run may have been
+  // confirmed.
+  void finish_tracking(Building& building, RecoveredQueue& queue) const {
+    if (!building.tracking) return;
+    QueuePosition confirmed_end = recovery_.log.problems.empty() ? 0 : UINT64_MAX;
+    for (const StoredChunk& chunk : building.chunks)
+      confirmed_end = std::max(confirmed_end, chunk.positions.last + 1);
+    RecoveredTracking::Result result = building.tracking->finish(confirmed_end, building.gone);
+    queue.tracking = std::move(result.tracking);
+    queue.has_tracking_gaps = result.has_gaps;
+    for (const PositionRange& orphan : result.orphans) {
+      if (building.messages.erase(orphan.last) != 0) queue.unsaid.push_back(orphan);
+    }
   }
 
   // After a crash these can be settled messages whose file was removed in time. The replica then

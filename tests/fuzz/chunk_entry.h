@@ -27,17 +27,19 @@ inline bool same(const ChunkEntry& a, const ChunkEntry& b) {
 
 inline void check_entries(const Chunk& chunk) {
   const std::vector<ChunkEntry> entries = entries_of(chunk);
-  check(entries.size() == chunk.header().count, "there are as many messages as the header says");
-  check(entries.front().position == chunk.header().positions.first, "the first is the first");
+  check(entries.front().position - entries.front().facts.further == chunk.header().positions.first,
+        "the first is the first");
   check(entries.back().position == chunk.header().positions.last, "the last is the last");
-  std::uint64_t bytes = 0;
+  std::uint64_t bytes = 0, positions = 0;
   ChunkBuilder builder;
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const ChunkEntry& one = entries[i];
-    check(i == 0 || one.position > entries[i - 1].position, "positions ascend");
+    check(i == 0 || one.position - one.facts.further > entries[i - 1].position, "positions ascend");
+    positions += std::uint64_t{one.facts.further} + 1;
     bytes += one.bytes;
     builder.add(one.position, one.persistent, one.facts, "", one.payload, one.left_out);
   }
+  check(positions == chunk.header().count, "there are as many messages as the header says");
   check(bytes == chunk.header().payload_bytes, "the messages fill the chunk");
   const Chunk again = builder.finish(chunk.header().queue, chunk.header().stream);
   const std::vector<ChunkEntry> same_entries = entries_of(again);

@@ -28,7 +28,7 @@ MessageAge age_in(const BrowsedChunk& chunk, const ChunkEntry& entry) {
 
 std::vector<BrowsedMessage> messages_of(const BrowsedChunk& chunk, std::uint64_t& unreadable) {
   std::vector<BrowsedMessage> messages;
-  messages.reserve(chunk.view.bytes->header().count);
+  messages.reserve(std::min(chunk.view.bytes->header().count, kChunkTargetMessages));
   ChunkEntry entry;
   for (ChunkReader reader = chunk.view.bytes->read(); reader.next(entry);) {
     if (!chunk.view.has(entry)) continue;

@@ -28,7 +28,8 @@ MessageFacts newest_facts(const ChunkEntry& entry, const std::vector<CountedRang
 }
 
 bool ChunkView::has(const ChunkEntry& entry) const {
-  if (entry.position < positions.first || entry.position > positions.last) return false;
+  if (entry.position < positions.first || entry.position - entry.facts.further > positions.last)
+    return false;
   return !(restored && entry.left_out) && is_in(lives, entry.position);
 }
 

@@ -66,13 +66,16 @@ void ChunkRepairs::take(Repair& repair, const Payload& messages) {
   OperationReader reader(*messages);
   while (const QueueOperation* operation = reader.next()) {
     const auto* publish = std::get_if<PublishOperation>(operation);
-    if (!publish || publish->position < repair.positions.first ||
-        publish->position > repair.positions.last)
+    const auto [first, last] = repair.positions;
+    if (!publish || publish->position < first) continue;
+    const QueuePosition begin = std::max(publish->position - publish->facts.further, first);
+    if (publish->position > last) {
+      if (begin <= last) repair.of_later_run = last - begin + 1;
       continue;
+    }
     const Found found{publish->facts, messages.part(publish->stored())};
-    if (!repair.messages.try_emplace(publish->position, found).second) continue;
-    repair.found += 1 + std::min<std::uint64_t>(found.facts.further,
-                                                publish->position - repair.positions.first);
+    if (repair.messages.try_emplace(publish->position, found).second)
+      repair.found += publish->position - begin + 1;
   }
 }
 
@@ -100,7 +103,8 @@ void ChunkRepairs::on_time(const std::set<NodeNumber>& nodes, Milliseconds now) 
 void ChunkRepairs::finish(std::list<Repair>::iterator at) {
   const Repair repair = std::move(*at);
   repairs_.erase(at);
-  if (repair.messages.empty()) return repair.then({nullptr, repair.is_whole()});
+  if (repair.messages.empty())
+    return repair.then({nullptr, repair.is_whole(), repair.of_later_run != 0});
   ChunkBuilder builder;
   for (const auto& [position, found] : repair.messages) {
     builder.add(place_of(position), true, found.facts, {}, *found.bytes);

@@ -26,6 +26,7 @@ class ChunkRepairs {
   struct Outcome {
     std::shared_ptr<const Chunk> chunk;  // Null if no message has arrived.
     bool is_whole = false;               // The chunk lacks only messages that have left the queue.
+    bool is_in_run = false;  // There is no chunk, because a run that ends later has the positions.
   };
   using Then = std::function<void(Outcome)>;
 
@@ -66,8 +67,12 @@ class ChunkRepairs {
     std::map<NodeNumber, Source> sources{};
     std::map<QueuePosition, Found> messages{};
     std::uint64_t found = 0;  // The number of `positions` that these occupy.
+    // The number of `positions` that a run occupies which ends behind them, in another chunk.
+    std::uint64_t of_later_run = 0;
 
-    bool has_every_position() const { return found > positions.last - positions.first; }
+    bool has_every_position() const {
+      return found + of_later_run > positions.last - positions.first;
+    }
     bool is_whole() const;
     bool has_heard_all() const;
   };

@@ -711,7 +711,7 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
     if (outcome.chunk) {
       log::notice(log::Category::kStorage, "{}: other replicas have supplied {} messages", name,
                   outcome.chunk->header().count);
-    } else {
+    } else if (!outcome.is_in_run) {
       log::notice(log::Category::kStorage,
                   "{}: retention has deleted these messages on the other replicas", name);
     }

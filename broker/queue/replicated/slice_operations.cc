@@ -8,7 +8,8 @@ OperationWriter operations_of(const BrowseSlice& slice, PositionRange positions)
   OperationWriter operations;
   const auto add = [&](QueuePosition position, const MessageFacts& facts, std::string_view prefix,
                        std::string_view data) {
-    if (position < positions.first || position > positions.last) return;
+    if (position < positions.first || position - facts.further > positions.last) return;
+    if (position > positions.last) prefix = data = {};
     operations.add(PublishOperation{position, {}, facts, prefix, data});
   };
   if (!slice.chunk) {

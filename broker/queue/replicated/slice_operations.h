@@ -8,7 +8,8 @@
 
 namespace coney {
 
-// Returns one publish operation for each message at `positions`, which include their level.
+// Returns one publish operation for each message at `positions`, which include their level. A run
+// that only begins there has no bytes; it tells the receiver that these positions lack nothing.
 OperationWriter operations_of(const BrowseSlice& slice, PositionRange positions = {0, UINT64_MAX});
 
 }  // namespace coney
