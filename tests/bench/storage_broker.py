@@ -2,6 +2,7 @@
 
 import json
 import math
+import os
 import pathlib
 import subprocess
 import time
@@ -62,6 +63,17 @@ class StorageBroker(Coney):
             if line.startswith("VmRSS:"):
                 return int(line.split()[1]) * 1024
         return 0
+
+
+def forget_pages(directory):
+    """What of the files there is in the system's page cache goes."""
+    for path in directory.rglob("*"):
+        if not path.is_file():
+            continue
+        file = os.open(path, os.O_RDONLY)
+        os.fsync(file)
+        os.posix_fadvise(file, 0, 0, os.POSIX_FADV_DONTNEED)
+        os.close(file)
 
 
 def bench(options, broker, *mode):
