@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "broker/cluster/advertised_addresses.h"
 #include "broker/cluster/connection_counts.h"
 #include "broker/cluster/joining.h"
 #include "broker/cluster/link_messages.h"
@@ -152,6 +153,7 @@ void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
   std::lock_guard lock(mutex_);
   if (!alarm_.empty()) send_metadata(node, link_message(LinkMessage::kAlarm, alarm_));
   if (!counts_.empty()) send_metadata(node, link_message(LinkMessage::kConnectionCounts, counts_));
+  if (stream_addresses_->own() != AdvertisedAddresses()) tell_stream_addresses(node);
 }
 
 void Cluster::disconnected(NodeNumber node) {
@@ -160,6 +162,7 @@ void Cluster::disconnected(NodeNumber node) {
   metadata_->disconnected(node);
   handover_->link_lost();
   limits_->set_elsewhere(node, {});
+  stream_addresses_->set_other(node, {});
   if (listener_) listener_->link_changed(node, false);
 }
 
@@ -186,6 +189,24 @@ void Cluster::tell_counts() {
   tell_all(link_message(LinkMessage::kConnectionCounts, counts_));
 }
 
+void Cluster::share(StreamAddresses& addresses) {
+  stream_addresses_ = &addresses;
+  addresses.set_has_other_nodes(store_->nodes().size() > 1);
+}
+
+void Cluster::tell_stream_addresses() {
+  std::lock_guard lock(mutex_);
+  for (const NodeRecord& node : nodes_) {
+    if (node.number != self() && is_connected(node.number)) tell_stream_addresses(node.number);
+  }
+}
+
+void Cluster::tell_stream_addresses(NodeNumber node) {
+  if (!version_.has(node, link_version::kStreams)) return;
+  const std::string addresses = encode_addresses(stream_addresses_->own());
+  send_metadata(node, link_message(LinkMessage::kStreamAddresses, addresses));
+}
+
 void Cluster::tell_all(const std::string& message) {
   for (const NodeRecord& node : nodes_) {
     if (node.number != self()) send_metadata(node.number, message);
@@ -204,6 +225,9 @@ void Cluster::received(NodeNumber node, Lane lane, Payload message) {
       return hand_to_shard(node, message.part(rest));
     case LinkMessage::kConnectionCounts:
       if (auto counts = decode_counts(rest)) limits_->set_elsewhere(node, std::move(*counts));
+      return;
+    case LinkMessage::kStreamAddresses:
+      if (auto told = decode_addresses(rest)) stream_addresses_->set_other(node, std::move(*told));
       return;
     default:
       return metadata_->receive(node, std::string(*message));
@@ -232,6 +256,7 @@ void Cluster::set_nodes(std::vector<NodeRecord> nodes) {
     log::error(log::Category::kStorage, "{}", kept.error().message);
   }
   mesh_->set_nodes(nodes);
+  stream_addresses_->set_has_other_nodes(nodes.size() > 1);
   std::lock_guard lock(mutex_);
   nodes_ = std::move(nodes);
 }

@@ -29,6 +29,7 @@
 namespace coney {
 
 class Shard;
+class StreamAddresses;
 class Topology;
 struct ClusterContext;
 struct PeerLinkMail;
@@ -81,6 +82,10 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   void share(ConnectionLimits& limits) { limits_ = &limits; }
   // Sends this node's connection counts to the other nodes if they have changed. Call it regularly.
   void tell_counts();
+  // Keeps the other nodes' part of `addresses` current. Call it before start().
+  void share(StreamAddresses& addresses);
+  // Sends this node's part to the other nodes. Call it after each change; any thread.
+  void tell_stream_addresses();
   // Reports this node's alarm to the other nodes, which then block their publishers. An empty
   // reason clears the alarm. Any thread.
   void tell_alarm(const std::string& reason);
@@ -117,7 +122,8 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   Cluster(const Config& config, LinkSettings place, std::unique_ptr<MemberStore> store);
   void tell_shards(const PeerLinkMail& link);
   void hand_to_shard(NodeNumber from, Payload batch);
-  void tell_all(const std::string& message);  // REQUIRES: mutex_ is held
+  void tell_all(const std::string& message);    // REQUIRES: mutex_ is held
+  void tell_stream_addresses(NodeNumber node);  // REQUIRES: mutex_ is held
   template <typename Told>
   void tell_shards(const Told& mail);
   JoinAnswer verify(const JoinRequest& request);
@@ -131,6 +137,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   std::vector<Shard*> shards_;
   Topology* topology_ = nullptr;
   ConnectionLimits* limits_ = nullptr;
+  StreamAddresses* stream_addresses_ = nullptr;
   ClusterVersion version_{*store_};
   std::map<NodeNumber, SharedMessagesReader> shared_messages_;  // Used by MeshEvents.
   std::unique_ptr<Mesh> mesh_;

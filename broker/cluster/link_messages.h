@@ -26,6 +26,7 @@ enum class LinkMessage : std::uint8_t {
   kNodeList = 9,
   kDeclaration = 10,  // See broker/topology/remote_declarations.h.
 
+  kStreamAddresses = 0x7C,  // See advertised_addresses.h.
   kStopping = 0x7D,         // The sender is about to stop; see vote_handover.h.
   kOvertakingBatch = 0x7E,  // Mail for a shard that must not wait behind other mail.
   kConnectionCounts = 0x7F,

@@ -48,9 +48,9 @@ opens the login backends, reads certificates and definitions, and reports anythi
 the broker from starting. It does not read messages; `coney --fsck` does. Settings take effect when
 the broker starts. A file may have 4 MiB, and all files together 20,000 settings.
 
-The keys of MQTT and STOMP are an exception: a value that is invalid or refused only keeps
-[their listeners](listeners.md#when-a-listener-stays-closed) closed, and an unknown key only causes a
-warning. So does an invalid value of one of RabbitMQ's keys for AMQP 1.0.
+The keys of MQTT, STOMP and the stream protocol are an exception: a value that is invalid or refused
+only keeps [their listeners](listeners.md#when-a-listener-stays-closed) closed, and an unknown key
+only causes a warning. So does an invalid value of one of RabbitMQ's keys for AMQP 1.0.
 
 Keys marked *Coney* do not exist in RabbitMQ.
 )";

@@ -83,7 +83,10 @@ constexpr std::string_view kKnown[] = {
     "consumer_disconnected_timeout",
     "quorum_queue.**",
     "raft.**",
-    "stream.**",
+    "stream.data_dir",
+    "stream.read_ahead",
+    "stream.read_ahead_limit",
+    "stream.replication.**",
     "message_interceptors.**",
     "channel_interceptor.priorities.$name",
     "mirroring_sync_batch_size",
@@ -166,6 +169,8 @@ constexpr std::string_view kKnown[] = {
     "mqtt.subscription_ttl",
     "stomp.num_acceptors.ssl",
     "stomp.num_acceptors.tcp",
+    "stream.num_acceptors.ssl",
+    "stream.num_acceptors.tcp",
     "web_mqtt.cowboy_opts.$name",
     "web_mqtt.num_acceptors.ssl",
     "web_mqtt.num_acceptors.tcp",
@@ -202,6 +207,7 @@ constexpr std::string_view kKnown[] = {
 constexpr std::pair<std::string_view, std::string_view> kRepeatedOptions[] = {
     {"tcp_listen_options", "mqtt.tcp_listen_options"},
     {"tcp_listen_options", "stomp.tcp_listen_options"},
+    {"tcp_listen_options", "stream.tcp_listen_options"},
     {"ssl_options.", "web_mqtt.ssl."},
     {"ssl_options.", "web_stomp.ssl."}};
 

@@ -58,8 +58,8 @@ std::span<const KnownPlugin> known_plugins() {
       {"rabbitmq_shovel_management", kBuiltIn, {"rabbitmq_management", "rabbitmq_shovel"}},
       {"rabbitmq_shovel_prometheus", kOnlyObserves, {"rabbitmq_prometheus", "rabbitmq_shovel"}},
       {"rabbitmq_stomp", kOpensListeners},
-      {"rabbitmq_stream", kMissing},
-      {"rabbitmq_stream_management", kMissing, {"rabbitmq_management", "rabbitmq_stream"}},
+      {"rabbitmq_stream", kOpensListeners},
+      {"rabbitmq_stream_management", kOpensListeners, {"rabbitmq_management", "rabbitmq_stream"}},
       {"rabbitmq_top", kOnlyObserves, {"rabbitmq_management"}},
       {"rabbitmq_tracing", kOnlyObserves, {"rabbitmq_management"}},
       {"rabbitmq_trust_store", kMissing},
@@ -84,6 +84,8 @@ bool is_built_in_plugin(std::string_view name) {
 bool plugin_runs(std::string_view name, const Config& config) {
   if (name == "rabbitmq_mqtt") return config.mqtt.is_on;
   if (name == "rabbitmq_stomp") return !config.stomp_listeners.empty() || !config.web_stomp.empty();
+  if (name == "rabbitmq_stream" || name == "rabbitmq_stream_management")
+    return !config.stream_listeners.empty();
   if (name == "rabbitmq_web_mqtt") return !config.web_mqtt.empty();
   if (name == "rabbitmq_web_stomp") return !config.web_stomp.empty();
   return is_built_in_plugin(name);

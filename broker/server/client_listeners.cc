@@ -40,7 +40,8 @@ struct ClientListeners::Port {
   }
 };
 
-ClientListeners::ClientListeners(ServerContext& context) : context_(context) {
+ClientListeners::ClientListeners(ServerContext& context, std::function<void()> addresses_changed)
+    : context_(context), addresses_changed_(std::move(addresses_changed)) {
   context_.make_direct_client = make_connection;
 }
 
@@ -90,7 +91,16 @@ ClientListeners::Failure ClientListeners::open() {
     }
     ports_.push_back(std::move(port));
   }
+  advertise();
   return std::nullopt;
+}
+
+void ClientListeners::advertise() {
+  AdvertisedAddresses addresses;
+  if (lets_clients_in()) addresses = advertised_addresses(context_.config, context_.listeners);
+  if (addresses == context_.stream_addresses->own()) return;
+  context_.stream_addresses->set_own(std::move(addresses));
+  addresses_changed_();
 }
 
 // The kernel queues connections from here on; they are accepted when the first shard's thread runs.
@@ -124,6 +134,7 @@ void ClientListeners::accept_from(ListenSocket socket, std::uint32_t listener) {
 // the connections.
 void ClientListeners::turn_clients_away(const std::string& reason) {
   if (!lets_clients_in_.exchange(false)) return;
+  advertise();
   std::promise<void> closed;
   context_.shards.front()->deliver_task([this, &reason, &closed] {
     context_.shards.front()->connections().stop_listening();
@@ -148,6 +159,7 @@ ClientListeners::Failure ClientListeners::let_clients_in() {
       accept_from(std::move((*sockets)[index]), index);
   });
   lets_clients_in_.store(true);
+  advertise();
   return std::nullopt;
 }
 

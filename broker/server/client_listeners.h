@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,8 +20,9 @@ class ClientListeners {
  public:
   using Failure = std::optional<std::string>;
 
-  // This class fills in the context's `listeners` and `make_direct_client`.
-  explicit ClientListeners(ServerContext& context);
+  // This class fills in the context's `listeners` and `make_direct_client`, and this node's
+  // `stream_addresses`. It calls `addresses_changed` after each change of these.
+  ClientListeners(ServerContext& context, std::function<void()> addresses_changed);
   ~ClientListeners();
 
   // Precedes open(). Listeners with the same TLS options share their credentials.
@@ -47,8 +49,10 @@ class ClientListeners {
 
   Failure open(const Port& port);
   void accept_from(ListenSocket socket, std::uint32_t listener);
+  void advertise();
 
   ServerContext& context_;
+  const std::function<void()> addresses_changed_;
   std::vector<Port> ports_;  // In the order of ServerContext::listeners, as is the next.
   std::vector<Endpoint> endpoints_;
   std::atomic<bool> lets_clients_in_{true};

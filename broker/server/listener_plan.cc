@@ -1,8 +1,11 @@
 #include "broker/server/listener_plan.h"
 
+#include <algorithm>
+
 #include "broker/connection/make_connection.h"
 #include "broker/mqtt/make_mqtt_connection.h"
 #include "broker/stomp/make_stomp_connection.h"
+#include "broker/stream_protocol/make_stream_connection.h"
 #include "broker/websocket/websocket_transport.h"
 
 namespace coney {
@@ -94,7 +97,36 @@ class ListenerPlan {
   const Config& config_;
 };
 
+// A listener on one address cannot be reached under a name that leads to another address.
+std::string host_of_listener(const Config& config, const Endpoint& endpoint) {
+  const bool has_one_address =
+      endpoint.address &&
+      std::ranges::any_of(endpoint.address->bytes(), [](std::uint8_t byte) { return byte != 0; });
+  if (has_one_address) return endpoint.address->host();
+  return config.node_name.substr(config.node_name.find('@') + 1);
+}
+
+// Of several listeners, one that other machines can reach is preferred.
+std::optional<StreamAddress> advertised_address(const Config& config,
+                                                const std::vector<ListenerContext>& listeners,
+                                                bool is_tls) {
+  const Endpoint* chosen = nullptr;
+  for (const ListenerContext& listener : listeners) {
+    if (listener.protocol != (is_tls ? "stream/ssl" : "stream")) continue;
+    if (!chosen || (chosen->address && chosen->address->is_loopback())) chosen = &listener.endpoint;
+  }
+  if (!chosen) return std::nullopt;
+  return configured_address(config.stream, is_tls,
+                            {host_of_listener(config, *chosen), chosen->port});
+}
+
 }  // namespace
+
+AdvertisedAddresses advertised_addresses(const Config& config,
+                                         const std::vector<ListenerContext>& listeners) {
+  return {advertised_address(config, listeners, false),
+          advertised_address(config, listeners, true)};
+}
 
 std::vector<PlannedListener> plan_listeners(const Config& config) {
   ListenerPlan plan(config);
@@ -104,6 +136,7 @@ std::vector<PlannedListener> plan_listeners(const Config& config) {
   plan.add_web("mqtt", config.web_mqtt, web_mqtt_options(config.web_mqtt), make_mqtt_connection);
   plan.add_web("stomp", config.web_stomp, web_stomp_options(config.web_stomp),
                make_stomp_connection);
+  plan.add("stream", config.stream_listeners, make_stream_connection);
   return std::move(plan.planned);
 }
 

@@ -26,4 +26,8 @@ struct PlannedListener {
 // The order is that of Server::endpoints().
 std::vector<PlannedListener> plan_listeners(const Config& config);
 
+// What the clients of other nodes are told of a node with these open listeners.
+AdvertisedAddresses advertised_addresses(const Config& config,
+                                         const std::vector<ListenerContext>& listeners);
+
 }  // namespace coney

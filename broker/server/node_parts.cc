@@ -80,6 +80,7 @@ std::vector<NodeParts::Step> NodeParts::own_steps() {
        [this] {
          context_.cluster = {};
          cluster_.reset();
+         context_.stream_addresses = std::make_shared<StreamAddresses>();
        }},
       {"shards", [this] { return make_shards(); },
        [this] {
@@ -202,6 +203,7 @@ NodeParts::Failure NodeParts::open_cluster() {
   context_.cluster = {cluster_->self(), cluster_->member(),           cluster_->incarnation(),
                       cluster_.get(),   cluster_->first_generation(), cluster_->lost()};
   cluster_->share(limits_);
+  cluster_->share(*context_.stream_addresses);
   for (const auto& extension : extensions_) {
     if (NodeListener* listener = extension->node_listener()) cluster_->listen(*listener);
   }
@@ -289,6 +291,10 @@ NodeParts::Failure NodeParts::open_storage() {
 NodeParts::Failure NodeParts::watch_resources() {
   resources_.watch({data_directory_->path(), storage_.get(), mailer_.get(), cluster_.get()});
   return std::nullopt;
+}
+
+void NodeParts::tell_stream_addresses() {
+  if (cluster_) cluster_->tell_stream_addresses();
 }
 
 // The first shard accepts: it is started last and stopped first.

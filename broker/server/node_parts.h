@@ -73,6 +73,7 @@ class NodeParts {
   Failure open_storage();
   Failure complete_topology();
   Failure watch_resources();
+  void tell_stream_addresses();
   void start_shards();
   void stop_shards();
 
@@ -92,7 +93,7 @@ class NodeParts {
   StoredQueueId next_queue_id_{};  // no queue has had this id before this start
   const StorageOptions storage_options_;
   std::unique_ptr<NodeStorage> storage_;
-  ClientListeners listeners_{context_};
+  ClientListeners listeners_{context_, [this] { tell_stream_addresses(); }};
   ResourceMonitor resources_;
   Membership membership_{is_paused_};
   std::vector<Step> started_;  // to be undone

@@ -80,8 +80,9 @@ class Server {
 
   // Null before start() and after stop().
   const NodeStorage* storage() const;
-  // The listeners' addresses with their real ports, for AMQP, MQTT, STOMP, Web MQTT and Web STOMP
-  // in this order, and for each TCP before TLS. ServerContext::listeners says which is which.
+  // The listeners' addresses with their real ports, for AMQP, MQTT, STOMP, Web MQTT, Web STOMP and
+  // the stream protocol in this order, and for each TCP before TLS. ServerContext::listeners says
+  // which is which.
   const std::vector<Endpoint>& endpoints() const;
   // Where commands of those go who manage the broker; submit() from any thread.
   // REQUIRES: started and not stopped.

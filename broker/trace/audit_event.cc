@@ -17,7 +17,7 @@ bool is_temporary(const QueueRecord& queue) {
 
 AuditCategory category_of(const Actor& actor, bool is_about_temporary_object) {
   const bool is_client = actor.route == "amqp" || actor.route == "amqp10" ||
-                         actor.route == "mqtt" || actor.route == "stomp";
+                         actor.route == "mqtt" || actor.route == "stomp" || actor.route == "stream";
   if (!is_client && actor.route != "broker") return AuditCategory::kOperators;
   return is_about_temporary_object ? AuditCategory::kTemporary : AuditCategory::kApplications;
 }

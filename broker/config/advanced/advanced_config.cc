@@ -167,6 +167,7 @@ class Translator {
 
   // These values are RabbitMQ's defaults of optional settings.
   static bool means_unset(const ConfigKey& row, const Term& term) {
+    if (row.key.starts_with("stream.advertised_")) return term == erlang::atom("undefined");
     if (!row.fallback.empty() || row.value.type != ValueType::kText || row.value.may_be_empty)
       return false;
     return term == erlang::atom("undefined") ||

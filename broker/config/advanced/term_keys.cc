@@ -24,6 +24,7 @@ constexpr Renaming kApplications[] = {{"rabbit", ""},
                                       {"rabbitmq_prometheus", "prometheus."},
                                       {"rabbitmq_shovel", "shovel."},
                                       {"rabbitmq_stomp", "stomp."},
+                                      {"rabbitmq_stream", "stream."},
                                       {"rabbitmq_trust_store", "trust_store."},
                                       {"rabbitmq_web_dispatch", "http_dispatch."},
                                       {"rabbitmq_web_mqtt", "web_mqtt."},
@@ -79,6 +80,8 @@ constexpr Renaming kRenamedTerms[] = {
     {"stomp.ssl_listeners", "stomp.listeners.ssl"},
     {"stomp.default_user.login", "stomp.default_user"},
     {"stomp.default_user.passcode", "stomp.default_pass"},
+    {"stream.tcp_listeners", "stream.listeners.tcp"},
+    {"stream.ssl_listeners", "stream.listeners.ssl"},
     {"web_mqtt.tcp_config", "web_mqtt.tcp"},
     {"web_mqtt.ssl_config", "web_mqtt.ssl"},
     {"web_mqtt.cowboy_ws_opts", "web_mqtt.ws_opts"},
@@ -113,19 +116,31 @@ constexpr std::string_view kGuardingParts[] = {"ssl",
                                                "require_auth",
                                                "listener.interface",
                                                "proxy_protocol"};
-constexpr std::string_view kHarmlessParts[] = {
-    "honor_cipher_order",      "honor_ecc_order", "_renegotiat",
-    "reuse_sessions",          ".log_",           ".dh",
-    "hibernate_after",         "pem_cache",       "cowboy_opts",
-    "num_ssl_acceptors",       "ssl.session_",    "customize_hostname_check",
-    "ssl_allow_poodle_attack", "ssl_apps",        "ipv6_v6only",
-    "listeners_startup_delay", ".backlog",        ".compress"};
+constexpr std::string_view kHarmlessParts[] = {"honor_cipher_order",
+                                               "honor_ecc_order",
+                                               "_renegotiat",
+                                               "reuse_sessions",
+                                               ".log_",
+                                               ".dh",
+                                               "hibernate_after",
+                                               "pem_cache",
+                                               "cowboy_opts",
+                                               "num_ssl_acceptors",
+                                               "ssl.session_",
+                                               "customize_hostname_check",
+                                               "ssl_allow_poodle_attack",
+                                               "ssl_apps",
+                                               "ipv6_v6only",
+                                               "listeners_startup_delay",
+                                               ".backlog",
+                                               ".compress",
+                                               ".advertised_"};
 
 // The same for the terms of a backend. A misspelt LDAP query would grant everything.
 constexpr std::string_view kGuardingBackendParts[] = {"quer", "https.", "verify", "cacert"};
 constexpr std::string_view kHarmlessBackendParts[] = {"fail_if_no_peer_cert", ".depth"};
 
-// These parts guard, too, in the keys of MQTT and STOMP.
+// These parts guard, too, in the keys of MQTT, STOMP and the stream protocol.
 constexpr std::string_view kGuardingProtocolParts[] = {
     "allow_", "vhost", "exchange", ".port", "http_auth", "implicit_connect", "unauthorized"};
 
@@ -174,7 +189,7 @@ bool is_of_a_backend(std::string_view key) {
 }
 
 bool is_of_a_protocol(std::string_view key) {
-  constexpr std::array kPrefixes{"mqtt.", "stomp.", "web_mqtt.", "web_stomp."};
+  constexpr std::array kPrefixes{"mqtt.", "stomp.", "stream.", "web_mqtt.", "web_stomp."};
   return std::ranges::any_of(kPrefixes, [key](auto prefix) { return key.starts_with(prefix); });
 }
 

@@ -17,7 +17,7 @@ std::string key_of_term(std::string path);
 std::string advice_on(std::string_view key);
 
 bool is_of_a_backend(std::string_view key);
-// Whether the key belongs to MQTT or STOMP, with or without WebSockets.
+// Whether the key belongs to the stream protocol, or to MQTT or STOMP with or without WebSockets.
 bool is_of_a_protocol(std::string_view key);
 
 // Whether the broker could be more open than intended if it overlooked the term.

@@ -24,6 +24,7 @@ std::span<const ConfigKey> shovel_keys();  // Other nodes.
 std::span<const ConfigKey> amqp10_keys();
 std::span<const ConfigKey> mqtt_keys();
 std::span<const ConfigKey> stomp_keys();
+std::span<const ConfigKey> stream_keys();
 std::span<const ConfigKey> websocket_keys();
 std::span<const ConfigKey> refused_keys();  // What nobody may believe to be in effect.
 

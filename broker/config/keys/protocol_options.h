@@ -1,5 +1,6 @@
 #pragma once
-// The keys that the listeners of both MQTT and STOMP have. For the files of this folder.
+// The keys that the listeners of MQTT, STOMP and the stream protocol all have. For the files of
+// this folder.
 
 #include <limits>
 
@@ -18,7 +19,8 @@ inline constexpr PartOption<ProtocolDraft> kProtocolListenerOptions[] = {
     {.name = "listeners.tcp.$name",
      .value = {.type = Type::kListener},
      .help = "Listener over TCP, in the same form as `listeners.tcp.$name`. It opens without the "
-             "plugin, too. The usual port is 1883 for MQTT and 61613 for STOMP.",
+             "plugin, too. The usual port is 1883 for MQTT, 61613 for STOMP and 5552 for "
+             "the stream protocol.",
      .set = [](ProtocolDraft& d, const Name& n, const Value& v) { d.tcp[n] = v.listener; }},
     {.name = "listeners.tcp",
      .value = {.type = Type::kChoice, .choices = "none"},
@@ -27,7 +29,7 @@ inline constexpr PartOption<ProtocolDraft> kProtocolListenerOptions[] = {
     {.name = "listeners.ssl.$name",
      .value = {.type = Type::kListener},
      .help = "Listener over TLS, with the options of `ssl_options.*`. The usual port is 8883 for "
-             "MQTT and 61614 for STOMP.",
+             "MQTT, 61614 for STOMP and 5551 for the stream protocol.",
      .set = [](ProtocolDraft& d, const Name& n, const Value& v) { d.tls[n] = v.listener; }},
     {.name = "listeners.ssl",
      .value = {.type = Type::kChoice, .choices = "none"},

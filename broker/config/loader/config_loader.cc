@@ -104,7 +104,8 @@ class ConfigLoader {
   }
 
   LoadedConfig finish() {
-    ProtocolSettings protocols{draft_.mqtt, draft_.stomp, draft_.web_mqtt, draft_.web_stomp};
+    ProtocolSettings protocols{draft_.mqtt, draft_.stomp, draft_.stream, draft_.web_mqtt,
+                               draft_.web_stomp};
     finish_config(std::move(draft_), environment_, result_);
     for (auto& [key, fault] : backend_faults_) {
       protocols.faulty_keys.push_back(key);
@@ -176,7 +177,7 @@ class ConfigLoader {
     if (match) return apply(*match, setting.where, setting.value);
     const std::string_view similar = similar_key(setting.key);
     const std::string hint = similar.empty() ? "" : fmt::format("; did you mean '{}'?", similar);
-    // Release 0.3.0 has started with any key of MQTT or STOMP.
+    // Release 0.3.0 has started with any key of MQTT, STOMP or the stream protocol.
     if (advanced::is_of_a_protocol(setting.key))
       return warn(setting.where, fmt::format("unknown key '{}' is ignored{}", setting.key, hint));
     fail(setting.where, fmt::format("unknown key '{}'{}", setting.key, hint));

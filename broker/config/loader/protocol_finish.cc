@@ -25,12 +25,15 @@ class ProtocolFinish {
     Config& config = loaded_.config;
     config.mqtt_listeners = listeners_of({"mqtt", "mqtt", 1883, 8883}, settings_.mqtt);
     config.stomp_listeners = listeners_of({"stomp", "stomp", 61613, 61614}, settings_.stomp);
+    config.stream_listeners = listeners_of({"stream", "stream", 5552, 5551}, settings_.stream);
     config.web_mqtt = listeners_of({"web_mqtt", "mqtt", 15675, 15676}, settings_.web_mqtt,
                                    config.web_mqtt.tls_options);
     config.web_stomp = listeners_of({"web_stomp", "stomp", 15674, 15673}, settings_.web_stomp,
                                     config.web_stomp.tls_options);
     config.mqtt.is_on = !config.mqtt_listeners.empty() || !config.web_mqtt.empty();
     if (retains_nothing()) config.mqtt.max_retained_messages = 0;
+    config.stream.credits_for_unblocking =
+        std::clamp(config.stream.credits_for_unblocking, 1U, config.stream.initial_credits);
   }
 
  private:

@@ -1,7 +1,7 @@
 #pragma once
-// Decides which listeners of MQTT and STOMP a node opens. Releases before 0.4.0 ignored the keys of
-// these protocols, so a fault in them must not keep a node from starting. It keeps the protocol's
-// listeners closed instead, with a warning. Called once, before threads.
+// Decides which listeners of MQTT, STOMP and the stream protocol a node opens. Releases before
+// 0.4.0 ignored the keys of these protocols, so a fault in them must not keep a node from starting.
+// It keeps the protocol's listeners closed instead, with a warning. Called once, before threads.
 
 #include <string>
 #include <vector>
@@ -12,7 +12,7 @@
 namespace coney {
 
 struct ProtocolSettings {
-  ProtocolDraft mqtt, stomp;
+  ProtocolDraft mqtt, stomp, stream;
   WebSocketDraft web_mqtt, web_stomp;
   std::vector<std::string> faulty_keys{};  // Their values have been refused.
 };

@@ -52,6 +52,7 @@ json::value socket_options(const Config& config, const ActiveListener& listener)
   if (protocol.starts_with("amqp")) sockets = &config.tcp_listen;
   if (protocol.starts_with("mqtt")) sockets = &config.mqtt_listeners.sockets;
   if (protocol.starts_with("stomp")) sockets = &config.stomp_listeners.sockets;
+  if (protocol.starts_with("stream")) sockets = &config.stream_listeners.sockets;
   if (!sockets) return json::object{{"port", listener.port}};
   return json::object{{"backlog", sockets->backlog},
                       {"nodelay", sockets->nodelay},

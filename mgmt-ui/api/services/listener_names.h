@@ -5,8 +5,8 @@
 
 namespace coney::management {
 
-// Returns the listener's name if `given` is another spelling of MQTT or STOMP, such as "mqtts",
-// "stomp1.2" or "web_mqtt+tls". Otherwise it returns `given`.
+// Returns the listener's name if `given` is another spelling of a plugin's protocol, such as
+// "mqtts", "stomp1.2" or "web_mqtt+tls". Otherwise it returns `given`.
 std::string_view plugin_listener_named(std::string_view given);
 
 bool is_tls_listener(std::string_view protocol);

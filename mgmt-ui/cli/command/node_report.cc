@@ -20,6 +20,8 @@ std::string_view purpose_of(std::string_view protocol) {
       {"mqtt/ssl", "MQTT over TLS"},
       {"stomp", "STOMP"},
       {"stomp/ssl", "STOMP over TLS"},
+      {"stream", "stream"},
+      {"stream/ssl", "stream/ssl"},
       {"http/web-mqtt", "MQTT over WebSockets"},
       {"https/web-mqtt", "MQTT over WebSockets and TLS (HTTPS)"},
       {"http/web-stomp", "STOMP over WebSockets"},
