@@ -157,6 +157,9 @@ class Management final : public ServerExtension, private Services, private NodeL
     const PeerLinks* links = server_->context().cluster.links;
     return !links || links->has_current_definitions();
   }
+  bool has_stream_calls() const override {
+    return versions_of(server_->context().cluster.links).all_have(link_version::kStreams);
+  }
   void ask_node(NodeNumber node, const NodeRequest& request, ThenNode then) override {
     others_ ? others_->ask(node, request, std::move(then)) : then(std::nullopt);
   }

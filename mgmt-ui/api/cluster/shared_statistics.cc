@@ -15,6 +15,7 @@ struct SharedStatistics::Keeping {
   void operator()(const ShardUpdate& event) { in.shards_[event.id] = bytes; }
   void operator()(const ConnectionOpened& event) { in.clients_[{event.id}].opened = bytes; }
   void operator()(const ConnectionUpdate& event) { update({event.id}); }
+  void operator()(const StreamClientUpdate& event) { update({event.id}, &Told::session); }
   void operator()(const ConnectionClosed& event) {
     close(event.id, 0, std::numeric_limits<ChannelNumber>::max());
   }

@@ -38,7 +38,8 @@ class SharedStatistics {
   struct Keeping;
   // The encoded events that were sent last.
   struct Told {
-    std::string opened{}, update{}, session{};
+    std::string opened{}, update{};
+    std::string session{};  // A SessionUpdate or a StreamClientUpdate.
   };
 
   std::string news_of(const StatsEvent& event);

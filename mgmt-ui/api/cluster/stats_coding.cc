@@ -56,6 +56,16 @@ auto parts_of(Part<SessionState> auto& one) {
                   one.next_outgoing_id, one.remote_incoming_window, one.remote_outgoing_window,
                   one.outgoing_unsettled, one.incoming, one.outgoing);
 }
+auto parts_of(Part<StreamPublisherState> auto& one) {
+  return std::tie(one.id, one.reference, one.stream, one.published, one.confirmed, one.errored);
+}
+auto parts_of(Part<std::pair<std::string, std::string>> auto& one) {
+  return std::tie(one.first, one.second);
+}
+auto parts_of(Part<StreamSubscriptionState> auto& one) {
+  return std::tie(one.id, one.stream, one.properties, one.consumer, one.credits, one.consumed,
+                  one.offset, one.next, one.lag, one.activity);
+}
 auto parts_of(Part<PublishTraffic> auto& one) {
   return std::tie(one.exchange, one.queue, one.messages);
 }
@@ -120,12 +130,16 @@ auto parts_of(Part<ConsumerClosed> auto& one) {
 }
 auto parts_of(Part<ShardUpdate> auto& one) {
   return std::tie(one.id, one.churn, one.counters, one.disk_writes, one.disk_reads,
-                  one.counters.mqtt_sizes, one.counters.amqp10_sizes);
+                  one.counters.mqtt_sizes, one.counters.amqp10_sizes, one.counters.stream_errors);
 }
 // A node before link_version::kAmqp10 skips this event by its length. It can meet one only after
 // a downgrade, because clients of AMQP 1.0 are refused while there is such a node.
 auto parts_of(Part<SessionUpdate> auto& one) {
   return std::tie(one.id, one.state);
+}
+// The same holds for this event before link_version::kStreams.
+auto parts_of(Part<StreamClientUpdate> auto& one) {
+  return std::tie(one.id, one.state.publishers, one.state.subscriptions);
 }
 
 template <typename T>
@@ -222,7 +236,7 @@ struct EventReader {
   // The protocol of a newer node would be no index of the tables of names.
   void read(ClientProtocol& protocol) {
     fields(protocol);
-    if (protocol > ClientProtocol::kAmqp10) protocol = ClientProtocol::kAmqp091;
+    if (protocol > ClientProtocol::kStream) protocol = ClientProtocol::kAmqp091;
   }
   void read(amqp::Table& table) {
     std::string bytes;

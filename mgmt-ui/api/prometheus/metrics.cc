@@ -11,6 +11,7 @@
 #include "mgmt-ui/api/prometheus/metrics_body.h"
 #include "mgmt-ui/api/prometheus/node_exposition.h"
 #include "mgmt-ui/api/prometheus/scope.h"
+#include "mgmt-ui/api/prometheus/stream_exposition.h"
 #include "mgmt-ui/api/stats/client_name.h"
 
 namespace coney::management {
@@ -233,12 +234,23 @@ void add_exchanges(MetricsBody& body, const Groups& groups, const Call& call,
   body.add(series(groups.prefix, wanted(groups, exchange_metrics()), std::move(exchanges), line));
 }
 
+void add_stream_lags(MetricsBody& body, const Groups& groups, const Call& call,
+                     const Selection& selection) {
+  if (!groups.has(kStreamConsumerFamily)) return;
+  body.add_short([prefix = groups.prefix, &call, selection](Exposition& out) {
+    write_stream_lags(out, call, prefix, [&](std::string_view vhost, std::string_view name) {
+      return selection.has(vhost) && (!selection.queues || selection.queues->matches(name));
+    });
+  });
+}
+
 void add_objects(MetricsBody& body, const Groups& groups, const Call& call,
                  const Selection& selection) {
   add_queues(body, groups, call, selection);
   add_channels(body, groups, call, selection);
   add_connections(body, groups, call, selection);
   add_exchanges(body, groups, call, selection);
+  add_stream_lags(body, groups, call, selection);
 }
 
 void write_node(Exposition& out, const Groups& groups, const Call& call) {
@@ -333,6 +345,7 @@ Reply show_sums(Call& call) {
   Exposition out;
   write_node(out, {kPrefix, {}}, call);
   write_all_sums(out, call);
+  write_largest_stream_lag(out, call);
   write_end(out, call, "aggregated");
   return text_answer(out);
 }

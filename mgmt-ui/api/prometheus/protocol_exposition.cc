@@ -5,6 +5,7 @@
 #include "broker/arguments/mqtt_queues.h"
 #include "mgmt-ui/api/prometheus/node_exposition.h"
 #include "mgmt-ui/api/prometheus/scope.h"
+#include "mgmt-ui/api/prometheus/stream_exposition.h"
 #include "mgmt-ui/api/stats/statistics.h"
 #include "protocols/amqp10/address.h"
 
@@ -19,6 +20,7 @@ struct ProtocolNumbers {
   std::uint64_t routed = 0, dropped = 0, returned = 0;
   std::vector<std::pair<std::string_view, MessageCounts>> deliveries{};  // By "queue_type".
   ShardCounters::Sizes sizes{};
+  bool has_sizes = true;
 
   void take(std::span<const std::uint64_t> counts) {
     received = counts[kPublish];
@@ -64,6 +66,7 @@ ProtocolNumbers amqp091_numbers(const StatsTables& all) {
   for (std::size_t n = 0; n != kMessageColumns; ++n) {
     for (const ProtocolSums& version : all.mqtt().versions) take_away(totals[n], version.counts[n]);
     take_away(totals[n], all.amqp10().counts[n]);
+    take_away(totals[n], all.stream_clients().counts[n]);
   }
   amqp.take(totals);
   for (const ShardCounters::Sizes& sizes : shards.mqtt_sizes) take_away(amqp.sizes, sizes);
@@ -132,6 +135,21 @@ void count_mqtt_clients(const StatsTables& all, Protocols& protocols) {
   }
 }
 
+// Every message of this protocol is confirmed.
+void count_stream_clients(const StatsTables& all, Protocols& protocols) {
+  ProtocolNumbers stream = numbers_of("stream", all.stream_clients());
+  stream.received_for_confirm = stream.received;
+  stream.has_sizes = false;
+  add_deliveries(stream, all.stream_clients().deliveries, {QueueType::kStream});
+  for (const auto& [name, connection] : all.connections()) {
+    if (connection->stream) stream.publishers += connection->stream->publishers.size();
+  }
+  for (const ConsumerStats& consumer : all.consumers())
+    stream.consumers += is_stream_client(*consumer.connection->facts) ? 1 : 0;
+  take_away(protocols.at(kOfAmqp091).consumers, stream.consumers);
+  protocols.push_back(std::move(stream));
+}
+
 Protocols protocols_of(const Call& call) {
   Protocols protocols{amqp091_numbers(scraped(call)), amqp10_numbers(scraped(call))};
   for (std::size_t version = 0; version != kMqttVersions; ++version)
@@ -139,6 +157,7 @@ Protocols protocols_of(const Call& call) {
   count_amqp_clients(scraped(call), protocols);
   count_mqtt_clients(scraped(call), protocols);
   if (!exposes_mqtt(call)) protocols.resize(kOfFirstMqtt);
+  if (exposes_stream_protocol(call)) count_stream_clients(scraped(call), protocols);
   return protocols;
 }
 
@@ -243,7 +262,10 @@ void write_by_protocol(Exposition& out, const Call& call) {
     write_by_queue_type(out, metric, protocols);
   out.family("rabbitmq_message_size_bytes", Exposition::Type::kHistogram,
              "Bytes of the bodies that were published");
-  for (const ProtocolNumbers& protocol : protocols) write_message_sizes(out, protocol);
+  for (const ProtocolNumbers& protocol : protocols) {
+    if (protocol.has_sizes) write_message_sizes(out, protocol);
+  }
+  if (exposes_stream_protocol(call)) write_stream_errors(out, call);
 }
 
 }  // namespace coney::management

@@ -1,6 +1,7 @@
 #pragma once
 // The metrics that have the label "protocol". As in RabbitMQ, STOMP counts as "amqp091", and AMQP
-// 1.0 and each version of MQTT have their own series. Used by the management's thread.
+// 1.0, the stream protocol and each version of MQTT have their own series. Used by the management's
+// thread.
 
 #include "mgmt-ui/api/prometheus/exposition.h"
 #include "mgmt-ui/api/routing/call.h"

@@ -106,6 +106,11 @@ void put_mqtt_window(const Call& call, const ConnectionStats& connection, json::
   to["exchange"] = call.config().mqtt.exchange;
 }
 
+void put_stream_users(const ConnectionStats& connection, json::object& to) {
+  to["publishers"] = connection.stream ? connection.stream->publishers.size() : 0;
+  to["subscriptions"] = connection.stream ? connection.stream->subscriptions.size() : 0;
+}
+
 }  // namespace
 
 bool sees(const Call& call, const ConnectionFacts& connection) {
@@ -134,6 +139,7 @@ json::object connection_row(const Call& call, const ConnectionStats& connection,
   put_no_process(row, columns);
   put_traffic(call, connection, row);
   if (is_mqtt(connection.facts->protocol)) put_mqtt_window(call, connection, row);
+  if (is_stream_client(*connection.facts)) put_stream_users(connection, row);
   row["channels"] = shows_channels(*connection.facts) ? connection.last.channels : 0;
   row["state"] = connection_state_text(connection.last.state);
   return row;
@@ -239,6 +245,8 @@ struct Activity {
 };
 
 Activity activity_of(const Call& call, const ConsumerStats& consumer) {
+  if (const SubscriptionStats* subscription = tables(call).find_subscription(consumer.key))
+    return {subscription->is_active(), activity_text(subscription->activity)};
   const QueueStats* queue = call.services.statistics().tables().find(consumer.facts->queue);
   if (!queue || !queue->gauges.active_consumer) return {true, "up"};
   if (*queue->gauges.active_consumer == consumer.key) return {true, "single_active"};

@@ -6,6 +6,7 @@
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/session_rows.h"
+#include "mgmt-ui/api/resources/stream_rows.h"
 #include "mgmt-ui/api/routing/change_log.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/routing/tables_of.h"
@@ -66,10 +67,18 @@ class ConnectionRows final : public LastingRows {
   std::vector<ConnectionId> kept_;  // instead of them, see keep()
 };
 
+// The paths under /api/stream/ have only that protocol's connections, and those of their vhost.
+bool is_within_path(const Call& call, const ConnectionFacts& connection) {
+  if (call.request.path.at(1) != "stream") return true;
+  return is_stream_client(connection) &&
+         (call.names.empty() || connection.vhost == call.name("vhost"));
+}
+
 std::vector<const ConnectionStats*> visible_connections(const Call& call) {
   std::vector<const ConnectionStats*> found;
   for (const auto& [name, connection] : tables(call).connections()) {
-    if (sees(call, *connection)) found.push_back(connection);
+    if (sees(call, *connection) && is_within_path(call, *connection->facts))
+      found.push_back(connection);
   }
   return found;
 }
@@ -101,7 +110,7 @@ Answer not_the_callers() {
 
 Found find(const Call& call) {
   const ConnectionStats* connection = tables(call).find_connection(call.name("name"));
-  if (!connection) return {nullptr, no_such_object()};
+  if (!connection || !is_within_path(call, *connection->facts)) return {nullptr, no_such_object()};
   if (!sees(call, *connection)) return {nullptr, not_the_callers()};
   return {connection, {}};
 }
@@ -132,6 +141,18 @@ Reply list_sessions_of(Call& call) {
     if (channel->session) rows.push_back(session_row(*channel));
   }
   return list(call.request, ReadyRows(std::move(rows), "channel_name"));
+}
+
+Reply list_stream_publishers_of(Call& call) {
+  const Found found = find(call);
+  if (!found.connection) return found.refusal;
+  return list_stream_publishers(call, {.connection = found.connection});
+}
+
+Reply list_stream_consumers_of(Call& call) {
+  const Found found = find(call);
+  if (!found.connection) return found.refusal;
+  return list_stream_consumers(call, {.connection = found.connection});
 }
 
 // ---- closing ----
@@ -212,6 +233,20 @@ void add_connections(RouteTable& table) {
   table.add("/api/connections/username/{user}",
             {current(get(Need::kManagement, list_user_connections)),
              at_all_nodes(current(del(Need::kManagement, close_user_connections)))});
+}
+
+void add_stream_connections(RouteTable& table) {
+  const auto view = [](Handler handler) {
+    return monitored(current(get(Need::kManagement, handler)));
+  };
+  table.add("/api/stream/connections", {view(list_connections)});
+  table.add("/api/stream/connections/{vhost}", {view(list_vhost_connections)});
+  table.add(
+      "/api/stream/connections/{vhost}/{name}",
+      {view(show_connection),
+       at_node(node_that_closes, monitored(current(del(Need::kManagement, close_connection))))});
+  table.add("/api/stream/connections/{vhost}/{name}/publishers", {view(list_stream_publishers_of)});
+  table.add("/api/stream/connections/{vhost}/{name}/consumers", {view(list_stream_consumers_of)});
 }
 
 }  // namespace coney::management

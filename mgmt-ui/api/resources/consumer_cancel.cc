@@ -6,6 +6,8 @@
 
 // DELETE /api/consumers/{vhost}/{name}/{tag}: cancels a consumer of a queue. Its client gets
 // basic.cancel when it understands that; what it has not settled stays with its channel.
+// POST /api/coney/streams/{vhost}/{name}/restart cancels all subscriptions of the stream protocol
+// to a stream. Their clients subscribe again, as they do when RabbitMQ has restarted the stream.
 
 namespace coney::management {
 namespace {
@@ -47,11 +49,26 @@ Reply cancel_consumer(Call& call) {
   });
 }
 
+Reply restart_stream(Call& call) {
+  const CatalogQueue* stream = queue_of_path(call);
+  if (!stream || stream->settings->type != QueueType::kStream) return no_such_object();
+  std::vector<ConsumerKey> keys;
+  for (const ConsumerStats& one : call.services.statistics().tables().consumers_of(stream->id)) {
+    if (is_here(one.key.connection) && is_stream_client(*one.connection->facts))
+      keys.push_back(one.key);
+  }
+  return Later([&call, id = stream->id, keys = std::move(keys)](Respond respond) {
+    cancel(call, id, keys, std::move(respond));
+  });
+}
+
 }  // namespace
 
 void add_consumer_cancel(RouteTable& table) {
   table.add("/api/consumers/{vhost}/{name}/{tag}",
             {at_all_nodes(del(Need::kAdministrator, cancel_consumer))});
+  table.add("/api/coney/streams/{vhost}/{name}/restart",
+            {at_all_nodes(current(post(Need::kAdministrator, restart_stream)))});
 }
 
 }  // namespace coney::management

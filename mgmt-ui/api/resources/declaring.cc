@@ -1,7 +1,9 @@
 #include "mgmt-ui/api/resources/declaring.h"
 
 #include "broker/rules/declare_rules.h"
+#include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/routing/call_requester.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 namespace coney::management {
 
@@ -11,6 +13,19 @@ std::string_view exchange_name(std::string_view in_path) {
 
 Answer access_refused() {
   return not_authorised("Access refused.");
+}
+
+std::optional<NodeNumber> node_in_body(const Call& call) {
+  auto body = JsonBody::parse(call.request);
+  const auto node = body && call.vhost() ? body->optional_text("node") : std::nullopt;
+  return node ? other_node(call, *node) : std::nullopt;
+}
+
+std::optional<Answer> check_node_in_body(const Call& call, JsonBody& body) {
+  const auto node = body.optional_text("node");
+  if (body.faults().any()) return bad_request(body.faults());
+  if (!node || *node == call.config().node_name || other_node(call, *node)) return std::nullopt;
+  return bad_request(boost::json::string("Node " + *node + " is not a cluster member"));
 }
 
 std::optional<Answer> check_queue_declare(const Call& call, QueueRecord& record) {

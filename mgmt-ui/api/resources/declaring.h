@@ -13,6 +13,12 @@ std::string_view exchange_name(std::string_view in_path);
 
 Answer access_refused();
 
+class JsonBody;
+// The other node that the field "node" of the request's body names.
+std::optional<NodeNumber> node_in_body(const Call& call);
+// Reads that field last, and returns the refusal if it or an earlier field has a fault.
+std::optional<Answer> check_node_in_body(const Call& call, JsonBody& body);
+
 // `record`: as asked for. On return its arguments and type are those to declare.
 std::optional<Answer> check_queue_declare(const Call& call, QueueRecord& record);
 

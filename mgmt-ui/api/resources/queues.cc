@@ -163,12 +163,6 @@ Reply show_queue(Call& call) {
                : no_such_object();
 }
 
-std::optional<NodeNumber> node_in_body(const Call& call) {
-  auto body = JsonBody::parse(call.request);
-  const auto node = body && call.vhost() ? body->optional_text("node") : std::nullopt;
-  return node ? other_node(call, *node) : std::nullopt;
-}
-
 Reply put_queue(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
@@ -180,11 +174,7 @@ Reply put_queue(Call& call) {
   record.auto_delete = body->flag("auto_delete", false);
   record.arguments = body->table("arguments");
   body->flag("exclusive", false);
-  const auto node = body->optional_text("node");
-  if (body->faults().any()) return bad_request(body->faults());
-  if (node && *node != call.config().node_name && !other_node(call, *node)) {
-    return bad_request(json::string("Node " + *node + " is not a cluster member"));
-  }
+  if (auto refusal = check_node_in_body(call, *body)) return std::move(*refusal);
   if (auto refusal = check_queue_declare(call, record)) return std::move(*refusal);
   const ShardId shard = call.services.shard_for(record.name);
   return carry_out(call, DeclareQueue{std::move(record), shard, {}});

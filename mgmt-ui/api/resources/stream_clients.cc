@@ -1,40 +1,40 @@
-#include <boost/json.hpp>
+// The publishers and consumers of the stream protocol. Their connections are in connections.cc.
 
-#include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
-
-// The clients of RabbitMQ's stream protocol. Coney does not speak that protocol, so the lists are
-// empty. Clients that read streams over AMQP are listed with all other AMQP clients.
+#include "mgmt-ui/api/resources/stream_rows.h"
 
 namespace coney::management {
 namespace {
 
-Reply list_stream_clients(Call& call) {
-  return list(call.request, std::vector<boost::json::object>());
+using ListOfStreamUsers = Answer (*)(const Call&, const StreamSelection&);
+
+template <ListOfStreamUsers kList>
+Reply of_all_streams(Call& call) {
+  return kList(call, {});
 }
 
-Reply list_stream_clients_of_vhost(Call& call) {
-  return call.vhost() ? list_stream_clients(call) : no_such_object();
+template <ListOfStreamUsers kList>
+Reply of_streams_in_vhost(Call& call) {
+  return call.vhost() ? kList(call, {.vhost = call.name("vhost")}) : no_such_object();
 }
 
 Reply list_publishers_of_stream(Call& call) {
-  return queue_of_path(call) ? list_stream_clients(call) : no_such_object();
+  if (!queue_of_path(call)) return no_such_object();
+  return list_stream_publishers(call, {call.name("vhost"), call.name("name")});
 }
 
 }  // namespace
 
 void add_stream_clients(RouteTable& table) {
-  const Operation all = get(Need::kManagement, list_stream_clients);
-  const Operation of_vhost = monitored(get(Need::kManagement, list_stream_clients_of_vhost));
-  table.add("/api/stream/connections", {all});
-  table.add("/api/stream/connections/{vhost}", {of_vhost});
-  table.add("/api/stream/consumers", {all});
-  table.add("/api/stream/consumers/{vhost}", {of_vhost});
-  table.add("/api/stream/publishers", {all});
-  table.add("/api/stream/publishers/{vhost}", {of_vhost});
-  table.add("/api/stream/publishers/{vhost}/{name}",
-            {monitored(get(Need::kManagement, list_publishers_of_stream))});
+  const auto view = [](Handler handler) {
+    return monitored(current(get(Need::kManagement, handler)));
+  };
+  table.add("/api/stream/consumers", {view(of_all_streams<list_stream_consumers>)});
+  table.add("/api/stream/consumers/{vhost}", {view(of_streams_in_vhost<list_stream_consumers>)});
+  table.add("/api/stream/publishers", {view(of_all_streams<list_stream_publishers>)});
+  table.add("/api/stream/publishers/{vhost}", {view(of_streams_in_vhost<list_stream_publishers>)});
+  table.add("/api/stream/publishers/{vhost}/{name}", {view(list_publishers_of_stream)});
 }
 
 }  // namespace coney::management

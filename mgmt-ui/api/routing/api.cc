@@ -84,7 +84,7 @@ bool needs_current_statistics(const Operation& operation, const Request& request
 // Connections are no definitions, and can be closed without a majority.
 bool deletes_from_cluster(const Call& call) {
   return call.request.method == Method::kDelete && call.catalog().nodes().size() > 1 &&
-         call.request.path.at(1) != "connections";
+         call.request.path.at(1) != "connections" && call.request.path.at(1) != "stream";
 }
 
 // The rows of a long answer were chosen by what the caller saw at its start. `check` owns the call.

@@ -19,6 +19,10 @@ constexpr AuditedRequest kAuditedRequests[] = {
      {"count", "ackmode", "encoding", "truncate"}},
     {Method::kDelete, "/api/consumers/{vhost}/{name}/{tag}", "queue", "consumer_cancelled"},
     {Method::kDelete, "/api/connections/{name}", "connection", "closed"},
+    {Method::kDelete, "/api/stream/connections/{vhost}/{name}", "connection", "closed"},
+    {Method::kPost, "/api/coney/streams/{vhost}/{name}/restart", "queue", "restarted"},
+    {Method::kPost, "/api/coney/streams/{vhost}/{name}/groups/{reference}/activate", "queue",
+     "group_activated"},
     {Method::kDelete, "/api/connections/username/{user}", "user", "connections_closed"},
     {Method::kDelete, "/api/shovels/vhost/{vhost}/{name}/restart", "parameter", "restarted"},
     {Method::kDelete, "/api/federation-links/vhost/{vhost}/{id}/{node}/restart", "parameter",
@@ -104,6 +108,7 @@ void audit_request(const Route& route, const Call& call, const Answer& answer) {
                    .action = audited->action,
                    .vhost = first_name(call, {"vhost"}),
                    .name = object_name(call),
+                   .related = first_name(call, {"reference"}),
                    .reason = std::string(call.request.header("x-reason"))};
   if (event.name.empty()) event.name = call.request.header(kNodeHeader);
   if (event.name.empty()) event.name = call.config().node_name;

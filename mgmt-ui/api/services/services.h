@@ -87,6 +87,8 @@ class Services {
   virtual bool is_connected(NodeNumber) const { return true; }
   // PeerLinks::has_current_definitions()
   virtual bool has_current_definitions() const { return true; }
+  // Whether all nodes know a StreamCall.
+  virtual bool has_stream_calls() const { return true; }
   // `then` is called on the management's thread.
   virtual void ask_node(NodeNumber, const NodeRequest&, ThenNode then) { then(std::nullopt); }
   // Has this node's HTTP API answer as it would answer another node.

@@ -1,6 +1,6 @@
 #pragma once
-// What the clients of AMQP 1.0 and of each version of MQTT have done, for the metrics that name a
-// protocol. All numbers only grow. Used by the management's thread.
+// What the clients of AMQP 1.0, of the stream protocol and of each version of MQTT have done, for
+// the metrics that name a protocol. All numbers only grow. Used by the management's thread.
 
 #include <array>
 #include <cstdint>

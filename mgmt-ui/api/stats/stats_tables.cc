@@ -66,7 +66,7 @@ void add_growth(ShardCounters::Sizes& total, const ShardCounters::Sizes& now,
 }  // namespace
 
 bool shows_channels(const ConnectionFacts& connection) {
-  return !is_mqtt(connection.protocol);
+  return !is_mqtt(connection.protocol) && !is_stream_client(connection);
 }
 
 // Nothing but deliveries and the limit takes messages from such a queue.
@@ -232,7 +232,9 @@ void StatsTables::count(const QueueRecord& record, const QueueGauges& before,
 
 void StatsTables::count(const QueueRecord& record, const QueueCounts& before,
                         const QueueCounts& now) {
-  if (catches_up_ || is_hidden(record) || is_mqtt_subscription(record) || has_seen_amqp10()) return;
+  if (catches_up_ || is_hidden(record) || is_mqtt_subscription(record) ||
+      channels_count_deliveries())
+    return;
   MessageCounts& totals = sum_of_type(amqp091_deliveries_, record.type);
   for (std::size_t column = 0; column != kMessageColumns; ++column) {
     // The next leader of a queue has counted less.
@@ -334,6 +336,7 @@ void StatsTables::take(const ConnectionOpened& event) {
   if (!catches_up_) ++node_.totals[kConnectionCreated];
   vhost(event.facts->vhost).had_connections = true;
   if (is_amqp10(*event.facts)) has_seen_amqp10_ = true;
+  if (is_stream_client(*event.facts)) has_seen_stream_clients_ = true;
   auto& connection = connections_[event.id];
   connection = std::make_unique<ConnectionStats>();
   connection->id = event.id;
@@ -418,6 +421,7 @@ void StatsTables::count(ChannelStats& channel, const MessageCounts& counts) {
 // Returns null for AMQP 0-9-1 and STOMP, whose share is the rest of the totals.
 ProtocolSums* StatsTables::sums_of(ClientProtocol protocol) {
   if (is_mqtt(protocol)) return &mqtt_.versions.at(mqtt_version_index(protocol));
+  if (protocol == ClientProtocol::kStream) return &stream_clients_;
   return protocol == ClientProtocol::kAmqp10 ? &amqp10_ : nullptr;
 }
 
@@ -534,10 +538,24 @@ const LinkState* StatsTables::find_link(const ConsumerKey& consumer) const {
   return link != links.end() && link->consumer == consumer.number ? &*link : nullptr;
 }
 
+void StatsTables::take(const StreamClientUpdate& event) {
+  const auto found = connections_.find(event.id);
+  if (found == connections_.end()) return;
+  auto& client = found->second->stream;
+  client = std::make_shared<const StreamClientStats>(event.state, client.get(), now_);
+}
+
+const SubscriptionStats* StatsTables::find_subscription(const ConsumerKey& consumer) const {
+  const ConnectionStats* connection = find(consumer.connection);
+  if (!connection || !connection->stream) return nullptr;
+  return connection->stream->find_consumer(consumer.number);
+}
+
 // The last deliveries of a client may be told when its consumers and queues are gone. They count
 // for the type that such a queue usually has.
 std::string_view StatsTables::type_of_source(const ConnectionStats& client, ChannelId channel,
                                              const DeliveryTraffic& traffic) const {
+  if (is_stream_client(*client.facts)) return "stream";
   if (const QueueStats* known = all_->find(traffic.queue)) return shown_type(*known->record);
   for (const ConsumerStats& consumer : consumers_of(channel)) {
     if (consumer.facts->queue != traffic.queue) continue;
@@ -549,7 +567,7 @@ std::string_view StatsTables::type_of_source(const ConnectionStats& client, Chan
 
 void StatsTables::count_deliveries(const ConnectionStats& client, const TrafficUpdate& event) {
   ProtocolSums* const own = sums_of(client.facts->protocol);
-  if (catches_up_ || (!own && !has_seen_amqp10())) return;
+  if (catches_up_ || (!own && !channels_count_deliveries())) return;
   for (const DeliveryTraffic& traffic : event.deliveries) {
     MessageCounts& sum = sum_of_type(own ? own->deliveries : amqp091_deliveries_,
                                      type_of_source(client, event.id, traffic));
@@ -561,7 +579,7 @@ void StatsTables::count_deliveries(const ConnectionStats& client, const TrafficU
 void StatsTables::take(const TrafficUpdate& event) {
   const ConnectionStats* client = find(event.id.connection);
   if (client) count_deliveries(*client, event);
-  if (client && is_mqtt(client->facts->protocol)) return;
+  if (client && !shows_channels(*client->facts)) return;
   if (histories_ == Histories::kOfAll) traffic_.take(event, seconds());
 }
 
@@ -676,6 +694,8 @@ void StatsTables::add(const ShardCounters& now, const ShardCounters& before) {
     add_growth(totals.mqtt_sizes[version], now.mqtt_sizes[version], earlier);
   }
   add_growth(totals.amqp10_sizes, now.amqp10_sizes, before.amqp10_sizes);
+  for (std::size_t n = 0; n != ShardCounters::kStreamErrors; ++n)
+    totals.stream_errors[n] += now.stream_errors[n] - before.stream_errors[n];
   for (std::size_t type = 0; type != now.dead_lettered.size(); ++type) {
     for (std::size_t n = 0; n != ShardCounters::kDeathReasons; ++n) {
       totals.dead_lettered[type][n] += now.dead_lettered[type][n] - before.dead_lettered[type][n];

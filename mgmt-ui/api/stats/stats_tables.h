@@ -22,6 +22,7 @@
 #include "mgmt-ui/api/stats/protocol_sums.h"
 #include "mgmt-ui/api/stats/queue_activity.h"
 #include "mgmt-ui/api/stats/shown_queues.h"
+#include "mgmt-ui/api/stats/stream_client_stats.h"
 #include "mgmt-ui/api/stats/traffic_tables.h"
 #include "mgmt-ui/api/stats/unroutable_table.h"
 
@@ -49,7 +50,8 @@ struct ConnectionStats {
   std::shared_ptr<const ConnectionFacts> facts;
   ConnectionUpdate last;
   Millisecond changed_at = 0;
-  std::unique_ptr<History> history;  // recv_oct, send_oct
+  std::unique_ptr<History> history;                 // recv_oct, send_oct
+  std::shared_ptr<const StreamClientStats> stream;  // Is null until a stream client has reported.
 };
 
 struct ChannelStats {
@@ -76,6 +78,9 @@ bool shows_channels(const ConnectionFacts& connection);
 // Each session of such a connection is shown as a channel too.
 inline bool is_amqp10(const ConnectionFacts& connection) {
   return connection.protocol == ClientProtocol::kAmqp10;
+}
+inline bool is_stream_client(const ConnectionFacts& connection) {
+  return connection.protocol == ClientProtocol::kStream;
 }
 // The messages that an MQTT QoS 0 queue has lost to its limit; 0 for other queues.
 std::uint64_t qos0_dropped(const QueueStats& queue);
@@ -177,6 +182,9 @@ class StatsTables {
   const LinkState* find_link(const ConsumerKey& consumer) const;
   // Whether any node has had a client of AMQP 1.0 since this one started.
   bool has_seen_amqp10() const { return all_->has_seen_amqp10_; }
+  // These two are the same for the stream protocol.
+  const SubscriptionStats* find_subscription(const ConsumerKey& consumer) const;
+  bool has_seen_stream_clients() const { return all_->has_seen_stream_clients_; }
   const UnroutableTable& unroutable() const { return unroutable_; }
 
   template <typename Visit>
@@ -192,14 +200,15 @@ class StatsTables {
 
   // ---- sums; all only grow ----
   // What has gone to clients of AMQP 0-9-1 and STOMP. The queues count this, but they cannot tell
-  // a link from another consumer. So the channels take over once has_seen_amqp10().
+  // the consumers of other protocols apart. So the channels take over once there are any.
   const DeliveriesByType& amqp091_deliveries() const { return amqp091_deliveries_; }
   const ShardCounters& shard_totals() const { return shard_totals_; }
-  // These two leave out clients of MQTT and AMQP 1.0.
+  // These two leave out clients of MQTT, AMQP 1.0 and the stream protocol.
   std::uint64_t published_for_confirm() const { return published_for_confirm_; }
   std::uint64_t routed() const { return routed_; }
   const MqttSums& mqtt() const { return mqtt_; }
   const ProtocolSums& amqp10() const { return amqp10_; }
+  const ProtocolSums& stream_clients() const { return stream_clients_; }
   const TotalStats& node() const { return node_; }
   const TotalStats* find_vhost(std::string_view name) const;  // null: nothing to tell
 
@@ -227,6 +236,7 @@ class StatsTables {
   void take(const ChannelUpdate& event);
   void take(const ChannelClosed& event);
   void take(const SessionUpdate& event);
+  void take(const StreamClientUpdate& event);
   void take(const TrafficUpdate& event);
   void take(const UnroutableUpdate& event);
   void take(const ConsumerOpened& event);
@@ -252,13 +262,14 @@ class StatsTables {
   void count(const QueueRecord& record, const QueueGauges& before, const QueueGauges& now);
   void record(std::unique_ptr<History>& history, std::span<const std::uint64_t> values,
               HistoryPlan plan = kBasicPlan);
+  bool channels_count_deliveries() const { return has_seen_amqp10() || has_seen_stream_clients(); }
   Second seconds() const { return now_ / 1000; }
 
   const Histories histories_;
   const Catalog* catalog_ = nullptr;
   const StatsTables* all_ = this;
   bool catches_up_ = false;
-  bool has_seen_amqp10_ = false;
+  bool has_seen_amqp10_ = false, has_seen_stream_clients_ = false;
   HistoryBudget budget_;
   Millisecond now_ = 0;
   std::unordered_map<QueueId, QueueStats, IdHash> queues_;
@@ -277,7 +288,7 @@ class StatsTables {
   DeliveriesByType amqp091_deliveries_;
   std::uint64_t published_for_confirm_ = 0, routed_ = 0;
   MqttSums mqtt_;
-  ProtocolSums amqp10_;
+  ProtocolSums amqp10_, stream_clients_;
   std::map<std::string, std::unique_ptr<TotalStats>, std::less<>> vhosts_;
   TotalStats node_{kColumns, budget_};
   TrafficTables traffic_;
