@@ -1,6 +1,7 @@
 #pragma once
 // Erlang terms and calls as text has them, as far as advanced.config and `coneyctl eval` need them:
-// literals, lists, tuples, maps, binaries, variables and matches, calls of functions, sums. Pure.
+// literals, lists, tuples, maps, binaries, variables and matches, calls of functions, sums and
+// case expressions. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -25,6 +26,7 @@ struct Term {
     kSum,   // elements[0] text elements[1], where text is +, - or *
     kVariable,
     kMatch,  // elements[0] = elements[1]
+    kCase,   // elements[0] is the subject. Each further element is a tuple of a pattern and a body.
   };
 
   Kind kind = Kind::kAtom;

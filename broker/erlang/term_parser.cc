@@ -72,6 +72,10 @@ class Parser {
     at_ += token.size();
     return true;
   }
+  // A keyword is followed by a space. So `case` stays an atom in lists and tuples.
+  bool take_word(std::string_view keyword) {
+    return take(std::string(keyword) + " ") || take(std::string(keyword) + "\n");
+  }
   char next() const { return at_ < text_.size() ? text_[at_] : '\0'; }
 
   // A pattern may stand in front: {ok, Value} = call()
@@ -92,7 +96,10 @@ class Parser {
     if (++depth_ > kMaxDepth) return fault("the expression is nested too deeply");
     auto left = operand();
     while (left) {
-      const std::string_view sign = sees("+") ? "+" : sees("-") ? "-" : sees("*") ? "*" : "";
+      const std::string_view sign = sees("+")                  ? "+"
+                                    : sees("-") && !sees("->") ? "-"
+                                    : sees("*")                ? "*"
+                                                               : "";
       if (sign.empty()) break;
       if (left->kind == Term::Kind::kSum && (left->text == "*") != (sign == "*")) {
         return fault("sums and products cannot be mixed in one expression");
@@ -124,6 +131,7 @@ class Parser {
     if (take("#{")) return map_literal();
     if (c == '"') return strings(Term::Kind::kString);
     if (c == '\'') return name_or_call();
+    if (take_word("case")) return case_expression();
     if (is_lower(c)) return name_or_call();
     if (is_upper(c)) return Term{.kind = Term::Kind::kVariable, .text = std::string(word())};
     if (is_digit(c) || c == '-') return number();
@@ -142,6 +150,27 @@ class Parser {
     } while (take(","));
     if (!take(end)) return fault(fmt::format("expected '{}' or ','", end));
     return term;
+  }
+
+  // A clause has no guard, and its body is one expression.
+  std::optional<Term> case_expression() {
+    auto subject = sum();
+    if (!subject) return subject;
+    if (!take_word("of")) return fault("expected 'of'");
+    Term choice{.kind = Term::Kind::kCase};
+    choice.elements.push_back(std::move(*subject));
+    do {
+      auto pattern = sum();
+      if (!pattern) return pattern;
+      if (!take("->")) return fault("expected '->'");
+      auto body = sum();
+      if (!body) return body;
+      Term& clause = choice.elements.emplace_back(tuple({}));
+      clause.elements.push_back(std::move(*pattern));
+      clause.elements.push_back(std::move(*body));
+    } while (take(";"));
+    if (!take("end")) return fault("expected ';' or 'end'");
+    return choice;
   }
 
   std::optional<Term> binary_literal() {

@@ -16,6 +16,32 @@ std::optional<std::int64_t> parse_duration(std::string_view text) {
   return *number * kSeconds.at(unit);
 }
 
+std::optional<std::int64_t> parse_iso_duration(std::string_view text) {
+  constexpr std::int64_t kDay = 86'400, kLargestCount = 1'000'000'000;
+  constexpr std::array<std::pair<char, std::int64_t>, 7> kParts{{{'Y', 365 * kDay},
+                                                                 {'M', 30 * kDay},
+                                                                 {'D', kDay},
+                                                                 {'T', 0},
+                                                                 {'H', 3600},
+                                                                 {'M', 60},
+                                                                 {'S', 1}}};
+  if (!text.starts_with('P') || text.ends_with('P') || text.ends_with('T')) return std::nullopt;
+  text.remove_prefix(1);
+  std::int64_t seconds = 0;
+  for (const auto& [letter, unit] : kParts) {
+    const std::size_t end = text.find_first_not_of("0123456789");
+    const bool is_next = end != std::string_view::npos && text[end] == letter;
+    if (!is_next && letter == 'T') break;
+    if (!is_next) continue;
+    if ((letter == 'T') != (end == 0)) return std::nullopt;
+    const std::int64_t count = end == 0 ? 0 : to_integer(text.substr(0, end)).value_or(INT64_MAX);
+    if (count > kLargestCount) return std::nullopt;
+    seconds += count * unit;
+    text.remove_prefix(end + 1);
+  }
+  return text.empty() ? std::optional(seconds) : std::nullopt;
+}
+
 std::optional<std::int64_t> parse_time(std::string text, std::int64_t now) {
   if (const auto seconds = parse_duration(text))
     return std::max<std::int64_t>(0, now - 1000 * *seconds);

@@ -11,6 +11,8 @@ namespace coney::cli {
 
 // Reads "90s", "15m", "8h" or "30d" as seconds.
 std::optional<std::int64_t> parse_duration(std::string_view text);
+// Reads an ISO 8601 duration such as "P5DT8H" as seconds. A year has 365 days, and a month 30.
+std::optional<std::int64_t> parse_iso_duration(std::string_view text);
 // Reads a duration before `now`, "2026-03-01", or "2026-03-01 22:15" with optional seconds. The
 // time is local unless it ends in "Z". `now` and the result are milliseconds since 1970.
 std::optional<std::int64_t> parse_time(std::string text, std::int64_t now);

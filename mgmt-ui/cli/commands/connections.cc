@@ -58,10 +58,10 @@ constexpr Column kColumns[] = {{"pid"},
                                {"send_cnt"},
                                {"send_pend"}};
 
-// As in RabbitMQ, MQTT and STOMP have commands of their own.
+// As in RabbitMQ, MQTT, STOMP and the stream protocol have commands of their own.
 bool is_amqp(const json::object& row) {
   const std::string name = text_at(row, "protocol");
-  return name.find("MQTT") == name.npos && name.find("STOMP") == name.npos;
+  return name.find("MQTT") == name.npos && name.find("STOMP") == name.npos && name != "stream";
 }
 
 Outcome list_connections(Context& context) {

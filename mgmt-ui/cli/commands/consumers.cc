@@ -32,7 +32,7 @@ Outcome list_consumers(Context& context) {
                    [](json::object& row) {
                      const std::string node = text_at(row, "channel_details.node");
                      json::value name = field_at(row, "channel_details.name");
-                     // An MQTT client has no channel.
+                     // A client of MQTT or of the stream protocol has no channel.
                      if (name == "") name = field_at(row, "channel_details.connection_name");
                      if (!name.is_string()) return;
                      row["channel_details"] =

@@ -5,6 +5,7 @@
 
 #include "mgmt-ui/cli/command/columns.h"
 #include "mgmt-ui/cli/command/node_report.h"
+#include "mgmt-ui/cli/command/stream_actions.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/erlang/environment_key.h"
 #include "mgmt-ui/cli/erlang/term.h"
@@ -202,6 +203,43 @@ Result<Term> is_running(Context& context, const std::vector<Term>&) {
   return atom(text_at(self->as_object(), "state") == "running" ? "true" : "false");
 }
 
+// ---- what the test suites of stream clients disturb ----
+
+// Closes the stream connections to which their clients have given this name.
+Result<Term> kill_connection(Context& context, const std::vector<Term>& arguments) {
+  if (arguments[0].kind != Kind::kString && arguments[0].kind != Kind::kBinary)
+    return bad_argument("rabbit_stream:kill_connection", arguments);
+  const auto rows = context.node.list("/api/stream/connections?columns=name,user_provided_name");
+  if (!rows) return rows.error();
+  for (const json::object& row : *rows) {
+    if (field_at(row, "user_provided_name") != json::string(arguments[0].text)) continue;
+    const auto closed = context.node.remove(api_path({"connections", text_at(row, "name")}));
+    if (!closed) return closed.error();
+  }
+  return atom("ok");
+}
+
+// In place of a process, the leader is {stream_leader, Vhost, Name}.
+Result<Term> lookup_leader(Context& context, const std::vector<Term>& arguments) {
+  if (arguments[0].kind != Kind::kBinary || arguments[1].kind != Kind::kBinary)
+    return bad_argument("rabbit_stream_manager:lookup_leader", arguments);
+  const auto queue = context.node.find(api_path({"queues", arguments[0].text, arguments[1].text}));
+  if (!queue) return queue.error();
+  if (!queue->is_object() || text_at(queue->get_object(), "type") != "stream")
+    return tuple({atom("error"), atom("not_found")});
+  return tuple({atom("ok"), tuple({atom("stream_leader"), arguments[0], arguments[1]})});
+}
+
+// RabbitMQ restarts a stream whose leader has ended.
+Result<Term> end_leader(Context& context, const std::vector<Term>& arguments) {
+  const std::vector<Term>& leader = arguments[0].elements;
+  if (leader.size() != 3 || leader[0] != atom("stream_leader"))
+    return bad_argument("exit", arguments);
+  const auto done = restart_subscriptions(context, leader[1].text, leader[2].text);
+  if (!done) return done.error();
+  return atom("true");
+}
+
 // ---- what is done with a value ----
 
 Result<Term> list_to_binary(Context&, const std::vector<Term>& arguments) {
@@ -251,6 +289,9 @@ constexpr Function kFunctions[] = {
     {"rabbit_deprecated_features", "is_permitted", 1, 1, is_permitted},
     {"rabbit", "is_running", 0, 0, is_running},
     {"rabbit_access_control", "check_user_pass_login", 2, 2, check_login},
+    {"rabbit_stream", "kill_connection", 1, 1, kill_connection},
+    {"rabbit_stream_manager", "lookup_leader", 2, 2, lookup_leader},
+    {"", "exit", 2, 2, end_leader},
 };
 
 std::string known_functions() {
@@ -305,6 +346,7 @@ class Evaluation {
   Result<Term> value_of(Term term) {
     if (term.kind == Kind::kVariable) return variable(term.text);
     if (term.kind == Kind::kMatch) return match(term);
+    if (term.kind == Kind::kCase) return choose(term);
     for (Term& element : term.elements) {
       auto value = value_of(std::move(element));
       if (!value) return value;
@@ -329,6 +371,17 @@ class Evaluation {
                                  to_text(term.elements[0])));
     }
     return value;
+  }
+
+  Result<Term> choose(const Term& choice) {
+    auto subject = value_of(choice.elements[0]);
+    if (!subject) return subject;
+    for (const Term& clause : std::span(choice.elements).subspan(1)) {
+      const auto before = variables_;
+      if (fits(clause.elements[0], *subject)) return value_of(clause.elements[1]);
+      variables_ = before;
+    }
+    return refused(fmt::format("case_clause: no clause matches {}", to_text(*subject)));
   }
 
   // Gives the pattern's new variables their values.

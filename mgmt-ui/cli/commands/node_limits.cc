@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "broker/config/config_value.h"
+#include "mgmt-ui/cli/arguments/sizes.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 // The limits of memory and disk of a running node, until it is started again.
@@ -14,12 +15,6 @@ namespace {
 constexpr std::string_view kAbsolute = "absolute";
 constexpr std::string_view kRelative = "mem_relative";
 
-// rabbitmqctl counts "2GB" in thousands, "2G" and "2GiB" in 1024, other than rabbitmq.conf.
-ValueRules rules_of(std::string_view bytes) {
-  const bool is_decimal = bytes.ends_with('b') || bytes.ends_with('B');
-  return {.type = is_decimal ? ValueType::kResource : ValueType::kBytes};
-}
-
 Outcome put(Context& context, std::string_view setting, json::object limit) {
   auto set = context.node.put("/api/coney/settings", json::object{{setting, std::move(limit)}});
   if (!set) return set.error();
@@ -27,16 +22,16 @@ Outcome put(Context& context, std::string_view setting, json::object limit) {
 }
 
 json::object absolute(const std::string& bytes) {
-  return {{"absolute", parse_value(rules_of(bytes), bytes)->integer}};
+  return {{"absolute", parse_value(rules_of_size(bytes), bytes)->integer}};
 }
 json::object relative(const std::string& fraction) {
   return {{"relative", *to_number(fraction)}};
 }
 
 std::optional<std::string> check_bytes(const std::string& text) {
-  if (parse_value(rules_of(text), text)) return std::nullopt;
+  if (parse_value(rules_of_size(text), text)) return std::nullopt;
   return fmt::format("'{}' is not a valid limit: expected {}", text,
-                     accepted_values(rules_of(text)));
+                     accepted_values(rules_of_size(text)));
 }
 
 // ---- memory ----

@@ -137,7 +137,7 @@ constexpr Command command(std::string_view name, std::string_view help) {
 
 constexpr Command kCommands[] = {
     command<Change::kDisable>(
-        "disable", "Removes plugins from the list; all but MQTT and STOMP stay available"),
+        "disable", "Removes plugins from the list; all but those of protocols stay available"),
     command<Change::kEnable>("enable",
                              "Adds plugins to the list; fails for one that clients would miss"),
     command<Change::kSet>("set",

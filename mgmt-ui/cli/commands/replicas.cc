@@ -3,6 +3,8 @@
 #include "broker/pattern/pattern.h"
 #include "mgmt-ui/api/http/request.h"
 #include "mgmt-ui/cli/command/member_change.h"
+#include "mgmt-ui/cli/command/node_report.h"
+#include "mgmt-ui/cli/command/stream_actions.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 // Which nodes have a queue.
@@ -22,22 +24,23 @@ Failure no_such_queue(const Context& context) {
 }
 
 // Erlang's name of the module behind another type of queue.
-Failure unsupported(std::string_view type) {
+Failure unsupported(std::string_view type, std::string_view word) {
   const std::string_view module = type == "classic"  ? "rabbit_classic_queue"
                                   : type == "stream" ? "rabbit_stream_queue"
                                                      : "rabbit_quorum_queue";
-  return error(ExitCode::kUnavailable, fmt::format("{{:unsupported, :{}}}", module));
+  return error(ExitCode::kUnavailable, fmt::format("{{:{}, :{}}}", word, module));
 }
 
-// The node's row of the queue, which has to be of this type.
-Result<json::object> find_queue(Context& context, std::string_view type) {
+// The node's row of the queue, which has to be of this type. `word` names the error otherwise.
+Result<json::object> find_queue(Context& context, std::string_view type,
+                                std::string_view word = "unsupported") {
   auto found = context.node.find(api_path({"queues", context.vhost(), context.argument(0)}));
   if (!found) return found.error();
   if (!found->is_object()) return no_such_queue(context);
   json::object& queue = found->get_object();
   const json::value* its = queue.if_contains("type");
   const std::string name = its && its->is_string() ? std::string(its->get_string()) : "classic";
-  if (name != type) return unsupported(name);
+  if (name != type) return unsupported(name, word);
   return std::move(queue);
 }
 
@@ -93,17 +96,27 @@ json::object stream_row(const json::object& stream, const json::object& member,
           {"segments", writes ? value_of(stream, "segments") : nullptr}};
 }
 
+// A node of 0.3.0 has no tracking, and no route for it.
+Outcome stream_tracking(Context& context) {
+  const auto tracking = find_tracking(context, context.argument(0));
+  if (!tracking) return tracking.error();
+  Table table{.columns = {"type", "reference", "value"}, .rows = {}, .framed = true};
+  if (tracking->is_null()) return table;
+  for (const auto& [type, field] : {std::pair("offset", "offsets"), {"sequence", "writers"}}) {
+    for (const auto& [name, value] : tracking->at(field).as_object())
+      table.rows.push_back({{"type", type}, {"reference", name}, {"value", value}});
+  }
+  return table;
+}
+
 Outcome stream_status(Context& context) {
   auto stream = find_queue(context, "stream");
   if (!stream) return stream.error();
+  if (context.arguments.has("tracking")) return stream_tracking(context);
   Table table{.columns = {"role", "node", "epoch", "offset", "committed_offset",
                           "committed_chunk_id", "first_offset", "readers", "segments"},
               .rows = {}};
   table.framed = true;
-  if (context.arguments.has("tracking")) {  // of clients of the stream protocol, which is not there
-    table.columns = {"reference", "type", "value"};
-    return table;
-  }
   auto members = members_of(context);
   if (!members) return members.error();
   json::value last_entry;
@@ -143,11 +156,60 @@ Outcome delete_member(Context& context) {
   return Done{};
 }
 
-Outcome transfer_leadership(Context& context) {
-  auto done = context.node.post(
+auto move_leader_to(Context& context, const std::string& node) {
+  return context.node.post(
       api_path({"coney", "queues", context.vhost(), context.argument(0), "leader"}),
-      json::object{{"node", context.argument(1)}});
+      json::object{{"node", node}});
+}
+
+Outcome transfer_leadership(Context& context) {
+  auto done = move_leader_to(context, context.argument(1));
   if (!done) return done.error();
+  return Done{};
+}
+
+// As in RabbitMQ, the preferred node is a wish, and the output is the node that leads.
+Outcome restart_stream(Context& context) {
+  const auto stream = find_queue(context, "stream", "not_supported_for_type");
+  if (!stream) return stream.error();
+  std::string leader = text_at(*stream, "node");
+  const std::string wanted = context.arguments.text_or("preferred-leader-node", leader);
+  if (wanted != leader && move_leader_to(context, wanted)) leader = wanted;
+  if (wanted != leader)
+    context.progress << "Warning: node " << wanted << " cannot become the leader now.\n";
+  const auto done = restart_subscriptions(context, context.vhost(), context.argument(0));
+  if (!done) return done.error();
+  return Message{leader};
+}
+
+// Only one policy applies to a stream, so the new one repeats the settings of the present one.
+Result<json::object> retention_policy(Context& context, const json::object& stream,
+                                      const std::string& name) {
+  json::object policy{{"definition", json::object()}, {"priority", 0}};
+  if (const std::string present = text_at(stream, "policy"); !present.empty()) {
+    const auto found = context.node.get(api_path({"policies", context.vhost(), present}));
+    if (!found) return found.error();
+    policy["definition"] = found->at("definition");
+    policy["priority"] =
+        found->at("priority").to_number<std::int64_t>() + (present != name ? 1 : 0);
+  }
+  policy["definition"].as_object()["max-age"] = context.argument(1);
+  policy["pattern"] = "^" + quoted_for_pattern(context.argument(0)) + "$";
+  policy["apply-to"] = "streams";
+  return policy;
+}
+
+Outcome set_stream_retention_policy(Context& context) {
+  const auto stream = find_queue(context, "stream");
+  if (!stream) return stream.error();
+  const std::string name = "retention-" + context.argument(0);
+  const auto policy = retention_policy(context, *stream, name);
+  if (!policy) return policy.error();
+  const auto set = context.node.put(api_path({"policies", context.vhost(), name}), *policy);
+  if (!set) return set.error();
+  if (const std::string own = text_at(*stream, "arguments.x-max-age"); !own.empty())
+    context.progress << "Warning: the stream has x-max-age " << own
+                     << "; the shorter age applies.\n";
   return Done{};
 }
 
@@ -234,6 +296,15 @@ std::string announce_stream(const Context& context) {
   return fmt::format("Status of stream {} on node {} ...", context.argument(0), node_name(context));
 }
 
+std::string announce_restart(const Context& context) {
+  return fmt::format("Restarting stream {}...", context.argument(0));
+}
+std::string announce_retention(const Context& context) {
+  return fmt::format("Setting retention policy of stream queue {} to {} ...", context.argument(0),
+                     context.argument(1));
+}
+
+constexpr Option kRestartOptions[] = {{"preferred-leader-node"}};
 constexpr Option kPatterns[] = {{"vhost-pattern", 0, Option::Kind::kText},
                                 {"queue-pattern", 0, Option::Kind::kText}};
 
@@ -296,6 +367,21 @@ constexpr Command kCommands[] = {
      .run = rebalance,
      .announce = announce_rebalance,
      .options = kPatterns},
+    {.name = "restart_stream",
+     .usage = "[--vhost <vhost>] <stream> [--preferred-leader-node <node>]",
+     .help = "Has the consumers of the stream protocol subscribe again, and can move the leader",
+     .min_arguments = 1,
+     .max_arguments = 1,
+     .run = restart_stream,
+     .announce = announce_restart,
+     .options = kRestartOptions},
+    {.name = "set_stream_retention_policy",
+     .usage = "[--vhost <vhost>] <stream> <max-age>",
+     .help = "Sets the maximum age of a stream's messages, by a policy for that stream",
+     .min_arguments = 2,
+     .max_arguments = 2,
+     .run = set_stream_retention_policy,
+     .announce = announce_retention},
     {.name = "shrink",
      .usage = "[--force] <node>",
      .help = "Removes the replicas of all queues from a node",

@@ -49,6 +49,13 @@ std::string real_text(double value) {
   return text;
 }
 
+std::string case_text(const Term& choice) {
+  std::string text = "case " + to_text(choice.elements[0]) + " of ";
+  for (const Term& clause : std::span(choice.elements).subspan(1))
+    text += to_text(clause.elements[0]) + " -> " + to_text(clause.elements[1]) + "; ";
+  return text.replace(text.size() - 2, 2, " end");
+}
+
 }  // namespace
 
 std::string to_text(const Term& term) {
@@ -78,6 +85,8 @@ std::string to_text(const Term& term) {
       return term.text;
     case Term::Kind::kMatch:
       return to_text(term.elements[0]) + " = " + to_text(term.elements[1]);
+    case Term::Kind::kCase:
+      return case_text(term);
   }
   return {};
 }
