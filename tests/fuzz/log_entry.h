@@ -41,6 +41,9 @@ inline void write_again(const LogRecord& record, LogBatch& batch) {
     case RecordKind::kReturned:
       batch.returned(record.queue, record.position, record.count, record.facts.counts);
       return;
+    case RecordKind::kOperations:
+      batch.operations(record.queue, Payload::of(std::string(record.data)));
+      return;
     case RecordKind::kQueueState:
       batch.queue_state(record.queue, record.position, record.live);
       return;
@@ -64,6 +67,9 @@ inline void check_same(const LogRecord& a, const LogRecord& b) {
                          a.kind != RecordKind::kAbort && a.kind < RecordKind::kEntry;
   const bool has_facts = a.kind == RecordKind::kPublish || a.kind == RecordKind::kEnqueue;
   const bool has_payload = a.kind == RecordKind::kPublish || a.kind == RecordKind::kBody;
+  if (a.kind == RecordKind::kOperations) {
+    return check(a.queue == b.queue && a.data == b.data, "with the same operations");
+  }
   if (has_queue) check(a.queue == b.queue && a.position == b.position, "of the same message");
   if (has_facts) check(a.facts == b.facts, "with the same facts");
   if (has_payload) check(a.prefix == b.prefix && a.data == b.data, "and the same bytes");

@@ -11,6 +11,7 @@ import amqp10_connection_seeds
 import amqp10_request_seeds
 import amqp10_seeds
 import bridge_client_seeds
+import stream_run_seeds
 
 SEEDS = Path(__file__).parent / "seeds"
 
@@ -319,11 +320,11 @@ def entry(skipped, payload, flags=1, numbers=()):
             varint(len(payload)) + payload)
 
 
-def chunk(first, last, entries, stream=0, queue=7, left_out=0):
+def chunk(first, last, entries, stream=0, queue=7, left_out=0, further=0):
     """Without its checksums: the entry function puts them in."""
     payload = b"".join(entries)
     return struct.pack("<4sIIBBHQQQIIQII", b"CHNK", 0, 0, 2, stream, left_out, queue, first, last,
-                       len(entries), len(payload), 3, 0, 0) + payload
+                       len(entries) + further, len(payload), 3, 0, 0) + payload
 
 
 def chunks():
@@ -337,6 +338,8 @@ def chunks():
     yield "unknown-flag", chunk(5, 5, [entry(0, b"x", 0x80)])
     yield "facts", chunk(7, 9, [entry(0, b"a", 9, [1700000000000]), entry(0, b"b", 0x13, [2, 300]),
                                 entry(0, b"c", 0x38, [5, 2**32 - 1, 0])], left_out=1)
+    yield "runs", chunk(5, 20, [entry(2, b"a", 13, [9, 2]), entry(0, b"b"), entry(11, b"c", 5, [4])], further=6)
+    yield "overlapping-runs", chunk(5, 12, [entry(2, b"a", 5, [2]), entry(4, b"b", 5, [5])], further=6)
     yield "count-too-high", chunk(7, 7, [entry(0, b"a", 0x11, [2**32, 0])])
 
 
@@ -357,6 +360,10 @@ def log_record(kind, *numbers, payload=b""):
     return bytes([kind]) + b"".join(varint(n) for n in numbers) + payload
 
 
+# A run, a duplicate, a publishing id and a forgotten offset.
+STREAM_OPERATIONS = bytes([1, 11, 9, 0, 0, 0, 0, 7, 0, 0, 4, 0, 0, 9, 4, 3, 1, 2, 1, 10, 4, 7, 6, 5, 112, 10, 2, 0, 99])
+
+
 def logs():
     """Records; and, from the second byte on, blocks and damage for the log that is made of them."""
     yield "publish", log_record(1, 5, 9, 1, 3, payload=b"pabc") + log_record(
@@ -369,6 +376,7 @@ def logs():
     yield "transaction", log_record(0x24, 7, 1, 5, 3) + log_record(7, 7) + log_record(8, 8)
     yield "group", log_record(10, 5, 301, 300, 7, 1, 0, 3, payload=b"ops") + log_record(
         11, 5, 7, 1) + log_record(12, 5, 300, 6, 2, 2, 5, payload=b"\x01\x01state")
+    yield "operations", log_record(5, 7, 0, len(STREAM_OPERATIONS), payload=STREAM_OPERATIONS)
     yield "too-far", log_record(4, 1, 2**64 - 1, 2)
     yield "huge-state", log_record(6, 1, 2**64 - 1, 1, 0, 2**64 - 1)
     yield "damaged", bytes([3, 0x23, 0x05, 0x01, 0, 60, 1, 1, 200, 8])
@@ -398,6 +406,9 @@ def links():
     for part, name in ((3, "raft"), (4, "group"), (5, "mail"), (6, "calls"), (7, "operations")):
         for kind in range(1, 4):
             yield f"{name}-{kind}", bytes([part, kind, 1, 1, 1]) + bytes(40)
+    yield "stream-operations", b"\7" + STREAM_OPERATIONS
+    for kind in range(7):
+        yield f"stream-call-{kind}", bytes([6, 0, 13, kind, 1, 1, 1]) + bytes(8)
     opens = bytes([0, 2, 3, 1]) + bytes(8) + greeting
     yield "tunnel", b"\x08" + b"".join(bytes([len(each)]) + each for each in (opens, bytes([0, 4, 3, 1]) + bytes(9)))
 
@@ -581,6 +592,7 @@ def main():
                           ("amqp10_management", amqp10_request_seeds.management_requests()),
                           ("filter", amqp10_request_seeds.filters()),
                           ("amqp10", amqp10_seeds.codec()), ("amqp10_message", amqp10_seeds.messages()),
+                          ("stream_run", stream_run_seeds.runs()),
                           ("chunk", chunks()), ("segment", segments()),
                           ("log", logs()), ("changes", changes()), ("management", requests()),
                           ("mqtt", mqtt_packets()), ("mqtt_state", mqtt_states()),

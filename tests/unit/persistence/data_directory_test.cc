@@ -127,6 +127,21 @@ TEST(DataDirectory, NewerFormatIsRefused) {
   EXPECT_EQ(DataDirectory::inspect(temporary.path()).error().code, StorageErrorCode::kOtherVersion);
 }
 
+TEST(DataDirectory, Version3ComesWithStreamFormatsAndGoesWithAReset) {
+  TemporaryDirectory temporary;
+  {
+    const auto directory = DataDirectory::open(temporary.path());
+    EXPECT_FALSE(DataDirectory::has_stream_formats(*directory));
+    ASSERT_TRUE(DataDirectory::use_stream_formats(*directory));
+  }
+  auto again = DataDirectory::open(temporary.path());
+  ASSERT_TRUE(again && DataDirectory::inspect(temporary.path()));
+  EXPECT_EQ(content(temporary / "format"), "coney-data 3\n");
+  EXPECT_TRUE(DataDirectory::has_stream_formats(*again));
+  ASSERT_TRUE(again->clear());
+  EXPECT_EQ(content(temporary / "format"), "coney-data 2\n");
+}
+
 // What the release with format 1 left behind after an orderly stop.
 TEST(DataDirectory, Version1BecomesThePresentVersion) {
   TemporaryDirectory temporary;

@@ -123,5 +123,24 @@ TEST_F(ChunkRepairsTest, AReplicaWhoseDiskMayRecoverDoesNotSayThatItLacksTheMess
   EXPECT_FALSE(ChunkRepairs::answer(request_from(10), {.failed = true}));
 }
 
+TEST_F(ChunkRepairsTest, ARunBelongsToTheChunkWithItsLastPosition) {
+  BrowseSlice slice = slice_with({11, 20});
+  slice.messages[0].facts.further = 5;
+  slice.messages[1].facts.further = 8;
+  begin(true, MessageRemoval::kByRetention);
+  answer(2, slice);
+  EXPECT_EQ(repaired(), Places{11});
+  EXPECT_EQ(outcome_->chunk->header().positions, (PositionRange{6, 11}));
+}
+
+TEST_F(ChunkRepairsTest, OneReplicaShowsThatAllPositionsLieWithinARun) {
+  BrowseSlice slice = slice_with({20});
+  slice.messages[0].facts.further = 15;
+  begin(true, MessageRemoval::kByRetention);
+  answer(2, slice);
+  EXPECT_EQ(repaired(), Places{});
+  EXPECT_TRUE(outcome_->is_whole && outcome_->is_in_run);
+}
+
 }  // namespace
 }  // namespace coney::test

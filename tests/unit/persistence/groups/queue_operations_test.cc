@@ -80,5 +80,38 @@ TEST(QueueOperations, BytesThatAreNoneEndTheReader) {
   }
 }
 
+TEST(QueueOperations, ThoseOfStreamsKeepTheirBytesForEver) {
+  using namespace std::string_literals;
+  const std::string frozen =
+      "\x01\x0d\x09\0\0\0\0\x07\0\0\x04\x01pru"s
+      "\x09\x04\x03\x01\x02\x01"
+      "\x0a\x05\x07\xac\x02\x05p"
+      "\x0a\x02\0c"s;
+  OperationWriter writer;
+  writer.add(PublishOperation{9, {}, {.time = 7, .further = 2}, "p", "ru"});
+  writer.add(AcceptOperation{{{NodeNumber{3}, 1}, 2, 1}});
+  writer.add(TrackOperation{Tracked::kPublishingId, "p", 300, 5});
+  writer.add(TrackOperation{Tracked::kOffset, "c"});
+  EXPECT_EQ(*writer.take(), frozen);
+  const auto list = read_all(frozen);
+  ASSERT_EQ(list.size(), 4U);
+  EXPECT_EQ(std::get<PublishOperation>(list[0]).facts, (MessageFacts{.time = 7, .further = 2}));
+  EXPECT_EQ(std::get<AcceptOperation>(list[1]).origin.sequence, 2U);
+  const auto &id = std::get<TrackOperation>(list[2]), &offset = std::get<TrackOperation>(list[3]);
+  EXPECT_TRUE(id.kind == Tracked::kPublishingId && id.name == "p" && id.value == 300U &&
+              id.follows == 5U);
+  EXPECT_TRUE(offset.kind == Tracked::kOffset && offset.name == "c" && !offset.value &&
+              !offset.follows);
+}
+
+TEST(QueueOperations, ARunCannotBeginBeforeTheFirstPosition) {
+  OperationWriter writer;
+  writer.add(PublishOperation{1, {}, {.further = 2}, "p", "run"});
+  const Payload bytes = writer.take();
+  OperationReader reader(*bytes);
+  EXPECT_EQ(reader.next(), nullptr);
+  EXPECT_FALSE(reader.ok());
+}
+
 }  // namespace
 }  // namespace coney

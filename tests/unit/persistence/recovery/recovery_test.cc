@@ -617,5 +617,138 @@ TEST_F(Recovering, ReadingWithoutRepairChangesNothing) {
   EXPECT_EQ(disk_.total_bytes(), bytes);
 }
 
+// ---- the runs and the tracking of streams ----
+
+class RecoveringRuns : public Recovering {
+ protected:
+  using Ranges = std::vector<PositionRange>;
+
+  static Payload bytes_of(std::initializer_list<QueueOperation> operations) {
+    OperationWriter writer;
+    for (const QueueOperation& operation : operations) writer.add(operation);
+    return writer.take();
+  }
+  // Each run has ten messages.
+  static PublishOperation run_at(QueuePosition first) {
+    return {first + 9, {}, {.further = 9}, {}, "run"};
+  }
+  static TrackOperation id(std::uint64_t value, std::optional<std::uint64_t> follows = {}) {
+    return {Tracked::kPublishingId, "p", value, follows};
+  }
+  static std::shared_ptr<const Chunk> chunk_of_runs(std::initializer_list<QueuePosition> firsts) {
+    ChunkBuilder builder;
+    for (const QueuePosition first : firsts)
+      builder.add(first + 9, true, {.further = 9}, {}, "run");
+    return std::make_shared<const Chunk>(builder.finish(kQueue, SegmentStream::kDurable));
+  }
+  void log_operations(std::initializer_list<QueueOperation> operations) {
+    LogBatch batch;
+    batch.operations(kQueue, bytes_of(operations));
+    log(batch);
+  }
+  void log_settle(QueuePosition first, std::uint64_t count) {
+    LogBatch batch;
+    batch.settle(kQueue, first, count);
+    log(batch);
+  }
+  RecoveredQueue stream() { return std::move(recovered().queues.at(kQueue)); }
+  std::optional<std::uint64_t> stored_id() {
+    return stream().tracking->find(Tracked::kPublishingId, "p");
+  }
+};
+
+TEST_F(RecoveringRuns, RunsComeFromChunksAndFromTheLogWithAllTheirOffsets) {
+  for (const QueuePosition first : {0, 10, 20, 30}) log_operations({run_at(first)});
+  log_settle(0, 10);
+  store({chunk_of_runs({0, 10}), chunk_of_runs({10, 20})});
+  const RecoveredQueue queue = stream();
+  ASSERT_THAT(queue.chunks, SizeIs(2));
+  EXPECT_EQ(queue.chunks[0].lives, (Ranges{{10, 19}}));
+  EXPECT_EQ(queue.chunks[1].lives, (Ranges{{20, 29}}));
+  EXPECT_THAT(texts(queue), ElementsAre("39:run"));
+  EXPECT_EQ(queue.count(), 30U);
+  EXPECT_EQ(queue.count_in_log(), 10U);
+  EXPECT_EQ(queue.next_position, 40U);
+  EXPECT_FALSE(queue.tracking);
+}
+
+TEST_F(RecoveringRuns, TrackingOutlivesItsMessages) {
+  log_operations({run_at(0), id(10)});
+  log_operations(
+      {TrackOperation{Tracked::kOffset, "a", 8}, TrackOperation{Tracked::kOffset, "b", 1}});
+  log_operations({TrackOperation{Tracked::kOffset, "a", 3}, TrackOperation{Tracked::kOffset, "b"}});
+  log_settle(0, 10);
+  EXPECT_EQ(stream().count(), 0U);
+  EXPECT_EQ(stream().tracking->all(Tracked::kOffset), (std::vector<TrackedValue>{{"a", 3}}));
+  EXPECT_EQ(stored_id(), 10U);
+}
+
+TEST_F(RecoveringRuns, AnIdMayFollowOneThatWasLoggedAgainWhenItsFileWasRetired) {
+  log_operations({run_at(10), id(20, 10)});
+  log_operations({id(10)});
+  log_operations({run_at(20), id(30, 20)});
+  log_settle(0, 20);
+  EXPECT_THAT(texts(stream()), ElementsAre("29:run"));
+  EXPECT_EQ(stored_id(), 30U);
+}
+
+TEST_F(RecoveringRuns, ARunBehindAFailedWriteGoesAndStaysAway) {
+  log_operations({run_at(10), id(20, 10)});
+  EXPECT_THAT(texts(stream()), IsEmpty());
+  EXPECT_EQ(stream().unsaid, (Ranges{{10, 19}}));
+  EXPECT_EQ(stream().next_position, 20U);
+  EXPECT_EQ(stored_id(), std::nullopt);
+  log_settle(10, 10);
+  log_operations({run_at(20), id(10)});
+  EXPECT_THAT(texts(stream()), ElementsAre("29:run"));
+  EXPECT_EQ(stored_id(), 10U);
+}
+
+TEST_F(RecoveringRuns, ARunThatMayHaveBeenConfirmedStaysWithoutItsPredecessor) {
+  log_operations({run_at(10), id(20, 10)});
+  store({chunk_of_runs({10})});
+  log_operations({run_at(20), id(30, 20)});
+  EXPECT_EQ(stream().count(), 20U);
+  EXPECT_TRUE(stream().has_tracking_gaps);
+  EXPECT_EQ(stored_id(), 30U);
+}
+
+TEST_F(RecoveringRuns, ARunStaysIfOtherNamesMayHaveDisplacedItsPredecessor) {
+  log_operations({run_at(0), id(10)});
+  OperationWriter others;
+  for (std::size_t n = 0; n != StreamTracking::kMostNames; ++n)
+    others.add(TrackOperation{Tracked::kPublishingId, std::to_string(n), 1});
+  LogBatch batch;
+  batch.operations(kQueue, others.take());
+  log(batch);
+  log_operations({run_at(10), id(20, 10)});
+  EXPECT_EQ(stream().count(), 20U);
+}
+
+TEST_F(RecoveringRuns, AGroupHasTheTrackingOfItsSnapshotAndOfCommittedEntries) {
+  log_operations({TrackOperation{Tracked::kOffset, "earlier", 1}});
+  std::string state;
+  PublishSessions().append_to(state);
+  state += *bytes_of({StateOperation{20, {{0, 19}}}, id(20)});
+  const Members members{{MemberId{1}, true}, {MemberId{2}, true}};
+  const auto entry = [](RaftIndex index, Payload operations) {
+    return EntryRecord{index, index - 1, {1, RaftEntry::Kind::kOperations, std::move(operations)}};
+  };
+  LogBatch batch;
+  batch.group(kQueue,
+              SnapshotRecord{{1, 1, 1, members, std::make_shared<const std::string>(state)}});
+  batch.group(kQueue, entry(2, bytes_of({run_at(20), id(30)})));
+  batch.group(kQueue, entry(3, bytes_of({run_at(30), id(40)})));
+  log(batch);
+  store({chunk_of_runs({10})});
+  const RecoveredQueue queue = stream();
+  EXPECT_THAT(queue.tracking->all(Tracked::kOffset), IsEmpty());
+  EXPECT_EQ(stored_id(), 30U);
+  ASSERT_THAT(queue.chunks, SizeIs(2));
+  EXPECT_TRUE(is_placeholder(queue.chunks[0].place));
+  EXPECT_EQ(queue.chunks[0].positions, (PositionRange{0, 9}));
+  EXPECT_EQ(queue.next_position, 30U);
+}
+
 }  // namespace
 }  // namespace coney

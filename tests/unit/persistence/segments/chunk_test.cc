@@ -184,5 +184,20 @@ TEST(Chunk, AHeaderThatContradictsTheEntriesIsRefused) {
   EXPECT_TRUE(parse_with([](ChunkHeader& header) { header.positions = {103, 109}; }));
 }
 
+TEST(Chunk, RunsCountWithAllTheirPositions) {
+  using namespace std::string_literals;
+  const std::vector<Stored> messages{{12, true, {.time = 9, .further = 2}, "r"},
+                                     {13, true, {}, ""},
+                                     {70'000, true, {.further = 65'534}, ""}};
+  ChunkBuilder builder;
+  const Chunk chunk = reread(chunk_of(messages, builder));
+  EXPECT_EQ(stored_in(chunk), messages);
+  EXPECT_EQ(chunk.header().positions, (PositionRange{10, 70'000}));
+  EXPECT_EQ(chunk.header().count, 3 + 1 + 65'535U);
+  EXPECT_TRUE(chunk.payload().starts_with("\x02\x0d\x09\x02\x01r\0\x01\0"s))
+      << "the form is frozen";
+  EXPECT_EQ(chunk_of({{70'001, true, {}, ""}}, builder).header().count, 1U);
+}
+
 }  // namespace
 }  // namespace coney
