@@ -134,3 +134,12 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "The queue {{ $labels.name }} in {{ $labels.vhost }} is dead-lettering messages."}
+      - alert: ConeyRetentionNear
+        expr: max without (instance, pod, severity) (coney_finding{kind="retention_near"})
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "A consumer of the stream {{ $labels.name }} in {{ $labels.vhost }} is about to lose messages to retention."}
+      - alert: ConeyRetentionLoss
+        expr: max without (instance, pod, severity) (coney_finding{kind="retention_loss"})
+        labels: {severity: warning}
+        annotations: {summary: "A consumer of the stream {{ $labels.name }} in {{ $labels.vhost }} has lost messages to retention."}

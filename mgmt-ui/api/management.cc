@@ -30,6 +30,7 @@
 #include "broker/transport/tls_credentials.h"
 #include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/cluster/other_nodes.h"
+#include "mgmt-ui/api/findings/stream_watch.h"
 #include "mgmt-ui/api/local/local_door.h"
 #include "mgmt-ui/api/node_mqtt_state.h"
 #include "mgmt-ui/api/prometheus/metrics.h"
@@ -140,6 +141,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   StoredHistory* stored_history() const override { return recorder_->stored_history(); }
   AuditLog* audit_log() const override { return recorder_->audit_log(); }
   Replays* replays() override { return &replays_; }
+  findings::StreamWatch* stream_watch() override { return &stream_watch_; }
   MqttState* mqtt_state() override { return mqtt_state_ ? &*mqtt_state_ : nullptr; }
   void audit(const AuditEvent& event) const override { server_->context().audit(event); }
   void calculate(std::function<void()> work, std::function<void(bool)> then) override;
@@ -259,6 +261,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   AuditInbox audit_inbox_;
   std::optional<Recorder> recorder_;
   Replays replays_;
+  findings::StreamWatch stream_watch_{*this, directory_.catalog()};
   std::optional<NodeMqttState> mqtt_state_;
   Api api_;
   LiveFeed live_feed_{
@@ -325,6 +328,7 @@ void Management::stop() {
   worker_.stop();
   recorder_.reset();
   replays_ = {};
+  stream_watch_.stop();
   mailbox_->clear();
   others_.reset();
   api_.stop();
@@ -522,6 +526,7 @@ void Management::refresh_own_statistics(std::function<void()> then) {
 void Management::tick_statistics() {
   statistics_.tick(directory_.catalog());
   api_.tick();
+  stream_watch_.tick();
   if (others_) others_->tick();
   // The definitions and statistics that wait in the mailbox come first.
   mailbox_->post([this] {

@@ -1,6 +1,6 @@
 #pragma once
 // Something that is wrong, why, and what helps. The rules are pure, and read the API's own answers,
-// so a user is told only of what that user may see.
+// so a user is told only of what that user may see. The rule for streams is in of_streams.h.
 
 #include <array>
 
@@ -40,7 +40,9 @@ inline constexpr Kind kKinds[] = {{"node_down", Scope::kNamed},
                                   {"not_acknowledging"},
                                   {"message_held"},
                                   {"consumers_slow"},
-                                  {"dead_lettering"}};
+                                  {"dead_lettering"},
+                                  {"retention_near"},
+                                  {"retention_loss"}};
 
 struct Finding {
   // Kind, vhost and name identify a finding.

@@ -4,6 +4,8 @@
 
 #include "broker/steady_time.h"
 #include "mgmt-ui/api/findings/finding.h"
+#include "mgmt-ui/api/findings/of_streams.h"
+#include "mgmt-ui/api/findings/stream_watch.h"
 
 namespace coney::management::findings {
 namespace {
@@ -77,6 +79,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     }
     read_down_queues();
     read("trends", "/api/coney/trends", &Inspection::take_trends);
+    read_streams();
     count_answer();
   }
 
@@ -114,6 +117,25 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
       if (queue->id.valid() || !call_.sees(vhost->record->name)) continue;
       read_queue(path_of(vhost->record->name, queue->record->name));
       if (--left == 0) return;
+    }
+  }
+  void read_streams() {
+    StreamWatch* watch = call_.services.stream_watch();
+    if (!watch) return;
+    ++awaited_;
+    watch->refresh(StreamWatch::Wanted::kNearRetention, [self = shared_from_this()](bool is_done) {
+      self->has_all_streams_ = is_done;
+      self->count_answer();
+    });
+  }
+  void add_findings_of_streams(Findings& found) const {
+    const StreamWatch* watch = call_.services.stream_watch();
+    if (!watch) return;
+    for (Finding& finding : watch->findings()) {
+      if (!call_.sees(finding.vhost)) continue;
+      const bool sees_names = call_.caller.is_monitoring() ||
+                              call_.may_use_queue(finding.vhost, Access::kRead, finding.name);
+      found.push_back(sees_names ? std::move(finding) : without_consumer_names(std::move(finding)));
     }
   }
   void take_nodes(Row /*nodes*/) { nodes_took_ = steady_time() - began_at_; }
@@ -157,6 +179,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
           std::ranges::max_element(held, {}, [](Row one) { return one["age"].number(); });
       check_queue(queue, trends_[path], oldest == held.end() ? Row() : *oldest, found);
     }
+    add_findings_of_streams(found);
     std::ranges::stable_sort(found, std::greater(), &Finding::weight);
     return found;
   }
@@ -174,8 +197,10 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     }
     const auto queues =
         static_cast<std::int64_t>(source(kQueueOrders.back())["total_count"].number());
-    std::exchange(respond_, nullptr)(json_answer(json::object{
-        {"findings", std::move(rows)}, {"queues", queues}, {"complete", awaited_ == 0}}));
+    std::exchange(respond_, nullptr)(
+        json_answer(json::object{{"findings", std::move(rows)},
+                                 {"queues", queues},
+                                 {"complete", awaited_ == 0 && has_all_streams_}}));
   }
 
   const Call& call_;
@@ -183,6 +208,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
   const std::uint64_t began_at_ = steady_time();
   std::uint64_t nodes_took_ = 0;  // Milliseconds.
   std::size_t awaited_ = 1;       // start() counts as one.
+  bool has_all_streams_ = true;
   std::map<std::string, json::value> answers_;
   std::map<std::string, Row> queues_, trends_;  // By path_of().
 };

@@ -53,6 +53,7 @@ RouteTable all_routes() {
                                                  add_stream_clients,
                                                  add_stream_details,
                                                  add_stream_groups,
+                                                 add_stream_list,
                                                  add_stream_offsets,
                                                  add_super_streams,
                                                  add_mqtt_clients,

@@ -72,6 +72,7 @@ void add_stream_connections(RouteTable& table);
 void add_stream_clients(RouteTable& table);
 void add_stream_details(RouteTable& table);
 void add_stream_groups(RouteTable& table);
+void add_stream_list(RouteTable& table);
 void add_stream_offsets(RouteTable& table);
 void add_super_streams(RouteTable& table);
 void add_mqtt_clients(RouteTable& table);

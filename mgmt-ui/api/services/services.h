@@ -47,6 +47,9 @@ class MqttState;
 class Replays;
 class Statistics;
 class StoredHistory;
+namespace findings {
+class StreamWatch;
+}
 
 class Services {
  public:
@@ -76,6 +79,7 @@ class Services {
   virtual StoredHistory* stored_history() const { return nullptr; }
   virtual AuditLog* audit_log() const { return nullptr; }
   virtual Replays* replays() { return nullptr; }
+  virtual findings::StreamWatch* stream_watch() { return nullptr; }
   virtual MqttState* mqtt_state() { return nullptr; }
   virtual void audit(const AuditEvent&) const {}
 
