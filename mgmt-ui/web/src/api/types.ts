@@ -191,6 +191,8 @@ export interface Connection {
   container_id?: string; // Of AMQP 1.0.
   session_id?: string; // Of STOMP.
   messages_unacknowledged?: number; // Of MQTT.
+  publishers?: number; // Of the stream protocol, as is the next one.
+  subscriptions?: number;
   peer_host?: string;
   peer_port?: number;
   host?: string;

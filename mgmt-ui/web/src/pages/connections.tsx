@@ -12,11 +12,12 @@ import type { Column } from '../ui/table';
 import { say } from '../ui/toast';
 import { bytes, count, duration, plural, time } from '../ui/value';
 import { ChannelRows } from './channels';
-import { Figures } from './figures';
+import { type Figure, Figures } from './figures';
 import { ClientName } from './links';
 import { ObjectPage } from './object_page';
 import { ChartPanel, rateSeries, since, useRange, withHistory } from './rates';
 import { Sessions } from './sessions';
+import { ClientsOfStreamConnection } from './stream_clients';
 import { VhostList } from './vhost_list';
 
 const client = (connection: Connection) => {
@@ -25,7 +26,8 @@ const client = (connection: Connection) => {
 };
 
 const isMqtt = (connection: Connection): boolean => connection.protocol?.includes('MQTT') ?? false;
-const isAmqp = (connection: Connection): boolean => !/MQTT|STOMP/.test(connection.protocol ?? '');
+const isStream = (connection: Connection): boolean => connection.protocol === 'stream';
+const isAmqp = (connection: Connection): boolean => !/MQTT|STOMP|stream/.test(connection.protocol ?? '');
 const hasSessions = (connection: Connection): boolean => connection.container_id !== undefined;
 
 const kColumns: Column<Connection>[] = [
@@ -45,7 +47,7 @@ const kColumns: Column<Connection>[] = [
   { id: 'container', label: 'Container id', sort: 'container_id', shown: false, cell: (one) => one.container_id ?? '–' },
   { id: 'node', label: 'Node', sort: 'node', shown: false, cell: (one) => one.node ?? '–' },
   { id: 'login', label: 'Auth mechanism', sort: 'auth_mechanism', shown: false, cell: (one) => one.auth_mechanism ?? '–' },
-  { id: 'channels', label: 'Channels', sort: 'channels', number: true, cell: (one) => (isMqtt(one) ? '–' : count(one.channels)) },
+  { id: 'channels', label: 'Channels', sort: 'channels', number: true, cell: (one) => (isMqtt(one) || isStream(one) ? '–' : count(one.channels)) },
   { id: 'in', label: 'From client', sort: 'recv_oct_details.rate', number: true, cell: (one) => bytes(one.recv_oct_details?.rate ?? 0) + '/s' },
   { id: 'out', label: 'To client', sort: 'send_oct_details.rate', number: true, cell: (one) => bytes(one.send_oct_details?.rate ?? 0) + '/s' },
   { id: 'received', label: 'Total from client', sort: 'recv_oct', number: true, shown: false, cell: (one) => bytes(one.recv_oct) },
@@ -91,6 +93,8 @@ function CloseForm(props: { connection: Connection; close: () => void }) {
     >
       {isMqtt(connection) ? (
         <p class="wide">The client's will would be published, if it has one. Most clients reconnect.</p>
+      ) : isStream(connection) ? (
+        <p class="wide">Its publishers and subscriptions would end, and other members of its consumer groups would take over. Most clients reconnect.</p>
       ) : (
         <p class="wide">
           <strong>{plural(connection.channels ?? 0, hasSessions(connection) ? 'session' : 'channel')}</strong> would be closed with the connection. Most clients reconnect.
@@ -130,7 +134,7 @@ function Details(props: { connection: Connection }) {
             ['Auth mechanism', connection.auth_mechanism ?? '–'],
             ['Connected', connectedAt ? `${time(connectedAt)} (${duration(Date.now() - connectedAt)})` : '–'],
             [isMqtt(connection) ? 'Keep-alive' : hasSessions(connection) ? 'Idle timeout' : 'Heartbeat', connection.timeout ? `${connection.timeout}s` : 'none'],
-            ...(isAmqp(connection) ? limits : []),
+            ...(isAmqp(connection) ? limits : isStream(connection) ? limits.slice(0, 1) : []),
             ['Node', connection.node ?? '–'],
           ]}
         />
@@ -146,6 +150,14 @@ function Details(props: { connection: Connection }) {
       </Panel>
     </div>
   );
+}
+
+function figuresOfProtocol(connection: Connection): Figure[] {
+  if (isStream(connection)) return [{ name: 'Publishers', value: count(connection.publishers) }, { name: 'Subscriptions', value: count(connection.subscriptions) }];
+  if (isMqtt(connection)) {
+    return [{ name: 'Unacked', value: count(connection.messages_unacknowledged), more: 'Open the session', href: link(['mqtt', connection.vhost ?? '/', connection.user_provided_name ?? '']) }];
+  }
+  return [{ name: hasSessions(connection) ? 'Sessions' : 'Channels', value: count(connection.channels) }];
 }
 
 export function ConnectionPage(props: { name: string }) {
@@ -172,14 +184,13 @@ export function ConnectionPage(props: { name: string }) {
           <Figures
             label="Now"
             figures={[
-              isMqtt(connection)
-                ? { name: 'Unacked', value: count(connection.messages_unacknowledged), more: 'Open the session', href: link(['mqtt', connection.vhost ?? '/', connection.user_provided_name ?? '']) }
-                : { name: hasSessions(connection) ? 'Sessions' : 'Channels', value: count(connection.channels) },
+              ...figuresOfProtocol(connection),
               { name: 'From client', value: `${bytes(connection.recv_oct_details?.rate ?? 0)}/s`, more: `${bytes(connection.recv_oct)} in total` },
               { name: 'To client', value: `${bytes(connection.send_oct_details?.rate ?? 0)}/s`, more: `${bytes(connection.send_oct)} in total` },
             ]}
           />
           {hasSessions(connection) && <Sessions connection={connection.name} vhost={connection.vhost ?? '/'} />}
+          {isStream(connection) && <ClientsOfStreamConnection connection={connection.name} vhost={connection.vhost ?? '/'} />}
           <div class="charts">
             <ChartPanel
               title="Traffic"
@@ -188,7 +199,7 @@ export function ConnectionPage(props: { name: string }) {
             />
           </div>
           <Details connection={connection} />
-          {!isMqtt(connection) && !hasSessions(connection) && (
+          {!isMqtt(connection) && !isStream(connection) && !hasSessions(connection) && (
             <Panel title="Channels">
               <ChannelRows channels={channels.data} />
             </Panel>

@@ -26,6 +26,7 @@ import { PublishMessage } from './publish_message';
 import { QueueActions } from './queue_actions';
 import { ifCounted, QueueState } from './queues';
 import { busy, ChartPanel, kLengths, rateSeries, useRange, valueSeries, withHistory } from './rates';
+import { StreamConsumers, StreamPublishers } from './stream_tabs';
 import { StreamFacts } from './streams';
 import { Receivers, Sources } from './traffic';
 import { UnackedOfQueue } from './unacked';
@@ -84,7 +85,7 @@ function QueueConsumers(props: { queue: Queue }) {
   const { queue } = props;
   return (
     <>
-      {!!queue.consumers && queue.type !== 'stream' && (
+      {!!queue.consumers && (
         <p class="note">
           Consumer capacity is {percent(queue.consumer_capacity)}. This is the share of time in which the queue could deliver a message immediately.{' '}
           {!!queue.messages_ready && howToSpeedUp(queue)}
@@ -221,7 +222,8 @@ function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
           ...(canRead ? [{ id: 'messages', label: 'Messages', body: () => <MessageExplorer vhost={queue.vhost} queue={queue.name} isStream={isStream} /> }] : []),
           ...(canRead && !isStream ? [{ id: 'unacked', label: 'Unacked', count: queue.messages_unacknowledged, body: () => <UnackedOfQueue vhost={queue.vhost} queue={queue.name} /> }] : []),
           { id: 'bindings', label: 'Bindings', count: bindings, body: () => <QueueBindings queue={queue} /> },
-          { id: 'consumers', label: 'Consumers', count: queue.consumers, body: () => <QueueConsumers queue={queue} /> },
+          ...(isStream ? [{ id: 'publishers', label: 'Publishers', body: () => <StreamPublishers stream={queue} /> }] : []),
+          { id: 'consumers', label: 'Consumers', count: queue.consumers, body: () => (isStream ? <StreamConsumers stream={queue} /> : <QueueConsumers queue={queue} />) },
           ...(canPublish
             ? [{ id: 'publish', label: 'Publish', body: () => <Panel title="Publish to this queue"><PublishMessage vhost={queue.vhost} exchange="" routingKey={queue.name} /></Panel> }]
             : []),

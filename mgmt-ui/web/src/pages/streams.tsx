@@ -3,9 +3,9 @@
 import { type Queue, rateOf } from '../api/types';
 import { link } from '../route/route';
 import { Facts, Panel } from '../ui/status';
-import type { Column } from '../ui/table';
+import type { Column, RowGroup } from '../ui/table';
 import { bytes, count, plural, rate, text, time } from '../ui/value';
-import { VhostBelow } from './links';
+import { ExchangeLink, VhostBelow } from './links';
 import { VhostList } from './vhost_list';
 
 const kSeconds: Record<string, number> = { Y: 365 * 86400, M: 30 * 86400, D: 86400, h: 3600, m: 60, s: 1 };
@@ -49,17 +49,37 @@ export const readersOf = (queue: Queue): number => Object.values(queue.readers ?
 const lastOffset = (queue: Queue): number | undefined =>
   queue.next_offset !== undefined && queue.next_offset > (queue.first_offset ?? 0) ? queue.next_offset - 1 : undefined;
 
-const kColumns: Column<Queue>[] = [
+interface ListedStream extends Queue {
+  largest_lag?: number;
+  super_stream?: string;
+}
+
+function Name({ stream }: { stream: ListedStream }) {
+  return (
+    <div class="name">
+      <a href={link(['streams', stream.vhost, stream.name])}>{stream.name}</a>
+      {stream.super_stream && <div class="muted group-name">partition of {stream.super_stream}</div>}
+      <VhostBelow vhost={stream.vhost} />
+    </div>
+  );
+}
+
+function superStreamOf({ vhost, super_stream: name }: ListedStream): RowGroup | undefined {
+  return name ? { key: `${vhost}\n${name}`, title: <div class="name"><span class="muted">Super stream</span> <ExchangeLink vhost={vhost} name={name} /></div> } : undefined;
+}
+
+const kColumns: Column<ListedStream>[] = [
   { id: 'vhost', label: 'Virtual host', sort: 'vhost', cell: (one) => one.vhost },
-  { id: 'name', label: 'Name', sort: 'name', narrow: true, cell: (one) => <div class="name"><a href={link(['streams', one.vhost, one.name])}>{one.name}</a><VhostBelow vhost={one.vhost} /></div> },
+  { id: 'name', label: 'Name', sort: 'name', narrow: true, cell: (one) => <Name stream={one} /> },
   { id: 'messages', label: 'Messages', sort: 'messages', number: true, narrow: true, cell: (one) => count(one.messages) },
+  { id: 'lag', label: 'Largest lag', sort: 'largest_lag', number: true, narrow: true, title: 'the unread messages of the hindmost subscription or stored offset', cell: (one) => (one.largest_lag === undefined ? '–' : <a href={link(['streams', one.vhost, one.name], { tab: 'consumers' })}>{count(one.largest_lag)}</a>) },
   { id: 'first', label: 'First offset', number: true, cell: (one) => count(one.first_offset) },
   { id: 'last', label: 'Last offset', number: true, cell: (one) => count(lastOffset(one)) },
   { id: 'since', label: 'Oldest message', cell: (one) => (one.first_timestamp ? time(one.first_timestamp) : '–') },
   { id: 'segments', label: 'Segments', number: true, cell: (one) => count(one.segments) },
   { id: 'bytes', label: 'Bytes', sort: 'message_bytes', number: true, shown: false, cell: (one) => bytes(one.message_bytes) },
   { id: 'retention', label: 'Retention', cell: (one) => <RetentionText queue={one} /> },
-  { id: 'readers', label: 'Readers', sort: 'consumers', number: true, narrow: true, cell: (one) => count(readersOf(one)) },
+  { id: 'readers', label: 'Readers', sort: 'consumers', number: true, cell: (one) => count(readersOf(one)) },
   { id: 'in', label: 'In', sort: 'message_stats.publish_details.rate', number: true, cell: (one) => rate(rateOf(one.message_stats, 'publish') ?? 0) },
   { id: 'out', label: 'Out', sort: 'message_stats.deliver_get_details.rate', number: true, cell: (one) => rate(rateOf(one.message_stats, 'deliver_get') ?? 0) },
 ];
@@ -68,8 +88,8 @@ export function Streams() {
   return (
     <VhostList
       title="Streams"
-      base="/queues"
-      query={{ type: 'stream' }}
+      base="/coney/streams"
+      groupOf={superStreamOf}
       columns={kColumns}
       rowKey={(one: Queue) => `${one.vhost}\n${one.name}`}
       empty="There are no streams. To create one, declare a queue of type stream."

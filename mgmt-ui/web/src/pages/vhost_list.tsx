@@ -3,7 +3,7 @@
 import type { ComponentChildren } from 'preact';
 import { path } from '../api/client';
 import { Heading } from '../ui/status';
-import { type Column, ServerTable } from '../ui/table';
+import { type Column, type RowGroup, ServerTable } from '../ui/table';
 import { useVhost, VhostChoice } from './links';
 
 export function VhostList<Row>(props: {
@@ -14,6 +14,7 @@ export function VhostList<Row>(props: {
   query?: Record<string, string | undefined>;
   columns: Column<Row>[];
   rowKey: (row: Row) => string;
+  groupOf?: (row: Row) => RowGroup | undefined;
   sort?: string;
   empty: ComponentChildren;
   actions?: (vhost: string) => ComponentChildren;
@@ -34,6 +35,7 @@ export function VhostList<Row>(props: {
         {...(props.query && { query: props.query })}
         columns={vhost ? props.columns.filter((column) => column.id !== 'vhost') : props.columns}
         rowKey={props.rowKey}
+        groupOf={props.groupOf}
         sort={props.sort ?? 'name'}
         empty={props.empty}
       />

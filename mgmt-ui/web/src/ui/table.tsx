@@ -2,7 +2,7 @@
 // `RowTable` shows rows that are here already. Column choice is remembered, the rest is in the
 // address.
 
-import type { ComponentChildren } from 'preact';
+import { type ComponentChildren, Fragment } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { withQuery } from '../api/client';
 import { useLive } from '../api/live';
@@ -38,7 +38,14 @@ export interface Page<Row> {
   total_count: number;
 }
 
+// Consecutive rows with the same key stand under one title.
+export interface RowGroup {
+  key: string;
+  title: ComponentChildren;
+}
+
 interface TableProps<Row> {
+  groupOf?: ((row: Row) => RowGroup | undefined) | undefined;
   label: string;
   columns: Column<Row>[];
   rows: Row[];
@@ -55,6 +62,7 @@ function classOf<Row>(column: Column<Row>): string {
 function Plain<Row>(props: TableProps<Row>) {
   const { columns, rows, sortedBy, reverse } = props;
   const canSort = (column: Column<Row>) => !!props.onSort && !!(column.sort ?? column.key);
+  const groups = rows.map((row) => props.groupOf?.(row));
   return (
     <div class="table-scroll" tabIndex={0} role="region" aria-label={props.label}>
       <table>
@@ -80,14 +88,21 @@ function Plain<Row>(props: TableProps<Row>) {
           </tr>
         </thead>
         <tbody>
-          {rows.map((row) => (
-            <tr key={props.rowKey(row)}>
-              {columns.map((column) => (
-                <td key={column.id} class={classOf(column)}>
-                  {column.cell(row)}
-                </td>
-              ))}
-            </tr>
+          {rows.map((row, at) => (
+            <Fragment key={props.rowKey(row)}>
+              {groups[at] && groups[at].key !== groups[at - 1]?.key && (
+                <tr class="group-title">
+                  <td colSpan={columns.length}>{groups[at].title}</td>
+                </tr>
+              )}
+              <tr class={groups[at] && 'grouped'}>
+                {columns.map((column) => (
+                  <td key={column.id} class={classOf(column)}>
+                    {column.cell(row)}
+                  </td>
+                ))}
+              </tr>
+            </Fragment>
           ))}
         </tbody>
       </table>
@@ -150,7 +165,8 @@ function useListQuery(sort: string, reverse: boolean) {
   };
 }
 
-function Filter(props: { name: string; useRegex: boolean; label: string }) {
+// Without `useRegex`, it does not offer regular expressions.
+export function Filter(props: { name: string; useRegex?: boolean; label: string }) {
   const id = useId();
   const [typed, setTyped] = useState(props.name);
   const timer = useRef<ReturnType<typeof setTimeout>>();
@@ -176,19 +192,21 @@ function Filter(props: { name: string; useRegex: boolean; label: string }) {
         aria-keyshortcuts="/"
         data-filter
       />
-      <label class="check">
-        <input
-          type="checkbox"
-          checked={props.useRegex}
-          onChange={(event) => setQuery({ regex: event.currentTarget.checked ? '1' : undefined, page: undefined })}
-        />
-        Regex
-      </label>
+      {props.useRegex !== undefined && (
+        <label class="check">
+          <input
+            type="checkbox"
+            checked={props.useRegex}
+            onChange={(event) => setQuery({ regex: event.currentTarget.checked ? '1' : undefined, page: undefined })}
+          />
+          Regex
+        </label>
+      )}
     </div>
   );
 }
 
-function Pager(props: { page: number; pages: number }) {
+export function Pager(props: { page: number; pages: number }) {
   if (props.pages <= 1) return null;
   const to = (page: number) => setQuery({ page: page === 1 ? undefined : String(page) });
   return (
@@ -223,6 +241,8 @@ interface ServerTableProps<Row> {
   reverse?: boolean;
   empty: ComponentChildren;
   actions?: ComponentChildren;
+  // It applies while the list has its usual order.
+  groupOf?: ((row: Row) => RowGroup | undefined) | undefined;
 }
 
 export function ServerTable<Row>(props: ServerTableProps<Row>) {
@@ -264,6 +284,7 @@ export function ServerTable<Row>(props: ServerTableProps<Row>) {
           columns={columns}
           rows={page.items}
           rowKey={props.rowKey}
+          groupOf={list.sort === props.sort ? props.groupOf : undefined}
           sortedBy={list.sort}
           reverse={list.reverse}
           onSort={sortBy}
@@ -295,10 +316,13 @@ interface RowTableProps<Row> {
   rows: Row[] | undefined;
   rowKey: (row: Row) => string;
   empty: ComponentChildren;
+  // A phone shows only the narrow columns.
+  fitsPhone?: boolean;
 }
 
 export function RowTable<Row>(props: RowTableProps<Row>) {
   const [order, setOrder] = useState<{ id: string; reverse: boolean }>();
+  const isNarrow = useNarrow() && props.fitsPhone;
   if (!props.rows) return null;
   if (props.rows.length === 0) return <Empty>{props.empty}</Empty>;
   const key = props.columns.find((column) => column.id === order?.id)?.key;
@@ -316,7 +340,7 @@ export function RowTable<Row>(props: RowTableProps<Row>) {
   return (
     <Plain
       label={props.label}
-      columns={props.columns}
+      columns={isNarrow ? props.columns.filter((column) => column.narrow) : props.columns}
       rows={rows}
       rowKey={props.rowKey}
       sortedBy={order?.id}
