@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "persistence/directory/data_directory.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
 #include "tests/support/source_path.h"
@@ -99,6 +100,34 @@ TEST_F(Version2, ItsHashExchangesSendKeysWhereTheyDid) {
     client.declare_exchange("new", "x-modulus-hash", true);
     client.bind("0", "new", "");
   }
+}
+
+// The first messages of the stream `stream`, without the spaces that fill them up.
+Flags first_of_stream(Client& client, std::size_t count) {
+  client.qos(100);
+  client.consume("stream", "reader", false, {{"x-stream-offset", amqp::Value::text("first")}});
+  Flags flags;
+  while (flags.size() != count) {
+    const std::string body = client.next_delivery().body;
+    flags.emplace_back(body.substr(0, body.find(' ')), false);
+  }
+  return flags;
+}
+
+class Release030 : public OldData {
+ protected:
+  Release030() : OldData("release_0.3.0") {}
+};
+
+TEST_F(Release030, ItsMessagesAreThereAndItCanStillGoBack) {
+  {
+    LocalBroker broker(directory_ / "data");
+    Client client(broker.port());
+    EXPECT_EQ(drain(client, "quorum").size(), 3U);
+    EXPECT_EQ(first_of_stream(client, 20), numbered("stream-", 0, 19));
+  }
+  EXPECT_TRUE(std::filesystem::is_empty(directory_ / "data/quarantine"));
+  EXPECT_FALSE(DataDirectory::has_stream_formats(DataDirectoryPaths(directory_ / "data")));
 }
 
 }  // namespace
