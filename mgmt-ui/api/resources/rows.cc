@@ -113,6 +113,17 @@ std::size_t replica_count(const Call& call, const CatalogQueue& queue) {
   return static_cast<std::size_t>(std::ranges::count_if(queue.members, is_known));
 }
 
+namespace {
+
+// A queue that began with one replica has no other voter until its leader has promoted one.
+bool awaits_first_replica(const Call& call, const CatalogQueue& queue, const QueueStats* stats) {
+  if (queue.bootstrap_count != 1 || (stats && stats->gauges.votes_here)) return false;
+  return !is_online(call, node_of(queue.members.front())) &&
+         !is_online(call, leader_of(call, queue));
+}
+
+}  // namespace
+
 std::string_view queue_state(const Call& call, const CatalogQueue& queue) {
   if (!queue.id.valid()) return "down";
   // After a handover, one node of a pair is a majority. Otherwise its leaders step down.
@@ -125,6 +136,7 @@ std::string_view queue_state(const Call& call, const CatalogQueue& queue) {
     const QueueCopies copies = ClusterCopies(call.services, call.catalog()).of(queue);
     return copies.has_majority() ? "running" : "minority";
   }
+  if (awaits_first_replica(call, queue, stats)) return "minority";
   // No leader has reported the voters, so the wanted members have to stand in for them.
   const std::size_t known = replica_count(call, queue);
   std::size_t online = 0;
