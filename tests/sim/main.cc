@@ -102,9 +102,11 @@ CLI::App* add_cluster_command(CLI::App& app, coney::sim::cluster::RunnerOptions&
   command->add_option("--nodes", options.nodes, "Run only seeds with so many nodes")
       ->check(CLI::Range(1, 5));
   command->add_flag("--mixed", options.only_mixed, "Run only seeds with all protocols");
-  command->add_option(
+  CLI::Option* const shortage = command->add_option(
       "--shortage", options.shortages,
       "Stage the shortages whose names begin so, or 'all', in place of random steps");
+  command->add_flag("--streams", options.with_streams, "Give each seed stream clients")
+      ->excludes(shortage);
   command->add_option("--jobs", options.jobs, "Runs at once; by default one for each processor");
   command->add_option("--list", options.list, "Run the seeds of this file")
       ->check(CLI::ExistingFile);

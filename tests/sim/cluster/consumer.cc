@@ -46,10 +46,7 @@ void Consumer::check_offset(std::int64_t offset, MessageId id) {
   if (is_filtered && filter_value_of(id) != options_.filter) {
     violate(11, "{} delivers message {} against the filter", queue_.name, id);
   }
-  // A message that was refused because of a failed write has used up an offset all the same.
-  const bool may_have_holes =
-      (queue_.was_single && world_.has_failed_writes && world_.has_restarted) ||
-      world_.has_lost_only_log || queue_.has_lost_majority;
+  const bool may_have_holes = world_.may_have_holes(queue_);
   const bool may_begin_later = !options_.first_offset || queue_.purged_at >= 0s;
   const bool may_skip =
       queue_.limits.any() || is_filtered || may_have_holes || (may_begin_later && expected == 0);
@@ -57,9 +54,7 @@ void Consumer::check_offset(std::int64_t offset, MessageId id) {
     violate(offset < expected ? 3 : 2, "{} delivers offset {} in place of {}", queue_.name, offset,
             expected);
   }
-  const MessageId known = queue_.offsets.try_emplace(offset, id).first->second;
-  if (known == id) return;
-  violate(2, "{} had message {} at offset {}, and now has {}", queue_.name, known, offset, id);
+  world_.ledger.placed(queue_, offset, id);
 }
 
 std::vector<MessageId> Consumer::unsettled_messages() const {

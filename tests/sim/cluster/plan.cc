@@ -96,13 +96,21 @@ void draw_together(std::vector<Step>& steps, Dice& dice) {
   }
 }
 
+void add_listener(Plan& plan, std::string_view protocol, int port) {
+  plan.configuration += fmt::format("{}.listeners.tcp.default = {}\n", protocol, port);
+  if (plan.configuration.find("proxy_protocol") != std::string::npos)
+    plan.configuration += fmt::format("{}.proxy_protocol = true\n", protocol);
+}
+
+void open_other_protocols(Plan& plan) {
+  plan.is_mixed = true;
+  add_listener(plan, "mqtt", 1883);
+  add_listener(plan, "stomp", 61613);
+}
+
 // These steps come on top of the others, which are the same as in a run with AMQP 0-9-1 alone.
 void mix_protocols(Plan& plan, Dice& dice, unsigned excluded) {
-  plan.is_mixed = true;
-  plan.configuration += "mqtt.listeners.tcp.default = 1883\nstomp.listeners.tcp.default = 61613\n";
-  if (plan.configuration.find("proxy_protocol") != std::string::npos) {
-    plan.configuration += "mqtt.proxy_protocol = true\nstomp.proxy_protocol = true\n";
-  }
+  open_other_protocols(plan);
   if (!dice.one_in(4)) {
     plan.session_queue_type = QueueType::kQuorum;
     plan.configuration += "mqtt.durable_queue_type = quorum\n";
@@ -111,9 +119,30 @@ void mix_protocols(Plan& plan, Dice& dice, unsigned excluded) {
   add_steps(plan, dice, amqp10_activities(), dice.between(1, 2), excluded);
 }
 
+// The faults and the operator stay, but only a few of the other clients do.
+void add_stream_clients(Plan& plan, Dice& dice, unsigned excluded) {
+  plan.has_streams = true;
+  open_other_protocols(plan);
+  add_listener(plan, "stream", 5552);
+  plan.common_type = QueueType::kStream;
+  plan.common_key = pick(dice, {"", "", "", "max-age", "max-length-bytes", "initial-cluster-size"});
+  std::erase_if(plan.steps, [](const Step& step) {
+    const auto has_step = [&step](std::span<const Activity> table) {
+      return std::ranges::count(table, step.activity->name, &Activity::name) != 0;
+    };
+    return has_step(traffic_activities()) || has_step(session_activities()) ||
+           has_step(comparison_activities());
+  });
+  add_steps(plan, dice, traffic_activities().first(3), dice.between(1, 3), excluded);
+  add_steps(plan, dice, traffic_activities().last(1), dice.between(0, 1), excluded);
+  add_steps(plan, dice, backup_activities(), dice.one_in(4) ? 1 : 0, excluded);
+  add_steps(plan, dice, stream_activities().first(1), 1, excluded);
+  add_steps(plan, dice, stream_activities(), dice.between(4, 9), excluded);
+}
+
 }  // namespace
 
-Plan::Plan(std::uint64_t seed, std::string_view shortages) {
+Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams) {
   Dice dice(Dice(seed).next());
   const bool is_calm = dice.one_in(8);
   nodes = pick<std::size_t>(dice, {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5});
@@ -172,7 +201,9 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages) {
     add_steps(*this, dice, incident_activities(), pick(dice, {1U, 3U}), excluded);
   if (!is_calm && dice.one_in(4))
     add_steps(*this, dice, scarcity_activities(), pick(dice, {1U, 3U}), excluded);
-  if (Dice own(~audit_seed + 1); own.one_in(3)) {
+  if (Dice own(~audit_seed + 1); with_streams) {
+    add_stream_clients(*this, own, excluded);
+  } else if (own.one_in(3)) {
     mix_protocols(*this, own, excluded | (is_calm ? Activity::kIsFault : 0U));
   }
   std::ranges::stable_sort(steps, {}, &Step::start);

@@ -49,6 +49,7 @@ std::span<const Activity> login_activities();
 std::string login_configuration(Dice& dice);  // The lines of rabbitmq.conf that those need.
 std::span<const Activity> mqtt_activities();  // Those are in protocols/.
 std::span<const Activity> amqp10_activities();
+std::span<const Activity> stream_activities();  // Those are in streams/.
 // Only for a plan without faults and operator.
 std::span<const Activity> comparison_activities();
 
@@ -61,7 +62,8 @@ struct Step {
 
 struct Plan {
   // With `shortages`, the run has no steps, and stages one scenario instead; see shortage_of().
-  explicit Plan(std::uint64_t seed, std::string_view shortages = {});
+  // With `with_streams`, the seed stands for another run, in which stream clients do most work.
+  explicit Plan(std::uint64_t seed, std::string_view shortages = {}, bool with_streams = false);
 
   const Shortage* shortage = nullptr;
 
@@ -83,6 +85,7 @@ struct Plan {
   Time duration{};                // within which the steps begin
   Time longest_fault{};           // how long one fault may last
   bool is_mixed = false;          // The nodes and the clients also speak the other protocols.
+  bool has_streams = false;       // There are clients of the stream protocol, too.
   QueueType session_queue_type = QueueType::kClassic;  // of MQTT's persistent sessions
   std::uint64_t system_seed = 0, setup_seed = 0, audit_seed = 0;
   std::vector<Step> steps;

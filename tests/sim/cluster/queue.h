@@ -18,6 +18,7 @@ using MessageId = std::size_t;
 // What happened to one message in one queue.
 struct Copy {
   unsigned deliveries = 0;
+  unsigned offsets = 0;  // In a stream, readers have seen it at so many.
   bool came_unflagged = false;
   bool is_acked = false;  // An ack was sent, or none was needed.
   bool is_rejected = false;

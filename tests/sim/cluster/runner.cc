@@ -18,6 +18,10 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+Plan plan_of(std::uint64_t seed, const RunnerOptions& options) {
+  return Plan(seed, options.shortages, options.with_streams);
+}
+
 // "guarantee 3", "crash" and so on.
 std::string_view kind_of(const Outcome& outcome) {
   return std::string_view(outcome.failure).substr(0, outcome.failure.find(':'));
@@ -46,14 +50,15 @@ void print_shrunk(std::uint64_t seed, const Plan& plan, const Outcome& outcome) 
   const Plan smallest = shrink(plan, outcome);
   std::vector<std::size_t> numbers;
   for (const Step& step : smallest.steps) numbers.push_back(step.number);
-  fmt::print("{} of its {} steps are enough: coney-sim cluster --seed {} --steps {}\n",
-             numbers.size(), plan.steps.size(), seed, fmt::join(numbers, ","));
+  fmt::print("{} of its {} steps are enough: coney-sim cluster {}--seed {} --steps {}\n",
+             numbers.size(), plan.steps.size(), plan.has_streams ? "--streams " : "", seed,
+             fmt::join(numbers, ","));
   Child(smallest, Verbosity::kSteps).finish();
 }
 
 int run_one(const RunnerOptions& options) {
   const std::uint64_t seed = *options.seed;
-  Plan plan(seed, options.shortages);
+  Plan plan = plan_of(seed, options);
   for (const std::size_t number : options.steps) {
     if (std::ranges::count(plan.steps, number, &Step::number) != 0) continue;
     throw std::invalid_argument(fmt::format("seed {} has no step {}", seed, number));
@@ -151,7 +156,7 @@ int run_many(const RunnerOptions& options) {
     while (jobs.size() < at_once && failures.size() < options.most_failures) {
       const std::optional<std::uint64_t> seed = seeds.next();
       if (!seed) break;
-      jobs.push_back({*seed, Child(Plan(*seed, options.shortages), Verbosity::kSilent)});
+      jobs.push_back({*seed, Child(plan_of(*seed, options), Verbosity::kSilent)});
     }
     if (jobs.empty()) break;
     Job job = take_finished(jobs);
@@ -160,7 +165,7 @@ int run_many(const RunnerOptions& options) {
     sum.confirmed_messages += outcome.confirmed_messages;
     if (options.twice && !job.first && outcome.failure.empty()) {
       jobs.push_back(
-          {job.seed, Child(Plan(job.seed, options.shortages), Verbosity::kSilent, 5000), outcome});
+          {job.seed, Child(plan_of(job.seed, options), Verbosity::kSilent, 5000), outcome});
       continue;
     }
     if (job.first && job.first->digest != outcome.digest) outcome.failure = "the two runs differ";
@@ -174,7 +179,7 @@ int run_many(const RunnerOptions& options) {
   fmt::print("{:.0f} simulated seconds and {} confirmed messages in {:.1f} processor seconds\n",
              sum.simulated_seconds, sum.confirmed_messages, processor_seconds());
   if (!failures.empty() && options.shortages.empty() && options.shrinks.value_or(true)) {
-    print_shrunk(failures[0].first, Plan(failures[0].first), failures[0].second);
+    print_shrunk(failures[0].first, plan_of(failures[0].first, options), failures[0].second);
   }
   fmt::print("{} passed, {} failed\n", passed, failures.size());
   return failures.empty() && passed != 0 ? 0 : 1;

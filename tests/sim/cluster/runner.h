@@ -18,6 +18,7 @@ struct RunnerOptions {
   std::size_t nodes = 0;    // Skips the seeds whose cluster has another size; 0 skips none.
   bool only_mixed = false;  // Skips the seeds without MQTT and STOMP.
   std::string shortages;    // See Plan.
+  bool with_streams = false;
   unsigned jobs = 0;
   std::uint64_t most_failures = 1;
   bool twice = false;

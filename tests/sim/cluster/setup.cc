@@ -2,6 +2,7 @@
 
 #include "tests/sim/cluster/protocols/protocol_choice.h"
 #include "tests/sim/cluster/publisher.h"
+#include "tests/sim/cluster/streams/stream_checks.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -124,6 +125,7 @@ Queue& add_queue(World& world, Dice& dice, std::string name, Odds odds, Role rol
   QueueType type = is_target ? pick(dice, {kClassic, kQuorum})
                              : pick(dice, {kClassic, kQuorum, kQuorum, kStream});
   if (!is_target && !dice.one_in(4)) type = world.plan.common_type.value_or(type);
+  if (world.plan.has_streams && name == "q1") type = kStream;
   Queue& queue = world.queues.emplace_back(Queue{std::move(name), Settings{type}});
   queue.is_target = is_target;
   const bool by_policy = dice.one_in(3);
@@ -241,7 +243,8 @@ void add_topology(World& world, Dice& dice) {
   Client client(world.any_node(dice));
   const Odds odds{pick(dice, {0U, 4U, 10U, 20U}), world.plan.common_key};
   Route fanout{"spread", "a.b"}, relayed{"later", "a.b", {}, true};
-  for (std::uint64_t n = 1, count = dice.between(1, 5); n <= count; ++n) {
+  for (std::uint64_t n = 1, count = dice.between(1, world.plan.has_streams ? 2 : 5); n <= count;
+       ++n) {
     Queue& queue = add_queue(world, dice, fmt::format("q{}", n), odds, Role::kSource);
     world.routes.push_back(route_to(queue));
     if (queue.settings.has("dead-letter-exchange"))
@@ -300,6 +303,7 @@ void set_up(World& world) {
     const auto expiring = std::ranges::find_if(world.queues, &Queue::may_expire);
     world.judge(closed, now(), expiring == world.queues.end() ? nullptr : &*expiring);
   }
+  if (world.plan.has_streams) add_super_stream(world, dice);
   if (world.plan.is_mixed) bind_routes_to_topics(world);
   if (world.nodes.size() != world.plan.nodes) grow_into_cluster(world, dice);
 }

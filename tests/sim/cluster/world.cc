@@ -17,6 +17,12 @@ bool World::may_be_gone(const Queue& queue) const {
   return !queue.is_durable && (has_restarted || (disturbances != 0 && plan.longest_fault >= 15s));
 }
 
+// A message that was refused because of a failed write has used up an offset all the same.
+bool World::may_have_holes(const Queue& stream) const {
+  return (stream.was_single && has_failed_writes && has_restarted) || has_lost_only_log ||
+         stream.has_lost_majority;
+}
+
 void World::judge(const Closed& closed, Time session_began, const Queue* queue) const {
   constexpr int kRefused = 403, kNotFound = 404, kPreconditionFailed = 406, kInternalError = 541;
   // No request waits for a majority that has been there for a while.

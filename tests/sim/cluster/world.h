@@ -14,6 +14,8 @@
 
 namespace coney::sim::cluster {
 
+class TrackedName;
+
 // Where publishers send to, and the queues that this reaches.
 struct Route {
   std::string exchange, key;
@@ -38,6 +40,8 @@ struct World {
   // The queue's only replica may have been on a disk that was lost.
   bool may_have_lost(const Queue& queue) const;
   bool may_be_gone(const Queue& queue) const;
+  // Some offsets of the stream may have no message.
+  bool may_have_holes(const Queue& stream) const;
   // Sessions end with this. While all is calm, the cluster has no reason to close one.
   void judge(const Closed& closed, Time session_began, const Queue* queue) const;
 
@@ -69,8 +73,10 @@ struct World {
   std::map<std::string, std::function<bool()>> temporary_queues;
   // Each check of convergence runs these, unless a disaster has cost a majority its data.
   std::vector<std::function<void()>> lasting_checks;
-  // The hash of the bare message, for each message that was published over AMQP 1.0.
+  // The hash of the bare message, for each message that was published in the format of AMQP 1.0.
   std::map<MessageId, std::size_t> bare_messages;
+  std::vector<Queue*> partitions;  // Of the super stream, which a run with stream clients has.
+  std::vector<std::shared_ptr<TrackedName>> tracked_names;
 
   Condition disturbed;
   Condition removing_members;

@@ -42,6 +42,7 @@ class Fault:
     counts: bool = True
     shortage: bool = False
     storage: bool = False
+    streams: bool = False
 
 
 @dataclass
@@ -135,6 +136,7 @@ def simulate(seed: int, faults: list[Fault], like: Fault) -> Run:
         return run_storage_model(seed, environment)
     command = [str(COPY / "build/gate/bin/coney-sim"), "cluster", "--no-shrink", f"--from={seed}", "--seeds=1"]
     command += ["--shortage=all"] if like.shortage else []
+    command += ["--streams"] if like.streams else []
     output = subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stdout
     seconds = re.search(r"in ([\d.]+) processor seconds", output)
     if not seconds:
@@ -194,9 +196,10 @@ def main() -> int:
     chosen = [fault for fault in faults if fault.name in arguments.names or (fault.counts and not arguments.names)]
     chosen = [fault for fault in chosen if fault.shortage or not arguments.shortages]
     print("| fault | fix | found after | seed | failure |\n|---|---|--:|--:|---|", flush=True)
-    kinds = [[fault for fault in chosen if (fault.shortage, fault.storage) == kind]
-             for kind in ((False, True), (False, False), (True, False))]
-    missed = [fault for kind in kinds for fault in search(kind, arguments.first, arguments.seconds)]
+    kinds: dict[tuple[bool, bool, bool], list[Fault]] = {}
+    for fault in chosen:
+        kinds.setdefault((fault.shortage, fault.storage, fault.streams), []).append(fault)
+    missed = [fault for kind in kinds.values() for fault in search(kind, arguments.first, arguments.seconds)]
     for fault in missed:
         print(f"| {fault.name} | {fault.fix} | missed | | |")
     found = len(chosen) - len(missed)

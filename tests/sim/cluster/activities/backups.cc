@@ -3,6 +3,7 @@
 #include "persistence/directory/data_directory.h"
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/listing.h"
+#include "tests/sim/cluster/streams/stream_checks.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -10,18 +11,23 @@ namespace {
 using Expected = std::map<std::string, std::vector<MessageId>>;  // By queue.
 
 // Only while all is calm is it certain which replicas the node has.
-Expected expected_in_backup(World& world, const Node& node, Listing& listing, Time began) {
-  Expected expected;
-  if (world.has_lost_data()) return expected;
+std::vector<Queue*> queues_in_backup(World& world, const Node& node, Listing& listing, Time began) {
+  std::vector<Queue*> queues;
+  if (world.has_lost_data()) return queues;
   const bool is_calm = world.is_calm_since(began - 3s) && world.flooded.first_held() > now();
-  for (const Queue& queue : world.queues) {
-    const bool allows_get = !queue.is_stream() && !queue.settings.has("single-active-consumer");
-    if (!allows_get || !queue.is_durable || queue.may_expire || queue.may_vanish) continue;
-    if (queue.home == &node) {
-      expected[queue.name] = world.ledger.undelivered(queue, began);
-    } else if (is_calm && listing[queue.name].members.contains(node.name())) {
-      expected[queue.name] = world.ledger.undelivered(queue, began);
-    }
+  for (Queue& queue : world.queues) {
+    if (!queue.is_durable || queue.may_expire || queue.may_vanish) continue;
+    if (queue.home == &node || (is_calm && listing[queue.name].members.contains(node.name())))
+      queues.push_back(&queue);
+  }
+  return queues;
+}
+
+Expected expected_by_get(const World& world, const std::vector<Queue*>& queues, Time began) {
+  Expected expected;
+  for (const Queue* queue : queues) {
+    if (!queue->is_stream() && !queue->settings.has("single-active-consumer"))
+      expected[queue->name] = world.ledger.undelivered(*queue, began);
   }
   return expected;
 }
@@ -84,7 +90,12 @@ void back_up_and_restore(World& world, Dice& dice) {
   if (!taken || node.has_lost_data) return;
   Node& spare = start_spare(world, dice, node, backup);
   try {
-    check_restored(world, spare, expected_in_backup(world, node, listing, began));
+    const std::vector<Queue*> queues = queues_in_backup(world, node, listing, began);
+    check_restored(world, spare, expected_by_get(world, queues, began));
+    for (Queue* queue : queues) {
+      if (world.plan.has_streams && queue->is_stream())
+        check_restored_stream(world, spare, *queue, began);
+    }
   } catch (const Closed& closed) {
     violate(1, "a restored node refuses a client: {} {}", closed.code, closed.text);
   }

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "broker/message/stored_message.h"
+#include "broker/message/stream_run.h"
 #include "persistence/segments/segment_format.h"
 #include "tests/sim/cluster/checks/listing.h"
+#include "tests/sim/cluster/streams/stream_checks.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -28,8 +30,9 @@ std::optional<Chunk> chunk_at(const os::Disk& disk, const os::Inode& file, std::
 bool is_replicated(World& world, Listing& listing, const Chunk& chunk) {
   ChunkEntry entry;
   chunk.read().next(entry);
-  const std::optional<MessageId> id =
-      world.ledger.find(StoredMessage::decode(entry.payload, true)->body());
+  const MessageRef message = StoredMessage::decode(entry.payload, true);
+  const std::optional<MessageId> id = world.ledger.find(
+      StreamRun::of(*message) ? first_body_in(message->body()) : std::string(message->body()));
   if (!id || world.ledger[*id].is_relayed) return false;
   std::vector<Queue*> queues = world.ledger[*id].queues;
   for (std::size_t n = 0; n != queues.size(); ++n) {

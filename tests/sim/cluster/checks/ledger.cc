@@ -83,6 +83,19 @@ MessageId Ledger::delivered(Queue& queue, const Received& delivery, Progress& se
   return id;
 }
 
+void Ledger::placed(Queue& stream, std::int64_t offset, MessageId id) const {
+  if (world_.may_be_gone(stream)) return;
+  const auto [known, is_new] = stream.offsets.try_emplace(offset, id);
+  if (known->second != id) {
+    violate(2, "{} had message {} at offset {}, and now has {}", stream.name, known->second, offset,
+            id);
+  }
+  const Message& message = messages_[id];
+  const bool may_repeat = message.is_relayed || stream.is_target || stream.has_lost_majority;
+  if (!is_new || ++stream.copies[id].offsets <= message.sendings || may_repeat) return;
+  violate(3, "{} has stored message {} once more, at offset {}", stream.name, id, offset);
+}
+
 // The first delivery may reach its client after the second, so only the number of unflagged ones
 // says something.
 void Ledger::check_flag(Queue& queue, MessageId id, bool redelivered, Progress& seen) const {
@@ -177,11 +190,12 @@ bool Ledger::may_have_pushed_out(const Queue& queue, const Message& message) con
   for (auto other = messages_.rbegin(); other != messages_.rend(); ++other) {
     if (std::ranges::count(other->queues, &queue) == 0) continue;
     if (other->is_relayed) return true;
-    if (other->confirmed_at < message.published_at && other->priority == message.priority) {
+    const bool is_earlier = other->confirmed_at < message.published_at && other->sendings == 1;
+    if (is_earlier && other->priority == message.priority) {
       if (room_in_front <= 0) continue;
       room_in_front -= static_cast<std::int64_t>(other->size);
     }
-    bytes += static_cast<std::int64_t>(other->size) + overhead;
+    bytes += (static_cast<std::int64_t>(other->size) + overhead) * other->sendings;
     if (++count > queue.limits.messages.value_or(kOutOfReach) ||
         bytes > queue.limits.bytes.value_or(kOutOfReach))
       return true;

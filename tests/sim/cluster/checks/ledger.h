@@ -23,6 +23,7 @@ struct Message {
   bool may_be_early = false;  // Its queue is just being declared, so it may be returned.
   bool has_headers = false;   // Its own value for deduplication, and a value for stream filters.
   bool is_relayed = false;    // Its exchange passes it on by way of a queue, perhaps twice.
+  unsigned sendings = 1;      // Repetitions count, unless they have a name and a publishing id.
   Time published_at{};
   Time confirmed_at = os::kNever;
 };
@@ -49,11 +50,17 @@ class Ledger {
   bool has_expiring_messages() const { return std::ranges::any_of(messages_, &Message::expires); }
   std::size_t confirmed_messages() const { return confirmed_; }
 
+  // Whether one of the queue's limits can have applied to the message by now.
+  bool may_have_dropped(const Queue& queue, const Message& message) const;
+
+  void sent_again(MessageId id) { ++messages_[id].sendings; }
   void confirmed(MessageId id);
   void refused(MessageId id) const;
   void returned(MessageId id);
   // `seen`: the queue's progress when the consumer asked, and what the consumer got since.
   MessageId delivered(Queue& queue, const Received& delivery, Progress& seen, Time asked_at);
+  // A reader of any protocol has got the message at this offset.
+  void placed(Queue& stream, std::int64_t offset, MessageId id) const;
   // A purge that began at this time was answered with success.
   void purged(Queue& queue, Time began);
 
@@ -69,8 +76,6 @@ class Ledger {
   // The queue that should have had the message and did not; null if there is none.
   const Queue* loser(const Queue& queue, MessageId id) const;
   bool lacks_dead_letter(const Queue& target, MessageId id) const;
-  // Whether one of the queue's limits can have applied to the message by now.
-  bool may_have_dropped(const Queue& queue, const Message& message) const;
   bool may_have_pushed_out(const Queue& queue, const Message& message) const;
   bool is_excused(const Queue& queue, const Message& message) const;
 

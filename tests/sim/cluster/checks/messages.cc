@@ -9,6 +9,7 @@
 #include "tests/sim/cluster/protocols/protocol_choice.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
+#include "tests/sim/cluster/streams/stream_checks.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -144,6 +145,7 @@ void check_messages(World& world, Dice& dice, bool may_flip_bits) {
   std::optional<BitRot> rot;
   if (may_flip_bits) rot.emplace(world, Dice(~world.plan.audit_seed));
   if (changes_leaders) change_leaders(world, dice);
+  if (world.plan.has_streams) read_every_replica(world);
   make_room_in_targets(world, dice);
   const auto drain_all = [&] {
     for (Queue& queue : world.queues) {
