@@ -57,6 +57,10 @@ add_executable(fuzz_amqp10_connection amqp10_connection.cc)
 target_link_libraries(fuzz_amqp10_connection PRIVATE coney_broker)
 target_link_options(fuzz_amqp10_connection PRIVATE -fsanitize=fuzzer)
 
+add_executable(fuzz_stream_connection stream_connection.cc ${PROJECT_SOURCE_DIR}/tests/client/stream.cc)
+target_link_libraries(fuzz_stream_connection PRIVATE coney_broker)
+target_link_options(fuzz_stream_connection PRIVATE -fsanitize=fuzzer)
+
 foreach(target amqp10_management filter stream_run)
   add_executable(fuzz_${target} ${target}.cc)
   target_link_libraries(fuzz_${target} PRIVATE coney_broker)

@@ -1,10 +1,4 @@
 #pragma once
-#include <poll.h>
-#include <sys/socket.h>
-
-#include <algorithm>
-#include <array>
-#include <cerrno>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +7,7 @@
 #include "protocols/amqp10/outcome.h"
 #include "protocols/amqp10/performatives.h"
 #include "protocols/amqp10/terminus.h"
+#include "tests/fuzz/byte_peer.h"
 #include "tests/fuzz/small_broker.h"
 
 namespace coney::fuzz {
@@ -40,50 +35,6 @@ inline std::string amqp10_opening() {
   amqp10::append_frame(bytes, 0, amqp10::Begin{{}, 0, 100, 100});
   return bytes;
 }
-
-class Amqp10Peer {
- public:
-  explicit Amqp10Peer(FileDescriptor socket) : socket_(std::move(socket)) {}
-
-  const std::string& received() const { return received_; }
-  bool has_ended() const { return has_ended_; }
-
-  void send(std::string_view bytes, std::size_t piece) {
-    while (!bytes.empty() && !has_ended_) {
-      await(POLLIN | POLLOUT);
-      const ssize_t sent =
-          ::send(socket_.get(), bytes.data(), std::min(piece, bytes.size()), MSG_NOSIGNAL);
-      if (sent > 0) bytes.remove_prefix(static_cast<std::size_t>(sent));
-    }
-  }
-  void read_until_silence() {
-    while (!has_ended_ && read(POLLIN, 2)) {
-    }
-  }
-  void await(short events = POLLIN) {
-    amqp::fuzz::check(read(events, 60'000), "the broker goes on");
-  }
-  void hang_up() {
-    ::shutdown(socket_.get(), SHUT_WR);
-    while (!has_ended_) await();
-  }
-
- private:
-  // Returns false if nothing has happened within the time.
-  bool read(short events, int milliseconds) {
-    static std::array<char, 1 << 18> buffer;
-    pollfd wait{socket_.get(), events, 0};
-    if (::poll(&wait, 1, milliseconds) == 0) return false;
-    const ssize_t got = ::recv(socket_.get(), buffer.data(), buffer.size(), 0);
-    has_ended_ = got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR);
-    if (got > 0) received_.append(buffer.data(), static_cast<std::size_t>(got));
-    return true;
-  }
-
-  FileDescriptor socket_;
-  std::string received_;
-  bool has_ended_ = false;
-};
 
 template <typename... Performatives>
 bool is_one_of(const amqp10::FrameBody& body) {
@@ -122,7 +73,7 @@ inline void check_next_amqp10_client_is_served(SmallBroker& broker) {
       amqp10::Attach{
           .name = "next", .target = amqp10::Value::of(target), .initial_delivery_count = 0});
   amqp10::append_frame(bytes, 0, amqp10::Transfer{0, 0, "t", 0, false}, "\0\x53\x75\xa0\0"sv);
-  Amqp10Peer peer(broker.connect(1));
+  BytePeer peer(broker.connect(1));
   peer.send(bytes, bytes.size());
   while (peer.received().find("\0\x53\x15"sv) == std::string::npos) {  // That is a disposition.
     amqp::fuzz::check(!peer.has_ended(), "the next client is served");
@@ -144,7 +95,7 @@ inline void amqp10_connection(std::string_view input) {
       !input.starts_with(amqp10::kProtocolHeader))
     return;  // The target `connection` has the other headers.
   SmallBroker broker;
-  Amqp10Peer peer(broker.connect(0));
+  BytePeer peer(broker.connect(0));
   if (is_opened) peer.send(amqp10_opening(), 4096);
   int pauses = 0;
   for (const std::string_view part : amqp10_parts(input)) {
