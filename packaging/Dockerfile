@@ -17,5 +17,7 @@ VOLUME /var/lib/rabbitmq
 EXPOSE 5671 5672 15671 15672 15691 15692 25672
 # MQTT, STOMP, Web STOMP and Web MQTT, each without and with TLS. They open only if they are enabled.
 EXPOSE 1883 8883 61613 61614 15674 15673 15675 15676
+# The same holds for the stream protocol.
+EXPOSE 5552 5551
 ENTRYPOINT ["docker-entrypoint.sh"]
 CMD ["rabbitmq-server"]

@@ -6,7 +6,7 @@ x-node: &node
   read_only: true
   restart: unless-stopped
   stop_grace_period: 1m
-  environment:
+  environment: &environment
     RABBITMQ_ERLANG_COOKIE: ${COOKIE:?set COOKIE to a long random string, and keep it}
     RABBITMQ_DEFAULT_USER: admin
     RABBITMQ_DEFAULT_PASS: ${PASSWORD:?set PASSWORD for the user admin}
@@ -18,6 +18,9 @@ x-node: &node
     CONEY_STOMP_ENABLED: "true"
     CONEY_WEB_MQTT_ENABLED: "true"
     CONEY_WEB_STOMP_ENABLED: "true"
+    CONEY_STREAM_ENABLED: "true"
+    # Stream clients are told to connect to this host, at each node's published port.
+    CONEY_STREAM_ADVERTISED_HOST: ${STREAM_HOST:-localhost}
   healthcheck:
     test: [CMD, rabbitmq-diagnostics, -q, is_running]
     interval: 5s
@@ -26,18 +29,21 @@ services:
   one:
     <<: *node
     hostname: one
+    environment: {<<: *environment, CONEY_STREAM_ADVERTISED_PORT: "5552"}
     volumes: ["one:/var/lib/rabbitmq"]
-    ports: ["5672:5672", "15672:15672", "1883:1883", "61613:61613", "15685:15675", "15695:15674"]
+    ports: ["5672:5672", "15672:15672", "1883:1883", "61613:61613", "15685:15675", "15695:15674", "5552:5552"]
   two:
     <<: *node
     hostname: two
+    environment: {<<: *environment, CONEY_STREAM_ADVERTISED_PORT: "5553"}
     volumes: ["two:/var/lib/rabbitmq"]
-    ports: ["5673:5672", "15673:15672", "1884:1883", "61614:61613", "15686:15675", "15696:15674"]
+    ports: ["5673:5672", "15673:15672", "1884:1883", "61614:61613", "15686:15675", "15696:15674", "5553:5552"]
   three:
     <<: *node
     hostname: three
+    environment: {<<: *environment, CONEY_STREAM_ADVERTISED_PORT: "5554"}
     volumes: ["three:/var/lib/rabbitmq"]
-    ports: ["5674:5672", "15674:15672", "1885:1883", "61615:61613", "15687:15675", "15697:15674"]
+    ports: ["5674:5672", "15674:15672", "1885:1883", "61615:61613", "15687:15675", "15697:15674", "5554:5552"]
 
 volumes:
   one:

@@ -86,7 +86,7 @@ def void_fields():
         expect(target.http("GET", "definitions")["bindings"][0]["arguments"], void(None))
 
 
-@check("the management is an extension, and the stream protocol has no clients")
+@check("the management is an extension, and the lists of stream clients need no stream listener")
 def fixed_lists():
     with targets.coney() as target:
         expect(target.http("GET", "extensions"), [{"javascript": "dispatcher.js"}])

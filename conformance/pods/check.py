@@ -123,7 +123,8 @@ def chart():
 
 @check("the services of the Compose file form one cluster, as user 999")
 def compose():
-    variables = {"COOKIE": "a-cookie-for-the-containers-of-this-test", "PASSWORD": "password"}
+    variables = {"COOKIE": "a-cookie-for-the-containers-of-this-test", "PASSWORD": "password",
+                 "STREAM_HOST": "localhost"}
     text = re.sub(r"\$\{(\w+)[^}]*}", lambda found: variables[found[1]], (ROOT / "packaging/compose.yaml").read_text())
     services = yaml.safe_load(text)["services"].values()
     with cleared():
@@ -136,6 +137,8 @@ def compose():
             until("a healthy container", lambda each=container, words=probe: each.run(*words).returncode == 0)
         until("three nodes", lambda: members(containers[0]) == (3, 3))
         expect([each.owner() for each in containers], [999] * 3)
+        for container in containers:
+            container.does("rabbitmq-diagnostics", "check_protocol_listener", "stream")
         leave_message(containers[1])
         expect_message(containers[2])
 

@@ -14,6 +14,9 @@ protocols:
   stomp: {enabled: false, port: 61613}
   webMqtt: {enabled: false, port: 15675}
   webStomp: {enabled: false, port: 15674}
+  # Each pod advertises its own name in the cluster's DNS. For clients outside of Kubernetes, set
+  # stream.advertised_host in `config`.
+  stream: {enabled: false, port: 5552}
 
 # Further lines of rabbitmq.conf.
 config: ""
