@@ -93,7 +93,7 @@ TEST_F(AdvancedConfig, WhatHasNoEffectIsNamed) {
     EXPECT_THAT(loaded.warnings[0].message, HasSubstr(name));
   }
   EXPECT_THAT(load_rabbit("{ssl_options, [{honor_cipher_order, true}]}").errors, IsEmpty());
-  EXPECT_THAT(load_both("[{rabbitmq_stream, [{ssl_listeners, [5551]}]}].").warnings, SizeIs(1));
+  EXPECT_THAT(load_both("[{rabbitmq_tracing, [{ssl_listeners, [5551]}]}].").warnings, SizeIs(1));
 }
 
 TEST_F(AdvancedConfig, ALeftoverSectionOfAnUnusedLoginBackendOnlyWarns) {

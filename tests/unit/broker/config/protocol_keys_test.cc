@@ -1,4 +1,4 @@
-// The keys of AMQP 1.0, MQTT and STOMP, and which listeners follow from them.
+// The keys of AMQP 1.0, MQTT, STOMP and the stream protocol, and which listeners follow from them.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -188,6 +188,62 @@ TEST_F(ProtocolKeysTest, AMisspeltKeyIsCalledUnknownAndAKeyOfRabbitMqIsNot) {
             "mqtt.num_acceptors.tcp: this RabbitMQ key has no effect in Coney\n"
             "stomp.tcp_listen_options.buffer: this RabbitMQ key has no effect in Coney\n"
             "web_stomp.ssl.honor_ecc_order: this RabbitMQ key has no effect in Coney\n");
+}
+
+// ---- the stream protocol ----
+
+TEST_F(ProtocolKeysTest, EitherStreamPluginOpensTheUsualPort) {
+  EXPECT_THAT(opened("stream.advertised_host = a"), IsEmpty());
+  EXPECT_FALSE(plugin_runs("rabbitmq_stream", loaded_.config));
+  EXPECT_THAT(opened("", "rabbitmq_stream"), ElementsAre("stream :5552"));
+  EXPECT_THAT(opened("", "rabbitmq_stream_management"), ElementsAre("stream :5552"));
+  EXPECT_TRUE(plugin_runs("rabbitmq_stream_management", loaded_.config));
+  EXPECT_THAT(opened("ssl_options.certfile = a\nstream.listeners.ssl.1 = 5551"),
+              ElementsAre("stream/ssl :5551"));
+  EXPECT_EQ(warnings(), "");
+}
+
+TEST_F(ProtocolKeysTest, NoStreamKeyKeepsANodeFromStarting) {
+  EXPECT_THAT(opened("stream.frame_max = large", "rabbitmq_stream"), IsEmpty());
+  EXPECT_THAT(warnings(), HasSubstr("the listeners of stream stay closed"));
+  EXPECT_THAT(opened("stream.hartbeat = 5\nstream.replication.port_range.min = 6000\n"
+                     "stream.num_acceptors.tcp = 5",
+                     "rabbitmq_stream"),
+              ElementsAre("stream :5552"));
+  EXPECT_EQ(warnings(),
+            "unknown key 'stream.hartbeat' is ignored; did you mean 'stream.heartbeat'?\n"
+            "stream.replication.port_range.min: this RabbitMQ key has no effect in Coney\n"
+            "stream.num_acceptors.tcp: this RabbitMQ key has no effect in Coney\n");
+}
+
+TEST_F(ProtocolKeysTest, KeysAndTermsSetTheStreamProtocol) {
+  const Config by_keys = read(R"(
+    stream.listeners.tcp.1 = 127.0.0.1:5553
+    stream.advertised_host = a
+    stream.advertised_port = 1
+    stream.advertised_tls_host = b
+    stream.frame_max = 0
+    stream.initial_frame_max = 2
+    stream.heartbeat = 3
+    stream.connection_negotiation_step_timeout = 4
+    stream.initial_credits = 5
+    stream.max_connections = 6
+    stream.max_super_stream_partitions = infinity
+    stream.max_uncompressed_sub_entry_batch_size = 7
+    stream.ssl_cert_login = true)");
+  using namespace std::chrono_literals;
+  EXPECT_TRUE(by_keys.stream ==
+              (StreamConfig{"a", "b", 1, 0, 0, 2, 3s, 4ms, 5, 5, 6, {}, 7, true}));
+  const Config& by_terms = read("", "", R"(
+    {rabbitmq_stream, [{tcp_listeners, [{"127.0.0.1", 5553}]}, {advertised_host, <<"a">>},
+                       {advertised_port, 1}, {advertised_tls_host, "b"},
+                       {advertised_tls_port, undefined}, {frame_max, 0}, {initial_frame_max, 2},
+                       {heartbeat, 3}, {connection_negotiation_step_timeout, 4},
+                       {initial_credits, 5}, {max_connections, 6},
+                       {max_super_stream_partitions, infinity}, {ssl_listen_options, []},
+                       {max_uncompressed_sub_entry_batch_size, 7}, {ssl_cert_login, true}]})");
+  EXPECT_EQ(warnings(), "");
+  EXPECT_TRUE(by_terms == by_keys);
 }
 
 // ---- AMQP 1.0 ----

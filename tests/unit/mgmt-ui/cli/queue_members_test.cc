@@ -31,6 +31,9 @@ TEST_F(CliTest, StreamStatusShowsTheWriter) {
   ASSERT_EQ(members.size(), 1u);
   EXPECT_EQ(members[0].at("role"), "writer");
   EXPECT_EQ(members[0].at("node"), "rabbit@test");
+  answer_queue_ = [](const QueueCall&) {
+    return QueueAnswer{.stream = std::make_shared<StreamAnswer>()};
+  };
   EXPECT_EQ(output_of("rabbitmq-queues stream_status --tracking s --formatter json"), "[]\n");
   EXPECT_EQ(run("rabbitmq-queues stream_status nosuch").code, ExitCode::kDataError);
   const Ran more = run("rabbitmq-streams add_replica s rabbit@test");
