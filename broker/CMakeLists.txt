@@ -9,6 +9,7 @@ coney_batch(coney_broker filter filter)
 coney_batch(coney_broker mqtt PRECOMPILED mqtt)
 coney_batch(coney_broker mqtt_state PRECOMPILED mqtt_state)
 coney_batch(coney_broker stomp PRECOMPILED stomp)
+coney_batch(coney_broker stream_protocol PRECOMPILED stream_protocol)
 coney_batch(coney_broker shards PRECOMPILED shard storage)
 coney_batch(coney_broker queues PRECOMPILED queue/core queue/local queue/interfaces queue/paging message
   dead_letter stream)

@@ -86,6 +86,9 @@ struct StreamConfig {
   std::uint32_t initial_frame_max = 8 << 10;  // Bytes, until a login has succeeded; 0 is no limit.
   std::chrono::seconds heartbeat{60};         // As offered in Tune; zero is none.
   std::chrono::milliseconds handshake_step_timeout{10'000};  // Zero is no limit.
+  // After the first time without an answer to a ConsumerUpdate, a consumer's group goes on without
+  // it. After the second, its connection is closed. No key sets them.
+  std::chrono::milliseconds hand_over_timeout{10'000}, request_timeout{60'000};
   // Each unconfirmed entry takes one of its connection's credits. A connection without credits is
   // not read until it has `credits_for_unblocking`, which is at most `initial_credits`.
   std::uint32_t initial_credits = 50'000;

@@ -128,8 +128,8 @@ QueueRecord stream_record(std::string vhost, std::string_view name, const Stream
     const auto row = std::ranges::find(kStreamOptions, key, &StreamOptionRow::key);
     if (row == kStreamOptions.end()) continue;
     const auto number = row->is_number ? whole_number_in(value) : std::nullopt;
-    record.arguments.set("x-" + key,
-                         number ? amqp::Value::int64(*number) : amqp::Value::text(value));
+    record.arguments.set("x-" + key, number ? amqp::Value::int64(*number)
+                                            : amqp::Value::text(value.substr(0, UINT8_MAX)));
   }
   return record;
 }

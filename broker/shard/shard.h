@@ -99,6 +99,7 @@ class Shard final : public QueueHost {
 
   // The reason for this node's alarm. It is empty while there is no alarm.
   const std::string& alarm() const { return alarm_; }
+  bool has_disk_alarm() const { return alarm_.find("disk") != std::string::npos; }
   bool has_memory_alarm() const { return alarm_.ends_with("memory"); }
   // Runs `task` when this node's alarm ends, and at once if there is none.
   void run_after_alarm(std::function<void()> task);

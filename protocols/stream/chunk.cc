@@ -11,9 +11,8 @@ constexpr std::uint64_t kChunkEpoch = 1;
 
 char* store_deliver_head(char* to, const DeliverHead& head) {
   using amqp::wire::store;
-  const std::size_t own_size = DeliverHead::kLargestSize - (head.committed_chunk ? 0 : 8);
   to = store_frame_head(to, Key::kDeliver, head.committed_chunk ? 2 : 1,
-                        own_size - kFrameHeadSize + head.size);
+                        head.size_on_wire() - kFrameHeadSize + head.size);
   to = store(to, head.subscription);
   if (head.committed_chunk) to = store(to, *head.committed_chunk);
   to = store(store(to, kChunkMagic), kChunkOfMessages);

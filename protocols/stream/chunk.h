@@ -24,6 +24,7 @@ struct DeliverHead {
   std::uint32_t crc = 0;   // The CRC-32 of the entries, as gzip computes it.
   std::uint32_t size = 0;  // The bytes of the entries.
 
+  std::size_t size_on_wire() const { return kLargestSize - (committed_chunk ? 0 : 8); }
   bool operator==(const DeliverHead&) const = default;
 };
 

@@ -23,7 +23,7 @@ FLOORS = {
     "broker": [
         ["server"],
         ["bridge", "cluster"],
-        ["connection", "mqtt", "stomp"],
+        ["connection", "mqtt", "stomp", "stream_protocol"],
         ["amqp10", "channel", "mqtt_state"],
         ["client"],
         ["rules", "shard"],
