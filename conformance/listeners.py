@@ -22,7 +22,11 @@ OF_PLUGINS = {
     "web_mqtt_tls": Listener("web_mqtt.ssl.port", "rabbitmq_web_mqtt", 15676),
     "web_stomp_tls": Listener("web_stomp.ssl.port", "rabbitmq_web_stomp", 15673),
 }
-LISTENERS = OF_PLUGINS | {"amqp_tls": Listener("listeners.ssl.default", "rabbitmq_auth_mechanism_ssl", 5671)}
+LISTENERS = OF_PLUGINS | {
+    "amqp_tls": Listener("listeners.ssl.default", "rabbitmq_auth_mechanism_ssl", 5671),
+    "stream": Listener("stream.listeners.tcp.default", "rabbitmq_stream", 5552),
+    "stream_tls": Listener("stream.listeners.ssl.default", "rabbitmq_stream", 5551),
+}
 WITHOUT_TLS = ("mqtt", "stomp", "web_mqtt", "web_stomp")
 
 

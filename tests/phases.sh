@@ -19,6 +19,7 @@ gate_phases=(
   "mqtt            MQTT over raw sockets, without its timers and settings"
   "http            the HTTP API and who may use it, against RabbitMQ's recorded answers; coneyctl"
   "stomp           STOMP over raw sockets, without its timers and settings"
+  "stream-wire     the stream protocol over raw sockets, without its timers and settings"
   "browser         one test of the dashboard in Chromium"
   "cluster         three nodes under load that are killed in turn"
 )
@@ -32,6 +33,7 @@ further_phases=(
   "peers           shovels, federation, definitions and random programs with RabbitMQ; Prometheus"
   "stomp-all       all of STOMP's suites: Ruby's tests, real clients, settings and a cluster"
   "amqp10          AMQP 1.0: the tests of two Go clients, and tutorials with five more clients"
+  "streams         the stream protocol: the Go client's tests, three more clients, settings and a cluster"
   "dashboard       every test of the dashboard"
   "nodes           the multi-node suites"
   "sameness        the wire suite, the recordings and random programs on three nodes"
@@ -213,6 +215,11 @@ phase_stomp() {
   suites stomp --script=--quick
 }
 
+phase_stream-wire() {
+  use gate
+  python3 -B conformance/streams/check.py --quick
+}
+
 phase_browser() {
   use gate
   browser_tests test/messages.test.mjs
@@ -289,6 +296,13 @@ phase_amqp10() {
   side_by_side 'conformance/run rabbitmq-go' \
     'conformance/run amqp10-messages qpid-proton rhea qpid-jms rabbitmq-java rabbitmq-python'
   suites go-amqp
+}
+
+phase_streams() {
+  use release
+  need_for_suites streams stream-go stream-java rstream stream-js stream-nodes
+  side_by_side 'conformance/run stream-go' 'conformance/run streams'
+  suites stream-java rstream stream-js stream-nodes
 }
 
 phase_dashboard() {

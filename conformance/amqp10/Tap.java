@@ -1,7 +1,7 @@
 import java.util.Objects;
 import java.util.UUID;
 
-/** Runs the checks of a Java client of AMQP 1.0, and prints TAP. */
+/** Runs the checks of a Java client, and prints TAP. */
 final class Tap {
   static final int PATIENCE_SECONDS = 20;
 

@@ -74,16 +74,16 @@ class Node:
         return self.broker.log.read_text()
 
 
-def make_broker(settings, advanced=None):
-    broker = Broker(settings=settings)
+def make_broker(settings, advanced=None, listeners=()):
+    broker = Broker(settings=settings, listeners=listeners)
     if advanced:
         (broker.directory / "advanced.config").write_text(advanced)
     return broker
 
 
 @contextlib.contextmanager
-def node(*settings, advanced=None):
-    broker = make_broker(settings, advanced).start()
+def node(*settings, advanced=None, listeners=("stream",)):
+    broker = make_broker(settings, advanced, listeners).start()
     try:
         yield Node(broker)
     finally:

@@ -9,6 +9,7 @@ import contextlib
 import functools
 import json
 import pathlib
+import socket
 import subprocess
 import sys
 import urllib.request
@@ -35,6 +36,8 @@ from conformance.nodes.scene import (
     without,
 )
 from conformance.nodes.traffic import Traffic
+from conformance.streams import client as streams
+from conformance.streams.frames import Code, amqp_data
 
 QUORUM, STREAM = {"x-queue-type": "quorum"}, {"x-queue-type": "stream"}
 PLAIN = [b"%d" % number for number in range(100)]
@@ -292,6 +295,47 @@ def read_what_amqp10_published():
             expect((properties.message_id, properties.headers["k"]), ("new", "w"))
 
 
+def stream_client(number):
+    node = cluster.nodes[number]
+    return streams.Client(socket.create_connection((node.host, node.ports["stream"])))
+
+
+def stream_answer(number):
+    """Returns the code with which the node answers an opening, or None if its version has no stream protocol."""
+    with contextlib.suppress(ConnectionRefusedError), stream_client(number) as client:
+        return client.enter("guest", "guest")
+    return None
+
+
+def try_streams():
+    """Stream clients are refused, with the reason in the log, while any node has a version without their protocol."""
+    def is_as_due():
+        logs = [node.listen() for node in cluster.nodes]
+        codes = [stream_answer(number) for number in range(SIZE)]
+        if None not in codes:
+            return set(codes) == {Code.OK}
+        return all(code != Code.OK and "upgrade" in log() for code, log in zip(codes, logs, strict=True) if code)
+
+    until("all nodes to accept stream clients, or none", is_as_due, pause=0.2)
+
+
+def read_with_stream_clients():
+    """This leaves nothing that the earlier version could not read."""
+    for number in range(SIZE):
+        with stream_client(number) as client:
+            expect((client.enter("guest", "guest"), client.subscribe("both.stream")), (Code.OK, Code.OK))
+            expect(client.read_up_to(0)[0].endswith(b"from before"), True)
+
+
+def publish_with_stream_client():
+    with stream_client(1) as client, channel_at(2) as channel:
+        expect((client.enter("guest", "guest"), client.declare("both.stream", "writer")), (Code.OK, Code.OK))
+        client.publish([amqp_data(b"from a stream client")])
+        channel.basic_qos(prefetch_count=1)
+        last = channel.consume("both.stream", arguments={"x-stream-offset": "last"}, inactivity_timeout=LONGEST)
+        expect(next(last)[2], b"from a stream client")
+
+
 def definitions_at(number):
     """To 0.2.0 the cluster's id is a parameter like any other, and it exports it."""
     parts = {key: part for key, part in api("definitions", number).items() if not key.endswith("version")}
@@ -342,6 +386,7 @@ def step(number, program, name):
         until("the cluster version to rise", lambda: try_new_type(0))
     try_mqtt()
     try_amqp10()
+    try_streams()
     look()
 
 
@@ -372,6 +417,7 @@ def main():
     for node in cluster.nodes:
         node.program = chosen.before
         node.add_listener("mqtt")
+        node.add_listener("stream")
     check("a cluster has clients")(begin)
     ways = [("upgraded", binary()), ("back", chosen.before)]
     for way, program in ways[:1 + chosen.back]:
@@ -381,8 +427,11 @@ def main():
         if way == "upgraded":
             check("an MQTT client publishes to ordinary queues")(publish_by_mqtt)
             check("clients of AMQP 1.0 read the earlier version's messages, and publish")(use_amqp10)
+            check("stream clients read the earlier version's messages at every node")(read_with_stream_clients)
     check("these queues still have the message from MQTT")(read_what_mqtt_published)
     check("the queues still have the message from AMQP 1.0")(read_what_amqp10_published)
+    if not chosen.back:  # Its messages rule a downgrade out.
+        check("a stream client publishes to a stream of the earlier version")(publish_with_stream_client)
     check("clients went on, and all that was confirmed has come in its order")(is_kept)
     check("no node has an alarming line in its log")(is_calm)
     return run(run_all)

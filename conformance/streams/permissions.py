@@ -1,0 +1,69 @@
+"""Permissions, and a new secret for an open connection."""
+
+from conformance.checks import expect
+
+from .frames import FIRST, NEXT, Code, Key, string, table
+from .stage import in_fresh_vhost
+
+COMMANDS = {
+    "create": lambda client: client.create("new"),
+    "delete": lambda client: client.delete("new"),
+    "create super": lambda client: client.create_super_stream("super", ["part"]),
+    "route": lambda client: client.ask(Key.ROUTE, string("part"), string("super")).code(),
+    "partitions": lambda client: client.ask(Key.PARTITIONS, string("super")).code(),
+    "delete super": lambda client: client.ask(Key.DELETE_SUPER_STREAM, string("super")).code(),
+    "publish": lambda client: client.declare("s"),
+    "subscribe": lambda client: client.subscribe("s", NEXT),
+    "sequence": lambda client: client.sequence("s", "writer"),
+    "offset": lambda client: client.stored("s", "reader"),
+    "stats": lambda client: client.ask(Key.STATS, string("s")).code(),
+    "resolve": lambda client: client.ask(Key.RESOLVE_OFFSET, string("s"), FIRST, table({})).code(),
+}
+NEED = {"configure": {"create", "delete", "create super", "delete super"},
+        "write": {"create super", "route", "publish"},
+        "read": {"create super", "subscribe", "sequence", "offset", "stats", "resolve"}}
+
+
+@in_fresh_vhost("each command needs the permissions that it needs in RabbitMQ")
+def commands(place):
+    guest = place.writer()
+    for permission, wanted in NEED.items():
+        place.add_user(f"no-{permission}", **{permission: ""})
+        client = place.connect(f"no-{permission}")
+        expect({name for name, command in COMMANDS.items() if command(client) == Code.ACCESS_REFUSED}, wanted)
+        client.store("s", permission, 100)
+        expect(client.stored("s", permission), Code.ACCESS_REFUSED if permission == "read" else 100)
+    expect(guest.stored("s", "read"), Code.NO_OFFSET)
+
+
+@in_fresh_vhost("a super stream with one forbidden partition is not created at all")
+def partitions(place):
+    place.add_user("partial", configure="^(super|allowed)$")
+    expect(place.connect("partial").create_super_stream("super", ["allowed", "forbidden"]), Code.ACCESS_REFUSED)
+    expect(place.http("GET", "queues", place.vhost), [])
+    assert "super" not in [exchange["name"] for exchange in place.http("GET", "exchanges", place.vhost)]
+
+
+@in_fresh_vhost("a new secret ends the publishers and subscriptions that are no longer permitted, and no others")
+def narrowed(place):
+    place.add_user("narrowed")
+    client = place.connect("narrowed")
+    for number, stream in enumerate(["kept", "lost"]):
+        expect({client.create(stream), client.declare(stream, "", number), client.subscribe(stream, NEXT, number)},
+               {Code.OK})
+    place.add_user("narrowed", write="kept", read="kept")
+    expect((client.log_in("narrowed", "narrowed"), client.lost_stream()), (Code.OK, "lost"))
+    client.send([b"refused"], publisher=1)
+    expect((client.refusals(), client.unsubscribe(1)), ({1: Code.NO_PUBLISHER}, Code.NO_SUBSCRIPTION))
+    client.publish([b"accepted"])
+    expect(client.chunk().messages, [b"accepted"])
+
+
+@in_fresh_vhost("a new secret that is wrong, or of another user or mechanism, ends the connection")
+def bad_secret(place):
+    place.add_user("renewing")
+    for wanted, login in ((Code.LOGIN_FAILED, ("renewing", "wrong")), (Code.USER_CHANGED, ("guest", "guest")),
+                          (Code.MECHANISM_CHANGED, ("renewing", "renewing", "AMQPLAIN"))):
+        client = place.connect("renewing")
+        expect(client.log_in(*login), wanted)
+        client.ending()
