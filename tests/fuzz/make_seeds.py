@@ -12,6 +12,7 @@ import amqp10_request_seeds
 import amqp10_seeds
 import bridge_client_seeds
 import stream_connection_seeds
+import stream_frames_seeds
 import stream_run_seeds
 
 SEEDS = Path(__file__).parent / "seeds"
@@ -591,6 +592,7 @@ def main():
                           ("connection", connections()), ("stomp", stomp()), ("stomp_connection", stomp()),
                           ("amqp10_connection", amqp10_connection_seeds.conversations()),
                           ("stream_connection", stream_connection_seeds.conversations()),
+                          ("stream_frames", stream_frames_seeds.frames()),
                           ("amqp10_management", amqp10_request_seeds.management_requests()),
                           ("filter", amqp10_request_seeds.filters()),
                           ("amqp10", amqp10_seeds.codec()), ("amqp10_message", amqp10_seeds.messages()),
