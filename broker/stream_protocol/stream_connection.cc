@@ -79,6 +79,12 @@ std::size_t StreamConnection::take(std::string_view bytes) {
 bool StreamConnection::take_next(std::string_view& bytes) {
   const FrameRead read = read_frame(bytes, frame_limit());
   if (read.status == FrameRead::Status::kIncomplete) return false;
+  if (state() == State::kClosing) [[unlikely]] {
+    if (read.status != FrameRead::Status::kWhole || read.frame.key == answer_to(Key::kClose))
+      finish();
+    bytes.remove_prefix(std::min(read.size, bytes.size()));
+    return true;
+  }
   if (read.status == FrameRead::Status::kTooLarge) [[unlikely]] {
     refuse_frame(Code::kFrameTooLarge,
                  fmt::format("frame size ({} bytes) > maximum frame size ({} bytes)", read.size - 4,
@@ -192,12 +198,15 @@ void StreamConnection::refuse_frame(Code code, std::string reason) {
   close(connection_error(ReplyCode::kFrameError, std::move(reason)));
 }
 
-// No later frame may be found, so the client's answer is not awaited.
+// A client that loses the socket before it has answered takes that for a failure of the network.
+// But its answer cannot be found behind a frame that is too large.
 void StreamConnection::send_close(const ProtocolError& /*error*/) {
-  if (close_code_) {
-    const bool is_too_large = close_code_ == Code::kFrameTooLarge;
-    Wire(*this).send(Close{1, *close_code_, is_too_large ? "frame too large" : "unknown frame"});
+  constexpr std::chrono::seconds kUntilAnswer{2};
+  if (close_code_ == Code::kUnknownFrame) {
+    Wire(*this).send(Close{1, Code::kUnknownFrame, "unknown frame"});
+    return limit_time(kUntilAnswer);
   }
+  if (close_code_) Wire(*this).send(Close{1, *close_code_, "frame too large"});
   finish();
 }
 

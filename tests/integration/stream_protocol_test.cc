@@ -152,7 +152,6 @@ TEST_F(StreamProtocol, ClosesOnlyTheConnectionOfABadFrame) {
     StreamPeer peer(port());
     peer->output() += bytes;
     EXPECT_EQ(peer.await(StreamKey::kClose).code, code);
-    peer->output().clear();
     EXPECT_TRUE(peer.await_end().empty());
   }
   EXPECT_EQ(bystander.declare(0), StreamCode::kOk);
