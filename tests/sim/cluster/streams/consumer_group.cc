@@ -8,8 +8,11 @@
 namespace coney::sim::cluster {
 namespace {
 
-// The broker waits so long for the answer to a ConsumerUpdate.
-constexpr Time kHandOverLimit = 60s;
+// The broker waits so long for the answer to a ConsumerUpdate before the group goes on.
+constexpr Time kHandOverLimit = 10s;
+
+// The broker has closed the connection of a member that does not answer.
+struct Dismissed {};
 
 // A late member becomes prompt when the publishers have stopped.
 enum class Temper : std::uint8_t { kPrompt, kLate, kVeryLate, kMute };
@@ -58,8 +61,9 @@ class Seat {
   const std::function<Time()> delay_;
   StreamClient::LinkId link_;
   std::deque<Update> unanswered_;
-  bool holds_ = false;  // From being told to begin until the answer to being told to stop.
-  Time timed_out_at_ = -1h;
+  bool holds_ = false;        // From being told to begin until the answer to being told to stop.
+  bool was_overdue_ = false;  // The broker passes it over until it answers the latest update.
+  Time caught_up_at_ = -1h;
   std::optional<StreamReader> reader_;
 };
 
@@ -89,7 +93,7 @@ void Seat::take(const streams::Frame& frame) {
 bool Seat::keeps_others_waiting() const {
   const bool is_overdue =
       !unanswered_.empty() && unanswered_.front().came_at + kHandOverLimit - 1s < now();
-  return holds_ && !is_lost() && !is_overdue && timed_out_at_ + 1s < now();
+  return holds_ && !is_lost() && !is_overdue && !was_overdue_ && caught_up_at_ + 1s < now();
 }
 
 void Seat::take_update(const streams::Frame& frame) {
@@ -112,8 +116,9 @@ void Seat::answer(const Update& update) {
   streams::Start start{streams::Start::Kind::kNone};
   if (update.is_active) start = {streams::Start::Kind::kOffset, share_.next};
   client_.protocol().answer_consumer_update(update.correlation, start);
-  if (update.came_at + kHandOverLimit - 1s < now()) timed_out_at_ = now();
+  was_overdue_ |= update.came_at + kHandOverLimit - 1s < now();
   if (unanswered_.size() != 1) return;
+  if (std::exchange(was_overdue_, false)) caught_up_at_ = now();
   holds_ = update.is_active;
   if (holds_) reader_.emplace(world_, share_.stream, Reading{start}).begin_subscription();
 }
@@ -141,12 +146,13 @@ class Group {
   bool attend(Dice& dice, StreamClient& client, Temper temper, Time leaves_at);
   Time draw_delay(Dice& dice, Temper temper) const;
   void check_one_reads(const Share& share) const;
+  bool has_ended() const;
 
   World& world_;
   streams::Properties properties_;
   std::list<Share> shares_;
   std::vector<Temper> tempers_{Temper::kPrompt};
-  bool has_ended_ = false;
+  bool is_checked_ = false;
 };
 
 Group::Group(World& world, Dice& dice, const std::vector<Queue*>& streams, bool is_super_stream)
@@ -163,23 +169,29 @@ Group::Group(World& world, Dice& dice, const std::vector<Queue*>& streams, bool 
        std::array{"at once", "late", "very late", "never"}[static_cast<std::size_t>(worst)]);
 }
 
+// When a partition is deleted, the members no longer agree on the places of the others.
+bool Group::has_ended() const {
+  const auto may_be_gone = [this](const Share& share) { return world_.may_be_gone(share.stream); };
+  return is_checked_ || std::ranges::any_of(shares_, may_be_gone);
+}
+
 Time Group::draw_delay(Dice& dice, Temper temper) const {
   if (temper == Temper::kMute) return os::kNever;
   if (temper == Temper::kPrompt || now() >= world_.busy_until) return 0s;
-  return os::draw(dice, 0s, temper == Temper::kLate ? 2s : 2 * kHandOverLimit);
+  return os::draw(dice, 0s, temper == Temper::kLate ? kHandOverLimit / 4 : kHandOverLimit * 2);
 }
 
 // A member subscribes again to a stream that it has lost, and keeps its other subscriptions.
 bool Group::attend(Dice& dice, StreamClient& client, Temper temper, Time leaves_at) {
   std::deque<std::optional<Seat>> seats(shares_.size());
-  while (!has_ended_ && (now() < leaves_at || now() >= world_.busy_until)) {
+  while (!has_ended() && (now() < leaves_at || now() >= world_.busy_until)) {
     auto seat = seats.begin();
     for (Share& share : shares_) {
       if (*seat && (*seat)->is_lost()) {
         (*seat)->leave();
         seat->reset();
       }
-      if (!*seat && !world_.may_be_gone(share.stream))
+      if (!*seat)
         seat->emplace(world_, client, share, properties_, [&] { return draw_delay(dice, temper); });
       if (*seat) (*seat)->work();
       ++seat;
@@ -195,28 +207,40 @@ bool Group::attend(Dice& dice, StreamClient& client, Temper temper, Time leaves_
 
 void Group::be_member(Dice& dice, Temper temper) {
   const Time longest_session = pick<Time>(dice, {1s, 5s, 1h, 1h});
-  sleep(os::draw(dice, 0s, 2s));
-  const auto goes_on = [this] { return !has_ended_; };
-  run_stream_sessions(world_, dice, nullptr, goes_on, [&](StreamClient& client) {
-    return attend(dice, client, temper, now() + os::draw(dice, 100ms, longest_session));
-  });
+  const auto goes_on = [this] { return !has_ended(); };
+  const auto work = [&](StreamClient& client) {
+    try {
+      return attend(dice, client, temper, now() + os::draw(dice, 100ms, longest_session));
+    } catch (const Closed& closed) {
+      const bool is_overdue = closed.text.find("consumer update") != std::string::npos;
+      if (temper == Temper::kMute && is_overdue) throw Dismissed();
+      throw;
+    }
+  };
+  while (goes_on()) {
+    sleep(os::draw(dice, 0s, 2s));
+    try {
+      run_stream_sessions(world_, dice, nullptr, goes_on, work);
+    } catch (const Dismissed&) {
+      note("is dismissed, because it does not answer");
+    }
+  }
 }
 
-// A mute member may use up the time limit twice: for beginning, and for stopping.
+// A mute member holds up its group whenever it has subscribed again.
 void Group::check_one_reads(const Share& share) const {
   const bool has_mute = std::ranges::count(tempers_, Temper::kMute) != 0;
   const auto count_active = [&] { return std::ranges::count_if(share.seats, &Seat::is_active); };
-  const auto is_gone = [&] { return world_.may_be_gone(share.stream); };
   const auto is_settled = [&] {
-    return is_gone() || (count_active() == 1 && share.seats.size() == tempers_.size());
+    return has_ended() || (count_active() == 1 && share.seats.size() == tempers_.size());
   };
-  const Time patience = 10s + (has_mute ? 2 * kHandOverLimit : 0s);
+  const Time patience = 10s + kHandOverLimit * (has_mute ? 2 : 0);
   if (!becomes_true(patience, is_settled)) {
     violate(8, "{} of the {} members of {} are active on {}", count_active(), share.seats.size(),
             properties_.at("name"), share.stream.name);
   }
   const std::uint64_t end = known_end(share.stream);
-  if (becomes_true(patience + 20s, [&] { return is_gone() || share.next >= end; })) return;
+  if (becomes_true(patience + 20s, [&] { return has_ended() || share.next >= end; })) return;
   violate(8, "{} does not read {} beyond offset {}", properties_.at("name"), share.stream.name,
           share.next);
 }
@@ -237,7 +261,7 @@ void Group::run(Dice& dice) {
   checking.reset();
   while (!world_.is_over) sleep(200ms);
   for (const Share& share : shares_) check_one_reads(share);
-  has_ended_ = true;
+  is_checked_ = true;
   for (os::Thread* member : members) World::join(*member);
 }
 

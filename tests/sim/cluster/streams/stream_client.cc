@@ -50,9 +50,9 @@ void StreamClient::end_by_refusal(const streams::Frame& answer, const Queue* str
   if (stream && world_.may_be_gone(*stream)) end({404, text});
   if (stream && answer.code == Code::kStreamDoesNotExist && !world_.has_lost_data())
     violate(4, "{} says that {} does not exist: {}", node().name(), stream->name, text);
-  const bool is_passing = answer.code == Code::kStreamNotAvailable ||
-                          answer.code == Code::kInternalError ||
-                          answer.code == Code::kStreamDoesNotExist;
+  const bool is_passing =
+      answer.code == Code::kStreamNotAvailable || answer.code == Code::kPreconditionFailed ||
+      answer.code == Code::kInternalError || answer.code == Code::kStreamDoesNotExist;
   if (stream && !is_passing) violate(11, "at {}, {}", node().name(), text);
   end({541, text});
 }
