@@ -69,7 +69,8 @@ def login(password):
 def conversations():
     pause = frame(HEARTBEAT)
     greeting = request(PEER_PROPERTIES, {"connection_name": "fuzz"}) + request(SASL_HANDSHAKE)
-    yield "handshake", (b"\0\3" + greeting + login(b"guest") + pause + frame(TUNE | ANSWER, struct.pack(">II", 4096, 60)) +
+    tune = frame(TUNE | ANSWER, struct.pack(">II", 4096, 60))
+    yield "handshake", (b"\0\3" + greeting + login(b"guest") + pause + tune +
                         request(OPEN, "/") + request(VERSIONS, [struct.pack(">HHH", 8, 1, 2)]) + login(b"guest") +
                         request(CLOSE, b"\0\1", "bye"))
     yield "refused", b"\0\0" + greeting + login(b"wrong") + pause + request(OPEN, "/")
