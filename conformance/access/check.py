@@ -37,9 +37,9 @@ def answers_as_expected(tenant, operation):
 
 
 def main():
-    mqtt_port = free_port()
-    with targets.coney(settings=settings_of({"mqtt": mqtt_port})) as target:
-        tenant = Tenant(target)
+    mqtt_port, stream_port = free_port(), free_port()
+    with targets.coney(settings=settings_of({"mqtt": mqtt_port, "stream": stream_port})) as target:
+        tenant = Tenant(target, stream_port)
         tenant.leave_mqtt_session(mqtt_port)
         for operation in filter(EXPECTED.__contains__, table.operations()):
             checks.check(" ".join(operation))(functools.partial(answers_as_expected, tenant, operation))

@@ -10,6 +10,7 @@ import socket
 import urllib.parse
 
 from conformance.mqtt import packets
+from conformance.streams.client import Client as StreamClient
 from conformance.targets import quoted
 from conformance.wire.client import Client, until
 
@@ -30,10 +31,12 @@ TOPICS = {"exchange": "thing", "write": ".*", "read": ".*"}
 NAMES = {"vhost": VHOST, "user": OWNER, "name": "thing", "source": "thing", "destination": "thing", "key": "key",
          "exchange": "thing", "component": "shovel", "tag": "thing", "password": "secret", "within": "1",
          "unit": "days", "protocols": "amqp", "pattern": ".*", "resource": "none", "file": "none",
-         "client_id": "thing"}
+         "client_id": "thing", "reference": "thing"}
 # Where a name of the path stands for something else. The first pattern that matches the route counts.
 OTHER_NAMES = {"-limits/": {"name": "max-connections"}, "/feature-flags/": {"name": "quorum_queue"},
-               "/e/{destination}": {"destination": "other"}, "/coney/delayed/": {"exchange": "delayed"}}
+               "/e/{destination}": {"destination": "other"}, "/coney/delayed/": {"exchange": "delayed"},
+               "/coney/streams/": {"name": "log"}, "/tracking": {"name": "log"},
+               "/stream/super-streams/": {"name": "new-parts"}, "/coney/super-streams/": {"name": "parts"}}
 QUERIES = {"/api/coney/live": "?view=/queues", "/api/coney/log": "?follow=false&backlog=0",
            "/api/coney/queues/{vhost}/{name}/messages": "?routing_key=none",
            "/api/coney/mqtt/retained/{vhost}/messages": "?filter=none"}
@@ -43,6 +46,8 @@ BODIES = {"/publish": {"properties": {}, "routing_key": "none", "payload": "", "
           "/actions": {"action": "purge"},
           "/move": {"destination_queue": "to"},
           "/replays": {"rate": 0},  # A replay that starts would be in the way of the next caller's.
+          "/offsets/": {"to": "next"},
+          "/super-streams/": {"partitions": 1},
           "/replicas/": {"node": "nobody@nowhere", "selector": "all"},
           "/api/queues/": QUEUE,
           "/api/exchanges/": EXCHANGE,
@@ -85,8 +90,10 @@ def definitions(administrator, is_coney):
             inside(component="operator_policy", name="thing", value=POLICY),
             inside(component="vhost-limits", name="limits", value={"max-connections": 1000})],
         "policies": [inside(name="thing", **POLICY), inside(name="federated", **POLICY | federated)],
-        "queues": [inside(name="thing", **QUEUE), inside(name="to", **QUEUE | {"arguments": {}})],
+        "queues": [inside(name="thing", **QUEUE), inside(name="to", **QUEUE | {"arguments": {}}),
+                   inside(name="log", **QUEUE | {"arguments": {"x-queue-type": "stream"}})],
         "exchanges": [inside(name="thing", **EXCHANGE), inside(name="other", **EXCHANGE),
+                      inside(name="parts", **EXCHANGE),
                       *([inside(name="delayed", **delayed)] if is_coney else [])],
         "bindings": [binding("thing", "queue"), binding("other", "exchange")]}
 
@@ -94,8 +101,9 @@ def definitions(administrator, is_coney):
 class Tenant:
     """Sets the vhost up in the target, and sets it up again after each request that has deleted a part of it."""
 
-    def __init__(self, target):
+    def __init__(self, target, stream_port=None):
         self.target, self.client = target, None
+        self.stream_port, self.stream_client = stream_port, None
         self.node = target.http("GET", "overview")["node"]
         self.restore()
         self.connect()
@@ -121,6 +129,15 @@ class Tenant:
         self.listed("channels", name=f"{name} (1)", consumer_count=1)
         self.connection = name
 
+    def stream_connection(self):
+        """Returns the name of the owner's connection of the stream protocol, which is opened when a route needs it."""
+        if not self.stream_port:
+            return "none"
+        if not self.stream_client:
+            self.stream_client = StreamClient(socket.create_connection(("127.0.0.1", self.stream_port)))
+            self.stream_client.enter(OWNER, OWNER, VHOST)
+        return self.listed("connections", peer_port=self.stream_client.link.getsockname()[1])["name"]
+
     def leave_mqtt_session(self, port):
         with socket.create_connection(("127.0.0.1", port), timeout=60) as link:
             link.sendall(packets.connect("thing", packets.V311, False, f"{VHOST}:{OWNER}", OWNER))
@@ -136,6 +153,8 @@ class Tenant:
         names = NAMES | {"node": self.node, "port": str(self.target.port)} | first_match(OTHER_NAMES, route, {})
         if "/connections/{name}" in route:
             names["name"] = self.connection
+        if "/stream/connections/{vhost}/{name}" in route:
+            names["name"] = self.stream_connection()
         if "/channels/{name}" in route:
             names["name"] = f"{self.connection} (1)"
         if "{id}" in route:
@@ -164,6 +183,14 @@ class Tenant:
         if route == "/api/vhosts/{vhost}" and method == "PUT" and user.endswith("-outside"):
             with contextlib.suppress(OSError):  # Whoever puts a vhost may get permissions in it.
                 self.target.http("DELETE", "permissions", VHOST, user)
+        if "/stream/super-streams/" in route:
+            self.target.http("DELETE", "queues", VHOST, "new-parts-0")
+            self.target.http("DELETE", "exchanges", VHOST, "new-parts")
+        if method == "DELETE" and "/offsets/" in route:
+            self.target.http("PUT", "coney", "streams", VHOST, "log", "offsets", "thing", body={"offset": 0})
+        if method == "DELETE" and self.stream_client:
+            self.stream_client.drop()
+            self.stream_client = None
         if method == "DELETE":
             self.restore()
             if re.search("/connections/|/consumers/", route):
