@@ -107,7 +107,7 @@ SUITES = (
           INSTALL_PYTHON, ("requirements.txt",), (*NEEDS_TO_BUILD_PROTON, "ip:iproute2"), patience=600,
           own_brokers=True,
           side_by_side=_scripts("formation incidents damage guarantees membership operating check backups streams "
-                                "lost_logs lost_majority released moves mqtt_clients amqp10_clients")),
+                                "lost_logs lost_majority released moves mqtt_clients amqp10_clients stream_operators")),
     Suite("sameness", "random programs on replicated queues, beside a single node", (("python3", "check.py"),),
           own_brokers=True),
     Suite("plugins", "delayed messages, history, deduplication, events, shovels and federation",

@@ -20,7 +20,8 @@ GROUP = {"name": "billing", "single-active-consumer": "true"}
 
 
 def address_of(number):
-    return cluster.nodes[number].host, cluster.nodes[number].ports["stream"]
+    """The listeners have all addresses, so a node advertises the host in its name."""
+    return cluster.name_of(number).partition("@")[2], cluster.nodes[number].ports["stream"]
 
 
 def client_at(number):
