@@ -16,7 +16,7 @@ constexpr PluginListener kPluginListeners[] = {
     {"amqp", "amqp/ssl", {"amqp10"}},
     {"mqtt", "mqtt/ssl", {"mqtt", "mqtt31", "mqtt311", "mqtt5", "mqtt50"}},
     {"stomp", "stomp/ssl", {"stomp", "stomp10", "stomp11", "stomp12"}},
-    {"stream", "stream/ssl", {"stream", "streams"}},
+    {"stream", "stream/ssl", {"stream"}},
     {"http/web-mqtt", "https/web-mqtt", {"webmqtt"}},
     {"http/web-stomp", "https/web-stomp", {"webstomp"}}};
 
