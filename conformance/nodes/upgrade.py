@@ -252,15 +252,15 @@ def amqp10_answer(number):
     return "open"
 
 
-def try_amqp10():
-    """Clients of AMQP 1.0 are refused, with the reason, while any node has a version without it."""
+def try_protocol(name, answer):
+    """Its clients are refused, with the reason, while any node has a version without the protocol."""
     def is_as_due():
-        answers = {amqp10_answer(number) for number in range(SIZE)}
+        answers = {answer(number) for number in range(SIZE)}
         if None not in answers:
             return answers == {"open"}
         return all("upgrade" in text for text in answers - {None})
 
-    until("all nodes to accept AMQP 1.0, or none", is_as_due, pause=0.2)
+    until(f"all nodes to accept {name}, or none", is_as_due, pause=0.2)
 
 
 def publish_for_amqp10():
@@ -301,22 +301,10 @@ def stream_client(number):
 
 
 def stream_answer(number):
-    """Returns the code with which the node answers an opening, or None if its version has no stream protocol."""
+    """Returns "open", the text with which the node refuses the client, or None if its version lacks the protocol."""
     with contextlib.suppress(ConnectionRefusedError), stream_client(number) as client:
-        return client.enter("guest", "guest")
+        return "open" if client.enter("guest", "guest") == Code.OK else client.ending()[1]
     return None
-
-
-def try_streams():
-    """Stream clients are refused, with the reason in the log, while any node has a version without their protocol."""
-    def is_as_due():
-        logs = [node.listen() for node in cluster.nodes]
-        codes = [stream_answer(number) for number in range(SIZE)]
-        if None not in codes:
-            return set(codes) == {Code.OK}
-        return all(code != Code.OK and "upgrade" in log() for code, log in zip(codes, logs, strict=True) if code)
-
-    until("all nodes to accept stream clients, or none", is_as_due, pause=0.2)
 
 
 def read_with_stream_clients():
@@ -385,8 +373,8 @@ def step(number, program, name):
     elif program == binary():
         until("the cluster version to rise", lambda: try_new_type(0))
     try_mqtt()
-    try_amqp10()
-    try_streams()
+    try_protocol("AMQP 1.0", amqp10_answer)
+    try_protocol("the stream protocol", stream_answer)
     look()
 
 

@@ -140,9 +140,11 @@ async def super_stream(scene):
         expect({await turns.get() for _ in wanted_turns}, set(wanted_turns))
         return inbox
 
-    producer = await scene.client(rstream.SuperStreamProducer, super_stream=name, routing_extractor=key_of,
-                                  super_stream_creation_option=rstream.SuperStreamCreationOption(2))
-    scene.push_async_callback(producer.delete_super_stream, name)
+    options = {"super_stream": name, "routing_extractor": key_of}
+    keeper = await scene.client(rstream.SuperStreamProducer, **options,
+                                super_stream_creation_option=rstream.SuperStreamCreationOption(2))
+    scene.push_async_callback(keeper.delete_super_stream, name)
+    producer = await scene.client(rstream.SuperStreamProducer, **options)
     inboxes = await join(("-0", True), ("-1", True)), await join(("-1", False), ("-1", True))
     for message in numbered(20):
         await producer.send(message)

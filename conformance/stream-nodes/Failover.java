@@ -85,17 +85,21 @@ final class Failover {
     }
   }
 
+  private static String addressOf(Client.Broker broker) {
+    return broker.getHost() + ":" + broker.getPort();
+  }
+
   private void metadata() throws Exception {
     List<String> all = nodes.stream().map(node -> node.host + ":" + node.port).toList();
     for (Node node : nodes) {
       Scene.until("two replicas", () -> metadataAt(node).getReplicas().size() == 2);
     }
-    leader = all.indexOf(metadataAt(nodes.get(0)).getLeader().label());
+    leader = all.indexOf(addressOf(metadataAt(nodes.get(0)).getLeader()));
     for (Node node : nodes) {
       Client.StreamMetadata metadata = metadataAt(node);
-      Tap.expect(metadata.getLeader().label(), all.get(leader));
+      Tap.expect(addressOf(metadata.getLeader()), all.get(leader));
       Tap.expect(Stream.concat(Stream.of(metadata.getLeader()), metadata.getReplicas().stream())
-          .map(Client.Broker::label).collect(Collectors.toSet()), Set.copyOf(all));
+          .map(Failover::addressOf).collect(Collectors.toSet()), Set.copyOf(all));
     }
   }
 

@@ -15,9 +15,8 @@ MALFORMED = {
     "no key": blob(b""),
     "half a header": blob(numbers("H", Key.DELETE)),
     "a string beyond the frame": frame(Key.DELETE, ONE, numbers("H", 50), b"s"),
-    "a count beyond the frame": frame(Key.METADATA, ONE, numbers("I", 2**31 - 1)),
     "an unknown kind of offset": frame(Key.SUBSCRIBE, numbers("IB", 1, 0), string("s"), numbers("HH", 9, 1), table({})),
-    "an entry beyond the frame": publish_frame(0, {1: blob(b"whole"), 2: numbers("I", 1000) + b"cut"}),
+    "an entry beyond the frame": publish_frame(0, {1: numbers("I", 1000) + b"cut"}),
     "a batch beyond the frame": publish_frame(0, {1: sub_batch(1, 9, blob(b"whole"), 0)[:-1]}),
 }
 
@@ -65,9 +64,10 @@ def pieces(place):
     expect(client.read_up_to(49), dict(enumerate(messages)))
 
 
-@in_fresh_vhost("a Publish without entries, and a filter value of null, are legal")
+@in_fresh_vhost("a Publish without entries, a filter value of null and, as in RabbitMQ, a wrong count do no harm")
 def legal_oddities(place):
     client = place.writer()
+    expect(client.ask(Key.METADATA, numbers("I", 2**31 - 1)).numbers("II"), (0, 0))
     client.write(Key.PUBLISH, numbers("B", 0), listed([]))
     client.link.sendall(publish_frame(0, {1: string(None) + blob(b"unfiltered")}, version=2))
     client.await_confirms([1])

@@ -3,19 +3,7 @@
 from conformance.checks import expect
 
 from .frames import ANSWER, FIRST, LAST, UNCHANGED, Code, Key, numbers
-from .stage import in_fresh_vhost
-
-GROUP = {"single_active_consumer": "true", "name": "group"}
-
-
-def hand_over(place):
-    """Returns the active member of a partition, and a newcomer who is due to get it."""
-    old, new = place.connect(), place.connect()
-    old.create_super_stream("super", ["other", "s"])
-    old.subscribe("s", super_stream="super", **GROUP)
-    expect(old.turn(), (0, True))
-    new.subscribe("s", super_stream="super", **GROUP)
-    return old, new
+from .stage import GROUP, in_fresh_vhost
 
 
 @in_fresh_vhost("members become active in the order in which they joined, and hear of nothing else")
@@ -40,7 +28,7 @@ def answers(place):
 
 @in_fresh_vhost("credit for a member that has handed over is refused")
 def inactive_credit(place):
-    old, new = hand_over(place)
+    old, new = place.hand_over()
     expect((old.turn(UNCHANGED), new.turn()), ((0, False), (0, True)))
     old.write(Key.CREDIT, numbers("BH", 0, 1))
     expect(old.take(Key.CREDIT | ANSWER).numbers("HB"), (Code.PRECONDITION_FAILED, 0))
@@ -48,7 +36,7 @@ def inactive_credit(place):
 
 @in_fresh_vhost("a member that leaves during the hand-over does not hold it up")
 def leaving(place):
-    old, new = hand_over(place)
+    old, new = place.hand_over()
     expect(old.turn(None), (0, False))
     old.drop()
     expect(new.turn(), (0, True))

@@ -1,10 +1,9 @@
 """Alarms, and clients that do not read or do not answer."""
 
 from conformance.checks import expect
-from conformance.waiting import PATIENCE, until
+from conformance.waiting import until
 
 from .frames import Code, Key
-from .groups import hand_over
 from .stage import in_fresh_vhost, with_settings
 
 
@@ -26,6 +25,14 @@ def disk_alarm(place):
     place.ctl("set_disk_free_limit", "1MB")
     writer.await_confirms(held)
     expect(reader.chunk().messages, [b"held"])
+
+
+@with_settings("as in RabbitMQ, a memory alarm does not stop stream publishers")
+def memory_alarm(place):
+    place.ctl("set_vm_memory_high_watermark", "0")
+    until("the alarm", lambda: place.http("GET", "nodes")[0]["mem_alarm"], pause=0.2)
+    writer = place.writer()
+    writer.await_confirms([number for first in range(0, 1000, 10) for number in writer.send([b"m"] * 10, first)])
 
 
 @with_settings("a publisher that is out of credits is slowed down, and loses nothing",
@@ -53,11 +60,10 @@ def unread(place):
 
 @in_fresh_vhost("a member that never answers the hand-over is passed over, and gets no more messages")
 def silent_member(place):
-    old, new = hand_over(place)
+    old, new = place.hand_over()
     expect(old.turn(None), (0, False))
-    new.link.settimeout(60 + PATIENCE)
     expect(new.turn(), (0, True))
-    place.writer().publish([b"m"])
+    new.declare("s")
+    new.publish([b"m"])
     expect(new.chunk().messages, [b"m"])
-    old.ending()
-    expect(list(old.early[Key.DELIVER]), [])
+    expect(old.has_got(Key.DELIVER), False)

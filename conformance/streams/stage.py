@@ -5,6 +5,7 @@ import functools
 import itertools
 import socket
 from collections.abc import Callable
+from typing import Any
 
 from conformance.broker import Broker
 from conformance.checks import check, expect
@@ -14,6 +15,7 @@ from .client import Client
 from .frames import Code
 
 SHARED = contextlib.ExitStack()
+GROUP: dict[str, Any] = {"single_active_consumer": "true", "name": "group"}  # the properties of a member
 _vhosts = (f"v{number}" for number in itertools.count())
 
 
@@ -34,6 +36,15 @@ class Place(Vhost):
         assert (code := client.create(stream, **arguments)) in (Code.OK, Code.STREAM_EXISTS), code
         expect(client.declare(stream, name), Code.OK)
         return client
+
+    def hand_over(self) -> tuple[Client, Client]:
+        """Returns the active member of the partition `s`, and a newcomer who is due to get it."""
+        old, new = self.connect(), self.connect()
+        old.create_super_stream("super", ["other", "s"])
+        old.subscribe("s", super_stream="super", **GROUP)
+        expect(old.turn(), (0, True))
+        new.subscribe("s", super_stream="super", **GROUP)
+        return old, new
 
 
 def own_broker(*settings: str) -> contextlib.AbstractContextManager[Place]:
