@@ -78,8 +78,10 @@ DeliverHead ChunkQueue::write(OutputBuffer& output, const Delivery& delivery,
                    .time = messages_.front().time,
                    .first_offset = next_offset()};
   if (delivery.version == 2) head.committed_chunk = std::max(delivery.last_run, head.first_offset);
-  Chunk chunk(output, head, delivery.frame_limit);
   std::optional<StreamRun> run = StreamRun::of(*messages_.front().message);
+  if (run && run->publisher)
+    head.trailer_size = DeliverHead::trailer_size_for(run->publisher->name);
+  Chunk chunk(output, head, delivery.frame_limit);
   const bool is_of_runs = run.has_value();
   while (run ? take_run(chunk, *run) : take_message(chunk, sections)) {
     pop();

@@ -20,6 +20,8 @@ class RunBuilder {
     std::uint32_t messages = 0;
     std::vector<std::uint64_t> ids;  // One for each entry.
   };
+  // RabbitMQ also cuts a long frame into chunks, so `last` gives only the end of such a frame.
+  static constexpr std::size_t kMostEntries = 4096;
 
   // `name` is that of the publisher, may be empty, and outlives the builder.
   explicit RunBuilder(std::string_view name) : name_(name) {}
@@ -30,6 +32,7 @@ class RunBuilder {
     if (empty()) return true;
     const bool follows = next.id != 0 && next.id - 1 == ids_.back();
     return weight_ + weight_of(next.entry) <= StreamRun::kMostBytes &&
+           entries_.size() < kMostEntries &&
            messages_ + next.entry.messages <= StreamRun::kMostMessages &&
            next.filter_value == filter_value_ && (follows || name_.empty());
   }

@@ -16,7 +16,7 @@ Code = enum.IntEnum("Code", """OK NO_STREAM SUBSCRIPTION_EXISTS NO_SUBSCRIPTION 
     UNKNOWN_MECHANISM LOGIN_FAILED SASL_ERROR SASL_CHALLENGE NOT_LOOPBACK VHOST_REFUSED UNKNOWN_FRAME FRAME_TOO_LARGE
     INTERNAL_ERROR ACCESS_REFUSED PRECONDITION_FAILED NO_PUBLISHER NO_OFFSET MECHANISM_CHANGED USER_CHANGED""")
 ANSWER = 0x8000  # This bit marks the key of an answer.
-_CHUNK_HEADER = "BBHIqQQIIII"
+CHUNK_HEADER = "BBHIqQQIIII"
 
 
 def numbers(form: str, *values: int) -> bytes:
@@ -114,7 +114,7 @@ class Chunk:
     def of(cls, deliver: Fields) -> "Chunk":
         """Reads version 1 of Deliver, and verifies the chunk's checksum and counts."""
         subscription = deliver.number("B")
-        _, _, entries, records, time, _, offset, checksum, size, _, _ = deliver.numbers(_CHUNK_HEADER)
+        _, _, entries, records, time, _, offset, checksum, size, _, _ = deliver.numbers(CHUNK_HEADER)
         content = Fields(deliver.raw(size))
         assert zlib.crc32(content.content) == checksum, f"the chunk at {offset} has a wrong checksum"
         messages = [message for _ in range(entries) for message in _messages_of_entry(content)]

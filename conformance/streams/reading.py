@@ -5,7 +5,7 @@ import time
 from conformance.checks import expect
 
 from .client import publish_frame
-from .frames import LAST, Code, Key, blob, frame, from_time, numbers, string
+from .frames import CHUNK_HEADER, LAST, Code, Key, blob, frame, from_time, numbers, string
 from .stage import in_fresh_vhost
 
 
@@ -20,6 +20,16 @@ def last_chunk(place):
     place.amqp.call("basic.qos", prefetch_count=1)
     place.amqp.call("basic.consume", queue="s", arguments={"x-stream-offset": "last"})
     expect(place.amqp.wait("basic.deliver").properties["headers"]["x-stream-offset"], last.offset)
+
+
+@in_fresh_vhost("as in RabbitMQ, a named publisher's chunk has epoch 1 and the size of a trailer that is not sent")
+def header(place):
+    client = place.writer(name="writer")
+    client.publish([b"m"])
+    client.subscribe("s")
+    deliver = client.take(Key.DELIVER)
+    *_, epoch, _, _, size, trailer_size, _ = deliver.numbers("B" + CHUNK_HEADER)
+    expect((epoch, trailer_size, len(deliver.content) - deliver.place), (1, 16, size))
 
 
 @in_fresh_vhost("a message's time is not earlier than the moment at which it was sent")

@@ -18,8 +18,8 @@ char* store_deliver_head(char* to, const DeliverHead& head) {
   to = store(store(to, kChunkMagic), kChunkOfMessages);
   to = store(store(to, head.entries), head.messages);
   to = store(store(store(to, head.time), kChunkEpoch), head.first_offset);
-  to = store(store(to, head.crc), head.size);
-  return store(to, std::uint64_t{0});  // The chunk has no trailer and no Bloom filter.
+  to = store(store(store(to, head.crc), head.size), head.trailer_size);
+  return store(to, std::uint32_t{0});  // The chunk has no Bloom filter.
 }
 
 std::optional<Deliver> decode_deliver(const Frame& frame) {
@@ -35,7 +35,8 @@ std::optional<Deliver> decode_deliver(const Frame& frame) {
   head.first_offset = from.u64();
   head.crc = from.u32();
   head.size = from.u32();
-  from.u64();  // The sizes of parts that RabbitMQ stores and does not send.
+  head.trailer_size = from.u32();
+  from.u32();  // The size of a Bloom filter that RabbitMQ stores and does not send.
   const std::string_view entries = from.bytes(head.size);
   if (!from.ok() || !from.at_end()) return std::nullopt;
   return Deliver{head, entries};

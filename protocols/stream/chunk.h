@@ -23,7 +23,12 @@ struct DeliverHead {
   std::uint64_t first_offset = 0;
   std::uint32_t crc = 0;   // The CRC-32 of the entries, as gzip computes it.
   std::uint32_t size = 0;  // The bytes of the entries.
+  // RabbitMQ stores a named publisher's last id in a trailer. It sends only the trailer's size.
+  std::uint32_t trailer_size = 0;
 
+  static std::uint32_t trailer_size_for(std::string_view publisher) {
+    return static_cast<std::uint32_t>(2 + publisher.size() + sizeof(std::uint64_t));
+  }
   std::size_t size_on_wire() const { return kLargestSize - (committed_chunk ? 0 : 8); }
   bool operator==(const DeliverHead&) const = default;
 };
