@@ -7,7 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include "persistence/definitions/definition_store.h"
 #include "persistence/directory/data_directory.h"
+#include "persistence/recovery/recovery.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"
 #include "tests/support/source_path.h"
@@ -128,6 +130,30 @@ TEST_F(Release030, ItsMessagesAreThereAndItCanStillGoBack) {
   }
   EXPECT_TRUE(std::filesystem::is_empty(directory_ / "data/quarantine"));
   EXPECT_FALSE(DataDirectory::has_stream_formats(DataDirectoryPaths(directory_ / "data")));
+}
+
+class Version3 : public OldData {
+ protected:
+  Version3() : OldData("version_3") {}
+};
+
+TEST_F(Version3, ItsRunsAndItsTrackingAreThere) {
+  const DataDirectoryPaths paths(directory_ / "data");
+  {
+    LocalBroker broker(paths.path());
+    Client client(broker.port());
+    EXPECT_EQ(first_of_stream(client, 30), numbered("stream-", 0, 29));
+  }
+  EXPECT_TRUE(DataDirectory::has_stream_formats(paths));
+  const auto stored = DefinitionStore::read(paths.definitions_path());
+  ASSERT_TRUE(stored);
+  const auto recovery = recover(real_file_system(), paths,
+                                {stored->queue_ids, stored->next_queue_id}, nullptr, false);
+  ASSERT_TRUE(recovery);
+  const auto& tracking = recovery->queues.at(stored->queue_ids.at(0)).tracking;
+  ASSERT_TRUE(tracking);
+  EXPECT_EQ(tracking->find(Tracked::kPublishingId, "publisher"), 20U);
+  EXPECT_EQ(tracking->find(Tracked::kOffset, "consumer"), 12U);
 }
 
 }  // namespace
