@@ -139,7 +139,6 @@ bool StreamConnection::handle(StreamChannel& channel, const Frame& frame) {
   if (!request) return false;
   is_leaving_ = true;
   channel.end_batch();
-  begin_patience(channel.scope());
   close_by_client([this, id = request->correlation] { Wire(*this).send(Answer<Key::kClose>{id}); },
                   FirstToEnd::kBroker);
   return true;
