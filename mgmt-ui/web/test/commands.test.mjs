@@ -1,24 +1,10 @@
 // What is shown as a command does what the button would do: each line is run in a shell.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { delimiter, dirname } from 'node:path';
-import { promisify } from 'node:util';
 import { open, settled } from './support/browser.mjs';
-import { kProgram, until } from './support/broker.mjs';
+import { until } from './support/broker.mjs';
+import { runLine } from './support/command.mjs';
 import { consume } from './support/consumer.mjs';
 import { pageTest } from './support/suite.mjs';
-
-const run = promisify(execFile);
-
-// The line of the one form or part that is looked at, run as it stands; what it prints.
-async function runLine(part, broker) {
-  const commands = part.locator('details.commands').last();
-  if ((await commands.getAttribute('open')) === null) await commands.locator('summary').click();
-  const line = await commands.getByLabel('coneyctl').innerText();
-  const environment = { ...process.env, PATH: dirname(kProgram) + delimiter + process.env.PATH, CONEYCTL_URL: broker.url.replace('//', '//guest:guest@') };
-  const { stdout } = await run('/bin/sh', ['-c', line], { env: environment });
-  return stdout;
-}
 
 async function inDialog(page, button, broker, fill = async () => undefined) {
   await page.getByRole('button', { name: button, exact: true }).first().click();

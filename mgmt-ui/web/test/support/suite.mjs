@@ -10,7 +10,8 @@ export const suite = {};
 before(async () => {
   suite.mqttPort = await freePort();
   suite.stompPort = await freePort();
-  suite.broker = await Broker.start([`mqtt.listeners.tcp.default=127.0.0.1:${suite.mqttPort}`, `stomp.listeners.tcp.default=127.0.0.1:${suite.stompPort}`]);
+  suite.streamPort = await freePort();
+  suite.broker = await Broker.start([`mqtt.listeners.tcp.default=127.0.0.1:${suite.mqttPort}`, `stomp.listeners.tcp.default=127.0.0.1:${suite.stompPort}`, `stream.listeners.tcp.default=127.0.0.1:${suite.streamPort}`]);
   suite.browser = await openBrowser();
 });
 
