@@ -8,6 +8,7 @@ namespace coney {
 // ---- answers ----
 
 void ClientConnection::on_queue_answer(QueueAnswerMail& mail) {
+  changed();  // A subscription with a filter moves on without sending anything.
   if (!takes_own_answer(mail) && requests_.take(mail)) go_on();
 }
 
