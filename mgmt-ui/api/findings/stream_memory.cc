@@ -18,12 +18,20 @@ WatchedSubscription facts_of(const StreamSubscriptionState& subscription, std::s
   return facts;
 }
 
+// A connection reads up to two batches of 512 KiB for a subscription that has no credit.
+std::uint64_t read_ahead_in(const StreamMemory::Round& round) {
+  constexpr double kBytes = 1 << 20;
+  if (round.bytes == 0 || round.end <= round.first) return 0;
+  return static_cast<std::uint64_t>(kBytes * static_cast<double>(round.end - round.first) /
+                                    static_cast<double>(round.bytes));
+}
+
 }  // namespace
 
 void StreamMemory::note(const Round& round, ConnectionId connection, std::string_view client,
                         const StreamSubscriptionState& subscription) {
-  const SubscriptionProgress::Report report{round.at, subscription.next, subscription.consumed,
-                                            round.first, round.end};
+  const SubscriptionProgress::Report report{round.at,    subscription.next, subscription.consumed,
+                                            round.first, round.end,         read_ahead_in(round)};
   const std::pair key(connection, subscription.consumer);
   auto known = subscriptions_.find(key);
   // A member of a group takes a new place in the stream with each turn.
@@ -71,7 +79,8 @@ void StreamMemory::note_first_offset(std::uint64_t at, std::uint64_t offset) {
 std::optional<std::uint64_t> StreamMemory::largest_lag() const {
   std::optional<std::uint64_t> largest;
   for (const auto& [key, each] : subscriptions_) {
-    if (!each.facts.is_standby) largest = std::max(largest.value_or(0), each.lag);
+    if (!each.facts.is_standby && !each.facts.has_filter)
+      largest = std::max(largest.value_or(0), each.lag);
   }
   return largest;
 }

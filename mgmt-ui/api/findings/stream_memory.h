@@ -18,6 +18,7 @@ class StreamMemory {
   struct Round {
     std::uint64_t at = 0;
     std::uint64_t first = 0, end = 0;  // The stream's offsets.
+    std::uint64_t bytes = 0;
   };
 
   // A round notes every subscription of the stream, and end_round() forgets all others.
@@ -28,7 +29,7 @@ class StreamMemory {
   // Keeps two values an hour, for a little more than a day.
   void note_first_offset(std::uint64_t at, std::uint64_t offset);
 
-  // The largest lag of an active subscription in the last round; nullopt if there was none.
+  // The largest lag of an active subscription without a filter; nullopt if there is none.
   std::optional<std::uint64_t> largest_lag() const;
   // Sets the subscriptions, the former subscriptions and the former first offsets.
   void recall(std::uint64_t now, WatchedStream& to) const;

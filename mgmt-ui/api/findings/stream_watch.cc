@@ -113,8 +113,10 @@ void StreamWatch::note_subscriptions_of(const ConnectionStats& client, std::uint
     if (!queue) continue;
     const QueueStats* stats = services_.statistics().tables().find(queue->id);
     if (!stats) continue;
-    stream_of(*queue).memory.note({at, stats->gauges.first_offset, stats->gauges.next_offset},
-                                  client.id, given.empty() ? client.facts->name : given, each);
+    const QueueGauges& gauges = stats->gauges;
+    stream_of(*queue).memory.note(
+        {at, gauges.first_offset, gauges.next_offset, gauges.message_bytes_ready}, client.id,
+        given.empty() ? client.facts->name : given, each);
   }
 }
 
@@ -185,14 +187,15 @@ void StreamWatch::ask(const std::shared_ptr<Look>& look, StreamCall call,
                       std::function<void(const std::shared_ptr<Look>&, const StreamAnswer&)> take) {
   if (!look->id.valid() || !services_.has_stream_calls()) return end_look(look, true);
   ++look->awaited;
-  services_.ask(look->id, std::move(call),
-                [this, weak = std::weak_ptr(look), take = std::move(take)](QueueAnswer answer) {
-                  const std::shared_ptr<Look> asked = weak.lock();
-                  if (!asked) return;
-                  if (!answer.stream) return end_look(asked, true);
-                  take(asked, *answer.stream);
-                  if (--asked->awaited == 0) end_look(asked, false);
-                });
+  services_.ask(
+      look->id, std::move(call),
+      [this, weak = std::weak_ptr(look), take = std::move(take)](const QueueAnswer& answer) {
+        const std::shared_ptr<Look> asked = weak.lock();
+        if (!asked) return;
+        if (!answer.stream) return end_look(asked, true);
+        take(asked, *answer.stream);
+        if (--asked->awaited == 0) end_look(asked, false);
+      });
 }
 
 // The arrival of a message may take a read from the disk, and never changes, so it is kept.

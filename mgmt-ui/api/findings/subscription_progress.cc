@@ -48,11 +48,13 @@ void SubscriptionProgress::note_losses(const Report& report) {
   const std::uint64_t before = skipped_ + overtaken_;
   const std::uint64_t deleted = rise_from(last_.next, report.first);
   if (report.next == last_.next) {
-    overtaken_ = last_.next < earlier_end_ ? deleted : 0;
+    stands_behind_first_ = deleted != 0 && last_.next < earlier_end_;
+    overtaken_ = stands_behind_first_ && deleted > report.read_ahead ? deleted : 0;
   } else {
     const std::uint64_t passed =
         rise_from(rise_from(last_.consumed, report.consumed), rise_from(last_.next, report.next));
-    if (last_.consumed != 0 || overtaken_ != 0) skipped_ += std::min(passed, deleted);
+    if (last_.consumed != 0 || stands_behind_first_) skipped_ += std::min(passed, deleted);
+    stands_behind_first_ = false;
     overtaken_ = 0;
   }
   if (skipped_ + overtaken_ > before) lost_at_ = report.at;
@@ -67,6 +69,7 @@ Progress SubscriptionProgress::progress() const {
   return {.start = start_,
           .next = last_.next,
           .keeps_up = last_.next >= earlier_end_,
+          .is_placed = is_placed_,
           .watched_for = since(began_at_),
           .idle_for = since(moved_at_),
           .read_rate = per_second(older_.consumed, last_.consumed),

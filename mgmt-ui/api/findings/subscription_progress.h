@@ -13,6 +13,7 @@ struct Progress {
 
   std::uint64_t start = 0, next = 0;  // It has been sent the offsets in [start, next).
   bool keeps_up = false;              // It has all that the stream held one report earlier.
+  bool is_placed = false;             // If not, `next` may still be a placeholder.
   double watched_for = 0, idle_for = 0;
   // Messages a second within the last `period` milliseconds, which are at most a minute.
   double read_rate = 0, publish_rate = 0, period = 0;
@@ -27,6 +28,8 @@ class SubscriptionProgress {
     std::uint64_t at = 0;
     std::uint64_t next = 0, consumed = 0;  // Of the subscription.
     std::uint64_t first = 0, end = 0;      // Of its stream.
+    // The most messages from `next` on that its connection may hold, and will send anyway.
+    std::uint64_t read_ahead = 0;
   };
 
   explicit SubscriptionProgress(const Report& report);
@@ -43,7 +46,8 @@ class SubscriptionProgress {
   Report older_, newer_;  // Rates are measured from older_, which newer_ replaces in time.
   Report last_;
   std::uint64_t earlier_end_;
-  bool is_placed_ = false;  // False while `next` may still be a placeholder.
+  bool is_placed_;
+  bool stands_behind_first_ = false;
   std::uint64_t skipped_ = 0, overtaken_ = 0;
 };
 

@@ -50,7 +50,8 @@ std::uint64_t WatchedStream::lag_of(std::uint64_t next) const {
 std::vector<ReadingPlace> places_in(const WatchedStream& stream) {
   std::vector<ReadingPlace> places;
   for (const WatchedSubscription& each : stream.subscriptions) {
-    if (!each.is_standby && !each.has_filter) places.push_back({each.progress.next, &each});
+    if (each.is_standby || each.has_filter || !each.progress.is_placed) continue;
+    places.push_back({std::max(each.progress.next, stream.first), &each});
   }
   add_absent_consumers(stream, places);
   std::ranges::stable_sort(places, {}, &ReadingPlace::next);

@@ -1,6 +1,7 @@
 #pragma once
-// What is known of a stream and of its consumers of the stream protocol at one moment, and who among
-// them has a place in it. Pure; durations are milliseconds, and times are milliseconds since 1970.
+// What is known of a stream and of its consumers of the stream protocol at one moment, and who
+// among them has a place in it. Pure; durations are milliseconds, and times are milliseconds since
+// 1970.
 
 #include <cstdint>
 #include <map>
@@ -42,8 +43,8 @@ struct WatchedStream {
   std::optional<RetentionLimit> max_age{}, max_bytes{};
   std::uint64_t first = 0, end = 0;  // It holds the offsets in [first, end).
   double bytes = 0;
-  std::uint64_t segments = 0;  // The full ones. Retention deletes only these.
-  double publish_rate = 0;     // Messages a second, within the last minute.
+  std::uint64_t segments = 0;                      // The full ones. Retention deletes only these.
+  double publish_rate = 0;                         // Messages a second, within the last minute.
   std::map<std::uint64_t, double> arrivals{};      // The times of some messages, by offset.
   std::vector<FormerFirstOffset> former_firsts{};  // The oldest comes first.
   std::vector<WatchedSubscription> subscriptions{};
@@ -54,7 +55,8 @@ struct WatchedStream {
   std::uint64_t lag_of(std::uint64_t next) const;
 };
 
-// A consumer that would go on reading at `next`. The pointers lead into the WatchedStream.
+// A consumer that would go on reading at `next`, which only for a stored offset may lie before the
+// stream's first offset. The pointers lead into the WatchedStream.
 struct ReadingPlace {
   std::uint64_t next = 0;
   const WatchedSubscription* subscription = nullptr;  // Null if the consumer is away.

@@ -45,7 +45,7 @@ class Retention : public testing::Test {
       if (remembers_first_offsets_) memory_.note_first_offset(now_, first_);
       if (now_ % 2000 != 0) continue;
       for (const Reader& reader : readers_)
-        memory_.note({now_, first_, end()}, {}, "shop", reader.state);
+        memory_.note({now_, first_, end(), (end() - first_) * 1024}, {}, "shop", reader.state);
       memory_.end_round(now_);
     }
   }
@@ -291,7 +291,10 @@ TEST_F(Retention, AStuckSubscriptionIsWarnedAndThenLoses) {
   run(90, 100);
   EXPECT_THAT(found().at(0).reason, HasSubstr("has read nothing for 1m 30s"));
   EXPECT_EQ(found().at(0).kind, "retention_near");
-  run(30, 100);
+  run(16, 100);
+  ASSERT_GT(first_, reader.state.next);
+  EXPECT_EQ(found().at(0).kind, "retention_near");  // Its connection has read ahead.
+  run(14, 100);
   EXPECT_EQ(titles(), "The consumer stuck has lost messages of orders (/)");
 }
 
@@ -318,6 +321,14 @@ TEST(SubscriptionProgress, AReportThatIsOlderThanTheStreamsIsNoLoss) {
     EXPECT_EQ(progress.progress().lost, 0U);
     EXPECT_TRUE(progress.progress().keeps_up);
   }
+}
+
+TEST(SubscriptionProgress, DeletedMessagesThatTheConnectionHasReadAheadAreNoLoss) {
+  SubscriptionProgress progress({0, 100, 100, 0, 9000, 500});
+  for (std::uint64_t n = 1; n != 20; ++n) progress.note({n * 2000, 100, 100, 400, 9000, 500});
+  EXPECT_EQ(progress.progress().lost, 0U);
+  progress.note({40'000, 900, 900, 400, 9000, 500});
+  EXPECT_EQ(progress.progress().lost, 0U);
 }
 
 TEST(SubscriptionProgress, OneThatHasNotFoundItsPlaceHasLostNothing) {
