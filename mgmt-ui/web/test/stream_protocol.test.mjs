@@ -8,6 +8,7 @@ import { streamClient } from './support/stream.mjs';
 import { pageTest, row, suite } from './support/suite.mjs';
 
 const kHostile = "<img src=x onerror=alert(1)> it's/$(x)";
+const kPhone = { context: { viewport: { width: 360, height: 740 } } };
 const kGroup = { name: 'workers', 'single-active-consumer': 'true' };
 const kSmall = { 'x-max-length-bytes': 1_000_000, 'x-stream-max-segment-size-bytes': 50_000 };
 
@@ -88,7 +89,7 @@ pageTest('an offset is reset by the button and by the line that is shown', {}, a
   client.end();
 });
 
-pageTest('the list groups partitions and shows the largest lag, also on a phone', { context: { viewport: { width: 360, height: 740 } } }, async (page, broker) => {
+pageTest('the list groups partitions and shows the largest lag, also on a phone', kPhone, async (page, broker) => {
   const client = await streamClient(suite.streamPort, 'a.connection.with.a.rather.long.name.that.has.to.break');
   await client.createSuperStream('sales', ['west', 'apac']);
   await (await client.publisher('apac', 'w'.repeat(100)))(25);
@@ -106,7 +107,7 @@ pageTest('the list groups partitions and shows the largest lag, also on a phone'
   client.end();
 });
 
-pageTest('Now warns of retention, reports the loss, and is quiet once the offset is forgotten', {}, async (page, broker) => {
+pageTest('Now warns of retention, reports the loss, and is quiet once the offset is forgotten', kPhone, async (page, broker) => {
   await declare(broker, 'clicks', kSmall);
   const client = await streamClient(suite.streamPort, 'site');
   const publish = await client.publisher('clicks');
@@ -114,6 +115,7 @@ pageTest('Now warns of retention, reports the loss, and is quiet once the offset
   await publishKilobytes(publish, 860);
   for (const name of ['live', 'nightly']) await client.storeOffset('clicks', name, 0);
   await page.getByText('The consumer nightly is about to lose messages of clicks (/)').waitFor();
+  assert.ok((await page.getByText('The consumer nightly is not running').boundingBox()).width > 250, 'the reason has the width of the phone');
   await publishKilobytes(publish, 400);
   await page.getByRole('link', { name: 'The consumer nightly has lost messages of clicks (/)' }).click();
   await page.getByRole('row', { name: /^nightly [\d,]+ lost/ }).getByRole('button', { name: 'Reset' }).click();
@@ -134,9 +136,9 @@ test('every node reports a subscription that retention has overtaken', { timeout
   await publish(1);
   await client.subscribe('far', { name: 'stuck' }, 1);
   await client.subscribe('far', { name: 'live' });
-  await publishKilobytes(publish, 1400);
+  await publishKilobytes(publish, 2400);
   await client.storeOffset('far', 'live', 0);
-  await client.storeOffset('far', 'away', 550);
+  await client.storeOffset('far', 'away', 1550);
   const expected = ['The consumer away is about to lose messages of far (/)', 'The consumer stuck has lost messages of far (/)'].join();
   for (const node of nodes) await until('the findings', async () => (await titles(node)).sort().join() === expected);
 });

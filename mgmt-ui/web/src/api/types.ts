@@ -250,6 +250,9 @@ export interface Consumer {
   session_window_closed?: boolean;
 }
 
+// A subscription of the stream protocol has credit for chunks, and acknowledges nothing.
+export const isSubscription = (consumer: Consumer): boolean => !consumer.channel_details?.name && consumer.consumer_tag.startsWith('stream.subid-');
+
 export interface Link {
   handle: number;
   link_name: string;

@@ -1,12 +1,13 @@
 import { coneyctl } from '../api/cli';
 import { path } from '../api/client';
-import type { Consumer } from '../api/types';
+import { type Consumer, isSubscription } from '../api/types';
 import { isAdministrator } from '../session/session';
 import { ConfirmButton } from '../ui/dialog';
 
 export function CancelConsumer(props: { consumer: Consumer }) {
   const { queue, consumer_tag: tag, channel_details: channel } = props.consumer;
-  if (!isAdministrator()) return null;
+  // The tag of a subscription is only its number, which subscriptions of other connections share.
+  if (!isAdministrator() || isSubscription(props.consumer)) return null;
   return (
     <ConfirmButton
       small

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Consumer } from '../api/types';
+import { type Consumer, isSubscription } from '../api/types';
 import { Badge, Table, YesNo } from '../ui/status';
 import { type Column, RowTable } from '../ui/table';
 import { count, duration } from '../ui/value';
@@ -14,6 +14,7 @@ const isLink = (one: Consumer): boolean => one.channel_details?.container_id !==
 
 function Limit(props: { consumer: Consumer }): JSX.Element {
   const { consumer } = props;
+  if (isSubscription(consumer)) return <>–</>;
   if (!isLink(consumer)) return <>{consumer.prefetch_count ? count(consumer.prefetch_count) : '∞'}</>;
   if (consumer.link_credit === undefined) return <>–</>;
   return <>{consumer.link_credit > 0 && <span class="muted">credit </span>}<Credit credit={consumer.link_credit} isWindowClosed={consumer.session_window_closed} /></>;
@@ -29,7 +30,7 @@ const kColumns: Column<Consumer>[] = [
   { id: 'tag', label: 'Tag', sort: 'consumer_tag', key: (one) => one.consumer_tag, cell: (one) => <div class="tag"><code>{one.consumer_tag}</code></div> },
   { id: 'channel', label: 'Channel', sort: 'channel_details.name', key: (one) => one.channel_details?.name ?? '', narrow: true, cell: (one) => <ChannelName name={one.channel_details?.name} connection={one.channel_details?.connection_name} client={one.channel_details?.user_provided_name} /> },
   { id: 'user', label: 'User', sort: 'channel_details.user', cell: (one) => one.channel_details?.user ?? '–' },
-  { id: 'ack', label: 'Acks', sort: 'ack_required', cell: (one) => (one.ack_required ? 'manual' : 'automatic') },
+  { id: 'ack', label: 'Acks', sort: 'ack_required', cell: (one) => (isSubscription(one) ? '–' : one.ack_required ? 'manual' : 'automatic') },
   { id: 'exclusive', label: 'Exclusive', sort: 'exclusive', cell: (one) => <YesNo value={one.exclusive} /> },
   { id: 'prefetch', label: 'Prefetch', sort: 'prefetch_count', key: (one) => one.link_credit ?? one.prefetch_count, number: true, cell: (one) => <Limit consumer={one} /> },
   { id: 'active', label: 'Activity', sort: 'activity_status', cell: (one) => <Badge tone={one.active === false ? 'quiet' : 'good'}>{(one.activity_status ?? 'up').replaceAll('_', ' ')}</Badge> },

@@ -48,7 +48,7 @@ const kShownElsewhere = ['name', 'single-active-consumer'];
 
 export const subscriptionKey = (one: StreamConsumer): string => `${one.connection_details.node}\n${one.connection_details.name}\n${one.subscription_id}`;
 export const kSubscriptionName: Column<StreamConsumer> = { id: 'name', label: 'Name', narrow: true, key: (one) => one.properties['name'] ?? '', cell: (one) => <NameText name={one.properties['name']} /> };
-export const kLag: Column<StreamConsumer> = { id: 'lag', label: 'Lag', title: 'the messages that have not been delivered yet', number: true, narrow: true, key: (one) => one.offset_lag, cell: (one) => (one.active ? count(one.offset_lag) : '–') };
+export const kLag: Column<StreamConsumer> = { id: 'lag', label: 'Lag', title: 'the messages that have not been delivered yet', number: true, narrow: true, key: (one) => one.offset_lag, cell: (one) => (one.active ? count(one.offset_lag) : <>–<div class="muted narrow-only">standby</div></>) };
 export const kActivity: Column<StreamConsumer> = { id: 'state', label: 'State', key: (one) => one.activity_status, cell: (one) => <Activity consumer={one} /> };
 export const kSubscriptionFigures: Column<StreamConsumer>[] = [
   { id: 'next', label: 'Next offset', number: true, key: (one) => one.next_offset, cell: (one) => (one.active ? count(one.next_offset) : '–') },

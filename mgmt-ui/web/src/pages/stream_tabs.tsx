@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks';
 import { path, withQuery } from '../api/client';
 import { type Live, useLive } from '../api/live';
 import type { StoredOffset, StreamDetails, StreamGroup, StreamGroupMember, StreamPublisher } from '../api/stream_types';
-import type { Queue } from '../api/types';
+import { isSubscription, type Queue } from '../api/types';
 import { useQuery } from '../route/route';
 import { may } from '../session/session';
 import { Dialog } from '../ui/dialog';
@@ -106,26 +106,25 @@ const kGroupColumns: Column<StreamGroup>[] = [
   { id: 'partition', label: 'Partition', title: 'the index of this stream in the super stream', number: true, cell: (one) => (one.partition_index < 0 ? '–' : one.partition_index) },
 ];
 
-const isRunning = (details: StreamDetails, name: string): boolean =>
-  details.consumers.some((one) => one.properties['name'] === name) || details.groups.some((one) => one.name === name);
+// The queue also lists the subscriptions of connections that the user may not see.
+const isRunning = (stream: Queue, name: string): boolean => stream.consumer_details?.some((one) => isSubscription(one) && one.arguments['name'] === name) ?? false;
 
-function OffsetName({ stored, details }: { stored: StoredOffset; details: StreamDetails }): JSX.Element {
-  const running = isRunning(details, stored.name);
+function OffsetName({ stored, running }: { stored: StoredOffset; running: boolean }): JSX.Element {
   return (
-    <>
-      <NameText name={stored.name} />
+    <div class="tag">
+      <code>{stored.name}</code>{' '}
       {running && <Badge tone="good">running</Badge>}
       {!running && stored.lost > 0 && <Badge tone="bad" title={`Retention has deleted ${plural(stored.lost, 'message')} after this offset.`}>{count(stored.lost)} lost</Badge>}
-    </>
+    </div>
   );
 }
 
-function StoredOffsets({ details }: { details: StreamDetails }): JSX.Element {
+function StoredOffsets({ stream, details }: { stream: Queue; details: StreamDetails }): JSX.Element {
   // The rows change their order and their page, and the dialog has to outlast that.
   const [chosen, choose] = useState<StoredOffset>();
   const close = (): void => choose(undefined);
   const columns: Column<StoredOffset>[] = [
-    { id: 'name', label: 'Name', narrow: true, cell: (one) => <OffsetName stored={one} details={details} /> },
+    { id: 'name', label: 'Name', narrow: true, cell: (one) => <OffsetName stored={one} running={isRunning(stream, one.name)} /> },
     { id: 'offset', label: 'Offset', title: 'the last message that the consumer has processed', number: true, cell: (one) => count(one.offset) },
     { id: 'lag', label: 'Lag', title: 'the later messages in the stream', number: true, narrow: true, cell: (one) => <>{count(one.lag)}<div class="muted narrow-only">{lagInTime(one.lag_ms)}</div></> },
     { ...kLagInTime, cell: (one) => lagInTime(one.lag_ms) },
@@ -138,7 +137,7 @@ function StoredOffsets({ details }: { details: StreamDetails }): JSX.Element {
       <NamesTable label="Stored offsets" rows={details.offsets} total={details.offset_count} columns={columns} empty="No consumer has stored an offset in this stream." />
       {chosen && (
         <Dialog title={`Reset the offset of ${chosen.name}`} close={close}>
-          <ResetOffset stream={details} stored={details.offsets.find((one) => one.name === chosen.name) ?? chosen} isRunning={isRunning(details, chosen.name)} close={close} />
+          <ResetOffset stream={details} stored={details.offsets.find((one) => one.name === chosen.name) ?? chosen} isRunning={isRunning(stream, chosen.name)} close={close} />
         </Dialog>
       )}
     </>
@@ -159,6 +158,7 @@ export function StreamConsumers({ stream }: { stream: Queue }): JSX.Element {
       </>
     );
   }
+  // A user may be shown only some of the subscriptions with their details.
   const subscribers = new Set(details.consumers.map((one) => one.connection_details.name));
   const others = stream.consumer_details?.filter((one) => !subscribers.has(one.channel_details?.connection_name ?? '')) ?? [];
   return (
@@ -172,7 +172,7 @@ export function StreamConsumers({ stream }: { stream: Queue }): JSX.Element {
           <RowTable label="Consumer groups" rows={details.groups} rowKey={(one) => one.name} columns={kGroupColumns} fitsPhone empty="" />
         </Panel>
       )}
-      <StoredOffsets details={details} />
+      <StoredOffsets stream={stream} details={details} />
       {others.length > 0 && (
         <Panel title="Other consumers">
           <ConsumerRows rows={others} without={kOfThisStream} empty="" />
