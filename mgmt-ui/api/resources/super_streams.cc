@@ -23,12 +23,17 @@ using TopologyAnswers = std::vector<TopologyAnswer>;
 // REQUIRES: there is a command.
 void submit_together(Call& call, const std::vector<TopologyCommand>& commands,
                      const std::function<void(const TopologyAnswers&)>& then) {
-  const auto answers = std::make_shared<TopologyAnswers>(commands.size());
-  const auto left = std::make_shared<std::size_t>(commands.size());
+  struct Progress {
+    TopologyAnswers answers;
+    std::size_t left;
+    std::function<void(const TopologyAnswers&)> then;
+  };
+  const auto all =
+      std::make_shared<Progress>(Progress{TopologyAnswers(commands.size()), commands.size(), then});
   for (std::size_t n = 0; n != commands.size(); ++n) {
-    call.services.submit_for(call.actor(), commands[n], [=](TopologyAnswer answer) {
-      (*answers)[n] = std::move(answer);
-      if (--*left == 0) then(*answers);
+    call.services.submit_for(call.actor(), commands[n], [all, n](TopologyAnswer answer) {
+      all->answers[n] = std::move(answer);
+      if (--all->left == 0) all->then(all->answers);
     });
   }
 }
