@@ -127,6 +127,7 @@ EventFeed* ApiTest::events() {
 }
 
 void ApiTest::publish() {
+  state_.take_retired();  // The next commit would release their slots again.
   const Changes changes = state_.take_changes();
   directory_.apply(changes);
   events_.publish(changes);

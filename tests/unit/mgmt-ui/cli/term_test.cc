@@ -29,6 +29,12 @@ TEST(Term, IsPrintedAsErlangDoes) {
   EXPECT_EQ(reprinted("{ok, Value} = f(_), Value."), "{ok,Value} = f(_), Value");
 }
 
+TEST(Term, ACaseExpressionHasClausesWithoutGuards) {
+  EXPECT_EQ(reprinted("case f(1) of {ok, A} -> A-1; _ -> no end."),
+            "case f(1) of {ok,A} -> A-1; _ -> no end");
+  EXPECT_EQ(reprinted("case a of A when A -> A end."), "fault at 12");
+}
+
 TEST(Term, WhatIsNotReadIsSaidWithItsPlace) {
   EXPECT_EQ(reprinted(""), "fault at 0");
   EXPECT_EQ(reprinted("ok. ok."), "fault at 4");
@@ -39,7 +45,7 @@ TEST(Term, WhatIsNotReadIsSaidWithItsPlace) {
   EXPECT_EQ(reprinted("os:cmd"), "fault at 6");
   EXPECT_EQ(reprinted("99999999999999999999"), "fault at 0");
   EXPECT_EQ(reprinted("1+2*3"), "fault at 3");
-  EXPECT_EQ(reprinted("fun() -> ok end."), "fault at 7");
+  EXPECT_EQ(reprinted("fun() -> ok end."), "fault at 6");
 }
 
 TEST(Term, DeepNestingIsRefused) {
