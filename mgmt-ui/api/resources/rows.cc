@@ -1,6 +1,8 @@
 #include "mgmt-ui/api/resources/rows.h"
 
+#include <algorithm>
 #include <map>
+#include <span>
 
 #include "broker/auth/password_hash.h"
 #include "broker/definitions/argument_json.h"
@@ -115,11 +117,18 @@ std::size_t replica_count(const Call& call, const CatalogQueue& queue) {
 
 namespace {
 
-// A queue that began with one replica has no other voter until its leader has promoted one.
-bool awaits_first_replica(const Call& call, const CatalogQueue& queue, const QueueStats* stats) {
-  if (queue.bootstrap_count != 1 || (stats && stats->gauges.votes_here)) return false;
-  return !is_online(call, node_of(queue.members.front())) &&
-         !is_online(call, leader_of(call, queue));
+// A member that joins has no vote until a leader has promoted it. So a queue that grows while its
+// only replica is down has no majority, however many of its wanted members run.
+bool awaits_absent_voter(const Call& call, const CatalogQueue& queue, const QueueStats* stats) {
+  if (is_online(call, leader_of(call, queue))) return false;
+  if (stats && (stats->gauges.votes_here || stats->gauges.replicas.size() > 1)) return false;
+  const auto is_absent = [&call](MemberId id) { return !is_online(call, node_of(id)); };
+  const auto is_own = [&call](MemberId id) {
+    return call.catalog().node_name(node_of(id)) == call.config().node_name;
+  };
+  if (queue.bootstrap_count == 1 && is_absent(queue.members.front())) return true;
+  return std::ranges::any_of(std::span(queue.members).subspan(queue.bootstrap_count), is_own) &&
+         std::ranges::any_of(queue.members, is_absent);
 }
 
 }  // namespace
@@ -132,11 +141,11 @@ std::string_view queue_state(const Call& call, const CatalogQueue& queue) {
     return "running";
   }
   const QueueStats* stats = call.services.statistics().tables().find(queue.id);
+  if (awaits_absent_voter(call, queue, stats)) return "minority";
   if (stats && !stats->gauges.replicas.empty()) {
     const QueueCopies copies = ClusterCopies(call.services, call.catalog()).of(queue);
     return copies.has_majority() ? "running" : "minority";
   }
-  if (awaits_first_replica(call, queue, stats)) return "minority";
   // No leader has reported the voters, so the wanted members have to stand in for them.
   const std::size_t known = replica_count(call, queue);
   std::size_t online = 0;
