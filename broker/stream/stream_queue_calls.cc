@@ -137,6 +137,12 @@ std::optional<QueueAnswer> StreamQueue::answer(const QueryTracked& call, QueueCa
     unconfirmed_runs_.push_back({.end = core_.end(), .then = then(std::move(caller))});
     return std::nullopt;
   }
+  // Storing the same offset again returns it as soon as no crash can undo it.
+  if (!replica_ && storage_ && call.kind == Tracked::kOffset &&
+      storage_->may_lose_tracking(call.name)) {
+    return answer(StoreOffset{call.name, core_.tracking().find(call.kind, call.name)},
+                  std::move(caller));
+  }
   if (!replica_) return found();
   replica_->log(AcceptOperation{});
   replica_->when_committed(then(std::move(caller)));

@@ -92,7 +92,14 @@ void StreamStorage::log_tracking(const TrackOperation& track,
   OperationWriter operations;
   operations.add(track);
   journal_.log().operations(stored_id_, operations.take());
-  durability_ == Durability::kNone ? then(true) : journal_.call_when(durability_, then);
+  if (durability_ == Durability::kNone) return then(true);
+  const std::pair record(std::string(track.name), journal_.turn());
+  (*undurable_names_)[record.first] = record.second;
+  journal_.call_when(durability_, [names = undurable_names_, record, then](bool is_durable) {
+    const auto last = names->find(record.first);
+    if (is_durable && last != names->end() && last->second == record.second) names->erase(last);
+    then(is_durable);
+  });
 }
 
 // What was logged in this turn waits for it to be durable.

@@ -11,7 +11,10 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "broker/config/config.h"
@@ -49,6 +52,8 @@ class StreamStorage final : public DiskTenant {
   void published(BodyId body);
   // `then` learns whether the operation is durable. REQUIRES: the stream is not replicated.
   void log_tracking(const TrackOperation& track, const std::function<void(bool)>& then);
+  // A crash may undo the last log_tracking() for this name.
+  bool may_lose_tracking(std::string_view name) const { return undurable_names_->contains(name); }
   // The same as published() in a replicated stream.
   void placed();
   // Its messages are gone, and are to come anew from `begin` on.
@@ -150,6 +155,9 @@ class StreamStorage final : public DiskTenant {
   QueuePosition written_ = 0;      // The end of the last turn that has reached the log.
   bool log_has_failed_ = false;    // what is not durable has to be logged again
   std::uint64_t relogged_in_ = 0;  // earlier turns say nothing any more
+  // Each name has the turn of its last record. The journal's answer may outlive the stream.
+  using Turns = std::map<std::string, std::uint64_t, std::less<>>;
+  const std::shared_ptr<Turns> undurable_names_ = std::make_shared<Turns>();
 };
 
 }  // namespace coney

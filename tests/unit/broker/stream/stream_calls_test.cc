@@ -64,6 +64,20 @@ TEST(LoneStream, AStoredOffsetIsAnsweredByTheDiskAndTakesNoOffset) {
   EXPECT_EQ(call_stream(stream.queue, InspectStream{})->value().stream->extent.end, 0U);
 }
 
+TEST(LoneStream, AQueryReturnsNoOffsetThatACrashCouldUndo) {
+  LoneStream stream;
+  call_stream(stream.queue, StoreOffset{"c", 5});
+  const LateAnswer early = call_stream(stream.queue, kOffsetOfC);
+  EXPECT_FALSE(*early);
+  stream.write(false);
+  EXPECT_EQ(early->value().status, QueueStatus::kNoLeader);
+  const LateAnswer later = call_stream(stream.queue, kOffsetOfC);
+  EXPECT_FALSE(*later);
+  stream.write();
+  EXPECT_EQ(value_in(later), 5U);
+  EXPECT_EQ(value_in(call_stream(stream.queue, kOffsetOfC)), 5U);
+}
+
 TEST(LoneStream, OnlyRunsAndTrackingNeedTheNewerFormat) {
   LoneStream plain, with_run, with_offset;
   plain.publish(queue_message("a"));
