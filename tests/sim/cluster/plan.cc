@@ -119,7 +119,7 @@ void mix_protocols(Plan& plan, Dice& dice, unsigned excluded) {
   add_steps(plan, dice, amqp10_activities(), dice.between(1, 2), excluded);
 }
 
-// The faults and the operator stay, but only a few of the other clients do.
+// The faults and the operator stay and get more steps, but only a few of the other clients stay.
 void add_stream_clients(Plan& plan, Dice& dice, unsigned excluded) {
   plan.has_streams = true;
   open_other_protocols(plan);
@@ -133,6 +133,11 @@ void add_stream_clients(Plan& plan, Dice& dice, unsigned excluded) {
     return has_step(traffic_activities()) || has_step(session_activities()) ||
            has_step(comparison_activities());
   });
+  if ((excluded & Activity::kIsFault) == 0) {
+    plan.begins_alone |= dice.one_in(6);
+    add_steps(plan, dice, fault_activities(), dice.between(1, 2), excluded);
+    add_steps(plan, dice, operator_activities().first(4), dice.between(0, 3), excluded);
+  }
   add_steps(plan, dice, traffic_activities().first(3), dice.between(1, 3), excluded);
   add_steps(plan, dice, traffic_activities().last(1), dice.between(0, 1), excluded);
   add_steps(plan, dice, backup_activities(), dice.one_in(4) ? 1 : 0, excluded);
@@ -201,10 +206,11 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams) {
     add_steps(*this, dice, incident_activities(), pick(dice, {1U, 3U}), excluded);
   if (!is_calm && dice.one_in(4))
     add_steps(*this, dice, scarcity_activities(), pick(dice, {1U, 3U}), excluded);
+  if (is_calm) excluded |= Activity::kIsFault;
   if (Dice own(~audit_seed + 1); with_streams) {
     add_stream_clients(*this, own, excluded);
   } else if (own.one_in(3)) {
-    mix_protocols(*this, own, excluded | (is_calm ? Activity::kIsFault : 0U));
+    mix_protocols(*this, own, excluded);
   }
   std::ranges::stable_sort(steps, {}, &Step::start);
   for (std::size_t n = 0; n != steps.size(); ++n) steps[n].number = n + 1;

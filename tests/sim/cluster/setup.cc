@@ -85,6 +85,7 @@ void grow_into_cluster(World& world, Dice& dice) {
     }
     publisher.await_confirms();
   });
+  if (world.plan.has_streams) use_streams_once(world, dice, first);
   const Disturbance disturbance(world);
   world.has_restarted = true;
   note("{} becomes the first node of a cluster", first.name());

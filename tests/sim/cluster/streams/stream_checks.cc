@@ -2,6 +2,7 @@
 
 #include "tests/sim/cluster/protocols/amqp10_messages.h"
 #include "tests/sim/cluster/setup.h"
+#include "tests/sim/cluster/streams/stream_publisher.h"
 #include "tests/sim/cluster/streams/stream_reader.h"
 #include "tests/sim/cluster/streams/tracked_name.h"
 
@@ -61,6 +62,25 @@ void add_super_stream(World& world, Dice& dice) try {
   client.close();
 } catch (const Closed& closed) {
   violate(11, "a super stream is refused: {}", closed.text);
+}
+
+void use_streams_once(World& world, Dice& dice, Node& node) try {
+  StreamClient client(world, node);
+  for (Queue& stream : world.queues) {
+    if (!stream.is_stream()) continue;
+    StreamPublisher publisher(world, dice, stream);
+    publisher.begin(client);
+    publisher.publish(pick<std::size_t>(dice, {1, 20, 100}));
+    publisher.await_confirms(0);
+    publisher.end();
+    TrackedName& name = TrackedName::add(world, dice, stream, TrackedName::Kind::kOffset);
+    name.note_sent(0);
+    client.protocol().store_offset(name.name(), stream.name, 0);
+    name.query(client);
+  }
+  client.close();
+} catch (const Closed& closed) {
+  violate(11, "{} refuses a stream client: {}", node.name(), closed.text);
 }
 
 void read_every_replica(World& world) {

@@ -9,6 +9,9 @@ inline constexpr std::string_view kSuperStream = "orders";
 
 // Creates kSuperStream, and adds its partitions and the routes to them to the world.
 void add_super_stream(World& world, Dice& dice);
+// Leaves messages, a stored offset and perhaps a publishing id in every stream, which the audit
+// expects to find. REQUIRES: all is calm.
+void use_streams_once(World& world, Dice& dice, Node& node);
 // Guarantees 1 and 2: reads every stream from its beginning at every node, and so from every
 // replica. REQUIRES: the faults have ended.
 void read_every_replica(World& world);
