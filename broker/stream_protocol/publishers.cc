@@ -122,7 +122,7 @@ Publishers::OpenRun& Publishers::open_run_of(Publisher& publisher) {
   const auto open = std::ranges::find(open_, publisher.stream,
                                       [](const OpenRun& each) { return each.publisher->stream; });
   if (open != open_.end() && open->publisher == &publisher) return *open;
-  OpenRun fresh{&publisher, RunBuilder(publisher.state.reference)};
+  OpenRun fresh{&publisher, RunBuilder(publisher.state.reference, publisher.entry_limit)};
   if (open == open_.end()) return open_.emplace_back(std::move(fresh));
   send(*open);
   return *open = std::move(fresh);
@@ -132,6 +132,7 @@ void Publishers::send(OpenRun& open) {
   if (open.builder.empty()) return;
   Publisher& publisher = *open.publisher;
   RunBuilder::Run run = open.builder.finish(publisher.highest_id);
+  publisher.entry_limit = open.builder.entry_limit();
   publisher.highest_id = std::max(publisher.highest_id.value_or(0), run.ids.back());
   publisher.state.published += run.ids.size();
   ++publisher.unconfirmed_runs;

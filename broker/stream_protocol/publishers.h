@@ -49,6 +49,7 @@ class Publishers {
     StreamUse* stream = nullptr;
     std::optional<std::uint64_t> highest_id{};  // Of those that went to the stream.
     std::size_t unconfirmed_runs = 0;
+    std::size_t entry_limit = RunBuilder::kFirstEntryLimit;
     bool is_refused = false;  // It has a name, and the stream has refused one of its runs.
   };
   using ById = std::map<std::uint8_t, Publisher>;

@@ -20,19 +20,23 @@ class RunBuilder {
     std::uint32_t messages = 0;
     std::vector<std::uint64_t> ids;  // One for each entry.
   };
-  // RabbitMQ also cuts a long frame into chunks, so `last` gives only the end of such a frame.
-  static constexpr std::size_t kMostEntries = 4096;
+  // As in RabbitMQ, a publisher's first chunk is short, and each full chunk doubles the limit.
+  // Clients rely on getting several chunks for one long frame.
+  static constexpr std::size_t kFirstEntryLimit = 32, kLastEntryLimit = 4096;
 
   // `name` is that of the publisher, may be empty, and outlives the builder.
-  explicit RunBuilder(std::string_view name) : name_(name) {}
+  explicit RunBuilder(std::string_view name, std::size_t entry_limit = kFirstEntryLimit)
+      : name_(name), entry_limit_(entry_limit) {}
 
+  // The publisher's next builder begins with this limit.
+  std::size_t entry_limit() const { return entry_limit_; }
   bool empty() const { return entries_.empty(); }
   // Returns false if finish() has to come before the entry.
   bool takes(const PublishedEntry& next) const {
     if (empty()) return true;
     const bool follows = next.id != 0 && next.id - 1 == ids_.back();
     return weight_ + weight_of(next.entry) <= StreamRun::kMostBytes &&
-           entries_.size() < kMostEntries &&
+           entries_.size() < entry_limit_ &&
            messages_ + next.entry.messages <= StreamRun::kMostMessages &&
            next.filter_value == filter_value_ && (follows || name_.empty());
   }
@@ -45,7 +49,8 @@ class RunBuilder {
     weight_ += weight_of(next.entry);
     messages_ += next.entry.messages;
   }
-  // Empties the builder, whose later runs continue this one. See StreamRun::Publisher for the id.
+  // Empties the builder. Its next run continues this one, unless this one has doubled the limit.
+  // See StreamRun::Publisher for the id.
   // REQUIRES: !empty().
   Run finish(std::optional<std::uint64_t> previous_id);
 
@@ -55,6 +60,7 @@ class RunBuilder {
   }
 
   std::string_view name_, filter_value_;
+  std::size_t entry_limit_;
   std::vector<std::string_view> entries_;
   std::vector<std::uint64_t> ids_;
   std::size_t bytes_ = 0;

@@ -22,6 +22,15 @@ def last_chunk(place):
     expect(place.amqp.wait("basic.deliver").properties["headers"]["x-stream-offset"], last.offset)
 
 
+@in_fresh_vhost("as in RabbitMQ, a new publisher's chunks begin short, and grow")
+def growing_chunks(place):
+    client = place.writer()
+    client.publish([b"m"] * 300)
+    client.publish([b"m"] * 200)
+    client.subscribe("s")
+    expect([len(client.chunk().messages) for _ in range(5)], [32, 64, 128, 76, 200])
+
+
 @in_fresh_vhost("as in RabbitMQ, a named publisher's chunk has epoch 1 and the size of a trailer that is not sent")
 def header(place):
     client = place.writer(name="writer")
