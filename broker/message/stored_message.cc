@@ -4,6 +4,7 @@
 
 #include "amqp/properties.h"
 #include "broker/message/amqp10_trailer.h"
+#include "broker/message/stream_run.h"
 
 namespace coney {
 namespace {
@@ -14,11 +15,13 @@ enum Version : char {
   kWithBlindCopies,
   kDiedWithBlindCopies,
   kDiedWithNewKey,
+  kStreamRun,
 };
 
 Version version_of(const Message& message) {
   if (message.has_one_key() && message.trailer().empty()) return kDiedWithNewKey;
   if (message.trailer().empty()) return message.has_died() ? kDied : kAsPublished;
+  if (StreamRun::of(message)) return kStreamRun;
   return message.has_died() ? kDiedWithBlindCopies : kWithBlindCopies;
 }
 
@@ -55,13 +58,13 @@ MessageRef StoredMessage::as_persistent(MessageRef message) {
 }
 
 bool StoredMessage::is_of_later_version(std::string_view bytes) {
-  return bytes.size() >= kPrefixSize && static_cast<unsigned char>(bytes[0]) > kDiedWithNewKey;
+  return bytes.size() >= kPrefixSize && static_cast<unsigned char>(bytes[0]) > kStreamRun;
 }
 
 MessageRef StoredMessage::decode(std::string_view bytes, bool persistent) {
   if (bytes.size() < kPrefixSize) return {};
   const char version = bytes[0];
-  if (version < kAsPublished || version > kDiedWithNewKey) return {};
+  if (version < kAsPublished || version > kStreamRun) return {};
   const std::uint64_t routing_size = load(bytes.data() + 1);
   const std::uint64_t header_size = load(bytes.data() + 5);
   bytes.remove_prefix(kPrefixSize);
@@ -75,10 +78,12 @@ MessageRef StoredMessage::decode(std::string_view bytes, bool persistent) {
   const auto content = amqp::decode_content_header(header);
   if (!content || content->body_size > rest.size()) return {};
   const std::string_view blind_copies = rest.substr(content->body_size);
-  const bool has_copies = version == kWithBlindCopies || version == kDiedWithBlindCopies;
+  const bool has_copies =
+      version == kWithBlindCopies || version == kDiedWithBlindCopies || version == kStreamRun;
   if (blind_copies.empty() == has_copies) return {};
   MessageBuilder builder(bytes, {routing_size, header_size, content->body_size}, persistent);
-  const bool has_died = version != kAsPublished && version != kWithBlindCopies;
+  const bool has_died =
+      version != kAsPublished && version != kWithBlindCopies && version != kStreamRun;
   if (has_died) {
     const std::optional<Amqp10Trailer> trailer = Amqp10Trailer::read(blind_copies);
     builder.mark_died(version == kDiedWithNewKey || (trailer && trailer->has_one_key));

@@ -8,7 +8,8 @@
 //
 // Versions: 1, 2 when the message has been dead-lettered; 3 and 4 for the same with a trailer; 5
 // when it has been dead-lettered with a new routing key. An Amqp10Trailer outlasts a new key, so
-// such a message has version 4, and the trailer says that its key is new.
+// such a message has version 4, and the trailer says that its key is new. A StreamRun has
+// version 6, so that an older replica stays behind instead of taking it for one message.
 
 #include <array>
 #include <memory>
