@@ -233,7 +233,7 @@ TEST_F(ProtocolKeysTest, KeysAndTermsSetTheStreamProtocol) {
     stream.ssl_cert_login = true)");
   using namespace std::chrono_literals;
   EXPECT_TRUE(by_keys.stream ==
-              (StreamConfig{"a", "b", 1, 0, 0, 2, 3s, 4ms, 5, 5, 6, {}, 7, true}));
+              (StreamConfig{"a", "b", 1, 0, 0, 2, 3s, 4ms, 10s, 60s, 5, 5, 6, {}, 7, true}));
   const Config& by_terms = read("", "", R"(
     {rabbitmq_stream, [{tcp_listeners, [{"127.0.0.1", 5553}]}, {advertised_host, <<"a">>},
                        {advertised_port, 1}, {advertised_tls_host, "b"},
