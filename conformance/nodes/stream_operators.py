@@ -98,7 +98,8 @@ def offsets():
         stored, = http_at(1, "GET", "coney", "streams", "/", "tracked")["offsets"]
         expect((stored["offset"], stored["lag"], stored["lag_ms"] is None), (1, 3, False))
         place = ("--stream", "tracked", "--reference", "billing")
-        for number, (change, offset) in enumerate([(("--to", "next"), 4), (("--time", "1h"), 0), (("--to", "last"), 3)]):
+        changes = [(("--to", "next"), 4), (("--time", "1h"), 0), (("--to", "last"), 3)]
+        for number, (change, offset) in enumerate(changes):
             command_at(number, "set_stream_offset", *place, *change)
             expect(client.stored("tracked", "billing"), offset)
         command_at(2, "forget_stream_offset", *place)
