@@ -106,14 +106,14 @@ void StreamChannel::end_batch() {
 
 // `Reply` is the answer that takes an error's code, or void.
 template <typename Reply, typename Part, typename Command>
-bool StreamChannel::request(const Frame& frame, Part& part, void (Part::*handle)(const Command&)) {
+bool StreamChannel::request(const Frame& frame, Part& part, void (Part::*method)(const Command&)) {
   request_ = frame.fields;
   std::optional<Command> command = decode<Command>({frame.key, frame.version, request_});
   if (!command) return false;
   if constexpr (!std::is_void_v<Reply>) wire_.await_reply<Reply>(command->correlation);
-  scope().authorise([this, &part, handle, command = std::move(*command)] {
+  scope().authorise([this, &part, method, command = std::move(*command)] {
     begin_patience(scope());
-    (part.*handle)(command);
+    (part.*method)(command);
   });
   return true;
 }

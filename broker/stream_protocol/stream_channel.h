@@ -62,7 +62,7 @@ class StreamChannel final : public ClientChannel {
   bool publish(const Frame& frame);
   bool handle_request(const Frame& frame);
   template <typename Reply, typename Part, typename Command>
-  bool request(const Frame& frame, Part& part, void (Part::*handle)(const Command&));
+  bool request(const Frame& frame, Part& part, void (Part::*method)(const Command&));
   void exchange_versions(const CommandVersions& request);
   void go_on();
 

@@ -17,12 +17,16 @@ json::object tracked_by_name(const std::vector<TrackedValue>& values) {
   return by_name;
 }
 
+Answer tracking_answer(const StreamAnswer& found) {
+  return json_answer(json::object{{"offsets", tracked_by_name(found.offsets)},
+                                  {"writers", tracked_by_name(found.publishers)}});
+}
+
+// Nothing can be tracked before all nodes are upgraded, and `stream_status --tracking` has to work.
 Reply show_stream_tracking(Call& call) {
-  if (auto refusal = check_stream_use(call, {Access::kRead})) return std::move(*refusal);
-  return ask_stream(call, {InspectStream{}}, [](const StreamAnswer& found) {
-    return json_answer(json::object{{"offsets", tracked_by_name(found.offsets)},
-                                    {"writers", tracked_by_name(found.publishers)}});
-  });
+  if (auto refusal = check_stream_rights(call, {Access::kRead})) return std::move(*refusal);
+  if (!call.services.has_stream_calls()) return tracking_answer({});
+  return ask_stream(call, {InspectStream{}}, tracking_answer);
 }
 
 json::value offset_or_null(std::optional<std::uint64_t> offset) {

@@ -12,13 +12,18 @@ Answer stream_unavailable() {
 
 }  // namespace
 
-std::optional<Answer> check_stream_use(const Call& call, std::initializer_list<Access> rights) {
+std::optional<Answer> check_stream_rights(const Call& call, std::initializer_list<Access> rights) {
   const CatalogQueue* stream = queue_of_path(call);
   if (!stream || stream->settings->type != QueueType::kStream) return no_such_object();
   for (const Access access : rights) {
     if (!call.may_use_queue(stream->record->vhost, access, stream->record->name))
       return access_refused();
   }
+  return std::nullopt;
+}
+
+std::optional<Answer> check_stream_use(const Call& call, std::initializer_list<Access> rights) {
+  if (auto refusal = check_stream_rights(call, rights)) return refusal;
   if (call.services.has_stream_calls()) return std::nullopt;
   return error_answer(503, "service_unavailable",
                       "Not all nodes of the cluster have the stream protocol yet");
