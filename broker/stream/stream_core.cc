@@ -193,7 +193,7 @@ void StreamCore::start(Consumer& consumer, const StreamStart& start, std::uint64
       consumer.next = begin();
       return;
     case StreamStart::Kind::kLast:
-      consumer.next = committed_ > begin() ? committed_ - 1 : begin();
+      consumer.next = committed_ > begin() ? std::min(extent().last_run, committed_ - 1) : begin();
       return;
     case StreamStart::Kind::kNext:
       consumer.next = end_;

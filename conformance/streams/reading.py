@@ -19,7 +19,7 @@ def last_chunk(place):
     expect(client.stats("s")["committed_chunk_id"], last.offset)
     place.amqp.call("basic.qos", prefetch_count=1)
     place.amqp.call("basic.consume", queue="s", arguments={"x-stream-offset": "last"})
-    expect(place.amqp.wait("basic.deliver").properties["headers"]["x-stream-offset"], last.offset)
+    expect(place.amqp.wait("basic.deliver").properties["headers"]["x-stream-offset"]["v"], last.offset)
 
 
 @in_fresh_vhost("as in RabbitMQ, a new publisher's chunks begin short, and grow")
