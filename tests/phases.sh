@@ -182,6 +182,7 @@ phase_simulator() {
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --twice
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 36 --shortage all
+  build/gate/bin/coney-sim cluster --from 4 --seeds 2 --streams
 }
 
 phase_crash() {
@@ -258,6 +259,7 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 10 --twice
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 60 --list tests/sim/cluster/regressions.txt
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 20 --mixed
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --streams
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 72 --shortage all
 }
 
@@ -348,6 +350,7 @@ phase_simulator-asan() {
   use asan-ubsan coney-sim coney_storage_model_tests
   sanitized ctest_label asan-ubsan simulator
   sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 12 --no-shrink
+  sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --streams --no-shrink
   sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30 --shortage all
 }
 
