@@ -19,7 +19,8 @@ def serve(cluster, authority):
     actions = {"kill": cluster.kill_node, "restart": cluster.restart_node}
     nodes = [f"127.0.0.{number}:{node.ports['stream']}:{node.ports['stream_tls']}"
              for number, node in enumerate(cluster.nodes, 1)]
-    command = ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{CACHE}/classes:{CACHE}/lib/*", "Failover", authority, *nodes]
+    command = ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{CACHE}/classes:{CACHE}/lib/*", "Failover",
+               authority, *nodes]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as java:
         for line in java.stdout:
             print(line, end="", flush=True)

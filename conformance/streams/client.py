@@ -80,7 +80,7 @@ class Client:
         return bool(self.early[key])
 
     def ending(self) -> tuple[Code, str] | None:
-        """Waits for the end of the connection. Returns the code and the reason of the broker's Close, if it sent one."""
+        """Waits for the end of the connection. Returns the code and the reason of the broker's Close, if any."""
         close = None
         with contextlib.suppress(Closed, ConnectionError):
             fields = self.take(Key.CLOSE)
@@ -202,7 +202,7 @@ class Client:
         return messages
 
     def turn(self, start: bytes | None = FIRST) -> tuple[int, bool]:
-        """Returns the subscription of the next ConsumerUpdate and whether it is active. Answers unless `start` is None."""
+        """Returns the subscription and the state in the next ConsumerUpdate. Answers unless `start` is None."""
         correlation, subscription, is_active = self.take(Key.CONSUMER_UPDATE).numbers("IBB")
         if start is not None:
             self.write(Key.CONSUMER_UPDATE | ANSWER, numbers("IH", correlation, Code.OK), start)
