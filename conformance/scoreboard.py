@@ -7,6 +7,7 @@ import pathlib
 import tomllib
 import traceback
 
+from .cluster import Cluster
 from .tap import Check
 from .targets import NotHere
 
@@ -33,12 +34,14 @@ class Scoreboard:
         self.versions = {}  # of the rows that are clients: language, version
         self.counts = collections.Counter()
 
-    def judged(self, kind, row, check):
+    def judged(self, kind, row, check, in_cluster=False):
         """An expected failure that passes is a failure: its reason would be told on for ever."""
         def is_among(patterns: list[str]) -> bool:
             return any(fnmatch.fnmatchcase(f"{row}: {check.name}", pattern) for pattern in patterns)
 
         for entry in self.expected:
+            if entry.get("only_in_cluster") and not in_cluster:
+                continue
             if kind in entry["brokers"] and is_among(entry["checks"]) and not is_among(entry.get("except", [])):
                 if check.outcome == "failed":
                     return dataclasses.replace(check, outcome="expected", reason=entry["reason"])
@@ -50,7 +53,7 @@ class Scoreboard:
     def add(self, target, row, check, shown=True):
         """`target` None: the check has brokers of its own, and no place in a table."""
         if target:
-            check = self.judged(target.kind, row, check)
+            check = self.judged(target.kind, row, check, isinstance(target.own, Cluster))
             self.brokers[target.title][row].append(check)
         self.counts[check.outcome] += 1
         if shown:

@@ -28,6 +28,11 @@ class ExpectedFailures(unittest.TestCase):
         self.assertEqual(self.outcome("rabbitmq-3", "known rule", "failed"), "failed")
         self.assertEqual(self.outcome("coney", "new rule", "failed"), "failed")
 
+    def test_one_that_is_for_clusters_does_not_excuse_a_single_node(self):
+        board = Scoreboard([{"brokers": ["coney"], "checks": ["*"], "only_in_cluster": True, "reason": "why"}])
+        outcomes = [board.judged("coney", "row", Check("rule", "failed"), each).outcome for each in (True, False)]
+        self.assertEqual(outcomes, ["expected", "failed"])
+
 
 class ClientTable(unittest.TestCase):
     def lines(self, **outcomes: str) -> list[str]:
