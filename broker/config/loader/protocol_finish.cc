@@ -1,8 +1,11 @@
 #include "broker/config/loader/protocol_finish.h"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <cctype>
 
 #include "broker/config/loader/tls_faults.h"
 #include "broker/config/plugin_list.h"
@@ -15,6 +18,27 @@ struct ProtocolKeys {
   std::string_view protocol;  // The first segment of the keys that also apply over WebSockets.
   std::uint16_t port, tls_port;
 };
+
+// Docker's names may have underscores. A name that ends in a number is a mistyped address.
+bool looks_like_host_name(std::string_view host) {
+  if (host.ends_with('.')) host.remove_suffix(1);
+  const auto is_allowed = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.';
+  };
+  const std::string_view last_label = host.substr(host.rfind('.') + 1);
+  return std::ranges::all_of(host, is_allowed) && !host.starts_with('.') &&
+         host.find("..") == std::string_view::npos &&
+         last_label.find_first_not_of("0123456789") != std::string_view::npos;
+}
+
+// Is empty if clients may be able to connect to the host.
+std::string_view fault_of_advertised(const std::string& host) {
+  std::array<unsigned char, 16> address{};
+  if (inet_pton(AF_INET, host.c_str(), address.data()) == 1 ||
+      inet_pton(AF_INET6, host.c_str(), address.data()) == 1)
+    return address == decltype(address){} ? "stands for all addresses" : "";
+  return host.empty() || looks_like_host_name(host) ? "" : "is neither a host name nor an address";
+}
 
 class ProtocolFinish {
  public:
@@ -34,9 +58,30 @@ class ProtocolFinish {
     if (retains_nothing()) config.mqtt.max_retained_messages = 0;
     config.stream.credits_for_unblocking =
         std::clamp(config.stream.credits_for_unblocking, 1U, config.stream.initial_credits);
+    check_advertised("stream.advertised_host", config.stream.advertised_host);
+    check_advertised("stream.advertised_tls_host", config.stream.advertised_tls_host);
+    check_stream_frame_max(config.stream.frame_max);
   }
 
  private:
+  void warn_of(std::string_view key, std::string_view fault) {
+    const auto& all = loaded_.settings;
+    const auto setting = std::ranges::find(all.rbegin(), all.rend(), key, &AppliedSetting::key);
+    loaded_.warnings.push_back(
+        {setting == all.rend() ? "" : setting->where, fmt::format("{}: {}", key, fault)});
+  }
+
+  void check_advertised(std::string_view key, const std::string& host) {
+    if (const std::string_view fault = fault_of_advertised(host); !fault.empty())
+      warn_of(key, fmt::format("the value {}, so clients cannot connect to it", fault));
+  }
+
+  // A Subscribe with the longest names of a stream, a group and a super stream needs about 900.
+  void check_stream_frame_max(std::uint32_t bytes) {
+    if (bytes != 0 && bytes < 1024)
+      warn_of("stream.frame_max", "with less than 1024 bytes, ordinary commands may be refused");
+  }
+
   bool retains_nothing() const {
     const auto& all = loaded_.settings;
     const auto store = std::find_if(all.rbegin(), all.rend(), [](const AppliedSetting& each) {

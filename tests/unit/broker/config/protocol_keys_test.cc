@@ -216,6 +216,19 @@ TEST_F(ProtocolKeysTest, NoStreamKeyKeepsANodeFromStarting) {
             "stream.num_acceptors.tcp: this RabbitMQ key has no effect in Coney\n");
 }
 
+TEST_F(ProtocolKeysTest, StreamSettingsThatCannotWorkGetAWarning) {
+  for (const std::string line :
+       {"advertised_host = 0.0.0.0", "advertised_tls_host = ::", "advertised_host = a:5552",
+        "advertised_host = http://a", "advertised_host = 10.0.0.256", "frame_max = 100"}) {
+    EXPECT_THAT(opened("stream." + line, "rabbitmq_stream"), ElementsAre("stream :5552"));
+    EXPECT_THAT(warnings(), HasSubstr(line.substr(0, line.find(' ')) + ": ")) << line;
+  }
+  for (const std::string host : {"a_1.b-c.example.", "10.0.0.1", "::1"}) {
+    read("stream.advertised_host = " + host);
+    EXPECT_EQ(warnings(), "") << host;
+  }
+}
+
 TEST_F(ProtocolKeysTest, KeysAndTermsSetTheStreamProtocol) {
   const Config by_keys = read(R"(
     stream.listeners.tcp.1 = 127.0.0.1:5553
