@@ -11,7 +11,9 @@ void StoredOffsets::store(const StoreOffset& request) {
   const bool reads = use && use->subscriptions != 0;
   if (!reads && !may_access_stream(client_, request.stream, Access::kRead)) return;
   const CatalogQueue* stream = find_stream(client_.vhost(), request.stream);
-  if (!stream || request.name.size() > kLongestReference) return;
+  if (!stream) return client_.fail_without_queue(request.stream.substr(0, UINT8_MAX));
+  if (request.name.size() > kLongestReference)
+    return client_.fail(channel_error(ReplyCode::kPreconditionFailed, "its name is too long"));
   const auto at =
       offsets_.try_emplace({std::string(request.stream), std::string(request.name)}).first;
   at->second = {stream->stored_id, request.offset, true, at->second.calls};

@@ -107,6 +107,7 @@ void StreamChannel::end_batch() {
 // `Reply` is the answer that takes an error's code, or void.
 template <typename Reply, typename Part, typename Command>
 bool StreamChannel::request(const Frame& frame, Part& part, void (Part::*method)(const Command&)) {
+  request_key_ = frame.key;
   request_ = frame.fields;
   std::optional<Command> command = decode<Command>({frame.key, frame.version, request_});
   if (!command) return false;
@@ -170,13 +171,17 @@ void StreamChannel::exchange_versions(const CommandVersions& request) {
   wire_.send(answer);
 }
 
-// The protocol has no texts, so the reason for a refusal is logged.
+// Clients ask for streams that do not exist as a matter of course, and the code tells them all.
 bool StreamChannel::answers_with(const ProtocolError& error) {
   const Code code = code_of(error);
-  const bool is_plain = code == Code::kStreamDoesNotExist || !wire_.awaits_reply();
-  log::write(log::Category::kConnection, is_plain ? log::Level::kDebug : log::Level::kWarning,
-             "connection {}: a request is refused: {}", connection_.identity().title(),
-             reply_text(error));
+  if (request_key_ == Key::kStoreOffset) {
+    refusals_.warn("an offset is not stored", reply_text(error));
+  } else if (code != Code::kStreamDoesNotExist) {
+    refusals_.warn("a request is refused", reply_text(error));
+  } else {
+    log::debug(log::Category::kConnection, "connection {}: a request is refused: {}",
+               connection_.identity().title(), reply_text(error));
+  }
   wire_.reply(code);
   return true;
 }

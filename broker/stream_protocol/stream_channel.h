@@ -69,14 +69,16 @@ class StreamChannel final : public ClientChannel {
   ClientConnection& connection_ = scope().connection();
   Wire wire_{connection_};
   BackgroundCalls calls_{connection_};
+  RefusalLog refusals_{connection_};
   StreamUses uses_;
   StoredOffsets offsets_{scope(), calls_, uses_};
   Publishers publishers_{scope(), router(), wire_, uses_};
   Readers readers_;
-  StreamWatch watch_{scope(), wire_, calls_, uses_, publishers_, readers_};
+  StreamWatch watch_{scope(), wire_, calls_, uses_, publishers_, readers_, refusals_};
   StreamQueries queries_;
   StreamChanges changes_{scope(), wire_};
 
+  Key request_key_{};
   std::string request_;  // The fields of the present request, for the views of its continuations.
   StreamClientState reported_;
   bool has_ended_ = false;

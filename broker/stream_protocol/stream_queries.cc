@@ -89,11 +89,16 @@ void StreamQueries::metadata(const Metadata& request) {
   Names names = request.streams, refused, permitted;
   std::ranges::sort(names);
   names.erase(std::unique(names.begin(), names.end()), names.end());
+  MaybeError first_refusal;
   for (const std::string_view name : names) {
-    const Question question = queue_question(client_.vhost_name(), Access::kRead, name);
-    (check_read_or_write(question) ? refused : permitted).push_back(name);
+    MaybeError refusal =
+        check_read_or_write(queue_question(client_.vhost_name(), Access::kRead, name));
+    (refusal ? refused : permitted).push_back(name);
+    if (!first_refusal) first_refusal = std::move(refusal);
   }
   if (client_.rights().has_questions()) return;
+  // This only logs and audits the refusal, because the answer has a code for each stream.
+  if (first_refusal) client_.fail(std::move(*first_refusal));
   locate_streams(client_, permitted,
                  [this, correlation = request.correlation, refused,
                   permitted](const std::vector<StreamPlace>& places) {

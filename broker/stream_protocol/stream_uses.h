@@ -35,6 +35,7 @@ class StreamUses {
   // The result stays at its address for as long as it is not idle.
   StreamUse& of(const CatalogQueue& stream) {
     StreamUse& use = uses_[stream.record->name];
+    has_additions_ = true;
     if (use.is_idle()) use = {stream.record->name, stream.id, stream.stored_id};
     return use;
   }
@@ -44,11 +45,15 @@ class StreamUses {
     return use == uses_.end() || use->second.is_idle() ? nullptr : &use->second;
   }
   ByName& all() { return uses_; }
+  // Returns whether of() has been called since the last time. The catalog may have changed between
+  // the checks of that request and its end.
+  bool take_additions() { return std::exchange(has_additions_, false); }
 
   void end_now(StreamUse& use) { end_by(use, Time::min()); }
   void end_after_confirms(StreamUse& use, Time now) { end_by(use, now + std::chrono::seconds(5)); }
-  // Returns whether one of these two has been called since the last time.
-  bool take_endings() { return std::exchange(has_endings_, false); }
+  // Returns whether one of these two has been called since forget_endings().
+  bool has_endings() const { return has_endings_; }
+  void forget_endings() { has_endings_ = false; }
 
  private:
   void end_by(StreamUse& use, Time time) {
@@ -57,7 +62,7 @@ class StreamUses {
   }
 
   ByName uses_;
-  bool has_endings_ = false;
+  bool has_additions_ = false, has_endings_ = false;
 };
 
 }  // namespace coney::stream_protocol

@@ -1,6 +1,5 @@
 #include "broker/stream_protocol/stream_watch.h"
 
-#include "broker/rules/access_rules.h"
 #include "broker/stream_protocol/stream_lookup.h"
 
 namespace coney::stream_protocol {
@@ -12,8 +11,13 @@ void StreamWatch::review() {
       wire_.awaits_reply_to(Key::kDeleteSuperStream))
     return;
   const std::uint64_t version = client_.catalog().version();
-  const bool has_endings = uses_.take_endings() || awaits_confirms_;
-  if (std::exchange(reviewed_version_, version) == version && !has_endings) return;
+  const bool has_additions = uses_.take_additions();
+  if (std::exchange(reviewed_version_, version) != version || has_additions) {
+    rights_.check_at_once();
+  } else if (!uses_.has_endings() && !awaits_confirms_) {
+    return;
+  }
+  uses_.forget_endings();
   awaits_confirms_ = false;
   for (auto& [name, use] : uses_.all()) {
     if (use.is_idle()) continue;
@@ -41,6 +45,7 @@ void StreamWatch::end(StreamUse& use) {
 void StreamWatch::tick() {
   if (is_stopped_) return;
   std::erase_if(uses_.all(), [](const auto& each) { return each.second.is_idle(); });
+  rights_.tick();
   if (!client_.shard().is_in_cluster()) return;
   for (auto& [name, use] : uses_.all()) {
     if (use.publishers != 0 && !use.is_being_located && !use.ends_at) locate(use);
@@ -59,17 +64,6 @@ void StreamWatch::locate(StreamUse& use) {
         if (place.code == Code::kOk && place.leader != asked->leader && asked->publishers != 0)
           uses_.end_after_confirms(*asked, client_.shard().now());
       });
-}
-
-void StreamWatch::check_rights() {
-  for (auto& [name, use] : uses_.all()) {
-    const auto is_refused = [this, &stream = use](Access access) {
-      return client_.decide(queue_question(client_.vhost_name(), access, stream.name)) == false;
-    };
-    if ((use.publishers != 0 && is_refused(Access::kWrite)) ||
-        (use.subscriptions != 0 && is_refused(Access::kRead)))
-      uses_.end_now(use);
-  }
 }
 
 }  // namespace coney::stream_protocol

@@ -1,13 +1,14 @@
 #pragma once
 // Watches the streams that a connection uses. If a stream is deleted, a stream that the client
-// publishes to gets another leader, or this node loses its replica of a stream that the client
-// reads, it ends all publishers and subscriptions of that stream and sends a MetadataUpdate. Used
-// on the connection's shard.
+// publishes to gets another leader, this node loses its replica of a stream that the client reads,
+// or the user loses a permission, it ends all publishers and subscriptions of that stream and sends
+// a MetadataUpdate. Used on the connection's shard.
 
 #include <cstdint>
 
 #include "broker/stream_protocol/publishers.h"
 #include "broker/stream_protocol/readers.h"
+#include "broker/stream_protocol/rights_watch.h"
 
 namespace coney::stream_protocol {
 
@@ -15,20 +16,21 @@ class StreamWatch {
  public:
   // The arguments outlive it.
   StreamWatch(ClientScope& client, Wire& wire, BackgroundCalls& calls, StreamUses& uses,
-              Publishers& publishers, Readers& readers)
+              Publishers& publishers, Readers& readers, RefusalLog& log)
       : client_(client),
         wire_(wire),
         calls_(calls),
         uses_(uses),
         publishers_(publishers),
-        readers_(readers) {}
+        readers_(readers),
+        rights_(client, uses, log) {}
 
   // Ends what is due. It is cheap if nothing has changed.
   void review();
-  // Asks for the leaders, and forgets the streams that are no longer used.
+  // Asks for the leaders and the permissions, and forgets the streams that are no longer used.
   void tick();
   // Notes the streams that the user may no longer use. It is a step for ClientScope::authorise().
-  void check_rights();
+  void check_rights() { rights_.check_renewed(); }
   // The connection ends, and the client is told nothing more.
   void stop() { is_stopped_ = true; }
 
@@ -43,6 +45,7 @@ class StreamWatch {
   StreamUses& uses_;
   Publishers& publishers_;
   Readers& readers_;
+  RightsWatch rights_;
   std::uint64_t reviewed_version_ = 0;  // Of the catalog.
   bool awaits_confirms_ = false;
   bool is_stopped_ = false;

@@ -1,6 +1,7 @@
 """Permissions, and a new secret for an open connection."""
 
 from conformance.checks import expect
+from conformance.waiting import until
 
 from .frames import FIRST, NEXT, Code, Key, string, table
 from .stage import in_fresh_vhost
@@ -44,7 +45,7 @@ def partitions(place):
     assert "super" not in [exchange["name"] for exchange in place.http("GET", "exchanges", place.vhost)]
 
 
-@in_fresh_vhost("a new secret ends the publishers and subscriptions that are no longer permitted, and no others")
+@in_fresh_vhost("narrower permissions end the publishers and subscriptions that they forbid, and no others")
 def narrowed(place):
     place.add_user("narrowed")
     client = place.connect("narrowed")
@@ -52,11 +53,38 @@ def narrowed(place):
         expect({client.create(stream), client.declare(stream, "", number), client.subscribe(stream, NEXT, number)},
                {Code.OK})
     place.add_user("narrowed", write="kept", read="kept")
-    expect((client.log_in("narrowed", "narrowed"), client.lost_stream()), (Code.OK, "lost"))
+    expect((client.lost_stream(), client.log_in("narrowed", "narrowed")), ("lost", Code.OK))
     client.send([b"refused"], publisher=1)
     expect((client.refusals(), client.unsubscribe(1)), ({1: Code.NO_PUBLISHER}, Code.NO_SUBSCRIPTION))
     client.publish([b"accepted"])
     expect(client.chunk().messages, [b"accepted"])
+
+
+@in_fresh_vhost("clearing the permissions ends a publisher and a subscription that are idle")
+def cleared(place):
+    place.add_user("cleared")
+    writer, reader = place.connect("cleared"), place.connect("cleared")
+    expect({writer.create("s"), writer.declare("s"), reader.subscribe("s")}, {Code.OK})
+    place.http("DELETE", "permissions", place.vhost, "cleared")
+    expect((writer.lost_stream(), reader.lost_stream()), ("s", "s"))
+    expect({writer.declare("s"), reader.subscribe("s")}, {Code.ACCESS_REFUSED})
+
+
+@in_fresh_vhost("the log has the reasons for a refused Metadata and for dropped offsets, but only ten in a minute")
+def logged(place):
+    place.add_user("logged", read="^missing$", write="")
+    client = place.connect("logged")
+    client.locate("hidden")
+    client.store("missing", "reader", 1)
+    for offset in range(100):
+        client.store("hidden", "reader", offset)
+    client.locate("hidden")
+    place.connect("logged").locate("the-end")
+    until("the last line", lambda: "'the-end'" in place.broker.log.read_text())
+    lines = [line for line in place.broker.log.read_text().splitlines() if "'hidden'" in line or "'missing'" in line]
+    expect(len(lines), 10)
+    assert "a request is refused" in lines[0] and "refused for user 'logged'" in lines[0], lines[0]
+    assert all("an offset is not stored" in line for line in lines[1:]), lines
 
 
 @in_fresh_vhost("a new secret that is wrong, or of another user or mechanism, ends the connection")
