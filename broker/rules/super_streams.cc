@@ -16,6 +16,7 @@
 namespace coney {
 namespace {
 
+constexpr std::string_view kSuperStreamMark = "x-super-stream";
 constexpr std::string_view kPartitionOrder = "x-stream-partition-order";
 constexpr std::string_view kLocatorOption = "queue-leader-locator";
 
@@ -67,6 +68,20 @@ std::vector<const BindingRecord*> partition_bindings(const Vhost& vhost, const E
                       std::string_view(binding->destination));
   });
   return bindings;
+}
+
+bool is_marked_as_super_stream(const ExchangeRecord& exchange) {
+  const amqp::Value* mark = exchange.arguments.find(kSuperStreamMark);
+  return mark && mark->as_bool().value_or(true);
+}
+
+// A stream that is bound without an order belongs to somebody who only listens.
+std::vector<std::string> own_partitions(const Vhost& vhost, const Exchange& exchange) {
+  std::set<std::string> names;
+  for (const BindingRecord* binding : partition_bindings(vhost, exchange)) {
+    if (order_of(*binding)) names.insert(binding->destination);
+  }
+  return {names.begin(), names.end()};
 }
 
 // These are the permissions for declaring and binding. A backend gets all questions at once.
@@ -121,6 +136,10 @@ MaybeError check_stream_name(std::string_view name) {
   return stream_fault("stream name '" + std::string(name) + "' contains reserved prefix 'amq.*'");
 }
 
+bool is_stream_option(std::string_view key) {
+  return std::ranges::find(kStreamOptions, key, &StreamOptionRow::key) != kStreamOptions.end();
+}
+
 QueueRecord stream_record(std::string vhost, std::string_view name, const StreamOptions& options) {
   QueueRecord record{std::move(vhost), without_line_ends(name), "stream", true};
   record.arguments.set("x-queue-type", amqp::Value::text(record.type));
@@ -145,7 +164,7 @@ SuperStream super_stream_of(const std::string& vhost, std::string_view name,
                             std::span<const std::string> partitions,
                             std::vector<std::string> binding_keys, StreamOptions options) {
   SuperStream stream{{vhost, without_line_ends(name), "direct", true}, {}, std::move(binding_keys)};
-  stream.exchange.arguments.set("x-super-stream", amqp::Value::boolean(true));
+  stream.exchange.arguments.set(kSuperStreamMark, amqp::Value::boolean(true));
   options.emplace(options.begin(), kLocatorOption, "balanced");  // A later value replaces it.
   QueueRecord record = stream_record(vhost, "", options);
   for (const std::string& partition : partitions) {
@@ -221,7 +240,7 @@ std::vector<TopologyCommand> creation_commands(const SuperStream& stream, const 
   return commands;
 }
 
-// ---- existing super streams ----
+// ---- reading super streams ----
 
 std::vector<std::string> partitions_of(const Vhost& vhost, const Exchange& exchange) {
   std::vector<std::string> names;
@@ -244,21 +263,29 @@ std::optional<std::uint32_t> partition_index(const Vhost& vhost, std::string_vie
   return static_cast<std::uint32_t>(*index);
 }
 
+// ---- deleting super streams ----
+
 MaybeError check_super_stream_deletion(Requester& requester, std::string_view vhost,
                                        std::string_view name) {
-  if (auto error = check_exchange_deletion(requester, vhost, name)) return error;
+  if (auto error = check_access(requester, exchange_question(vhost, Access::kConfigure, name)))
+    return error;
   const Vhost* found = requester.catalog().find_vhost(vhost);
   assert(found);
   const Exchange* exchange = found->find_exchange(name);
   if (!exchange) return channel_error(ReplyCode::kNotFound, "no " + exchange_text(name, vhost));
-  return check_super_stream_access(requester, vhost, name, partitions_of(*found, *exchange));
+  if (!is_marked_as_super_stream(*exchange->record)) {
+    return stream_fault(exchange_text(name, vhost) +
+                        " is not a super stream: it lacks the argument x-super-stream");
+  }
+  if (auto error = check_exchange_deletion(requester, vhost, name)) return error;
+  return check_super_stream_access(requester, vhost, name, own_partitions(*found, *exchange));
 }
 
 std::vector<TopologyCommand> deletion_commands(const Vhost& vhost, const Exchange& exchange) {
   const ExchangeRecord& record = *exchange.record;
   std::vector<TopologyCommand> commands;
   commands.emplace_back(DeleteExchange{record.vhost, record.name});
-  for (const std::string& name : partitions_of(vhost, exchange))
+  for (const std::string& name : own_partitions(vhost, exchange))
     commands.emplace_back(DeleteQueue{record.vhost, name, vhost.find_queue(name)->stored_id});
   return commands;
 }

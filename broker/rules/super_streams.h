@@ -23,6 +23,7 @@ using StreamOptions = std::vector<std::pair<std::string, std::string>>;
 
 // For streams and super streams. REQUIRES: the name is without_line_ends().
 MaybeError check_stream_name(std::string_view name);
+bool is_stream_option(std::string_view key);
 // As in RabbitMQ, unknown options are ignored. check_new_queue() refuses the values that are wrong.
 QueueRecord stream_record(std::string vhost, std::string_view name, const StreamOptions& options);
 // Returns null if there is no such queue, or it is no stream.
@@ -56,17 +57,20 @@ MaybeError check_names_are_free(const Vhost& vhost, const SuperStream& stream);
 std::vector<TopologyCommand> creation_commands(const SuperStream& stream, const std::string& user,
                                                ShardId near);
 
-// ---- existing super streams; as in RabbitMQ, any exchange is one ----
+// ---- reading super streams; as in RabbitMQ, any exchange is one ----
 
 // Returns the streams that are bound to the exchange, in their order, and once for each binding.
 std::vector<std::string> partitions_of(const Vhost& vhost, const Exchange& exchange);
 // Returns the order that the stream's binding has, or else the number at the end of its name.
 std::optional<std::uint32_t> partition_index(const Vhost& vhost, std::string_view super_stream,
                                              std::string_view stream);
-// If there is no such super stream, the error has ReplyCode::kNotFound. REQUIRES: the vhost exists.
+
+// ---- deleting super streams; only an exchange with x-super-stream is one ----
+
+// If there is no such exchange, the error has ReplyCode::kNotFound. REQUIRES: the vhost exists.
 MaybeError check_super_stream_deletion(Requester& requester, std::string_view vhost,
                                        std::string_view name);
-// They delete the exchange, and then its partitions.
+// They delete the exchange, and then the streams that are bound to it with an order.
 std::vector<TopologyCommand> deletion_commands(const Vhost& vhost, const Exchange& exchange);
 
 }  // namespace coney

@@ -46,7 +46,7 @@ BODIES = {"/publish": {"properties": {}, "routing_key": "none", "payload": "", "
           "/actions": {"action": "purge"},
           "/move": {"destination_queue": "to"},
           "/replays": {"rate": 0},  # A replay that starts would be in the way of the next caller's.
-          "/offsets/": {"to": "next"},
+          "/offsets/": {"offset": 0},
           "/super-streams/": {"partitions": 1},
           "/replicas/": {"node": "nobody@nowhere", "selector": "all"},
           "/api/queues/": QUEUE,
@@ -93,7 +93,7 @@ def definitions(administrator, is_coney):
         "queues": [inside(name="thing", **QUEUE), inside(name="to", **QUEUE | {"arguments": {}}),
                    inside(name="log", **QUEUE | {"arguments": {"x-queue-type": "stream"}})],
         "exchanges": [inside(name="thing", **EXCHANGE), inside(name="other", **EXCHANGE),
-                      inside(name="parts", **EXCHANGE),
+                      inside(name="parts", **EXCHANGE | {"arguments": {"x-super-stream": True}}),
                       *([inside(name="delayed", **delayed)] if is_coney else [])],
         "bindings": [binding("thing", "queue"), binding("other", "exchange")]}
 

@@ -41,6 +41,13 @@ def command_at(number, *words):
     return subprocess.run([*tool, "-q", *words], check=True, capture_output=True, text=True).stdout
 
 
+def failure_at(number, *words):
+    """Returns what the command has complained of, which is nothing if it has succeeded."""
+    tool = cluster.tool("rabbitmq-streams", number)
+    ran = subprocess.run([*tool, *words], check=False, capture_output=True, text=True)
+    return ran.stderr if ran.returncode else ""
+
+
 def rows_at(number, *words):
     return [list(row.values()) for row in json.loads(command_at(number, *words, "--formatter", "json"))]
 
@@ -87,6 +94,8 @@ def clients():
                 at, "list_stream_consumers", "subscription_id", "offset_lag")) == [[1, 5], [2, 0], [3, 0]], pause=0.1)
             expect(http_at(number, "GET", "queues", "/", "shown")["consumer_details"][0]["consumer_tag"][:13],
                    "stream.subid-")
+        until("a reader on each replica", lambda: [row["readers"] for row in json.loads(
+            command_at(0, "stream_status", "shown", "--formatter", "json"))] == [1] * SIZE, pause=0.1)
 
 
 @check("an offset that an operator has set is the one that clients of other nodes read")
@@ -98,10 +107,14 @@ def offsets():
         stored, = http_at(1, "GET", "coney", "streams", "/", "tracked")["offsets"]
         expect((stored["offset"], stored["lag"], stored["lag_ms"] is None), (1, 3, False))
         place = ("--stream", "tracked", "--reference", "billing")
-        changes = [(("--to", "next"), 4), (("--time", "1h"), 0), (("--to", "last"), 3)]
+        changes = [(("--to", "next"), 4), (("--offset", "0"), 0), (("--to", "last"), 3)]
         for number, (change, offset) in enumerate(changes):
             command_at(number, "set_stream_offset", *place, *change)
             expect(client.stored("tracked", "billing"), offset)
+        for change in ("--to", "first"), ("--time", "1h"):
+            assert "forget_stream_offset" in failure_at(1, "set_stream_offset", *place, *change)
+        assert "beyond the end" in failure_at(1, "set_stream_offset", *place, "--offset", "5")
+        expect(client.stored("tracked", "billing"), 3)
         command_at(2, "forget_stream_offset", *place)
         expect(client.stored("tracked", "billing"), Code.NO_OFFSET)
 
@@ -128,6 +141,17 @@ def super_stream_and_closing():
         command_at(0, "close_connection", pid, "it is enough")
         client.ending()
     until("no connection", lambda: http_at(2, "GET", "stream", "connections") == [])
+
+
+@check("without a majority, restart_stream and add_super_stream fail and say why")
+def minority():
+    with client_at(0) as client:
+        new_stream(client, "alone", 1)
+    cluster.kill_node(1)
+    cluster.kill_node(2)
+    until("the refusal", lambda: "majority" in failure_at(0, "restart_stream", "alone"), pause=0.1)
+    assert "majority" in failure_at(0, "add_super_stream", "refused")
+    cluster.restart_nodes(1, 2)
 
 
 def main():

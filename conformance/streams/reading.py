@@ -102,3 +102,15 @@ def bindings(place):
     expect(streams(Key.PARTITIONS, "super"), ["c", "b", "a", "b"])
     expect((sorted(streams(Key.ROUTE, "c", "super")), streams(Key.ROUTE, "classic", "super")), (["b", "c"], []))
     expect(client.ask(Key.DELETE_SUPER_STREAM, string("super")).code(), Code.OK)
+
+
+@in_fresh_vhost("deleting a super stream spares other exchanges, and streams that are bound without an order")
+def deletion(place):
+    client = place.writer("own")
+    client.create_super_stream("super", ["part"])
+    place.amqp.call("exchange.declare", exchange="plain", type="fanout")
+    for exchange in "super", "plain":
+        place.amqp.call("queue.bind", queue="own", exchange=exchange, routing_key="part")
+    expect([client.ask(Key.DELETE_SUPER_STREAM, string(name)).code() for name in ("plain", "amq.direct", "super")],
+           [Code.PRECONDITION_FAILED, Code.PRECONDITION_FAILED, Code.OK])
+    expect([queue["name"] for queue in place.http("GET", "queues", place.vhost)], ["own"])

@@ -1,6 +1,7 @@
 #include "broker/shard/mail.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/resources/rows.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
@@ -52,6 +53,13 @@ Reply cancel_consumer(Call& call) {
 Reply restart_stream(Call& call) {
   const CatalogQueue* stream = queue_of_path(call);
   if (!stream || stream->settings->type != QueueType::kStream) return no_such_object();
+  if (const std::string_view state = queue_state(call, *stream); state != "running") {
+    return error_answer(503, "service_unavailable",
+                        state == "minority"
+                            ? "The stream has no leader, because a majority of its replicas cannot "
+                              "be reached"
+                            : "The stream's node is down");
+  }
   std::vector<ConsumerKey> keys;
   for (const ConsumerStats& one : call.services.statistics().tables().consumers_of(stream->id)) {
     if (is_here(one.key.connection) && is_stream_client(*one.connection->facts))

@@ -1,5 +1,7 @@
 // The offsets and publishing ids that a stream keeps under names, and changes of the offsets.
 
+#include <fmt/format.h>
+
 #include "broker/definitions/argument_json.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/resources/resources.h"
@@ -57,9 +59,24 @@ Reply store_stream_offset(Call& call, std::uint64_t offset) {
   });
 }
 
-// A consumer resumes behind its stored offset. No offset comes before 0, so 0 is the nearest.
-std::uint64_t offset_before(std::uint64_t offset) {
-  return offset == 0 ? 0 : offset - 1;
+// An empty stream takes the offset 0 too, because RabbitMQ's reset_offset stores it there.
+Reply store_existing_offset(Call& call, std::uint64_t offset) {
+  const FindStart end{{StreamStart::Kind::kNext}};
+  return ask_stream(call, {end}, [&call, offset](const StreamAnswer& found) -> Reply {
+    if (offset == 0 || offset < found.extent.end) return store_stream_offset(call, offset);
+    return bad_request(json::string(
+        fmt::format("The offset {} is beyond the end of the stream, whose next message gets the "
+                    "offset {}",
+                    offset, found.extent.end)));
+  });
+}
+
+// A consumer resumes behind its stored offset.
+Reply store_offset_before(Call& call, std::uint64_t offset) {
+  if (offset != 0) return store_stream_offset(call, offset - 1);
+  return bad_request(
+      "No stored offset makes a consumer resume with the message at offset 0. Forget the offset "
+      "instead (forget_stream_offset), and let the consumer start at first");
 }
 
 // The protocol's "last" is a whole run, of which an operator knows nothing.
@@ -67,14 +84,18 @@ Reply resume_stream_consumer_at(Call& call, StreamStart start) {
   const bool is_last = start.kind == StreamStart::Kind::kLast;
   if (is_last) start.kind = StreamStart::Kind::kNext;
   return ask_stream(call, {FindStart{start}}, [&call, is_last](const StreamAnswer& found) {
-    const std::uint64_t last = std::max(found.extent.begin, offset_before(found.extent.end));
-    return store_stream_offset(call, offset_before(is_last ? last : found.next));
+    const StreamExtent& extent = found.extent;
+    const std::uint64_t last = extent.begin == extent.end ? extent.end : extent.end - 1;
+    return store_offset_before(call, is_last ? last : found.next);
   });
 }
 
+// JsonBody::integer() reduces a number that is too large.
 std::uint64_t unsigned_field(JsonBody& body, std::string_view key) {
   const std::int64_t value = body.integer(key);
   if (value < 0) body.faults().report(json_pointer(key), "the number must not be negative");
+  if (value == INT64_MAX && (body.find(key)->is_uint64() || body.find(key)->is_double()))
+    body.faults().report(json_pointer(key), "the number must not exceed 9223372036854775807");
   return static_cast<std::uint64_t>(value);
 }
 
@@ -108,7 +129,7 @@ Reply set_stream_offset(Call& call) {
   if (!body) return body.error();
   const StreamStart start = read_offset_change(*body);
   if (body->faults().any()) return bad_request(body->faults());
-  return start.kind == StreamStart::Kind::kOffset ? store_stream_offset(call, start.value)
+  return start.kind == StreamStart::Kind::kOffset ? store_existing_offset(call, start.value)
                                                   : resume_stream_consumer_at(call, start);
 }
 

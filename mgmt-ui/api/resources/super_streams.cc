@@ -41,7 +41,12 @@ void submit_together(Call& call, const std::vector<TopologyCommand>& commands,
 Answer outcome_of_all(const TopologyAnswers& answers) {
   const auto failed = std::ranges::find_if(
       answers, [](const TopologyAnswer& each) { return each.error || each.refused; });
-  return failed == answers.end() ? no_content() : refusal_answer(*failed);
+  if (failed == answers.end()) return no_content();
+  // The topology has RabbitMQ's words for the loss of the majority.
+  TopologyAnswer shown = *failed;
+  if (shown.error && shown.error->text.ends_with("the metadata store operation timed out"))
+    shown.error->text += "; a majority of the cluster's nodes cannot be reached";
+  return refusal_answer(shown);
 }
 
 // Deletes what a creation has made, and nothing that another has made meanwhile.
@@ -113,6 +118,18 @@ StreamOptions read_stream_options(JsonBody& body) {
   return options;
 }
 
+// RabbitMQ's own test of this route sends stream-max-segment-size, which has no effect there
+// either.
+std::optional<Answer> check_option_names(const StreamOptions& options) {
+  for (const auto& [key, value] : options) {
+    if (is_stream_option(key) || key == "stream-max-segment-size") continue;
+    const bool has_prefix = key.starts_with("x-") && is_stream_option(key.substr(2));
+    return bad_request(json::string(
+        fmt::format("Unknown argument '{}'{}", key, has_prefix ? "; leave out its x-" : "")));
+  }
+  return std::nullopt;
+}
+
 Reply put_super_stream(Call& call) {
   if (!call.vhost()) return not_found("vhost_not_found");
   const std::string &vhost = call.name("vhost"), &name = call.name("name");
@@ -121,7 +138,9 @@ Reply put_super_stream(Call& call) {
   if (!body) return body.error();
   auto keys = read_binding_keys(call, *body);
   if (!keys) return keys.error();
-  SuperStream stream = super_stream_of(vhost, name, std::move(*keys), read_stream_options(*body));
+  StreamOptions options = read_stream_options(*body);
+  if (auto refusal = check_option_names(options)) return std::move(*refusal);
+  SuperStream stream = super_stream_of(vhost, name, std::move(*keys), std::move(options));
   if (auto refusal = check_node_in_body(call, *body)) return std::move(*refusal);
   CallRequester requester(call);
   if (auto error = check_new_super_stream(requester, stream)) return error_answer(*error);

@@ -78,9 +78,34 @@ bool leads(const json::object& member) {
   return value_of(member, "Raft State") == json::value("leader");
 }
 
+// A subscription of the stream protocol has no channel, and reads from the replica on its node.
+std::int64_t subscriptions_at(const json::object& stream, const json::object& member) {
+  const json::value* consumers = stream.if_contains("consumer_details");
+  if (!consumers || !consumers->is_array()) return 0;
+  return std::ranges::count_if(consumers->get_array(), [&member](const json::value& each) {
+    const json::object& consumer = each.as_object();
+    return text_at(consumer, "consumer_tag").starts_with("stream.subid-") &&
+           text_at(consumer, "channel_details.name").empty() &&
+           text_at(consumer, "channel_details.node") == text_at(member, "Node Name");
+  });
+}
+
+// The writer serves all consumers that no other replica serves.
+json::value readers_of(const json::object& stream, const json::object& member,
+                       std::span<const json::object> members) {
+  if (!leads(member)) return subscriptions_at(stream, member);
+  json::value all = value_of(stream, "consumers");
+  if (!all.is_number()) return all;
+  auto left = all.to_number<std::int64_t>();
+  for (const json::object& other : members) {
+    if (!leads(other)) left -= subscriptions_at(stream, other);
+  }
+  return std::max(left, subscriptions_at(stream, member));
+}
+
 // How far a replica is is known when it has all that the writer has.
 json::object stream_row(const json::object& stream, const json::object& member,
-                        const json::value& last_entry) {
+                        const json::value& last_entry, const json::value& readers) {
   const bool writes = leads(member);
   const bool has_all = writes || value_of(member, "Last Log Index") == last_entry;
   const json::value term = value_of(member, "Term");
@@ -92,7 +117,7 @@ json::object stream_row(const json::object& stream, const json::object& member,
           {"committed_offset", offset},
           {"committed_chunk_id", nullptr},
           {"first_offset", writes ? value_of(stream, "first_offset") : nullptr},
-          {"readers", writes ? value_of(stream, "consumers") : json::value(0)},
+          {"readers", readers},
           {"segments", writes ? value_of(stream, "segments") : nullptr}};
 }
 
@@ -124,7 +149,8 @@ Outcome stream_status(Context& context) {
     if (leads(member)) last_entry = value_of(member, "Last Log Index");
   }
   for (const json::object& member : *members) {
-    table.rows.push_back(stream_row(*stream, member, last_entry));
+    table.rows.push_back(
+        stream_row(*stream, member, last_entry, readers_of(*stream, member, *members)));
   }
   return table;
 }

@@ -106,7 +106,7 @@ std::optional<std::string> check_set(const Arguments& arguments) {
   const std::string to = arguments.text_or("to", "next");
   if (to != "first" && to != "last" && to != "next") return "--to has to be first, last or next";
   if (to_integer(arguments.text_or("offset", "0")).value_or(-1) < 0)
-    return "--offset has to be a non-negative integer";
+    return "--offset has to be an integer from 0 to 9223372036854775807";
   if (arguments.has("time") && !time_option(arguments, "time"))
     return "--time has to be a time such as '2026-03-01 22:15', or a duration ago such as 15m";
   return check_reference(arguments);

@@ -59,7 +59,6 @@ pageTest('an offset is reset by the button and by the line that is shown', {}, a
   const dialog = page.getByRole('dialog');
   const fills = {
     last: [38, () => dialog.getByText('resume at offset 39, and skip 29 messages').waitFor()],
-    first: [0, () => undefined],
     offset: [17, () => dialog.getByLabel('Offset', { exact: true }).fill('17')],
     time: [39, () => dialog.getByLabel('Time', { exact: true }).fill('2100-01-01T00:00')],
     forget: [undefined, () => undefined],
@@ -80,7 +79,15 @@ pageTest('an offset is reset by the button and by the line that is shown', {}, a
 
   await client.storeOffset('ledger', kHostile, 9);
   await page.getByRole('button', { name: 'Reset' }).click();
+  await dialog.getByText('No stored offset makes a consumer resume at offset 0.').waitFor();
+  await dialog.getByRole('button', { name: 'Reset' }).click();
+  await dialog.getByText('Forget the offset instead (forget_stream_offset)').waitFor();
   await dialog.getByLabel('Reset to').selectOption('offset');
+  await dialog.getByLabel('Offset', { exact: true }).fill('40');
+  await dialog.getByText('This offset is beyond the end of the stream.').waitFor();
+  await dialog.getByRole('button', { name: 'Reset' }).click();
+  await dialog.getByText('whose next message gets the offset 40').waitFor();
+  assert.equal(await stored(), 9);
   await dialog.getByLabel('Offset', { exact: true }).fill('-3');
   await dialog.getByRole('button', { name: 'Reset' }).click();
   await dialog.getByText('The offset must be a whole number').waitFor();

@@ -58,7 +58,7 @@ function actionOf(stream: StreamDetails, name: string, choice: Choice): Action {
 function resumption({ first_offset: first, next_offset: end }: StreamDetails, choice: Choice): number | undefined {
   const typed = offsetIn(choice.offset);
   const wanted = { first, last: end - 1, next: end, offset: typed === undefined ? undefined : typed + 1, time: undefined, forget: undefined }[choice.target];
-  return wanted === undefined ? undefined : Math.max(wanted, first, 1);
+  return wanted === undefined ? undefined : Math.max(wanted, first);
 }
 
 function consequence(stream: StreamDetails, stored: StoredOffset, choice: Choice): string {
@@ -66,11 +66,12 @@ function consequence(stream: StreamDetails, stored: StoredOffset, choice: Choice
   if (choice.target === 'time') return 'The consumer would resume with the first message that arrived at this time or later.';
   const next = resumption(stream, choice);
   if (next === undefined) return 'The consumer would resume with the message after this offset.';
+  if (next === 0) return 'No stored offset makes a consumer resume at offset 0. Forget the offset instead, and let the consumer start at first.';
+  if (next > Math.max(stream.next_offset, 1)) return 'This offset is beyond the end of the stream.';
   const within = (offset: number): number => Math.min(Math.max(offset, stream.first_offset), stream.next_offset);
   const moved = within(next) - within(stored.offset + 1);
   const effect = moved > 0 ? `, and skip ${plural(moved, 'message')}` : moved < 0 ? `, and read ${plural(-moved, 'message')} again` : '';
-  const aboutZero = choice.target === 'first' && stream.first_offset === 0 ? ' To have it read offset 0 too, forget the offset and start it at first.' : '';
-  return `The consumer would resume at offset ${count(next)}${effect}.${aboutZero}`;
+  return `The consumer would resume at offset ${count(next)}${effect}.`;
 }
 
 export function ResetOffset(props: { stream: StreamDetails; stored: StoredOffset; isRunning: boolean; close: () => void }): JSX.Element {

@@ -306,7 +306,8 @@ TEST_F(StreamOperatorsTest, AConsumerResumesWithTheChosenMessage) {
 TEST_F(StreamOperatorsTest, AWrongOrForbiddenChangeAsksNoStream) {
   const std::string path = std::string(kDetails) + "/offsets/a";
   for (const char* change : {"{}", R"({"to": "end"})", R"({"offset": -1})", R"({"offset": "x"})",
-                             R"({"to": "first", "offset": 1})"})
+                             R"({"to": "first", "offset": 1})",
+                             R"({"offset": 9223372036854775808})", R"({"timestamp": 1e30})"})
     EXPECT_EQ(put(path, change).status, 400U) << change;
   EXPECT_EQ(put(path + std::string(256, 'a'), R"({"offset": 1})").status, 400U);
   put("/api/queues/%2F/classic", R"({"durable": true})");
@@ -342,6 +343,11 @@ TEST_F(StreamOperatorsTest, ASuperStreamIsCreatedWithItsArgumentsAndDeletedWhole
   EXPECT_EQ(run("rabbitmq-streams delete_super_stream s").code, ExitCode::kSoftware);
 }
 
+TEST_F(StreamOperatorsTest, AnOrdinaryExchangeIsNotDeletedAsASuperStream) {
+  EXPECT_THAT(run("rabbitmq-streams delete_super_stream amq.direct").errors,
+              HasSubstr("is not a super stream"));
+}
+
 TEST_F(StreamOperatorsTest, ARefusedSuperStreamLeavesNothing) {
   const std::string path = "/api/stream/super-streams/%2F/s";
   for (const auto& [body, reason] : std::vector<std::pair<std::string, json::string>>{
@@ -352,6 +358,8 @@ TEST_F(StreamOperatorsTest, ARefusedSuperStreamLeavesNothing) {
            {R"({"partitions": "x"})", "The partitions must be a number"},
            {R"({"partitions": 1001})", "The partition number must not exceed 1000"},
            {R"({"binding-keys": " , "})", "The number of binding keys must be greater than 0"},
+           {R"({"partitions": 1, "arguments": {"x-max-age": "1h"}})",
+            "Unknown argument 'x-max-age'; leave out its x-"},
            {R"({"partitions": 1, "node": "x@y"})", "Node x@y is not a cluster member"}})
     EXPECT_EQ(reason_of(put(path, body)), reason);
   EXPECT_EQ(put(path, R"({"binding-keys": "a,a"})").status, 400U);
