@@ -360,7 +360,7 @@ TEST_F(StreamCoreTest, OffsetsGoOnBehindARestart) {
   EXPECT_EQ(core.count(), 6u);
   consume(1, {Kind::kLast});
   consume(2, {Kind::kOffset, 10});
-  EXPECT_EQ(deliveries(), Log{"2:x"});
+  EXPECT_EQ(deliveries(), (Log{"1:x", "2:x"}));
   publish("y");
   EXPECT_EQ(deliveries(), (Log{"1:y", "2:y"}));
   EXPECT_EQ(offsets[2], (std::vector<QueuePosition>{10, 12}));
