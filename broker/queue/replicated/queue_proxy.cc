@@ -72,6 +72,7 @@ void QueueProxy::ask_who_leads() {
 }
 
 void QueueProxy::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
+  has_been_away_ = true;
   local_.restore(lanes, std::move(group));
   request_end_turn();
 }
@@ -221,7 +222,7 @@ void QueueProxy::give_up_replica() {
 void QueueProxy::link_changed(NodeNumber node, bool is_linked) {
   if (!is_linked && node == session_.leader()) {
     calls_.forget_timed_out();
-    are_statistics_stale_ = true;
+    are_statistics_stale_ = has_been_away_ = true;
     touched();
   }
   if (!is_linked) session_.disconnected(node);
@@ -368,8 +369,9 @@ std::optional<QueueAnswer> QueueProxy::call(const QueueCall& call, QueueCaller&&
   return calls_.call(call, std::move(caller));
 }
 
-// As far as the leader has said.
+// As far as the leader has said. A node that returns does not trust its replica until then.
 bool QueueProxy::keeps_up(NodeNumber node) const {
+  if (node == self() && has_been_away_ && are_statistics_stale_) return false;
   return std::ranges::none_of(statistics_.gauges.replicas, [node](const ReplicaState& replica) {
     return node_of(replica.id) == node && replica.progress == ReplicaState::Progress::kBehind;
   });

@@ -127,6 +127,7 @@ class QueueProxy : public Queue, private SessionClients {
   QueueStatistics statistics_;  // As the leader reports them.
   bool is_told_ = false;        // This node leads, and has sent statistics_ to the other nodes.
   bool are_statistics_stale_ = true;  // None has come since the link to the leader was opened.
+  bool has_been_away_ = false;        // This node has restarted, or has lost its link to a leader.
   bool has_had_consumers_ = false;
   std::uint64_t abandoned_at_ = UINT64_MAX;  // Milliseconds of QueueHost::uptime().
 };

@@ -307,5 +307,19 @@ TEST_F(StreamCalls, BrowsingThroughAnotherNodeShowsTheMessagesInRuns) {
   EXPECT_EQ(slice.next, (MessagePlace{0, 3}));
 }
 
+TEST_F(StreamCalls, ANodeThatReturnsOffersItsReplicaOnlyAfterTheLeadersReport) {
+  const auto place = [this] { return *ask(3, StreamCall{LocateStream{}}).stream; };
+  EXPECT_TRUE(place().is_read_here);
+  lose(3);
+  bring_back(3);
+  wait(500);
+  EXPECT_FALSE(place().is_read_here);
+  EXPECT_EQ(place().replicas, std::vector{number(2)});
+  node(1).queue->report();
+  run();
+  EXPECT_TRUE(place().is_read_here);
+  EXPECT_EQ(place().replicas.size(), 2U);
+}
+
 }  // namespace
 }  // namespace coney::test
