@@ -308,7 +308,7 @@ TEST_F(StreamCalls, BrowsingThroughAnotherNodeShowsTheMessagesInRuns) {
 }
 
 TEST_F(StreamCalls, ANodeThatReturnsOffersItsReplicaOnlyAfterTheLeadersReport) {
-  const auto place = [this] { return *ask(3, StreamCall{LocateStream{}}).stream; };
+  const auto place = [this] { return answer_at(3, LocateStream{}); };
   EXPECT_TRUE(place().is_read_here);
   lose(3);
   bring_back(3);
