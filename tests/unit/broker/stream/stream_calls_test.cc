@@ -308,13 +308,14 @@ TEST_F(StreamCalls, BrowsingThroughAnotherNodeShowsTheMessagesInRuns) {
 }
 
 TEST_F(StreamCalls, ANodeThatReturnsOffersItsReplicaOnlyAfterTheLeadersReport) {
-  const auto place = [this] { return answer_at(3, LocateStream{}); };
+  const auto place = [this] { return answer_at(2, LocateStream{}); };
   EXPECT_TRUE(place().is_read_here);
-  lose(3);
-  bring_back(3);
-  wait(500);
+  held_raft_.emplace();  // The lost link starts no election.
+  set_reachable(2, false);
+  set_reachable(2, true);
+  ASSERT_EQ(place().leader, number(1));
   EXPECT_FALSE(place().is_read_here);
-  EXPECT_EQ(place().replicas, std::vector{number(2)});
+  EXPECT_EQ(place().replicas, std::vector{number(3)});
   node(1).queue->report();
   run();
   EXPECT_TRUE(place().is_read_here);
