@@ -30,12 +30,12 @@
 #include "broker/transport/tls_credentials.h"
 #include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/cluster/other_nodes.h"
+#include "mgmt-ui/api/components.h"
 #include "mgmt-ui/api/findings/stream_watch.h"
 #include "mgmt-ui/api/local/local_door.h"
 #include "mgmt-ui/api/node_mqtt_state.h"
 #include "mgmt-ui/api/prometheus/metrics.h"
 #include "mgmt-ui/api/recorder.h"
-#include "mgmt-ui/api/replay/replays.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/server/http_server.h"
 #include "mgmt-ui/api/stats/statistics.h"
@@ -140,7 +140,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   void run_after(std::chrono::milliseconds time, const std::function<void()>& then) override;
   StoredHistory* stored_history() const override { return recorder_->stored_history(); }
   AuditLog* audit_log() const override { return recorder_->audit_log(); }
-  Replays* replays() override { return &replays_; }
+  const Components* components() const override { return &components_; }
   findings::StreamWatch* stream_watch() override { return &stream_watch_; }
   MqttState* mqtt_state() override { return mqtt_state_ ? &*mqtt_state_ : nullptr; }
   void audit(const AuditEvent& event) const override { server_->context().audit(event); }
@@ -260,7 +260,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   std::unique_ptr<OtherNodes> others_;  // null: there is no cluster
   AuditInbox audit_inbox_;
   std::optional<Recorder> recorder_;
-  Replays replays_;
+  Components components_;
   findings::StreamWatch stream_watch_{*this, directory_.catalog()};
   std::optional<NodeMqttState> mqtt_state_;
   Api api_;
@@ -294,6 +294,7 @@ std::optional<std::string> Management::start(Server& server) {
   recorder_.emplace(Recorder::Parts{config_, directory_.catalog(), statistics_, audit_inbox_,
                                     *mailbox_,
                                     std::bind_front(&OtherNodes::tell_recorder, others_.get())});
+  add_components(components_, {*this, directory_, server, *mailbox_});
   open_door();
   statistics_timer_ = std::make_unique<asio::steady_timer>(*io_);
   tick_statistics();
@@ -326,8 +327,8 @@ void Management::stop() {
   if (io_) io_->stop();
   if (thread_.joinable()) thread_.join();
   worker_.stop();
+  components_.clear();
   recorder_.reset();
-  replays_ = {};
   stream_watch_.stop();
   mailbox_->clear();
   others_.reset();
@@ -531,6 +532,7 @@ void Management::tick_statistics() {
   // The definitions and statistics that wait in the mailbox come first.
   mailbox_->post([this] {
     recorder_->tick({.resources = server_->resources(), .sockets_used = connection_count()});
+    components_.tick();
   });
   statistics_timer_->expires_after(kStatisticsTick);
   statistics_timer_->async_wait([this](boost::system::error_code error) {

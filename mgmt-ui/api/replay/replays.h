@@ -6,7 +6,7 @@
 
 namespace coney::management {
 
-class Replays {
+class Replays final : public Component {
  public:
   // Returns false if too many replays run.
   bool add(const std::shared_ptr<Replay>& replay);

@@ -18,8 +18,8 @@ namespace {
 
 std::vector<Replay*> replays_of_path(const Call& call) {
   std::vector<Replay*> found;
-  if (!call.services.replays()) return found;
-  for (const auto& replay : call.services.replays()->all()) {
+  if (!call.services.component<Replays>()) return found;
+  for (const auto& replay : call.services.component<Replays>()->all()) {
     if (replay->is_of(call)) found.push_back(replay.get());
   }
   return found;
@@ -48,7 +48,7 @@ Reply start_replay(Call& call) {
   if (body->faults().any()) return bad_request(body->faults());
   if (!std::ranges::all_of(replays_of_path(call), &Replay::has_ended))
     return error_answer(409, "in_use", "another replay from this queue is in progress");
-  if (!call.services.replays() || !call.services.replays()->add(replay))
+  if (!call.services.component<Replays>() || !call.services.component<Replays>()->add(replay))
     return error_answer(503, "service_unavailable", "This node can start no further replay.");
   replay->start();
   return json_answer(replay->status(), 202);

@@ -86,5 +86,12 @@ void add_login_backends(RouteTable& table);
 void add_oauth_login(RouteTable& table);
 void add_live_settings(RouteTable& table);
 void add_plugins(RouteTable& table);
+void add_backups(RouteTable& table);
+void add_thresholds(RouteTable& table);
+void add_alerts(RouteTable& table);
+void add_finding_history(RouteTable& table);
+void add_failed_messages(RouteTable& table);
+void add_searches(RouteTable& table);
+void add_watches(RouteTable& table);
 
 }  // namespace coney::management

@@ -26,6 +26,7 @@
 #include "broker/topology/topology.h"
 #include "mgmt-ui/api/events/live_feed.h"
 #include "mgmt-ui/api/events/log_feed.h"
+#include "mgmt-ui/api/services/component.h"
 #include "mgmt-ui/api/services/node_request.h"
 
 namespace coney::management {
@@ -44,7 +45,6 @@ struct AlarmState {
 
 class AuditLog;
 class MqttState;
-class Replays;
 class Statistics;
 class StoredHistory;
 namespace findings {
@@ -78,7 +78,11 @@ class Services {
   // Each is null if the node has none.
   virtual StoredHistory* stored_history() const { return nullptr; }
   virtual AuditLog* audit_log() const { return nullptr; }
-  virtual Replays* replays() { return nullptr; }
+  virtual const Components* components() const { return nullptr; }
+  template <class T>
+  T* component() const {
+    return components() ? components()->find<T>() : nullptr;
+  }
   virtual findings::StreamWatch* stream_watch() { return nullptr; }
   virtual MqttState* mqtt_state() { return nullptr; }
   virtual void audit(const AuditEvent&) const {}

@@ -58,5 +58,11 @@ std::span<const Command> channel_commands();
 std::span<const Command> consumer_commands();
 std::span<const Command> definition_commands();
 std::span<const Command> backup_commands();
+std::span<const Command> backup_schedule_commands();
+std::span<const Command> threshold_commands();
+std::span<const Command> alert_commands();
+std::span<const Command> failed_message_commands();
+std::span<const Command> search_commands();
+std::span<const Command> watch_commands();
 
 }  // namespace coney::cli
