@@ -90,11 +90,18 @@ def _relocate_erlang(root: pathlib.Path) -> None:
         script.write_text(re.sub("ROOTDIR=.*", 'ROOTDIR="$ERL_ROOTDIR"', script.read_text()))
 
 
+def _relocate_alertmanager(root: pathlib.Path) -> None:
+    """Debian's build has no option for the place of its templates. It now seeks them below its working directory."""
+    program = root / "usr/bin/prometheus-alertmanager"
+    program.write_bytes(program.read_bytes().replace(b"/usr/share/prometheus/", b"usr/share/prometheus//"))
+
+
 _ERLANG = ("base", "asn1", "crypto", "eldap", "ftp", "inets", "mnesia", "os-mon", "parsetools", "public-key",
            "runtime-tools", "snmp", "ssl", "syntax-tools", "tftp", "tools", "xmerl")
 RABBITMQ = Server("rabbitmq", ("rabbitmq-server", *(f"erlang-{part}" for part in _ERLANG)), _relocate_erlang)
 SLAPD = Server("slapd", ("slapd", "libldap-2.5-0", "libltdl7", "libodbc2", "libwrap0", "libsasl2-2"))
 PROMETHEUS = Server("prometheus", ("prometheus",))
+ALERTMANAGER = Server("alertmanager", ("prometheus-alertmanager",), _relocate_alertmanager)
 MOSQUITTO = Server("mosquitto", ("mosquitto", "libdlt2", "libwrap0"))
 MOSQUITTO_SOURCES = Sources("mosquitto")
 RUBY_STOMP_SOURCES = Sources("ruby-stomp")

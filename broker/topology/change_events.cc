@@ -2,6 +2,7 @@
 
 #include "broker/policy/policy_target.h"
 #include "broker/topology/parameter_component.h"
+#include "broker/topology/secret_parameters.h"
 
 namespace coney {
 namespace {
@@ -97,7 +98,9 @@ class ChangeDescription {
         {{"component", change.component}, {"name", change.name}, {"vhost", change.vhost}});
   }
   void operator()(const GlobalParameterPut& change) {
-    const amqp::Value value = parameter_value_of({.value = change.record->value});
+    const amqp::Value value = is_secret_parameter(change.record->name)
+                                  ? amqp::Value::text("(hidden)")
+                                  : parameter_value_of({.value = change.record->value});
     add("parameter.set", {{"component", "global"},
                           {"name", change.record->name},
                           {"value", without_secrets(value)}});

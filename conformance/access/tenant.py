@@ -39,6 +39,7 @@ OTHER_NAMES = {"-limits/": {"name": "max-connections"}, "/feature-flags/": {"nam
                "/stream/super-streams/": {"name": "new-parts"}, "/coney/super-streams/": {"name": "parts"}}
 QUERIES = {"/api/coney/live": "?view=/queues", "/api/coney/log": "?follow=false&backlog=0",
            "/api/coney/queues/{vhost}/{name}/messages": "?routing_key=none",
+           "/api/coney/findings/history": "?to=1",  # What is recorded depends on the time.
            "/api/coney/mqtt/retained/{vhost}/messages": "?filter=none"}
 # The bodies of requests other than GET, likewise.
 BODIES = {"/publish": {"properties": {}, "routing_key": "none", "payload": "", "payload_encoding": "string"},

@@ -1,9 +1,11 @@
-// Samples and audit entries as they come from a file or another node, times on the command line,
-// and the x-death header. Whatever is accepted has to survive being encoded again.
+// Samples, audit entries, incidents and alert targets as they come from a file or another node,
+// times on the command line, and the x-death header. Whatever is accepted has to survive being
+// encoded again.
 #include <boost/json.hpp>
 #include <cstdlib>
 
 #include "broker/dead_letter/death.h"
+#include "mgmt-ui/api/alerts/payload.h"
 #include "mgmt-ui/api/audit/audit_json.h"
 #include "mgmt-ui/api/history/history_json.h"
 #include "mgmt-ui/cli/arguments/times.h"
@@ -24,6 +26,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   merge_histories(SeriesKind::kQueue, history_from_json(SeriesKind::kQueue, json));
   management::audit_row(
       management::entry_of({.add_details = [&json](auto& details) { details["after"] = json; }}));
+  namespace alerts = management::alerts;
+  management::Faults faults;
+  const alerts::Target target = alerts::read_target("hook", json, faults);
+  target_row(target);
+  if (const auto incident = alerts::read_incident(alerts::Row(json))) {
+    const boost::json::value stored = stored_incident(*incident);
+    if (alerts::read_incident(alerts::Row(stored)) != incident) std::abort();
+    payload_of(target, "", {{*incident, std::max(incident->news_for("hook"), incident->severity)}});
+  }
   cli::parse_time(std::string(bytes), 0);
 
   const MessageRef message = MessageBuilder("", "", bytes, 0, false, {}).finish();

@@ -31,15 +31,14 @@ std::string basic_authorization(const std::string& text) {
   return "Basic " + encoded;
 }
 
-std::string request_text(const HttpUrl& url, const std::optional<std::string>& form) {
+std::string request_text(const HttpUrl& url, const std::optional<std::string>& body,
+                         std::string_view type = "application/x-www-form-urlencoded") {
   std::string text = fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: Coney\r\n",
-                                 form ? "POST" : "GET", url.target, url.authority);
+                                 body ? "POST" : "GET", url.target, url.authority);
   if (!url.authorization.empty()) text += fmt::format("Authorization: {}\r\n", url.authorization);
-  if (!form) return text + "\r\n";
-  return text + fmt::format(
-                    "Content-Type: application/x-www-form-urlencoded\r\n"
-                    "Content-Length: {}\r\n\r\n{}",
-                    form->size(), *form);
+  if (!body) return text + "\r\n";
+  return text +
+         fmt::format("Content-Type: {}\r\nContent-Length: {}\r\n\r\n{}", type, body->size(), *body);
 }
 
 // Repeats a step of the transport until it no longer asks to wait.
@@ -201,6 +200,11 @@ SetupResult<HttpReply> HttpClient::request(const HttpUrl& url,
     current = *next;
   }
   return failure("the server redirects too often");
+}
+
+SetupResult<HttpReply> HttpClient::post_json(const HttpUrl& url, const std::string& body) {
+  return try_request(url, request_text(url, body, "application/json"),
+                     Deadline::clock::now() + limits_.request);
 }
 
 SetupResult<HttpReply> HttpClient::try_request(const HttpUrl& url, const std::string& text,

@@ -65,6 +65,8 @@ class HttpClient {
 
   // Sends a POST if there is a form, and otherwise a GET.
   SetupResult<HttpReply> request(const HttpUrl& url, const std::optional<std::string>& form = {});
+  // Follows no redirect. An error has no part of the URL, whose path may be a secret.
+  SetupResult<HttpReply> post_json(const HttpUrl& url, const std::string& body);
   // Closes the connections that have not been used for a while. Does not wait.
   void close_idle(Deadline now);
 

@@ -41,20 +41,6 @@ std::string visible_kinds(const Call& call, Faults& faults) {
   return json::serialize(kinds);
 }
 
-std::string visible_vhosts(const Call& call) {
-  json::array vhosts;
-  if (const auto wanted = call.request.parameter("vhost")) {
-    if (call.sees(*wanted)) vhosts.emplace_back(*wanted);
-    return json::serialize(vhosts);
-  }
-  if (call.caller.is_administrator()) return {};
-  if (call.caller.is_monitoring()) vhosts.emplace_back("");
-  for (const auto& [name, vhost] : call.catalog().vhosts()) {
-    if (call.sees(name)) vhosts.emplace_back(name);
-  }
-  return json::serialize(vhosts);
-}
-
 std::optional<AuditPosition> parse_position(std::string_view text) {
   AuditPosition position;
   for (std::int64_t* part : {&position.time, &position.origin, &position.sequence}) {

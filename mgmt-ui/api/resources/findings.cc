@@ -1,10 +1,10 @@
 // What needs attention, and the findings that operators have muted. A mute is an entry of the audit
 // log, so it reaches all nodes and needs no majority.
+#include "mgmt-ui/api/alerts/current_findings.h"
 #include "mgmt-ui/api/audit/audit_json.h"
 #include "mgmt-ui/api/audit/audit_log.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/findings/finding.h"
-#include "mgmt-ui/api/findings/inspection.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/stored_answers.h"
 
@@ -17,7 +17,7 @@ namespace {
 constexpr std::int64_t kMostMuteEntries = 2000;
 
 Reply list_findings(Call& call) {
-  return Later([&call](const Respond& respond) { findings::inspect(call, respond); });
+  return Later([&call](const Respond& respond) { alerts::current_findings(call, respond); });
 }
 
 std::int64_t longest_mute(const Config& config) {

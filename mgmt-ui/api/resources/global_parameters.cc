@@ -1,5 +1,6 @@
 #include <boost/json.hpp>
 
+#include "broker/topology/secret_parameters.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
@@ -11,10 +12,20 @@ namespace json = boost::json;
 
 namespace {
 
+bool may_reach_parameter(const Call& call, std::string_view name) {
+  return call.caller.is_administrator() || !is_secret_parameter(name);
+}
+
+template <Handler kHandler>
+Reply unless_secret(Call& call) {
+  if (may_reach_parameter(call, call.name("name"))) return kHandler(call);
+  return not_authorised(refusal_text(Need::kAdministrator));
+}
+
 Reply list_global_parameters(Call& call) {
   std::vector<json::object> rows;
   for (const auto& [name, record] : call.catalog().global_parameters()) {
-    rows.push_back(global_parameter_row(*record));
+    if (may_reach_parameter(call, name)) rows.push_back(global_parameter_row(*record));
   }
   return list(call.request, std::move(rows));
 }
@@ -48,9 +59,10 @@ Reply delete_global_parameter(Call& call) {
 
 void add_global_parameters(RouteTable& table) {
   table.add("/api/global-parameters", {get(Need::kPolicymaker, list_global_parameters)});
-  table.add("/api/global-parameters/{name}", {get(Need::kPolicymaker, show_global_parameter),
-                                              put(Need::kPolicymaker, put_global_parameter),
-                                              del(Need::kPolicymaker, delete_global_parameter)});
+  table.add("/api/global-parameters/{name}",
+            {get(Need::kPolicymaker, unless_secret<show_global_parameter>),
+             put(Need::kPolicymaker, unless_secret<put_global_parameter>),
+             del(Need::kPolicymaker, unless_secret<delete_global_parameter>)});
 }
 
 }  // namespace coney::management

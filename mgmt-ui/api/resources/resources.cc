@@ -74,6 +74,8 @@ RouteTable all_routes() {
                                                  add_trends,
                                                  add_audit,
                                                  add_findings,
+                                                 add_finding_history,
+                                                 add_alerts,
                                                  add_dead_letters,
                                                  add_replays,
                                                  add_move_in,

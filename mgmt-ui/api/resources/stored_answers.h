@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "mgmt-ui/api/body/query_values.h"
+#include "mgmt-ui/api/routing/call.h"
 #include "persistence/storage_error.h"
 
 namespace coney::management {
@@ -20,6 +21,21 @@ inline Answer audit_is_off() {
 inline Answer store_unavailable() {
   return error_answer(503, "service_unavailable",
                       "The node cannot use the file at present; see its log.");
+}
+
+// The vhosts that the caller asks for and may see, as AuditQuery takes them.
+inline std::string visible_vhosts(const Call& call) {
+  boost::json::array vhosts;
+  if (const auto wanted = call.request.parameter("vhost")) {
+    if (call.sees(*wanted)) vhosts.emplace_back(*wanted);
+    return boost::json::serialize(vhosts);
+  }
+  if (call.caller.is_administrator()) return {};
+  if (call.caller.is_monitoring()) vhosts.emplace_back("");
+  for (const auto& [name, vhost] : call.catalog().vhosts()) {
+    if (call.sees(name)) vhosts.emplace_back(name);
+  }
+  return boost::json::serialize(vhosts);
 }
 
 // Milliseconds since 1970.

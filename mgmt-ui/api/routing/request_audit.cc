@@ -27,6 +27,7 @@ constexpr AuditedRequest kAuditedRequests[] = {
     {Method::kDelete, "/api/shovels/vhost/{vhost}/{name}/restart", "parameter", "restarted"},
     {Method::kDelete, "/api/federation-links/vhost/{vhost}/{id}/{node}/restart", "parameter",
      "restarted"},
+    {Method::kPost, "/api/coney/alert-targets/{name}/test", "parameter", "alert_target_tested"},
     {Method::kPut, "/api/coney/alarms/{resource}", "alarm", "held"},
     {Method::kDelete, "/api/coney/alarms/{resource}", "alarm", "released"},
     {Method::kPost, "/api/coney/log-level", "node", "log_level_set", {"level"}},

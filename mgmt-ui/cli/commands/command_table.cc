@@ -50,6 +50,7 @@ std::vector<CommandGroup> command_groups(std::string_view program) {
       {"Checks", check_commands()},
       {"Users", user_commands()},
       {"Logins", login_commands()},
+      {"Alerts", alert_commands()},
       {"History, audit log and findings", incident_commands()},
       {"Dead letters", dead_letter_commands()},
       {"Moving from RabbitMQ", move_in_commands()},

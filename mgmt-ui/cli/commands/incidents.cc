@@ -16,6 +16,7 @@ constexpr Option kHistoryOptions[] = {
 // The last one is not for the export.
 constexpr Option kAuditOptions[] = {{"since"}, {"until"},  {"kind"},   {"name"},
                                     {"by"},    {"action"}, {"search"}, {"limit"}};
+constexpr Option kPastOptions[] = {{"since"}, {"until"}, {"name"}, {"limit"}};
 constexpr Option kMuteOptions[] = {{"for"}, {"reason"}};
 
 std::string period_query(const Arguments& arguments) {
@@ -75,9 +76,8 @@ Outcome show_history(Context& context) {
 
 // ---- the audit log ----
 
-std::string audit_target(const Arguments& given, const std::string& limit) {
-  std::string target =
-      "/api/coney/audit?limit=" + management::percent_encode(limit) + period_query(given);
+std::string filtered(const std::string& path, const Arguments& given, const std::string& limit) {
+  std::string target = path + "?limit=" + management::percent_encode(limit) + period_query(given);
   for (const std::string_view name : {"vhost", "kind", "name", "by", "action", "search"}) {
     if (const auto value = given.text(name))
       target +=
@@ -87,8 +87,8 @@ std::string audit_target(const Arguments& given, const std::string& limit) {
 }
 
 Outcome list_audit(Context& context) {
-  const auto found =
-      context.node.get(audit_target(context.arguments, context.arguments.text_or("limit", "100")));
+  const auto found = context.node.get(
+      filtered("/api/coney/audit", context.arguments, context.arguments.text_or("limit", "100")));
   if (!found) return found.error();
   return timed_table({"time", "user", "action", "kind", "vhost", "name", "related", "reason",
                       "route", "address", "client", "node", "details"},
@@ -96,7 +96,8 @@ Outcome list_audit(Context& context) {
 }
 
 Outcome export_audit(Context& context) {
-  const std::string target = audit_target(context.arguments, "2000") + "&format=csv";
+  const std::string target =
+      filtered("/api/coney/audit", context.arguments, "2000") + "&format=csv";
   for (std::string cursor;;) {
     const auto page = context.node.get(target + cursor);
     if (!page) return page.error();
@@ -120,6 +121,22 @@ Outcome list_findings(Context& context) {
     json::object& row = table.rows.emplace_back(each.as_object());
     if (row.contains("muted"))
       row["muted_until"] = local_time(each.at("muted").at("until").as_int64());
+  }
+  return table;
+}
+
+Outcome list_past_findings(Context& context) {
+  const Arguments& given = context.arguments;
+  const auto found = context.node.get(
+      filtered("/api/coney/findings/history", given, given.text_or("limit", "500")));
+  if (!found) return found.error();
+  if (!found->at("complete").as_bool())
+    context.progress << "Some findings are not listed. Choose a shorter period.\n";
+  Table table{{"began_at", "ended_at", "severity", "kind", "vhost", "name", "title", "reason"}, {}};
+  for (const json::value& each : found->at("findings").as_array()) {
+    json::object& row = table.rows.emplace_back(each.as_object());
+    for (const char* time : {"began_at", "ended_at"})
+      row[time] = each.at(time).is_null() ? "" : local_time(each.at(time).as_int64());
   }
   return table;
 }
@@ -171,6 +188,13 @@ constexpr Command kCommands[] = {
      .usage = "[--vhost <vhost>]",
      .help = "Lists what needs attention, as the dashboard's page Now does",
      .run = list_findings},
+    {.name = "list_past_findings",
+     .usage =
+         "[--vhost <vhost>] [--name <name>] [--since <time>] [--until <time>] [--limit <number>]",
+     .help = "Lists the findings of a period, by default the last day, with their starts and ends",
+     .run = list_past_findings,
+     .options = kPastOptions,
+     .check = check_period},
     {.name = "mute_finding",
      .usage = "[--vhost <vhost>] <kind> [<name>] --for <duration> [--reason <text>]",
      .help = "Mutes a finding and its alert for a time",

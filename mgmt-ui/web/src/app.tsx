@@ -6,6 +6,7 @@ import { kIntervals, refreshAll, useInterval, useLive } from './api/live';
 import { AlarmBar } from './attention/alarm_bar';
 import { AttentionProvider, useAttention } from './attention/attention';
 import type { Overview as OverviewData } from './api/types';
+import { Alerts } from './pages/alerts';
 import { type AuditFilter, AuditOfObject, AuditPage } from './pages/audit';
 import { ChannelPage, Channels } from './pages/channels';
 import { Configuration } from './pages/configuration';
@@ -25,6 +26,7 @@ import { NodePage, Nodes } from './pages/nodes';
 import { Now } from './pages/now';
 import { Overview } from './pages/overview';
 import { Parameters } from './pages/parameters';
+import { PastFindings } from './pages/past_findings';
 import { Policies } from './pages/policies';
 import { QueuePage } from './pages/queue';
 import { Queues } from './pages/queues';
@@ -58,6 +60,7 @@ const kPlaces: Place[] = [
   { id: 'now', label: 'Now', group: '', page: () => <Now /> },
   { id: 'overview', label: 'Overview', group: '', page: () => <Overview /> },
   { id: 'history', label: 'History', group: '', page: () => <HistoryPage /> },
+  { id: 'past-findings', label: 'Past findings', group: '', page: () => <PastFindings /> },
   { id: 'audit', label: 'Audit log', group: '', page: () => <AuditPage /> },
   {
     id: 'connections',
@@ -122,6 +125,7 @@ const kPlaces: Place[] = [
     allowed: isAdministrator,
     page: () => <Configuration />,
   },
+  { id: 'alerts', label: 'Alerts', group: 'Server', allowed: isAdministrator, page: () => <Alerts /> },
   { id: 'logs', label: 'Logs', group: 'Server', allowed: isAdministrator, page: () => <Logs /> },
   {
     id: 'vhosts',

@@ -6,15 +6,14 @@ import { useLive } from '../api/live';
 import { go, link, setQuery, useRoute } from '../route/route';
 import { isMonitoring } from '../session/session';
 import { ChoiceField } from '../ui/form';
+import { PeriodFields } from '../ui/period_fields';
 import { Empty, Failure, Heading, Panel } from '../ui/status';
 import { RowTable } from '../ui/table';
-import { TimeField } from '../ui/time_field';
 import { time } from '../ui/value';
 import { describeMark, pointsOf, type StoredHistory } from './history_series';
 import { useVhosts } from './links';
+import { FindingsOfPeriod } from './past_findings';
 import { ChartPanel, type Unit } from './rates';
-
-const kAges: [string, string][] = [['600', 'last 10 minutes'], ['3600', 'last hour'], ['28800', 'last 8 hours'], ['86400', 'last day'], ['604800', 'last 7 days'], ['2592000', 'last 30 days']];
 
 // An answer has the columns for some of these.
 const kCharts: [title: string, unit: Unit, lines: [column: string, label: string, color: number][]][] = [
@@ -58,23 +57,26 @@ function Charts({ history }: { history: StoredHistory }): JSX.Element {
   );
 }
 
+function objectOf(historyPath: string): Record<string, string | undefined> {
+  const [, kind, first, second] = historyPath.split('/').map(decodeURIComponent);
+  return kind === 'nodes' ? { name: first } : { vhost: first, name: second };
+}
+
 // `of` is the path below /api/coney/history. The children are further fields.
 export function History(props: { of: string; children?: ComponentChildren }): JSX.Element {
   const { from = '', to = '', age = '3600' } = useRoute().query;
   const { data, error } = useLive<StoredHistory>(withQuery('/coney/history' + props.of, { from, to, age }), to ? { once: true } : { every: 5 });
-  const isChosen = !!(from || to);
   return (
     <>
       <div class="fields in-line">
         {props.children}
-        <ChoiceField label="Period" value={isChosen ? '' : age} choices={isChosen ? [['', 'as chosen'], ...kAges] : kAges} set={(chosen) => setQuery({ age: chosen, from: undefined, to: undefined })} />
-        <TimeField label="From" value={from} set={(value) => setQuery({ from: value })} />
-        <TimeField label="To" value={to} set={(value) => setQuery({ to: value })} />
+        <PeriodFields from={from} to={to} age={age} />
         <button type="button" disabled={!data} onClick={() => data && zoomOut(data)}>Zoom out</button>
         <span class="hint">Drag across a chart to zoom in.</span>
       </div>
       <Failure error={error} />
       {data && <Charts history={data} />}
+      {data && <Panel title="Findings in this period"><FindingsOfPeriod filter={{ ...objectOf(props.of), from, to, age }} /></Panel>}
     </>
   );
 }

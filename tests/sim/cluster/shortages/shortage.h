@@ -21,6 +21,7 @@ struct Shortage {
 std::span<const Shortage> memory_shortages();
 std::span<const Shortage> link_shortages();
 std::span<const Shortage> alarm_shortages();
+std::span<const Shortage> alert_shortages();
 std::span<const Shortage> consumer_shortages();
 std::span<const Shortage> disk_shortages();
 std::span<const Shortage> clock_shortages();

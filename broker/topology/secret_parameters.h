@@ -1,0 +1,15 @@
+#pragma once
+// The global parameters that hold Coney's own secrets. Only administrators may read or change
+// them, and no event has their values. Pure.
+
+#include <string_view>
+
+namespace coney {
+
+inline constexpr std::string_view kAlertTargetPrefix = "coney.alert_target.";
+
+inline bool is_secret_parameter(std::string_view name) {
+  return name.starts_with(kAlertTargetPrefix);
+}
+
+}  // namespace coney
