@@ -2,6 +2,7 @@
 
 #include "broker/arguments/resource_text.h"
 #include "broker/client/channel_trace.h"
+#include "broker/client/client_tap.h"
 #include "broker/message/counted_message.h"
 
 namespace coney {
@@ -26,6 +27,8 @@ void Deliveries::deliver(DeliverMail& mail) {
 }
 
 void Deliveries::send(const Consumer& consumer, DeliverMail& mail) {
+  if (client_.shard().tap()) [[unlikely]]
+    tap_delivered(client_, consumer, mail.messages.all(), mail.redelivered);
   const std::uint32_t count = mail.messages.size();
   stats_.delivered(mail.queue, consumer.no_ack, mail.redelivered, count);
   const DeliveryTag tag = consumer.no_ack ? unacked_.skip(count) : remember(consumer, mail);
@@ -46,6 +49,8 @@ void Deliveries::send(const Consumer& consumer, DeliverMail& mail) {
 }
 
 [[gnu::noinline]] void Deliveries::send_on_credit(const Consumer& consumer, DeliverMail& mail) {
+  if (client_.shard().tap()) [[unlikely]]
+    tap_delivered(client_, consumer, mail.messages.all(), mail.redelivered);
   const std::uint32_t count = mail.messages.size();
   stats_.delivered(mail.queue, false, mail.redelivered, count);
   consumer.link->credit.sent += count;
@@ -80,7 +85,9 @@ void Deliveries::go_on() {
 
 void Deliveries::deliver(const DirectReplyMail& mail) {
   const Consumer* consumer = consumers_.of_direct_replies(mail.key);
-  if (consumer) output_.send_deliveries(*consumer, unacked_.skip(), false, {&mail.message, 1});
+  if (!consumer) return;
+  if (client_.shard().tap()) tap_delivered(client_, *consumer, {&mail.message, 1}, false);
+  output_.send_deliveries(*consumer, unacked_.skip(), false, {&mail.message, 1});
 }
 
 // ---- without a consumer ----
@@ -121,6 +128,14 @@ void Deliveries::send_got(QueueId queue, const std::string& queue_name, bool no_
                           const QueueDelivery& delivery, const ThenGot& then) {
   const bool redelivered = delivery.facts.redelivered;
   stats_.got(queue, no_ack, redelivered);
+  if (client_.shard().tap()) [[unlikely]] {
+    tap_client(client_.connection(), client_.channel(),
+               {.kind = MessageStep::Kind::kDelivered,
+                .queue = queue_name,
+                .redelivered = redelivered,
+                .no_ack = no_ack},
+               {&delivery.message, 1});
+  }
   DeliveryTag tag = 0;
   if (no_ack) {
     tag = unacked_.skip();

@@ -2,6 +2,7 @@
 
 #include "broker/arguments/mqtt_queues.h"
 #include "broker/client/channel_trace.h"
+#include "broker/client/client_tap.h"
 #include "broker/message/expiration.h"
 #include "broker/message/mqtt_trailer.h"
 #include "broker/rules/access_rules.h"
@@ -159,6 +160,8 @@ inline PublishProgress Router::pass_on(MessageBatch&& messages, std::span<const 
 }
 
 void Router::send(MessageBatch&& messages, const std::vector<QueueId>& queues) {
+  if (client_.shard().tap()) [[unlikely]]
+    tap_published(client_, messages.all(), queues);
   const std::uint32_t count = messages.size();
   const PublishProgress progress =
       pass_on(std::move(messages), queues, wants_answers() ? last_sequence() + 1 : 0,
@@ -225,7 +228,11 @@ void Router::send_to_no_queue(const MessageRef& message, Requesters requesters, 
     const PeerLinks* links = client_.shard().server().cluster.links;
     if (links && !links->has_current_definitions()) return send(MessageRef(message), {QueueId{}});
     stats_.unroutable(*message, mandatory);
+    if (client_.shard().tap())
+      tap_published(client_, {&message, 1}, {}, mandatory ? "returned" : "");
     if (mandatory) output_.send_return(message);
+  } else if (client_.shard().tap()) {
+    tap_published(client_, {&message, 1}, {}, MessageStep::kDirectReply);
   }
   if (tracks_confirms()) confirms_.publish(0);
 }

@@ -11,6 +11,7 @@
 #include "broker/mqtt_state/queue_names.h"
 #include "broker/mqtt_state/session_queues.h"
 #include "broker/shard/server_context.h"
+#include "broker/trace/message_tap.h"
 
 namespace coney {
 namespace {
@@ -83,8 +84,18 @@ void Wills::show_delayed(const std::string& client_id, const SessionRecord& reco
 
 void Wills::route(const SendingPtr& sending) {
   sending->is_routed = true;
-  for (const CatalogQueue* queue : queues_of_message(shard_, table_.vhost, *sending->message))
+  std::vector<QueueId> targets;
+  for (const CatalogQueue* queue : queues_of_message(shard_, table_.vhost, *sending->message)) {
     sending->queues.emplace(queue->record->name, false);
+    targets.push_back(queue->id);
+  }
+  if (MessageTap* tap = shard_.tap()) {
+    tap->see({.kind = MessageStep::Kind::kPublished,
+              .vhost = table_.vhost,
+              .reason = "will",
+              .targets = targets},
+             {&sending->message, 1});
+  }
   send(sending);
   if (sending->then) owe_soon(sending);
 }

@@ -84,6 +84,8 @@ DeliverHead ChunkQueue::write(OutputBuffer& output, const Delivery& delivery,
   Chunk chunk(output, head, delivery.frame_limit);
   const bool is_of_runs = run.has_value();
   while (run ? take_run(chunk, *run) : take_message(chunk, sections)) {
+    if (delivery.written) [[unlikely]]
+      delivery.written->push_back(messages_.front().message);
     pop();
     if (empty()) break;
     const StreamMessage& next = messages_.front();

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <vector>
 
 #include "broker/amqp10_message/delivered_sections.h"
 #include "broker/client/output_buffer.h"
@@ -26,6 +27,8 @@ class ChunkQueue {
     std::uint16_t version = 1;
     std::size_t frame_limit = 0;  // Only a chunk of a single entry may exceed it.
     QueuePosition last_run = 0;   // See StreamExtent.
+    // If set, it gets the runs and messages that end in the chunk.
+    std::vector<MessageRef>* written = nullptr;
   };
 
   void add(std::span<const StreamMessage> messages);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/client/client_tap.h"
 #include "broker/config/config.h"
 #include "broker/rules/super_streams.h"
 #include "broker/stream_protocol/stream_lookup.h"
@@ -137,6 +138,13 @@ void Publishers::send(OpenRun& open) {
   publisher.state.published += run.ids.size();
   ++publisher.unconfirmed_runs;
   unconfirmed_ids_ += run.ids.size();
+  if (client_.shard().tap()) [[unlikely]] {
+    tap_client(client_.connection(), 0,
+               {.kind = MessageStep::Kind::kPublished,
+                .queue = publisher.stream->name,
+                .reason = "stream"},
+               {&run.message, 1});
+  }
   const PublishSequence sequence =
       router_.publish_run(publisher.stream->queue, std::move(run.message), run.messages);
   unconfirmed_.emplace_hint(

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cassert>
 
+#include "broker/client/client_tap.h"
+
 namespace coney::stream_protocol {
 namespace {
 
@@ -13,8 +15,12 @@ constexpr std::size_t kSmallestBatch = std::size_t{8} << 10, kLargestBatch = std
 }  // namespace
 
 StreamFeed::StreamFeed(FeedContext& context, std::uint8_t subscription, QueueId stream,
-                       StreamFilter filter)
-    : context_(context), subscription_(subscription), stream_(stream), filter_(std::move(filter)) {
+                       std::string name, StreamFilter filter)
+    : context_(context),
+      subscription_(subscription),
+      stream_(stream),
+      name_(std::move(name)),
+      filter_(std::move(filter)) {
   ++context_.feeds;
   for (const std::string& value : filter_.values) filter_bytes_ += value.size();
 }
@@ -112,10 +118,14 @@ bool StreamFeed::deliver_chunk() {
   if (chunks_.empty() || !may_deliver()) return false;
   ClientConnection& connection = context_.connection;
   context_.bytes -= chunks_.bytes();
-  const DeliverHead head = chunks_.write(
-      connection.output(),
-      {subscription_, context_.deliver_version, context_.wire.frame_limit(), extent_.last_run},
-      context_.sections);
+  std::vector<MessageRef> tapped;
+  const DeliverHead head =
+      chunks_.write(connection.output(),
+                    {subscription_, context_.deliver_version, context_.wire.frame_limit(),
+                     extent_.last_run, connection.shard().tap() ? &tapped : nullptr},
+                    context_.sections);
+  if (!tapped.empty()) [[unlikely]]
+    tap_client(connection, 0, {.kind = MessageStep::Kind::kDelivered, .queue = name_}, tapped);
   context_.bytes += chunks_.bytes();
   connection.output_changed();
   connection.flow().note_delivery();

@@ -27,7 +27,8 @@ struct FeedContext {
 class StreamFeed {
  public:
   // `context` outlives it. It reads nothing before it has begun.
-  StreamFeed(FeedContext& context, std::uint8_t subscription, QueueId stream, StreamFilter filter);
+  StreamFeed(FeedContext& context, std::uint8_t subscription, QueueId stream, std::string name,
+             StreamFilter filter);
   StreamFeed(const StreamFeed&) = delete;
   StreamFeed& operator=(const StreamFeed&) = delete;
   ~StreamFeed();
@@ -61,6 +62,7 @@ class StreamFeed {
   FeedContext& context_;
   const std::uint8_t subscription_;
   const QueueId stream_;
+  const std::string name_;
   const StreamFilter filter_;
   std::size_t filter_bytes_ = 0;
 

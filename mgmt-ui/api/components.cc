@@ -1,13 +1,18 @@
 #include "mgmt-ui/api/components.h"
 
 #include "mgmt-ui/api/alerts/reporter.h"
+#include "broker/server/server.h"
+#include "broker/shard/server_context.h"
 #include "mgmt-ui/api/replay/replays.h"
+#include "mgmt-ui/api/watch/watches.h"
 
 namespace coney::management {
 
 void add_components(Components& components, const ComponentPorts& ports) {
   components.add<Replays>();
   components.add<alerts::Reporter>(ports.services, ports.directory.catalog(), ports.mailbox);
+  components.add<watch::Watches>(ports.services, ports.directory.catalog(),
+                                 ports.server.context().shards);
 }
 
 }  // namespace coney::management

@@ -40,6 +40,7 @@ bool QueueCore::let_die(MessageLane& lane, DeathReason reason) {
 }
 
 void QueueCore::die(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason) {
+  sink_.dies(lanes_.position(lane, place), entry.message, reason);
   if (!settings_->dead_letter_exchange) return lane.erase(place, entry);
   DeadLetter letter{lanes_.position(lane, place), reason, entry.tracked() || entry.stored(),
                     entry.facts(), entry.message};

@@ -36,6 +36,8 @@ class QueueSink {
   // Consecutive messages that nobody has had before.
   virtual void deliver_batch(const ConsumerKey& /*key*/, const ConsumerOptions& /*consumer*/,
                              QueuePosition /*first*/, MessageBatch&& /*messages*/) {}
+  // The message may not stay. dead_letter() follows if there is a dead letter exchange.
+  virtual void dies(QueuePosition /*position*/, const MessageRef& /*message*/, DeathReason) {}
   // Only while the settings name a dead letter exchange.
   virtual void dead_letter(DeadLetter letter) = 0;
   // False keeps expired and surplus messages in the queue until QueueCore::resume_deaths().

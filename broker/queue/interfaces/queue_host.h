@@ -6,6 +6,7 @@
 #include <cassert>
 #include <chrono>
 #include <cstdint>
+#include <memory>
 #include <thread>
 
 #include "broker/config/config.h"
@@ -17,6 +18,8 @@
 #include "broker/topology/catalog.h"
 
 namespace coney {
+
+class MessageTap;  // broker/trace/message_tap.h
 
 // A dead letter on its way to a target queue. If `source` is valid, the source queue keeps the dead
 // letter until Queue::dead_letter_arrived() answers.
@@ -51,6 +54,9 @@ class QueueHost {
     return catalog_;
   }
   ShardCounters& counters() { return counters_; }
+  // Is null unless an operator watches messages.
+  MessageTap* tap() const { return tap_.get(); }
+  void set_tap(std::shared_ptr<MessageTap> tap) { tap_ = std::move(tap); }
 
   // ---- time ----
   Clock::time_point now() const { return now_; }  // The clock is read once per turn.
@@ -113,6 +119,7 @@ class QueueHost {
   Catalog catalog_;
   ShardCounters counters_;
   Clock::time_point now_;
+  std::shared_ptr<MessageTap> tap_;
   std::uint32_t ticks_ = 0;
   std::uint64_t scan_work_ = 0;  // In this turn.
   std::thread::id thread_;       // Empty before the thread starts and after it ends.

@@ -7,6 +7,7 @@
 #include "broker/message/stored_message.h"
 #include "broker/queue/local/queue_lanes.h"
 #include "broker/replication/queue_group.h"
+#include "broker/trace/message_tap.h"
 
 namespace coney {
 namespace {
@@ -60,6 +61,21 @@ MessageFacts facts_of(const MessageFacts& facts) {
   return {.counts = facts.counts, .redelivered = facts.redelivered};
 }
 
+[[gnu::cold]] void tap_letter(const DeadLetterPublisher::Source& from, const MessageRef& letter,
+                              std::span<const QueueId> targets,
+                              std::optional<QueuePosition> position) {
+  MessageStep step{.kind = MessageStep::Kind::kDeadLettered,
+                   .vhost = from.record.vhost,
+                   .queue = from.record.name,
+                   .position = position};
+  if (const Vhost* vhost = nullptr; dead_letter_exchange(from, vhost)) {
+    step.targets = targets;
+  } else {
+    step.reason = "no_exchange";
+  }
+  from.host.tap()->see(step, {&letter, 1});
+}
+
 }  // namespace
 
 PendingLetters& DeadLetterPublisher::make_pending() {
@@ -106,6 +122,7 @@ void DeadLetterPublisher::send_once(const Source& from, const DeadLetter& letter
     dead = after_death(*letter.message, death);
     queues = destinations(from.host.catalog(), *vhost, *exchange, *dead, death);
   }
+  if (from.host.tap()) tap_letter(from, dead ? dead : letter.message, queues, std::nullopt);
   const QueuePosition position = letter.kept ? letter.position : ++last_ticket_;
   if (queues.empty()) return from.core.release_dead(position);
   for (QueueId to : queues) {
@@ -183,6 +200,8 @@ void DeadLetterPublisher::send_pending(const Source& from) {
                         from.id,
                         at_level(PendingLetters::kLevel, letter.place),
                         must_arrive};
+    if (from.host.tap() && !(must_arrive && queues.empty()))
+      tap_letter(from, letter.message, queues, mail.position);
     if (must_arrive || !queues.empty()) {
       queues = pending_->route(letter.place, std::move(queues), from.now, misses_queue);
     } else {

@@ -4,6 +4,7 @@
 
 #include "amqp/properties.h"
 #include "broker/queue/local/queue_browser.h"
+#include "broker/queue/local/queue_tap.h"
 #include "broker/steady_time.h"
 #include "broker/topology/exchange_queues.h"
 
@@ -59,12 +60,15 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
   if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
     set_time();
   if (core_.refuses(message->body().size())) [[unlikely]] {
+    if (host_.tap()) tap_refused(*this, message);
     core_.refuse(std::move(message));
     changed();
     return PublishOutcome::kRefused;
   }
-  if (duplicates_ && is_duplicate(*message, core_.level_for(*message))) [[unlikely]]
+  if (duplicates_ && is_duplicate(*message, core_.level_for(*message))) [[unlikely]] {
+    if (host_.tap()) tap_duplicate(*this, message);
     return confirm_behind_log(id);
+  }
   if (!logs() || !keeps(*message)) {
     note_arrival(core_.publish(std::move(message), false, facts));
     changed();
@@ -101,6 +105,8 @@ void MessageQueue::settle(QueuePosition first, std::uint64_t count, Settlement s
   host_.check_thread();
   if (core_.is_timed()) set_time();
   if (core_.delays_retries()) core_.set_steady_time(host_.uptime());
+  if (host_.tap()) [[unlikely]]
+    tap_settled(*this, first, count, settlement);
   switch (settlement) {
     case Settlement::kAcknowledge:
       counters_.deliveries.ack += count;
@@ -239,6 +245,11 @@ void MessageQueue::arm_uptime_timer() {
 }
 
 // ---- dead letters ----
+
+void MessageQueue::dies(QueuePosition position, const MessageRef& message, DeathReason reason) {
+  if (host_.tap()) [[unlikely]]
+    tap_death(*this, position, message, reason);
+}
 
 void MessageQueue::dead_letter(DeadLetter letter) {
   const std::size_t type = core_.settings().type == QueueType::kQuorum ? 1 : 0;
@@ -727,6 +738,7 @@ QueueAnswer MessageQueue::answer(const CancelCall& call) {
 }
 
 QueueAnswer MessageQueue::answer(const PurgeCall&) {
+  if (host_.tap()) tap_purged(*this);
   return {.messages = core_.purge()};
 }
 
@@ -763,6 +775,7 @@ void MessageQueue::log_earlier_removals(const RemoveCall& call) {
 
 QueueAnswer MessageQueue::answer(const RemoveCall& call) {
   if (replication_ && replication_->group().leads()) log_earlier_removals(call);
+  if (host_.tap()) tap_removed(*this, call);
   std::uint64_t removed = core_.remove(call.level, call.messages);
   if (QueueStorage* storage = lanes_.find_storage(call.level))
     removed += storage->remove(call.messages);

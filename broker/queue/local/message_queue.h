@@ -132,6 +132,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   std::uint64_t room_for_batch(const ConsumerOptions& consumer) override;
   void deliver_batch(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition first,
                      MessageBatch&& messages) override;
+  void dies(QueuePosition position, const MessageRef& message, DeathReason reason) override;
   void dead_letter(DeadLetter letter) override;
   bool has_room_for_dead_letter() override;
   std::uint64_t least_age(std::optional<ArrivalTimes::Span> arrival) override;

@@ -1,6 +1,7 @@
 // Consumers with link credit, and the annotations that they add to messages.
 
 #include "broker/queue/local/message_queue.h"
+#include "broker/queue/local/queue_tap.h"
 
 namespace coney {
 
@@ -55,6 +56,7 @@ void MessageQueue::hold_until_stored() {
 void MessageQueue::schedule(QueuePosition position, Return how, std::uint64_t delay) {
   set_time();
   core_.set_steady_time(host_.uptime());
+  if (host_.tap()) tap_settled(*this, position, 1, Settlement::kGiveBack);
   core_.schedule(position, how, delay);
   if (QueueStorage* storage = lanes_.find_storage(level_of(position)))
     storage->returned(place_of(position), 1);

@@ -4,6 +4,7 @@
 
 #include "broker/queue/core/delay_ladder.h"
 #include "broker/queue/local/message_queue.h"
+#include "broker/queue/local/queue_tap.h"
 #include "broker/topology/exchange_queues.h"
 
 namespace coney {
@@ -21,7 +22,11 @@ PublishOutcome MessageRelay::publish(const Message& message, const PublishId& id
   queue_.set_time();
   const std::uint64_t now = queue_.host().wall_time();
   MessageRef waiting = begin_wait(message, queue_.core().settings().purpose, now);
-  if (!queue_.is_duplicate(*waiting, 0)) let_wait(waiting, now);
+  if (!queue_.is_duplicate(*waiting, 0)) {
+    let_wait(waiting, now);
+  } else if (queue_.host().tap()) {
+    tap_duplicate(queue_, waiting);
+  }
   queue_.changed();
   return queue_.confirm_behind_log(id);
 }
@@ -91,6 +96,7 @@ void MessageRelay::pass_on(const Exchange& exchange, const QueueDelivery& due) {
   QueueHost& host = queue_.host();
   const RelayRoute route =
       route_after_wait(host.catalog(), exchange, queue_.core().settings().purpose, *due.message);
+  if (host.tap()) tap_released(queue_, route.message, route.queues);
   if (route.queues.empty()) return queue_.core().acknowledge(due.position, 1);
   const std::uint64_t number = ++last_sent_;
   const std::uint64_t bytes = due.message->size() * route.queues.size();

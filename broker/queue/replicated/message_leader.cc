@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "broker/message/waiting_message.h"
+#include "broker/queue/local/queue_tap.h"
 #include "broker/queue/wire/call_coding.h"
 
 namespace coney {
@@ -30,6 +31,7 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
     unserved_since_ = std::min(unserved_since_, queue_.host().wall_time());
   if (queue_.relays() || queue_.core().has_ttl(*message)) queue_.set_time();
   if (queue_.core().refuses(message->body().size())) {
+    if (queue_.host().tap()) tap_refused(queue_, message);
     queue_.core().refuse(std::move(message));
     queue_.changed();
     return {.refused = true};

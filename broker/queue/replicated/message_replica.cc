@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "broker/message/stored_message.h"
+#include "broker/queue/local/queue_tap.h"
 
 namespace coney {
 namespace {
@@ -217,6 +218,7 @@ bool MessageReplica::keep(const PublishOperation& publish) {
   if (lanes.keeps_letters(level)) {
     lanes.dead_letters().make_pending().add_committed(std::move(message), publish.facts);
   } else if (queue_.is_duplicate(*message, level) && replica_.leads()) {
+    if (queue_.host().tap()) tap_duplicate(queue_, message);
     // Followers call is_duplicate() too, so that their filters are current when they become leader.
     queue_.core().place_and_remove(level, std::move(message), publish.facts);
   } else {

@@ -10,6 +10,7 @@
 #include "mgmt-ui/api/resources/publishing.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/call_requester.h"
+#include "mgmt-ui/api/watch/watches.h"
 
 // Publishing one message: routed here, on the management's own copy of the bindings, and handed to
 // the queues' shards. Answered when it is as safe as a confirm would say. For trying things out,
@@ -119,8 +120,9 @@ Reply send(Call& call, const Vhost& vhost, const Exchange& exchange, const Publi
                       {.keys = keys, .headers = list.headers.value_or(""), .properties = &list},
                       queues);
   const MessageRef message = make_message(*exchange.record, wanted, list);
-  if (queues.empty()) return json_answer(json::object{{"routed", false}});
   return Later([&call, queues = std::move(queues), message](Respond respond) {
+    watch::Watches::see(call, {.kind = MessageStep::Kind::kPublished, .targets = queues}, message);
+    if (queues.empty()) return respond(json_answer(json::object{{"routed", false}}));
     auto arrival = std::make_shared<Arrival>(queues.size(), std::move(respond));
     for (QueueId queue : queues) {
       call.services.publish_to(queue, {message},

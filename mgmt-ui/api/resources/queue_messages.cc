@@ -11,6 +11,7 @@
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/change_log.h"
+#include "mgmt-ui/api/watch/watches.h"
 
 // Messages of a queue: get, purge.
 
@@ -103,6 +104,11 @@ class Getting : public std::enable_shared_from_this<Getting> {
     bytes_ += delivery.message->body().size();
     rows_.push_back(std::move(row));
     positions_.push_back(delivery.position);
+    watch::Watches::see(call_,
+                        {.kind = MessageStep::Kind::kDelivered,
+                         .queue = call_.name("name"),
+                         .redelivered = delivery.facts.redelivered},
+                        delivery.message);
   }
 
   void finish() {

@@ -78,6 +78,7 @@ RouteTable all_routes() {
                                                  add_alerts,
                                                  add_dead_letters,
                                                  add_replays,
+                                                 add_watches,
                                                  add_move_in,
                                                  add_live};
   RouteTable table;

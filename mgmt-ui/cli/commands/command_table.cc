@@ -53,6 +53,7 @@ std::vector<CommandGroup> command_groups(std::string_view program) {
       {"Alerts", alert_commands()},
       {"History, audit log and findings", incident_commands()},
       {"Dead letters", dead_letter_commands()},
+      {"Watching messages", watch_commands()},
       {"Moving from RabbitMQ", move_in_commands()},
       {"Access control", permission_commands()},
       {"Topic permissions", topic_permission_commands()},

@@ -37,6 +37,8 @@ import { UserPage } from './pages/user';
 import { Users } from './pages/users';
 import { VhostPage } from './pages/vhost';
 import { Vhosts } from './pages/vhosts';
+import { WatchPage } from './pages/watch';
+import { Watches } from './pages/watches';
 import { link, type Route, useRoute } from './route/route';
 import { Login } from './session/login';
 import { isAdministrator, isMonitoring, isPolicymaker, logOut, type Permission, resume, setPermissions, useSession } from './session/session';
@@ -101,6 +103,12 @@ const kPlaces: Place[] = [
     group: 'Messages',
     page: ({ path }) =>
       path[1] && path[2] ? <QueuePage key={path.join('/')} vhost={path[1]} name={path[2]} /> : <Streams />,
+  },
+  {
+    id: 'watch',
+    label: 'Watch live',
+    group: 'Messages',
+    page: ({ path }) => (path[1] && path[2] ? <WatchPage key={path.join('/')} vhost={path[1]} id={path[2]} /> : <Watches />),
   },
   {
     id: 'messages',
