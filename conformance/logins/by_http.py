@@ -67,6 +67,21 @@ def chain():
            [True, False, False])
 
 
+@check("a watch shows only what the backend lets its user read")
+def watch():
+    _, node = fresh()
+    viewer, queues = ("viewer", "viewer!"), ("watched", "watched.secret")
+    for queue in queues:
+        node.api("PUT", f"/queues/%2F/{queue}", {"durable": True})
+    path = "/coney/watches/%2F/" + node.api("POST", "/coney/watches/%2F", {}, login=viewer)[1]["id"]
+    with node.connect("guest", "guest") as connection:
+        for queue in queues:
+            expect(outcome(connection, publish("", queue)), "ok")
+    node.api("POST", path + "/stop", {}, login=viewer)
+    events = node.api("GET", path, login=viewer)[1]["events"]
+    expect([(event["routing_key"], "client" in event) for event in events], [("watched", False)])
+
+
 @check("a user of the backend gets nothing from an internal user of the same name")
 def same_name():
     _, node = fresh()

@@ -28,7 +28,7 @@ std::vector<WatchPtr> known_watches(const Call& call, std::optional<std::string_
   std::vector<WatchPtr> known = watches ? watches->all() : std::vector<WatchPtr>();
   std::erase_if(known, [&](const WatchPtr& watch) {
     return watch->vhost != call.name("vhost") || (id && watch->id != *id) ||
-           (watch->owner.user() != call.caller.name && !call.caller.is_administrator());
+           (!watch->owner.are_of(call.caller) && !call.caller.is_administrator());
   });
   return known;
 }

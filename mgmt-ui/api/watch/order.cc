@@ -34,7 +34,11 @@ Order::Order(JsonBody& body)
 
 std::optional<std::string> Order::read_field(JsonBody& body, std::string_view name) {
   std::optional<std::string> text = body.optional_text(name);
-  if (text) filter_[name] = *text;
+  if (!text) return text;
+  filter_[name] = *text;
+  // The time that a shard needs to search a body can grow with the length of the text.
+  if (text->size() > UINT8_MAX)
+    body.faults().report(json_pointer(name), "a field of the filter has at most 255 bytes");
   return text;
 }
 

@@ -29,6 +29,10 @@ class OwnerRights {
   explicit OwnerRights(const Call& call);
 
   const std::string& user() const { return owner_.name; }
+  // A user of the operating system and a user of the broker may have the same name.
+  bool are_of(const Caller& caller) const {
+    return caller.name == owner_.name && caller.is_local == owner_.is_local;
+  }
   // As Viewer::admit(). The catalog is that of the calling thread.
   bool admit(const Catalog& catalog, const Vhost& vhost, boost::json::object& event) const;
 

@@ -86,6 +86,7 @@ TEST_F(WatchesTest, RefusesWrongOrders) {
   for (const char* order :
        {R"({"seconds":0})", R"({"seconds":1e30})", R"({"messageid":"m"})", R"({"text":[]})", "[1]"})
     EXPECT_EQ(post(kWatches, order).status, 400U) << order;
+  EXPECT_EQ(post(kWatches, R"({"text":")" + std::string(256, 'x') + "\"}").status, 400U);
   EXPECT_TRUE(watches_.all().empty());
 }
 
