@@ -135,6 +135,17 @@ def full():
         expect("The watch is full" in first.does("show_watch", watch.id), True)
 
 
+@check("a new leader shows the end of a message that the old one has delivered")
+def leader_moves():
+    declare(first, "handed", {"x-queue-type": "quorum"})
+    with Watch("--routing-key", "handed") as watch, third.channel() as channel:
+        publish(third, "handed", b"held")
+        tag = next(channel.consume("handed"))[0].delivery_tag
+        until("the transfer", lambda: first.run("transfer_leadership", "handed", second.name)[0] == 0)
+        channel.basic_ack(tag)
+        expect(watch.shows("published", "delivered", "acknowledged")[2]["node"], second.name)
+
+
 @check("a watch outlives the leader and its own first node, which joins again")
 def leader_dies():
     declare(first, "moving", {"x-queue-type": "quorum"})
