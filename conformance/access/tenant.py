@@ -40,6 +40,7 @@ OTHER_NAMES = {"-limits/": {"name": "max-connections"}, "/feature-flags/": {"nam
 QUERIES = {"/api/coney/live": "?view=/queues", "/api/coney/log": "?follow=false&backlog=0",
            "/api/coney/queues/{vhost}/{name}/messages": "?routing_key=none",
            "/api/coney/findings/history": "?to=1",  # What is recorded depends on the time.
+           "/api/coney/search/{vhost}": "?text=none",
            "/api/coney/mqtt/retained/{vhost}/messages": "?filter=none"}
 # The bodies of requests other than GET, likewise.
 BODIES = {"/publish": {"properties": {}, "routing_key": "none", "payload": "", "payload_encoding": "string"},

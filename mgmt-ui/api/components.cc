@@ -5,6 +5,7 @@
 #include "broker/shard/server_context.h"
 #include "mgmt-ui/api/replay/replays.h"
 #include "mgmt-ui/api/watch/watches.h"
+#include "mgmt-ui/api/search/search_pace.h"
 
 namespace coney::management {
 
@@ -13,6 +14,7 @@ void add_components(Components& components, const ComponentPorts& ports) {
   components.add<alerts::Reporter>(ports.services, ports.directory.catalog(), ports.mailbox);
   components.add<watch::Watches>(ports.services, ports.directory.catalog(),
                                  ports.server.context().shards);
+  components.add<SearchPace>();
 }
 
 }  // namespace coney::management

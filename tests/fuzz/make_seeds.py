@@ -5,6 +5,7 @@ Run it after changing it; the files are kept in the repository so that tests nee
 Inputs that a fuzzer found are added beside them under the name found-<what>.
 """
 import struct
+import zlib
 from pathlib import Path
 
 import amqp10_connection_seeds
@@ -586,6 +587,12 @@ def mqtt_states():
     yield "tombstone", struct.pack(">BBQQ", 1, 1, 7, 9) + long(b"id")
 
 
+def searches() -> list[tuple[str, bytes]]:
+    formats = {"gzip": 31, "zlib": 15, "deflate": -15}
+    return [("cursor", b"6f72.0-514"), ("decimal", b"\x01aD\x02\0\0\0n"),
+            *((name, zlib.compress(b"order " * 900, wbits=bits)) for name, bits in formats.items())]
+
+
 def main():
     for target, seeds in (("frame", frames()), ("table", tables()),
                           ("properties", properties()), ("methods", methods()),
@@ -596,7 +603,7 @@ def main():
                           ("amqp10_management", amqp10_request_seeds.management_requests()),
                           ("filter", amqp10_request_seeds.filters()),
                           ("amqp10", amqp10_seeds.codec()), ("amqp10_message", amqp10_seeds.messages()),
-                          ("stream_run", stream_run_seeds.runs()),
+                          ("stream_run", stream_run_seeds.runs()), ("search", searches()),
                           ("chunk", chunks()), ("segment", segments()),
                           ("log", logs()), ("changes", changes()), ("management", requests()),
                           ("mqtt", mqtt_packets()), ("mqtt_state", mqtt_states()),

@@ -23,20 +23,22 @@ bool is_second(const Request& request, std::string_view name, std::string_view f
 
 }  // namespace
 
+BrowseCall read_states(const Request& request, Faults& faults) {
+  const std::string_view state = request.parameter("state").value_or("all");
+  if (state != "all" && state != "ready" && state != "unacked") {
+    faults.report("/state", "must be all, ready or unacked");
+  }
+  return {.ready = state != "unacked", .unacked = state != "ready"};
+}
+
 BrowseOrder read_order(const Request& request, Faults& faults) {
-  BrowseOrder order;
+  BrowseOrder order{read_states(request, faults)};
   order.call.backward = is_second(request, "direction", "forward", "backward", faults);
   if (const auto from = request.parameter("from")) {
     order.call.from = parse_cursor(*from);
     if (!order.call.from) faults.report("/from", "must be a queue cursor, such as 0-1234");
   }
   order.scan = read_number(request, "scan", kUsualScan, 1, kMostScan, faults);
-  const std::string_view state = request.parameter("state").value_or("all");
-  if (state != "all" && state != "ready" && state != "unacked") {
-    faults.report("/state", "must be all, ready or unacked");
-  }
-  order.call.ready = state != "unacked";
-  order.call.unacked = state != "ready";
   return order;
 }
 

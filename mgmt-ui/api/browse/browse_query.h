@@ -5,6 +5,8 @@
 
 namespace coney::management {
 
+// Reads `state` into `ready` and `unacked`.
+BrowseCall read_states(const Request& request, Faults& faults);
 // from, direction, scan and state.
 BrowseOrder read_order(const Request& request, Faults& faults);
 

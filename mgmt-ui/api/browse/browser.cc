@@ -24,6 +24,7 @@ void Browser::step() {
 }
 
 void Browser::take(BrowseSlice slice) {
+  slice_came_at_ = std::chrono::steady_clock::now();
   outcome_.gone = slice.gone;
   outcome_.is_unanswered = is_unanswered(slice);
   if (slice.gone || outcome_.is_unanswered) return finish(std::nullopt, false);
@@ -36,6 +37,7 @@ void Browser::take(BrowseSlice slice) {
   outcome_.scanned += slice.passed;
   std::vector<BrowsedMessage> messages = std::move(slice.messages);
   if (slice.chunk) messages = messages_of(*slice.chunk, outcome_.unreadable);
+  for (const BrowsedMessage& each : messages) outcome_.fetched_bytes += each.message->size();
   if (order_.call.backward && is_ascending(messages)) std::ranges::reverse(messages);
   if (visit_all(std::move(messages), slice.next.has_value())) go_on_at(slice.next);
 }
@@ -53,10 +55,13 @@ bool Browser::visit_all(std::vector<BrowsedMessage> messages, bool more_follows)
     const BrowsedMessage& message = messages[at];
     const bool last = at + 1 == messages.size();
     ++outcome_.scanned;
-    const std::size_t cost = filter_.cost(*message.message);
+    MessageFilter::Effort effort;
+    const bool matches = filter_.matches(message, effort);
+    if (effort.is_partly_unpacked) ++outcome_.partly_unpacked;
+    const std::size_t cost = filter_.cost(*message.message) + effort.unpacked_bytes;
     bytes += cost;
     bytes_ += cost;
-    if (filter_.matches(message) && !visit_(message)) {
+    if (matches && !visit_(message)) {
       finish(last && !more_follows ? std::nullopt : std::optional(behind(message)), false);
       return false;
     }
@@ -70,7 +75,7 @@ bool Browser::visit_all(std::vector<BrowsedMessage> messages, bool more_follows)
 }
 
 void Browser::go_on_at(std::optional<MessagePlace> next) {
-  if (!next || is_spent()) return finish(next, next.has_value());
+  if (!next || is_spent() || order_.is_one_slice) return finish(next, next.has_value());
   order_.call.from = next;
   step();
 }
@@ -78,6 +83,7 @@ void Browser::go_on_at(std::optional<MessagePlace> next) {
 void Browser::finish(std::optional<MessagePlace> next, bool limited) {
   outcome_.next = next;
   outcome_.scan_limited = limited;
+  outcome_.busy = std::chrono::steady_clock::now() - slice_came_at_;
   done_(outcome_);
 }
 

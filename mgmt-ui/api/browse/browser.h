@@ -13,8 +13,9 @@
 namespace coney::management {
 
 struct BrowseOrder {
-  BrowseCall call;         // where it begins, which way, which messages
-  std::uint64_t scan = 0;  // messages that may be looked at
+  BrowseCall call;            // where it begins, which way, which messages
+  std::uint64_t scan = 0;     // messages that may be looked at
+  bool is_one_slice = false;  // The walk ends before it would ask the queue for more.
 };
 
 // The queue has no leader, or the link to its node was lost. No chunk was tried.
@@ -27,8 +28,11 @@ struct BrowseOutcome {
   bool is_unanswered = false;
   std::optional<MessagePlace> next{};
   std::uint64_t scanned = 0;
-  bool scan_limited = false;     // that ended it
-  std::uint64_t unreadable = 0;  // passed over
+  bool scan_limited = false;          // that ended it
+  std::uint64_t unreadable = 0;       // passed over
+  std::uint64_t partly_unpacked = 0;  // See MessageFilter::Effort.
+  std::uint64_t fetched_bytes = 0;
+  std::chrono::steady_clock::duration busy{};  // The last slice has kept this thread so long.
 };
 
 class Browser : public std::enable_shared_from_this<Browser> {
@@ -70,6 +74,7 @@ class Browser : public std::enable_shared_from_this<Browser> {
   const Done done_;
   BrowseOutcome outcome_;
   std::uint64_t bytes_ = 0;
+  std::chrono::steady_clock::time_point slice_came_at_;
   bool tried_twice_ = false;
 };
 

@@ -5,8 +5,11 @@
 #include <cmath>
 
 #include "broker/amqp10_message/shown_message.h"
+#include "broker/message/message_draft.h"
 #include "mgmt-ui/api/body/query_values.h"
+#include "mgmt-ui/api/browse/exact_headers.h"
 #include "mgmt-ui/api/browse/message_json.h"
+#include "mgmt-ui/api/browse/unpacked_body.h"
 
 namespace coney::management {
 
@@ -27,8 +30,8 @@ std::optional<TextMatch> text_match(std::string_view text, Kind kind, std::strin
                   json::string("not a regular expression: " + expression.error().message));
     return std::nullopt;
   }
-  if (parameter == "body" && !expression->is_linear()) {
-    faults.report("/body",
+  if ((parameter == "body" || parameter == "text") && !expression->is_linear()) {
+    faults.report(json_pointer(parameter),
                   "look-around and back-references are not allowed in a body filter because they "
                   "are too slow");
     return std::nullopt;
@@ -52,6 +55,31 @@ std::optional<double> seconds(const Request& request, std::string_view name, Fau
 // A value as a user would type it.
 std::string plain_text(const json::value& value) {
   return value.is_string() ? std::string(value.get_string()) : json::serialize(value);
+}
+
+bool occurs_in_table(const TextMatch& wanted, const amqp::Table& table);
+
+bool occurs_in_value(const TextMatch& wanted, const amqp::Value& value) {
+  if (const amqp::Table* table = value.as_table()) return occurs_in_table(wanted, *table);
+  if (const amqp::Array* values = value.as_array())
+    return std::ranges::any_of(*values, std::bind_front(occurs_in_value, std::cref(wanted)));
+  const auto* bytes = std::get_if<std::string>(&value.data);
+  return bytes ? wanted.matches(*bytes) : wanted.matches(exact_text(value));
+}
+
+bool occurs_in_table(const TextMatch& wanted, const amqp::Table& table) {
+  return std::ranges::any_of(table, [&wanted](const amqp::Table::Entry& entry) {
+    return wanted.matches(entry.first) || occurs_in_value(wanted, entry.second);
+  });
+}
+
+bool occurs_outside_body(const TextMatch& wanted, const Message& message) {
+  const amqp::PropertyList list = property_list_of(message);
+  for (const auto& text : {list.message_id, list.correlation_id, list.type, list.reply_to,
+                           list.app_id, list.user_id}) {
+    if (text && wanted.matches(*text)) return true;
+  }
+  return wanted.matches(message.routing_key()) || occurs_in_table(wanted, decoded_headers(message));
 }
 
 }  // namespace
@@ -86,6 +114,7 @@ MessageFilter MessageFilter::parse(const Request& request, Faults& faults) {
     filter.body_ =
         text_match(*text, expressions ? Kind::kExpression : Kind::kContained, "body", faults);
   }
+  filter.is_exact_ = read_flag(request, "exact", false, faults);
   filter.least_age_ = seconds(request, "min_age", faults);
   filter.most_age_ = seconds(request, "max_age", faults);
   for (const auto& [parameter, text] : request.query) {
@@ -105,9 +134,23 @@ MessageFilter MessageFilter::parse(const Request& request, Faults& faults) {
   return filter;
 }
 
+MessageFilter MessageFilter::parse_search(const Request& request, Faults& faults) {
+  const auto read = [&](std::string_view name, Kind kind) -> std::optional<TextMatch> {
+    const std::string_view text = request.parameter(name).value_or("");
+    if (text.empty()) return std::nullopt;
+    return text_match(text, request.flag("use_regex") ? Kind::kExpression : kind, name, faults);
+  };
+  MessageFilter filter = parse(request, faults);
+  filter.is_exact_ = true;
+  filter.text_ = read("text", Kind::kContained);
+  filter.message_id_ = read("message_id", Kind::kEqual);
+  filter.correlation_id_ = read("correlation_id", Kind::kEqual);
+  return filter;
+}
+
 bool MessageFilter::is_empty() const {
   return !routing_key_ && !exchange_ && !body_ && headers_.empty() && properties_.empty() &&
-         !least_age_ && !most_age_ && !condition_;
+         !least_age_ && !most_age_ && !condition_ && !text_ && !message_id_ && !correlation_id_;
 }
 
 bool MessageFilter::matches_age(const MessageAge& age) const {
@@ -119,7 +162,7 @@ bool MessageFilter::matches_age(const MessageAge& age) const {
 }
 
 bool MessageFilter::matches_properties(const Message& message) const {
-  if (headers_.empty() && properties_.empty()) return true;
+  if ((is_exact_ || headers_.empty()) && properties_.empty()) return true;
   const json::value all = properties_to_json(message);
   const auto has = [](const json::object* object, const Named& named) {
     const json::value* value = object ? object->if_contains(named.name) : nullptr;
@@ -130,16 +173,51 @@ bool MessageFilter::matches_properties(const Message& message) const {
   const json::object* headers = table ? table->if_object() : nullptr;
   return std::ranges::all_of(properties_,
                              [&](const Named& each) { return has(properties, each); }) &&
-         std::ranges::all_of(headers_, [&](const Named& each) { return has(headers, each); });
+         (is_exact_ ||
+          std::ranges::all_of(headers_, [&](const Named& each) { return has(headers, each); }));
 }
 
-bool MessageFilter::matches(const BrowsedMessage& message) const {
+bool MessageFilter::matches_exact_headers(const Message& message) const {
+  if (!is_exact_ || headers_.empty()) return true;
+  const amqp::Table table = decoded_headers(message);
+  return std::ranges::all_of(headers_, [&table](const Named& wanted) {
+    return std::ranges::any_of(table, [&wanted](const amqp::Table::Entry& entry) {
+      return entry.first == wanted.name &&
+             (!wanted.value || wanted.value->matches(exact_text(entry.second)));
+    });
+  });
+}
+
+bool MessageFilter::matches_ids(const Message& message) const {
+  if (!message_id_ && !correlation_id_) return true;
+  const auto fits = [](const std::optional<TextMatch>& wanted, std::optional<std::string_view> id) {
+    return !wanted || (id && wanted->matches(*id));
+  };
+  const amqp::PropertyList list = property_list_of(message);
+  return fits(message_id_, list.message_id) && fits(correlation_id_, list.correlation_id);
+}
+
+bool MessageFilter::matches_body(const TextMatch& wanted, const Message& message,
+                                 Effort& effort) const {
+  const auto unpacked = is_exact_ ? unpack_body(message, kMostUnpackedBytes) : std::nullopt;
+  if (!unpacked) return wanted.matches(string_value_of(message).value_or(message.body()));
+  effort.unpacked_bytes += unpacked->bytes.size();
+  if (wanted.matches(unpacked->bytes)) return true;
+  // The label may be wrong, and the body not compressed at all.
+  if (unpacked->end == UnpackedBody::End::kDamage && wanted.matches(message.body())) return true;
+  effort.is_partly_unpacked = unpacked->end != UnpackedBody::End::kWhole;
+  return false;
+}
+
+bool MessageFilter::matches(const BrowsedMessage& message, Effort& effort) const {
   return matches_age(message.age) && (!condition_ || condition_(message)) &&
          (!routing_key_ || routing_key_->matches(message.message->routing_key())) &&
          (!exchange_ || exchange_->matches(message.message->exchange())) &&
-         matches_properties(*message.message) &&
-         (!body_ ||
-          body_->matches(string_value_of(*message.message).value_or(message.message->body())));
+         matches_properties(*message.message) && matches_ids(*message.message) &&
+         matches_exact_headers(*message.message) &&
+         (!body_ || matches_body(*body_, *message.message, effort)) &&
+         (!text_ || occurs_outside_body(*text_, *message.message) ||
+          matches_body(*text_, *message.message, effort));
 }
 
 }  // namespace coney::management

@@ -2,7 +2,8 @@
 // Which messages of a queue a request is about: what its query says of routing key, exchange,
 // headers, properties, age and body. Text is compared as it is, a body has it somewhere; with
 // use_regex the expressions are searched, in a body only those that take time linear in it. An age
-// that is known roughly matches when it does for certain.
+// that is known roughly matches when it does for certain. With `exact`, a body matches by its
+// unpacked contents, and a header by its exact_text().
 
 #include <cstdint>
 #include <functional>
@@ -37,6 +38,8 @@ class MessageFilter {
  public:
   // What is wrong becomes a fault of its parameter.
   static MessageFilter parse(const Request& request, Faults& faults);
+  // Reads text, message_id and correlation_id too, and is always exact.
+  static MessageFilter parse_search(const Request& request, Faults& faults);
 
   using Condition = std::function<bool(const BrowsedMessage&)>;
   static MessageFilter of(Condition condition) {
@@ -47,10 +50,18 @@ class MessageFilter {
 
   // Nothing is asked for: all match.
   bool is_empty() const;
-  bool matches(const BrowsedMessage& message) const;
+  struct Effort {
+    std::size_t unpacked_bytes = 0;
+    bool is_partly_unpacked = false;  // The rest of the body might have matched.
+  };
+  bool matches(const BrowsedMessage& message, Effort& effort) const;
+  bool matches(const BrowsedMessage& message) const {
+    Effort ignored;
+    return matches(message, ignored);
+  }
   // Bytes that matching has to read of a message, roughly.
   std::size_t cost(const Message& message) const {
-    return 128 + message.header().size() + (body_ ? message.body().size() : 0);
+    return 128 + message.header().size() + (body_ || text_ ? message.body().size() : 0);
   }
 
  private:
@@ -61,8 +72,12 @@ class MessageFilter {
 
   bool matches_age(const MessageAge& age) const;
   bool matches_properties(const Message& message) const;
+  bool matches_exact_headers(const Message& message) const;
+  bool matches_ids(const Message& message) const;
+  bool matches_body(const TextMatch& wanted, const Message& message, Effort& effort) const;
 
-  std::optional<TextMatch> routing_key_, exchange_, body_;
+  std::optional<TextMatch> routing_key_, exchange_, body_, text_, message_id_, correlation_id_;
+  bool is_exact_ = false;
   std::vector<Named> headers_, properties_;
   Condition condition_;
   std::optional<double> least_age_, most_age_;  // seconds

@@ -4,6 +4,8 @@
 #include "broker/amqp10_message/shown_message.h"
 #include "broker/definitions/argument_json.h"
 #include "broker/message/amqp10_trailer.h"
+#include "mgmt-ui/api/browse/exact_headers.h"
+#include "mgmt-ui/api/browse/unpacked_body.h"
 #include "mgmt-ui/api/http/base64.h"
 
 namespace coney::management {
@@ -130,6 +132,24 @@ json::object amqp10_to_json(const Message& message, std::optional<std::size_t> t
   return object;
 }
 
+void put_payload(json::object& object, std::string_view body, bool base64_wanted) {
+  const bool encoded = base64_wanted || !is_text(body);
+  object["payload"] = encoded ? json::string(encode_base64(body)) : json::string(body);
+  object["payload_encoding"] = encoded ? "base64" : "string";
+}
+
+void put_unpacked(json::object& shown, const Message& message, bool base64_wanted,
+                  std::size_t most) {
+  const auto body = unpack_body(message, most + 1);  // cut_of() looks at the byte behind the cut.
+  if (!body) return;
+  json::object& object = shown["unpacked"].emplace_object();
+  object["compression"] = body->compression;
+  put_payload(object, std::string_view(body->bytes).substr(0, cut_of(body->bytes, most)),
+              base64_wanted);
+  object["payload_truncated"] = body->bytes.size() > most || body->end == UnpackedBody::End::kLimit;
+  object["damaged"] = body->end == UnpackedBody::End::kDamage;
+}
+
 }  // namespace
 
 json::value properties_to_json(const Message& message) {
@@ -170,18 +190,34 @@ std::size_t cut_of(std::string_view body, std::size_t most) {
   return cut;
 }
 
-json::object message_to_json(const Message& message, bool base64_wanted,
-                             std::optional<std::size_t> truncate) {
+json::object plain_message_to_json(const Message& message, bool base64_wanted,
+                                   std::optional<std::size_t> truncate) {
   const std::string_view body = message.body().substr(0, truncate.value_or(message.body().size()));
-  const bool encoded = base64_wanted || !is_text(body);
   json::object object{{"payload_bytes", message.body().size()},
                       {"exchange", as_text(message.exchange())},
                       {"routing_key", as_text(message.routing_key())},
-                      {"properties", properties_to_json(message)},
-                      {"payload", encoded ? json::string(encode_base64(body)) : json::string(body)},
-                      {"payload_encoding", encoded ? "base64" : "string"}};
+                      {"properties", properties_to_json(message)}};
+  put_payload(object, body, base64_wanted);
   if (Amqp10Trailer::of(message)) object["amqp10"] = amqp10_to_json(message, truncate);
   return object;
+}
+
+json::object message_to_json(const Message& message, bool base64_wanted,
+                             std::optional<std::size_t> truncate) {
+  const std::size_t most = truncate.value_or(SIZE_MAX), cut = cut_of(message.body(), most);
+  json::object object = plain_message_to_json(message, base64_wanted, cut);
+  object["payload_truncated"] = cut < message.body().size();
+  put_unpacked(object, message, base64_wanted, std::min(most, kMostUnpackedBytes));
+  const amqp::Table headers = decoded_headers(message);
+  if (!survives_json(headers)) object["exact_headers"] = exact_headers(headers);
+  return object;
+}
+
+std::size_t added_bytes(const json::object& shown) {
+  const json::value* unpacked = shown.if_contains("unpacked");
+  const json::value* headers = shown.if_contains("exact_headers");
+  return (unpacked ? unpacked->at("payload").as_string().size() : 0) +
+         (headers ? json::serialize(*headers).size() : 0);
 }
 
 }  // namespace coney::management

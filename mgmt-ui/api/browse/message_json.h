@@ -26,7 +26,16 @@ std::size_t cut_of(std::string_view body, std::size_t most);
 // {"payload", "payload_bytes", "payload_encoding", ...}. `base64`: whatever the bytes are, else
 // only those that are no text. No more than `truncate` bytes of the body. A message that was
 // published with AMQP 1.0 also has the object "amqp10", with its subject, `to` and string value.
+boost::json::object plain_message_to_json(const Message& message, bool base64,
+                                          std::optional<std::size_t> truncate);
+
+// The same for people. The body is cut between characters, and "payload_truncated" says whether it
+// was. A compressed body is also in "unpacked", which `truncate` limits too. Headers that do not
+// survive JSON are also in "exact_headers".
 boost::json::object message_to_json(const Message& message, bool base64,
                                     std::optional<std::size_t> truncate);
+
+// The bytes that "unpacked" and "exact_headers" add to such a message, for the limit of an answer.
+std::size_t added_bytes(const boost::json::object& shown);
 
 }  // namespace coney::management

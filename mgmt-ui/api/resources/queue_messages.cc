@@ -38,6 +38,7 @@ struct Wanted {
   std::int64_t count = 0;
   Settlement settlement{};
   bool base64 = false;
+  bool is_exact = false;
   std::optional<std::size_t> truncate;
 };
 
@@ -63,6 +64,7 @@ std::int64_t read_count(JsonBody& body) {
 Wanted read(JsonBody& body) {
   Wanted wanted;
   wanted.count = read_count(body);
+  wanted.is_exact = body.flag("exact", false);
   wanted.settlement = read_mode(body);
   const std::string encoding = body.text("encoding");
   wanted.base64 = encoding == "base64";
@@ -98,10 +100,11 @@ class Getting : public std::enable_shared_from_this<Getting> {
 
  private:
   void take(const QueueDelivery& delivery) {
-    json::object row = message_to_json(*delivery.message, wanted_.base64, wanted_.truncate);
+    const auto show = wanted_.is_exact ? message_to_json : plain_message_to_json;
+    json::object row = show(*delivery.message, wanted_.base64, wanted_.truncate);
     row["redelivered"] = delivery.facts.redelivered;
     row["message_count"] = delivery.ready_left;
-    bytes_ += delivery.message->body().size();
+    bytes_ += delivery.message->body().size() + added_bytes(row);
     rows_.push_back(std::move(row));
     positions_.push_back(delivery.position);
     watch::Watches::see(call_,

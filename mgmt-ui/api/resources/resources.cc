@@ -80,6 +80,7 @@ RouteTable all_routes() {
                                                  add_replays,
                                                  add_watches,
                                                  add_move_in,
+                                                 add_searches,
                                                  add_live};
   RouteTable table;
   for (auto add : kResources) add(table);

@@ -87,9 +87,7 @@ Reply list_branches(Call& call) {
 json::object retained_row(const RetainedMessage& retained, std::size_t most_bytes) {
   const Message& message = *retained.message;
   const MqttTrailer trailer = MqttTrailer::of(message);
-  const std::size_t cut = cut_of(message.body(), most_bytes);
-  json::object row = message_to_json(message, false, cut);
-  row["payload_truncated"] = cut < message.body().size();
+  json::object row = message_to_json(message, false, most_bytes);
   row["topic"] = json_text(retained.topic);
   row["qos"] = trailer.qos;
   if (trailer.expires_at != 0) row["expires_at"] = trailer.expires_at;
@@ -98,9 +96,18 @@ json::object retained_row(const RetainedMessage& retained, std::size_t most_byte
 
 Answer page_answer(const RetainedPage& page, std::size_t most_bytes) {
   json::array rows;
-  for (const RetainedMessage& one : page.messages) rows.push_back(retained_row(one, most_bytes));
+  constexpr std::size_t kMostAddedBytes = std::size_t{16} << 20;
+  std::optional<std::string> next = page.next;
+  std::size_t added = 0;
+  for (const RetainedMessage& one : page.messages) {
+    if (added >= kMostAddedBytes) {
+      next = one.topic;
+      break;
+    }
+    added += added_bytes(rows.emplace_back(retained_row(one, most_bytes)).as_object());
+  }
   return json_answer(json::object{{"messages", std::move(rows)},
-                                  {"next", page.next ? json::value(*page.next) : json::value()}});
+                                  {"next", next ? json::value(*next) : json::value()}});
 }
 
 // Only the last page of the API is empty.

@@ -53,21 +53,6 @@ std::string part_of(std::string_view part, const Context& context) {
   return percent_encode(context.argument(static_cast<std::size_t>(part[1] - '0')));
 }
 
-std::string target_of(const HttpAction& action, const Context& context) {
-  std::string target = "/api";
-  for (std::string_view part : action.path) {
-    if (!part.empty()) target += "/" + part_of(part, context);
-  }
-  char before = '?';
-  for (const HttpField& field : action.query) {
-    const auto text = given(field, context.arguments);
-    if (!text) continue;
-    target += before + key_of(field) + "=" + percent_encode(*text);
-    before = '&';
-  }
-  return target;
-}
-
 std::string body_of(const HttpAction& action, const Context& context) {
   if (action.body.empty()) return "";
   json::object body;
@@ -98,6 +83,21 @@ std::string text_of(const json::value& answer) {
 
 }  // namespace
 
+std::string action_target(const HttpAction& action, const Context& context) {
+  std::string target = "/api";
+  for (std::string_view part : action.path) {
+    if (!part.empty()) target += "/" + part_of(part, context);
+  }
+  char before = '?';
+  for (const HttpField& field : action.query) {
+    const auto text = given(field, context.arguments);
+    if (!text) continue;
+    target += before + key_of(field) + "=" + percent_encode(*text);
+    before = '&';
+  }
+  return target;
+}
+
 std::optional<std::string> check_action(const HttpAction& action, const Arguments& arguments) {
   for (std::span<const HttpField> fields : {action.query, action.body}) {
     for (const HttpField& field : fields) {
@@ -116,11 +116,13 @@ std::optional<std::string> check_action(const HttpAction& action, const Argument
 
 Outcome run_action(const HttpAction& action, Context& context) {
   auto reply = context.node.send({.method = action.method,
-                                  .target = target_of(action, context),
+                                  .target = action_target(action, context),
                                   .body = body_of(action, context)});
   if (!reply) return reply.error();
   boost::system::error_code error;
-  json::value answer = json::parse(reply->body, error);
+  json::parse_options options;
+  options.max_depth = 128;  // The headers of a message alone can reach the default of 32.
+  json::value answer = json::parse(reply->body, error, {}, options);
   if (reply->body.empty() || error) return Done{};
   std::string text = text_of(answer);
   return Document{std::move(answer), std::move(text)};

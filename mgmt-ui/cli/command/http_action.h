@@ -50,6 +50,8 @@ struct HttpAction {
 
 // What is wrong with numbers and JSON that are given; none: nothing.
 std::optional<std::string> check_action(const HttpAction& action, const Arguments& arguments);
+// The path and the query of the request.
+std::string action_target(const HttpAction& action, const Context& context);
 Outcome run_action(const HttpAction& action, Context& context);
 
 // For the table: {.run = run_http<kPause>, .check = check_http<kPause>}

@@ -64,6 +64,7 @@ std::vector<CommandGroup> command_groups(std::string_view program) {
       {"Queue replicas", replica_commands()},
       {"Mirrors", mirror_commands()},
       {"Messages", peek_commands()},
+      {"Searching", search_commands()},
       {"Browsing, publishing and pausing", message_commands()},
       {"Declaring", declaring_commands()},
       {"Moving messages", move_commands()},

@@ -9,18 +9,19 @@ namespace {
 using enum FieldKind;
 
 template <std::size_t kMore>
-constexpr std::array<HttpField, 10 + kMore> with_filter(const HttpField (&more)[kMore]) {
-  std::array<HttpField, 10 + kMore> all{{{"routing-key"},
+constexpr std::array<HttpField, 11 + kMore> with_filter(const HttpField (&more)[kMore]) {
+  std::array<HttpField, 11 + kMore> all{{{"routing-key"},
                                          {"exchange"},
                                          {"header"},
                                          {"property"},
                                          {"body"},
                                          {"use-regex", kFlag},
+                                         {"exact", kFlag},
                                          {"min-age"},
                                          {"max-age"},
                                          {"from"},
                                          {"scan", kNumber}}};
-  std::ranges::copy(more, all.begin() + 10);
+  std::ranges::copy(more, all.begin() + 11);
   return all;
 }
 
@@ -29,7 +30,8 @@ constexpr auto kBrowseFields =
 constexpr auto kDeleteFields = with_filter({{"count", kNumber}, {"preview", kFlag}});
 constexpr HttpField kGetFields[] = {{"count", kNumber, HttpField::kOption, "1"},
                                     {"ackmode", kText, HttpField::kOption, "ack_requeue_true"},
-                                    {"encoding", kText, HttpField::kOption, "auto"}};
+                                    {"encoding", kText, HttpField::kOption, "auto"},
+                                    {"exact", kFlag}};
 constexpr HttpField kPublishFields[] = {{"routing-key", kText, 1},
                                         {"payload", kText, 2},
                                         {"payload-encoding", kText, HttpField::kOption, "string"},
@@ -56,7 +58,7 @@ constexpr Command kCommands[] = {
          "<name[=value]>] [--property <name[=value]>] [--body <text>] [--use-regex] [--min-age "
          "<seconds>] [--max-age <seconds>] [--state ready|unacked] [--direction "
          "forward|backward] [--from <cursor>] [--limit <rows>] [--scan <messages>] [--truncate "
-         "<bytes>]",
+         "<bytes>] [--exact]",
      .help = "Shows a queue's messages without removing them",
      .min_arguments = 1,
      .max_arguments = 1,
@@ -68,7 +70,7 @@ constexpr Command kCommands[] = {
          "[--vhost <vhost>] <queue> [--routing-key <key>] [--exchange <name>] [--header "
          "<name[=value]>] [--property <name[=value]>] [--body <text>] [--use-regex] [--min-age "
          "<seconds>] [--max-age <seconds>] [--from <cursor>] [--scan <messages>] [--count "
-         "<messages>] [--preview]",
+         "<messages>] [--preview] [--exact]",
      .help = "Deletes or counts a queue's ready messages that match the filters",
      .min_arguments = 1,
      .max_arguments = 1,
@@ -78,7 +80,7 @@ constexpr Command kCommands[] = {
     {.name = "get_messages",
      .usage = "[--vhost <vhost>] <queue> [--count <messages>] [--ackmode "
               "ack_requeue_true|reject_requeue_true|ack_requeue_false|reject_requeue_false] "
-              "[--encoding auto|base64]",
+              "[--encoding auto|base64] [--exact]",
      .help = "Gets messages from a queue and, by default, requeues them",
      .min_arguments = 1,
      .max_arguments = 1,

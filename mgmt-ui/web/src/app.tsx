@@ -31,6 +31,7 @@ import { Policies } from './pages/policies';
 import { QueuePage } from './pages/queue';
 import { Queues } from './pages/queues';
 import { Retained } from './pages/retained';
+import { SearchPage } from './pages/search';
 import { Shovels } from './pages/shovels';
 import { Streams } from './pages/streams';
 import { UserPage } from './pages/user';
@@ -117,6 +118,7 @@ const kPlaces: Place[] = [
     page: ({ path }) =>
       path[1] && path[2] ? <MessagesPage key={path.join('/')} vhost={path[1]} name={path[2]} /> : <Messages />,
   },
+  { id: 'search', label: 'Search', group: 'Messages', page: () => <SearchPage /> },
   { id: 'retained', label: 'Retained', group: 'Messages', page: () => <Retained /> },
   { id: 'shovels', label: 'Shovels', group: 'Messages', allowed: isMonitoring, page: () => <Shovels /> },
   {

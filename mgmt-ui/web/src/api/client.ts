@@ -1,6 +1,8 @@
 // One request to the HTTP API. The session is a cookie that scripts cannot read; nothing here knows
 // a password. Errors are `ApiError`s with the server's own words.
 
+import { parseExact } from './exact_json';
+
 export type Json = null | boolean | number | string | Json[] | { [key: string]: Json };
 
 export interface Fault {
@@ -64,7 +66,7 @@ async function parsed(response: Response): Promise<unknown> {
   const text = await response.text();
   if (!text) return undefined;
   try {
-    return JSON.parse(text) as unknown;
+    return parseExact(text);
   } catch {
     return text;
   }

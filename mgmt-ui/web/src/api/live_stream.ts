@@ -5,6 +5,7 @@
 import { applied, type Delta } from './delta';
 import { withQuery, type Json } from './client';
 import { readEvents } from './event_stream';
+import { parseExact } from './exact_json';
 
 // `data` undefined: the server has no answer for it; who asks for it is told why.
 type Told = (data: Json | undefined) => void;
@@ -62,7 +63,7 @@ async function follow(controller: AbortController): Promise<void> {
   try {
     await readEvents(where, controller.signal, (name, data) => {
       if (name === 'view') {
-        const event = JSON.parse(data) as Event;
+        const event = parseExact(data) as Event;
         hear(followed[event.view], event);
       }
     }, undefined, () => (aliveAt = performance.now()));

@@ -383,6 +383,22 @@ export interface GotMessage {
   message_count: number;
   properties: Record<string, unknown>;
   amqp10?: Amqp10Fields; // Only a message that was published with AMQP 1.0 has this.
+  exact_headers?: ExactHeader[];
+  unpacked?: UnpackedBody;
+}
+
+export interface ExactHeader {
+  name: string;
+  type: string;
+  text: string;
+}
+
+export interface UnpackedBody {
+  compression: string;
+  payload: string;
+  payload_encoding: 'string' | 'base64';
+  payload_truncated: boolean;
+  damaged: boolean;
 }
 
 export interface Amqp10Fields {

@@ -32,8 +32,8 @@ export function GetMessages(props: { queue: Queue }) {
         action={() => ({
           method: 'POST',
           path: '/queues' + path(queue.vhost, queue.name) + '/get',
-          body: { count: wanted, ackmode: mode, encoding: 'auto' },
-          cli: coneyctl('get_messages', [queue.name], { p: queue.vhost, count: wanted, ackmode: mode }),
+          body: { count: wanted, ackmode: mode, encoding: 'auto', exact: true },
+          cli: coneyctl('get_messages', [queue.name], { p: queue.vhost, count: wanted, ackmode: mode, exact: true }),
         })}
         done={setGot}
       >

@@ -16,17 +16,18 @@ import { say } from '../ui/toast';
 import { bytes, count, duration, plural, time } from '../ui/value';
 import { ChannelLink, ConnectionLink, exchangeTitle } from './links';
 import { FilterForm, filterQuery, isFiltered, type MessageFilter, useMessageFilter } from './message_filter';
-import { MessageView, saveBody } from './message_view';
+import { MessageView, readableBody, saveBody } from './message_view';
 
 const kRows = 50;
 const kPreview = 300; // bytes of the body in the list
-const kBody = 262_144; // bytes of the body that is looked at
+const kBody = 2 ** 20; // bytes of the body that is looked at
+const kLongestDownload = 2 ** 24; // bytes
 const kTones: Record<BrowsedMessage['state'], Tone> = { ready: 'good', unacked: 'warn', delayed: 'info', dead: 'bad' };
 const kWords: Record<BrowsedMessage['state'], string> = { ready: 'ready', unacked: 'unacked', delayed: 'delayed', dead: 'being dead-lettered' };
 
 const ageOf = (message: BrowsedMessage) => (message.age === null ? '–' : duration(message.age * 1000));
 
-function MessageState({ queue, message }: { queue: string; message: BrowsedMessage }) {
+export function MessageState({ queue, message }: { queue: string; message: BrowsedMessage }) {
   const due = queue.startsWith('amq.delayed.') && (message.properties as { headers?: Record<string, unknown> }).headers?.['x-delayed-until'];
   return typeof due === 'number' ? <Badge tone="info">due {time(due)}</Badge> : <Badge tone={kTones[message.state]}>{kWords[message.state]}</Badge>;
 }
@@ -62,7 +63,7 @@ function pagesAround(place: Place, browsed: Browsed): { before?: () => void; aft
   };
 }
 
-function Opened(props: { vhost: string; queue: string; message: BrowsedMessage }) {
+export function Opened(props: { vhost: string; queue: string; message: BrowsedMessage }) {
   const { message } = props;
   const one = { from: message.cursor, limit: 1, scan: 1 };
   const base = browsePath(props.vhost, props.queue);
@@ -70,15 +71,18 @@ function Opened(props: { vhost: string; queue: string; message: BrowsedMessage }
   const found = live.data?.messages[0];
   const isThere = found?.cursor === message.cursor;
   const shown = isThere ? found : message;
+  const name = `${props.queue}-${message.position}.bin`;
   const save = async () => {
-    const name = `${props.queue}-${message.position}.bin`;
+    if (!shown.payload_truncated) return saveBody(shown, name);
+    if (message.payload_bytes > kLongestDownload) return say(`A body of more than ${bytes(kLongestDownload)} can only be downloaded with Get messages.`);
     const whole = await get<Browsed>(withQuery(base, { ...one, encoding: 'base64', truncate: message.payload_bytes })).catch(() => undefined);
     const body = whole?.messages[0];
     if (body?.cursor === message.cursor) saveBody(body, name);
-    else say('The message has left the queue.');
+    else say(whole ? 'The message has left the queue.' : 'The message could not be read.');
   };
   return (
     <>
+      <Failure error={live.error} />
       {live.data && !isThere && <p class="note">This message has left the queue since the list was loaded. Only the data from the list is shown.</p>}
       <MessageView
         title={`Message ${message.position}`}
@@ -92,15 +96,15 @@ function Opened(props: { vhost: string; queue: string; message: BrowsedMessage }
           ...(shown.consumer ? ([['consumer', shown.consumer.channel ? <ChannelLink name={shown.consumer.channel}>{shown.consumer.consumer_tag}</ChannelLink> : <ConnectionLink name={shown.consumer.connection} />]] as [string, preact.JSX.Element][]) : []),
         ]}
       />
+      <Commands action={{ method: 'GET', path: withQuery(base, one), cli: coneyctl('show_message', [props.queue, message.cursor], { p: props.vhost }) }} />
     </>
   );
 }
 
-function preview(message: BrowsedMessage): string {
-  const body = message.amqp10?.value ?? (message.payload_encoding === 'base64' ? undefined : message.payload);
-  if (body === undefined) return 'binary';
-  const isCut = message.amqp10?.value_truncated ?? message.payload_truncated;
-  return body.slice(0, 160) + (isCut || body.length > 160 ? ' …' : '');
+export function preview(message: BrowsedMessage): string {
+  const body = readableBody(message);
+  if (body.payload_encoding === 'base64') return 'binary';
+  return body.payload.slice(0, 160) + (body.payload_truncated || body.payload.length > 160 ? ' …' : '');
 }
 
 function Rows(props: { vhost: string; queue: string; rows: BrowsedMessage[] }) {
@@ -108,7 +112,7 @@ function Rows(props: { vhost: string; queue: string; rows: BrowsedMessage[] }) {
   const opened = query['open'];
   const toggle = (cursor: string) => setQuery({ open: opened === cursor ? undefined : cursor });
   return (
-    <div class="table-scroll" tabIndex={0} role="region" aria-label="Messages">
+    <div class="table-scroll message-rows" tabIndex={0} role="region" aria-label="Messages">
       <table>
         <caption class="unseen">Messages</caption>
         <thead>
@@ -197,7 +201,7 @@ interface Fitting {
 
 // As options of a command.
 function flagged(query: Options): Options {
-  return { ...query, use_regex: query['use_regex'] === 'true' };
+  return { ...query, use_regex: query['use_regex'] === 'true', exact: query['exact'] === 'true' };
 }
 
 function DeleteForm(props: { vhost: string; queue: string; query: Record<string, string | undefined>; close: () => void }) {

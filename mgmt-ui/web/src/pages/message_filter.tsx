@@ -43,6 +43,7 @@ export function filterQuery(filter: MessageFilter): Record<string, string | unde
   const query: Record<string, string | undefined> = {};
   for (const [field, name] of Object.entries(kNames)) query[name] = filter[field as keyof MessageFilter] || undefined;
   query['use_regex'] = filter.pattern ? 'true' : undefined;
+  query['exact'] = filter.body || filter.header ? 'true' : undefined;
   return query;
 }
 

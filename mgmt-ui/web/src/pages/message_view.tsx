@@ -1,11 +1,14 @@
 // One message: where it came from, its properties and its body as text, JSON or hex.
 
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
+import { indentJson } from '../api/exact_json';
 import type { GotMessage } from '../api/types';
-import { Badge, Facts, Table } from '../ui/status';
+import { Badge, Facts } from '../ui/status';
 import { bytes, text } from '../ui/value';
 import { exchangeTitle } from './links';
+import { MessageHeaders } from './message_headers';
+import '../style/message.css';
 
 type Body = Pick<GotMessage, 'payload' | 'payload_encoding'>;
 type Shown = Omit<GotMessage, 'message_count' | 'properties'> & { properties: Record<string, unknown> | unknown[]; payload_truncated?: boolean };
@@ -32,11 +35,27 @@ export function hexOf(body: Uint8Array): string {
 
 function jsonOf(body: Body): string | undefined {
   if (body.payload_encoding !== 'string' || !/^\s*[[{"]/.test(body.payload)) return undefined;
-  try {
-    return JSON.stringify(JSON.parse(body.payload), null, 2);
-  } catch {
-    return undefined;
-  }
+  return indentJson(body.payload);
+}
+
+// The body as people read it: unpacked, or the string value of AMQP 1.0.
+export function readableBody(message: Shown): Body & Pick<Shown, 'payload_truncated'> {
+  const { value, value_truncated } = message.amqp10 ?? {};
+  if (value !== undefined) return { payload: value, payload_encoding: 'string', payload_truncated: value_truncated };
+  return message.unpacked?.damaged && !message.unpacked.payload ? message : (message.unpacked ?? message);
+}
+
+// The ways to show the body, the most readable one first.
+function viewsOf(message: Shown): { name: string; isCut: boolean | undefined; text: () => string }[] {
+  const readable = readableBody(message);
+  const isCut = readable.payload_truncated;
+  const json = jsonOf(readable);
+  return [
+    ...(json ? [{ name: 'JSON', isCut, text: () => json }] : []),
+    ...(readable.payload_encoding === 'string' ? [{ name: 'text', isCut, text: () => readable.payload }] : []),
+    ...(readable === message.unpacked ? [{ name: 'unpacked hex', isCut, text: () => hexOf(bytesOf(readable)) }] : []),
+    { name: 'hex', isCut: message.payload_truncated, text: () => hexOf(bytesOf(message)) },
+  ];
 }
 
 export function saveBody(body: Body, name: string): void {
@@ -55,14 +74,14 @@ export function MessageView(props: {
   save?: () => void; // where what is here is not the whole body
 }) {
   const { message } = props;
-  const { value: stringValue, value_truncated: isValueCut, ...amqp10 } = message.amqp10 ?? {};
-  const readable: Body = stringValue === undefined ? message : { payload: stringValue, payload_encoding: 'string' };
-  const json = jsonOf(readable);
-  const views = [...(json ? ['JSON'] : []), ...(readable.payload_encoding === 'string' ? ['text'] : []), 'hex'];
-  const [chosen, choose] = useState(views[0]!);
-  const view = views.includes(chosen) ? chosen : views[0]!;
+  const { unpacked } = message;
+  const amqp10 = Object.fromEntries(Object.entries(message.amqp10 ?? {}).filter(([name]) => !name.startsWith('value')));
+  const views = useMemo(() => viewsOf(message), [message]);
+  const [chosen, choose] = useState<string>();
+  const view = views.find((one) => one.name === chosen) ?? views[0]!;
   const { headers, ...properties } = message.properties as { headers?: Record<string, unknown> };
-  const body = view === 'JSON' ? json : view === 'text' ? readable.payload : hexOf(bytesOf(message));
+  const body = useMemo(view.text, [view]);
+  const savesAll = props.save !== undefined || !message.payload_truncated;
   const save = props.save ?? (() => saveBody(message, `${props.title.replaceAll(' ', '-').toLowerCase()}.bin`));
   return (
     <article class="message" aria-label={props.title}>
@@ -73,28 +92,29 @@ export function MessageView(props: {
         </span>
         {props.badges}
         {message.redelivered && <Badge tone="warn">redelivered</Badge>}
+        {unpacked && <Badge tone={unpacked.damaged ? 'bad' : 'info'}>{unpacked.damaged ? 'damaged' : 'compressed with'} {unpacked.compression}</Badge>}
         <span class="grow" />
         <span class="muted">{bytes(message.payload_bytes)}</span>
-        <select aria-label="Show the body as" value={view} onChange={(event) => choose(event.currentTarget.value)}>
+        <select aria-label="Show the body as" value={view.name} onChange={(event) => choose(event.currentTarget.value)}>
           {views.map((one) => (
-            <option key={one}>{one}</option>
+            <option key={one.name}>{one.name}</option>
           ))}
         </select>
         <button type="button" class="small" onClick={save}>
-          Download
+          {savesAll ? 'Download' : 'Download the beginning'}
         </button>
       </header>
       <Facts
         facts={[
           ...(props.facts ?? []),
           ...Object.entries({ ...amqp10, ...properties }).map(([name, value]): [string, string] => [name, text(value)]),
-          ['headers', <Table value={headers} />],
         ]}
       />
+      <MessageHeaders plain={headers} exact={message.exact_headers} />
       <pre class="payload" tabIndex={0} aria-label="Body">
         {body}
       </pre>
-      {(view === 'hex' ? message.payload_truncated : (isValueCut ?? message.payload_truncated)) && <p class="message-end muted">Only the beginning of the body is shown; the download has all of it.</p>}
+      {view.isCut && <p class="message-end muted">Only the beginning of the body is shown{savesAll && '; the download has all of it'}.</p>}
     </article>
   );
 }

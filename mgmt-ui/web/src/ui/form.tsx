@@ -4,6 +4,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { type Action, ApiError, request } from '../api/client';
+import { exactNumber, kKeepsLongIntegers, mayHaveLongInteger, parseExact } from '../api/exact_json';
 import { refreshAll } from '../api/live';
 import { Commands } from './command';
 import { Failure } from './status';
@@ -150,12 +151,15 @@ export function argumentsOf(rows: Argument[]): Record<string, unknown> {
   const made: Record<string, unknown> = {};
   for (const { key, kind, value } of rows) {
     if (!key) continue;
+    if (kind !== 'text' && !kKeepsLongIntegers && mayHaveLongInteger(value)) {
+      throw new ApiError(400, `${key}: this browser may round the number. Use a newer browser or coneyctl.`);
+    }
     if (kind === 'text') made[key] = value;
-    else if (kind === 'number') made[key] = Number(value);
+    else if (kind === 'number') made[key] = exactNumber(value);
     else if (kind === 'boolean') made[key] = value === 'true';
     else {
       try {
-        made[key] = JSON.parse(value) as unknown;
+        made[key] = parseExact(value);
       } catch {
         throw new ApiError(400, `${key}: the value is not JSON.`);
       }

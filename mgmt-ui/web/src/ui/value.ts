@@ -1,8 +1,11 @@
 // Numbers, times and tables as people read them.
 
+import { LongInteger } from '../api/exact_json';
+
 const kGroups = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 
-export function count(value: number | undefined | null): string {
+export function count(value: number | LongInteger | undefined | null): string {
+  if (value instanceof LongInteger) return kGroups.format(BigInt(value.toString()));
   return typeof value === 'number' && isFinite(value) ? kGroups.format(value) : '–';
 }
 
@@ -13,7 +16,8 @@ export function rate(value: number | undefined | null): string {
   return kGroups.format(value) + '/s';
 }
 
-export function bytes(value: number | undefined | null): string {
+export function bytes(value: number | LongInteger | undefined | null): string {
+  if (value instanceof LongInteger) return bytes(value.valueOf());
   if (typeof value !== 'number' || !isFinite(value)) return '–';
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
   let unit = 0;
@@ -31,7 +35,8 @@ export function percent(value: number | undefined | null): string {
 }
 
 // In its two largest units, as RabbitMQ says it: "45s", "2m 20s", "3d".
-export function duration(milliseconds: number | undefined | null): string {
+export function duration(milliseconds: number | LongInteger | undefined | null): string {
+  if (milliseconds instanceof LongInteger) return duration(milliseconds.valueOf());
   if (typeof milliseconds !== 'number' || !isFinite(milliseconds)) return '–';
   const seconds = Math.max(0, Math.floor(milliseconds / 1000));
   if (seconds < 60) return `${seconds}s`;

@@ -18,6 +18,15 @@ Queue* any_but_stream(World& world, Dice& dice) {
   return world.any_queue(dice, [](const Queue& queue) { return !queue.is_stream(); });
 }
 
+void check_all_shown(World& world, const Queue& queue, Time began,
+                     const std::set<MessageId>& shown) {
+  // A leader that is cut off shows the messages that it has.
+  const Time known = world.is_calm_since(began) ? began : world.disturbed.first_held();
+  for (const MessageId id : world.ledger.untouched(queue, std::min(began, known))) {
+    if (!shown.contains(id)) violate(4, "browsing {} does not show message {}", queue.name, id);
+  }
+}
+
 // Pages that have come to their end have shown every message that nobody can have taken.
 void browse(World& world, Dice& dice) {
   const Queue& queue = *world.any_queue(dice, [](const Queue&) { return true; });
@@ -37,10 +46,45 @@ void browse(World& world, Dice& dice) {
     if (page.body.at("next").is_null()) break;
     from = fmt::format("&from={}", page.body.at("next").as_string().c_str());
   }
-  // A leader that is cut off shows the messages that it has.
-  const Time known = world.is_calm_since(began) ? began : world.disturbed.first_held();
-  for (const MessageId id : world.ledger.untouched(queue, std::min(began, known))) {
-    if (!shown.contains(id)) violate(4, "browsing {} does not show message {}", queue.name, id);
+  check_all_shown(world, queue, began, shown);
+}
+
+// Any node answers the next page, and a failed page is asked for again. Unless the search names
+// the queue as a gap, it finds every message that nobody can have taken, and no place twice.
+void search_queues(World& world, Dice& dice) {
+  const Queue& queue = *world.any_queue(dice, [](const Queue&) { return true; });
+  const std::string path =
+      fmt::format("/api/coney/search/%2F?text=%20&truncate=12&queues={}&limit={}&from=",
+                  dice.one_in(3) ? "" : queue.name, pick(dice, {50, 500}));
+  note("searches {}", path);
+  const Time began = now();
+  std::set<MessageId> shown;
+  std::set<std::string> places;
+  std::string from;
+  for (int failures = 0; failures < 3;) {
+    const HttpAnswer page = world.any_node(dice).get(path + from);
+    if (!page) {
+      ++failures;
+      continue;
+    }
+    const auto is_of_queue = [&](const json::value& row) {
+      return row.at("queue") == queue.name.c_str();
+    };
+    if (page.body.at("cut_off") == true ||
+        std::ranges::any_of(page.body.at("gaps").as_array(), is_of_queue))
+      return;
+    for (const json::value& row : page.body.at("messages").as_array()) {
+      if (!is_of_queue(row)) continue;
+      shown.insert(std::stoull(row.at("payload").as_string().c_str()));
+      if (!places.emplace(row.at("cursor").as_string()).second)
+        violate(4, "a search shows a place of {} twice", queue.name);
+    }
+    if (page.body.at("next").is_null()) {
+      note("the search has found {} messages in {}", shown.size(), queue.name);
+      if (!world.may_be_gone(queue)) check_all_shown(world, queue, began, shown);
+      return;
+    }
+    from = page.body.at("next").as_string().c_str();
   }
 }
 
@@ -148,6 +192,7 @@ void raise_alarm(World& world, Dice& dice) {
 
 constexpr Activity kWorkOnMessages[] = {
     {"browse", 3, 0, browse},
+    {"search", 3, 0, search_queues},
     {"move messages", 3, 0, move_messages},
     {"delete messages", 1, 0, delete_messages},
     {"pause a queue", 2, 0, pause_queue},
