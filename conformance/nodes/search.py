@@ -63,6 +63,7 @@ def through_all_nodes() -> None:
         expect((numbers(rows), gaps), (NEEDLES, set()))
         expect({row["on_disk"] for row in rows}, {True, False})
         with second.channel() as channel:
+            expect(channel.basic_get("a.quorum")[2], b"last")  # The default priority is above the others.
             held = channel.basic_get("a.quorum")[1].message_id
             rows, _ = search([third], f"message_id={held}")
             expect([row["state"] for row in rows], ["unacked", "ready", "ready"])

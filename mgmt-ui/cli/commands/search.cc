@@ -64,21 +64,26 @@ class Search {
     while (next_ && left_ > 0) {
       const auto page = fetch();
       if (context_.interactive) context_.progress << "\r\x1b[K";
-      if (!page) return next_->empty() ? page.error() : finish(page.error());
+      if (!page) return has_begun() ? finish(page.error()) : page.error();
       take(*page);
     }
     return finish(std::nullopt);
   }
 
  private:
+  bool has_begun() const { return !progress_.empty(); }
+
   // When a node fails during the search, a load balancer finds another one.
   Result<json::value> fetch() const {
     constexpr long long kMostPerPage = 500;
     const std::string target =
         fmt::format("{}&limit={}&from={}", action_target(kSearch, context_),
                     std::min(left_, kMostPerPage), management::percent_encode(*next_));
-    for (int retries = next_->empty() ? 0 : 3;; --retries) {
-      auto page = context_.node.get(target);
+    for (int retries = has_begun() ? 3 : 0;; --retries) {
+      auto page = context_.node.find(target);
+      if (page && page->is_null())
+        page =
+            error(ExitCode::kDataError, "there is no such vhost, or the node is too old to search");
       if (page || retries == 0) return page;
       std::this_thread::sleep_for(std::chrono::seconds(1));
     }

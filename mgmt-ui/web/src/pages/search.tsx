@@ -1,7 +1,7 @@
 // Finds messages in all queues and streams of a vhost. The address holds the question.
 
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { coneyctl } from '../api/cli';
 import { ApiError, path, withQuery } from '../api/client';
 import { type FoundMessage, type Gap, type Search, type Searched, useSearch } from '../api/search';
@@ -30,6 +30,7 @@ const isAsked = (question: Question): boolean => !!(question.text || question.me
 
 function SearchForm(props: { question: Question; ask: (question: Question) => void }): JSX.Element {
   const [typed, setTyped] = useState(props.question);
+  useLayoutEffect(() => setTyped(props.question), Object.values(props.question));
   const field = (name: keyof Question) => ({ value: typed[name], set: (value: string) => setTyped((old) => ({ ...old, [name]: value })) });
   const vhosts = [...new Set([...vhostsWith('read'), props.question.vhost])].sort();
   const submit = (event: Event): void => {
@@ -129,7 +130,7 @@ export function SearchPage(): JSX.Element {
   return (
     <>
       <Heading title="Search" />
-      {question.vhost ? <SearchForm key={key} question={question} ask={ask} /> : <Empty>You do not have read permission in any virtual host.</Empty>}
+      {question.vhost ? <SearchForm question={question} ask={ask} /> : <Empty>You do not have read permission in any virtual host.</Empty>}
       {question.vhost && isAsked(question) ? (
         <Results key={key + round} question={question} />
       ) : (
