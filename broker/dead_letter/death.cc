@@ -128,6 +128,21 @@ void name_death(Table& headers, std::string_view which, const Message& message,
   headers.set(prefix + "reason", Value::text(death_reason_name(death.reason)));
 }
 
+std::optional<LastDeath> read_death(const Table& entry, const Message& message) {
+  const Value* time = entry.find("time");
+  const Value* keys = entry.find("routing-keys");
+  const Array* list = keys ? keys->as_array() : nullptr;
+  const std::string* key = list && !list->empty() ? list->front().as_string() : nullptr;
+  LastDeath death{std::string(text_in(entry, "queue")), std::string(text_in(entry, "reason")),
+                  time && time->tag == 'T' ? std::get<std::uint64_t>(time->data) : 0,
+                  std::string(text_in(entry, "exchange")),
+                  key ? *key : std::string(message.routing_key())};
+  const std::size_t longest = std::max(
+      {death.queue.size(), death.reason.size(), death.exchange.size(), death.routing_key.size()});
+  if (death.queue.empty() || longest > UINT8_MAX) return std::nullopt;
+  return death;
+}
+
 }  // namespace
 
 std::string_view death_reason_name(DeathReason reason) {
@@ -179,19 +194,15 @@ MessageRef after_death(const Message& message, const Death& death) {
 std::optional<LastDeath> last_death(const Message& message) {
   const Array deaths = deaths_in(headers_of(listed_properties(message)));
   if (deaths.empty()) return std::nullopt;
-  const Table& entry = *deaths.front().as_table();
-  const Value* time = entry.find("time");
-  const Value* keys = entry.find("routing-keys");
-  const Array* list = keys ? keys->as_array() : nullptr;
-  const std::string* key = list && !list->empty() ? list->front().as_string() : nullptr;
-  LastDeath death{std::string(text_in(entry, "queue")), std::string(text_in(entry, "reason")),
-                  time && time->tag == 'T' ? std::get<std::uint64_t>(time->data) : 0,
-                  std::string(text_in(entry, "exchange")),
-                  key ? *key : std::string(message.routing_key())};
-  const std::size_t longest = std::max(
-      {death.queue.size(), death.reason.size(), death.exchange.size(), death.routing_key.size()});
-  if (death.queue.empty() || longest > UINT8_MAX) return std::nullopt;
-  return death;
+  return read_death(*deaths.front().as_table(), message);
+}
+
+std::vector<LastDeath> all_deaths(const Message& message) {
+  std::vector<LastDeath> deaths;
+  for (const Value& entry : deaths_in(headers_of(listed_properties(message)))) {
+    if (auto death = read_death(*entry.as_table(), message)) deaths.push_back(std::move(*death));
+  }
+  return deaths;
 }
 
 MessageRef revived(const Message& dead, const LastDeath& death) {

@@ -40,6 +40,8 @@ struct LastDeath {
 };
 // Returns nullopt if the header is missing or malformed.
 std::optional<LastDeath> last_death(const Message& message);
+// The well-formed entries of the header, the newest first.
+std::vector<LastDeath> all_deaths(const Message& message);
 // The message with the exchange and routing key that it had before it died. Its headers stay, so a
 // further death is counted.
 MessageRef revived(const Message& dead, const LastDeath& death);

@@ -46,6 +46,7 @@ MessageCopy::MessageCopy(const Message& original)
       routing_key(original.routing_key()),
       header(original.header()),
       trailer(original.trailer()),
+      body(original.body()),
       persistent(original.persistent()),
       has_died(original.has_died()),
       has_one_key(original.has_one_key()),
@@ -70,7 +71,6 @@ MessageRef MessageCopy::finish() const {
 }
 
 MessageRef MessageCopy::finish_with(std::string_view final_trailer) const {
-  const std::string_view body = original_.body();
   MessageBuilder builder(exchange, routing_key, header, body.size(), persistent, final_trailer);
   builder.append(body);
   if (has_died) builder.mark_died(has_one_key);

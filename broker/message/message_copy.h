@@ -1,5 +1,5 @@
 #pragma once
-// Makes a message from another one, with the same body. All code that does so comes here, because
+// Makes a message from another one. All code that does so comes here, because
 // this is the one rule for the trailer:
 // - BCC keys and an MqttTrailer belong to the routing key, and go when the copy gets a new one.
 // - An Amqp10Trailer always stays, and records which headers differ in the copy.
@@ -22,6 +22,7 @@ class MessageCopy {
   MessageRef finish_with(std::string_view final_trailer) const;
 
   std::string_view exchange, routing_key, header, trailer;
+  std::string_view body;  // The header and an Amqp10Trailer have to state its size.
   bool persistent, has_died, has_one_key;
 
  private:

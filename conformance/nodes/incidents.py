@@ -11,50 +11,16 @@ import pika
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance.broker import free_port
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import PATIENCE, Node, cluster_of, drain, nodes, publish, restart
-from conformance.replay import management
+from conformance.nodes.joining import PATIENCE, cluster_of, drain, publish, restart
+from conformance.nodes.on_call import QUORUM, REPLAYS, ask, declare, entries, entry, kill_messages, rows, single_node
 from conformance.waiting import until
-
-QUORUM = {"x-queue-type": "quorum"}
-TO_DEAD = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
-REPLAYS = "coney/queues/%2F/dead/replays"
-
-
-def ask(node, path, method="GET", body=None, user="guest"):
-    """Returns the body of a successful answer, and otherwise the status."""
-    step = {"method": method, "path": f"/api/{path}", "body": body, "show": True, "auth": f"{user}:{user}"}
-    (answer,) = management.request(node, step)
-    return answer["body"] if answer["status"] < 300 else answer["status"]
-
-
-def rows(node, *words):
-    return json.loads(node.does(*words, "--formatter", "json"))
-
-
-def entries(node, query, user="guest"):
-    return ask(node, f"coney/audit?{query}", user=user)["entries"]
-
-
-def entry(node, query):
-    until(query, lambda: entries(node, query))
-    return entries(node, query)[0]
-
-
-def declare(node, name, arguments=None):
-    with node.channel() as channel:
-        channel.queue_declare(name, durable=True, arguments=arguments)
 
 
 def add_tenant(node):
     node.does("add_vhost", "shop")
     ask(node, "users/ann", "PUT", {"password": "ann", "tags": "policymaker"})
     node.does("set_permissions", "-p", "shop", "ann", ".*", ".*", ".*")
-
-
-def single_node(*settings):
-    return nodes(Node(1, free_port(), ["cluster.secret = conformance", *settings]))
 
 
 @check("the audit log says who did what and how, also when that node is dead")
@@ -207,19 +173,6 @@ def muted():
         until("the mute", lambda: any(until_of(second)))
         second.does("mute_finding", "too_few_replicas", "--for", "1s")
         until("its end", lambda: until_of(first) == [""])
-
-
-def kill_messages(node, queue, count, arguments=QUORUM):
-    declare(node, queue, {**arguments, **TO_DEAD})
-    bodies = [b"%d" % n for n in range(count)]
-    with node.channel() as channel:
-        before = channel.queue_declare("dead", durable=True, arguments=QUORUM).method.message_count
-        publish(node, queue, *bodies)
-        for _ in bodies:
-            channel.basic_reject(channel.basic_get(queue)[0].delivery_tag, requeue=False)
-        until("dead letters",
-              lambda: channel.queue_declare("dead", passive=True).method.message_count == before + count)
-    return bodies
 
 
 @check("dead letters go back to their own queues, and those without a target stay and are listed")

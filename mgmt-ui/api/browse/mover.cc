@@ -138,7 +138,7 @@ void Mover::choose(const BrowsedMessage& browsed, MoveRoute route) {
     ++outcome_.moved;
     return;
   }
-  batch_bytes_ += browsed.message->size();
+  batch_bytes_ += std::max(browsed.message->size(), route.message ? route.message->size() : 0);
   Moving moving{browsed.place, ready_message(browsed), {}};
   for (QueueId queue : queues) {
     std::vector<MessageRef>& messages = waiting_[queue].messages;

@@ -75,26 +75,36 @@ void Replay::count_part(std::optional<MessagePlace> from) {
   const auto source = source_or_end();
   if (!source) return;
   if (!from) counting_.clear();
+  if (!from && !is_planned_) order_.task->begin_count();
   claims_.clear();
   const auto done = [this, self = shared_from_this()](const BrowseOutcome& outcome) {
     if (outcome.gone || outcome.is_unanswered)
       return try_again("source_unavailable", [this] { count(std::nullopt); });
     if (counting_.size() > kMostOrigins) return end("stopped", "too_many_origins");
     progress_at_ = Clock::now();
-    count_refusals(outcome.next);
+    const bool goes_on = outcome.next && precedes(order_.task->front(), *outcome.next);
+    count_refusals(goes_on ? outcome.next : std::nullopt);
   };
-  const BrowseOrder order{{.backward = true, .from = from, .unacked = false}, kScannedAtOnce};
+  const BrowseOrder order{
+      {.backward = true, .from = from ? from : order_.task->end(), .unacked = false},
+      kScannedAtOnce};
   std::make_shared<Browser>(call_.services, *source, order, everything_,
                             std::bind_front(&Replay::count_one, this), done)
       ->start();
 }
 
 bool Replay::count_one(const BrowsedMessage& browsed) {
+  if (precedes(browsed.place, order_.task->front())) return false;
   if (is_planned_ && !was_there(browsed.place)) return true;
-  const LastDeath death = last_death(*browsed.message).value_or(LastDeath{});
-  if (!order_.selection.contains(death)) return true;
-  ++counting_[death.queue].messages;
-  claims_[death.queue].add(call_, *browsed.message, death);
+  const auto way = order_.task->select(browsed);
+  if (!way) return true;
+  Count& count = counting_[way->death.queue];
+  ++count.messages;
+  if (!order_.discards) {
+    const MessageRef message = order_.task->edited(browsed.message);
+    if (message) claims_[way->death.queue].add(call_, *message, *way);
+    count.unedited += message ? 0 : 1;
+  }
   QueuePosition& last = last_positions_[browsed.place.level];
   last = std::max(last, browsed.place.position);
   return true;
@@ -119,38 +129,47 @@ void Replay::counted() {
   plan();
 }
 
+std::string_view Replay::obstacle_for(const std::string& origin) const {
+  return order_.discards ? "" : obstacle_of(call_.vhost(), call_.name("name"), origin);
+}
+
 void Replay::plan() {
+  if (!order_.task->accept_count()) return end("stopped", "changed");
   is_planned_ = true;
   selected_ = std::move(counting_);
   for (const auto& [origin, found] : selected_) {
-    obstacles_[origin] = obstacle_of(call_, origin);
-    total_ += obstacles_[origin].empty() ? found.messages - found.refused : 0;
+    obstacles_[origin] = obstacle_for(origin);
+    total_ += obstacles_[origin].empty() ? found.messages - found.refused - found.unedited : 0;
   }
   if (order_.dry_run || total_ == 0) return end("finished");
-  audit("replay_started", total_);
-  move({UINT8_MAX, 0});
+  audit(order_.discards ? "discard_started" : "replay_started", total_);
+  move(order_.task->front());
 }
 
 // ---- moving ----
 
 bool Replay::should_move(const BrowsedMessage& browsed) {
   if (is_cancelled_ || !was_there(browsed.place)) return false;
-  const auto death = last_death(*browsed.message);
-  const auto known =
-      death && order_.selection.contains(*death) ? obstacles_.find(death->queue) : obstacles_.end();
+  const auto way = order_.task->select(browsed);
+  const auto known = way ? obstacles_.find(way->death.queue) : obstacles_.end();
   if (known == obstacles_.end()) return false;
-  if (known->second.empty()) known->second = obstacle_of(call_, death->queue);
-  return known->second.empty() &&
-         (may_replay(call_, *browsed.message, *death) || !call_.unanswered.empty());
+  if (order_.discards) return true;
+  auto& [origin, obstacle] = *known;
+  if (obstacle.empty()) obstacle = obstacle_for(origin);
+  const MessageRef message = obstacle.empty() ? order_.task->edited(browsed.message) : MessageRef();
+  if (!message || (!may_replay(call_, *message, *way) && call_.unanswered.empty())) return false;
+  const QueueId target = call_.vhost()->find_queue(origin)->id;
+  targets_.try_emplace(target, origin);
+  accepted_ = {.message = revived(*message, way->death), .queues = {target}};
+  return true;
 }
 
 // REQUIRES: should_move() has just accepted the message.
-MoveRoute Replay::route(const MessageRef& message) {
+MoveRoute Replay::route() {
+  if (order_.discards) return {.is_dropped = true};
+  MoveRoute accepted = std::exchange(accepted_, {});
   if (!call_.unanswered.empty()) return {MoveRoute::Fault::kUndecided};
-  const LastDeath death = *last_death(*message);
-  const QueueId target = call_.vhost()->find_queue(death.queue)->id;
-  targets_.try_emplace(target, death.queue);
-  return {.message = revived(*message, death), .queues = {target}};
+  return accepted;
 }
 
 void Replay::move(MessagePlace from) {
@@ -162,8 +181,10 @@ void Replay::move(MessagePlace from) {
   const auto done = [self = shared_from_this(), began = Clock::now()](const MoveOutcome& outcome) {
     self->moved(outcome, began);
   };
-  std::make_shared<Mover>(call_.services, *source, Mover::Order{from, kScannedAtOnce, most},
-                          movable_, guard_, std::bind_front(&Replay::route, this), done)
+  const Mover::Order order{
+      .from = from, .scan = kScannedAtOnce, .count = most, .publishes = !order_.discards};
+  const auto to_target = [this](const MessageRef&) { return route(); };
+  std::make_shared<Mover>(call_.services, *source, order, movable_, guard_, to_target, done)
       ->start();
 }
 
@@ -174,7 +195,7 @@ void Replay::moved(const MoveOutcome& outcome, Clock::time_point began) {
   for (const QueueId queue : outcome.rejecting) obstacles_[targets_[queue]] = "rejected";
   if (outcome.moved != 0 || outcome.stopped.empty()) progress_at_ = Clock::now();
   if (!outcome.stopped.empty() && outcome.rejecting.empty())
-    return try_again(outcome.stopped, [this] { move({UINT8_MAX, 0}); });
+    return try_again(outcome.stopped, [this] { move(order_.task->front()); });
   const QueueLevel last_level = last_positions_.begin()->first;
   if (!outcome.next || (outcome.next->level <= last_level && !was_there(*outcome.next)))
     return count(std::nullopt);
@@ -190,18 +211,23 @@ void Replay::end(std::string_view state, std::string_view why) {
   assert(!has_ended());
   ending_ = state;
   why_ = why;
-  if (!order_.dry_run && total_ != 0) audit("replay_ended", moved_);
+  if (!order_.dry_run && total_ != 0)
+    audit(order_.discards ? "discard_ended" : "replay_ended", moved_);
   call_.request.headers.clear();  // They have the credentials.
+  std::string().swap(call_.request.body);
+  order_.task.reset();
 }
 
 void Replay::audit(std::string_view action, std::uint64_t messages) const {
-  call_.services.audit({.actor = call_.actor(),
-                        .kind = "queue",
-                        .action = action,
-                        .vhost = call_.name("vhost"),
-                        .name = call_.name("name"),
-                        .reason = std::string(why_.empty() ? ending_ : why_),
-                        .messages = messages});
+  AuditEvent event{.actor = call_.actor(),
+                   .kind = "queue",
+                   .action = action,
+                   .vhost = call_.name("vhost"),
+                   .name = call_.name("name"),
+                   .reason = std::string(why_.empty() ? ending_ : why_),
+                   .messages = messages};
+  order_.task->describe(event);
+  call_.services.audit(event);
 }
 
 boost::json::object Replay::status() const {
@@ -218,7 +244,8 @@ boost::json::object Replay::status() const {
       continue;
     }
     add(origin, found.refused, Mover::kAccessRefused);
-    if (left_) add(origin, found.messages - found.refused, "requeued");
+    add(origin, found.unedited, "edit_failed");
+    if (left_) add(origin, found.messages - found.refused - found.unedited, "requeued");
   }
   const std::string_view phase = is_planned_ ? "running" : "counting";
   return {{"id", id_},
@@ -228,6 +255,7 @@ boost::json::object Replay::status() const {
           {"state", has_ended() ? ending_ : phase},
           {"stopped", why_},
           {"dry_run", order_.dry_run},
+          {"discards", order_.discards},
           {"rate", order_.rate},
           {"total", total_},
           {"moved", moved_},

@@ -1,11 +1,11 @@
 #pragma once
-// Sends dead letters back to the queues that they came from, after the request has been answered.
+// Sends dead letters back or discards them, as a task says, after the request has been answered.
 // It counts them, moves them with Movers, and counts what is left. Messages that arrive after the
 // start are not touched, so one that dies again does not go round. Used by the management's thread.
 
 #include "mgmt-ui/api/browse/browser.h"
 #include "mgmt-ui/api/browse/mover.h"
-#include "mgmt-ui/api/replay/selection.h"
+#include "mgmt-ui/api/replay/replay_task.h"
 #include "mgmt-ui/api/replay/targets.h"
 
 namespace coney::management {
@@ -13,9 +13,10 @@ namespace coney::management {
 class Replay : public std::enable_shared_from_this<Replay> {
  public:
   struct Order {
-    DeadLetterSelection selection;
-    std::uint64_t rate = 0;  // Messages a second; 0 means no limit.
+    std::unique_ptr<ReplayTask> task;  // It is freed when the replay ends.
+    std::uint64_t rate = 0;            // Messages a second; 0 means no limit.
     bool dry_run = false;
+    bool discards = false;
   };
   // The call's path names the dead letter queue, which is `source`.
   Replay(Call call, const CatalogQueue& source, Order order);
@@ -35,7 +36,7 @@ class Replay : public std::enable_shared_from_this<Replay> {
  private:
   using Clock = std::chrono::steady_clock;
   struct Count {
-    std::uint64_t messages = 0, refused = 0;
+    std::uint64_t messages = 0, refused = 0, unedited = 0;
   };
   using Counts = std::map<std::string, Count>;  // By origin.
 
@@ -48,7 +49,8 @@ class Replay : public std::enable_shared_from_this<Replay> {
   void counted();
   void plan();
   bool should_move(const BrowsedMessage& browsed);
-  MoveRoute route(const MessageRef& message);
+  MoveRoute route();
+  std::string_view obstacle_for(const std::string& origin) const;
   void move(MessagePlace from);
   void moved(const MoveOutcome& outcome, Clock::time_point began);
   void try_again(std::string_view why, const std::function<void()>& attempt);
@@ -57,7 +59,7 @@ class Replay : public std::enable_shared_from_this<Replay> {
 
   Call call_;
   const StoredQueueId source_;
-  const Order order_;
+  Order order_;
   const std::string id_;
   const std::int64_t started_at_ = call_.services.wall_milliseconds();
   const Mover::Guard guard_;
@@ -69,6 +71,7 @@ class Replay : public std::enable_shared_from_this<Replay> {
   Counts counting_, selected_;
   std::optional<Counts> left_;
   Obstacles obstacles_;
+  MoveRoute accepted_;  // Of the message that should_move() has accepted last.
   std::map<QueueId, std::string> targets_;
   std::uint64_t total_ = 0, moved_ = 0;
   bool is_planned_ = false, is_cancelled_ = false;

@@ -38,6 +38,11 @@ DeadLetterSelection DeadLetterSelection::read(JsonBody& body) {
   return selection;
 }
 
+std::optional<WayBack> DeadLetterSelection::select(const BrowsedMessage& browsed) {
+  WayBack way = way_to_last_death(*browsed.message);
+  return contains(way.death) ? std::optional(std::move(way)) : std::nullopt;
+}
+
 bool DeadLetterSelection::contains(const LastDeath& death) const {
   return std::ranges::any_of(groups_, [&death, time = died_at(death)](const Group& group) {
     return group.from <= time && time < group.to &&

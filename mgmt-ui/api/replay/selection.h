@@ -3,6 +3,7 @@
 
 #include "broker/dead_letter/death.h"
 #include "mgmt-ui/api/body/json_body.h"
+#include "mgmt-ui/api/replay/replay_task.h"
 
 namespace coney::management {
 
@@ -13,12 +14,12 @@ inline std::int64_t died_at(const LastDeath& death) {
   return static_cast<std::int64_t>(std::min<std::uint64_t>(death.time, UINT32_MAX)) * 1000;
 }
 
-class DeadLetterSelection {
+class DeadLetterSelection final : public ReplayTask {
  public:
   // Reads "groups": [{"origin", "reason", "from", "to"}, ...]. A field that is missing matches
   // everything, and so does a missing list. Faults go to the body.
   static DeadLetterSelection read(JsonBody& body);
-  bool contains(const LastDeath& death) const;
+  std::optional<WayBack> select(const BrowsedMessage& browsed) override;
 
  private:
   struct Group {
@@ -27,6 +28,8 @@ class DeadLetterSelection {
 
     bool take(std::string_view key, const boost::json::value& value);
   };
+
+  bool contains(const LastDeath& death) const;
 
   std::vector<Group> groups_;
 };

@@ -20,48 +20,54 @@ bool routes_to_origin(const Call& call, const Message& message, const LastDeath&
 }
 
 // Only the broker publishes to an internal exchange, so only its own header may name one.
-bool claims_internal_exchange(const Call& call, const Message& message, const LastDeath& death) {
-  const Exchange* exchange = call.vhost()->find_exchange(death.exchange);
+bool claims_internal_exchange(const Call& call, const WayBack& way) {
+  const Exchange* exchange = call.vhost()->find_exchange(way.death.exchange);
   if (!exchange || !exchange->record->internal) return false;
-  return !message.has_died() ||
+  return !way.is_proven ||
          (call.config().trust_publisher_deaths && !call.caller.is_administrator());
 }
 
 // Returns nullopt if no permission would allow the replay.
 std::optional<Permits::Questions> replay_questions(const Call& call, const Message& message,
-                                                   const LastDeath& death) {
+                                                   const WayBack& way) {
+  const LastDeath& death = way.death;
   const Vhost* vhost = call.vhost();
-  if (!vhost || !vhost->find_queue(death.queue) || claims_internal_exchange(call, message, death) ||
-      !may_keep_user_id(call, message, death.queue))
+  if (!vhost || !vhost->find_queue(death.queue) || claims_internal_exchange(call, way) ||
+      (!way.is_proven && !may_keep_user_id(call, message, "")))
     return std::nullopt;
   std::vector<std::string_view> keys = routing_keys_of(message);
   keys.front() = death.routing_key;
   Permits::Questions questions = publish_questions(*vhost, death.exchange, keys);
   questions.push_back(
       Question{Question::Kind::kQueue, vhost->record->name, Access::kWrite, death.queue}.key());
-  if (!message.has_died() && !routes_to_origin(call, message, death, keys))
+  if (!way.is_proven && !routes_to_origin(call, message, death, keys))
     questions.push_back(publish_questions(*vhost, "").front());
   return questions;
 }
 
 }  // namespace
 
-std::string_view obstacle_of(const Call& call, const std::string& origin) {
+WayBack way_to_last_death(const Message& message) {
+  return {last_death(message).value_or(LastDeath{}), message.has_died()};
+}
+
+std::string_view obstacle_of(const Vhost* vhost, std::string_view source,
+                             const std::string& origin) {
   if (origin.empty()) return "no_origin";
-  if (origin == call.name("name")) return "same_queue";
-  const CatalogQueue* queue = call.vhost() ? call.vhost()->find_queue(origin) : nullptr;
+  if (origin == source) return "same_queue";
+  const CatalogQueue* queue = vhost ? vhost->find_queue(origin) : nullptr;
   if (!queue || queue->is_of_exchange()) return "missing";
   if (queue->record->exclusive) return "exclusive";
   return queue->id.valid() ? "" : "unavailable";
 }
 
-bool may_replay(const Call& call, const Message& message, const LastDeath& death) {
-  const auto questions = replay_questions(call, message, death);
+bool may_replay(const Call& call, const Message& message, const WayBack& way) {
+  const auto questions = replay_questions(call, message, way);
   return questions && call.may_all(*questions);
 }
 
-void ReplayClaims::add(const Call& call, const Message& message, const LastDeath& death) {
-  ++messages_[replay_questions(call, message, death)];
+void ReplayClaims::add(const Call& call, const Message& message, const WayBack& way) {
+  ++messages_[replay_questions(call, message, way)];
 }
 
 std::uint64_t ReplayClaims::refused(const Call& call) const {

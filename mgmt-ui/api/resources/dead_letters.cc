@@ -9,6 +9,7 @@
 #include "mgmt-ui/api/browse/message_cursor.h"
 #include "mgmt-ui/api/browse/message_json.h"
 #include "mgmt-ui/api/replay/replay.h"
+#include "mgmt-ui/api/replay/selection.h"
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/queue_use.h"
 #include "mgmt-ui/api/resources/resources.h"
@@ -27,10 +28,11 @@ class DeadLetterGroups {
   bool add(const BrowsedMessage& browsed) {
     constexpr std::size_t kSamples = 3, kSampleBytes = 512, kAllSampleBytes = std::size_t{4} << 20;
     const Message& message = *browsed.message;
-    const LastDeath death = last_death(message).value_or(LastDeath{});
+    const WayBack way = way_to_last_death(message);
+    const LastDeath& death = way.death;
     Group& group = groups_[{death.queue, death.reason, died_at(death) / period_ * period_}];
     ++group.messages;
-    group.claims.add(call_, message, death);
+    group.claims.add(call_, message, way);
     if (group.samples.size() < kSamples) {
       group.samples.push_back(message_to_json(message, false, kSampleBytes));
       sample_bytes_ += message.header().size() + kSampleBytes;
@@ -40,7 +42,7 @@ class DeadLetterGroups {
 
   void find_obstacles() {
     for (auto& [key, group] : groups_) {
-      group.obstacle = obstacle_of(call_, std::get<0>(key));
+      group.obstacle = obstacle_of(call_.vhost(), call_.name("name"), std::get<0>(key));
       if (group.obstacle.empty() && group.claims.refused(call_) == group.messages)
         group.obstacle = Mover::kAccessRefused;
     }

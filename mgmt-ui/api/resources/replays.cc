@@ -1,12 +1,16 @@
 // A replay runs on the node that was asked to start it. Any node lists and cancels it.
 #include "mgmt-ui/api/replay/replays.h"
 
+#include <fmt/format.h>
+
 #include <boost/json.hpp>
 
 #include "mgmt-ui/api/findings/row.h"
+#include "mgmt-ui/api/replay/selection.h"
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/move_messages.h"
 #include "mgmt-ui/api/resources/queue_use.h"
+#include "mgmt-ui/api/resources/replay_start.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 
@@ -25,33 +29,15 @@ std::vector<Replay*> replays_of_path(const Call& call) {
   return found;
 }
 
-// A misspelt "dry_run" must not move messages.
-Replay::Order read_replay_order(JsonBody& body) {
-  for (const auto& field : body.object()) {
-    const std::string_view key = field.key();
-    if (key != "groups" && key != "rate" && key != "dry_run")
-      body.faults().report(json_pointer(key), "the fields are groups, rate and dry_run");
-  }
-  const std::int64_t rate = body.optional_integer("rate").value_or(0);
-  if (body.has("rate") && rate < 1)
-    body.faults().report("/rate", "the rate must be at least 1 message a second");
-  return {DeadLetterSelection::read(body), static_cast<std::uint64_t>(rate),
-          body.flag("dry_run", false)};
-}
-
-Reply start_replay(Call& call) {
+Reply replay_dead_letters(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
   const CatalogQueue* queue = queue_of_path(call);
   if (auto refusal = check_move_source(call, queue)) return std::move(*refusal);
-  const auto replay = std::make_shared<Replay>(call, *queue, read_replay_order(*body));
+  Replay::Order order = read_replay_order(*body, {"groups"});
+  order.task = std::make_unique<DeadLetterSelection>(DeadLetterSelection::read(*body));
   if (body->faults().any()) return bad_request(body->faults());
-  if (!std::ranges::all_of(replays_of_path(call), &Replay::has_ended))
-    return error_answer(409, "in_use", "another replay from this queue is in progress");
-  if (!call.services.component<Replays>() || !call.services.component<Replays>()->add(replay))
-    return error_answer(503, "service_unavailable", "This node can start no further replay.");
-  replay->start();
-  return json_answer(replay->status(), 202);
+  return start_replay(call, *queue, std::move(order));
 }
 
 Reply list_replays(Call& call) {
@@ -83,10 +69,35 @@ Reply cancel_replays(Call& call) {
 
 }  // namespace
 
+// A misspelt "dry_run" must not move messages.
+Replay::Order read_replay_order(JsonBody& body, const std::vector<std::string_view>& task_fields) {
+  const std::string known =
+      fmt::format("the fields are {}, rate and dry_run", fmt::join(task_fields, ", "));
+  for (const auto& field : body.object()) {
+    const std::string_view key = field.key();
+    if (std::ranges::count(task_fields, key) == 0 && key != "rate" && key != "dry_run")
+      body.faults().report(json_pointer(key), json::string(known));
+  }
+  const std::int64_t rate = body.optional_integer("rate").value_or(0);
+  if (body.has("rate") && rate < 1)
+    body.faults().report("/rate", "the rate must be at least 1 message a second");
+  return {nullptr, static_cast<std::uint64_t>(rate), body.flag("dry_run", false)};
+}
+
+Answer start_replay(const Call& call, const CatalogQueue& source, Replay::Order order) {
+  const auto replay = std::make_shared<Replay>(call, source, std::move(order));
+  if (!std::ranges::all_of(replays_of_path(call), &Replay::has_ended))
+    return error_answer(409, "in_use", "another replay from this queue is in progress");
+  if (!call.services.component<Replays>() || !call.services.component<Replays>()->add(replay))
+    return error_answer(503, "service_unavailable", "This node can start no further replay.");
+  replay->start();
+  return json_answer(replay->status(), 202);
+}
+
 void add_replays(RouteTable& table) {
   table.add("/api/coney/queues/{vhost}/{name}/replays",
             {checked_first(at_all_nodes(get(Need::kManagement, list_replays))),
-             post(Need::kManagement, start_replay)});
+             post(Need::kManagement, replay_dead_letters)});
   table.add("/api/coney/queues/{vhost}/{name}/replays/cancel",
             {checked_first(at_all_nodes(post(Need::kManagement, cancel_replays)))});
 }

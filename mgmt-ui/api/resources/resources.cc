@@ -77,6 +77,7 @@ RouteTable all_routes() {
                                                  add_finding_history,
                                                  add_alerts,
                                                  add_dead_letters,
+                                                 add_failed_messages,
                                                  add_replays,
                                                  add_watches,
                                                  add_move_in,

@@ -1,9 +1,8 @@
 // Dead letters by origin, reason and time, and their way back.
 #include <fmt/format.h>
 
-#include <thread>
-
 #include "mgmt-ui/cli/arguments/times.h"
+#include "mgmt-ui/cli/command/replay_run.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 namespace coney::cli::dead_letters {
@@ -68,47 +67,8 @@ json::object order_of(const Arguments& given) {
   return order;
 }
 
-std::string progress_of(const json::value& replay) {
-  const std::int64_t total = replay.at("total").as_int64();
-  if (replay.at("dry_run").as_bool()) return fmt::format("Would send back {} messages", total);
-  return fmt::format("Sent back {} of {} messages", replay.at("moved").as_int64(), total);
-}
-
-Outcome report(const json::value& replay) {
-  std::string text = progress_of(replay);
-  for (const json::value& group : replay.at("staying").as_array()) {
-    text +=
-        fmt::format("\nMessages from {} that stay: {} ({})", json::serialize(group.at("origin")),
-                    group.at("messages").as_int64(), group.at("obstacle").as_string().c_str());
-  }
-  if (replay.at("state") == "finished") return Document{replay, text};
-  const json::value& cause = replay.at(replay.at("stopped") == "" ? "state" : "stopped");
-  return Failure{
-      ExitCode::kUnavailable,
-      fmt::format("Error:\nthe replay has ended early ({})\n{}", cause.as_string().c_str(), text),
-      replay};
-}
-
 Outcome replay(Context& context) {
-  const auto started = context.node.post(path_of(context, "replays"), order_of(context.arguments));
-  if (!started) return started.error();
-  if (context.arguments.has("no-wait"))
-    return Document{*started, "The replay has started; see list_replays"};
-  for (;;) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(250));
-    const auto all = context.node.list(path_of(context, "replays"));
-    if (!all) return all.error();
-    const auto own = std::ranges::find_if(
-        *all, [&](const json::object& one) { return one.at("id") == started->at("id"); });
-    if (own == all->end())
-      return error(ExitCode::kUnavailable,
-                   "the replay's node has stopped or cannot be reached; the remaining messages are "
-                   "still in the queue");
-    const bool runs = own->at("state") == "counting" || own->at("state") == "running";
-    if (context.interactive)
-      context.progress << "\r\x1b[K" << (runs ? progress_of(*own) : "") << std::flush;
-    if (!runs) return report(*own);
-  }
+  return run_replay(context, path_of(context, "replays"), order_of(context.arguments));
 }
 
 Outcome list_replays(Context& context) {

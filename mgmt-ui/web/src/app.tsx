@@ -15,6 +15,7 @@ import { Consumers } from './pages/consumers';
 import { Definitions } from './pages/definitions';
 import { ExchangePage } from './pages/exchange';
 import { Exchanges } from './pages/exchanges';
+import { FailedMessages } from './pages/failed';
 import { HistoryPage } from './pages/history';
 import { Limits } from './pages/limits';
 import { Logins } from './pages/logins';
@@ -98,6 +99,7 @@ const kPlaces: Place[] = [
     page: ({ path }) =>
       path[1] && path[2] ? <QueuePage key={path.join('/')} vhost={path[1]} name={path[2]} /> : <Queues />,
   },
+  { id: 'failed', label: 'Failed messages', group: 'Messages', page: ({ path }) => <FailedMessages key={path.join('/')} vhost={path[1]} queue={path[2]} /> },
   {
     id: 'streams',
     label: 'Streams',

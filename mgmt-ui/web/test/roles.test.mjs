@@ -9,6 +9,7 @@ import { pageTest } from './support/suite.mjs';
 const kEveryone = [
   'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'watch', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings',
   'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'search', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings',
+  'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'failed', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings',
   'queues', 'queues/%2F/seen', 'queues/%2F/seen?tab=bindings', 'queues/%2F/seen?tab=consumers', 'streams', 'streams/%2F/stream.seen', 'messages',
 ];
 // Pages that a tag opens, beyond those for everyone.

@@ -12,6 +12,7 @@ import { ChoiceField } from '../ui/form';
 import { Failure } from '../ui/status';
 import { type Column, RowTable } from '../ui/table';
 import { count, plural, time } from '../ui/value';
+import { FailuresOfQueue } from './failed';
 import { QueueLink } from './links';
 import { MessageView } from './message_view';
 import { isActive, kObstacles, type Replay, ReplayForm, Replays, replaysPath, type Selected } from './replays';
@@ -87,6 +88,7 @@ export function DeadLetterWorkbench({ queue }: { queue: Queue }): JSX.Element {
   const label = chosen.length ? `Send back ${plural(sum(chosen), 'message')}` : 'Send back all';
   return (
     <>
+      <FailuresOfQueue queue={queue} />
       <Replays queue={queue} replays={replays} />
       <div class="fields in-line">
         <ChoiceField label="Group by" value={period} choices={kPeriods} set={(value) => { setKeys([]); setPeriod(value); }} />

@@ -45,29 +45,79 @@ bool await_replay(const Node& node, const std::string& path) {
          listed.body.at(0).at("staying").as_array().empty();
 }
 
-void replay_dead_letters(World& world, Dice& dice) {
-  Queue &origin = new_queue(world, dice), &dead = new_queue(world, dice);
-  origin.is_target = true;
-  dead.moved_to = &origin;
-  for (Queue* queue : {&origin, &dead}) {
-    if (!world.attempt(world.any_node(dice), [&](Client& client) { declare(client, *queue); }))
-      return;
-    queue->may_vanish = false;
-  }
-  const std::vector<MessageId> letters = publish_dead_letters(world, dice, dead);
+void run_replay(World& world, Dice& dice, Queue& dead, const std::vector<MessageId>& letters,
+                const std::string& target, const json::object& order) {
   const std::string path = "/api/coney/queues/%2F/" + dead.name;
-  world.any_node(dice).get(path + "/dead-letters");
   const unsigned disturbances = world.disturbances;
   const bool was_calm = world.is_calm_since(now());
   const Disturbance disturbance(world);
   const Node& node = world.any_node(dice);
-  node.request("POST", path + "/replays", json::object{{"rate", pick(dice, {5, 50, 5000})}});
+  node.request("POST", target, order);
   if (dice.one_in(5)) world.any_node(dice).request("POST", path + "/replays/cancel");
   if (await_replay(node, path + "/replays") && dead.consumer_credit == 0 && !dead.limits.any()) {
     for (const MessageId id : letters) dead.note_purge(id);
   }
   // A queue waits for 30 seconds for a mover whose node has failed.
   if (!was_calm || !world.is_only_disturbance(disturbances)) sleep(30s);
+}
+
+// Also declares the queue that its letters go back to. Returns null after a failure.
+Queue* declare_dead_letter_queue(World& world, Dice& dice) {
+  Queue &origin = new_queue(world, dice), &dead = new_queue(world, dice);
+  origin.is_target = true;
+  dead.moved_to = &origin;
+  for (Queue* queue : {&origin, &dead}) {
+    if (!world.attempt(world.any_node(dice), [&](Client& client) { declare(client, *queue); }))
+      return nullptr;
+    queue->may_vanish = false;
+  }
+  return &dead;
+}
+
+void replay_dead_letters(World& world, Dice& dice) {
+  Queue* const declared = declare_dead_letter_queue(world, dice);
+  if (!declared) return;
+  Queue& dead = *declared;
+  const std::vector<MessageId> letters = publish_dead_letters(world, dice, dead);
+  const std::string path = "/api/coney/queues/%2F/" + dead.name;
+  world.any_node(dice).get(path + "/dead-letters");
+  run_replay(world, dice, dead, letters, path + "/replays",
+             json::object{{"rate", pick(dice, {5, 50, 5000})}});
+}
+
+// Returns nullopt unless the whole queue was read, and has failed messages.
+std::optional<json::value> list_selection(const Node& node, const Queue& dead) {
+  const HttpAnswer listed = node.get("/api/coney/failed-messages/%2F?queue=" + dead.name);
+  if (!listed) return std::nullopt;
+  const auto is_own = [&dead](const json::value& row) {
+    return row.at("queue").as_string() == dead.name;
+  };
+  if (std::ranges::any_of(listed.body.at("partial").as_array(), is_own)) return std::nullopt;
+  for (const json::value& group : listed.body.at("groups").as_array()) {
+    if (is_own(group) && group.at("origin").as_string() == dead.moved_to->name)
+      return group.at("selection");
+  }
+  return std::nullopt;
+}
+
+// Letters that come after the listing have no excuse, so the ledger notices if one is discarded.
+void work_off_inbox(World& world, Dice& dice) {
+  Queue* const dead = declare_dead_letter_queue(world, dice);
+  if (!dead) return;
+  const std::vector<MessageId> seen = publish_dead_letters(world, dice, *dead);
+  const auto selection = list_selection(world.any_node(dice), *dead);
+  if (!selection) return;
+  sleep(os::draw(dice, 0s, 5s));
+  publish_dead_letters(world, dice, *dead);
+  json::object order{{"selection", *selection}, {"rate", pick(dice, {5, 5000})}};
+  const bool discards = dice.one_in(2);
+  if (discards) {
+    for (const MessageId id : seen) dead->copies[id].is_acked = true;
+  } else if (dice.one_in(2)) {
+    order["edit"] = json::parse(R"({"set_headers": {"mended": true}})");
+  }
+  const std::string path = "/api/coney/failed-messages/%2F/" + dead->name;
+  run_replay(world, dice, *dead, seen, path + (discards ? "/discard" : "/send-back"), order);
 }
 
 void read_the_past(World& world, Dice& dice) {
@@ -85,6 +135,7 @@ void read_the_past(World& world, Dice& dice) {
 
 constexpr Activity kIncidentWork[] = {
     {"replay dead letters", 2, 0, replay_dead_letters},
+    {"work off the inbox", 2, 0, work_off_inbox},
     {"read the past", 1, 0, read_the_past},
 };
 
