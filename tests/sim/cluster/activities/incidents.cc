@@ -85,8 +85,9 @@ void replay_dead_letters(World& world, Dice& dice) {
              json::object{{"rate", pick(dice, {5, 50, 5000})}});
 }
 
-// Returns nullopt unless the whole queue was read, and has failed messages.
-std::optional<json::value> list_selection(const Node& node, const Queue& dead) {
+// Returns nullopt unless the whole queue was read, and shows `least` failed messages. A deposed
+// leader may show fewer.
+std::optional<json::value> list_selection(const Node& node, const Queue& dead, std::size_t least) {
   const HttpAnswer listed = node.get("/api/coney/failed-messages/%2F?queue=" + dead.name);
   if (!listed) return std::nullopt;
   const auto is_own = [&dead](const json::value& row) {
@@ -94,7 +95,8 @@ std::optional<json::value> list_selection(const Node& node, const Queue& dead) {
   };
   if (std::ranges::any_of(listed.body.at("partial").as_array(), is_own)) return std::nullopt;
   for (const json::value& group : listed.body.at("groups").as_array()) {
-    if (is_own(group) && group.at("origin").as_string() == dead.moved_to->name)
+    if (is_own(group) && group.at("origin").as_string() == dead.moved_to->name &&
+        group.at("messages").to_number<std::size_t>() >= least)
       return group.at("selection");
   }
   return std::nullopt;
@@ -105,7 +107,7 @@ void work_off_inbox(World& world, Dice& dice) {
   Queue* const dead = declare_dead_letter_queue(world, dice);
   if (!dead) return;
   const std::vector<MessageId> seen = publish_dead_letters(world, dice, *dead);
-  const auto selection = list_selection(world.any_node(dice), *dead);
+  const auto selection = list_selection(world.any_node(dice), *dead, seen.size());
   if (!selection) return;
   sleep(os::draw(dice, 0s, 5s));
   publish_dead_letters(world, dice, *dead);
