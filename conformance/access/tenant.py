@@ -38,6 +38,7 @@ OTHER_NAMES = {"-limits/": {"name": "max-connections"}, "/feature-flags/": {"nam
                "/coney/streams/": {"name": "log"}, "/tracking": {"name": "log"},
                "/stream/super-streams/": {"name": "new-parts"}, "/coney/super-streams/": {"name": "parts"}}
 QUERIES = {"/api/coney/live": "?view=/queues", "/api/coney/log": "?follow=false&backlog=0",
+           "/api/coney/nodes/{node}/log": "?follow=false&backlog=0",
            "/api/coney/queues/{vhost}/{name}/messages": "?routing_key=none",
            "/api/coney/findings/history": "?to=1",  # What is recorded depends on the time.
            "/api/coney/search/{vhost}": "?text=none",

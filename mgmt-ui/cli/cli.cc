@@ -98,15 +98,22 @@ class Run {
 
   // Before anything is said or done: a node answers, and it is the one that -n names. If -n
   // names another node of its cluster, it relays the requests.
-  static std::optional<Failure> check_node(Node& node, const Command& command,
-                                           const Arguments& arguments) {
+  std::optional<Failure> check_node(Node& node, const Command& command,
+                                    const Arguments& arguments) const {
     if (!node.has_link()) return std::nullopt;
     auto name = node.name();
     if (!name && command.works_offline) return std::nullopt;
     if (!name) return name.error();
     const auto wanted = arguments.text("node");
-    if (!wanted || is_meant(*wanted, *name)) return std::nullopt;
+    // Behind a load balancer, the next request may reach another node.
+    if (wanted == *name && data_directory_.empty() && !command.needs_own_connection)
+      node.relay_to(*name);
+    if (!wanted || *wanted == *name) return std::nullopt;
+    // The loopback address stands for any host, unless a member has exactly that name.
+    const bool is_alias = is_meant(*wanted, *name);
+    if (is_alias && !wanted->ends_with("@127.0.0.1")) return std::nullopt;
     const auto member = command.needs_own_connection ? std::nullopt : find_member(node, *wanted);
+    if (is_alias && member != wanted) return std::nullopt;
     if (!member) return another_node(*wanted, *name);
     node.relay_to(*member);
     name = node.name();

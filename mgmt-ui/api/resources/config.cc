@@ -8,6 +8,7 @@
 #include "broker/log/log_level.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
+#include "mgmt-ui/api/routing/forwarding.h"
 
 // GET /api/config: every setting with what it means, its default, the value that it has and who has
 // given it that: also what was changed while the node runs.
@@ -130,7 +131,13 @@ void add_rows(const ConfigKey& row, std::span<const AppliedSetting> settings,
   rows.back()["source"] = "default";
 }
 
+std::optional<NodeNumber> node_of_settings(const Call& call) {
+  return other_node(call, call.request.parameter("node").value_or(""));
+}
+
 Reply explain(Call& call) {
+  const auto node = call.request.parameter("node");
+  if (node && *node != call.config().node_name) return no_such_object();
   std::vector<json::object> rows;
   for (const ConfigKey& row : config_keys()) {
     if (row.refusal.empty()) add_rows(row, call.services.settings(), rows);
@@ -144,7 +151,7 @@ Reply explain(Call& call) {
 }  // namespace
 
 void add_config(RouteTable& table) {
-  table.add("/api/config", {get(Need::kAdministrator, explain)});
+  table.add("/api/config", {at_node(node_of_settings, get(Need::kAdministrator, explain))});
 }
 
 }  // namespace coney::management

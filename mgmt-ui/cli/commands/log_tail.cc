@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "broker/log/log_line.h"
+#include "mgmt-ui/api/http/request.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/node/event_reader.h"
 
@@ -18,8 +19,8 @@ namespace {
 constexpr long long kUsualLines = 50;
 constexpr long long kMostLines = 1000;  // that a node remembers
 
-constexpr Option kTailOptions[] = {{"number", 'N'}};
-constexpr Option kStreamOptions[] = {{"duration", 'd'}};
+constexpr Option kTailOptions[] = {{"number", 'N'}, {"level"}, {"text"}};
+constexpr Option kStreamOptions[] = {{"duration", 'd'}, {"level"}, {"text"}};
 
 long long number_of(const Arguments& arguments) {
   const auto given = arguments.text("number");
@@ -61,6 +62,7 @@ std::string line_of(const EventReader::Event& event) {
     const json::value* count = line.if_contains("count");
     return count ? fmt::format("({} lines skipped)\n", json::serialize(*count)) : "";
   }
+  if (event.name == "interrupted") return fmt::format("({})\n", text_at(line, "reason"));
   if (event.name != "log") return {};
   return log::format_line(
       {.time = time_of(std::string(text_at(line, "time"))),
@@ -71,10 +73,15 @@ std::string line_of(const EventReader::Event& event) {
       log::Format::kPlaintext);
 }
 
+std::string log_target(const Arguments& given, long long backlog) {
+  return fmt::format("/api/coney/log?level={}&text={}&backlog={}",
+                     management::percent_encode(given.text_or("level", "debug")),
+                     management::percent_encode(given.text_or("text", "")), backlog);
+}
+
 Outcome log_tail(Context& context) {
-  const auto reply =
-      context.node.send({.target = fmt::format("/api/coney/log?level=debug&follow=false&backlog={}",
-                                               number_of(context.arguments))});
+  const std::string target = log_target(context.arguments, number_of(context.arguments));
+  const auto reply = context.node.send({.target = target + "&follow=false"});
   if (!reply) return reply.error();
   EventReader reader;
   for (const EventReader::Event& event : reader.feed(reply->body)) {
@@ -89,12 +96,11 @@ Outcome log_tail_stream(Context& context) {
     most = std::chrono::milliseconds(static_cast<long long>(*to_number(*seconds) * 1000));
   }
   EventReader reader;
-  const auto done = context.node.follow("/api/coney/log?level=debug&backlog=0", most,
-                                        [&](std::string_view bytes) {
-                                          for (const EventReader::Event& event : reader.feed(bytes))
-                                            context.output << line_of(event);
-                                          context.output << std::flush;
-                                        });
+  const auto print = [&](std::string_view bytes) {
+    for (const EventReader::Event& event : reader.feed(bytes)) context.output << line_of(event);
+    context.output << std::flush;
+  };
+  const auto done = context.node.follow(log_target(context.arguments, 0), most, print);
   if (!done) return done.error();
   return Done{};
 }
@@ -126,21 +132,19 @@ std::string announce_stream(const Context& context) {
 
 constexpr Command kCommands[] = {
     {.name = "log_tail",
-     .usage = "[--number|-N <number>]",
+     .usage = "[--number|-N <number>] [--level <level>] [--text <text>]",
      .help = "Prints the last lines of the log",
      .run = log_tail,
      .announce = announce_tail,
      .options = kTailOptions,
-     .check = check_number,
-     .needs_own_connection = true},
+     .check = check_number},
     {.name = "log_tail_stream",
-     .usage = "[--duration|-d <seconds>]",
+     .usage = "[--duration|-d <seconds>] [--level <level>] [--text <text>]",
      .help = "Prints the log as it is written",
      .run = log_tail_stream,
      .announce = announce_stream,
      .options = kStreamOptions,
-     .check = check_duration,
-     .needs_own_connection = true},
+     .check = check_duration},
 };
 
 }  // namespace

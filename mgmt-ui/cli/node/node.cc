@@ -90,6 +90,17 @@ class RelayLink final : public NodeLink {
     return link_->send(relayed);
   }
 
+  // Streams are not relayed. The log, which differs between nodes, has a route that names the node.
+  Result<NodeReply> follow(const NodeRequest& request,
+                           std::optional<std::chrono::milliseconds> most,
+                           const std::function<void(std::string_view)>& take) override {
+    constexpr std::string_view kOwnLog = "/api/coney/log?";
+    NodeRequest named = request;
+    if (named.target.starts_with(kOwnLog))
+      named.target.replace(0, kOwnLog.size() - 1, api_path({"coney", "nodes", name_, "log"}));
+    return link_->follow(named, most, take);
+  }
+
  private:
   const std::unique_ptr<NodeLink> link_;
   const std::string name_;

@@ -164,9 +164,21 @@ void drain_node(World& world, Dice& dice) {
   Node* const node = unclaimed_node(world, dice);
   if (!node) return;
   const Claim claim(world, *node);
-  node->control({"drain"});
+  Node& entry = dice.one_in(2) ? *node : node_to_work_at(world, dice);
+  // A relayed request that has timed out could still arrive after the revival.
+  if (!entry.control({"drain", "-n", node->name()}) && &entry != node) return node->stop();
   sleep(os::draw(dice, 0s, 3s));
   if (dice.one_in(2) || !node->control({"revive"})) node->stop();
+}
+
+// The simulated nodes keep no lines, so this checks only that the stream is served.
+void follow_log(World& world, Dice& dice) {
+  const Time began = now();
+  Node &entry = world.any_node(dice), &source = pick(dice, world.nodes);
+  const CommandResult result =
+      entry.control({"log_tail_stream", "-q", "-d", "3", "-n", source.name()});
+  if (world.is_calm_since(began) && !result)
+    violate(6, "{} cannot follow the log of {}: {}", entry.name(), source.name(), result.errors);
 }
 
 void stop_and_start_app(World& world, Dice& dice) {
@@ -232,6 +244,7 @@ constexpr Activity kOperations[] = {
     {"purge", 2, 0, purge_queue},
     {"delete a queue", 2, 0, delete_queue},
     {"drain", 2, 0, drain_node},
+    {"follow a log", 1, Activity::kNeedsCluster, follow_log},
     {"stop and start the app", 1, 0, stop_and_start_app},
     {"leave and join", 1, Activity::kLosesDisk, leave_and_join},
     {"replace a node", 2, Activity::kLosesDisk, replace_node},

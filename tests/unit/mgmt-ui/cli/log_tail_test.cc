@@ -51,6 +51,14 @@ TEST_F(LogTailTest, OfTooManyBytesTheNewestLinesAreLeft) {
   EXPECT_NE(output.find("lines skipped)"), output.npos);
 }
 
+TEST_F(LogTailTest, LevelAndTextChooseLines) {
+  add("a&b");
+  add("a&b", log::Level::kError);
+  add("a", log::Level::kError);
+  EXPECT_EQ(lines_of(output_of("coneyctl log_tail --level error --text a&b")), 1);
+  EXPECT_NE(run("coneyctl log_tail --level loud").code, ExitCode::kOk);
+}
+
 TEST_F(LogTailTest, NumbersThatAreNoneAreWrongUsage) {
   for (const char* wrong : {"-N 0", "-N 1001", "-N many"}) {
     EXPECT_EQ(run(std::string("coneyctl log_tail ") + wrong).code, ExitCode::kUsage) << wrong;
