@@ -57,6 +57,7 @@ Answer status_of(const Call& call, const GroupStatus& group) {
     row["Commit Index"] = group.applied;
     row["Last Applied"] = std::min(replica.last, group.applied);
     row["Term"] = group.term;
+    if (!replica.leads && !is_online(call, replica.node)) row["Raft State"] = "noproc";
     rows.push_back(std::move(row));
   }
   return json_answer(std::move(rows));

@@ -107,10 +107,12 @@ json::value readers_of(const json::object& stream, const json::object& member,
 json::object stream_row(const json::object& stream, const json::object& member,
                         const json::value& last_entry, const json::value& readers) {
   const bool writes = leads(member);
-  const bool has_all = writes || value_of(member, "Last Log Index") == last_entry;
+  const bool is_down = value_of(member, "Raft State") == json::value("noproc");
+  const bool has_all = writes || (!is_down && value_of(member, "Last Log Index") == last_entry);
+  const char* const role = is_down ? "down" : "replica";
   const json::value term = value_of(member, "Term");
   const json::value offset = has_all ? last_offset(stream) : nullptr;
-  return {{"role", writes ? "writer" : "replica"},
+  return {{"role", writes ? "writer" : role},
           {"node", value_of(member, "Node Name")},
           {"epoch", term.is_null() ? json::value(1) : term},
           {"offset", offset},
