@@ -211,6 +211,18 @@ TEST_F(AccessTest, ClientsOfAProxyFailSeparatelyAndNeverBecomeLocal) {
   EXPECT_EQ(get("/api/whoami").status, 401u);
 }
 
+TEST_F(AccessTest, AWrongPasswordBehindATrustedProxyLocksNobodyElseOut) {
+  changeable_config().proxy_trusted_sources = {{{10, 0, 0, 0}, 8}};
+  peer_.address = "10.0.0.1";
+  headers_ = {{"x-forwarded-for", "192.0.2.1"}};
+  as("mgr", "outdated");
+  while (get("/api/whoami").status == 401u) continue;
+  EXPECT_EQ(get("/api/whoami").status, 429u);
+  headers_ = {{"x-forwarded-for", "192.0.2.2"}};
+  as("mgr");
+  EXPECT_EQ(get("/api/whoami").status, 200u);
+}
+
 TEST_F(AccessTest, AProtectedUserChangesOnlyThroughTheLocalSocket) {
   add_user("kept", {"protected"});
   EXPECT_EQ(put("/api/users/kept", R"({"password":"x","tags":""})").status, 400u);
