@@ -3,6 +3,7 @@
 
 #include "mgmt-ui/cli/arguments/times.h"
 #include "mgmt-ui/cli/command/replay_run.h"
+#include "mgmt-ui/cli/command/json_argument.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 namespace coney::cli::dead_letters {
@@ -16,6 +17,7 @@ constexpr Option kReplayOptions[] = {{"origin"},
                                      {"reason"},
                                      {"since"},
                                      {"until"},
+                                     {"groups"},
                                      {"rate"},
                                      {"dry-run", 0, Option::Kind::kFlag},
                                      {"no-wait", 0, Option::Kind::kFlag}};
@@ -55,6 +57,17 @@ Outcome list_groups(Context& context) {
   return table;
 }
 
+std::optional<std::string> check_replay(const Arguments& given) {
+  const auto groups = given.text("groups");
+  if (!groups) return check_period(given);
+  for (const char* name : {"origin", "reason", "since", "until"}) {
+    if (given.has(name)) return fmt::format("--groups excludes --{}", name);
+  }
+  const auto list = parse_json_argument(*groups);
+  if (list && list->is_array()) return std::nullopt;
+  return "--groups must be a JSON array, as in the HTTP API";
+}
+
 json::object order_of(const Arguments& given) {
   json::object group, order{{"dry_run", given.has("dry-run")}};
   for (const char* name : {"origin", "reason"}) {
@@ -63,6 +76,7 @@ json::object order_of(const Arguments& given) {
   if (const auto time = time_option(given, "since")) group["from"] = *time;
   if (const auto time = time_option(given, "until")) group["to"] = *time;
   order["groups"].emplace_array().push_back(group);
+  if (const auto groups = given.text("groups")) order["groups"] = *parse_json_argument(*groups);
   if (const auto rate = given.text("rate")) order["rate"] = *rate;
   return order;
 }
@@ -110,13 +124,14 @@ constexpr Command kCommands[] = {
     of_queue("list_replays", "Shows the progress of the replays from a queue", list_replays),
     {.name = "replay_dead_letters",
      .usage = "[--vhost <vhost>] <queue> [--origin <queue>] [--reason <reason>] [--since <time>] "
-              "[--until <time>] [--rate <messages a second>] [--dry-run] [--no-wait]",
+              "[--until <time>] [--groups <json>] "
+              "[--rate <messages a second>] [--dry-run] [--no-wait]",
      .help = "Sends dead letters back to the queues that they came from",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = replay,
      .options = kReplayOptions,
-     .check = check_period,
+     .check = check_replay,
      .timeout = 86'400},
     of_queue("cancel_replay", "Cancels the replay from a queue", cancel_replay),
 };

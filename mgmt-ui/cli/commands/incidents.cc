@@ -14,8 +14,10 @@ namespace {
 constexpr Option kHistoryOptions[] = {
     {"since"}, {"until"}, {"points"}, {"marks", 0, Option::Kind::kFlag}};
 // The last one is not for the export.
-constexpr Option kAuditOptions[] = {{"since"}, {"until"},  {"kind"},   {"name"},
-                                    {"by"},    {"action"}, {"search"}, {"limit"}};
+constexpr Option kAuditOptions[] = {
+    {"since"}, {"until"},  {"kind"},   {"name"},
+    {"by"},    {"action"}, {"search"}, {"no-routine", 0, Option::Kind::kFlag},
+    {"limit"}};
 constexpr Option kPastOptions[] = {{"since"}, {"until"}, {"name"}, {"limit"}};
 constexpr Option kMuteOptions[] = {{"for"}, {"reason"}};
 
@@ -83,7 +85,7 @@ std::string filtered(const std::string& path, const Arguments& given, const std:
       target +=
           fmt::format("&{}={}", name == "by" ? "user" : name, management::percent_encode(*value));
   }
-  return target;
+  return given.has("no-routine") ? target + "&routine=false" : target;
 }
 
 Outcome list_audit(Context& context) {
@@ -171,17 +173,18 @@ constexpr Command kCommands[] = {
      .check = check_history},
     {.name = "list_audit",
      .usage = "[--vhost <vhost>] [--kind <kind>] [--name <name>] [--by <user>] [--action <action>] "
-              "[--search <text>] [--since <time>] [--until <time>] [--limit <number>]",
+              "[--search <text>] [--since <time>] [--until <time>] [--no-routine] "
+              "[--limit <number>]",
      .help = "Lists the newest entries of the audit log",
      .run = list_audit,
      .options = kAuditOptions,
      .check = check_period},
     {.name = "export_audit",
      .usage = "[--vhost <vhost>] [--kind <kind>] [--name <name>] [--by <user>] [--action <action>] "
-              "[--search <text>] [--since <time>] [--until <time>]",
+              "[--search <text>] [--since <time>] [--until <time>] [--no-routine]",
      .help = "Prints all matching entries of the audit log as CSV",
      .run = export_audit,
-     .options = std::span(kAuditOptions).first(7),
+     .options = std::span(kAuditOptions).first(8),
      .check = check_period,
      .timeout = 600},
     {.name = "list_findings",

@@ -14,7 +14,7 @@ namespace {
 
 struct PolicyKind {
   std::string_view resource;  // in paths
-  std::string_view clear, list, set;
+  std::string_view clear, list, set, simulate;
   std::string_view clear_help, list_help, set_help;
   std::string_view cleared, listed, changed;  // in what is said before
 };
@@ -24,6 +24,7 @@ constexpr PolicyKind kPolicies{
     .clear = "clear_policy",
     .list = "list_policies",
     .set = "set_policy",
+    .simulate = "simulate_policy",
     .clear_help = "Removes a policy",
     .list_help = "Lists the policies of a virtual host",
     .set_help = "Sets or replaces a policy",
@@ -36,6 +37,7 @@ constexpr PolicyKind kOperatorPolicies{
     .clear = "clear_operator_policy",
     .list = "list_operator_policies",
     .set = "set_operator_policy",
+    .simulate = "simulate_operator_policy",
     .clear_help = "Removes an operator policy",
     .list_help = "Lists the operator policies of a virtual host",
     .set_help =
@@ -47,17 +49,41 @@ constexpr PolicyKind kOperatorPolicies{
 
 constexpr Option kOptions[] = {{"priority"}, {"apply-to"}};
 
-template <const PolicyKind& kind>
-Outcome set(Context& context) {
+Result<json::object> policy_of(const Context& context) {
   auto definition = parse_json_argument(context.argument(2));
   if (!definition) return definition.error();
-  const json::object body{
+  return json::object{
       {"pattern", context.argument(1)},
       {"definition", std::move(*definition)},
       {"priority", to_integer(context.arguments.text_or("priority", "0")).value_or(0)},
       {"apply-to", context.arguments.text_or("apply-to", "all")}};
+}
+
+// A name alone stands for the removal of that policy.
+template <const PolicyKind& kind>
+Outcome simulate(Context& context) {
+  const auto body = context.count() == 1 ? Result<json::object>(json::object{{"deleted", true}})
+                                         : policy_of(context);
+  if (!body) return body.error();
+  constexpr std::size_t kMostItems = 500;  // The limit of the HTTP API.
+  const std::string path =
+      api_path({kind.resource, context.vhost(), context.argument(0), "simulation"});
+  const auto effect = context.node.post(fmt::format("{}?items={}", path, kMostItems), *body);
+  if (!effect) return effect.error();
+  Table table{.columns = {"kind", "name", "type", "wins", "unsupported", "changes"}, .rows = {}};
+  for (const json::value& item : effect->at("items").as_array())
+    table.rows.emplace_back(item.as_object())["changes"] = json::serialize(item.at("changes"));
+  if (table.rows.size() == kMostItems)
+    context.progress << "Only the first " << kMostItems << " objects are listed.\n";
+  return table;
+}
+
+template <const PolicyKind& kind>
+Outcome set(Context& context) {
+  const auto body = policy_of(context);
+  if (!body) return body.error();
   const std::string path = api_path({kind.resource, context.vhost(), context.argument(0)});
-  auto set = context.node.put(path, body);
+  auto set = context.node.put(path, *body);
   if (set) return Done{};
   auto known = get_vhost(context, context.vhost());
   return known ? set.error() : known.error();
@@ -110,6 +136,11 @@ std::optional<std::string> check_priority(const Arguments& arguments) {
   return "the priority must be a whole number, not '" + priority + "'";
 }
 
+std::optional<std::string> check_simulation(const Arguments& arguments) {
+  if (arguments.positional().size() == 2) return "a pattern needs a definition";
+  return check_priority(arguments);
+}
+
 template <const PolicyKind& kind>
 constexpr Command kCommands[] = {
     {.name = kind.clear,
@@ -134,6 +165,15 @@ constexpr Command kCommands[] = {
      .announce = announce_set<kind>,
      .options = kOptions,
      .check = check_priority},
+    {.name = kind.simulate,
+     .usage = "[--vhost <vhost>] [--priority <priority>] [--apply-to <apply-to>] <name> "
+              "[<pattern> <definition>]",
+     .help = "Shows what setting the policy would change, or removing it if only a name is given",
+     .min_arguments = 1,
+     .max_arguments = 3,
+     .run = simulate<kind>,
+     .options = kOptions,
+     .check = check_simulation},
 };
 
 }  // namespace

@@ -13,18 +13,21 @@ constexpr std::string_view kGrantHint =
     "Done. Don't forget to grant the user permissions to some virtual hosts! See 'rabbitmqctl help "
     "set_permissions' to learn more.";
 
-constexpr Option kAddOptions[] = {{"pre-hashed-password", 0, Option::Kind::kFlag}};
+constexpr Option kAddOptions[] = {{"pre-hashed-password", 0, Option::Kind::kFlag},
+                                  {"no-password", 0, Option::Kind::kFlag},
+                                  {"tags"}};
 
 std::string user_path(std::string_view name) {
   return api_path({"users", name});
 }
 
-json::object body_of(const Arguments& arguments, const std::string& password) {
-  const std::string_view key = arguments.has("pre-hashed-password") ? "password_hash" : "password";
-  return {{key, password}, {"tags", json::array()}};
-}
-
-Outcome add_user(Context& context) {
+Result<json::object> new_user_of(Context& context) {
+  const Arguments& given = context.arguments;
+  json::object user{{"tags", given.text_or("tags", "")}};
+  if (given.has("no-password")) {
+    user["password_hash"] = "";
+    return user;
+  }
   auto password = password_of(context);
   if (!password) return password.error();
   if (password->empty()) {
@@ -32,13 +35,26 @@ Outcome add_user(Context& context) {
                  "Password cannot be an empty string; clear it afterwards "
                  "with clear_password if that is what you want");
   }
+  user[given.has("pre-hashed-password") ? "password_hash" : "password"] = *password;
+  return user;
+}
+
+std::optional<std::string> check_add(const Arguments& given) {
+  const bool has_password = given.positional().size() > 1 || given.has("pre-hashed-password");
+  if (has_password && given.has("no-password")) return "--no-password excludes a password";
+  return std::nullopt;
+}
+
+Outcome add_user(Context& context) {
+  const auto user = new_user_of(context);
+  if (!user) return user.error();
   const std::string& name = context.argument(0);
   auto existing = context.node.find(user_path(name));
   if (!existing) return existing.error();
   if (!existing->is_null()) {
     return error(ExitCode::kSoftware, fmt::format("User \"{}\" already exists", name));
   }
-  auto added = context.node.put(user_path(name), body_of(context.arguments, *password));
+  auto added = context.node.put(user_path(name), *user);
   if (!added) return added.error();
   return Message{std::string(kGrantHint)};
 }
@@ -140,12 +156,14 @@ std::string announce_authenticate(const Context& context) {
 constexpr Command kCommands[] = {
     {.name = "add_user",
      .usage = "<username> [<password>] [<password_hash> --pre-hashed-password]",
-     .help = "Creates a user; the password may be read from standard input",
+     .help = "Creates a user; the password may be read from standard input. Also takes "
+             "--tags <tag1>,<tag2> and --no-password",
      .min_arguments = 1,
      .max_arguments = 2,
      .run = add_user,
      .announce = announce_add,
-     .options = kAddOptions},
+     .options = kAddOptions,
+     .check = check_add},
     {.name = "authenticate_user",
      .usage = "<username> <password>",
      .help = "Attempts to authenticate a user. Exits with a non-zero code if it fails.",

@@ -11,6 +11,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr std::string_view kResource = "vhost-limits";
+constexpr Option kClearOptions[] = {{"limit"}};
 constexpr Option kListOptions[] = {{"global", 0, Option::Kind::kFlag}};
 
 Outcome set(Context& context) {
@@ -22,11 +23,19 @@ Outcome set(Context& context) {
 Outcome clear(Context& context) {
   auto known = get_vhost(context, context.vhost());
   if (!known) return known.error();
+  if (const auto limit = context.arguments.text("limit"))
+    return clear_limits(context, kResource, context.vhost(), *limit);
   // Deleting the limits one by one would leave the vhost in the list of limits.
   auto removed =
       context.node.remove(api_path({"parameters", kResource, context.vhost(), "limits"}));
   if (!removed) return removed.error();
   return Done{};
+}
+
+std::optional<std::string> check_clear(const Arguments& arguments) {
+  const auto limit = arguments.text("limit");
+  if (!limit || limit == "max-connections" || limit == "max-queues") return std::nullopt;
+  return "--limit must be max-connections or max-queues";
 }
 
 Outcome list_all(Context& context) {
@@ -64,10 +73,12 @@ std::string announce_list(const Context& context) {
 
 constexpr Command kCommands[] = {
     {.name = "clear_vhost_limits",
-     .usage = "[--vhost <vhost>]",
-     .help = "Clears the limits of a virtual host",
+     .usage = "[--vhost <vhost>] [--limit max-connections|max-queues]",
+     .help = "Clears the limits of a virtual host, or one of them",
      .run = clear,
-     .announce = announce_clear},
+     .announce = announce_clear,
+     .options = kClearOptions,
+     .check = check_clear},
     {.name = "list_vhost_limits",
      .usage = "[--vhost <vhost>] [--global] [--no-table-headers]",
      .help = "Shows the limits of one virtual host or of all virtual hosts",
