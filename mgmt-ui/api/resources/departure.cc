@@ -20,6 +20,7 @@ namespace {
 struct Departure {
   AffectedQueues without_majority, other_leader, away, gone;
   std::size_t handovers = 0;  // Queues that the node leads, and that another node can take over.
+  std::size_t leaders = 0;    // Replicated queues that the node leads.
 };
 
 void judge_replicated(const Call& call, const ClusterCopies& copies, const CatalogQueue& queue,
@@ -28,6 +29,7 @@ void judge_replicated(const Call& call, const ClusterCopies& copies, const Catal
     return copy.node != node && copy.counts() && !call.catalog().nodes().at(copy.node)->drained;
   };
   const QueueCopies group = copies.of(queue);
+  if (group.leader == node) ++departure.leaders;
   // The node may still win an election that is under way.
   const bool may_win = group.leader == NodeNumber{} && group.at(node).counts() &&
                        group.has_majority_without(NodeNumber{});
@@ -75,6 +77,7 @@ Answer departure_of(Call& call, const ClusterCopies& copies) {
                                   {"without_majority", departure.without_majority.take()},
                                   {"other_leader", departure.other_leader.take()},
                                   {"handovers", departure.handovers},
+                                  {"leaders", departure.leaders},
                                   {"away", departure.away.take()},
                                   {"gone", departure.gone.take()},
                                   {"connections", connections}});

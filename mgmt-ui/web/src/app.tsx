@@ -45,6 +45,7 @@ import { link, type Route, useRoute } from './route/route';
 import { Login } from './session/login';
 import { isAdministrator, isMonitoring, isPolicymaker, logOut, type Permission, resume, setPermissions, useSession } from './session/session';
 import { useKeptFocus } from './ui/focus';
+import { AnsweringNode, ClusterName, NavGroup } from './ui/sidebar';
 import { Empty } from './ui/status';
 import { type Theme, useTheme } from './ui/theme';
 import { Toasts } from './ui/toast';
@@ -190,28 +191,22 @@ function NowCount() {
 function Navigation(props: { current: string; vhost: string | undefined; chosen: () => void }) {
   const places = kPlaces.filter((place) => place.allowed?.() ?? true);
   const groups = [...new Set(places.map((place) => place.group))];
+  const current = places.find((place) => place.id === props.current);
   return (
     <nav aria-label="Pages">
       {groups.map((group) => (
-        <div key={group} class="nav-group">
-          {group && <h2>{group}</h2>}
-          <ul>
-            {places
-              .filter((place) => place.group === group)
-              .map((place) => (
-                <li key={place.id}>
-                  <a
-                    href={link([place.id], { vhost: props.vhost })}
-                    aria-current={place.id === props.current ? 'page' : undefined}
-                    onClick={props.chosen}
-                  >
-                    {place.label}
-                    {place.id === kFirstPlace && <NowCount />}
-                  </a>
-                </li>
-              ))}
-          </ul>
-        </div>
+        <NavGroup key={group} name={group} current={current?.group === group ? current.id : undefined}>
+          {places
+            .filter((place) => place.group === group)
+            .map((place) => (
+              <li key={place.id}>
+                <a href={link([place.id], { vhost: props.vhost })} aria-current={place === current ? 'page' : undefined} onClick={props.chosen}>
+                  {place.label}
+                  {place.id === kFirstPlace && <NowCount />}
+                </a>
+              </li>
+            ))}
+        </NavGroup>
       ))}
     </nav>
   );
@@ -253,7 +248,6 @@ function Frame(props: { user: string; tags: string[] }) {
   const route = useRoute();
   const [isOpen, setOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
-  const overview = useLive<OverviewData>('/overview?disable_stats=true', { once: true });
   const place = kPlaces.find((one) => one.id === (route.path[0] ?? kFirstPlace) && (one.allowed?.() ?? true));
   const where = route.path.slice(1).join(' / ');
   const isFirst = useRef(true);
@@ -268,8 +262,6 @@ function Frame(props: { user: string; tags: string[] }) {
   useShortcuts();
   const permissions = useLive<Permission[]>('/whoami/permissions').data;
   useEffect(() => setPermissions(permissions), [permissions]);
-  const version = overview.data?.erlang_full_version?.replace(/^none: /, '') ?? '';
-  const name = overview.data?.cluster_name ?? overview.data?.node ?? '';
   const menu = useRef<HTMLButtonElement>(null);
   const closeMenu = (event: KeyboardEvent) => {
     if (event.key !== 'Escape' || !isOpen) return;
@@ -293,17 +285,12 @@ function Frame(props: { user: string; tags: string[] }) {
               <NowCount />
             </button>
             <strong>Coney</strong>
-            <span class="muted" title={`${name}${version && `, ${version}`}`}>
-              {name}
-            </span>
+            <ClusterName />
           </div>
           <div class="side">
             <Navigation current={place?.id ?? ''} vhost={route.query['vhost']} chosen={leaveMenu} />
             <Preferences />
-            <div class="version muted">
-              <div>{version}</div>
-              {overview.data && <div class="wraps">Answered by {overview.data.node}</div>}
-            </div>
+            <AnsweringNode />
             <div class="me">
               <span>
                 <strong>{props.user}</strong>

@@ -4,6 +4,7 @@ import { applyTheme } from './ui/theme';
 import './style/base.css';
 import './style/layout.css';
 import './style/parts.css';
+import './style/phone.css';
 
 applyTheme();
 render(<App />, document.getElementById('app')!);

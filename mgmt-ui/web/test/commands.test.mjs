@@ -2,19 +2,9 @@
 import assert from 'node:assert/strict';
 import { open, settled } from './support/browser.mjs';
 import { until } from './support/broker.mjs';
-import { runLine } from './support/command.mjs';
+import { inDialog, runLine } from './support/command.mjs';
 import { consume } from './support/consumer.mjs';
 import { pageTest } from './support/suite.mjs';
-
-async function inDialog(page, button, broker, fill = async () => undefined) {
-  await page.getByRole('button', { name: button, exact: true }).first().click();
-  const dialog = page.getByRole('dialog');
-  await fill(dialog);
-  const said = await runLine(dialog, broker);
-  await page.keyboard.press('Escape');
-  await dialog.waitFor({ state: 'detached' });
-  return said;
-}
 
 const kQueue = "it's a $(queue)";
 const path = (name) => encodeURIComponent(name);
@@ -112,7 +102,7 @@ async function lackingOf(page, button, name) {
   if (await value.count()) await value.fill('1'); // without it there is nothing to be done yet
   const lacking = [];
   for (const kind of ['curl', 'coneyctl']) {
-    if ((await dialog.locator(`details.commands pre[aria-label=${kind}]`).count()) !== 1) lacking.push(`${name}: ${kind}`);
+    if ((await dialog.locator(`.form-end details.commands pre[aria-label=${kind}]`).count()) !== 1) lacking.push(`${name}: ${kind}`);
   }
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });

@@ -38,6 +38,8 @@ test('pages name the node that answers, and a queue of a stopped node has unknow
   await open(page, nodes[1], 'queues');
   await page.getByRole('row', { name: /far .* down unknown unknown unknown/ }).waitFor();
   await open(page, nodes[1], 'queues/%2F/far');
+  await page.getByText('until its node rabbit@127.0.0.3 serves it again').waitFor();
+  assert.equal(await page.getByRole('button', { name: 'Purge' }).count(), 0);
   await page.getByRole('button', { name: 'Delete', exact: true }).click();
   await page.getByText('an unknown number of messages').waitFor();
   assert.deepEqual(page.faults, []);

@@ -16,12 +16,36 @@ pageTest('a long name makes no page wider than a phone', kPhone, async (page, br
   }
 });
 
+pageTest('wide tables and tabs need no scrolling sideways', kPhone, async (page, broker) => {
+  await broker.api('PUT', '/queues/%2F/tabbed', { durable: true });
+  for (const place of ['audit', 'nodes', 'users', 'users/guest', 'vhosts', 'queues/%2F/tabbed']) {
+    await open(page, broker, place);
+    await settled(page);
+    const parts = page.locator('.table-scroll, [role=tablist]');
+    await parts.first().waitFor();
+    assert.equal(await parts.evaluateAll((all) => all.some((part) => part.scrollWidth > part.clientWidth)), false, place);
+  }
+});
+
 pageTest('the menu opens and leads somewhere', kPhone, async (page) => {
   const pages = page.getByRole('navigation', { name: 'Pages' });
   await page.getByRole('button', { name: 'Menu' }).click();
   await pages.getByRole('link', { name: 'Exchanges' }).click();
   await page.getByRole('heading', { name: 'Exchanges' }).waitFor();
   assert.equal(await pages.isVisible(), false);
+});
+
+pageTest('a folded group of the menu stays so until one of its pages is opened, whose link is then in sight', { context: { viewport: { width: 1024, height: 500 } } }, async (page, broker) => {
+  const pages = page.getByRole('navigation', { name: 'Pages' });
+  await pages.getByRole('button', { name: 'Admin' }).click();
+  await page.reload();
+  await pages.getByRole('button', { name: 'Admin', expanded: false }).waitFor();
+  assert.equal(await pages.getByRole('link', { name: 'Move in' }).count(), 0);
+  await open(page, broker, 'moving');
+  await until('the link is in sight', async () => {
+    const [link, menu] = [await pages.getByRole('link', { name: 'Move in' }).boundingBox(), await pages.boundingBox()];
+    return link.y + link.height <= menu.y + menu.height;
+  });
 });
 
 pageTest('the keyboard is enough', {}, async (page, broker) => {

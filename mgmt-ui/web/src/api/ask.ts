@@ -13,7 +13,7 @@ export interface Asked<T> {
 const kRest = 300; // milliseconds
 
 // `action` undefined: nothing to ask. It must change nothing on the server.
-export function useAnswer<T>(action: Action | undefined): Asked<T> {
+export function useAnswer<T>(action: Omit<Action, 'cli'> | undefined): Asked<T> {
   const [state, setState] = useState<Asked<T>>({ data: undefined, error: undefined, isBusy: false });
   const question = action && JSON.stringify([action.method, action.path, action.body]);
   useEffect(() => {

@@ -26,7 +26,7 @@ interface Event {
 
 const kGather = 50; // milliseconds: a page that comes names all that it shows
 const kRetry = 3_000;
-const kSilence = 40_000; // longer than the server ever says nothing
+const kSilence = 20_000; // longer than the server ever says nothing
 const kMostViews = 16;
 const kLongestQuery = 8_000; // characters
 
@@ -103,7 +103,7 @@ function later(milliseconds: number): void {
 // A connection may be gone without a word.
 setInterval(() => {
   if (stream && performance.now() - aliveAt > kSilence) stream.abort(), begin();
-}, kSilence / 4);
+}, kRetry);
 
 // A page that nobody looks at costs nothing.
 document.addEventListener('visibilitychange', () => later(0));

@@ -2,9 +2,11 @@
 
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { type ApiError, get, withQuery } from '../api/client';
+import { coneyctl, timeOption } from '../api/cli';
+import { type Action, type ApiError, get, withQuery } from '../api/client';
 import { useLive } from '../api/live';
 import { link, setQuery, useRoute } from '../route/route';
+import { Commands } from '../ui/command';
 import { CheckField, ChoiceField, TextField } from '../ui/form';
 import { Badge, Failure, Heading } from '../ui/status';
 import { type Column, RowTable } from '../ui/table';
@@ -66,6 +68,12 @@ const kColumns: Column<Entry>[] = [
   { id: 'from', label: 'Address and client', cell: (entry) => <>{entry.address}<div class="muted clipped" title={entry.client}>{entry.client}</div></> },
 ];
 
+function exportOf(filter: AuditFilter): Action {
+  const { vhost, kind, name, user, search, from, to, routine } = filter;
+  const cli = coneyctl('export_audit', [], { p: vhost, kind, name, by: user, search, since: timeOption(from), until: timeOption(to), no_routine: routine === 'false' });
+  return { method: 'GET', path: withQuery('/coney/audit', { ...filter, format: 'csv', limit: 2000 }), cli };
+}
+
 function ExportButton({ filter }: { filter: AuditFilter }): JSX.Element {
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState('');
@@ -102,6 +110,7 @@ function Entries({ filter }: { filter: AuditFilter }): JSX.Element {
         <span class="grow" />
         <ExportButton filter={filter} />
       </div>
+      <Commands action={exportOf(filter)} />
     </>
   );
 }

@@ -2,6 +2,7 @@
 
 import { Badge, Heading } from '../ui/status';
 import { type Column, ServerTable } from '../ui/table';
+import { NodeChoice, OfChosenNode } from './node_choice';
 
 interface Setting {
   name: string;
@@ -19,6 +20,7 @@ const kColumns: Column<Setting>[] = [
     id: 'name',
     label: 'Setting',
     sort: 'name',
+    narrow: true,
     cell: (one) => (
       <div class="name setting">
         <code>{one.name}</code>
@@ -27,17 +29,23 @@ const kColumns: Column<Setting>[] = [
     ),
   },
   { id: 'section', label: 'Section', sort: 'section', cell: (one) => one.section },
-  { id: 'value', label: 'Value', sort: 'value', cell: (one) => <code>{one.value === '' ? '–' : one.value}</code> },
+  { id: 'value', label: 'Value', sort: 'value', narrow: true, cell: (one) => <code class="value wraps">{one.value === '' ? '–' : one.value}</code> },
   { id: 'source', label: 'Set by', sort: 'source', cell: (one) => (one.source === 'default' ? <span class="muted">default</span> : <Badge tone="info">{one.source}</Badge>) },
   { id: 'default', label: 'Default', shown: false, cell: (one) => <code>{one.default === '' ? '–' : one.default}</code> },
   { id: 'accepts', label: 'Accepts', shown: false, cell: (one) => one.accepts },
 ];
 
 export function Configuration() {
+  return <OfChosenNode>{(node) => <SettingsOf node={node} />}</OfChosenNode>;
+}
+
+function SettingsOf({ node }: { node: string }) {
   return (
     <>
-      <Heading title="Configuration" />
+      <Heading title="Configuration"><NodeChoice node={node} /></Heading>
       <ServerTable
+        key={node}
+        query={{ node }}
         name="configuration"
         label="settings"
         path="/config"

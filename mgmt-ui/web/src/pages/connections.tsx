@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { path } from '../api/client';
 import { useLive } from '../api/live';
 import type { Channel, Connection } from '../api/types';
@@ -83,7 +84,7 @@ function CloseForm(props: { connection: Connection; close: () => void }) {
         method: 'DELETE',
         path: '/connections' + path(connection.name),
         ...(reason && { headers: { 'x-reason': reason } }),
-        cli: ['close_connection', connection.name, reason || 'closed by an operator'],
+        cli: coneyctl('close_connection', [connection.name, reason || 'closed by an operator']),
       })}
       done={() => {
         close();

@@ -36,7 +36,7 @@ const kColumns: Column<Consumer>[] = [
   { id: 'active', label: 'Activity', sort: 'activity_status', cell: (one) => <Badge tone={one.active === false ? 'quiet' : 'good'}>{(one.activity_status ?? 'up').replaceAll('_', ' ')}</Badge> },
   { id: 'timeout', label: 'Timeout', sort: 'consumer_timeout', number: true, shown: false, title: 'how long the consumer may hold a message without acknowledging it', cell: (one) => duration(one.consumer_timeout) },
   { id: 'arguments', label: 'Arguments', cell: (one) => <Table value={one.arguments} /> },
-  { id: 'actions', label: '', cell: (one) => <CancelConsumer consumer={one} /> },
+  { id: 'actions', label: '', narrow: true, cell: (one) => <CancelConsumer consumer={one} /> },
 ];
 
 // Of one queue or one channel, without the columns that would be the same in each row.

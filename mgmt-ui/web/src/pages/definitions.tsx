@@ -1,6 +1,7 @@
 // Export of what exists, and import with a look at what it would change.
 
 import { useEffect, useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { ApiError, path, request } from '../api/client';
 import { ActionForm, Field } from '../ui/form';
 import { Badge, Failure, Heading, Panel, type Tone } from '../ui/status';
@@ -67,7 +68,7 @@ function Export() {
       <p class="muted">The export includes users with their password hashes. It does not include messages.</p>
       <Failure error={error} />
       <div class="form-end">
-        <Commands action={{ method: 'GET', path: where, ...(!vhost && { cli: ['export_definitions', 'definitions.json'] }) }} />
+        <Commands action={{ method: 'GET', path: where, cli: coneyctl('export_definitions', ['definitions.json'], { p: vhost }) }} />
         <button type="button" class="primary" onClick={() => void save()}>
           Download
         </button>
@@ -153,7 +154,7 @@ function Import() {
         action={() => {
           if (!file) throw new ApiError(400, 'Choose a file first.');
           const body = `@${file.name}`;
-          return { method: 'POST', path: where, body: file.content, shown: body, ...(!vhost && { cli: ['import_definitions', file.name] }) };
+          return { method: 'POST', path: where, body: file.content, shown: body, cli: coneyctl('import_definitions', [file.name], { p: vhost }) };
         }}
         done={() => {
           say('The definitions are imported.');

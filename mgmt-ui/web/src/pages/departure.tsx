@@ -7,12 +7,14 @@ import { link } from '../route/route';
 import { Badge, Panel, type Tone } from '../ui/status';
 import { count, plural } from '../ui/value';
 
-interface Departure {
+export interface Departure {
   without_majority: AffectedQueues;
   other_leader: AffectedQueues;
   away: AffectedQueues;
   gone: AffectedQueues;
   connections: number;
+  handovers: number;
+  leaders?: number;
 }
 
 export function QueueLinks(props: { queues: AffectedQueues }) {
@@ -40,9 +42,11 @@ function Effect(props: { queues: AffectedQueues; tone: Tone; word: string; what:
   );
 }
 
-export function DeparturePanel(props: { node: string }) {
-  const live = useLive<Departure>('/coney/nodes' + path(props.node) + '/departure');
-  const found = live.data;
+export function useDeparture(node: string): Departure | undefined {
+  return useLive<Departure>('/coney/nodes' + path(node) + '/departure').data;
+}
+
+export function DeparturePanel({ departure: found }: { departure: Departure | undefined }) {
   if (!found) return null;
   const queues = [found.without_majority, found.other_leader, found.away, found.gone].some((some) => some.count > 0);
   return (

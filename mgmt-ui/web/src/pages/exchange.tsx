@@ -7,6 +7,7 @@ import { useLive } from '../api/live';
 import { type Binding, type Exchange, numberOf, rateOf } from '../api/types';
 import { go, link } from '../route/route';
 import { may } from '../session/session';
+import { Commands } from '../ui/command';
 import { ConfirmButton, DialogButton } from '../ui/dialog';
 import { TextField } from '../ui/form';
 import { Empty, Facts, Panel, Table, YesNo } from '../ui/status';
@@ -25,6 +26,7 @@ import { routesOf } from './routing';
 
 function WhereTo(props: { exchange: Exchange; bindings: Binding[] }) {
   const [key, setKey] = useState('');
+  const { vhost, name } = props.exchange;
   const routes = routesOf(props.exchange.type, props.bindings, key);
   return (
     <Panel title="Where would this routing key go?">
@@ -32,6 +34,7 @@ function WhereTo(props: { exchange: Exchange; bindings: Binding[] }) {
         <TextField label="Routing key" value={key} set={setKey} />
       </div>
       {routes.length ? <BindingsTable bindings={routes} shows="destination" /> : <Empty>No binding matches. This exchange could not route a message with this key.</Empty>}
+      <Commands action={{ method: 'GET', path: '/exchanges' + path(vhost, name) + '/bindings/source', cli: coneyctl('list_matching_bindings', [name, key], { p: vhost }) }} />
     </Panel>
   );
 }

@@ -1,10 +1,12 @@
 // The stored history of a queue, a vhost, a node or the cluster. The period is in the address.
 
 import type { ComponentChildren, JSX } from 'preact';
+import { coneyctl, timeOption } from '../api/cli';
 import { path, withQuery } from '../api/client';
 import { useLive } from '../api/live';
 import { go, link, setQuery, useRoute } from '../route/route';
 import { isMonitoring } from '../session/session';
+import { Commands } from '../ui/command';
 import { ChoiceField } from '../ui/form';
 import { PeriodFields } from '../ui/period_fields';
 import { Empty, Failure, Heading, Panel } from '../ui/status';
@@ -28,16 +30,19 @@ const kCharts: [title: string, unit: Unit, lines: [column: string, label: string
   ['Connections', 'count', [['connections', 'connections', 6]]],
 ];
 
+// The messages of a stream are recorded as ready, but they do not wait for a consumer.
+const kStreamCharts: typeof kCharts = [['Messages', 'count', [['messages_ready', 'total', 6]]], ...kCharts.filter(([title]) => title === 'Rates' || title === 'Consumers')];
+
 const zoom = (from: number, to: number): void => setQuery({ from: String(Math.max(1, Math.round(from))), to: String(Math.round(to)), age: undefined });
 
 function zoomOut({ from, to }: StoredHistory): void {
   zoom(from - (to - from), Math.min(to + (to - from), Math.max(to, Date.now())));
 }
 
-function Charts({ history }: { history: StoredHistory }): JSX.Element {
+function Charts({ history, isStream }: { history: StoredHistory; isStream: boolean }): JSX.Element {
   const marks = history.marks.map((mark, key) => ({ key, time: mark.time, ...describeMark(mark) }));
   const timeline = { from: history.from, to: history.to, marks, zoom };
-  const charts = kCharts.filter(([, , lines]) => history.points.length > 0 && lines.every(([column]) => history.columns.includes(column)));
+  const charts = (isStream ? kStreamCharts : kCharts).filter(([, , lines]) => history.points.length > 0 && lines.every(([column]) => history.columns.includes(column)));
   return (
     <>
       {!charts.length && <Empty>Nothing was recorded in this period.</Empty>}
@@ -62,10 +67,18 @@ function objectOf(historyPath: string): Record<string, string | undefined> {
   return kind === 'nodes' ? { name: first } : { vhost: first, name: second };
 }
 
+function commandOf(of: string, since: string | undefined, until: string | undefined): string[] {
+  const [, kind = '', ...names] = of.split('/').map(decodeURIComponent);
+  const vhost = kind === 'nodes' ? undefined : names.shift();
+  return coneyctl('history', [kind.replace(/s$/, ''), ...names], { p: vhost, since, until });
+}
+
 // `of` is the path below /api/coney/history. The children are further fields.
-export function History(props: { of: string; children?: ComponentChildren }): JSX.Element {
+export function History(props: { of: string; isStream?: boolean; children?: ComponentChildren }): JSX.Element {
   const { from = '', to = '', age = '3600' } = useRoute().query;
-  const { data, error } = useLive<StoredHistory>(withQuery('/coney/history' + props.of, { from, to, age }), to ? { once: true } : { every: 5 });
+  const where = withQuery('/coney/history' + props.of, { from, to, age });
+  const { data, error } = useLive<StoredHistory>(where, to ? { once: true } : { every: 5 });
+  const isChosen = !!(from || to);
   return (
     <>
       <div class="fields in-line">
@@ -75,7 +88,8 @@ export function History(props: { of: string; children?: ComponentChildren }): JS
         <span class="hint">Drag across a chart to zoom in.</span>
       </div>
       <Failure error={error} />
-      {data && <Charts history={data} />}
+      {data && <Charts history={data} isStream={!!props.isStream} />}
+      <Commands action={{ method: 'GET', path: where, cli: commandOf(props.of, isChosen ? timeOption(from || String(data?.from)) : `${age}s`, timeOption(to)) }} />
       {data && <Panel title="Findings in this period"><FindingsOfPeriod filter={{ ...objectOf(props.of), from, to, age }} /></Panel>}
     </>
   );

@@ -45,8 +45,8 @@ function SetLimit(props: { kind: Kind; name?: string; close: () => void }) {
         body: { value: Number(value) },
         cli:
           props.kind === 'vhost'
-            ? ['set_vhost_limits', '-p', name, JSON.stringify({ [limit]: Number(value) })]
-            : ['set_user_limits', name, JSON.stringify({ [limit]: Number(value) })],
+            ? coneyctl('set_vhost_limits', [JSON.stringify({ [limit]: Number(value) })], { p: name })
+            : coneyctl('set_user_limits', [name, JSON.stringify({ [limit]: Number(value) })]),
       })}
       done={props.close}
     >
@@ -78,7 +78,7 @@ function Clear(props: { kind: Kind; name: string; limit: string }) {
         path: limitPath(props.kind, props.name, props.limit),
         cli:
           props.kind === 'vhost'
-            ? coneyctl('set_vhost_limits', [JSON.stringify({ [props.limit]: -1 })], { p: props.name })
+            ? coneyctl('clear_vhost_limits', [], { p: props.name, limit: props.limit })
             : coneyctl('clear_user_limits', [props.name, props.limit]),
       }}
       what={

@@ -1,6 +1,7 @@
 // The login backends: how they answer, and why they accept or refuse a user or an operation.
 
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import type { Action } from '../api/client';
 import { useLive } from '../api/live';
 import type { LoginBackend } from '../api/types';
@@ -72,13 +73,13 @@ const kNothing = { user: '', password: '', chain: 'amqp', vhost: '/', queue: '',
 function actionOf(form: typeof kNothing): Action {
   const { chain, ...texts } = form;
   const body = { ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== '')), http_api: chain === 'http' };
-  const options = (['vhost', 'queue', 'exchange', 'routing_key'] as const).flatMap((name) => (form[name] ? [`--${name.replace('_', '-')}`, form[name]] : []));
+  const { user, password, ...options } = texts;
   return {
     method: 'POST',
     path: '/coney/login/explain',
     body,
     shown: JSON.stringify({ ...body, ...(form.password && { password: 'PASSWORD' }) }),
-    cli: ['explain_login', form.user, form.password ? 'PASSWORD' : '--no-password', ...options, ...(body.http_api ? ['--http-api'] : [])],
+    cli: coneyctl('explain_login', password ? [user, 'PASSWORD'] : [user], { ...options, no_password: !password, http_api: body.http_api }),
   };
 }
 

@@ -1,13 +1,14 @@
-// The server's log as it is written: the last lines, and each new one at once.
+// A node's log as it is written: the last lines, and each new one at once.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { coneyctl } from '../api/cli';
-import { ApiError, withQuery } from '../api/client';
+import { ApiError, path, withQuery } from '../api/client';
 import { readEvents } from '../api/event_stream';
 import { setQuery, useQuery } from '../route/route';
 import { Commands } from '../ui/command';
 import { Badge, Empty, Failure, Heading, type Tone } from '../ui/status';
 import { plural, time } from '../ui/value';
+import { NodeChoice, OfChosenNode } from './node_choice';
 
 interface Line {
   number: number;
@@ -28,7 +29,7 @@ interface Log {
   lines: Line[];
   dropped: number;
   isOpen: boolean;
-  node?: string | null; // Behind a load balancer, it can change with each connection.
+  obstacle?: string | undefined; // Why the node that answers gets no lines from the chosen node.
   error: ApiError | undefined;
 }
 const kNothing: Log = { lines: [], dropped: 0, isOpen: false, error: undefined };
@@ -39,21 +40,26 @@ function useLog(where: string, isHeld: boolean): Log {
   const flush = useRef<() => void>(() => undefined);
   held.current = isHeld;
   useEffect(() => {
+    setLog(kNothing);
     const controller = new AbortController();
     let waiting: Line[] = [];
     let lost = 0;
+    let isRepeated = false; // A new connection begins with the backlog, which replaces the lines.
     let gathering: ReturnType<typeof setTimeout> | undefined;
     flush.current = () => {
       gathering = undefined;
       if (held.current) return;
       const [lines, dropped] = [waiting, lost];
+      const replaces = isRepeated && lines.length > 0;
+      if (replaces) isRepeated = false;
       waiting = [];
       lost = 0;
-      setLog((old) => ({ ...old, lines: [...old.lines, ...lines].slice(-kKept), dropped: old.dropped + dropped }));
+      setLog((old) => ({ ...old, lines: [...(replaces ? [] : old.lines), ...lines].slice(-kKept), dropped: old.dropped + dropped }));
     };
     const heard = (event: string, data: string) => {
       if (event === 'log') waiting.push(JSON.parse(data) as Line);
       if (event === 'dropped') lost += (JSON.parse(data) as { count: number }).count;
+      if (event === 'interrupted' || event === 'resumed') setLog((old) => ({ ...old, obstacle: (JSON.parse(data) as { reason?: string }).reason }));
       if (waiting.length > kKept) waiting = waiting.slice(-kKept);
       gathering ??= setTimeout(flush.current, kGather);
     };
@@ -61,10 +67,10 @@ function useLog(where: string, isHeld: boolean): Log {
       while (!controller.signal.aborted) {
         let error: ApiError | undefined;
         try {
-          // What was there already comes again with the backlog.
-          await readEvents(where, controller.signal, heard, (headers) => {
+          await readEvents(where, controller.signal, heard, () => {
             waiting = [];
-            setLog({ ...kNothing, isOpen: true, node: headers.get('x-coney-node') });
+            isRepeated = true;
+            setLog((old) => ({ ...kNothing, lines: old.lines, isOpen: true }));
           });
         } catch (failure) {
           error = failure instanceof ApiError ? failure : new ApiError(0, 'The server does not answer.');
@@ -101,7 +107,7 @@ function Lines(props: { lines: Line[]; follows: boolean }) {
   return (
     <div ref={place} class="log" role="log" aria-live="off" aria-label="Log" tabIndex={0}>
       {props.lines.map((line) => (
-        <div key={line.number} class="log-line">
+        <div key={`${line.time} ${line.number}`} class="log-line">
           <time title={line.time}>{shortTime(line.time)}</time>
           <span>
             <Badge tone={kTones[line.level] ?? 'quiet'}>{line.level}</Badge>
@@ -114,14 +120,15 @@ function Lines(props: { lines: Line[]; follows: boolean }) {
   );
 }
 
-export function Logs() {
+function LogOfNode({ node }: { node: string }) {
   const [level] = useQuery('level', 'info');
   const [text] = useQuery('text');
   const [typed, setTyped] = useState(text);
   const [isHeld, setHeld] = useState(false);
   const timer = useRef<ReturnType<typeof setTimeout>>();
-  const where = withQuery('/coney/log', { level, text, backlog: kBacklog });
+  const where = withQuery('/coney/nodes' + path(node, 'log'), { level, text, backlog: kBacklog });
   const log = useLog(where, isHeld);
+  const isLive = log.isOpen && !log.obstacle;
   const type = (value: string) => {
     setTyped(value);
     clearTimeout(timer.current);
@@ -130,10 +137,11 @@ export function Logs() {
   return (
     <>
       <Heading title="Logs">
-        {log.node && <span class="muted">of {log.node}</span>}
-        {log.isOpen ? <Badge tone={isHeld ? 'warn' : 'good'}>{isHeld ? 'paused' : 'live'}</Badge> : <Badge tone="bad">not connected</Badge>}
+        <span class="muted wraps">of {node}</span>
+        {isLive ? <Badge tone={isHeld ? 'warn' : 'good'}>{isHeld ? 'paused' : 'live'}</Badge> : <Badge tone="bad">not connected</Badge>}
       </Heading>
       <div class="toolbar">
+        <NodeChoice node={node} />
         <label class="check">
           Minimum level
           <select value={level} onChange={(event) => setQuery({ level: event.currentTarget.value })}>
@@ -156,8 +164,13 @@ export function Logs() {
         </button>
       </div>
       {log.error && <Failure error={log.error} />}
-      {log.lines.length > 0 ? <Lines lines={log.lines} follows={!isHeld} /> : log.isOpen && <Empty>No lines at this level or above{text && ' that contain this text'} have been logged since startup.</Empty>}
-      <Commands action={{ method: 'GET', path: where, cli: coneyctl('log_tail_stream', []) }} />
+      {log.obstacle && <p class="failure" role="alert">{log.obstacle}</p>}
+      {log.lines.length > 0 ? <Lines lines={log.lines} follows={!isHeld} /> : isLive && <Empty>No lines at this level or above{text && ' that contain this text'} have been logged recently.</Empty>}
+      <Commands action={{ method: 'GET', path: where, cli: coneyctl('log_tail_stream', [], { n: node, level, text }) }} />
     </>
   );
+}
+
+export function Logs() {
+  return <OfChosenNode>{(node) => <LogOfNode node={node} />}</OfChosenNode>;
 }

@@ -4,13 +4,15 @@ import { path } from '../api/client';
 import { useLive } from '../api/live';
 import { type Node, numberOf, type Overview, rateOf } from '../api/types';
 import { link } from '../route/route';
-import { Age, Badge, Facts, Failure, Heading, Panel } from '../ui/status';
+import { isAdministrator } from '../session/session';
+import { Age, Badge, Empty, Facts, Failure, Heading, Panel } from '../ui/status';
 import type { Series } from '../ui/chart';
 import { RowTable } from '../ui/table';
 import { bytes, count, duration, percent, rate, time } from '../ui/value';
-import { DeparturePanel } from './departure';
+import { DeparturePanel, useDeparture } from './departure';
 import { Figures } from './figures';
 import { HistoryLink } from './history';
+import { MaintenanceButton, MaintenanceNote, RebalanceButton } from './maintenance';
 import { ObjectPage } from './object_page';
 import { ChartPanel, rateSeries, since, useRange, valueSeries, withHistory } from './rates';
 
@@ -65,6 +67,7 @@ export function NodesTable(props: { nodes: Node[] | undefined }) {
 
 // A value above what limits it.
 function Within(props: { value: string; limit: string }) {
+  if (props.value === '–') return <>–</>;
   return (
     <>
       {props.value}
@@ -79,6 +82,7 @@ export function Nodes() {
     <>
       <Heading title="Nodes">
         <Age readAt={live.readAt} error={live.error} />
+        <RebalanceButton />
       </Heading>
       {!live.data && <Failure error={live.error} />}
       <NodesTable nodes={live.data} />
@@ -196,6 +200,7 @@ function Ports(props: { node: string }) {
 export function NodePage(props: { name: string }) {
   const range = useRange();
   const live = useLive<Node>(withHistory('/nodes' + path(props.name), ['node_stats'], range));
+  const departure = useDeparture(props.name);
   return (
     <ObjectPage
       kind="Node"
@@ -204,13 +209,21 @@ export function NodePage(props: { name: string }) {
       aside={(node) => (
         <>
           <Alarms node={node} />
-          {range.choice}
+          {node.running !== false && range.choice}
           <HistoryLink of={['nodes', node.name]} />
+          {isAdministrator() && node.running !== false && <a href={link(['logs'], { node: node.name })}>Log</a>}
+          <RebalanceButton />
+          <MaintenanceButton node={node} departure={departure} />
         </>
       )}
     >
-      {(node) => (
+      {(node) => node.running === false ? (
+        <Empty>
+          This node is stopped or cannot be reached. <a href={link(['now'])}>Now</a> shows the queues that miss it, and the stored history has its last figures.
+        </Empty>
+      ) : (
         <>
+          <MaintenanceNote node={node} departure={departure} />
           <Figures
             label="Resources"
             figures={[
@@ -218,11 +231,12 @@ export function NodePage(props: { name: string }) {
               { name: 'Disk free', value: bytes(node.disk_free), more: `alarm below ${bytes(node.disk_free_limit)}` },
               { name: 'File descriptors', value: count(node.fd_used), more: <>of {count(node.fd_total)}<Share used={node.fd_used} of={node.fd_total} what="File descriptors" /></> },
               { name: 'Sockets', value: count(node.sockets_used), more: `of ${count(node.sockets_total)}` },
+              { name: 'Queue leaders', value: count(departure?.leaders), more: 'of replicated queues' },
               { name: 'Uptime', value: duration(node.uptime) },
               { name: 'Cores', value: count(node.processors) },
             ]}
           />
-          {node.running !== false && <DeparturePanel node={node.name} />}
+          <DeparturePanel departure={departure} />
           <div class="charts">
             <ChartPanel title="Memory" unit="bytes" series={charted(node, 'mem_used', 'used', 1)} />
             <ChartPanel title="Disk free" unit="bytes" series={charted(node, 'disk_free', 'free', 3)} />

@@ -90,11 +90,11 @@ export function Overview() {
             <RowTable
               label="Ports"
               rows={data.listeners}
-              rowKey={(one) => `${one.protocol} ${one.ip_address} ${one.port}`}
+              rowKey={(one) => `${one.node} ${one.protocol} ${one.ip_address} ${one.port}`}
               empty="No port is open."
               columns={[
                 { id: 'protocol', label: 'Protocol', cell: (one) => one.protocol, key: (one) => one.protocol },
-                { id: 'address', label: 'Address', cell: (one) => <code>{one.ip_address}</code> },
+                { id: 'address', label: 'Address', cell: (one) => <><code>{one.ip_address}</code><div class="muted wraps">{one.node}</div></> },
                 { id: 'port', label: 'Port', number: true, cell: (one) => one.port, key: (one) => one.port },
                 { id: 'tls', label: 'TLS', cell: (one) => (one.tls ? <Badge tone="good">TLS</Badge> : <span class="muted">no</span>) },
               ]}

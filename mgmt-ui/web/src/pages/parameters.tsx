@@ -1,6 +1,7 @@
 // Runtime parameters of vhosts, and global ones.
 
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { ApiError, path } from '../api/client';
 import type { Parameter } from '../api/types';
 import { isAdministrator } from '../session/session';
@@ -34,12 +35,12 @@ function PutParameter(props: { isGlobal: boolean; close: () => void }) {
       action={() => {
         const parsed = parseValue(value);
         return props.isGlobal
-          ? { method: 'PUT', path: '/global-parameters' + path(name), body: { value: parsed }, cli: ['set_global_parameter', name, value] }
+          ? { method: 'PUT', path: '/global-parameters' + path(name), body: { value: parsed }, cli: coneyctl('set_global_parameter', [name, value]) }
           : {
               method: 'PUT',
               path: '/parameters' + path(component, inVhost, name),
               body: { value: parsed },
-              cli: ['set_parameter', '-p', inVhost, component, name, value],
+              cli: coneyctl('set_parameter', [component, name, value], { p: inVhost }),
             };
       }}
     >
@@ -90,8 +91,8 @@ function ParameterTable(props: { isGlobal: boolean }) {
               title="Clear the parameter?"
               action={
                 isGlobal
-                  ? { method: 'DELETE', path: base + path(one.name), cli: ['clear_global_parameter', one.name] }
-                  : { method: 'DELETE', path: base + path(one.component, one.vhost, one.name), cli: ['clear_parameter', '-p', one.vhost, one.component, one.name] }
+                  ? { method: 'DELETE', path: base + path(one.name), cli: coneyctl('clear_global_parameter', [one.name]) }
+                  : { method: 'DELETE', path: base + path(one.component, one.vhost, one.name), cli: coneyctl('clear_parameter', [one.component, one.name], { p: one.vhost }) }
               }
               what={
                 <p>

@@ -1,6 +1,7 @@
 // Who may do what in which vhost, seen from the user or from the vhost.
 
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { path } from '../api/client';
 import { useLive } from '../api/live';
 import type { TopicPermission, UserPermission } from '../api/types';
@@ -42,7 +43,7 @@ function ClearPermission(props: { one: UserPermission }) {
       small
       label="Clear"
       title="Clear the permission?"
-      action={{ method: 'DELETE', path: '/permissions' + path(vhost, user), cli: ['clear_permissions', '-p', vhost, user] }}
+      action={{ method: 'DELETE', path: '/permissions' + path(vhost, user), cli: coneyctl('clear_permissions', [user], { p: vhost }) }}
       said="The permission is cleared."
       done={() => void refreshPermissions()}
       what={
@@ -81,7 +82,7 @@ function ClearTopicPermissions(props: { one: TopicPermission; all: TopicPermissi
       small
       label="Clear"
       title="Clear the topic permissions?"
-      action={{ method: 'DELETE', path: '/topic-permissions' + path(vhost, user), cli: ['clear_topic_permissions', '-p', vhost, user] }}
+      action={{ method: 'DELETE', path: '/topic-permissions' + path(vhost, user), cli: coneyctl('clear_topic_permissions', [user], { p: vhost }) }}
       said="The topic permissions are cleared."
       what={
         <p>
@@ -144,7 +145,7 @@ export function SetPermission(props: { user?: string; vhost?: string; close: () 
         method: 'PUT',
         path: '/permissions' + path(vhost, user),
         body: { configure, write, read },
-        cli: ['set_permissions', '-p', vhost, user, configure, write, read],
+        cli: coneyctl('set_permissions', [user, configure, write, read], { p: vhost }),
       })}
       done={() => {
         props.close();
@@ -174,7 +175,7 @@ export function SetTopicPermission(props: { user?: string; vhost?: string; close
         method: 'PUT',
         path: '/topic-permissions' + path(vhost, user),
         body: { exchange, write, read },
-        cli: ['set_topic_permissions', '-p', vhost, user, exchange, write, read],
+        cli: coneyctl('set_topic_permissions', [user, exchange, write, read], { p: vhost }),
       })}
       done={props.close}
     >

@@ -1,6 +1,7 @@
 // Policies and operator policies, and a simulator of what one would change.
 
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { path } from '../api/client';
 import { useLive } from '../api/live';
 import type { Policy } from '../api/types';
@@ -71,7 +72,7 @@ function DeletePolicy(props: { kind: PolicyKind; policy: Policy }) {
       action={{
         method: 'DELETE',
         path: `/${props.kind}` + path(vhost, name),
-        cli: [props.kind === 'policies' ? 'clear_policy' : 'clear_operator_policy', '-p', vhost, name],
+        cli: coneyctl(props.kind === 'policies' ? 'clear_policy' : 'clear_operator_policy', [name], { p: vhost }),
       }}
       said={`Policy ${name} is deleted.`}
       what={<PolicyEffect kind={props.kind} vhost={vhost} name={name} policy={{ deleted: true }} items={kItemsInDialog} />}

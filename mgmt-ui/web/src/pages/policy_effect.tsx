@@ -2,7 +2,9 @@
 // and which values would be others than now. The server says it; nothing is set.
 
 import { useAnswer } from '../api/ask';
-import { path } from '../api/client';
+import { coneyctl } from '../api/cli';
+import { type Action, path } from '../api/client';
+import { Commands } from '../ui/command';
 import { Badge, Failure } from '../ui/status';
 import { RowTable } from '../ui/table';
 import { count, plural, text } from '../ui/value';
@@ -98,6 +100,14 @@ function Summary(props: { effect: Effect; isDeletion: boolean }) {
   return <p>{sums.length ? `The policy ${sums.join('; ')}.` : 'The policy matches no existing queue or exchange.'}</p>;
 }
 
+function simulationOf(kind: PolicyKind, vhost: string, name: string, body: Record<string, unknown>, items: number): Action {
+  const command = kind === 'policies' ? 'simulate_policy' : 'simulate_operator_policy';
+  const cli = body['deleted']
+    ? coneyctl(command, [name], { p: vhost })
+    : coneyctl(command, [name, String(body['pattern']), JSON.stringify(body['definition'])], { p: vhost, priority: Number(body['priority']), apply_to: String(body['apply-to']) });
+  return { method: 'POST', path: `/${kind}` + path(vhost, name) + `/simulation?items=${items}`, body, cli };
+}
+
 // `policy`: the body of a policy, or that it would be deleted. Undefined: it is not complete yet.
 export function PolicyEffect(props: {
   kind: PolicyKind;
@@ -108,8 +118,8 @@ export function PolicyEffect(props: {
 }) {
   const isDeletion = props.policy?.['deleted'] === true;
   // A policy without a name yet is asked for under one that nobody else has.
-  const where = `/${props.kind}` + path(props.vhost, props.name || '(new)') + `/simulation?items=${props.items}`;
-  const asked = useAnswer<Effect>(props.policy && props.vhost ? { method: 'POST', path: where, body: props.policy } : undefined);
+  const action = props.policy && props.vhost ? simulationOf(props.kind, props.vhost, props.name || '(new)', props.policy, props.items) : undefined;
+  const asked = useAnswer<Effect>(action);
   if (asked.error) {
     return (
       <div class="wide">
@@ -149,6 +159,7 @@ export function PolicyEffect(props: {
         />
       )}
       {known > effect.items.length && <p class="muted">The first {count(effect.items.length)} are shown.</p>}
+      <Commands action={action} label="Command for this preview" />
     </section>
   );
 }

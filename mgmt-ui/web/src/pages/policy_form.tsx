@@ -1,6 +1,7 @@
 // The fields of a policy, with what it would change below them.
 
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { type Action, path } from '../api/client';
 import type { Policy } from '../api/types';
 import { ActionForm, type Argument, argumentRows, argumentsOf, ArgumentsField, ChoiceField, TextField } from '../ui/form';
@@ -75,7 +76,7 @@ function actionOf(kind: PolicyKind, fields: Fields): Action {
     method: 'PUT',
     path: `/${kind}` + path(vhost, name),
     body,
-    cli: [command, '-p', vhost, '--priority', priority, '--apply-to', applyTo, name, pattern, JSON.stringify(body['definition'])],
+    cli: coneyctl(command, [name, pattern, JSON.stringify(body['definition'])], { p: vhost, priority, apply_to: applyTo }),
   };
 }
 

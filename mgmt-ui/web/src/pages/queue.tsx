@@ -2,7 +2,7 @@
 
 import { path, withQuery } from '../api/client';
 import { useLive } from '../api/live';
-import { type Binding, type Queue, rateOf, type Stats } from '../api/types';
+import { type Binding, isUncounted, type Queue, rateOf, type Stats } from '../api/types';
 import { howToSpeedUp } from '../attention/consumers_pace';
 import { link, useQuery } from '../route/route';
 import { may } from '../session/session';
@@ -139,18 +139,20 @@ function QueueOverview(props: { queue: Queue }) {
   const isStream = queue.type === 'stream';
   return (
     <>
-      <div class="charts">
-        <ChartPanel title="Messages" series={valueSeries(queue as never, kLengths)} unit="count" />
-        <ChartPanel title="Rates" series={busy(rateSeries(queue.message_stats, kQueueRates))} unit="rate" />
-        {!isStream && <ChartPanel title="Age of the oldest message" series={agesOf(queue)} unit="seconds" />}
-      </div>
+      {!isUncounted(queue) && (
+        <div class="charts">
+          <ChartPanel title="Messages" series={valueSeries(queue as never, isStream ? kLengths.slice(0, 1) : kLengths)} unit="count" />
+          <ChartPanel title="Rates" series={busy(rateSeries(queue.message_stats, kQueueRates))} unit="rate" />
+          {!isStream && <ChartPanel title="Age of the oldest message" series={agesOf(queue)} unit="seconds" />}
+        </div>
+      )}
       <DeadLetters queue={queue} />
       {isReplicated(queue) && <Members queue={queue} />}
       <div class="panels">
         <Panel title="Details">
           <Details queue={queue} />
         </Panel>
-        {isStream ? (
+        {isUncounted(queue) ? null : isStream ? (
           <StreamFacts queue={queue} />
         ) : (
           <Panel title="Contents">
@@ -187,11 +189,22 @@ function QueueBindings(props: { queue: Queue }) {
   );
 }
 
+// A stream keeps the messages that have been read, so none of them is ready or waits.
+function lengthsOf(queue: Queue): { name: string; value: string }[] {
+  if (queue.type === 'stream') return [{ name: 'Messages', value: count(queue.messages) }, { name: 'Size', value: bytes(queue.message_bytes) }];
+  return [
+    { name: 'Ready', value: count(queue.messages_ready) },
+    { name: 'Unacked', value: count(queue.messages_unacknowledged) },
+    { name: 'Total', value: count(queue.messages) },
+    { name: 'Oldest ready', value: duration(queue.oldest_ready_age_ms) },
+  ];
+}
+
 // `bindings`: how many there are but for that of the default exchange.
 function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
   const { queue, bindings } = props;
   const owner = queue.owner_pid_details as { name?: string; user_provided_name?: string } | undefined;
-  const canRead = may('read', queue.vhost, queue.name);
+  const canRead = may('read', queue.vhost, queue.name) && !isUncounted(queue);
   const isStream = queue.type === 'stream';
   const canPublish = may('write', queue.vhost, '') && !queue.internal;
   return (
@@ -201,14 +214,13 @@ function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
           This queue is exclusive to the connection <ConnectionLink name={owner.name}>{owner.user_provided_name}</ConnectionLink> and is deleted when that connection closes.
         </p>
       )}
+      {queue.state === 'down' && <p class="note warn">The messages of this queue are unavailable until its node {queue.node} serves it again.</p>}
+      {queue.state === 'minority' && <p class="note warn">The messages of this queue are unavailable until a majority of its replicas is connected.</p>}
       {queue.internal && <p class="note">The broker keeps the sessions or the retained messages of MQTT in this queue. Its messages are no backlog.</p>}
       <Figures
         label="Now"
         figures={[
-          { name: 'Ready', value: count(queue.messages_ready) },
-          { name: 'Unacked', value: count(queue.messages_unacknowledged) },
-          { name: 'Total', value: count(queue.messages) },
-          ...(isStream ? [] : [{ name: 'Oldest ready', value: duration(queue.oldest_ready_age_ms) }]),
+          ...lengthsOf(queue),
           { name: 'Consumers', value: count(queue.consumers), more: queue.consumers && queue.type !== 'stream' ? `capacity ${percent(queue.consumer_capacity)}` : undefined },
           { name: 'In', value: rate(rateOf(queue.message_stats, 'publish') ?? 0) },
           { name: 'Out', value: rate(rateOf(queue.message_stats, 'deliver_get') ?? 0) },
@@ -231,7 +243,7 @@ function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
             ? [{ id: 'get', label: 'Get', body: () => <Panel title="Get messages"><GetMessages queue={queue} /></Panel> }]
             : []),
           ...(canRead && !isStream && !queue.exclusive ? [{ id: 'dead', label: 'Dead letters', body: () => <DeadLetterWorkbench queue={queue} /> }] : []),
-          { id: 'history', label: 'History', body: () => <History of={path('queues', queue.vhost, queue.name)} /> },
+          { id: 'history', label: 'History', body: () => <History of={path('queues', queue.vhost, queue.name)} isStream={isStream} /> },
         ]}
       />
     </>

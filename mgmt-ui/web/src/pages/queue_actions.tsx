@@ -24,11 +24,7 @@ function PurgeForm(props: { queue: Queue; close: () => void }) {
       submit="Purge"
       tone="danger"
       cancel={close}
-      action={() =>
-        some
-          ? { method: 'DELETE', path: withQuery(base, { count: some }), cli: coneyctl('purge_queue', [queue.name], { p: queue.vhost, count: some }) }
-          : { method: 'DELETE', path: base, cli: ['purge_queue', '-p', queue.vhost, queue.name] }
-      }
+      action={() => ({ method: 'DELETE', path: withQuery(base, { count: some }), cli: coneyctl('purge_queue', [queue.name], { p: queue.vhost, count: some }) })}
       done={() => {
         close();
         say(`Queue ${queue.name} is purged.`);
@@ -94,16 +90,17 @@ export function QueueActions(props: { queue: Queue; bindings?: number | undefine
   const canConfigure = may('configure', queue.vhost, queue.name);
   const base = '/queues' + path(queue.vhost, queue.name);
   const isExclusive = queue.exclusive;
+  const isOpen = queue.type !== 'stream' && !isExclusive && !isUncounted(queue);
   return (
     <>
-      {canConfigure && queue.type !== 'stream' && !isExclusive && !queue.internal && <Pause queue={queue} />}
-      {canConfigure && may('read', queue.vhost, queue.name) && vhostsWith('write').includes(queue.vhost) && queue.type !== 'stream' && !isExclusive && <Move queue={queue} />}
-      {may('read', queue.vhost, queue.name) && queue.type !== 'stream' && !isExclusive && <Purge queue={queue} />}
+      {canConfigure && isOpen && !queue.internal && <Pause queue={queue} />}
+      {canConfigure && may('read', queue.vhost, queue.name) && vhostsWith('write').includes(queue.vhost) && isOpen && <Move queue={queue} />}
+      {may('read', queue.vhost, queue.name) && isOpen && <Purge queue={queue} />}
       {canConfigure && !isExclusive && (
         <ConfirmButton
           label="Delete"
           title={`Delete ${queue.name}?`}
-          action={{ method: 'DELETE', path: base, cli: ['delete_queue', '-p', queue.vhost, queue.name] }}
+          action={{ method: 'DELETE', path: base, cli: coneyctl('delete_queue', [queue.name], { p: queue.vhost }) }}
           said={`Queue ${queue.name} is deleted.`}
           done={() => go(link(['queues'], { vhost: queue.vhost }))}
           what={

@@ -54,11 +54,12 @@ export const isActive = (replay: Replay): boolean => replay.state === 'counting'
 export function ReplayForm({ queue, groups, close }: { queue: Queue; groups?: Selected[]; close: () => void }): JSX.Element {
   const [rate, setRate] = useState('');
   const [isDry, setDry] = useState(false);
+  const chosen = groups?.map(({ origin, reason, from, to }) => ({ origin, reason, from, to }));
   const action = (): Action => ({
     method: 'POST',
     path: replaysPath(queue),
-    body: { groups: groups?.map(({ origin, reason, from, to }) => ({ origin, reason, from, to })), ...(rate && { rate: Number(rate) }), dry_run: isDry },
-    ...(!groups && { cli: coneyctl('replay_dead_letters', [queue.name], { p: queue.vhost, rate, dry_run: isDry }) }),
+    body: { groups: chosen, ...(rate && { rate: Number(rate) }), dry_run: isDry },
+    cli: coneyctl('replay_dead_letters', [queue.name], { p: queue.vhost, groups: chosen && JSON.stringify(chosen), rate, dry_run: isDry }),
   });
   return (
     <ActionForm submit="Start" cancel={close} done={close} action={action}>

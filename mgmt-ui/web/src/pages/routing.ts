@@ -2,10 +2,10 @@
 
 import type { Binding } from '../api/types';
 
-// Words are divided by dots; * stands for one word, # for any number of them.
+// Words are divided by dots; * stands for one word, # for any number of them. The empty key has no words.
 export function topicFits(pattern: string, key: string): boolean {
-  const wanted = pattern.split('.');
-  const words = key.split('.');
+  const wanted = pattern ? pattern.split('.') : [];
+  const words = key ? key.split('.') : [];
   // reached[j]: the pattern so far fits the first j words.
   let reached = words.map(() => false);
   reached = [true, ...reached];

@@ -49,7 +49,7 @@ const kShovelColumns: Column<Shovel>[] = [
   { id: 'forwarded', label: 'Moved', sort: 'forwarded', number: true, cell: (one) => count(one.forwarded) },
   { id: 'pending', label: 'In flight', sort: 'pending', number: true, cell: (one) => count(one.pending) },
   { id: 'node', label: 'Node', sort: 'node', shown: false, cell: (one) => one.node },
-  { id: 'actions', label: '', cell: (one) => <ShovelActions shovel={one} /> },
+  { id: 'actions', label: '', narrow: true, cell: (one) => <ShovelActions shovel={one} /> },
 ];
 
 const kLinkColumns: Column<FederationLink>[] = [
@@ -68,10 +68,11 @@ const kLinkColumns: Column<FederationLink>[] = [
   {
     id: 'actions',
     label: '',
+    narrow: true,
     cell: ({ vhost, id, node }) =>
       isPolicymaker() && (
         <ActionButton small label="Restart" title="Restart the link?" what={kAgain}
-          action={{ method: 'DELETE', path: '/federation-links/vhost' + path(vhost, id, node, 'restart'), cli: ['restart_federation_link', id] }} />
+          action={{ method: 'DELETE', path: '/federation-links/vhost' + path(vhost, id, node, 'restart'), cli: coneyctl('restart_federation_link', [id]) }} />
       ),
   },
 ];

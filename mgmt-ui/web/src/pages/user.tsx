@@ -1,6 +1,7 @@
 // One user: tags, password, what it may do where.
 
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { path } from '../api/client';
 import { useLive } from '../api/live';
 import type { UserRecord } from '../api/types';
@@ -26,7 +27,7 @@ function ChangeTags(props: { user: UserRecord; close: () => void }) {
         method: 'PUT',
         path: '/users' + path(user.name),
         body: { password_hash: user.password_hash ?? '', hashing_algorithm: user.hashing_algorithm, tags },
-        cli: ['set_user_tags', user.name, ...tags.split(',').map((tag) => tag.trim()).filter(Boolean)],
+        cli: coneyctl('set_user_tags', [user.name, ...tags.split(',').map((tag) => tag.trim()).filter(Boolean)]),
       })}
       done={props.close}
     >
@@ -48,7 +49,7 @@ function ChangePassword(props: { user: UserRecord; close: () => void }) {
         method: 'PUT',
         path: '/users' + path(user.name),
         body: { password, tags: user.tags.join(',') },
-        cli: ['change_password', user.name],
+        cli: coneyctl('change_password', [user.name]),
       })}
       done={() => {
         props.close();
@@ -76,7 +77,7 @@ function Delete(props: { user: UserRecord; permissions: number }) {
     <ConfirmButton
       label="Delete"
       title={`Delete ${user.name}?`}
-      action={{ method: 'DELETE', path: '/users' + path(user.name), cli: ['delete_user', user.name] }}
+      action={{ method: 'DELETE', path: '/users' + path(user.name), cli: coneyctl('delete_user', [user.name]) }}
       said={`User ${user.name} is deleted.`}
       done={() => go(link(['users']))}
       what={

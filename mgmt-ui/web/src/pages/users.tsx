@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { path } from '../api/client';
 import type { UserRecord } from '../api/types';
 import { link } from '../route/route';
@@ -42,7 +43,7 @@ function AddUser(props: { close: () => void }) {
         method: 'PUT',
         path: '/users' + path(name),
         body: { ...secret, tags },
-        ...(kind === 'password' && { cli: ['add_user', name] }),
+        cli: coneyctl('add_user', kind === 'hash' ? [name, hash] : [name], { pre_hashed_password: kind === 'hash', no_password: kind === 'none', tags }),
       })}
       done={() => {
         props.close();

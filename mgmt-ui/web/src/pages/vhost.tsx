@@ -1,3 +1,4 @@
+import { coneyctl } from '../api/cli';
 import { path, withQuery } from '../api/client';
 import { useLive } from '../api/live';
 import { rateOf, type Vhost } from '../api/types';
@@ -22,7 +23,7 @@ function Tracing(props: { vhost: Vhost }) {
         method: 'PUT',
         path: '/vhosts' + path(vhost.name),
         body: { tracing: !vhost.tracing },
-        cli: [vhost.tracing ? 'trace_off' : 'trace_on', '-p', vhost.name],
+        cli: coneyctl(vhost.tracing ? 'trace_off' : 'trace_on', [], { p: vhost.name }),
       }}
       what="The firehose copies every published and delivered message to the exchange amq.rabbitmq.trace. This reduces throughput."
     />
@@ -40,7 +41,7 @@ function Protection(props: { vhost: Vhost }) {
       action={{
         method: isProtected ? 'DELETE' : 'POST',
         path: '/vhosts' + path(vhost.name) + '/deletion/protection',
-        cli: [isProtected ? 'disable_vhost_deletion_protection' : 'enable_vhost_deletion_protection', vhost.name],
+        cli: coneyctl(isProtected ? 'disable_vhost_deletion_protection' : 'enable_vhost_deletion_protection', [vhost.name]),
       }}
       what="A protected virtual host cannot be deleted until the protection is removed."
     />
@@ -56,7 +57,7 @@ function Delete(props: { vhost: Vhost }) {
     <ConfirmButton
       label="Delete"
       title={`Delete the virtual host ${vhost.name}?`}
-      action={{ method: 'DELETE', path: '/vhosts' + path(vhost.name), cli: ['delete_vhost', vhost.name] }}
+      action={{ method: 'DELETE', path: '/vhosts' + path(vhost.name), cli: coneyctl('delete_vhost', [vhost.name]) }}
       said={`Virtual host ${vhost.name} is deleted.`}
       done={() => {
         void refreshPermissions();

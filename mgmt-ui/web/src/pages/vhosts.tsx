@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { path } from '../api/client';
 import { rateOf, type Vhost } from '../api/types';
 import { link } from '../route/route';
@@ -18,6 +19,7 @@ export function PutVhost(props: { vhost?: Vhost; close: () => void }) {
   const [tags, setTags] = useState(vhost?.tags?.join(',') ?? '');
   const [type, setType] = useState(vhost?.default_queue_type ?? 'classic');
   const target = vhost?.name ?? name;
+  const cleared = vhost ? null : undefined;
   return (
     <ActionForm
       submit={vhost ? 'Save' : 'Add'}
@@ -26,13 +28,7 @@ export function PutVhost(props: { vhost?: Vhost; close: () => void }) {
         method: 'PUT',
         path: '/vhosts' + path(target),
         body: { description, tags, default_queue_type: type },
-        cli: [
-          ...(vhost ? ['update_vhost_metadata', target] : ['add_vhost', target]),
-          ...(description ? ['--description', description] : []),
-          ...(tags ? ['--tags', tags] : []),
-          '--default-queue-type',
-          type,
-        ],
+        cli: coneyctl(vhost ? 'update_vhost_metadata' : 'add_vhost', [target], { description: description || cleared, tags: tags || cleared, default_queue_type: type }),
       })}
       done={() => {
         props.close();

@@ -52,11 +52,11 @@ function Line(props: { text: string; label: string }) {
   );
 }
 
-export function Commands(props: { action: Action | undefined }) {
+export function Commands(props: { action: Action | undefined; label?: string }) {
   if (!props.action) return null;
   return (
     <details class="commands">
-      <summary>As a command</summary>
+      <summary>{props.label ?? 'As a command'}</summary>
       <Line label="curl" text={curlOf(props.action)} />
       {props.action.cli && <Line label="coneyctl" text={['coneyctl', ...props.action.cli.map(quote)].join(' ')} />}
     </details>

@@ -24,6 +24,7 @@ const kTones: Record<string, Tone> = {
   blocked: 'bad',
   blocking: 'warn',
   down: 'bad',
+  nodedown: 'bad',
   stopped: 'bad',
   crashed: 'bad',
   terminated: 'bad',

@@ -59,13 +59,15 @@ function classOf<Row>(column: Column<Row>): string {
   return column.number ? 'number' : column.id === 'actions' ? 'actions' : '';
 }
 
+const kMostPhoneColumns = 4;
+
 function Plain<Row>(props: TableProps<Row>) {
   const { columns, rows, sortedBy, reverse } = props;
   const canSort = (column: Column<Row>) => !!props.onSort && !!(column.sort ?? column.key);
   const groups = rows.map((row) => props.groupOf?.(row));
   return (
     <div class="table-scroll" tabIndex={0} role="region" aria-label={props.label}>
-      <table>
+      <table class={columns.length > kMostPhoneColumns && !columns.every((column) => column.narrow) ? 'stacks' : undefined}>
         <caption class="unseen">{props.label}</caption>
         <thead>
           <tr>
@@ -97,7 +99,7 @@ function Plain<Row>(props: TableProps<Row>) {
               )}
               <tr class={groups[at] && 'grouped'}>
                 {columns.map((column) => (
-                  <td key={column.id} class={classOf(column)}>
+                  <td key={column.id} class={classOf(column)} data-label={column.label || undefined}>
                     {column.cell(row)}
                   </td>
                 ))}

@@ -94,9 +94,9 @@ export class Broker {
     });
   }
 
-  async halt() {
+  async halt(signal = 'SIGTERM') {
     this.#isHalted = true;
-    this.#process.kill('SIGTERM');
+    this.#process.kill(signal);
     await this.exited;
   }
 
