@@ -106,7 +106,7 @@ SUITES = (
           _scripts("replicated seen upgrade kills"),  # These measure times or rates, or load both processors.
           INSTALL_PYTHON, ("requirements.txt",), (*NEEDS_TO_BUILD_PROTON, "ip:iproute2"), patience=600,
           own_brokers=True,
-          side_by_side=_scripts("alerts formation incidents damage guarantees membership operating check backups streams inbox lost_logs lost_majority released moves mqtt_clients amqp10_clients stream_operators watches")),
+          side_by_side=_scripts("alerts formation incidents damage guarantees membership operating check backups streams inbox lost_logs lost_majority released moves mqtt_clients amqp10_clients stream_operators watches cluster_backups")),
     Suite("sameness", "random programs on replicated queues, beside a single node", (("python3", "check.py"),),
           own_brokers=True),
     Suite("plugins", "delayed messages, history, deduplication, events, shovels and federation",

@@ -5,6 +5,8 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <csignal>
+#include <cstdlib>
 #include <cstring>
 #include <iostream>
 
@@ -54,7 +56,12 @@ int check_data(const std::string& directory) {
 
 bool restore(const std::string& backup, const coney::Config& config) {
   ::umask(077);
-  const auto report = coney::restore_backup(backup, config);
+  // The first process of a container ignores a signal for which it has no handler.
+  const auto usual = std::signal(SIGTERM, [](int) { std::_Exit(1); });
+  const auto report = coney::restore_backup(backup, config, [](const std::string& line) {
+    std::cout << line << '\n' << std::flush;
+  });
+  std::signal(SIGTERM, usual);
   if (report) {
     std::cout << *report << std::flush;
   } else {

@@ -59,6 +59,16 @@ groups:
         for: 0s
         labels: {severity: warning}
         annotations: {summary: "The certificate of {{ $labels.name }} has expired or expires within four weeks."}
+      - alert: ConeyBackupFailed
+        expr: max without (instance, pod, severity) (coney_finding{kind="backup_failed"})
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "The last backup has failed or is incomplete."}
+      - alert: ConeyBackupOld
+        expr: max without (instance, pod, severity) (coney_finding{kind="backup_old"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The last complete backup is older than the schedule allows."}
       - alert: ConeyLoginBackendFailing
         expr: max without (instance, pod, severity) (coney_finding{kind="login_backend_failing"})
         for: 1m

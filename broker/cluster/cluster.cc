@@ -7,6 +7,7 @@
 #include "broker/cluster/connection_counts.h"
 #include "broker/cluster/joining.h"
 #include "broker/cluster/link_messages.h"
+#include "broker/cluster/restoring.h"
 #include "broker/config/peer_discovery.h"
 #include "broker/log/log.h"
 #include "broker/shard/shard.h"
@@ -32,11 +33,13 @@ std::optional<std::string> Cluster::open(const Config& config, const DataDirecto
   if (!opened) return opened.error().message;
   MemberStore& store = **opened;
   const bool is_new = !std::filesystem::exists(data.definitions_path());
+  const bool was_just_restored = store.identity().cluster == 0 && restored_backup_mark(data) != 0;
   if (store.identity().cluster == 0) {
     if (auto failure = find_cluster(config, is_new, store, observer)) return failure;
   }
   const bool is_alone = store.nodes().size() < 2;
-  if (is_alone && !is_new && seeks_other_nodes(config.cluster, config.node_name)) {
+  if (is_alone && !is_new && !was_just_restored &&
+      seeks_other_nodes(config.cluster, config.node_name)) {
     log::warning(log::Category::kDefault,
                  "THIS NODE IS ALONE, although it is configured for a cluster. It has data, so it "
                  "does not look for other nodes. Nodes without data can join it; for nodes with "
@@ -79,6 +82,9 @@ std::optional<std::string> Cluster::start(Topology& topology, const std::vector<
       [&topology] { topology.wake(); }, config_.cluster.net_ticktime);
   topology.set_change_log(*metadata_);
   handover_.emplace(self(), *metadata_, shards);
+  if (is_alone() && topology.last_entry() == 0) {
+    if (auto failure = check_restored_node_is_first(config_)) return failure;
+  }
   return mesh_->start(static_cast<unsigned>(shards.size()));
 }
 
@@ -271,6 +277,10 @@ void Cluster::asked(std::string question, std::function<void(std::string)> answe
       return handle_join(*request, std::move(answer));
     case JoinRequest::Kind::kLeave:
       return handle_leave(*request, std::move(answer));
+    case JoinRequest::Kind::kRestore:
+      return answer(
+          encode(JoinAnswer{.kind = JoinAnswer::Kind::kDone,
+                            .backup = restored_backup_mark(DataDirectoryPaths(config_.data_dir))}));
     case JoinRequest::Kind::kAssess:
       if (!listener_ || verify(*request).kind != JoinAnswer::Kind::kDone)
         return answer(refusal("the node is not a member of this cluster"));

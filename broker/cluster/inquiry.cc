@@ -41,6 +41,9 @@ class Inquiry::Impl final : public LinkOwner {
     accept();
     return std::nullopt;
   }
+  void answer_with(std::function<JoinAnswer(const JoinRequest&)> answer) {
+    answer_ = std::move(answer);
+  }
   void run(std::chrono::milliseconds time) { context_.run_for(time); }
 
   std::map<std::string, JoinAnswer> answers() const {
@@ -62,6 +65,17 @@ class Inquiry::Impl final : public LinkOwner {
       const Asked& node = each.second;
       return node.accepts && !(node.answer && node.answer->kind == JoinAnswer::Kind::kUndecided);
     });
+  }
+  bool has_mute_listener() const {
+    return std::ranges::any_of(
+        asked_, [](const auto& each) { return each.second.accepts && !each.second.answer; });
+  }
+  std::set<std::string> stopped_nodes() const {
+    std::set<std::string> stopped;
+    for (const auto& [name, node] : asked_) {
+      if (node.is_stopped) stopped.insert(name);
+    }
+    return stopped;
   }
   std::set<std::string> take_callers() { return std::exchange(callers_, {}); }
   std::vector<AwaitedNode> nodes() const {
@@ -95,6 +109,7 @@ class Inquiry::Impl final : public LinkOwner {
     if (!node) {
       const auto request = decode_join_request(*message);
       if (request && request->kind == JoinRequest::Kind::kJoin) callers_.insert(request->name);
+      if (request && answer_) return link.send(encode(answer_(*request)));
       return link.send(encode(JoinAnswer{JoinAnswer::Kind::kUndecided}));
     }
     node->answer = decode_join_answer(*message);
@@ -110,6 +125,7 @@ class Inquiry::Impl final : public LinkOwner {
     Clock::time_point added_at = Clock::now(), dialled_at;
     std::weak_ptr<tcp::socket> call;  // The connection attempt that is under way.
     bool accepts = false;             // The latest finished attempt has succeeded.
+    bool is_stopped = false;          // The host has refused that attempt.
     bool ask_again = false;
     std::string trouble;  // Why the latest attempt or link has failed.
 
@@ -173,6 +189,7 @@ class Inquiry::Impl final : public LinkOwner {
   static void end_dial(Asked& node, const boost::system::error_code& error) {
     node.dialling = false;
     node.accepts = !error;
+    node.is_stopped = error == boost::asio::error::connection_refused;
     if (error) node.trouble = error.message();
   }
 
@@ -202,6 +219,7 @@ class Inquiry::Impl final : public LinkOwner {
   std::map<std::string, Asked> asked_;
   std::vector<std::shared_ptr<Link>> askers_;
   std::set<std::string> callers_;
+  std::function<JoinAnswer(const JoinRequest&)> answer_;
   bool is_accepting_ = false;
   NameLookups lookups_{context_};
   tcp::acceptor acceptor_{context_};
@@ -219,6 +237,9 @@ void Inquiry::ask(const std::vector<std::string>& nodes) {
 std::optional<std::string> Inquiry::listen() {
   return impl_->listen();
 }
+void Inquiry::answer_with(std::function<JoinAnswer(const JoinRequest&)> answer) {
+  impl_->answer_with(std::move(answer));
+}
 void Inquiry::run(std::chrono::milliseconds time) {
   impl_->run(time);
 }
@@ -230,6 +251,12 @@ bool Inquiry::expects_answer() const {
 }
 bool Inquiry::suspects_cluster() const {
   return impl_->suspects_cluster();
+}
+bool Inquiry::has_mute_listener() const {
+  return impl_->has_mute_listener();
+}
+std::set<std::string> Inquiry::stopped_nodes() const {
+  return impl_->stopped_nodes();
 }
 std::set<std::string> Inquiry::take_callers() {
   return impl_->take_callers();

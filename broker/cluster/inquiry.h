@@ -3,6 +3,7 @@
 // yet. All work happens on the calling thread, inside run().
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -27,6 +28,8 @@ class Inquiry {
   // Starts answering other nodes' requests with kUndecided, because this node is in no cluster
   // either. Returns an error text on failure.
   std::optional<std::string> listen();
+  // Replaces that answer.
+  void answer_with(std::function<JoinAnswer(const JoinRequest&)> answer);
   void run(std::chrono::milliseconds time);
 
   // The latest answer of each reachable node, by name.
@@ -35,6 +38,10 @@ class Inquiry {
   bool expects_answer() const;
   // Something accepts connections at a node's address, but does not say that it is in no cluster.
   bool suspects_cluster() const;
+  // Something accepts connections at a node's address, but gives no answer at all.
+  bool has_mute_listener() const;
+  // The nodes whose hosts have refused the latest connection.
+  std::set<std::string> stopped_nodes() const;
   // The nodes that have asked this node to let them join since the last call.
   std::set<std::string> take_callers();
   // What is known of each node.

@@ -37,6 +37,11 @@ void visit_answer(auto& fields, auto& answer) {
   fields(answer.cluster);
 }
 
+void visit_restore(auto& fields, auto& answer) {
+  fields(answer.backup);
+  fields(answer.has_begun_restore);
+}
+
 void visit_node(auto& fields, auto& node) {
   fields(node.number);
   fields(node.name);
@@ -60,6 +65,7 @@ std::string encode(const JoinAnswer& answer) {
   for (const NodeRecord& node : answer.nodes) visit_node(fields, node);
   fields(answer.has_leader);
   visit_losses(fields, answer.losses);
+  if (answer.backup != 0) visit_restore(fields, answer);
   return bytes;
 }
 
@@ -81,6 +87,7 @@ std::optional<JoinAnswer> decode_join_answer(std::string_view bytes) {
   for (NodeRecord& node : answer.nodes) visit_node(fields, node);
   fields(answer.has_leader);
   visit_losses(fields, answer.losses);
+  visit_restore(fields, answer);
   return fields.ok() ? std::optional(answer) : std::nullopt;
 }
 

@@ -17,8 +17,9 @@ struct JoinRequest {
   enum class Kind : std::uint8_t {
     kJoin = 1,
     kLeave,
-    kVerify,  // Asks whether the sender is still a member.
-    kAssess,  // Asks what the queues would lose without the sender. A node of 0.3.0 refuses.
+    kVerify,   // Asks whether the sender is still a member.
+    kAssess,   // Asks what the queues would lose without the sender. A node of 0.3.0 refuses.
+    kRestore,  // The sender has a backup, and asks what the node is doing. A node of 0.3.0 refuses.
   };
   Kind kind{};
   std::string name;
@@ -40,6 +41,10 @@ struct JoinAnswer {
   // A node of 0.2.0 does not send it.
   bool has_leader = false;
   QueueLosses losses{};  // With kDone for kAssess.
+  // A backup_mark(). With kDone for kRestore, the cluster was restored from this backup. With
+  // kRefused, the node is in no cluster, and was given this backup to restore.
+  std::uint64_t backup = 0;
+  bool has_begun_restore = false;  // The node no longer yields to another node with a backup.
 };
 
 std::string encode(const JoinRequest& request);

@@ -88,6 +88,13 @@ class Search {
         listed_(former.empty() ? config.cluster.nodes : former),
         dns_host_(config.cluster.dns_host) {
     if (!former.empty()) return;
+    inquiry_.answer_with([this](const JoinRequest& request) {
+      if (request.kind == Request::kRestore) {
+        restoring_.insert(request.name);
+        inquiry_.ask({request.name});
+      }
+      return JoinAnswer{Answer::kUndecided};
+    });
     rule_.emplace(config.cluster, name_, std::chrono::steady_clock::now());
     if (!dns_host_.empty()) dns_.emplace(dns_host_, name_);
   }
@@ -130,7 +137,9 @@ class Search {
                              .suspects_cluster = inquiry_.suspects_cluster()};
     for (const auto& [name, answer] : answers) {
       if (answer.kind == Answer::kUndecided) view.undecided.insert(name);
+      answer.backup != 0 ? void(restoring_.insert(name)) : void(restoring_.erase(name));
     }
+    view.is_refused |= !restoring_.empty();
     const auto verdict = rule_->judge(view, std::chrono::steady_clock::now());
     if (verdict == BootstrapRule::Verdict::kAlone) {
       log::warning(
@@ -148,6 +157,8 @@ class Search {
   const std::string& dns_host_;
   std::optional<BootstrapRule> rule_;  // A node that has resigned never bootstraps.
   std::optional<DnsDiscovery> dns_;
+  // These nodes have a backup. They stay here while they are silent, because they may be starting.
+  std::set<std::string> restoring_;
 };
 
 // A node of 0.2.0 does not name its cluster.

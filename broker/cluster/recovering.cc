@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <unordered_map>
 
-#include "broker/topology/change_store.h"
+#include "broker/cluster/stored_homes.h"
 #include "persistence/definitions/definition_store.h"
 #include "persistence/groups/lost_members.h"
 #include "persistence/groups/member_store.h"
@@ -37,7 +37,8 @@ std::int64_t uncommitted_change(const GroupStart& group) {
     if (entry.kind != RaftEntry::Kind::kOperations || !entry.payload) continue;
     OperationReader operations(*entry.payload);
     while (const QueueOperation* operation = operations.next()) {
-      if (std::holds_alternative<PublishOperation>(*operation)) ++change;
+      const auto* published = std::get_if<PublishOperation>(operation);
+      if (published) change += std::int64_t{1} + published->facts.further;
       const auto* settled = std::get_if<SettleOperation>(operation);
       if (settled) change -= static_cast<std::int64_t>(settled->count);
     }
@@ -66,8 +67,6 @@ std::variant<std::vector<MajorityLoss::Queue>, std::string> stored_queues(
   if (!recovery) return recovery.error().message;
   auto counts = message_counts(*recovery);
 
-  const NodeNumber self = node_of(identity.member);
-  const auto is_self = [self](MemberId member) { return node_of(member) == self; };
   std::vector<MajorityLoss::Queue> found;
   const auto& queues = stored->definitions.queues;
   for (std::size_t at = 0; at != queues.size(); ++at) {
@@ -75,11 +74,9 @@ std::variant<std::vector<MajorityLoss::Queue>, std::string> stored_queues(
     const QueueHome& home = stored->queue_homes[at];
     QueuePut placed;
     read_members(home, placed);
-    const std::vector<MemberId>& members = placed.members;
-    const bool is_here = members.empty() ? home.node == self || home.node == NodeNumber{}
-                                         : std::ranges::any_of(members, is_self);
+    const bool is_here = is_stored_on(home, node_of(identity.member));
     found.push_back({queues[at].vhost, queues[at].name, is_here,
-                     is_here ? counts[stored->queue_ids[at]] : 0, members.size() > 1});
+                     is_here ? counts[stored->queue_ids[at]] : 0, placed.members.size() > 1});
   }
   return found;
 }
@@ -104,11 +101,6 @@ std::variant<std::vector<MajorityLoss::Queue>, std::string> list_stored_queues(
   const auto [store, failure] = open_store(data);
   if (!store && failure != kAlone) return failure;
   return stored_queues(data, store ? store->identity() : NodeIdentity{}, false);
-}
-
-std::optional<std::string> start_new_cluster(const DataDirectoryPaths& data) {
-  const auto failure = recover_majority(data);
-  return failure == kAlone ? std::nullopt : failure;
 }
 
 // The node's identity is replaced last, so that an interrupted recovery can be repeated. With the

@@ -1,14 +1,16 @@
 #include "broker/server/restore.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <random>
 
-#include "broker/cluster/recovering.h"
+#include "broker/cluster/restoring.h"
+#include "broker/config/peer_discovery.h"
+#include "broker/server/restored_data.h"
 #include "persistence/backup/file_copy.h"
-#include "persistence/backup/manifest.h"
+#include "persistence/definitions/definition_store.h"
 #include "persistence/directory/data_directory.h"
+#include "persistence/groups/stored_identity.h"
 
 namespace coney {
 namespace {
@@ -24,23 +26,7 @@ bool has_content(const fs::path& path) {
   return fs::exists(path, error) && !fs::is_empty(path, error);
 }
 
-// Copies the file, or only checks it if `to` is empty.
-StorageResult<void> read_checked(const fs::path& backup, const BackupFile& file,
-                                 const fs::path& to) {
-  auto opened = real_file_system().open(backup / file.name, OpenMode::kRead);
-  if (!opened) return restore_error("the backup is incomplete: " + opened.error().message);
-  const auto size = (*opened)->size();
-  if (!size) return size.error();
-  const auto damaged =
-      restore_error("the backup is damaged: " + file.name + " differs from the manifest");
-  if (*size != file.size) return damaged;
-  const auto checksum = to.empty() ? checksum_of(**opened, *size) : copy_bytes(**opened, *size, to);
-  if (!checksum) return checksum.error();
-  if (*checksum != file.checksum) return damaged;
-  return {};
-}
-
-// The cookie only lets the node run as a cluster of one, whose data it has.
+// The cookie lets the node run as a cluster of one, which others can join.
 StorageResult<void> provide_secret(const DataDirectoryPaths& data, const Config& config) {
   if (!config.cluster.secret.empty()) return {};
   std::random_device random;
@@ -49,81 +35,117 @@ StorageResult<void> provide_secret(const DataDirectoryPaths& data, const Config&
   return write_whole(data.path() / ".erlang.cookie", cookie);
 }
 
-// The definitions get their name last. Without them the broker refuses to start.
-StorageResult<void> fill(const DataDirectoryPaths& data, const fs::path& backup,
-                         const Manifest& manifest, const Config& config) {
-  FileSystem& files = real_file_system();
-  const fs::path draft = data.definitions_path().string() + ".new";
-  for (const BackupFile& file : manifest.files) {
-    if (file.name == "format") continue;
-    const fs::path path = data.path() / file.name;
-    auto copied = read_checked(backup, file, path == data.definitions_path() ? draft : path);
-    if (!copied) return copied;
-  }
-  if (DataDirectory::has_stream_formats(DataDirectoryPaths(backup))) {
-    if (auto raised = DataDirectory::use_stream_formats(data); !raised) return raised;
-  }
-  StorageResult<void> done;
-  if (has_content(data.cluster_path())) {
-    if (const auto failure = start_new_cluster(data)) return restore_error(*failure);
-    done = provide_secret(data, config);
-  }
-  for (const fs::path& folder : {data.wal_path(), data.segments_path(), data.path()}) {
-    if (done) done = files.sync_directory(folder);
-  }
-  if (done) done = files.rename(draft, data.definitions_path());
-  return done ? files.sync_directory(data.path()) : done;
-}
+class Restore {
+ public:
+  Restore(const fs::path& backup, const std::string& text, const Manifest& manifest,
+          const Config& config)
+      : backup_(backup), text_(text), manifest_(manifest), config_(config) {}
 
-StorageResult<std::string> describe(const DataDirectoryPaths& data, const Manifest& manifest) {
-  const auto found = list_stored_queues(data);
-  if (const auto* failure = std::get_if<std::string>(&found)) return restore_error(*failure);
-  std::string here, elsewhere;
-  std::uint64_t messages = 0;
-  for (const MajorityLoss::Queue& queue : std::get<std::vector<MajorityLoss::Queue>>(found)) {
-    const std::string name = fmt::format("  queue '{}' in vhost '{}'", queue.name, queue.vhost);
-    queue.is_here ? here += fmt::format("{}: {} messages\n", name, queue.messages)
-                  : elsewhere += name + "\n";
-    messages += queue.messages;
+  StorageResult<std::string> run(const std::function<void(const std::string&)>& tell_wait) {
+    if (was_begun() && is_finished())
+      return std::string("The data directory was restored from this backup before, and is kept.\n");
+    if (const auto format = DataDirectory::inspect(backup_); !format) return format.error();
+    if (const auto empty = check_is_empty(); !empty) return empty.error();
+    // If the file is damaged, the verification says so.
+    if (const auto stored = DefinitionStore::read(DataDirectoryPaths(backup_).definitions_path())) {
+      for (const NodeRecord& node : stored->nodes) nodes_.push_back(node.name);
+    }
+    StorageResult<std::string> report;
+    const auto failure =
+        restore_or_join(config_, backup_mark(text_), former_peers(),
+                        {[&] { report = fill(); },
+                         [&](const std::string& node) { report = prepare_join(node); }, tell_wait});
+    if (failure) return restore_error(*failure);
+    return report;
   }
-  std::string text = fmt::format(
-      "Restored the backup that was taken of {} at {:%Y-%m-%d %H:%M:%S} UTC, with {} messages.\n{}",
-      manifest.node, fmt::gmtime(static_cast<std::time_t>(manifest.time)), messages, here);
-  if (elsewhere.empty()) return text;
-  return text + "These queues lived only on other nodes, and are not restored:\n" + elsewhere;
-}
+
+ private:
+  bool was_begun() const { return restored_backup_mark(paths_) == backup_mark(text_); }
+
+  // A node that has joined gets its definitions a moment later.
+  bool is_finished() const {
+    if (has_content(paths_.definitions_path())) return true;
+    const auto identity = read_identity(paths_);
+    return identity && identity->cluster != 0 && !has_content(draft_of_definitions(paths_));
+  }
+
+  StorageResult<void> check_is_empty() const {
+    if (was_begun() && !is_finished()) return {};
+    for (const fs::path& path : {paths_.definitions_path(), paths_.cluster_path(),
+                                 paths_.wal_path(), paths_.segments_path()}) {
+      if (has_content(path))
+        return restore_error(paths_.path().string() +
+                             " already has data; restore into an empty directory");
+    }
+    return {};
+  }
+
+  // Without peer discovery, a node that has the name of one of the backup's nodes looks for the
+  // others.
+  std::vector<std::string> former_peers() const {
+    std::vector<std::string> others = nodes_;
+    if (std::erase(others, config_.node_name) == 0 ||
+        seeks_other_nodes(config_.cluster, config_.node_name))
+      return {};
+    return others;
+  }
+
+  StorageResult<DataDirectory> begin() const {
+    auto data = DataDirectory::open(paths_.path());
+    if (!data) return data;
+    auto done = check_is_empty();
+    if (done) done = data->clear();
+    if (done) done = real_file_system().remove(draft_of_definitions(*data));
+    if (done) done = write_whole(data->restored_path(), text_);
+    if (!done) return done.error();
+    return data;
+  }
+
+  StorageResult<std::string> fill() const {
+    if (const auto verified = verify_backup(backup_, manifest_); !verified) return verified.error();
+    const auto data = begin();
+    if (!data) return data.error();
+    if (!nodes_.empty()) {
+      if (const auto provided = provide_secret(*data, config_); !provided) return provided.error();
+    }
+    auto report = fill_from_backup(*data, backup_, manifest_);
+    if (!report || nodes_.size() < 2) return report;
+    return *report + fmt::format(
+                         "The cluster had {} nodes, and this node begins a new one. The others "
+                         "have to join it, by peer "
+                         "discovery or with 'coneyctl join_cluster {}'. Do not restore other "
+                         "backups on them.\n",
+                         nodes_.size(), config_.node_name);
+  }
+
+  // A node that knows another node, but is in no cluster, asks to join and never bootstraps.
+  StorageResult<std::string> prepare_join(const std::string& node) const {
+    const auto data = begin();
+    if (!data) return data.error();
+    const auto store = MemberStore::open(data->cluster_path());
+    if (!store) return store.error();
+    if (const auto kept = (*store)->keep({{.name = node}}); !kept) return kept.error();
+    return "The cluster of " + node + " was restored from this backup, so this node joins it.\n";
+  }
+
+  const fs::path& backup_;
+  const std::string& text_;  // Of the manifest.
+  const Manifest& manifest_;
+  const Config& config_;
+  const DataDirectoryPaths paths_{config_.data_dir};
+  std::vector<std::string> nodes_;  // Of the backup's cluster.
+};
 
 }  // namespace
 
-StorageResult<std::string> restore_backup(const fs::path& backup, const Config& config) {
+StorageResult<std::string> restore_backup(
+    const fs::path& backup, const Config& config,
+    const std::function<void(const std::string&)>& tell_wait) {
   const auto text = read_whole(backup / kManifestName);
   if (!text) return restore_error("this is not a complete backup: " + text.error().message);
   const auto manifest = decode_manifest(*text);
   if (!manifest) return manifest.error();
-  const DataDirectoryPaths paths(config.data_dir);
-  const auto begun = read_whole(paths.restored_path());
-  const bool was_begun = begun && *begun == *text;
-  if (was_begun && has_content(paths.definitions_path())) {
-    return std::string("The data directory was restored from this backup before, and is kept.\n");
-  }
-  if (const auto format = DataDirectory::inspect(backup); !format) return format.error();
-  for (const BackupFile& file : manifest->files) {
-    if (auto checked = read_checked(backup, file, {}); !checked) return checked.error();
-  }
-
-  auto data = DataDirectory::open(paths.path());
-  if (!data) return data.error();
-  for (const fs::path& path :
-       {data->definitions_path(), data->cluster_path(), data->wal_path(), data->segments_path()}) {
-    if (was_begun || !has_content(path)) continue;
-    return restore_error(data->path().string() +
-                         " already has data; restore into an empty directory");
-  }
-  auto done = data->clear();
-  if (done) done = write_whole(data->restored_path(), *text);
-  if (done) done = fill(*data, backup, *manifest, config);
-  if (!done) return done.error();
-  return describe(*data, *manifest);
+  return Restore(backup, *text, *manifest, config).run(tell_wait);
 }
 
 }  // namespace coney

@@ -30,6 +30,7 @@ TOPICS = {"exchange": "thing", "write": ".*", "read": ".*"}
 
 NAMES = {"vhost": VHOST, "user": OWNER, "name": "thing", "source": "thing", "destination": "thing", "key": "key",
          "exchange": "thing", "component": "shovel", "tag": "thing", "password": "secret", "within": "1",
+         "step": "end",
          "unit": "days", "protocols": "amqp", "pattern": ".*", "resource": "none", "file": "none",
          "client_id": "thing", "reference": "thing"}
 # Where a name of the path stands for something else. The first pattern that matches the route counts.

@@ -3,6 +3,10 @@
 #include "mgmt-ui/api/alerts/reporter.h"
 #include "broker/server/server.h"
 #include "broker/shard/server_context.h"
+#include "broker/server/server.h"
+#include "mgmt-ui/api/backup/exports.h"
+#include "mgmt-ui/api/backup/scheduler.h"
+#include "mgmt-ui/api/directory/directory.h"
 #include "mgmt-ui/api/replay/replays.h"
 #include "mgmt-ui/api/watch/watches.h"
 #include "mgmt-ui/api/search/search_pace.h"
@@ -10,6 +14,10 @@
 namespace coney::management {
 
 void add_components(Components& components, const ComponentPorts& ports) {
+  components.add<backup::Exports>(ports.services, ports.mailbox);
+  components.add<backup::Scheduler>(
+      ports.services, ports.directory.catalog(), ports.mailbox,
+      [&server = ports.server] { return server.resources().disk_free_limit; });
   components.add<Replays>();
   components.add<alerts::Reporter>(ports.services, ports.directory.catalog(), ports.mailbox);
   components.add<watch::Watches>(ports.services, ports.directory.catalog(),

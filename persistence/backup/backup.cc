@@ -1,9 +1,9 @@
 #include "persistence/backup/backup.h"
 
 #include <algorithm>
-#include <map>
 
 #include "persistence/backup/file_copy.h"
+#include "persistence/backup/held_files.h"
 #include "persistence/definitions/sqlite.h"
 #include "persistence/file/crc32c.h"
 #include "persistence/system_error.h"
@@ -35,15 +35,14 @@ class Backup {
         keep_log_files_(keep_log_files) {}
 
   StorageResult<Manifest> run() {
-    auto done = make_directories();
+    auto done = begin_backup(target_);
     if (done) done = copy_what_changes();
     (void)keep_log_files_(std::chrono::seconds(0));
     while (done && !segments_.empty()) done = copy_segment(copy_bytes);
     for (const fs::path& folder : {target_.wal_path(), target_.segments_path()}) {
       if (done) done = files_.sync_directory(folder);
     }
-    if (done) done = write_whole(target_.path() / kManifestName, encode_manifest(manifest_));
-    if (done) done = files_.sync_directory(target_.path() / "..");
+    if (done) done = finish_backup(target_, manifest_);
     if (!done) return done.error();
     return std::move(manifest_);
   }
@@ -52,47 +51,19 @@ class Backup {
   // A backup that is killed holds up the log for this long at most.
   static constexpr std::chrono::seconds kLease{60};
 
-  StorageResult<void> make_directories() {
-    if (auto unused = check_is_unused(target_.path()); !unused) return unused;
-    for (const fs::path& folder : {target_.path(), target_.wal_path(), target_.segments_path()}) {
-      if (auto made = files_.make_directory(folder); !made) return made;
-    }
-    return {};
-  }
-
   StorageResult<void> copy_what_changes() {
     if (const auto kept = keep_log_files_(kLease); !kept) return kept.error();
     const auto first_files = files_.list(source_.wal_path());
     if (!first_files) return first_files.error();
-    if (auto opened = open_segments(); !opened) return opened;
+    if (auto opened = open_segments(source_, segments_); !opened) return opened;
     const auto end = keep_log_files_(kLease);
     if (!end) return end.error();
-    auto done = open_segments();
+    auto done = open_segments(source_, segments_);
     if (done && !segments_.empty()) done = copy_segment(copy_growing);
     if (done) done = copy_small_files();
     if (done) done = copy_log(*end);
-    return done ? check_log_was_kept(*first_files) : done;
-  }
-
-  // A file that has vanished has passed its messages on to newer files, so the list is read again.
-  StorageResult<void> open_segments() {
-    for (bool is_complete = false; !is_complete;) {
-      const auto names = files_.list(source_.segments_path());
-      if (!names) return names.error();
-      is_complete = true;
-      for (const std::string& name : *names) {
-        if (!name.ends_with(".seg") || segments_.contains(name)) continue;
-        is_complete = false;
-        auto file = files_.open(source_.segments_path() / name, OpenMode::kRead);
-        std::error_code error;
-        if (file) {
-          segments_[name] = std::move(*file);
-        } else if (fs::exists(source_.segments_path() / name, error) || error) {
-          return file.error();
-        }
-      }
-    }
-    return {};
+    // The lease may have run out, or another backup or a restart may have ended it.
+    return done ? check_log_was_kept(source_, *first_files) : done;
   }
 
   // Takes the newest segment, which is the only one that the broker may still be writing.
@@ -135,18 +106,6 @@ class Backup {
     return {};
   }
 
-  // The lease may have run out, or another backup or a restart may have ended it.
-  StorageResult<void> check_log_was_kept(const std::vector<std::string>& first_files) {
-    const auto names = files_.list(source_.wal_path());
-    if (!names) return names.error();
-    for (const std::string& name : first_files) {
-      if (!log_format::parse_file_name(name) || std::ranges::binary_search(*names, name)) continue;
-      return StorageError{StorageErrorCode::kIo,
-                          "the broker has reused a log file during the backup; try again"};
-    }
-    return {};
-  }
-
   StorageResult<void> write(const std::string& name, const StorageResult<std::string>& bytes) {
     if (!bytes) return bytes.error();
     if (auto written = write_whole(target_.path() / name, *bytes); !written) return written;
@@ -165,10 +124,23 @@ class Backup {
   const DataDirectoryPaths target_;
   Manifest manifest_;
   const KeepLogFiles& keep_log_files_;
-  std::map<std::string, std::unique_ptr<File>> segments_;  // Open, and not copied yet.
+  OpenSegments segments_;  // Open, and not copied yet.
 };
 
 }  // namespace
+
+StorageResult<void> begin_backup(const DataDirectoryPaths& target) {
+  auto done = check_is_unused(target.path());
+  for (const fs::path& folder : {target.path(), target.wal_path(), target.segments_path()}) {
+    if (done) done = real_file_system().make_directory(folder);
+  }
+  return done;
+}
+
+StorageResult<void> finish_backup(const DataDirectoryPaths& target, const Manifest& manifest) {
+  const auto written = write_whole(target.path() / kManifestName, encode_manifest(manifest));
+  return written ? real_file_system().sync_directory(target.path() / "..") : written;
+}
 
 StorageResult<Manifest> take_backup(const DataDirectoryPaths& source, const fs::path& target,
                                     Manifest manifest, const KeepLogFiles& keep_log_files) {

@@ -19,6 +19,11 @@
 
 namespace coney {
 
+// Makes the folders of any backup. `target` must be missing, empty or a new volume.
+StorageResult<void> begin_backup(const DataDirectoryPaths& target);
+// Writes the manifest. REQUIRES: its files are synced.
+StorageResult<void> finish_backup(const DataDirectoryPaths& target, const Manifest& manifest);
+
 // Calls Log::keep_files() in the broker.
 using KeepLogFiles = std::function<StorageResult<LogPosition>(std::chrono::seconds)>;
 

@@ -25,10 +25,16 @@ struct Manifest {
   std::string node;
   std::int64_t time = 0;  // Seconds since 1970.
   std::vector<BackupFile> files{};
+  // The files have the queues of all nodes, without their Raft groups. `node` has collected them.
+  bool is_of_cluster = false;
+  std::vector<std::string> gaps{};  // What such a backup may lack, and why.
 
   std::uint64_t bytes() const;
   bool operator==(const Manifest&) const = default;
 };
+
+// Whether a manifest may list this name.
+bool is_backup_file(std::string_view name);
 
 std::string encode_manifest(const Manifest& manifest);
 // Accepts only the names of a data directory's files, so that no name leads out of the directory.

@@ -11,6 +11,7 @@
 #include "persistence/definitions/database_log.h"
 #include "persistence/definitions/sqlite.h"
 #include "persistence/fields.h"
+#include "persistence/groups/stored_identity.h"
 #include "persistence/reserve/reserve_vfs.h"
 
 namespace coney {
@@ -78,6 +79,12 @@ std::int64_t column(std::uint64_t value) {
 
 std::uint64_t number(const Statement& row, int at) {
   return static_cast<std::uint64_t>(row.integer(at));
+}
+
+constexpr const char* kSelectNode = "SELECT member, cluster, run, nodes, since FROM node";
+
+NodeIdentity identity_in(const Statement& row) {
+  return {MemberId{number(row, 0)}, number(row, 1), number(row, 2), LogFileNumber{number(row, 4)}};
 }
 
 Blob blob(const Payload& payload) {
@@ -236,11 +243,9 @@ StorageResult<std::unique_ptr<MemberStore>> MemberStore::open(const std::filesys
       new MemberStore(std::make_unique<Session>(std::move(*database))));
   NodeIdentity& identity = store->identity_;
   {
-    Statement row(store->session_->database(),
-                  "SELECT member, cluster, run, nodes, since FROM node");
+    Statement row(store->session_->database(), kSelectNode);
     if (row.next() == SQLITE_ROW) {
-      identity = {MemberId{coney::number(row, 0)}, coney::number(row, 1), coney::number(row, 2),
-                  LogFileNumber{coney::number(row, 4)}};
+      identity = identity_in(row);
       store->nodes_ = decode_nodes(row.blob(3));
     }
   }
@@ -386,6 +391,17 @@ StorageResult<std::string> MemberStore::read_fixed_name(const std::filesystem::p
   Statement row(*copy, "SELECT member, nodes FROM node");
   if (row.next() != SQLITE_ROW) return std::string();
   return name_among(decode_nodes(row.blob(1)), MemberId{coney::number(row, 0)});
+}
+
+StorageResult<NodeIdentity> read_identity(const DataDirectoryPaths& data) {
+  std::error_code error;
+  if (!std::filesystem::exists(data.cluster_path(), error) && !error) return NodeIdentity{};
+  auto copy = Database::copy_of(data.cluster_path(), nullptr);
+  if (!copy) return copy.error();
+  Statement row(*copy, kSelectNode);
+  const int code = row.next();
+  if (code != SQLITE_ROW) return copy->error(code, "reading");
+  return identity_in(row);
 }
 
 StorageResult<std::optional<GroupStart>> MemberStore::load() {

@@ -64,6 +64,10 @@ void GroupMerge::forget_others() {
   std::erase_if(groups_, [](const auto& each) { return !each.second.recovery.is_alone(); });
 }
 
+void GroupMerge::commit_all() {
+  for (auto& [id, group] : groups_) commit(id, group, group.recovery.last());
+}
+
 std::unordered_map<StoredQueueId, GroupStart> GroupMerge::finish() {
   assert(!applying_);
   std::unordered_map<StoredQueueId, GroupStart> starts;

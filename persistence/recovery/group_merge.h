@@ -26,6 +26,8 @@ class GroupMerge {
   // The node is another member from here on. It has the messages that it had, and a part only in
   // the groups that no other node has a part in.
   void forget_others();
+  // Applies also the entries that are not known to be committed.
+  void commit_all();
   // What members begin with. Their queues have all that the log knows to be committed.
   std::unordered_map<StoredQueueId, GroupStart> finish();
 

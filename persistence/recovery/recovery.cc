@@ -8,6 +8,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "persistence/recovery/copy_recovery.h"
 #include "persistence/recovery/group_merge.h"
 #include "persistence/recovery/lost_queues.h"
 #include "persistence/recovery/missing_chunks.h"
@@ -171,8 +172,9 @@ class LogMerge final : public LogVisitor {
   void group(StoredQueueId group, GroupRecord record) override {
     if (queues_.find(group)) groups_.take(group, std::move(record));
   }
-  std::unordered_map<StoredQueueId, GroupStart> finish_groups() {
+  std::unordered_map<StoredQueueId, GroupStart> finish_groups(bool commits_all) {
     if (!is_member_) become_member();
+    if (commits_all) groups_.commit_all();
     return groups_.finish();
   }
 
@@ -231,6 +233,15 @@ class Recovering {
         repair_(repair),
         member_since_(known.member_since),
         queues_(known) {}
+
+  StorageResult<Recovery> run_for_copy(const LanePositions& from) {
+    assert(!repair_);
+    is_for_copy_ = true;
+    for (const auto& [lane, first] : from) {
+      if (Building* of = first != 0 ? queues_.find(lane) : nullptr) of->gone.add({0, first - 1});
+    }
+    return run(nullptr);
+  }
 
   StorageResult<Recovery> run(const DeliveryMap* marks) {
     SegmentScanOptions options;
@@ -349,7 +360,7 @@ class Recovering {
     if (repair_) quarantine = paths_.quarantine_path();
     auto report = read_log(files_, paths_.wal_path(), quarantine, merge);
     if (!report) return report.error();
-    recovery_.groups = merge.finish_groups();
+    recovery_.groups = merge.finish_groups(is_for_copy_);
     recovery_.log = std::move(*report);
     // A new file with a lower number would count as written by the former member.
     recovery_.log.history.next = std::max(recovery_.log.history.next, member_since_);
@@ -578,6 +589,7 @@ class Recovering {
   const DataDirectoryPaths& paths_;
   const bool repair_;
   const LogFileNumber member_since_;
+  bool is_for_copy_ = false;
   Queues queues_;
   Recovery recovery_;
   std::set<std::pair<const SegmentFile*, std::uint64_t>> readable_;  // with the chunk's offset
@@ -589,6 +601,13 @@ class Recovering {
 StorageResult<Recovery> recover(FileSystem& files, const DataDirectoryPaths& paths,
                                 const KnownQueues& known, const DeliveryMap* marks, bool repair) {
   return Recovering(files, paths, known, repair).run(marks);
+}
+
+StorageResult<Recovery> recover_for_copy(FileSystem& files, const DataDirectoryPaths& paths,
+                                         std::span<const StoredQueueId> queues,
+                                         LogFileNumber member_since, const LanePositions& from) {
+  const KnownQueues all_others_deleted{queues, StoredQueueId{UINT64_MAX}, member_since};
+  return Recovering(files, paths, all_others_deleted, false).run_for_copy(from);
 }
 
 }  // namespace coney

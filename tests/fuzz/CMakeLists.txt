@@ -16,7 +16,7 @@ target_link_libraries(fuzz_mqtt PRIVATE coney_protocols)
 target_link_options(fuzz_mqtt PRIVATE -fsanitize=fuzzer)
 
 # Files of messages.
-foreach(target chunk segment log manifest)
+foreach(target chunk segment log manifest export_parts)
   add_executable(fuzz_${target} ${target}.cc)
   target_link_libraries(fuzz_${target} PRIVATE coney_persistence)
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)

@@ -40,6 +40,8 @@ class ClusterCopies {
   // A node with a disk alarm, or with a log that fails, cannot write.
   bool can_write(NodeNumber node) const;
   bool has_failing_log(NodeNumber node) const { return failing_.contains(node); }
+  // The node has not answered the survey.
+  bool is_silent(NodeNumber node) const { return silent_.contains(node); }
 
  private:
   void ask_nodes(Services& services, const Then& then) const;

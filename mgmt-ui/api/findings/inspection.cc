@@ -4,6 +4,7 @@
 
 #include "broker/steady_time.h"
 #include "mgmt-ui/api/findings/finding.h"
+#include "mgmt-ui/api/findings/of_backups.h"
 #include "mgmt-ui/api/findings/of_streams.h"
 #include "mgmt-ui/api/findings/stream_watch.h"
 
@@ -28,6 +29,7 @@ constexpr std::pair<const char*, const char*> kSources[] = {
     {"replication", "/api/coney/replication"},
     {"logins", "/api/coney/login/backends"},
     {"storage", "/api/coney/storage/health"},
+    {"backups", "/api/coney/backups"},
     {"alarms", "/api/coney/alarms"},
     {"unroutable", "/api/coney/unroutable?page=1&page_size=100"},
     {"mutes", "/api/coney/mutes"}};
@@ -170,6 +172,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     for (const Row& health : source("storage").items()) check_storage(health, found);
     check_clocks(source("nodes"), static_cast<double>(nodes_took_), found);
     check_login_backends(source("logins"), now, found);
+    check_backups(source("backups"), now, found);
     check_replicas(source("replication"), found);
     check_unroutable(source("unroutable")["items"], now, found);
     check_certificates(source("overview")["listeners"], now, found);

@@ -17,14 +17,15 @@ namespace {
 
 // A user sees the entries about those objects that the API lists to that user.
 constexpr std::pair<std::string_view, Need> kAuditKinds[] = {
-    {"queue", Need::kManagement},         {"exchange", Need::kManagement},
-    {"binding", Need::kManagement},       {"vhost", Need::kManagement},
-    {"finding", Need::kManagement},       {"retained_message", Need::kManagement},
-    {"policy", Need::kPolicymaker},       {"operator_policy", Need::kPolicymaker},
-    {"parameter", Need::kPolicymaker},    {"node", Need::kMonitoring},
-    {"alarm", Need::kMonitoring},         {"connection", Need::kMonitoring},
-    {"audit", Need::kMonitoring},         {"user", Need::kAdministrator},
-    {"permission", Need::kAdministrator}, {"access", Need::kAdministrator}};
+    {"queue", Need::kManagement},      {"exchange", Need::kManagement},
+    {"binding", Need::kManagement},    {"vhost", Need::kManagement},
+    {"finding", Need::kManagement},    {"retained_message", Need::kManagement},
+    {"policy", Need::kPolicymaker},    {"operator_policy", Need::kPolicymaker},
+    {"parameter", Need::kPolicymaker}, {"node", Need::kMonitoring},
+    {"alarm", Need::kMonitoring},      {"connection", Need::kMonitoring},
+    {"audit", Need::kMonitoring},      {"user", Need::kAdministrator},
+    {"backup", Need::kMonitoring},     {"permission", Need::kAdministrator},
+    {"access", Need::kAdministrator}};
 
 std::string visible_kinds(const Call& call, Faults& faults) {
   const std::string wanted(call.request.parameter("kind").value_or(""));

@@ -70,6 +70,7 @@ RouteTable all_routes() {
                                                  add_live_settings,
                                                  add_plugins,
                                                  add_storage,
+                                                 add_backups,
                                                  add_history,
                                                  add_trends,
                                                  add_audit,

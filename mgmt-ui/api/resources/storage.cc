@@ -2,6 +2,7 @@
 #include <map>
 
 #include "broker/storage/storage_space.h"
+#include "mgmt-ui/api/backup/exports.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/listing/listing.h"
@@ -106,7 +107,9 @@ Reply keep_log_files(Call& call) {
   const std::int64_t seconds = body->integer("seconds");
   if (body->faults().any()) return bad_request(body->faults());
   if (seconds < 0 || seconds > kLongest) return bad_request("seconds must be from 0 to 600");
-  const LogPosition synced = call.services.keep_log_files(std::chrono::seconds(seconds));
+  auto* exports = call.services.component<backup::Exports>();
+  if (!exports) return no_such_object();
+  const LogPosition synced = exports->keep_log_for_command(std::chrono::seconds(seconds));
   return json_answer(
       json::object{{"file", static_cast<std::uint64_t>(synced.file)}, {"offset", synced.offset}});
 }

@@ -6,7 +6,10 @@
 #include <algorithm>
 #include <set>
 
+#include "broker/arguments/resource_text.h"
 #include "broker/stats/replica_state.h"
+#include "mgmt-ui/api/backup/collector.h"
+#include "mgmt-ui/api/services/node_request.h"
 #include "mgmt-ui/cli/command/node_replicas.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
@@ -16,6 +19,9 @@
 
 namespace coney::cli::backup {
 namespace {
+
+using management::backup::Run;
+using management::backup::StepReply;
 
 // A backup keeps every segment file open.
 void allow_many_files() {
@@ -64,7 +70,7 @@ Result<Gaps> await_replicas(Context& context) {
 }
 
 // A replica may have begun a new copy while its files were read.
-std::optional<Failure> report_gaps(Context& context, Gaps gaps) {
+std::optional<Failure> report_gaps(Context& context, Gaps gaps, Run& run) {
   const auto replicas =
       watch_replicas(context, node_name(context), {}, [](const auto&) { return true; });
   if (!replicas) return replicas.error();
@@ -73,6 +79,10 @@ std::optional<Failure> report_gaps(Context& context, Gaps gaps) {
       gaps.missing[queue] = "this node's replica began a new copy during the backup";
   }
   warn_of(context, "The backup may be incomplete:", gaps.unverified);
+  for (const QueueTroubles* troubles : {&gaps.missing, &gaps.unverified}) {
+    for (const auto& [queue, trouble] : *troubles)
+      run.gaps.push_back(queue_text(queue.second, queue.first) + ": " + trouble);
+  }
   if (gaps.missing.empty()) return std::nullopt;
   return error(
       ExitCode::kTemporary,
@@ -81,10 +91,7 @@ std::optional<Failure> report_gaps(Context& context, Gaps gaps) {
           gaps.missing));
 }
 
-Outcome take(Context& context) {
-  if (context.data_directory.empty()) {
-    return error(ExitCode::kUsage, "backup has to run on the node's machine, without --url");
-  }
+Outcome take_of_node(Context& context, Run& run) {
   auto gaps = await_replicas(context);
   if (!gaps) return gaps.error();
   allow_many_files();
@@ -99,14 +106,15 @@ Outcome take(Context& context) {
     const boost::json::object& position = synced->as_object();
     return LogPosition{LogFileNumber{number_at(position, "file")}, number_at(position, "offset")};
   };
-  const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
   const auto manifest = take_backup(DataDirectoryPaths(context.data_directory), context.argument(0),
-                                    {node_name(context), now}, keep_log_files);
+                                    {run.node, run.started / 1000}, keep_log_files);
   if (!manifest) {
     const std::string& reason = manifest.error().message;
     return reason.empty() && refusal ? *refusal : error(ExitCode::kCannotCreate, reason);
   }
-  if (auto failure = report_gaps(context, std::move(*gaps))) return *failure;
+  run.files = manifest->files.size();
+  run.bytes = manifest->bytes();
+  if (auto failure = report_gaps(context, std::move(*gaps), run)) return *failure;
   return Document{
       boost::json::object{
           {"result", "ok"}, {"files", manifest->files.size()}, {"bytes", manifest->bytes()}},
@@ -114,19 +122,83 @@ Outcome take(Context& context) {
                   manifest->bytes())};
 }
 
+std::string reason_in(const Failure& failure) {
+  const std::string heading = error(failure.code, "").text;
+  return failure.text.substr(failure.text.starts_with(heading) ? heading.size() : 0);
+}
+
+// Every request names its node, because a load balancer may be in between.
+Outcome take_of_cluster(Context& context, Run& run) {
+  std::optional<Failure> refusal;
+  const auto ask = [&](const std::string& node, const std::string& path,
+                       const boost::json::object& body) -> StepReply {
+    auto reply = context.node.send({"POST",
+                                    "/api/coney/backups/" + path,
+                                    boost::json::serialize(body),
+                                    {{std::string(management::kNodeHeader), node}}});
+    if (reply) return {reply->status, std::move(reply->body)};
+    if (node == run.node) refusal = reply.error();
+    return {0, reason_in(reply.error())};
+  };
+  if (const auto done = management::backup::collect_backup({ask}, run); !done)
+    return error(refusal ? refusal->code : ExitCode::kCannotCreate, done.error().message);
+  if (!run.gaps.empty()) {
+    return error(
+        ExitCode::kTemporary,
+        fmt::format("The backup was written, but is incomplete. Take another one later.\n  {}",
+                    fmt::join(run.gaps, "\n  ")));
+  }
+  return Document{boost::json::object{{"result", "ok"},
+                                      {"files", run.files},
+                                      {"bytes", run.bytes},
+                                      {"queues", run.queues},
+                                      {"messages", run.messages}},
+                  fmt::format("The backup has {} messages of {} queues, in {} files with {} bytes",
+                              run.messages, run.queues, run.files, run.bytes)};
+}
+
+Outcome take(Context& context) {
+  const auto now = [] {
+    return std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+  };
+  std::error_code ignored;
+  Run run{.directory = std::filesystem::absolute(context.argument(0), ignored).string(),
+          .node = node_name(context),
+          .is_of_cluster = context.arguments.has("cluster"),
+          .started = now()};
+  if (!run.is_of_cluster && context.data_directory.empty()) {
+    return error(ExitCode::kUsage, "backup has to run on the node's machine, without --url");
+  }
+  Outcome outcome = run.is_of_cluster ? take_of_cluster(context, run) : take_of_node(context, run);
+  const auto* failure = std::get_if<Failure>(&outcome);
+  if (failure && (run.gaps.empty() || failure->code != ExitCode::kTemporary))
+    run.error = reason_in(*failure);
+  run.finished = std::max<std::int64_t>(now(), run.started);
+  // The backup is as good without this record, which a node of 0.3.0 does not take.
+  (void)context.node.post("/api/coney/backups/runs", management::backup::run_row(run));
+  return outcome;
+}
+
 std::string announce(const Context& context) {
+  if (context.arguments.has("cluster"))
+    return fmt::format("Backing up the cluster of node {} to {} ...", node_name(context),
+                       context.argument(0));
   return fmt::format("Backing up node {} to {} ...", node_name(context), context.argument(0));
 }
 
+constexpr Option kBackupOptions[] = {{"cluster", 0, Option::Kind::kFlag}};
+
 constexpr Command kCommands[] = {
     {.name = "backup",
-     .usage = "<directory>",
-     .help = "Copies the running node's definitions and messages into an empty directory, for "
+     .usage = "<directory> [--cluster]",
+     .help = "Copies the definitions and messages of the running node, or of its whole cluster, "
+             "into an empty directory, for "
              "'coney --restore'",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = take,
      .announce = announce,
+     .options = kBackupOptions,
      .needs_own_connection = true},
 };
 

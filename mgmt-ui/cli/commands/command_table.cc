@@ -39,6 +39,7 @@ std::vector<CommandGroup> command_groups(std::string_view program) {
       {"Cluster", clustering_commands()},
       {"Maintenance", maintenance_commands()},
       {"Backups", backup_commands()},
+      {"Scheduled backups", backup_schedule_commands()},
       {"Disaster recovery", recovery_commands()},
       {"Log", node_log_commands()},
       {"Reading the log", log_tail_commands()},

@@ -8,6 +8,7 @@ import { AttentionProvider, useAttention } from './attention/attention';
 import type { Overview as OverviewData } from './api/types';
 import { Alerts } from './pages/alerts';
 import { type AuditFilter, AuditOfObject, AuditPage } from './pages/audit';
+import { Backups } from './pages/backups';
 import { ChannelPage, Channels } from './pages/channels';
 import { Configuration } from './pages/configuration';
 import { ConnectionPage, Connections } from './pages/connections';
@@ -131,6 +132,7 @@ const kPlaces: Place[] = [
     allowed: isMonitoring,
     page: ({ path }) => (path[1] ? <NodePage key={path[1]} name={path[1]} /> : <Nodes />),
   },
+  { id: 'backups', label: 'Backups', group: 'Server', allowed: isMonitoring, page: () => <Backups /> },
   {
     id: 'configuration',
     label: 'Configuration',

@@ -15,15 +15,15 @@ const kEveryone = [
 // Pages that a tag opens, beyond those for everyone.
 const kOpened = {
   management: [],
-  monitoring: ['nodes', 'vhosts', 'vhosts/%2F', 'shovels'],
+  monitoring: ['nodes', 'backups', 'vhosts', 'vhosts/%2F', 'shovels'],
   policymaker: ['policies', 'policies?tab=operator', 'policies?tab=simulator', 'parameters'],
   administrator: [
-    'nodes', 'vhosts', 'vhosts/%2F', 'configuration', 'logs', 'users', 'users/guest', 'policies', 'policies?tab=operator', 'policies?tab=simulator',
+    'nodes', 'backups', 'vhosts', 'vhosts/%2F', 'configuration', 'logs', 'users', 'users/guest', 'policies', 'policies?tab=operator', 'policies?tab=simulator',
     'limits', 'limits?tab=user', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving', 'logins',
   ],
 };
 const kTitles = {
-  nodes: 'Nodes', vhosts: 'Virtual hosts', configuration: 'Configuration', logs: 'Logs', users: 'Users', policies: 'Policies', limits: 'Limits', parameters: 'Parameters', definitions: 'Definitions',
+  nodes: 'Nodes', backups: 'Backups', vhosts: 'Virtual hosts', configuration: 'Configuration', logs: 'Logs', users: 'Users', policies: 'Policies', limits: 'Limits', parameters: 'Parameters', definitions: 'Definitions',
   shovels: 'Shovels', moving: 'Move in',
 };
 const kChanging = /^(Declare|Delete|Purge|Pause|Resume|Bind|Unbind|Move|Publish|Get|Cancel|Close|Add|Set|Change|Clear|Save|Import|Start|Stop|Protect|Allow)/;

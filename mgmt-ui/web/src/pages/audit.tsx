@@ -22,7 +22,7 @@ interface Entry extends Record<'node' | 'user' | 'address' | 'client' | 'route' 
 
 export type AuditFilter = Record<string, string | undefined>;
 
-const kKinds = ['queue', 'exchange', 'binding', 'policy', 'operator_policy', 'parameter', 'vhost', 'user', 'permission', 'access', 'connection', 'retained_message', 'node', 'alarm', 'finding'];
+const kKinds = ['queue', 'exchange', 'binding', 'policy', 'operator_policy', 'parameter', 'vhost', 'user', 'permission', 'access', 'connection', 'retained_message', 'node', 'backup', 'alarm', 'finding'];
 const kMostExportedPages = 100;
 
 const words = (name: string): string => name.replaceAll('_', ' ');

@@ -37,6 +37,7 @@ const kPages = {
   'messages-filter': ['messages/%2F/invoices?m.header=attempt%3D1&m.body=EUR'],
   nodes: ['nodes'],
   node: ['nodes', (page) => page.locator('tbody a').first().click()],
+  backups: ['backups'],
   configuration: ['configuration'],
   logs: ['logs', (page) => page.locator('.log-line').first().waitFor()],
   vhosts: ['vhosts'],

@@ -1,4 +1,6 @@
-// An operator backs up a busy node, and starts a spare machine from the backup.
+// An operator backs up a busy node or cluster, and starts spare machines from the backup.
+
+#include <boost/json/serialize.hpp>
 
 #include "persistence/directory/data_directory.h"
 #include "tests/sim/cluster/activities/claim.h"
@@ -9,15 +11,18 @@ namespace coney::sim::cluster {
 namespace {
 
 using Expected = std::map<std::string, std::vector<MessageId>>;  // By queue.
+using Spares = std::vector<Node*>;
 
-// Only while all is calm is it certain which replicas the node has.
-std::vector<Queue*> queues_in_backup(World& world, const Node& node, Listing& listing, Time began) {
+// Only while all is calm is it certain which replicas the node has. Without a node, the backup is
+// that of the cluster, which has every queue whatever the faults.
+std::vector<Queue*> queues_in_backup(World& world, const Node* node, Listing& listing, Time began) {
   std::vector<Queue*> queues;
   if (world.has_lost_data()) return queues;
   const bool is_calm = world.is_calm_since(began - 3s) && world.flooded.first_held() > now();
   for (Queue& queue : world.queues) {
     if (!queue.is_durable || queue.may_expire || queue.may_vanish) continue;
-    if (queue.home == &node || (is_calm && listing[queue.name].members.contains(node.name())))
+    if (!node || queue.home == node ||
+        (is_calm && listing[queue.name].members.contains(node->name())))
       queues.push_back(&queue);
   }
   return queues;
@@ -33,25 +38,64 @@ Expected expected_by_get(const World& world, const std::vector<Queue*>& queues, 
 }
 
 // The machine gets a copy of the whole disk, which has the backup, and loses the data directory.
-Node& start_spare(const World& world, Dice& dice, const Node& source, const std::string& backup) {
-  const std::string secret = dice.one_in(2) ? "cluster.secret = of the restored cluster\n" : "";
+Node& make_spare(const World& world, const std::string& host, const std::string& settings,
+                 const Node& source) {
   // The simulated threads of a node refer to it until the run ends.
-  Node& spare =
-      *new Node(fresh_name(dice, "spare"), world.plan.configuration + secret, world.plan.storage);
+  Node& spare = *new Node(host, world.plan.configuration + settings, world.plan.storage);
   spare.machine().disk = source.machine().disk.copy();
   spare.machine().disk.health = os::Disk::Health::kSound;
   spare.machine().spawn([] { return DataDirectory::open("/data")->clear() ? 0 : 1; }).await_end();
-  spare.restores = backup;
-  spare.shards = pick(dice, {1U, 2U});
-  spare.start();
-  if (dice.one_in(2)) {
-    sleep(os::draw(dice, 0s, pick<Time>(dice, {20ms, 300ms})));
-    spare.cut_power();
-    spare.start();
-  }
-  if (!becomes_true(60s, [&] { return spare.is_up(); }))
-    violate(9, "a restored node does not come up");
   return spare;
+}
+
+// The first node is given the backup, and any of the others may be. Their names are in any order.
+Spares start_spares(const World& world, Dice& dice, const Node& source, const std::string& backup) {
+  std::vector<std::string> hosts(pick(dice, {1U, 3U}));
+  std::string settings =
+      hosts.size() > 1 || dice.one_in(2) ? "cluster.secret = of the restored cluster\n" : "";
+  for (std::size_t n = 0; n != hosts.size(); ++n) {
+    hosts[n] = fresh_name(dice, "spare");
+    if (hosts.size() > 1)
+      settings +=
+          fmt::format("cluster_formation.classic_config.nodes.{} = rabbit@{}\n", n + 1, hosts[n]);
+  }
+  Spares spares(hosts.size());
+  for (std::size_t n = 0; n != hosts.size(); ++n)
+    spares[n] = &make_spare(world, hosts[n], settings, source);
+  const bool do_all_restore = dice.one_in(2);
+  for (Node* spare : spares) {
+    if (do_all_restore || spare == spares.front()) spare->restores = backup;
+    spare->shards = pick(dice, {1U, 2U});
+    spare->start();
+    if (dice.one_in(2)) {
+      sleep(os::draw(dice, 0s, pick<Time>(dice, {20ms, 300ms, 2s})));
+      spare->cut_power();
+      spare->start();
+    }
+    if (!do_all_restore && spare == spares.front())
+      becomes_true(60s, [&] { return spare->is_up(); });
+  }
+  if (!becomes_true(90s, [&] { return std::ranges::all_of(spares, &Node::is_up); }))
+    violate(9, "a restored node does not come up");
+  return spares;
+}
+
+// The last node takes over the replicated queues, so the later checks read its new replicas.
+void check_one_cluster(const Spares& spares, const std::vector<Queue*>& queues) {
+  for (Node* spare : spares) {
+    if (!spare->control({"await_online_nodes", "3"}))
+      violate(9, "the restored nodes are separate brokers");
+  }
+  for (const Queue* queue : queues) {
+    const HttpAnswer shown = spares.back()->get("/api/queues/%2F/" + queue->name);
+    const std::string text = boost::json::serialize(shown.body);
+    const bool has_own_size = text.find("initial-") != std::string::npos;
+    if (!shown || shown.body.at("type") == "classic" || has_own_size) continue;
+    if (!becomes_true(
+            60s, [&] { return existing_queues(*spares.back())[queue->name].online.size() == 3; }))
+      violate(9, "the restored {} does not regain its replicas", queue->name);
+    spares.back()->control({"transfer_leadership", queue->name, spares.back()->name()});
+  }
 }
 
 void check_restored(const World& world, Node& spare, const Expected& expected) {
@@ -72,34 +116,47 @@ void check_restored(const World& world, Node& spare, const Expected& expected) {
   client.close();
 }
 
-void back_up_and_restore(World& world, Dice& dice) {
-  Node& node = world.any_node(dice);
-  // The shovels of a restored node would take messages from the cluster.
-  if (!node.is_up() || std::ranges::any_of(world.queues, &Queue::shovelled_to)) return;
-  const bool is_calm = world.is_calm_since(now());
-  // The list is empty if a fault meets the request.
-  Listing listing = is_calm ? list_queues(node).value_or(Listing()) : Listing();
-  const std::string backup = "/" + fresh_name(dice, "backup");
+bool back_up(World& world, Node& node, const std::string& backup, bool is_of_cluster) {
   const Time began = now();
-  const CommandResult taken = node.control({"backup", backup});
+  const CommandResult taken = is_of_cluster ? node.control({"backup", "--cluster", backup})
+                                            : node.control({"backup", backup});
   const bool is_behind =
       taken.errors.find("has not caught up") != std::string::npos &&
       (world.flooded.first_held() <= now() || world.slow_confirm_at > began - 10s);
   if (!taken && !is_behind && world.is_calm_since(began))
     violate(6, "a backup fails: {}", taken.errors);
-  if (!taken || node.has_lost_data) return;
-  Node& spare = start_spare(world, dice, node, backup);
+  return bool(taken);
+}
+
+void check_spares(World& world, const Spares& spares, const std::vector<Queue*>& queues,
+                  Time began) {
+  const Expected expected = expected_by_get(world, queues, began);
+  if (spares.size() > 1) check_one_cluster(spares, queues);
   try {
-    const std::vector<Queue*> queues = queues_in_backup(world, node, listing, began);
-    check_restored(world, spare, expected_by_get(world, queues, began));
+    check_restored(world, *spares.back(), expected);
     for (Queue* queue : queues) {
       if (world.plan.has_streams && queue->is_stream())
-        check_restored_stream(world, spare, *queue, began);
+        check_restored_stream(world, *spares.back(), *queue, began);
     }
   } catch (const Closed& closed) {
     violate(1, "a restored node refuses a client: {} {}", closed.code, closed.text);
   }
-  spare.stop();
+}
+
+void back_up_and_restore(World& world, Dice& dice) {
+  Node& node = world.any_node(dice);
+  // The shovels of a restored node would take messages from the cluster.
+  if (!node.is_up() || std::ranges::any_of(world.queues, &Queue::shovelled_to)) return;
+  const bool is_calm = world.is_calm_since(now()), is_of_cluster = !dice.one_in(3);
+  // The list is empty if a fault meets the request.
+  Listing listing = is_calm ? list_queues(node).value_or(Listing()) : Listing();
+  const std::string backup = "/" + fresh_name(dice, "backup");
+  const Time began = now();
+  if (!back_up(world, node, backup, is_of_cluster) || node.has_lost_data) return;
+  const Spares spares = start_spares(world, dice, node, backup);
+  check_spares(world, spares,
+               queues_in_backup(world, is_of_cluster ? nullptr : &node, listing, began), began);
+  for (Node* spare : spares) spare->stop();
 }
 
 constexpr Activity kBackups[] = {{"back up and restore", 1, 0, back_up_and_restore}};

@@ -19,6 +19,7 @@ struct Shortage {
 };
 
 std::span<const Shortage> memory_shortages();
+std::span<const Shortage> backup_shortages();
 std::span<const Shortage> link_shortages();
 std::span<const Shortage> alarm_shortages();
 std::span<const Shortage> alert_shortages();
