@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "persistence/free_memory.h"
+
 namespace coney::management::backup {
 namespace {
 
@@ -86,6 +88,7 @@ void Exports::drop(const std::string& id) {
   if (!dropped) return;
   auto close = [files = std::move(dropped.mapped()->files)]() mutable {
     files.reset();
+    release_free_memory();
     return StorageResult<void>();
   };
   thread_.run<void>(std::move(close), [](const auto&) {});

@@ -12,7 +12,9 @@ RemoteExport::~RemoteExport() {
 
 StepReply RemoteExport::step(const std::string& name, const boost::json::object& body) {
   if (is_over()) return {};
+  const auto began = std::chrono::steady_clock::now();
   StepReply reply = ask_(node_, "exports/" + id_ + "/" + name, body);
+  latency_ = std::min(latency_, std::chrono::steady_clock::now() - began);
   if (reply.status == 0) fail(reply.body);
   return reply;
 }
@@ -30,7 +32,7 @@ bool RemoteExport::read(const std::function<void(const ExportPart&)>& take) {
   const StepReply reply = step("read", {{"offset", offset_}, {"bytes", piece_}});
   has_ended_ |= reply.status == 204;
   if (reply.status != 200) return false;
-  const bool was_brief = std::chrono::steady_clock::now() - began < kBrief;
+  const bool was_brief = std::chrono::steady_clock::now() - began < latency_ + kBrief;
   piece_ = std::clamp(was_brief ? 2 * piece_ : piece_ / 2, kSmallestPiece, kLargestPiece);
   offset_ += reply.body.size();
   parser_.feed(reply.body);

@@ -3,6 +3,7 @@
 // failure, further calls do nothing. One thread. Blocking.
 
 #include <boost/json/object.hpp>
+#include <chrono>
 #include <functional>
 
 #include "persistence/backup/export_parts.h"
@@ -45,6 +46,7 @@ class RemoteExport {
   ExportParser parser_;
   std::uint64_t offset_ = 0;
   std::size_t piece_ = kSmallestPiece;
+  std::chrono::nanoseconds latency_ = std::chrono::hours(1);  // Of the quickest step so far.
   bool has_ended_ = false;
   std::string failure_;
 };

@@ -49,10 +49,9 @@ Finding failed_backup(Row run) {
                   run["scope"].text() == "cluster" ? "the cluster" : run["node"].text(),
                   run["directory"].text(),
                   is_written ? "may lack messages" : "was not written: " + run["error"].text()),
-      run["scheduled"].is(true)
-          ? "Remove the cause, which " + run["node"].text() +
-                " has met. Then choose Back up now, or wait for the next attempt."
-          : "Remove the cause, and take the backup again.");
+      run["scheduled"].is(true) ? "Remove the cause. The backup ran on " + run["node"].text() +
+                                      ". Choose Back up now, or wait for the next attempt."
+                                : "Remove the cause, and take the backup again.");
   for (const Row& gap : run["gaps"].items()) finding.details.push_back(gap.text());
   return finding;
 }

@@ -7,6 +7,13 @@
 namespace coney::sim::cluster::backups {
 namespace {
 
+std::size_t size_of_backup(Node& collector, const std::string& directory) {
+  const CommandResult taken =
+      collector.control({"backup", "--cluster", directory, "--formatter", "json"});
+  if (!taken) violate(7, "a backup fails although a majority runs: {}", taken.errors);
+  return boost::json::parse(taken.output).at("bytes").to_number<std::size_t>();
+}
+
 // The leader may die in the middle. Another replica then sends only the rest.
 void collect_over_narrow_links(World& world, Dice& dice) {
   constexpr std::size_t kCount = 200, kSize = 50 * kKilobyte;
@@ -16,32 +23,32 @@ void collect_over_narrow_links(World& world, Dice& dice) {
       plain_queue(world, dice, leader, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
   publish_in_turn(world, leader, route_to(queue), kCount, kSize);
   sleep(3s);
+  const std::size_t usual = size_of_backup(collector, "/calm");
   const Claim claim(world, leader);
   const NarrowLink one(world, leader, collector, kMegabyte),
       other(world, cast.third, collector, kMegabyte);
   const MemoryWatch memory(world);
-  CommandResult taken;
-  os::Thread& command = World::start_thread("backup", [&] {
-    taken = collector.control({"backup", "--cluster", "/all", "--formatter", "json"});
-  });
+  std::size_t bytes = 0;
+  os::Thread& command =
+      World::start_thread("backup", [&] { bytes = size_of_backup(collector, "/narrow"); });
   sleep(os::draw(dice, 3s, 8s));
   memory.check_peak(kCount * kSize / 2, "a backup");
   if (!dice.one_in(3)) leader.kill();
   World::join(command);
-  if (!taken) violate(7, "a backup fails although a majority runs: {}", taken.errors);
-  if (boost::json::parse(taken.output).at("messages") != kCount)
-    violate(1, "a backup has not every message once: {}", taken.output);
+  if (bytes < kCount * kSize || std::max(bytes, usual) - std::min(bytes, usual) > kSize / 2)
+    violate(1, "a backup has {} bytes instead of {}", bytes, usual);
   if (const auto carried = one.carried() + other.carried(); carried > kCount * kSize * 5 / 4)
     violate(13, "a backup has sent {} bytes", carried);
 }
 
-// The periods of the schedule in which complete backups have begun.
+// The periods of the schedule that have a backup. It lacks the classic queues of a node that is
+// down.
 std::multiset<std::int64_t> backed_up_periods(const Node& asked) {
   std::multiset<std::int64_t> periods;
   const HttpAnswer status = asked.get("/api/coney/backups");
   if (!status) return periods;
   for (const boost::json::value& run : status.body.at("runs").as_array()) {
-    if (run.at("result") == "completed") periods.insert(run.at("started").as_int64() / 10'000);
+    if (run.at("result") != "failed") periods.insert(run.at("started").as_int64() / 10'000);
   }
   return periods;
 }
