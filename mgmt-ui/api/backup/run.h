@@ -16,6 +16,7 @@ struct Run {
   std::string node{};  // It has written the backup, or coneyctl has asked it.
   bool is_of_cluster = true, is_scheduled = false;
   std::int64_t started = 0, finished = 0;  // Milliseconds since 1970.
+  std::int64_t schedule_since = 0;  // Identifies its schedule, so that no clocks are compared.
   std::uint64_t files = 0, bytes = 0, queues = 0, messages = 0;
   std::string error{};              // Why there is no backup.
   std::vector<std::string> gaps{};  // What the backup may lack, and why.

@@ -64,7 +64,8 @@ void Runner::start(const Schedule& schedule, const ActorPtr& actor) {
   running_ = Run{.directory = schedule.directory,
                  .node = services_.config().node_name,
                  .is_scheduled = true,
-                 .started = services_.wall_milliseconds()};
+                 .started = services_.wall_milliseconds(),
+                 .schedule_since = schedule.since};
   const auto id = catalog_.global_parameters().find(kClusterIdParameter);
   Job job{schedule, actor, id == catalog_.global_parameters().end() ? "" : id->second->value,
           *running_};

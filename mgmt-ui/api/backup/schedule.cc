@@ -11,8 +11,7 @@ namespace coney::management::backup {
 std::int64_t Schedule::next_start(const std::optional<Run>& last, std::int64_t now) const {
   constexpr std::int64_t kShortestPause = 300'000, kRetriesPerInterval = 24;
   assert(interval > 0);
-  // A time in the future comes from a wrong clock.
-  if (!last || (last->started < since && since <= now)) return now;
+  if (!last || last->schedule_since != since) return now;
   const std::int64_t period = 1000 * interval;
   std::int64_t next = last->started - (last->started - 1000 * offset) % period + period;
   if (!last->is_complete())

@@ -9,9 +9,10 @@ namespace {
 constexpr std::int64_t kHour = 3'600'000, kMidnight = kHour * 24 * 20'000;
 
 TEST(BackupSchedule, IsDueAtOnceThenAtItsTimeAndSoonerAfterAFailure) {
-  const Schedule daily{.directory = "/b", .interval = 86'400, .offset = 7200, .since = kMidnight};
+  const Schedule daily{.directory = "/b", .interval = 86'400, .offset = 7200};
   const std::int64_t now = kMidnight + 5 * kHour;
   EXPECT_EQ(daily.next_start({}, now), now);
+  EXPECT_EQ(daily.next_start(backup::Run{.started = now, .schedule_since = 1}, now), now);
   EXPECT_EQ(daily.next_start(backup::Run{.started = kMidnight + kHour}, now), now);
   EXPECT_EQ(daily.next_start(backup::Run{.started = now}, now), kMidnight + 26 * kHour);
   EXPECT_EQ(daily.next_start(backup::Run{.started = now, .finished = now, .error = "full"}, now),
