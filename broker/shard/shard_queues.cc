@@ -16,6 +16,11 @@ namespace {
 
 constexpr std::chrono::milliseconds kUntilReplicated{50};
 
+// Every node has a proxy for a replicated queue, and only its first member counts the queue.
+bool is_first_member(const Shard& shard, const std::vector<MemberId>& members) {
+  return !members.empty() && node_of(members.front()) == shard.server().cluster.self;
+}
+
 }  // namespace
 
 ShardQueues::ShardQueues(Shard& shard, EventLoop& loop, Shard::Clock::time_point made_at)
@@ -82,7 +87,7 @@ void ShardQueues::put_queue(const QueuePut& put) {
   QueueProxy* const proxy = made.get();
   Queue& queue = table_.put(proxy ? std::move(made) : factory.make_local(put));
   if (shard_.stats() && !put.from_disk && !put.has_moved) {
-    ++shard_.stats()->churn().queue_created;
+    if (!proxy || is_first_member(shard_, put.members)) ++shard_.stats()->churn().queue_created;
     shard_.stats()->tell(QueueOpened{put.id});
   }
   if (put.from_disk && queue.logs()) {
@@ -139,26 +144,33 @@ void ShardQueues::replicate(QueueId id) {
   groups()->put(proxy);
 }
 
+// A replicated queue counts as deleted here, because retire() no longer knows its members.
 void ShardQueues::forget_groups(const Change& change) {
+  const auto forget = [this](const CatalogQueue& queue) {
+    groups()->forget_elsewhere(queue.stored_id);
+    if (shard_.stats() && groups()->find(queue.stored_id) && is_first_member(shard_, queue.members))
+      ++shard_.stats()->churn().queue_deleted;
+  };
   if (const auto* gone = std::get_if<QueueRemoved>(&change)) {
     const Vhost* vhost = shard_.catalog().find_vhost(gone->vhost);
     const CatalogQueue* queue = vhost ? vhost->find_queue(gone->name) : nullptr;
-    if (queue) groups()->forget_elsewhere(queue->stored_id);
+    if (queue) forget(*queue);
   }
   const auto* removed = std::get_if<VhostRemoved>(&change);
   const Vhost* vhost = removed ? shard_.catalog().find_vhost(removed->name) : nullptr;
   if (!vhost) return;
-  for (const auto& [name, queue] : vhost->queues) groups()->forget_elsewhere(queue->stored_id);
+  for (const auto& [name, queue] : vhost->queues) forget(*queue);
 }
 
 void ShardQueues::retire(QueueId id) {
   Queue* queue = find(id);
   if (!queue) return;
+  const bool is_counted = groups() && groups()->find(queue->stored_id()) == queue;
   queue->retire();
   if (groups()) groups()->remove(*queue);
   waiting_mail_.bounce(id);
   if (shard_.stats()) {
-    ++shard_.stats()->churn().queue_deleted;
+    if (!is_counted) ++shard_.stats()->churn().queue_deleted;
     shard_.stats()->tell(QueueGone{id, queue->shared_record(), queue->counters()});
   }
   table_.take(id);
