@@ -51,6 +51,17 @@ bool is_stomp_topic(const ConnectionFacts& sender, std::string_view name, const 
   return exchange && exchange->record->type == "topic";
 }
 
+// Whether the first numbers of a queue include messages from before a start of its node or this
+// one.
+bool brings_earlier_messages(const QueueUpdate& event, const Catalog* catalog) {
+  if (node_of(event.id.shard) != NodeNumber{})
+    return event.gauges.messages() > event.counters.publish;
+  const Vhost* vhost = catalog ? catalog->find_vhost(event.record->vhost) : nullptr;
+  const CatalogQueue* queue = vhost ? vhost->find_queue(event.record->name) : nullptr;
+  return queue && queue->from_disk &&
+         (!queue->members.empty() || event.gauges.messages() > event.counters.publish);
+}
+
 MessageCounts& sum_of_type(DeliveriesByType& sums, std::string_view type) {
   const auto found = sums.find(type);
   return (found != sums.end() ? found : sums.emplace(type, MessageCounts{}).first)->second;
@@ -267,7 +278,11 @@ void StatsTables::take(const QueueUpdate& event) {
   }
   count(*event.record, queue.gauges, event.gauges);
   count(*event.record, queue.counts, queue_counts(event.counters, event.gauges));
+  const bool was_unknown = is_first || queue.gauges.restoring;
   update(queue, event);
+  if (!was_unknown || !brings_earlier_messages(event, catalog_)) return;
+  if (queue.history) queue.history->forget_past();
+  if (queue.deaths) queue.deaths->forget_past();
 }
 
 void StatsTables::update(QueueStats& queue, const QueueUpdate& event) {
