@@ -8,6 +8,7 @@
 
 #include "broker/definitions/argument_json.h"
 #include "broker/topology/parameter_value.h"
+#include "broker/topology/threshold.h"
 
 namespace coney {
 namespace {
@@ -200,6 +201,7 @@ constexpr Component kComponents[] = {
     {"federation-upstream", check_upstream},
     {"federation-upstream-set", check_upstream_set},
     {"shovel", check_shovel},
+    {kThresholdComponent, check_threshold},
     {"vhost-limits", check_limits},
 };
 

@@ -54,6 +54,7 @@ std::vector<CommandGroup> command_groups(std::string_view program) {
       {"Alerts", alert_commands()},
       {"History, audit log and findings", incident_commands()},
       {"Failed messages", failed_message_commands()},
+      {"Thresholds of findings", threshold_commands()},
       {"Dead letters", dead_letter_commands()},
       {"Watching messages", watch_commands()},
       {"Moving from RabbitMQ", move_in_commands()},
