@@ -126,8 +126,8 @@ groups:
         annotations: {summary: "A consumer of {{ $labels.name }} in {{ $labels.vhost }} is about to time out."}
       - alert: ConeyNotAcknowledging
         expr: max without (instance, pod, severity) (coney_finding{kind="not_acknowledging"})
-        for: 5m
-        labels: {severity: warning}
+        for: 0s
+        labels: {severity: critical}
         annotations: {summary: "The consumers of {{ $labels.name }} in {{ $labels.vhost }} acknowledge nothing."}
       - alert: ConeyMessageHeld
         expr: max without (instance, pod, severity) (coney_finding{kind="message_held"})
@@ -144,6 +144,31 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "The queue {{ $labels.name }} in {{ $labels.vhost }} is dead-lettering messages."}
+      - alert: ConeyDeadLetters
+        expr: max without (instance, pod, severity) (coney_finding{kind="dead_letters"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Failed messages are waiting in {{ $labels.name }} in {{ $labels.vhost }}."}
+      - alert: ConeyQueueTooLong
+        expr: max without (instance, pod, severity) (coney_finding{kind="queue_too_long"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The queue {{ $labels.name }} in {{ $labels.vhost }} is longer than its threshold."}
+      - alert: ConeyMessageTooOld
+        expr: max without (instance, pod, severity) (coney_finding{kind="message_too_old"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Messages wait too long in {{ $labels.name }} in {{ $labels.vhost }}."}
+      - alert: ConeyTooFewConsumers
+        expr: max without (instance, pod, severity) (coney_finding{kind="too_few_consumers"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The queue {{ $labels.name }} in {{ $labels.vhost }} has too few consumers."}
+      - alert: ConeyMoreQueues
+        expr: max without (instance, pod, severity) (coney_finding{kind="more_queues"})
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "More queues need attention than can be listed."}
       - alert: ConeyRetentionNear
         expr: max without (instance, pod, severity) (coney_finding{kind="retention_near"})
         for: 1m

@@ -7,6 +7,8 @@
 #include "mgmt-ui/api/backup/exports.h"
 #include "mgmt-ui/api/backup/scheduler.h"
 #include "mgmt-ui/api/directory/directory.h"
+#include "mgmt-ui/api/directory/directory.h"
+#include "mgmt-ui/api/findings/watches.h"
 #include "mgmt-ui/api/replay/replays.h"
 #include "mgmt-ui/api/watch/watches.h"
 #include "mgmt-ui/api/search/search_pace.h"
@@ -18,6 +20,7 @@ void add_components(Components& components, const ComponentPorts& ports) {
   components.add<backup::Scheduler>(
       ports.services, ports.directory.catalog(), ports.mailbox,
       [&server = ports.server] { return server.resources().disk_free_limit; });
+  findings::add_watches(components, ports.services, ports.directory.catalog());
   components.add<Replays>();
   components.add<alerts::Reporter>(ports.services, ports.directory.catalog(), ports.mailbox);
   components.add<watch::Watches>(ports.services, ports.directory.catalog(),

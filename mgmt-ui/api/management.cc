@@ -31,6 +31,7 @@
 #include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/cluster/other_nodes.h"
 #include "mgmt-ui/api/components.h"
+#include "mgmt-ui/api/findings/outages.h"
 #include "mgmt-ui/api/findings/stream_watch.h"
 #include "mgmt-ui/api/local/local_door.h"
 #include "mgmt-ui/api/node_mqtt_state.h"
@@ -317,7 +318,8 @@ void Management::meet_other_nodes(NodeNumber self) {
           [this](std::string_view bytes) { api_.logins().merge(bytes, Gate::Clock::now()); },
       .listens = [this](NodeNumber node, bool listens) { recorder_->link_changed(node, listens); },
       .to_recorder = [this](NodeNumber from,
-                            std::string_view message) { recorder_->receive(from, message); }};
+                            std::string_view message) { recorder_->receive(from, message); },
+      .stops = [this](NodeNumber node) { component<findings::Outages>()->expect_stop(node); }};
   others_ = std::make_unique<OtherNodes>(self, statistics_, directory_.catalog(), std::move(ports));
 }
 
@@ -326,6 +328,7 @@ void Management::stop() {
   mailbox_->close();
   if (io_) io_->stop();
   if (thread_.joinable()) thread_.join();
+  if (others_) others_->announce_stop();
   worker_.stop();
   components_.clear();
   recorder_.reset();

@@ -84,6 +84,8 @@ void OtherNodes::receive(NodeNumber from, std::string_view message) {
       return answer(from, kind, message);
     case Kind::kAnswer:
       return take_answer(message);
+    case Kind::kStops:
+      return ports_.stops(from);
     case Kind::kLogins:
       return ports_.merge_logins(message);
     case Kind::kRecorder:

@@ -31,6 +31,8 @@ class OtherNodes {
     std::function<void(NodeNumber, bool)> listens = [](NodeNumber, bool) {};
     std::function<void(NodeNumber, std::string_view)> to_recorder = [](NodeNumber,
                                                                        std::string_view) {};
+    // The node has called announce_stop().
+    std::function<void(NodeNumber)> stops = [](NodeNumber) {};
   };
   // `statistics` and `catalog` must outlive this object.
   OtherNodes(NodeNumber self, Statistics& statistics, const Catalog& catalog, Ports ports)
@@ -41,6 +43,10 @@ class OtherNodes {
   void share(std::span<const StatsEvent> events);
   void tell_recorder(NodeNumber node, const std::string& message) const {
     if (listening_.contains(node)) send(node, Kind::kRecorder, message);
+  }
+  // Tells the other nodes that this one stops in good order.
+  void announce_stop() const {
+    for (const NodeNumber node : listening_) send(node, Kind::kStops);
   }
   // Is called once a second.
   void tick();
@@ -65,6 +71,7 @@ class OtherNodes {
     kSums,
     kLogins,
     kRecorder,
+    kStops,
   };
   struct UnreadNews {
     std::size_t bytes = 0;

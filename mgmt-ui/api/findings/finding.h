@@ -1,6 +1,6 @@
 #pragma once
 // Something that is wrong, why, and what helps. The rules are pure, and read the API's own answers,
-// so a user is told only of what that user may see. The rule for streams is in of_streams.h.
+// so a user is told only of what that user may see. More rules are in of_queues.h and of_streams.h.
 
 #include <array>
 
@@ -43,6 +43,11 @@ inline constexpr Kind kKinds[] = {{"node_down", Scope::kNamed},
                                   {"message_held"},
                                   {"consumers_slow"},
                                   {"dead_lettering"},
+                                  {"dead_letters"},
+                                  {"queue_too_long"},
+                                  {"message_too_old"},
+                                  {"too_few_consumers"},
+                                  {"more_queues", Scope::kCluster},
                                   {"retention_near"},
                                   {"retention_loss"}};
 
@@ -62,9 +67,7 @@ struct Finding {
 };
 using Findings = std::vector<Finding>;
 
-// `trend` is a row of /api/coney/trends, and `oldest` the queue's oldest unacknowledged message.
-// Either may be missing. `now` is in milliseconds since 1970.
-void check_queue(Row queue, Row trend, Row oldest, Findings& found);
+// `trend` is a row of /api/coney/trends, and may be missing. `now` is in milliseconds since 1970.
 void check_node(Row node, Row trend, Findings& found);
 // The nodes have read their clocks at some moments within a span of `uncertainty` milliseconds.
 void check_clocks(Row nodes, double uncertainty, Findings& found);

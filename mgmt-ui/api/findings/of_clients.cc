@@ -85,15 +85,17 @@ void check_alarm(Row alarm, Row connections, Findings& found) {
 
 void check_unroutable(Row rows, double now, Findings& found) {
   std::map<std::pair<std::string, std::string>, std::vector<Row>> exchanges;
-  for (const Row& one : rows.items()) {
-    if (now - one["last_at"].number() < kRecent)
-      exchanges[{one["vhost"].text(), one["exchange"].text()}].push_back(one);
-  }
+  for (const Row& one : rows.items())
+    exchanges[{one["vhost"].text(), one["exchange"].text()}].push_back(one);
   for (const auto& [exchange, keys] : exchanges) {
     const bool drops =
         std::ranges::any_of(keys, [](Row one) { return one["dropped"].number() > 0; });
     Finding& finding = found.emplace_back(of_exchange(exchange.first, exchange.second, drops));
+    // Nobody may be meant to listen to a broadcast.
+    if (keys.front()["broadcast"].is(true)) finding.weight = 290;
     for (const Row& one : keys) finding.details.push_back(unroutable_key(one, now));
+    constexpr std::size_t kMostKeys = 100;
+    finding.details.resize(std::min(keys.size(), kMostKeys));
     std::ranges::sort(finding.details);
   }
 }

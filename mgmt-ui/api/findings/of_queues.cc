@@ -1,66 +1,68 @@
+#include "mgmt-ui/api/findings/of_queues.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
 
 #include "broker/arguments/mqtt_queues.h"
-#include "mgmt-ui/api/findings/finding.h"
 
 namespace coney::management::findings {
 namespace {
 
-constexpr double kBacklog = 1000;  // Messages that nobody reads.
-constexpr double kFast = 10;       // Messages a second.
-constexpr double kStuck = 100;     // Unacknowledged messages, without any acknowledgement.
-constexpr double kLate = 600'000;  // Milliseconds that the oldest ready message may wait.
 constexpr double kLongHeld = 300;  // Seconds that a consumer may hold a message.
 constexpr double kNearTimeout = 0.8;
 
 struct DeathCause {
-  std::string_view reason, text, fix;
+  std::string_view text, fix;
   bool is_from_waiting = false;
   double rate = 0;
 };
+// In the order of DeathReason.
 constexpr DeathCause kDeathCauses[] = {
-    {"rejected", "rejected",
+    {"rejected",
      "Consumers reject messages. To find out why, inspect the messages in the dead letter queue."},
-    {"expired", "expired",
+    {"expired",
      "Messages expire before a consumer takes them. Add consumers, or raise message-ttl.", true},
-    {"maxlen", "maxlen", "The queue is full. Add consumers, or raise max-length.", true},
-    {"delivery_limit", "delivery limit",
+    {"maxlen", "The queue is full. Add consumers, or raise max-length.", true},
+    {"delivery limit",
      "Consumers repeatedly fail on the same messages. Inspect these messages in the dead letter "
      "queue."}};
 
+// Keeping messages is the purpose of an MQTT session whose client is away. A queue that ends with
+// its client, such as Celery's for results, is read only when that client wants an answer.
+bool may_go_unread(const QueueMemory& memory) {
+  constexpr std::uint64_t kMostReplies = 100'000;
+  const QueueRecord& queue = *memory.record;
+  const bool has_replies = queue.auto_delete && queue.arguments.find("x-expires") != nullptr &&
+                           memory.last.ready < kMostReplies;
+  return memory.last.consumers == 0 && (is_mqtt_subscription(queue) || has_replies);
+}
+
 class QueueCheck {
  public:
-  QueueCheck(Row queue, Row trend, Row oldest) : queue_(queue), trend_(trend), oldest_(oldest) {
-    for (DeathCause cause : kDeathCauses) {
-      cause.rate = queue["dead_letters_details"][cause.reason]["rate"].number();
-      if (cause.rate > 0 && death_rate_ > 0) deaths_.push_back(cause);
+  QueueCheck(const QueueMemory& memory, Row queue, Row trend, Row oldest)
+      : memory_(memory), queue_(queue), trend_(trend), oldest_(oldest) {
+    for (std::size_t reason = 0; DeathCause cause : kDeathCauses) {
+      cause.rate = memory.death_rate(reason++);
+      death_rate_ += cause.rate;
+      if (cause.rate > 0) deaths_.push_back(cause);
     }
     std::ranges::stable_sort(deaths_, std::greater(), &DeathCause::rate);
   }
 
   Findings findings() const {
-    if (queue_["state"].text() == "down") {
-      return {{.kind = "queue_down",
-               .weight = 800,
-               .title = "Queue " + name_ + " is down",
-               .reason = "The messages in the queue are unavailable.",
-               .fix = "Check the log of the node that hosts the queue.",
-               .shared_title = "{} queues are down"}};
-    }
-    if (queue_["state"].text() == "minority" || queue_["type"].text() == "stream" ||
-        is_of_exchange() || is_retry_queue() || is_offline_session())
+    if (queue_["state"].text() == "down" || queue_["state"].text() == "minority" ||
+        is_retry_queue() || may_go_unread(memory_) || has_waiting_dead_letters(memory_, trend_))
       return {};
     Findings found;
     if (auto finding = of_consumption()) found.push_back(std::move(*finding));
-    if (deaths_.empty()) return found;
+    if (deaths_.empty() || only_retries()) return found;
     if (!found.empty() && deaths_.front().is_from_waiting) {
       found.front().reason += " " + dying();
     } else {
       found.push_back({.kind = "dead_lettering",
-                       .weight = death_rate_ >= kFast ? 550 : 340,
+                       .weight = death_rate_ >= QueueMemory::kFast ? 550 : 340,
                        .title = name_ + " is dead-lettering messages",
                        .reason = dying(),
                        .fix = std::string(deaths_.front().fix),
@@ -74,32 +76,47 @@ class QueueCheck {
     const Row argument = queue_["arguments"]["x-" + key];
     return argument.exists() ? argument : queue_["effective_policy_definition"][key];
   }
-  bool is_of_exchange() const {
-    return name_.starts_with("amq.delayed.") || name_.starts_with("amq.deduplicated.") ||
-           name_.starts_with("amq.history.");
+  // Retries are a part of normal work, unless they are many for a long time.
+  bool only_retries() const {
+    constexpr Millisecond kLong = 60'000;
+    return memory_.retries &&
+           (death_rate_ < QueueMemory::kFast || memory_.dying.age(memory_.observed_at) < kLong);
   }
-  // Keeping messages for a client that is away is the purpose of such a queue.
-  bool is_offline_session() const {
-    return consumers_ == 0 && name_.starts_with(kMqttSubscriptionPrefix);
-  }
+  bool had_consumers() const { return memory_.had_consumers || trend_["had_consumers"].is(true); }
   // Messages wait out their TTL there. Unlike a work queue whose consumers have stopped, it has had
   // none.
   bool is_retry_queue() const {
-    const bool had_consumers =
-        consumers_ + stats_["deliver"].number() + stats_["deliver_no_ack"].number() != 0 ||
-        trend_["had_consumers"].is(true);
-    if (had_consumers || !setting("dead-letter-exchange").exists()) return false;
-    if (deaths_.empty())
-      return setting("message-ttl").exists() || queue_["dead_letters"]["expired"].number() != 0;
-    return deaths_.size() == 1 && deaths_.front().reason == "expired";
+    if (had_consumers() || !setting("dead-letter-exchange").exists()) return false;
+    if (!deaths_.empty()) return deaths_.size() == 1 && deaths_.front().text == "expired";
+    return memory_.role == QueueRole::kRetry || setting("message-ttl").exists() ||
+           queue_["dead_letters"]["expired"].number() != 0;
   }
-  bool is_late() const { return queue_["oldest_ready_age_ms"].number() > kLate; }
   // A queue that is being drained has left its trend behind.
   bool has_grown() const {
-    return trend_["change"].number() > 0 && ready_ >= 0.9 * trend_["change"].number();
+    return !memory_.limit(&Threshold::max_length) && trend_["change"].number() > 0 &&
+           ready_ >= 0.9 * trend_["change"].number();
   }
-  bool is_long() const {
-    return ready_ >= kBacklog || (ready_ > 0 && growth_ >= kFast) || has_grown();
+  bool is_long() const { return memory_.is_long() || has_grown(); }
+  bool lacks_consumers() const {
+    if (consumers_ != 0 || memory_.limit(&Threshold::min_consumers)) return false;
+    if (!memory_.unattended.is_due()) return has_grown() && !had_consumers();
+    // The workers of an application may start a good while after its publishers.
+    constexpr Millisecond kTimeToStart = 45'000;
+    return is_long() && (memory_.last.ready >= QueueMemory::kBacklog || has_grown() ||
+                         memory_.unattended.age(memory_.observed_at) >= kTimeToStart);
+  }
+  // Consumers that are reconnecting are as slow as they were.
+  bool has_slow_consumers() const {
+    if (!memory_.had_consumers || memory_.unattended.is_due()) return false;
+    return (memory_.falling_behind.is_due() && is_long()) || memory_.is_late() || has_grown();
+  }
+  // With a large prefetch, a message waits for its turn behind all others that the consumer holds.
+  bool is_held_too_long() const {
+    const double age = oldest_["age"].number();
+    if (age < kLongHeld || age * 1000 < static_cast<double>(memory_.longest_ack_pause()) ||
+        memory_.last.has_scheduling_consumer)
+      return false;
+    return memory_.silent.is_due() || age * memory_.ack_rate() > 2 * unacked_;
   }
   bool is_near_timeout() const {
     return oldest_["timeout"].number() > 0 &&
@@ -108,7 +125,7 @@ class QueueCheck {
 
   // A queue has at most one of these findings, because the others follow from it.
   std::optional<Finding> of_consumption() const {
-    if (queue_["paused"].is(true) && (is_long() || is_late())) {
+    if (queue_["paused"].is(true) && (is_long() || memory_.is_late())) {
       return Finding{
           .kind = "queue_paused",
           .weight = 360,
@@ -117,9 +134,9 @@ class QueueCheck {
           .fix = "Resume the queue on its page. Until then, consumers receive no messages.",
           .shared_title = "{} queues are paused"};
     }
-    if (consumers_ == 0 && is_long()) {
+    if (lacks_consumers()) {
       return Finding{.kind = "no_consumers",
-                     .weight = growth_ >= kFast || has_grown() ? 600 : 300,
+                     .weight = memory_.growing.is_due() || has_grown() ? 600 : 300,
                      .title = name_ + " has no consumers",
                      .reason = waiting() + " The queue has no consumers.",
                      .fix =
@@ -128,8 +145,7 @@ class QueueCheck {
                      .shared_title = "{} queues have no consumers"};
     }
     if (auto finding = of_unacknowledged()) return finding;
-    if (consumers_ == 0 || !((growth_ >= kFast && ready_ >= kBacklog) || is_late() || has_grown()))
-      return std::nullopt;
+    if (!has_slow_consumers()) return std::nullopt;
     return Finding{
         .kind = "consumers_slow",
         .weight = 350,
@@ -152,25 +168,23 @@ class QueueCheck {
                      .tab = "unacked",
                      .shared_title = "Consumers of {} queues are about to time out"};
     }
-    const double unacked = queue_["messages_unacknowledged"].number();
-    const bool is_held = oldest_["age"].number() >= kLongHeld;
-    const bool is_silent =
-        consumers_ > 0 && unacked > 0 && stats_["deliver"].exists() && ack_rate_ == 0;
-    if (is_silent && (unacked >= kStuck || is_held || is_long() || is_late())) {
-      const std::string held =
-          fmt::format("{} held by {}, and none has been acknowledged recently.",
-                      amount_is(unacked, "message"), plural(consumers_, "consumer"));
-      return Finding{.kind = "not_acknowledging",
-                     .weight = 380,
-                     .title = "Consumers of " + name_ + " are not acknowledging messages",
-                     .reason = joined({held, state}),
-                     .fix =
-                         "Check whether the consumers are stuck. Closing their connections "
-                         "requeues the messages for other consumers.",
-                     .tab = "unacked",
-                     .shared_title = "Consumers of {} queues are not acknowledging messages"};
+    if (memory_.is_stuck()) {
+      return Finding{
+          .kind = "not_acknowledging",
+          .weight = 620,
+          .title = "Consumers of " + name_ + " are not acknowledging messages",
+          .reason = joined({silence(), state,
+                            memory_.last.has_scheduling_consumer
+                                ? "In Celery, tasks with an ETA may have filled the prefetch."
+                                : ""}),
+          .fix =
+              "Check whether the consumers are stuck. Closing their connections "
+              "requeues the messages for other consumers. If their work takes this "
+              "long, set a threshold with a longer pause.",
+          .tab = "unacked",
+          .shared_title = "Consumers of {} queues are not acknowledging messages"};
     }
-    if (!is_held) return std::nullopt;
+    if (!is_held_too_long()) return std::nullopt;
     return Finding{
         .kind = "message_held",
         .weight = 330,
@@ -185,8 +199,19 @@ class QueueCheck {
         .shared_title = "Messages in {} queues have been unacked for a long time"};
   }
 
+  std::string silence() const {
+    if (!memory_.stuck.is_due()) {
+      return fmt::format("A consumer holds several messages, and has acknowledged none for {}.",
+                         duration(static_cast<double>(memory_.last.silent_for)));
+    }
+    return fmt::format("{} held by {}, and none has been acknowledged for {}.",
+                       amount_is(unacked_, "message"), plural(consumers_, "consumer"),
+                       duration(static_cast<double>(memory_.stuck.age(memory_.observed_at))));
+  }
+
   std::string how_to_speed_up() const {
     constexpr double kBusy = 0.9, kQuick = 100;
+    if (consumers_ == 0) return "Check that the consumers reconnect.";
     if (lacks_credit())
       return "The consumers grant no link credit, or their session windows are closed. Check "
              "whether they are stuck.";
@@ -220,11 +245,12 @@ class QueueCheck {
       text += fmt::format(", and the queue has grown by {} in the last {}",
                           count(trend_["change"].number()),
                           duration(trend_["seconds"].number() * 1000));
-    } else if (growth_ >= kFast) {
-      text += ", and the queue is growing by " + rate(growth_);
+    } else if (memory_.growing.is_due()) {
+      text += ", and the queue is growing by " + rate(memory_.growth);
     }
-    if (is_late())
-      text += "; the oldest message has waited " + duration(queue_["oldest_ready_age_ms"].number());
+    if (memory_.is_late())
+      text +=
+          "; the oldest message has waited " + duration(static_cast<double>(memory_.oldest_age()));
     return text + ".";
   }
 
@@ -258,25 +284,28 @@ class QueueCheck {
         rate(death_rate_), joined(causes, ", "), count(stats_["dead_letter"].number()));
   }
 
+  const QueueMemory& memory_;
   const Row queue_, trend_, oldest_, stats_ = queue_["message_stats"];
-  const std::string name_ = queue_["name"].text() + " (" + queue_["vhost"].text() + ")";
-  const double ready_ = queue_["messages_ready"].number();
-  const double consumers_ = queue_["consumers"].number();
-  const double growth_ = queue_["messages_details"]["rate"].number();
+  const std::string name_ = label_of(*memory_.record);
+  const double ready_ = static_cast<double>(memory_.last.ready);
+  const double unacked_ = static_cast<double>(memory_.last.unacknowledged);
+  const double consumers_ = static_cast<double>(memory_.last.consumers);
   const double ack_rate_ = stats_["ack_details"]["rate"].number();
-  const double death_rate_ = stats_["dead_letter_details"]["rate"].number();
+  double death_rate_ = 0;
   std::vector<DeathCause> deaths_;  // The most frequent cause comes first.
 };
 
 }  // namespace
 
-void check_queue(Row queue, Row trend, Row oldest, Findings& found) {
-  for (Finding& finding : QueueCheck(queue, trend, oldest).findings()) {
-    finding.vhost = queue["vhost"].text();
-    finding.name = queue["name"].text();
-    finding.page = {"queues", finding.vhost, finding.name};
-    found.push_back(std::move(finding));
-  }
+bool is_suspect(const QueueMemory& memory) {
+  const bool is_late = memory.is_late() && !memory.unattended.is_due();
+  return (memory.is_long() || is_late || memory.is_stuck() || memory.dying.is_due()) &&
+         !may_go_unread(memory);
+}
+
+void check_queue(const QueueMemory& memory, Row queue, Row trend, Row oldest, Findings& found) {
+  for (Finding& finding : QueueCheck(memory, queue, trend, oldest).findings())
+    found.push_back(about_queue(*memory.record, std::move(finding)));
 }
 
 }  // namespace coney::management::findings

@@ -36,6 +36,7 @@ import { Retained } from './pages/retained';
 import { SearchPage } from './pages/search';
 import { Shovels } from './pages/shovels';
 import { Streams } from './pages/streams';
+import { Thresholds } from './pages/thresholds';
 import { UserPage } from './pages/user';
 import { Users } from './pages/users';
 import { VhostPage } from './pages/vhost';
@@ -158,6 +159,7 @@ const kPlaces: Place[] = [
   },
   { id: 'logins', label: 'Logins', group: 'Admin', allowed: isMonitoring, page: () => <Logins /> },
   { id: 'policies', label: 'Policies', group: 'Admin', allowed: isPolicymaker, page: () => <Policies /> },
+  { id: 'thresholds', label: 'Thresholds', group: 'Admin', allowed: isPolicymaker, page: () => <Thresholds /> },
   { id: 'limits', label: 'Limits', group: 'Admin', allowed: isAdministrator, page: () => <Limits /> },
   { id: 'parameters', label: 'Parameters', group: 'Admin', allowed: isPolicymaker, page: () => <Parameters /> },
   { id: 'definitions', label: 'Definitions', group: 'Admin', allowed: isAdministrator, page: () => <Definitions /> },
@@ -167,7 +169,7 @@ const kPlaces: Place[] = [
 // The entries of the audit log that a page shows at its end.
 function auditOf({ path: [place, first, second], query }: Route): AuditFilter | undefined {
   if (place === 'policies') return { kind: 'policy,operator_policy', vhost: query['vhost'] };
-  if (place === 'parameters' || place === 'shovels') return { kind: 'parameter', vhost: query['vhost'] };
+  if (place === 'parameters' || place === 'shovels' || place === 'thresholds') return { kind: 'parameter', vhost: query['vhost'] };
   if (place === 'retained') return { kind: 'retained_message', vhost: query['vhost'] };
   if (!first) return undefined;
   if (place === 'vhosts') return { vhost: first, routine: 'false' };

@@ -11,6 +11,8 @@ const kPlaces = [
   'queues', ...['', '?tab=messages', '?tab=unacked', '?tab=bindings', '?tab=consumers', '?tab=publish', '?tab=get', '?tab=dead', '?tab=history'].map((tab) => 'queues/%2F/read.aloud' + tab),
   'streams', 'messages', 'messages/%2F/read.aloud', 'nodes', 'backups', 'configuration', 'logs', 'vhosts', 'vhosts/%2F', 'users', 'users/guest',
   'policies', 'policies?tab=simulator', 'limits', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving', 'logins',
+  'streams', 'messages', 'messages/%2F/read.aloud', 'nodes', 'configuration', 'logs', 'vhosts', 'vhosts/%2F', 'users', 'users/guest',
+  'policies', 'policies?tab=simulator', 'thresholds', 'limits', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving', 'logins',
 ];
 
 // Faults of what is on the page at this moment. Runs in the page.

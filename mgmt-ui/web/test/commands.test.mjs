@@ -79,7 +79,7 @@ pageTest('a consumer is cancelled and a limit is cleared by the lines that are s
 const kActing = {
   queues: ['queues', 'queues/%2F/acted.on', 'queues/%2F/acted.on?tab=bindings', 'queues/%2F/acted.on?tab=consumers', 'exchanges', 'exchanges/%2F/amq.topic?tab=bindings'],
   users: ['vhosts', 'vhosts/acted', 'users', 'users/acted'],
-  policies: ['policies', 'policies?tab=operator', 'limits', 'parameters', 'parameters?tab=global'],
+  policies: ['policies', 'policies?tab=operator', 'thresholds', 'limits', 'parameters', 'parameters?tab=global'],
 };
 const kChanging = /^(Declare|Delete|Purge|Move|Pause|Resume|Bind|Unbind|Cancel|Add|Set|Change|Clear|Protect|Allow|Start|Stop)/;
 

@@ -34,7 +34,7 @@ pageTest('nothing that users write becomes markup', {}, async (page, broker) => 
     'now', 'overview', 'queues', `queues/${name}/${name}`, `queues/${name}/${name}?tab=bindings`, `queues/${name}/${name}?tab=get`, `queues/${name}/${name}?tab=unacked`,
     `messages/${name}/${name}`, `messages/${name}/${name}?m.key=${name}&m.header=${name}`, 'streams', 'logs', 'policies?tab=simulator',
     'exchanges', `exchanges/${name}/${name}`, `exchanges/${name}/${name}?tab=bindings`, 'connections', 'channels', 'consumers', 'nodes',
-    'vhosts', `vhosts/${name}`, 'users', `users/${name}`, 'policies', 'limits', 'parameters?tab=global', 'definitions',
+    'vhosts', `vhosts/${name}`, 'users', `users/${name}`, 'policies', 'thresholds', 'limits', 'parameters?tab=global', 'definitions',
     `queues?name=${name}`, `nosuch/${name}`, `queues/${name}/nosuch${name}`,
   ];
   for (const place of places) {

@@ -7,24 +7,23 @@ import { consume } from './support/consumer.mjs';
 import { pageTest } from './support/suite.mjs';
 
 const kEveryone = [
-  'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'watch', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings',
-  'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'search', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings',
-  'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'failed', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings',
+  'past-findings', 'failed', 'search', 'watch',
+  'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings',
   'queues', 'queues/%2F/seen', 'queues/%2F/seen?tab=bindings', 'queues/%2F/seen?tab=consumers', 'streams', 'streams/%2F/stream.seen', 'messages',
 ];
 // Pages that a tag opens, beyond those for everyone.
 const kOpened = {
   management: [],
   monitoring: ['nodes', 'backups', 'vhosts', 'vhosts/%2F', 'shovels'],
-  policymaker: ['policies', 'policies?tab=operator', 'policies?tab=simulator', 'parameters'],
+  policymaker: ['policies', 'policies?tab=operator', 'policies?tab=simulator', 'thresholds', 'parameters'],
   administrator: [
-    'nodes', 'backups', 'vhosts', 'vhosts/%2F', 'configuration', 'logs', 'users', 'users/guest', 'policies', 'policies?tab=operator', 'policies?tab=simulator',
+    'nodes', 'backups', 'vhosts', 'vhosts/%2F', 'configuration', 'alerts', 'logs', 'users', 'users/guest', 'policies', 'policies?tab=operator', 'policies?tab=simulator', 'thresholds',
     'limits', 'limits?tab=user', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving', 'logins',
   ],
 };
 const kTitles = {
-  nodes: 'Nodes', backups: 'Backups', vhosts: 'Virtual hosts', configuration: 'Configuration', logs: 'Logs', users: 'Users', policies: 'Policies', limits: 'Limits', parameters: 'Parameters', definitions: 'Definitions',
-  shovels: 'Shovels', moving: 'Move in',
+  nodes: 'Nodes', vhosts: 'Virtual hosts', configuration: 'Configuration', logs: 'Logs', users: 'Users', policies: 'Policies', limits: 'Limits', parameters: 'Parameters', definitions: 'Definitions',
+  shovels: 'Shovels', moving: 'Move in', backups: 'Backups', alerts: 'Alerts', thresholds: 'Thresholds',
 };
 const kChanging = /^(Declare|Delete|Purge|Pause|Resume|Bind|Unbind|Move|Publish|Get|Cancel|Close|Add|Set|Change|Clear|Save|Import|Start|Stop|Protect|Allow)/;
 

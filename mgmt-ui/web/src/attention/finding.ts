@@ -16,6 +16,7 @@ export interface ServerFinding {
   tab: string;
   // An application that stops leaves many queues behind: findings of one kind are told in one row.
   shared_title: string;
+  since?: number; // milliseconds since 1970
   muted?: { until: number; user: string; reason: string };
 }
 

@@ -4,17 +4,24 @@ import { type Attention, useAttention } from '../attention/attention';
 import { MuteButton, MutedFindings } from '../attention/muting';
 import type { Part, Row } from '../attention/rows';
 import { link } from '../route/route';
+import { isAdministrator, isPolicymaker } from '../session/session';
+import '../style/now.css';
 import { Age, Badge, Empty, Failure, Heading } from '../ui/status';
-import { count, plural } from '../ui/value';
+import { count, duration, plural, time } from '../ui/value';
 
 const kWords = { bad: 'urgent', warn: 'warning' } as const;
 const kFirst = 5; // lines of a row that are always shown
+
+function Since({ at }: { at: number | undefined }) {
+  if (at === undefined) return null;
+  return <time class="muted" dateTime={new Date(at).toISOString()}>Since {time(at)} ({duration(Date.now() - at)}).</time>;
+}
 
 function PartLine(props: { part: Part }) {
   const { name, reason, href, isOver } = props.part;
   return (
     <li>
-      <a href={href}>{name}</a> {isOver ? <span class="muted">is resolved</span> : <>{reason} <MuteButton finding={props.part.finding} /></>}
+      <a href={href}>{name}</a> {isOver ? <span class="muted">is resolved</span> : <>{reason} <Since at={props.part.finding.since} /> <MuteButton finding={props.part.finding} /></>}
     </li>
   );
 }
@@ -44,7 +51,7 @@ function Item(props: { row: Row }) {
         <Badge tone={tone}>{row.isOver ? 'resolved' : kWords[row.tone]}</Badge>
       </span>
       <h2>{row.href ? <a href={row.href}>{row.title}</a> : row.title}</h2>
-      {row.reason && <p>{row.reason}</p>}
+      {row.reason && <p>{row.reason} {!row.isOver && <Since at={row.finding.since} />}</p>}
       <Lines lines={[...row.parts.map((part) => <PartLine key={part.name} part={part} />), ...(row.details ?? []).map((detail) => <li key={detail}>{detail}</li>)]} />
       <div class="fix">{row.fix} {!row.isOver && !row.parts.length && <MuteButton finding={row.finding} />}</div>
     </li>
@@ -66,7 +73,7 @@ function Found(props: { attention: Attention }) {
   if (props.attention.muted.length > 0) return <Empty>All findings are muted.</Empty>;
   return (
     <Empty>
-      Nothing needs attention: there are no alarms or blocked publishers, and no queue is building up a backlog. <br />
+      Nothing needs attention: there are no alarms, blocked publishers or dead letters, and no queue is building up a backlog. <br />
       See the <a href={link(['overview'])}>statistics</a> for {plural(queues, 'queue')}.
     </Empty>
   );
@@ -80,9 +87,14 @@ export function Now() {
       <Heading title="Now">
         <Age readAt={readAt} error={error} />
       </Heading>
+      <p class="now-links">
+        <a href={link(['past-findings'])}>Earlier findings</a>
+        {isPolicymaker() && <a href={link(['thresholds'])}>Set thresholds</a>}
+        {isAdministrator() && <a href={link(['alerts'])}>Send alerts</a>}
+      </p>
       {readAt === undefined && <Failure error={error} />}
       {isKnown ? readAt !== undefined && <Found attention={attention} /> : <p class="muted">Checking …</p>}
-      {!attention.isComplete && <p class="note">Some checks have timed out, so findings may be missing.</p>}
+      {!attention.isComplete && <p class="note">Some checks have no result yet, for example because a node is restarting, so findings may be missing.</p>}
       <MutedFindings findings={attention.muted} />
     </>
   );

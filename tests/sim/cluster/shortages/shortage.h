@@ -24,6 +24,7 @@ std::span<const Shortage> link_shortages();
 std::span<const Shortage> alarm_shortages();
 std::span<const Shortage> alert_shortages();
 std::span<const Shortage> consumer_shortages();
+std::span<const Shortage> finding_shortages();
 std::span<const Shortage> disk_shortages();
 std::span<const Shortage> clock_shortages();
 std::span<const Shortage> copy_shortages();

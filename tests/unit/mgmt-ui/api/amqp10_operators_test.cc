@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "mgmt-ui/api/cluster/shared_statistics.h"
+#include "mgmt-ui/api/findings/watches.h"
 #include "mgmt-ui/api/prometheus/metrics.h"
 #include "mgmt-ui/api/services/listener_names.h"
 #include "mgmt-ui/api/stats/statistics.h"
@@ -70,12 +71,14 @@ class Amqp10OperatorsTest : public cli::CliTest {
       EXPECT_NE(text.find("\nrabbitmq_" + line + "\n"), std::string::npos) << line;
   }
 
+  const Components* components() const override { return &components_; }
   const Statistics& statistics() const override { return statistics_; }
 
   Millisecond time_ = 1'700'000'000'000;
   Statistics statistics_{[this] { return time_; }, [] { return NodeSample{}; }};
   SharedStatistics shared_{NodeNumber{1}, statistics_, directory_.catalog()};
   std::uint32_t connections_ = 0;
+  Components components_;
   Api metrics_{directory_, services(), metrics_routes()};
 };
 
@@ -176,6 +179,8 @@ TEST_F(Amqp10OperatorsTest, AFindingBlamesCreditOrTheWindowAndNotPrefetch) {
   consume(session, 1);
   time_ += 3'600'000;
   tell_queue({}, {.messages_ready = 5, .oldest_ready_at = time_ - 3'600'000, .consumers = 1});
+  findings::add_watches(components_, services(), directory_.catalog());
+  components_.tick();
   const auto advice_with = [&](std::uint32_t credit, std::uint32_t window) {
     tell(SessionUpdate{
         session,

@@ -6,6 +6,7 @@
 #include "broker/message/mqtt_trailer.h"
 #include "broker/mqtt_state/queue_names.h"
 #include "mgmt-ui/api/browse/message_json.h"
+#include "mgmt-ui/api/findings/watches.h"
 #include "mgmt-ui/api/history/sampling.h"
 #include "mgmt-ui/api/prometheus/metrics.h"
 #include "mgmt-ui/api/services/mqtt_state.h"
@@ -146,6 +147,7 @@ class MqttOperatorsTest : public cli::CliTest {
     return text;
   }
 
+  const Components* components() const override { return &components_; }
   const Statistics& statistics() const override { return statistics_; }
   MqttState* mqtt_state() override { return &state_; }
   void audit(const AuditEvent& event) const override {
@@ -157,6 +159,7 @@ class MqttOperatorsTest : public cli::CliTest {
   StateInMemory state_;
   mutable std::vector<AuditEvent> audited_;
   std::uint32_t connections_ = 0;
+  Components components_;
   Api metrics_{directory_, services(), metrics_routes()};
 };
 
@@ -314,6 +317,10 @@ TEST_F(MqttOperatorsTest, OfflineSessionsRaiseNoFindingAndHideNone) {
   }
   declare({.vhost = "/", .name = "forgotten", .durable = true});
   tell(QueueUpdate{queue("forgotten").id, queue("forgotten").record, {}, {.messages_ready = 2000}});
+  findings::add_watches(components_, services(), directory_.catalog());
+  components_.tick();
+  time_ += 60'000;
+  components_.tick();
   const json::value found = body_of("/api/coney/findings");
   EXPECT_EQ(each(found.at("findings"), "name"), R"(["forgotten"])");
   EXPECT_EQ(found.at("queues"), 102);

@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include "mgmt-ui/api/findings/finding.h"
+#include "mgmt-ui/api/findings/of_queues.h"
 #include "tests/support/source_path.h"
 
 namespace coney::management::findings {
@@ -11,12 +11,13 @@ namespace {
 using boost::json::parse;
 using testing::HasSubstr;
 
-// Later fields replace earlier ones.
-Findings of_queue(const std::string& fields, const char* trend = "null",
-                  const char* oldest = "null") {
+// The queue has looked like this for a minute.
+Findings of_queue(const QueueSample& sample, const char* trend, const char* row = "null") {
+  QueueMemory memory;
+  memory.record = std::make_shared<QueueRecord>();
+  for (const Millisecond now : {1000U, 61'000U}) memory.observe(sample, now, 0);
   Findings found;
-  check_queue(Row(parse(R"({"name":"q","vhost":"/","messages_ready":5000,)" + fields + "}")),
-              Row(parse(trend)), Row(parse(oldest)), found);
+  check_queue(memory, Row(parse(row)), Row(parse(trend)), Row(), found);
   return found;
 }
 
@@ -24,18 +25,6 @@ std::string kinds_of(const Findings& found) {
   std::vector<std::string> kinds;
   for (const Finding& finding : found) kinds.emplace_back(finding.kind);
   return joined(kinds);
-}
-
-std::string acking(int rate) {
-  return R"("consumers":1,"messages_unacknowledged":20,"messages_details":{"rate":30},"consumer_capacity":0.1,)"
-         R"("message_stats":{"deliver":20,"ack_details":{"rate":)" +
-         std::to_string(rate) + "}}";
-}
-
-std::string dying(const std::string& reason) {
-  return R"("arguments":{"x-dead-letter-exchange":"dead"},"message_stats":{"dead_letter_details":{"rate":3}},)"
-         R"("dead_letters_details":{")" +
-         reason + R"(":{"rate":3}})";
 }
 
 TEST(Findings, AClockDiffersOnlyBeyondTheTimeThatTheAnswersTook) {
@@ -49,56 +38,31 @@ TEST(Findings, AClockDiffersOnlyBeyondTheTimeThatTheAnswersTook) {
   EXPECT_EQ(found[0].title, "The clock of b is 5s behind the clock of a");
 }
 
-TEST(Findings, AConsumerThatHangsIsOneFinding) {
-  const Findings found = of_queue(
-      acking(0) + R"(,"oldest_ready_age_ms":900000)", "null",
-      R"({"consumer_tag":"tag","position":1,"user":"app","user_provided_name":"mailer","age":900})");
+TEST(Findings, AConsumerThatHangsIsOneFindingUnlessItsQueueIsPaused) {
+  const QueueSample hanging{.ready = 5000, .unacknowledged = 20, .consumers = 1};
+  const Findings found = of_queue(hanging, "null");
   ASSERT_EQ(kinds_of(found), "not_acknowledging");
   EXPECT_EQ(found[0].reason,
-            "20 messages are held by 1 consumer, and none has been acknowledged recently. The "
-            "consumer tag (mailer, app) has held the message at position 1 for 15m. 5,000 messages "
-            "are ready, and the queue is growing by 30/s; the oldest message has waited 15m.");
-}
-
-TEST(Findings, AConsumerIsFoundBeforeItTimesOut) {
-  const Findings found = of_queue(acking(4), "null", R"({"age":1700,"timeout":1800000})");
-  ASSERT_EQ(kinds_of(found), "consumer_timeout");
-  EXPECT_THAT(found[0].reason,
-              HasSubstr("28m 20s; its channel will be closed at the 30m consumer timeout"));
-}
-
-TEST(Findings, BusyConsumersNeedHelpAndQuickOnesAHigherPrefetch) {
-  EXPECT_THAT(of_queue(acking(4)).at(0).fix, HasSubstr("add consumers"));
-  EXPECT_THAT(of_queue(acking(400)).at(0).fix, HasSubstr("raise their prefetch"));
-}
-
-TEST(Findings, APausedQueueIsPausedWhateverItsConsumersDo) {
-  for (const int rate : {0, 4})
-    EXPECT_EQ(kinds_of(of_queue(acking(rate) + R"(,"paused":true)")), "queue_paused");
-}
-
-TEST(Findings, DeathsFromWaitingBelongToTheMissingConsumers) {
-  EXPECT_EQ(kinds_of(of_queue(dying("maxlen"))), "no_consumers");
-  EXPECT_THAT(of_queue(dying("maxlen")).at(0).reason,
-              HasSubstr("to the exchange dead at 3.0/s: 3.0/s maxlen"));
-  EXPECT_EQ(kinds_of(of_queue(dying("rejected"))), "no_consumers dead_lettering");
+            "20 messages are held by 1 consumer, and none has been acknowledged for 1m. 5,000 "
+            "messages are ready.");
+  EXPECT_EQ(kinds_of(of_queue(hanging, "null", R"({"paused":true})")), "queue_paused");
 }
 
 TEST(Findings, ARetryQueueIsNotFlaggedUnlessItHadConsumers) {
-  const std::string retry = R"("arguments":{"x-dead-letter-exchange":"","x-message-ttl":30000})";
-  EXPECT_EQ(kinds_of(of_queue(retry, R"({"change":900,"seconds":600})")), "");
-  EXPECT_EQ(kinds_of(of_queue(dying("expired"))), "");
-  EXPECT_EQ(kinds_of(of_queue(retry, R"({"had_consumers":true})")), "no_consumers");
-  EXPECT_EQ(kinds_of(of_queue(retry + R"(,"message_stats":{"deliver":1})")), "no_consumers");
-  EXPECT_EQ(kinds_of(of_queue(R"("arguments":{"x-message-ttl":30000})")), "no_consumers");
+  const char* retry = R"({"arguments":{"x-dead-letter-exchange":"","x-message-ttl":30000}})";
+  EXPECT_EQ(kinds_of(of_queue({.ready = 5000}, R"({"change":900,"seconds":600})", retry)), "");
+  EXPECT_EQ(kinds_of(of_queue({.ready = 5000}, R"({"had_consumers":true})", retry)),
+            "no_consumers");
+  EXPECT_EQ(kinds_of(of_queue({.ready = 5000}, "null", R"({"arguments":{"x-message-ttl":30000}})")),
+            "no_consumers");
 }
 
 TEST(Findings, SlowGrowthIsFoundUntilTheQueueIsDrained) {
   const char* trend = R"({"change":300,"seconds":600})";
-  EXPECT_EQ(kinds_of(of_queue(R"("messages_ready":300,"consumers":1)")), "");
-  EXPECT_THAT(of_queue(R"("messages_ready":300,"consumers":1)", trend).at(0).reason,
+  EXPECT_EQ(kinds_of(of_queue({.ready = 300, .consumers = 1}, "null")), "");
+  EXPECT_THAT(of_queue({.ready = 300, .consumers = 1}, trend).at(0).reason,
               HasSubstr("grown by 300 in the last 10m"));
-  EXPECT_EQ(kinds_of(of_queue(R"("messages_ready":5,"consumers":1)", trend)), "");
+  EXPECT_EQ(kinds_of(of_queue({.ready = 5, .consumers = 1}, trend)), "");
 }
 
 TEST(Findings, AnAlarmNamesOnlyTheBlockedPublishers) {

@@ -1,0 +1,89 @@
+// What the findings say while nodes restart and crash.
+
+#include <boost/json.hpp>
+
+#include "tests/sim/cluster/shortages/stage.h"
+
+namespace coney::sim::cluster {
+namespace {
+
+using FindingKinds = std::set<std::string>;
+
+// An incomplete answer may lack findings, but must have no others.
+void expect_findings(const World& world, const FindingKinds& wanted, bool may_be_incomplete) {
+  for (const Node& node : world.nodes) {
+    if (!node.is_up()) continue;
+    const HttpAnswer answer = node.get("/api/coney/findings");
+    if (!answer) violate(6, "{} does not list its findings", node.name());
+    FindingKinds kinds;
+    for (const auto& row : answer.body.at("findings").as_array()) {
+      // The other queues of the run have dead letters of their own.
+      if (row.at("vhost") == "" || row.at("name").as_string().starts_with("plain."))
+        kinds.emplace(row.at("kind").as_string());
+    }
+    const bool is_right = answer.body.at("complete").as_bool()
+                              ? kinds == wanted
+                              : may_be_incomplete && std::ranges::includes(wanted, kinds);
+    if (!is_right) violate(9, "{} reports {}", node.name(), boost::json::serialize(answer.body));
+  }
+}
+
+void restart_in_turn(World& world, Dice& dice, const FindingKinds& wanted) {
+  const auto watch_for = [&](Time time) {
+    for (const Time end = now() + time; now() < end; sleep(2s))
+      expect_findings(world, wanted, true);
+  };
+  for (Node& node : world.nodes) {
+    {
+      const Claim claim(world, node);
+      node.stop();
+      watch_for(os::draw(dice, 0s, 25s));
+    }
+    watch_for(10s);
+  }
+  sleep(20s);
+  expect_findings(world, wanted, false);
+}
+
+void keep_findings_through_restarts(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  Queue& plain = plain_queue(world, dice, cast.first, QueueType::kClassic);
+  Queue& replicated = plain_queue(world, dice, cast.second, QueueType::kQuorum);
+  for (Queue* queue : {&plain, &replicated})
+    publish_in_turn(world, cast.third, route_to(*queue), 120, 100);
+  const bool limits_plain = dice.one_in(2);
+  insist_on(cast.third, {"set_threshold", "short", (limits_plain ? plain : replicated).name + "$",
+                         "--max-length", "100"});
+  cast.third.request("PUT", "/api/queues/%2F/source",
+                     {{"durable", true},
+                      {"arguments",
+                       {{"x-dead-letter-exchange", ""},
+                        {"x-dead-letter-routing-key", (limits_plain ? replicated : plain).name}}}});
+  sleep(5s);
+  restart_in_turn(world, dice, {"dead_letters", "queue_too_long"});
+}
+
+void report_outage(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  plain_queue(world, dice, cast.first, QueueType::kClassic);
+  plain_queue(world, dice, cast.first, QueueType::kQuorum);
+  sleep(3s);
+  const Claim claim(world, cast.first);
+  const bool crashes = dice.one_in(2);
+  crashes ? cast.first.kill() : cast.first.stop();
+  sleep(crashes ? 20s : 55s);
+  expect_findings(world, {"node_down", "queue_down", "replicas_down"}, false);
+}
+
+constexpr Shortage kFindingShortages[] = {
+    {"findings-restart", keep_findings_through_restarts},
+    {"findings-outage", report_outage},
+};
+
+}  // namespace
+
+std::span<const Shortage> finding_shortages() {
+  return kFindingShortages;
+}
+
+}  // namespace coney::sim::cluster
