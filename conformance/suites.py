@@ -106,7 +106,9 @@ SUITES = (
           _scripts("replicated seen upgrade kills"),  # These measure times or rates, or load both processors.
           INSTALL_PYTHON, ("requirements.txt",), (*NEEDS_TO_BUILD_PROTON, "ip:iproute2"), patience=600,
           own_brokers=True,
-          side_by_side=_scripts("alerts formation incidents damage guarantees membership operating check backups streams inbox lost_logs lost_majority released moves mqtt_clients amqp10_clients stream_operators watches cluster_backups")),
+          side_by_side=_scripts("alerts cluster_backups formation incidents damage guarantees membership operating "
+                                "check backups streams lost_logs lost_majority released moves mqtt_clients "
+                                "amqp10_clients stream_operators inbox search watches")),
     Suite("healthy", "findings while Celery, Spring AMQP and MassTransit's traffic go through a rolling restart",
           ((*PYTHON, "check.py"),), (*INSTALL_PYTHON, INSTALL_MAVEN, ("../java/compile", "{cache}")),
           ("requirements.txt", "pom.xml", "Shop.java"), ("python3:python3-venv", *NEEDS_JAVA), patience=600,

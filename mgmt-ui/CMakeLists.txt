@@ -31,7 +31,9 @@ endif()
 coney_batch(coney_management resources api/resources)  # It makes the rows of long lists.
 coney_batch(coney_management tables api/stats api/directory api/listing api/prometheus)
 coney_batch(coney_management services OPTIMISE 1 api api/local api/work api/services api/cluster api/routing
-  api/access api/http api/body api/assets api/findings api/history api/audit api/events api/browse api/replay)
+  api/access api/http api/body api/assets api/history api/audit api/events)
+coney_batch(coney_management operations OPTIMISE 1 api/findings api/alerts api/backup)
+coney_batch(coney_management messages OPTIMISE 1 api/browse api/replay api/inbox api/search api/watch)
 coney_batch(coney_management server OPTIMISE 1 api/server)
 coney_in_batches(coney_management)
 

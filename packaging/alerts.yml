@@ -74,6 +74,11 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "The login backend {{ $labels.name }} is failing."}
+      - alert: ConeyAlertsFailing
+        expr: max without (instance, pod, severity) (coney_finding{kind="alerts_failing"})
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "Alerts do not reach the webhook {{ $labels.name }}."}
       - alert: ConeyNoMajority
         expr: max without (instance, pod, severity) (coney_finding{kind="no_majority"})
         for: 1m

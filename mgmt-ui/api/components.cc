@@ -1,17 +1,15 @@
 #include "mgmt-ui/api/components.h"
 
-#include "mgmt-ui/api/alerts/reporter.h"
 #include "broker/server/server.h"
 #include "broker/shard/server_context.h"
-#include "broker/server/server.h"
+#include "mgmt-ui/api/alerts/reporter.h"
 #include "mgmt-ui/api/backup/exports.h"
 #include "mgmt-ui/api/backup/scheduler.h"
 #include "mgmt-ui/api/directory/directory.h"
-#include "mgmt-ui/api/directory/directory.h"
 #include "mgmt-ui/api/findings/watches.h"
 #include "mgmt-ui/api/replay/replays.h"
-#include "mgmt-ui/api/watch/watches.h"
 #include "mgmt-ui/api/search/search_pace.h"
+#include "mgmt-ui/api/watch/watches.h"
 
 namespace coney::management {
 

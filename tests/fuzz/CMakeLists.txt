@@ -70,7 +70,7 @@ foreach(target amqp10_management filter stream_run)
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
 endforeach()
 
-foreach(target management http history)
+foreach(target management http history inbox search)
   add_executable(fuzz_${target} ${target}.cc)
   target_link_libraries(fuzz_${target} PRIVATE coney_management)
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)

@@ -29,6 +29,7 @@ inline constexpr Kind kKinds[] = {{"node_down", Scope::kNamed},
                                   {"clock_differs", Scope::kNamed},
                                   {"certificate_expiring", Scope::kNamed},
                                   {"login_backend_failing", Scope::kNamed},
+                                  {"alerts_failing", Scope::kNamed},
                                   {"no_majority", Scope::kCluster},
                                   {"majority_lost", Scope::kCluster},
                                   {"too_few_replicas", Scope::kCluster},
@@ -76,6 +77,7 @@ void check_certificates(Row listeners, double now, Findings& found);
 void check_replicas(Row replication, Findings& found);
 void check_alarm(Row alarm, Row connections, Findings& found);
 void check_unroutable(Row rows, double now, Findings& found);
+void check_alert_targets(Row targets, Findings& found);
 void check_login_backends(Row backends, double now, Findings& found);
 
 }  // namespace coney::management::findings

@@ -30,6 +30,7 @@ constexpr std::pair<const char*, const char*> kSources[] = {
     {"logins", "/api/coney/login/backends"},
     {"storage", "/api/coney/storage/health"},
     {"backups", "/api/coney/backups"},
+    {"alert targets", "/api/coney/alert-targets"},
     {"alarms", "/api/coney/alarms"},
     {"unroutable", "/api/coney/unroutable?stage=reported"},
     {"mutes", "/api/coney/mutes"}};
@@ -237,6 +238,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     for (const Row& node : source("nodes").items()) check_node(node, trends_[path_of(node)], found);
     for (const Row& health : source("storage").items()) check_storage(health, found);
     check_clocks(source("nodes"), static_cast<double>(nodes_took_), found);
+    check_alert_targets(source("alert targets"), found);
     check_login_backends(source("logins"), now, found);
     check_backups(source("backups"), now, found);
     check_replicas(source("replication"), found);

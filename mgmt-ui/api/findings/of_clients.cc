@@ -100,6 +100,21 @@ void check_unroutable(Row rows, double now, Findings& found) {
   }
 }
 
+void check_alert_targets(Row targets, Findings& found) {
+  constexpr double kToleratedFailures = 2;
+  for (const Row& target : targets.items()) {
+    if (target["failures"].number() <= kToleratedFailures && target["state"].text() != "invalid")
+      continue;
+    found.push_back({.kind = "alerts_failing",
+                     .name = target["name"].text(),
+                     .weight = 540,
+                     .title = "Alerts do not reach " + target["name"].text(),
+                     .reason = "The last error was: " + target["error"].text() + ".",
+                     .fix = "Correct the target, and send it a test. Waiting alerts are retried.",
+                     .page = {"alerts"}});
+  }
+}
+
 void check_login_backends(Row backends, double now, Findings& found) {
   std::map<std::string, std::vector<std::string>> failing;
   for (const Row& one : backends.items()) {

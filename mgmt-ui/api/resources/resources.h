@@ -87,7 +87,6 @@ void add_oauth_login(RouteTable& table);
 void add_live_settings(RouteTable& table);
 void add_plugins(RouteTable& table);
 void add_backups(RouteTable& table);
-void add_thresholds(RouteTable& table);
 void add_alerts(RouteTable& table);
 void add_finding_history(RouteTable& table);
 void add_failed_messages(RouteTable& table);

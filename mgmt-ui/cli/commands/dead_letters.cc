@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 
 #include "mgmt-ui/cli/arguments/times.h"
-#include "mgmt-ui/cli/command/replay_run.h"
 #include "mgmt-ui/cli/command/json_argument.h"
+#include "mgmt-ui/cli/command/replay_run.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 namespace coney::cli::dead_letters {

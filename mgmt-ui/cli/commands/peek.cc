@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include "mgmt-ui/api/http/request.h"
-#include "mgmt-ui/cli/command/message_text.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 // A look at one message of a queue, which stays where it is.
@@ -37,15 +36,18 @@ json::object message_row(const json::object& message) {
   copy("exchange", "exchange");
   copy("routing_key", "routing_keys");
   copy("payload", "payload (max 64 bytes)");
-  if (const json::value* unpacked = message.if_contains("unpacked"))
-    row["unpacked payload (max 64 bytes)"] = unpacked->at("payload");
   copy("delivery_count", "header.x-delivery-count");
   const json::value* properties = message.if_contains("properties");
   if (!properties || !properties->is_object()) return row;
   for (const auto& [name, value] : properties->get_object()) {
-    if (name != "headers") row[name] = value;
+    if (name != "headers") {
+      row[name] = value;
+    } else if (value.is_object()) {
+      for (const auto& [header, content] : value.get_object()) {
+        row["header." + std::string(header)] = content;
+      }
+    }
   }
-  for (const auto& [name, text] : header_texts(message)) row["header." + name] = text;
   return row;
 }
 

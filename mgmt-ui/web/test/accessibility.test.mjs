@@ -5,13 +5,10 @@ import { consume } from './support/consumer.mjs';
 import { pageTest } from './support/suite.mjs';
 
 const kPlaces = [
-  'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'watch', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings', 'exchanges/%2F/amq.topic?tab=publish',
-  'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'search', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings', 'exchanges/%2F/amq.topic?tab=publish',
-  'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'failed', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings', 'exchanges/%2F/amq.topic?tab=publish',
+  'past-findings', 'failed', 'search', 'watch',
+  'now', 'overview', 'history', 'audit', 'connections', 'channels', 'consumers', 'mqtt', 'retained', 'exchanges', 'exchanges/%2F/amq.topic', 'exchanges/%2F/amq.topic?tab=bindings', 'exchanges/%2F/amq.topic?tab=publish',
   'queues', ...['', '?tab=messages', '?tab=unacked', '?tab=bindings', '?tab=consumers', '?tab=publish', '?tab=get', '?tab=dead', '?tab=history'].map((tab) => 'queues/%2F/read.aloud' + tab),
-  'streams', 'messages', 'messages/%2F/read.aloud', 'nodes', 'backups', 'configuration', 'logs', 'vhosts', 'vhosts/%2F', 'users', 'users/guest',
-  'policies', 'policies?tab=simulator', 'limits', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving', 'logins',
-  'streams', 'messages', 'messages/%2F/read.aloud', 'nodes', 'configuration', 'logs', 'vhosts', 'vhosts/%2F', 'users', 'users/guest',
+  'streams', 'messages', 'messages/%2F/read.aloud', 'nodes', 'backups', 'configuration', 'alerts', 'logs', 'vhosts', 'vhosts/%2F', 'users', 'users/guest',
   'policies', 'policies?tab=simulator', 'thresholds', 'limits', 'parameters', 'parameters?tab=global', 'definitions', 'shovels', 'moving', 'logins',
 ];
 

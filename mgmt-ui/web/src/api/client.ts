@@ -27,8 +27,8 @@ export interface Action {
   headers?: Record<string, string>;
   // What a command shows as the body, where that is not the body itself.
   shown?: string;
-  // The same as a line for coneyctl, where there is one.
-  cli?: string[];
+  // The same as a line for coneyctl. Every action that a page offers has one.
+  cli: string[];
 }
 
 // Joins segments, each escaped: path('queues', '/', 'a b') is "/queues/%2F/a%20b".
@@ -72,7 +72,7 @@ async function parsed(response: Response): Promise<unknown> {
   }
 }
 
-export async function request<T>(action: Action, signal?: AbortSignal): Promise<T> {
+export async function request<T>(action: Omit<Action, 'cli'>, signal?: AbortSignal): Promise<T> {
   const headers: Record<string, string> = {
     accept: 'application/json',
     // Without it the browser would answer a 401 with its own dialog.

@@ -58,7 +58,7 @@ export function Commands(props: { action: Action | undefined; label?: string }) 
     <details class="commands">
       <summary>{props.label ?? 'As a command'}</summary>
       <Line label="curl" text={curlOf(props.action)} />
-      {props.action.cli && <Line label="coneyctl" text={['coneyctl', ...props.action.cli.map(quote)].join(' ')} />}
+      <Line label="coneyctl" text={['coneyctl', ...props.action.cli.map(quote)].join(' ')} />
     </details>
   );
 }
