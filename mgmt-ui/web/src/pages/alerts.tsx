@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { coneyctl } from '../api/cli';
 import { type Action, path } from '../api/client';
 import { useLive } from '../api/live';
 import { link } from '../route/route';
@@ -31,7 +32,7 @@ function putTarget(name: string, settings: Settings, url: string, authorization:
     path: kTargets + path(name),
     body: { ...settings, ...(url && { url }), ...(authorization && { authorization }) },
     shown: JSON.stringify({ ...shown, ...(url && { url: 'URL' }) }),
-    cli: ['set_alert_target', name, ...(url ? ['URL'] : []), ...Object.entries(shown).flatMap(([key, value]) => [`--${key.replace('_', '-')}`, value])],
+    cli: coneyctl('set_alert_target', url ? [name, 'URL'] : [name], { ...shown, vhost: shown.vhost || null, dashboard_url: shown.dashboard_url || null }),
   };
 }
 
@@ -64,10 +65,10 @@ function TargetActions({ target }: { target: Target }): JSX.Element {
   return (
     <div class="fix">
       <ActionButton small label="Send a test" title="Send a test alert?" said={`${name} has accepted the test alert.`} what={<p>{name} gets one alert that says it is a test.</p>}
-        action={{ method: 'POST', path: kTargets + path(name, 'test'), cli: ['test_alert_target', name] }} />{' '}
+        action={{ method: 'POST', path: kTargets + path(name, 'test'), cli: coneyctl('test_alert_target', [name]) }} />{' '}
       <DialogButton label="Change" title={`Change ${name}`} tone="small">{(close) => <TargetForm target={target} close={close} />}</DialogButton>{' '}
       <ConfirmButton small label="Delete" title="Delete the alert target?" what={<p>{name} would get no further alerts.</p>}
-        action={{ method: 'DELETE', path: kTargets + path(name), cli: ['clear_alert_target', name] }} />
+        action={{ method: 'DELETE', path: kTargets + path(name), cli: coneyctl('clear_alert_target', [name]) }} />
     </div>
   );
 }

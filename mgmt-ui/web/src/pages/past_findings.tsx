@@ -1,9 +1,11 @@
 // The findings of a period, each with its start and its end. The period is in the address.
 
 import type { JSX } from 'preact';
+import { coneyctl, timeOption } from '../api/cli';
 import { withQuery } from '../api/client';
 import { useLive } from '../api/live';
 import { link, useRoute } from '../route/route';
+import { Commands } from '../ui/command';
 import { PeriodFields } from '../ui/period_fields';
 import { Badge, Empty, Failure, Heading } from '../ui/status';
 import { duration, time } from '../ui/value';
@@ -57,6 +59,7 @@ export function PastFindings(): JSX.Element {
       <Heading title="Past findings"><VhostChoice /></Heading>
       <div class="fields in-line"><PeriodFields from={from} to={to} age={age} /></div>
       <FindingsOfPeriod filter={{ vhost, from, to, age }} />
+      <Commands action={{ method: 'GET', path: withQuery('/coney/findings/history', { vhost, from, to, age }), cli: coneyctl('list_past_findings', [], { p: vhost, since: from || to ? timeOption(from) : `${age}s`, until: timeOption(to) }) }} />
     </>
   );
 }
