@@ -33,8 +33,6 @@ struct MajorityLoss {
 std::variant<MajorityLoss, std::string> look_at_majority(const DataDirectoryPaths& data);
 // Takes effect with the next start. May be called again after an interruption.
 std::optional<std::string> recover_majority(const DataDirectoryPaths& data);
-// The same for data from a backup, whose node may have been alone already.
-std::optional<std::string> start_new_cluster(const DataDirectoryPaths& data);
 // Lists every queue in the definitions, except exclusive ones. The node need not be in a cluster.
 std::variant<std::vector<MajorityLoss::Queue>, std::string> list_stored_queues(
     const DataDirectoryPaths& data);
