@@ -7,7 +7,9 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <condition_variable>
 #include <map>
+#include <mutex>
 #include <thread>
 
 #include "broker/bridge/bridges.h"
@@ -234,6 +236,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   std::optional<std::string> listen_metrics();
   void meet_other_nodes(NodeNumber self);
   void refresh_own_statistics(std::function<void()> then);
+  void announce_stop();
   void open_door();
   void watch_certificates();
   void hand_on_log();
@@ -323,12 +326,33 @@ void Management::meet_other_nodes(NodeNumber self) {
   others_ = std::make_unique<OtherNodes>(self, statistics_, directory_.catalog(), std::move(ports));
 }
 
+// The links drop what they have not sent when they stop, so this waits briefly for an answer.
+void Management::announce_stop() {
+  constexpr std::chrono::milliseconds kUntilHeard{500};
+  struct Heard {
+    std::mutex mutex;
+    std::condition_variable changed;
+    bool by_all = false;
+  };
+  const auto heard = std::make_shared<Heard>();
+  mailbox_->post([this, heard] {
+    others_->announce_stop();
+    others_->refresh([heard] {
+      const std::lock_guard guard(heard->mutex);
+      heard->by_all = true;
+      heard->changed.notify_one();
+    });
+  });
+  std::unique_lock lock(heard->mutex);
+  heard->changed.wait_for(lock, kUntilHeard, [&heard] { return heard->by_all; });
+}
+
 void Management::stop() {
   if (door_) door_->release();
+  if (others_ && thread_.joinable()) announce_stop();
   mailbox_->close();
   if (io_) io_->stop();
   if (thread_.joinable()) thread_.join();
-  if (others_) others_->announce_stop();
   worker_.stop();
   components_.clear();
   recorder_.reset();

@@ -185,7 +185,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
   void drop_passing_outages(Findings& found) {
     if (!outages_) return;
     if (!source("replication").exists()) return outages_->drop_undue(found);
-    if (!outages_->drop_passing(found)) has_all_sources_ = false;
+    are_outages_certain_ = outages_->drop_passing(found);
   }
   void add_down_queues(Findings& found) const {
     const auto is_down = [this](const auto& node) { return outages_->is_down(node.first); };
@@ -225,9 +225,9 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     }
     return queues;
   }
-  bool is_complete() const {
-    return awaited_ == 0 && has_all_sources_ && !(watch_ && watch_->is_undecided()) &&
-           !(outages_ && outages_->are_statistics_partial());
+  bool is_settling() const {
+    return !are_outages_certain_ || (watch_ && watch_->is_undecided()) ||
+           (outages_ && outages_->are_statistics_partial());
   }
 
   Findings apply_rules() {
@@ -264,8 +264,11 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
       rows.push_back(finding_row(
           finding, mutes[{std::string(finding.kind), path_of(finding.vhost, finding.name)}]));
     }
-    std::exchange(respond_, nullptr)(json_answer(json::object{
-        {"findings", std::move(rows)}, {"queues", visible_queues()}, {"complete", is_complete()}}));
+    std::exchange(respond_, nullptr)(
+        json_answer(json::object{{"findings", std::move(rows)},
+                                 {"queues", visible_queues()},
+                                 {"complete", awaited_ == 0 && has_all_sources_ && !is_settling()},
+                                 {"settling", is_settling()}}));
   }
 
   const Call& call_;
@@ -275,7 +278,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
   const std::uint64_t began_at_ = steady_time();
   std::uint64_t nodes_took_ = 0;  // Milliseconds.
   std::size_t awaited_ = 1;       // start() counts as one.
-  bool has_all_sources_ = true;
+  bool has_all_sources_ = true, are_outages_certain_ = true;
   std::map<std::string, json::value> answers_;
   std::map<std::string, Row> queues_, trends_;  // By path_of().
 };

@@ -58,8 +58,7 @@ bool Outages::are_statistics_partial() const {
   const auto is_undecided = [this](const auto& node) {
     return services_.is_connected(node.first) == is_down(node.first);
   };
-  return now() < partial_until_ || services_.statistics().tables().restoring() ||
-         std::ranges::any_of(catalog_.nodes(), is_undecided);
+  return now() < partial_until_ || std::ranges::any_of(catalog_.nodes(), is_undecided);
 }
 
 // Several nodes that are away at once are no rolling restart.

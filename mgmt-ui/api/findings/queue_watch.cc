@@ -34,7 +34,7 @@ void QueueWatch::tick() {
   constexpr std::size_t kQueuesPerTick = 10'000;
   std::size_t queues = 0;
   for (const auto& [name, vhost] : catalog_.vhosts()) queues += vhost->queues.size();
-  if (skipped_ticks_++ < queues / kQueuesPerTick) return;
+  if (now_ != 0 && skipped_ticks_++ < queues / kQueuesPerTick) return;
   skipped_ticks_ = 0;
   now_ = services_.statistics().now();
   extra_grace_ = outages_.extra_grace();
@@ -59,7 +59,9 @@ void QueueWatch::follow(const Vhost& vhost, const CatalogQueue& queue, VhostThre
   auto known = before.extract(queue.stored_id);
   if (!is_observable(queue, found)) {
     if (known) memories_.insert(std::move(known)).position->second.pause();
-    if (queue.from_disk && services_.statistics().uptime() < Outages::kCrashGrace)
+    const Statistics& statistics = services_.statistics();
+    if (queue.from_disk &&
+        (statistics.uptime() < Outages::kCrashGrace || statistics.tables().restoring()))
       is_undecided_ = true;
     return;
   }
@@ -99,7 +101,12 @@ void QueueWatch::observe(const Vhost& vhost, const CatalogQueue& queue, const Qu
 // A queue without statistics has never been used, unless they are still on their way.
 bool QueueWatch::is_observable(const CatalogQueue& queue, const QueueStats* stats) const {
   if (!queue.id.valid()) return false;
-  if (!stats) return !are_statistics_partial_;
+  if (!stats) {
+    const Statistics& statistics = services_.statistics();
+    const bool is_starting =
+        now_ < statistics.started_at() + 2000 || statistics.tables().restoring();
+    return !are_statistics_partial_ && !(queue.from_disk && is_starting);
+  }
   return !stats->gauges.restoring &&
          (queue.members.empty() || stats->gauges.leader != NodeNumber{});
 }

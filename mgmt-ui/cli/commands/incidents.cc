@@ -115,8 +115,13 @@ Outcome export_audit(Context& context) {
 Outcome list_findings(Context& context) {
   const auto found = context.node.get("/api/coney/findings");
   if (!found) return found.error();
-  if (!found->at("complete").as_bool())
+  if (const json::value* settling = found->as_object().if_contains("settling");
+      settling && *settling == true) {
+    if (!context.arguments.quiet())
+      context.progress << "A node has just left or started, so findings may be missing.\n";
+  } else if (!found->at("complete").as_bool()) {
     context.progress << "Some checks have timed out, so findings may be missing.\n";
+  }
   Table table{{"severity", "kind", "vhost", "name", "muted_until", "title", "reason", "fix"}, {}};
   for (const json::value& each : found->at("findings").as_array()) {
     if (context.arguments.has("vhost") && each.at("vhost").as_string() != context.vhost()) continue;
