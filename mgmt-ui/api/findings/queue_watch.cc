@@ -28,6 +28,10 @@ QueueSample sample_before_first(const CatalogQueue& queue, const QueueStats& sta
   return sample;
 }
 
+bool may_predate_start(const CatalogQueue& queue) {
+  return queue.from_disk || !queue.id.valid() || node_of(queue.id.shard) != NodeNumber{};
+}
+
 }  // namespace
 
 void QueueWatch::tick() {
@@ -60,7 +64,7 @@ void QueueWatch::follow(const Vhost& vhost, const CatalogQueue& queue, VhostThre
   if (!is_observable(queue, found)) {
     if (known) memories_.insert(std::move(known)).position->second.pause();
     const Statistics& statistics = services_.statistics();
-    if (queue.from_disk &&
+    if (may_predate_start(queue) &&
         (statistics.uptime() < Outages::kCrashGrace || statistics.tables().restoring()))
       is_undecided_ = true;
     return;
@@ -90,7 +94,7 @@ void QueueWatch::observe(const Vhost& vhost, const CatalogQueue& queue, const Qu
     memory.role = roles.role_of(queue);
     memory.retries = roles.retries(queue);
   }
-  if (!queue.from_disk) return;
+  if (!may_predate_start(queue)) return;
   const Millisecond uptime = now_ - services_.statistics().started_at();
   for (const Lasting* condition : {&memory.unattended, &memory.stuck, &memory.too_few_consumers}) {
     if (condition->is_pending() && uptime < condition->age(now_) + Outages::kCrashGrace)
@@ -105,7 +109,7 @@ bool QueueWatch::is_observable(const CatalogQueue& queue, const QueueStats* stat
     const Statistics& statistics = services_.statistics();
     const bool is_starting =
         now_ < statistics.started_at() + 2000 || statistics.tables().restoring();
-    return !are_statistics_partial_ && !(queue.from_disk && is_starting);
+    return !are_statistics_partial_ && !(may_predate_start(queue) && is_starting);
   }
   return !stats->gauges.restoring &&
          (queue.members.empty() || stats->gauges.leader != NodeNumber{});

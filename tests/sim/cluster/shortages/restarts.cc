@@ -22,6 +22,7 @@ void expect_findings(const World& world, const FindingKinds& wanted, bool may_be
         kinds.emplace(row.at("kind").as_string());
     }
     kinds.erase("too_few_replicas");  // Some of those queues ask for more than three.
+    kinds.erase("clock_differs");     // The simulated clocks drift apart.
     const bool is_right = answer.body.at("complete").as_bool()
                               ? kinds == wanted
                               : may_be_incomplete && std::ranges::includes(wanted, kinds);
