@@ -23,6 +23,8 @@ void expect_findings(const World& world, const FindingKinds& wanted, bool may_be
     }
     kinds.erase("too_few_replicas");  // Some of those queues ask for more than three.
     kinds.erase("clock_differs");     // The simulated clocks drift apart.
+    // Another queue of the run may have most of its replicas on a node that is down.
+    if (wanted.contains("node_down")) kinds.erase("no_majority");
     const bool is_right = answer.body.at("complete").as_bool()
                               ? kinds == wanted
                               : may_be_incomplete && std::ranges::includes(wanted, kinds);
@@ -69,7 +71,8 @@ void report_outage(World& world, Dice& dice) {
   const Cast cast = cast_of(world, dice);
   plain_queue(world, dice, cast.first, QueueType::kClassic);
   plain_queue(world, dice, cast.first, QueueType::kQuorum);
-  sleep(3s);
+  sleep(5s);
+  expect_findings(world, {}, true);
   const Claim claim(world, cast.first);
   const bool crashes = dice.one_in(2);
   crashes ? cast.first.kill() : cast.first.stop();
