@@ -85,9 +85,7 @@ class RelayLink final : public NodeLink {
       : link_(std::move(link)), name_(std::move(name)) {}
 
   Result<NodeReply> send(const NodeRequest& request) override {
-    NodeRequest relayed = request;
-    relayed.headers.emplace_back(management::kNodeHeader, name_);
-    return link_->send(relayed);
+    return link_->send(relayed(request));
   }
 
   // Streams are not relayed. The log, which differs between nodes, has a route that names the node.
@@ -98,10 +96,17 @@ class RelayLink final : public NodeLink {
     NodeRequest named = request;
     if (named.target.starts_with(kOwnLog))
       named.target.replace(0, kOwnLog.size() - 1, api_path({"coney", "nodes", name_, "log"}));
-    return link_->follow(named, most, take);
+    auto reply = link_->follow(named, most, take);
+    // A node of release 0.3.0 lacks that route, but streams its own log.
+    return reply && reply->status == 404 ? link_->follow(relayed(request), most, take) : reply;
   }
 
  private:
+  NodeRequest relayed(NodeRequest request) const {
+    request.headers.emplace_back(management::kNodeHeader, name_);
+    return request;
+  }
+
   const std::unique_ptr<NodeLink> link_;
   const std::string name_;
 };
