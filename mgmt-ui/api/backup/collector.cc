@@ -34,6 +34,7 @@ class Collector {
       done = find_sources();
       // The last round takes whatever can be had.
       is_last = round_ == kLastRound || assign(false).empty();
+      if (!assign(is_last).empty()) extend_copied_queues();
       if (done) done = take_round(is_last);
     }
     return done ? finish() : done;
@@ -47,7 +48,8 @@ class Collector {
   struct Queue {
     std::string name, trouble{};
     std::vector<std::string> current{}, stale{};
-    std::multiset<std::string> tried{};
+    std::multiset<std::string> tried{};  // The nodes that have failed since the last copy.
+    bool was_copied = false;
   };
   using Shares = std::map<std::string, std::vector<StoredQueueId>>;  // By node.
   using RemoteExports = std::map<std::string, RemoteExport>;
@@ -76,15 +78,27 @@ class Collector {
     if (reply.status == 0 || !rows.is_array())
       return StorageError{StorageErrorCode::kIo, run_.node + ": " + reply.body.substr(0, 1000)};
     auto known = std::exchange(missing_, {});
+    known.merge(copied_);
     for (const Row& row : Row(rows).items()) {
       auto found = known.extract(StoredQueueId{static_cast<std::uint64_t>(row["id"].number())});
       if (!found) continue;
-      Queue& queue = missing_.insert(std::move(found)).position->second;
+      Queue& queue = found.mapped();
       queue.trouble = row["trouble"].text();
       queue.current = texts_in(row["current"]);
       queue.stale = texts_in(row["stale"]);
+      const bool is_done = queue.was_copied && (queue.tried.empty() || queue.current.empty());
+      (is_done ? copied_ : missing_).insert(std::move(found));
     }
     return {};
+  }
+
+  // A message may have moved from a missing queue to a copied one, for example as a dead letter. So
+  // a further round also takes what has arrived in the copied queues.
+  void extend_copied_queues() {
+    for (auto at = copied_.begin(); at != copied_.end();) {
+      const auto queue = at++;
+      if (!queue->second.current.empty()) missing_.insert(copied_.extract(queue));
+    }
   }
 
   static std::vector<std::string> texts_in(Row list) {
@@ -163,8 +177,9 @@ class Collector {
     if (!end.gap.empty()) {
       queue->second.trouble = node + ": " + end.gap;
     } else if (!queue->second.current.empty()) {
-      missing_.erase(queue);
-      ++run_.queues;
+      if (!std::exchange(queue->second.was_copied, true)) ++run_.queues;
+      queue->second.tried.clear();
+      copied_.insert(missing_.extract(queue));
     }
   }
 
@@ -215,6 +230,7 @@ class Collector {
   const std::string id_ = std::to_string(std::random_device()());
   QueueImport import_{target_};
   std::map<StoredQueueId, Queue> missing_;  // The queues that have no complete copy yet.
+  std::map<StoredQueueId, Queue> copied_;
   unsigned round_ = 0;
 };
 

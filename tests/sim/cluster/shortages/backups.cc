@@ -14,7 +14,8 @@ std::size_t size_of_backup(Node& collector, const std::string& directory) {
   return boost::json::parse(taken.output).at("bytes").to_number<std::size_t>();
 }
 
-// The leader may die in the middle. Another replica then sends only the rest.
+// The leader may die in the middle. Another replica then sends only the rest, and the backup also
+// gets what may have moved to another queue meanwhile.
 void collect_over_narrow_links(World& world, Dice& dice) {
   constexpr std::size_t kCount = 200, kSize = 50 * kKilobyte;
   const Cast cast = cast_of(world, dice);
@@ -22,8 +23,9 @@ void collect_over_narrow_links(World& world, Dice& dice) {
   Queue& queue =
       plain_queue(world, dice, leader, pick(dice, {QueueType::kQuorum, QueueType::kStream}));
   publish_in_turn(world, leader, route_to(queue), kCount, kSize);
+  Queue& target = plain_queue(world, dice, collector, QueueType::kClassic);
   sleep(3s);
-  const std::size_t usual = size_of_backup(collector, "/calm");
+  std::size_t usual = size_of_backup(collector, "/calm");
   const Claim claim(world, leader);
   const NarrowLink one(world, leader, collector, kMegabyte),
       other(world, cast.third, collector, kMegabyte);
@@ -33,7 +35,11 @@ void collect_over_narrow_links(World& world, Dice& dice) {
       World::start_thread("backup", [&] { bytes = size_of_backup(collector, "/narrow"); });
   sleep(os::draw(dice, 3s, 8s));
   memory.check_peak(kCount * kSize / 2, "a backup");
-  if (!dice.one_in(3)) leader.kill();
+  if (!dice.one_in(3)) {
+    publish_in_turn(world, collector, route_to(target), 1, kSize);
+    usual += kSize;
+    leader.kill();
+  }
   World::join(command);
   if (bytes < kCount * kSize || std::max(bytes, usual) - std::min(bytes, usual) > kSize / 2)
     violate(1, "a backup has {} bytes instead of {}", bytes, usual);
