@@ -27,7 +27,7 @@ std::uint64_t seconds_in(std::string_view time) {
   const year_month_day date{year(number(0, 4)), month(number(5)), day(number(8))};
   if (!date.ok() || date.year() < year(1970)) return 0;
   const sys_seconds at =
-      sys_days(date) + hours(number(11)) + minutes(number(14)) + seconds(number(17));
+      sys_days(date) + hours(number(11)) + minutes(number(14)) + std::chrono::seconds(number(17));
   return static_cast<std::uint64_t>(at.time_since_epoch().count());
 }
 
