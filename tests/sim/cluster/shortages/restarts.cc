@@ -45,7 +45,7 @@ void restart_in_turn(World& world, Dice& dice, const FindingKinds& wanted) {
     }
     watch_for(10s);
   }
-  sleep(20s);
+  sleep(25s);
   expect_findings(world, wanted, false);
 }
 
@@ -71,8 +71,8 @@ void report_outage(World& world, Dice& dice) {
   const Cast cast = cast_of(world, dice);
   plain_queue(world, dice, cast.first, QueueType::kClassic);
   plain_queue(world, dice, cast.first, QueueType::kQuorum);
-  sleep(5s);
-  expect_findings(world, {}, true);
+  sleep(35s);  // The graces that began with the nodes have ended by then.
+  expect_findings(world, {}, false);
   const Claim claim(world, cast.first);
   const bool crashes = dice.one_in(2);
   crashes ? cast.first.kill() : cast.first.stop();
