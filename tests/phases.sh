@@ -36,6 +36,7 @@ further_phases=(
   "streams         the stream protocol: the Go client's tests, three more clients, settings and a cluster"
   "dashboard       every test of the dashboard"
   "nodes           the multi-node suites"
+  "healthy         Celery, Spring and MassTransit's traffic raise no finding in a rolling restart"
   "sameness        the wire suite, the recordings and random programs on three nodes"
   "upgrade         a cluster of the last release is upgraded under load, and taken back"
   "pods            the container image under the operator's layout, the Helm chart and Compose"
@@ -315,6 +316,11 @@ phase_dashboard() {
 phase_nodes() {
   use release coney-bench coney-crash
   suites nodes
+}
+
+phase_healthy() {
+  use release
+  suites healthy
 }
 
 phase_sameness() {
