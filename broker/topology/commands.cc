@@ -33,10 +33,6 @@ TopologyAnswer existed(const std::optional<ArgumentFault>& inequivalence) {
   return {.existed = true};
 }
 
-bool outlives_node(const CatalogQueue& queue) {
-  return queue.record->durable && !queue.record->exclusive;
-}
-
 // The queues with MQTT's state do not count, because a vhost's owner did not ask for them.
 bool is_beyond_limit(const Vhost& vhost, const QueueRecord& added, std::uint64_t limit) {
   if (purpose_of(added.name, true) == QueuePurpose::kMqttState) return false;
@@ -416,6 +412,10 @@ void Execution::remove_unused(const Vhost& vhost, std::vector<std::string> candi
 }
 
 }  // namespace
+
+bool outlives_node(const CatalogQueue& queue) {
+  return queue.record->durable && !queue.record->exclusive;
+}
 
 TopologyAnswer execute(TopologyState& state, const TopologyCommand& command) {
   return std::visit(Execution(state), command);

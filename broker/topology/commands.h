@@ -10,4 +10,7 @@ namespace coney {
 // Applies to `state`; the caller commits. An answer with an error has changed nothing.
 TopologyAnswer execute(TopologyState& state, const TopologyCommand& command);
 
+// Whether the queue stays when its node is given up.
+bool outlives_node(const CatalogQueue& queue);
+
 }  // namespace coney

@@ -82,6 +82,7 @@ class Topology::Thread {
   void take_remote_requests();
   bool is_overdue(const Submitted& one) const;
   bool needs_home(const Submitted& one) const;
+  bool awaits_silent_node(const Submitted& one);
   bool awaits_home();
   bool wait();
   void wait_until(std::unique_lock<std::mutex>& lock, std::optional<ChangeLog::Time> until,
@@ -283,12 +284,25 @@ bool Topology::Thread::needs_home(const Submitted& one) const {
          remote_.concerns(one.command);
 }
 
+// A client that has lost its node declares its temporary queues again at once. Within three seconds
+// that node is back or away, and only then is it known whose the queue is.
+bool Topology::Thread::awaits_silent_node(const Submitted& one) {
+  constexpr std::chrono::seconds kLongestWait{4};
+  const auto* declare = std::get_if<DeclareQueue>(&one.command);
+  const Vhost* vhost = declare ? state_.catalog().find_vhost(declare->record.vhost) : nullptr;
+  const CatalogQueue* queue = vhost ? vhost->find_queue(declare->record.name) : nullptr;
+  return queue && !outlives_node(*queue) &&
+         state_.node_states().of(queue->home) == NodeState::kSilent &&
+         ChangeLog::Clock::now() < one.since + kLongestWait && !is_stopping();
+}
+
 // The commands behind the declaration wait too, because they may refer to its queue.
 bool Topology::Thread::awaits_home() {
   Submitted& next = waiting_.front();
   if (next.valid_until) return false;
   if (remote_.deadline()) return true;
   state_.set_node_states(log_->node_states());
+  if (awaits_silent_node(next)) return true;
   if (!needs_home(next)) return false;
   next.is_placed = true;
   return remote_.ask(*log_, std::get<DeclareQueue>(next.command), *next.actor);
@@ -466,7 +480,8 @@ void Topology::Thread::begin_batch() {
     commands.push_back(std::move(waiting_.front()));
     waiting_.pop_front();
   } while (!stands_alone(commands.front()) && !waiting_.empty() &&
-           !stands_alone(waiting_.front()) && !needs_home(waiting_.front()));
+           !stands_alone(waiting_.front()) && !needs_home(waiting_.front()) &&
+           !awaits_silent_node(waiting_.front()));
   failed_chains_.clear();
   const auto execute_all = [this] {
     batch_->answers.clear();

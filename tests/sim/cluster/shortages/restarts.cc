@@ -1,4 +1,4 @@
-// What the findings say while nodes restart and crash.
+// What the findings say, and what a reconnecting client meets, while nodes restart and crash.
 
 #include <boost/json.hpp>
 
@@ -80,9 +80,25 @@ void report_outage(World& world, Dice& dice) {
   expect_findings(world, {"node_down", "queue_down", "replicas_down"}, false);
 }
 
+// A worker of Celery exits if this declaration fails.
+void redeclare_after_crash(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  const amqp::QueueDeclare declare{.queue = "pidbox", .exclusive = dice.one_in(2)};
+  Client owner(cast.first);
+  owner.call<amqp::QueueDeclareOk>(declare);
+  const Claim claim(world, cast.first);
+  cast.first.kill();
+  sleep(os::draw(dice, 500ms, 2s));
+  with_client(cast.second, [&](Client& client) {
+    client.call<amqp::QueueDeclareOk>(declare);
+    client.call<amqp::QueueDeleteOk>(amqp::QueueDelete{.queue = declare.queue});
+  });
+}
+
 constexpr Shortage kFindingShortages[] = {
     {"findings-restart", keep_findings_through_restarts},
     {"findings-outage", report_outage},
+    {"redeclare-after-crash", redeclare_after_crash},
 };
 
 }  // namespace
