@@ -194,7 +194,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     for (const auto& [vhost, queue] : call_.directory.queues()) {
       if (queue->id.valid() || !outages_->is_down(queue->home) || !call_.sees(vhost->record->name))
         continue;
-      found.push_back(of_down_queue(*queue->record));
+      found.push_back(of_down_queue(*queue->record, call_.catalog().node_name(queue->home)));
       if (--left == 0) return;
     }
   }

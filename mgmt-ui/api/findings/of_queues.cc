@@ -100,6 +100,7 @@ class QueueCheck {
   bool lacks_consumers() const {
     if (consumers_ != 0 || memory_.limit(&Threshold::min_consumers)) return false;
     if (!memory_.unattended.is_due()) return has_grown() && !had_consumers();
+    if (memory_.is_abandoned()) return true;
     // The workers of an application may start a good while after its publishers.
     constexpr Millisecond kTimeToStart = 45'000;
     return is_long() && (memory_.last.ready >= QueueMemory::kBacklog || has_grown() ||
@@ -135,14 +136,17 @@ class QueueCheck {
           .shared_title = "{} queues are paused"};
     }
     if (lacks_consumers()) {
-      return Finding{.kind = "no_consumers",
-                     .weight = memory_.growing.is_due() || has_grown() ? 600 : 300,
-                     .title = name_ + " has no consumers",
-                     .reason = waiting() + " The queue has no consumers.",
-                     .fix =
-                         "Start a consumer, set a length limit or TTL with a policy, or delete the "
-                         "queue if it is no longer needed.",
-                     .shared_title = "{} queues have no consumers"};
+      return Finding{
+          .kind = "no_consumers",
+          .weight = memory_.growing.is_due() || has_grown() || memory_.is_abandoned() ? 600 : 300,
+          .title = name_ + " has no consumers",
+          .reason = waiting() + " The queue has no consumers.",
+          .fix =
+              memory_.is_abandoned()
+                  ? "Start the consumers again, and look in their logs for why they have stopped."
+                  : "Start a consumer, set a length limit or TTL with a policy, or delete the "
+                    "queue if it is no longer needed.",
+          .shared_title = "{} queues have no consumers"};
     }
     if (auto finding = of_unacknowledged()) return finding;
     if (!has_slow_consumers()) return std::nullopt;
@@ -299,7 +303,8 @@ class QueueCheck {
 
 bool is_suspect(const QueueMemory& memory) {
   const bool is_late = memory.is_late() && !memory.unattended.is_due();
-  return (memory.is_long() || is_late || memory.is_stuck() || memory.dying.is_due()) &&
+  return (memory.is_long() || is_late || memory.is_stuck() || memory.is_abandoned() ||
+          memory.dying.is_due()) &&
          !may_go_unread(memory);
 }
 

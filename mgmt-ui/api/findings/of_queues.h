@@ -11,7 +11,7 @@ namespace coney::management::findings {
 bool has_waiting_dead_letters(const QueueMemory& memory, Row trend);
 bool exceeds_threshold(const QueueMemory& memory);
 void check_waiting_messages(const QueueMemory& memory, Row trend, Findings& found);
-Finding of_down_queue(const QueueRecord& queue);
+Finding of_down_queue(const QueueRecord& queue, std::string_view node);
 // Stands for the findings of so many queues, for which the list has no room.
 Finding of_unlisted_queues(std::size_t queues);
 

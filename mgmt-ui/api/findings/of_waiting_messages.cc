@@ -16,7 +16,7 @@ Finding of_dead_letters(const QueueMemory& memory) {
       .reason = amount_is(waiting, "dead letter") + " waiting, and no consumer reads the queue.",
       .fix =
           "Inspect the messages in the inbox of failed messages. When the cause is fixed, "
-          "replay them from there.",
+          "replay them with Send back.",
       .page = {"failed", queue.vhost, queue.name},
       .shared_title = "Failed messages are waiting in {} queues"};
 }
@@ -98,12 +98,12 @@ void check_waiting_messages(const QueueMemory& memory, Row trend, Findings& foun
   if (memory.too_few_consumers.is_due()) add(of_missing_consumers(memory));
 }
 
-Finding of_down_queue(const QueueRecord& queue) {
+Finding of_down_queue(const QueueRecord& queue, std::string_view node) {
   return about_queue(queue, {.kind = "queue_down",
                              .weight = 800,
                              .title = "Queue " + label_of(queue) + " is down",
                              .reason = "The messages in the queue are unavailable.",
-                             .fix = "Check the log of the node that hosts the queue.",
+                             .fix = fmt::format("Start the node {}, which hosts the queue.", node),
                              .shared_title = "{} queues are down"});
 }
 

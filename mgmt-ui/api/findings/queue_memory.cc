@@ -83,7 +83,10 @@ void QueueMemory::follow_thresholds(Millisecond time_to_connect) {
 }
 
 void QueueMemory::pause() {
-  for (Lasting* condition : {&unattended, &growing, &falling_behind, &stuck, &too_few_consumers}) {
+  // Dead letters that nobody consumes are reported from the beginning.
+  if (unattended.is_pending() && (had_consumers || role != QueueRole::kDeadLetters))
+    unattended = {};
+  for (Lasting* condition : {&growing, &falling_behind, &stuck, &too_few_consumers}) {
     if (condition->is_pending()) *condition = {};
   }
   measured_at_ = 0;
@@ -96,6 +99,12 @@ Millisecond QueueMemory::oldest_age() const {
 
 bool QueueMemory::is_long() const {
   return !limit(&Threshold::max_length) && (last.ready >= kBacklog || growing.is_due());
+}
+
+bool QueueMemory::is_abandoned() const {
+  constexpr std::uint64_t kSomeWork = 10;
+  return had_consumers && unattended.is_due() && unattended.age(observed_at) >= kOneMinute &&
+         last.ready >= kSomeWork;
 }
 
 bool QueueMemory::is_late() const {

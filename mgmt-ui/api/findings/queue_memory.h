@@ -48,6 +48,8 @@ struct QueueMemory {
   // These two are the built-in limits, which a threshold replaces.
   bool is_long() const;
   bool is_late() const;
+  // Its consumers left a minute ago, and work is waiting.
+  bool is_abandoned() const;
   bool has_silent_consumer() const { return last.silent_for >= longest_ack_pause(); }
   bool is_stuck() const { return stuck.is_due() || has_silent_consumer(); }
   Millisecond longest_ack_pause() const;

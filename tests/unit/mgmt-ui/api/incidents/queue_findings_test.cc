@@ -103,6 +103,24 @@ TEST_F(QueueFindings, ConsumersGetTimeToConnectToABacklog) {
   EXPECT_EQ(after(1), "queue_paused q");
 }
 
+TEST_F(QueueFindings, AQueueWhoseWorkerHasDiedIsReportedAfterAMinute) {
+  QueueUpdate& queue = declare("q");
+  queue.gauges.consumers = 1;
+  const auto publish_one = [&queue] { ++queue.gauges.messages_ready; };
+  after(1, publish_one);
+  queue.gauges.consumers = 0;
+  EXPECT_EQ(after(55, publish_one), "");
+  EXPECT_EQ(after(10, publish_one), "no_consumers q");
+}
+
+TEST_F(QueueFindings, NewDeadLettersStayReportedWhileTheirQueueCannotBeSeen) {
+  QueueUpdate& queue = declare("q_error");
+  queue.gauges.messages_ready = 1;
+  EXPECT_EQ(after(2), "dead_letters q_error");
+  queue.gauges.restoring = true;
+  EXPECT_EQ(after(2), "dead_letters q_error");
+}
+
 TEST_F(QueueFindings, OneStepIsNoGrowthButASteadyRiseIs) {
   std::uint64_t& ready = declare("q").gauges.messages_ready = 1;
   after(30);
