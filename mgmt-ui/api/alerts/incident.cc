@@ -11,9 +11,8 @@ namespace json = boost::json;
 
 namespace {
 
-std::string shortened(Row field) {
+std::string shortened(std::string text) {
   constexpr std::size_t kLongest = 1024;
-  std::string text = field.text();
   if (text.size() <= kLongest) return text;
   std::size_t end = kLongest - 3;
   while (end != 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
@@ -26,9 +25,14 @@ Stage severity_of(Row row) {
 
 void take_texts(Row row, Incident& incident) {
   incident.severity = severity_of(row);
-  incident.title = shortened(row["title"]);
-  incident.reason = shortened(row["reason"]);
-  incident.fix = shortened(row["fix"]);
+  incident.title = shortened(row["title"].text());
+  std::string reason = row["reason"].text();
+  for (const Row& detail : row["details"].items()) {
+    reason += " " + detail.text();
+    if (!reason.ends_with('.')) reason += '.';
+  }
+  incident.reason = shortened(std::move(reason));
+  incident.fix = shortened(row["fix"].text());
 }
 
 std::int64_t time_in(Row field) {

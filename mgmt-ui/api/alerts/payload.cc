@@ -44,8 +44,7 @@ std::string slack_text(std::string_view text) {
 
 std::string slack_paragraph(const Target& target, const std::string& cluster, const Alert& alert) {
   const Incident& incident = alert.incident;
-  const std::string subject = fmt::format("{} ({}{}{})", incident.title, cluster,
-                                          incident.vhost.empty() ? "" : ", vhost ", incident.vhost);
+  const std::string subject = fmt::format("{} [cluster {}]", incident.title, cluster);
   if (alert.stage == Stage::kEnded) {
     const auto lasted = static_cast<double>(incident.ended_at.value_or(0) - incident.began_at);
     return slack_text(fmt::format("RESOLVED after {}: {}", findings::duration(lasted), subject));

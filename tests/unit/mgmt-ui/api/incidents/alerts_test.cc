@@ -175,6 +175,14 @@ TEST_F(Alerting, OnlyAlertmanagerIsRemindedOfOpenAlerts) {
   EXPECT_EQ(outbox.take_request(targets_[0], *core_, 60'000).size(), 1U);
 }
 
+TEST_F(Alerting, AnAlertHasTheDetailsOfItsFinding) {
+  json::object detailed = finding("a");
+  detailed["reason"] = "No queue.";
+  detailed["details"] = json::array{"Key x", "Key y."};
+  observe({detailed});
+  EXPECT_EQ(payload(Format::kJson).at_pointer("/alerts/0/reason"), "No queue. Key x. Key y.");
+}
+
 TEST_F(Alerting, NamesStayText) {
   const char* name = "<!channel>&\n@here\"";
   observe({finding(name)});
@@ -182,7 +190,7 @@ TEST_F(Alerting, NamesStayText) {
   EXPECT_EQ(payload(Format::kAlertmanager).at_pointer("/0/labels/name"), name);
   EXPECT_EQ(payload(Format::kSlack).at("mrkdwn"), false);
   EXPECT_EQ(payload(Format::kSlack).at("text"),
-            "WARNING: &lt;!channel&gt;&amp; @\u200Bhere\" (shop, vhost /)\n"
+            "WARNING: &lt;!channel&gt;&amp; @\u200Bhere\" [cluster shop]\n"
             "https://mq.example/#/queues/%2F/%3C%21channel%3E%26%0A%40here%22");
 }
 
