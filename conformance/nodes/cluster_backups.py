@@ -257,6 +257,7 @@ def schedule():
         until("the last backup to end", lambda: not three.shows("backup_status")["running"])
         expect(sorted(path.name[:5] for path in folder.iterdir()), ["coney", "coney", "mine"])
         expect("retention" in two.does("list_audit", "--kind", "backup"), True)
+        until("the mark of a deleted backup", lambda: complete_by(one)[-1]["deleted"])
         expect(two.run("start_backup")[0], 69)
 
 

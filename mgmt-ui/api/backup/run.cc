@@ -29,6 +29,7 @@ boost::json::object run_row(const Run& run) {
           {"node", run.node},
           {"scope", run.is_of_cluster ? "cluster" : "node"},
           {"scheduled", run.is_scheduled},
+          {"deleted", run.is_deleted},
           {"started", run.started},
           {"finished", run.finished},
           {"schedule_since", run.schedule_since},

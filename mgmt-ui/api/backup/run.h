@@ -15,6 +15,7 @@ struct Run {
   std::string directory{};
   std::string node{};  // It has written the backup, or coneyctl has asked it.
   bool is_of_cluster = true, is_scheduled = false;
+  bool is_deleted = false;                 // By retention.
   std::int64_t started = 0, finished = 0;  // Milliseconds since 1970.
   std::int64_t schedule_since = 0;  // Identifies its schedule, so that no clocks are compared.
   std::uint64_t files = 0, bytes = 0, queues = 0, messages = 0;

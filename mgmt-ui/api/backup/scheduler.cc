@@ -39,11 +39,24 @@ json::value row_or_null(const std::optional<Run>& run) {
 // Frequent backups of single nodes must not hide those of the cluster.
 std::vector<AuditQuery> queries_of_runs() {
   std::vector<AuditQuery> queries;
-  for (const char* result : {"completed", "incomplete", "failed"})
+  for (const char* result : {"completed", "incomplete", "failed", "deleted"})
     queries.push_back({.limit = kShownRuns, .kinds = R"(["backup"])", .action = result});
   queries.push_back(
       {.limit = kShownRuns, .kinds = R"(["backup"])", .name = "cluster", .action = "completed"});
   return queries;
+}
+
+std::vector<Run> runs_in(const AuditEntries& entries) {
+  std::vector<Run> runs;
+  for (const AuditEntry& entry : entries) {
+    if (entry.action == "deleted") continue;
+    boost::system::error_code ignored;
+    runs.push_back(run_of(Row(json::parse(entry.details, ignored))));
+    runs.back().is_deleted = std::ranges::any_of(entries, [&entry](const AuditEntry& other) {
+      return other.action == "deleted" && other.name == entry.name;
+    });
+  }
+  return runs;
 }
 
 }  // namespace
@@ -73,19 +86,14 @@ void Scheduler::report(const std::function<void(json::object)>& then) {
   if (!services_.audit_log()) return then(status({}));
   services_.audit_log()->find(queries_of_runs(),
                               [this, then](const StorageResult<AuditEntries>& found) {
-                                std::vector<Run> runs;
-                                for (const AuditEntry& entry : found ? *found : AuditEntries()) {
-                                  boost::system::error_code ignored;
-                                  runs.push_back(run_of(Row(json::parse(entry.details, ignored))));
-                                }
-                                then(status(std::move(runs)));
+                                then(status(runs_in(found ? *found : AuditEntries())));
                               });
 }
 
 json::object Scheduler::status(std::vector<Run> runs) const {
   if (runner_.last()) runs.push_back(*runner_.last());  // The audit log may not have it yet.
   const auto key = [](const Run& run) { return std::tie(run.finished, run.started, run.node); };
-  std::ranges::sort(runs, std::greater(), key);
+  std::ranges::stable_sort(runs, std::greater(), key);
   runs.erase(std::unique(runs.begin(), runs.end(),
                          [key](const Run& a, const Run& b) { return key(a) == key(b); }),
              runs.end());

@@ -71,6 +71,7 @@ std::string run_text(Row row) {
   std::string text =
       fmt::format("{}, {} {}, to {}", local_time(run.started),
                   run.is_of_cluster ? "the cluster, by" : "the node", run.node, run.directory);
+  if (row["deleted"].is(true)) text += " (deleted by retention)";
   if (!run.error.empty()) text += "\n    " + run.error;
   for (const std::string& gap : run.gaps) text += "\n    " + gap;
   return text;

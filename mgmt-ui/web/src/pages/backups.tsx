@@ -23,6 +23,7 @@ interface Run extends Record<'started' | 'finished' | 'bytes' | 'queues' | 'mess
   result: keyof typeof kTones;
   scope: 'cluster' | 'node';
   scheduled: boolean;
+  deleted: boolean;
   directory: string;
   node: string;
   error: string;
@@ -132,7 +133,7 @@ function RunItem({ run }: { run: Run }): JSX.Element {
   ];
   return (
     <li>
-      <Badge tone={kTones[run.result]}>{run.result}</Badge> {time(run.started)} <code>{run.directory}</code>
+      {run.deleted ? <Badge tone="quiet">deleted by retention</Badge> : <Badge tone={kTones[run.result]}>{run.result}</Badge>} {time(run.started)} <code>{run.directory}</code>
       <div class="muted">{facts.filter(Boolean).join(', ')}</div>
       {(run.error ? [run.error] : run.gaps).map((line) => <div key={line}>{line}</div>)}
     </li>
