@@ -64,6 +64,7 @@ struct Command {
   // streams.
   bool needs_own_connection = false;
   bool works_offline = false;  // The command uses the files of a node that does not answer.
+  bool takes_secrets = false;  // A usage error does not repeat the arguments.
 };
 
 }  // namespace coney::cli

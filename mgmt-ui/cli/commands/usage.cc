@@ -31,16 +31,27 @@ std::string command_usage(std::string_view program, const Command& command) {
                      command.usage.empty() ? "" : " ", command.usage);
 }
 
+// The error of a script often ends up in a log.
+std::string without_url_password(std::string word) {
+  const std::size_t scheme = word.find("://"), at = word.rfind('@');
+  if (scheme == std::string::npos || at == std::string::npos) return word;
+  const std::size_t colon = word.find(':', scheme + 1);
+  if (colon < at) word.replace(colon + 1, at - colon - 1, "***");
+  return word;
+}
+
 std::string joined(std::span<const std::string> words) {
   std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : " ") + word;
+  for (const std::string& word : words)
+    text += (text.empty() ? "" : " ") + without_url_password(word);
   return text;
 }
 
 Failure wrong(std::string_view program, const Command& command, std::span<const std::string> words,
               std::string_view what) {
-  return {ExitCode::kUsage, fmt::format("{}\nArguments given:\n\t{}\n\nUsage\n\n{}", what,
-                                        joined(words), command_usage(program, command))};
+  const std::string given = command.takes_secrets ? "(hidden)" : joined(words);
+  return {ExitCode::kUsage, fmt::format("{}\nArguments given:\n\t{}\n\nUsage\n\n{}", what, given,
+                                        command_usage(program, command))};
 }
 
 std::optional<std::string> wrong_options(const Arguments& arguments) {

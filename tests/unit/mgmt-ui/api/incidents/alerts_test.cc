@@ -2,7 +2,7 @@
 
 #include "mgmt-ui/api/alerts/outbox_core.h"
 #include "mgmt-ui/api/alerts/payload.h"
-#include "tests/unit/mgmt-ui/api/api_fixture.h"
+#include "tests/unit/mgmt-ui/cli/cli_fixture.h"
 
 namespace coney::management::alerts {
 namespace {
@@ -206,6 +206,7 @@ TEST(Incident, TheFirstStoredFormatStillLoads) {
 }
 
 using AlertTargets = ApiTest;
+using AlertCommands = cli::CliTest;
 constexpr const char* kHook = "/api/coney/alert-targets/hook";
 constexpr const char* kHookParameter = "/api/global-parameters/coney.alert_target.hook";
 constexpr const char* kHookSettings =
@@ -241,6 +242,12 @@ TEST_F(AlertTargets, WrongSettingsAreRefused) {
         R"({"severity":"high"})", R"({"vhost":"none"})", R"({"authorization":"a\r\nHost: b"})",
         R"({"dashboard_url":"javascript:x"})"})
     EXPECT_EQ(put(kHook, body).status, 400U) << body;
+}
+
+TEST_F(AlertCommands, AUsageErrorRepeatsNoSecret) {
+  for (const char* line : {"set_alert_target a b https://hooks.example/s3cret",
+                           "--url http://ann:s3cret@localhost test_alert_target"})
+    EXPECT_THAT(run(line).errors, testing::AllOf(HasSubstr("Usage"), Not(HasSubstr("s3cret"))));
 }
 
 TEST_F(AlertTargets, AnInvalidParameterIsListedWithItsFault) {
