@@ -54,16 +54,20 @@ Outcome drain(Context& context) {
   if (auto asked = ask(context, "/api/coney/drain"); !asked) return asked.error();
   const auto end = end_of(patience(context, kLeadPatience));
   std::uint64_t led = 0;
+  // A new leader learns only a moment later that its followers are current.
+  auto settled_at = Clock::now() + kSettled;
   do {
     auto now = departure(context);
     if (!now) return now.error();
     led = std::max(number_at(*now, "other_leader.count"), number_at(*now, "handovers"));
-    if (led == 0) {
-      context.progress << critical_queues_text(*now);
+    const std::string critical = critical_queues_text(*now);
+    if (led != 0) settled_at = Clock::now() + kSettled;
+    if (led == 0 && (critical.empty() || Clock::now() >= std::min(settled_at, end))) {
+      context.progress << critical;
       return Done{};
     }
     std::this_thread::sleep_for(kPause);
-  } while (Clock::now() < end);
+  } while (led == 0 || Clock::now() < end);
   return error(
       ExitCode::kTemporary,
       fmt::format("the node is in maintenance mode but is still the leader of {} queues", led));
