@@ -29,7 +29,7 @@ export function MuteButton({ finding }: { finding: Finding }): JSX.Element | nul
     <DialogButton label="Mute" title="Mute this finding" tone="small">
       {(close) => (
         <ActionForm submit="Mute" cancel={close} done={close} action={() => muting(finding, Number(hours), reason)}>
-          <p class="wide">{finding.title}. Muting applies to all users, and to the Prometheus alert.</p>
+          <p class="wide">{finding.title}. Muting applies to all users, the webhooks and the Prometheus alert.</p>
           <ChoiceField label="Duration" value={hours} set={setHours} choices={kHours} />
           <TextField label="Reason" value={reason} set={setReason} />
         </ActionForm>

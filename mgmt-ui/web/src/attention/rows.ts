@@ -1,5 +1,6 @@
 // Findings as rows: those of one kind, which mostly have one cause, in one. Pure.
 
+import { link } from '../route/route';
 import type { Finding } from './finding';
 import { isOver, type Kept } from './steady';
 
@@ -26,7 +27,7 @@ function rowOf(id: string, members: Kept[], now: number): Row {
   if (members.length === 1) return row;
   const parts = members.map((one) => ({ ...one.finding, finding: one.finding, name: `${one.finding.name} (${one.finding.vhost})`, isOver: isOver(one, now) }));
   const title = present.length > 1 ? finding.shared_title.replace('{}', String(present.length)) : finding.title;
-  return { ...row, title, href: undefined, reason: '', parts };
+  return { ...row, title, href: finding.page[0] === 'failed' ? link(['failed']) : undefined, reason: '', parts };
 }
 
 export function rowsOf(kept: Kept[], now: number): Row[] {

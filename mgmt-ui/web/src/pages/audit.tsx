@@ -48,7 +48,7 @@ function Details({ entry: { reason, details } }: { entry: Entry }): JSX.Element 
   return (
     <div class="wraps">
       {details.unconfirmed && <Badge tone="warn" title="The request has failed, but the change may have taken effect later.">unconfirmed</Badge>}
-      {[reason, details.messages !== undefined && plural(details.messages, 'message')].filter(Boolean).join('; ')}
+      {[reason, 'edit' in Object(details.request) && 'edited', details.messages !== undefined && plural(details.messages, 'message')].filter(Boolean).join('; ')}
       <Values details={details} />
     </div>
   );

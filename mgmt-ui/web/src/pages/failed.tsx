@@ -30,6 +30,7 @@ const kReasons = new Map([
 ]);
 const kLargestBody = 16 << 20;
 const kShownPartial = 20;
+const kAskedQueues = 20;
 
 const sum = (groups: FailedGroup[]): number => groups.reduce((total, group) => total + group.messages, 0);
 const keyOf = (group: FailedGroup): string => JSON.stringify([group.vhost, group.queue, group.origin, group.reason, group.framework, group.cause]);
@@ -115,6 +116,13 @@ function Following({ queue, replay, ended }: Started & { ended: () => void }): J
   return <><ReplayLine queue={queue} replay={present} /><Failure error={error} /></>;
 }
 
+// An action goes on when its page is closed, and may be another user's.
+async function runningIn(groups: FailedGroup[]): Promise<Started[]> {
+  const queues = new Map(groups.map(({ vhost, queue }) => [failedPath(vhost, queue), { vhost, name: queue }]));
+  const ask = async (queue: QueueName): Promise<Started[]> => (await get<Replay[]>(replaysPath(queue)).catch(() => [])).filter(isActive).map((replay) => ({ queue, replay }));
+  return (await Promise.all([...queues.values()].slice(0, kAskedQueues).map(ask))).flat();
+}
+
 export function FailedMessages({ vhost: ofPath, queue }: { vhost: string | undefined; queue: string | undefined }): JSX.Element {
   const [chosen] = useVhost();
   const [before] = useQuery('before');
@@ -123,6 +131,10 @@ export function FailedMessages({ vhost: ofPath, queue }: { vhost: string | undef
   const vhost = ofPath ?? chosen;
   const inbox = useInbox({ vhost, queue, before }, readings);
   const readAgain = (): void => setReadings((n) => n + 1);
+  useEffect(() => {
+    if (inbox.state === 'reading') return;
+    void runningIn(inbox.groups).then((running) => setActions((old) => [...old, ...running.filter(({ replay }) => !old.some((one) => one.replay.id === replay.id))]));
+  }, [inbox]);
   const startedIn = (group: FailedGroup) => (replay: Replay): void => {
     setActions((old) => [{ queue: { vhost: group.vhost, name: group.queue }, replay }, ...old.slice(0, 2)]);
     say('The action has started. Its progress is at the top of the page.');
@@ -139,6 +151,7 @@ export function FailedMessages({ vhost: ofPath, queue }: { vhost: string | undef
       <Gaps inbox={inbox} />
       {inbox.groups.map((group) => <GroupCard key={keyOf(group)} group={group} started={startedIn(group)} />)}
       {inbox.state === 'reading' ? <p class="muted">Reading the queues …</p> : !inbox.groups.length && !inbox.error && <Empty>No failed messages were found.</Empty>}
+      <p class="muted">The list covers the queues that you may read.</p>
       <Commands action={{ method: 'GET', path: withQuery(failedPath(vhost), { queue, before }), cli: coneyctl('list_failed_messages', queue ? [queue] : [], { p: vhost, all_vhosts: !vhost, before }) }} />
     </>
   );

@@ -56,7 +56,7 @@ function EditFields({ edit, change }: { edit: Edit; change: (part: Partial<Edit>
     <>
       {edit.body === undefined ? (
         <>
-          <TextField label="Replace in the body" value={edit.text} set={(text) => change({ text })} hint="A message without this text stays here." />
+          <TextField label="Replace in the body" value={edit.text} set={(text) => change({ text })} hint="A message stays here if it lacks this text, or if its body is compressed." />
           <TextField label="Replace with" value={edit.replacement} set={(replacement) => change({ replacement })} />
         </>
       ) : (
@@ -91,7 +91,7 @@ function SendBackForm(props: FormProps & { edits?: boolean }): JSX.Element {
   };
   return (
     <ActionForm<Replay> submit={`Send back ${amount}`} action={action} cancel={close} done={(replay) => { close(); started(replay); }}>
-      <p class="wide">A message leaves {group.queue} once {to || group.origin || 'the target queue'} has stored it. Messages that have failed since the list was read stay.</p>
+      <p class="wide">A message leaves <strong>{group.queue}</strong> once <strong>{to || group.origin || 'the target queue'}</strong> has stored it. Messages that have failed since the list was read stay.</p>
       {props.edits && <EditFields edit={edit} change={(part) => setEdit({ ...edit, ...part })} />}
       <TextField label="Target queue" value={to} set={setTo} required={!!group.obstacle} placeholder={group.obstacle ? '' : group.origin} />
       {!message && <TextField label="Messages per second" type="number" value={rate} set={setRate} hint="Leave empty for no limit." />}
@@ -101,19 +101,19 @@ function SendBackForm(props: FormProps & { edits?: boolean }): JSX.Element {
 }
 
 function DiscardForm(props: FormProps): JSX.Element {
-  const { group: { vhost, queue }, started, close } = props;
+  const { group: { vhost, queue, cause, reason, origin }, started, close } = props;
   const { selection, amount } = useSeen(props);
   const action: Action = { method: 'POST', path: failedPath(vhost, queue, 'discard'), body: { selection }, cli: coneyctl('discard_failed_messages', [queue, selection], { p: vhost }) };
   return (
     <ActionForm<Replay> submit={`Discard ${amount}`} tone="danger" action={() => action} cancel={close} done={(replay) => { close(); started(replay); }}>
-      <p class="wide">This deletes {amount} from {queue}, and cannot be undone.</p>
+      <p class="wide">This deletes {amount} from <strong>{queue}</strong>, and cannot be undone. Cause: <strong>{cause || reason}</strong>{origin && <> in <strong>{origin}</strong></>}.</p>
     </ActionForm>
   );
 }
 
 export function FailedActions(subject: Subject): JSX.Element | null {
   const { group, message } = subject;
-  if (!may('configure', group.vhost, group.queue)) return null;
+  if (!may('configure', group.vhost, group.queue)) return message ? null : <span class="muted">To act on them, you need the permission to configure this queue.</span>;
   const which = message ? 'this message' : 'all';
   return (
     <>

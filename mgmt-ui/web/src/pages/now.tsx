@@ -14,7 +14,7 @@ const kFirst = 5; // lines of a row that are always shown
 
 function Since({ at }: { at: number | undefined }) {
   if (at === undefined) return null;
-  return <time class="muted" dateTime={new Date(at).toISOString()}>Since {time(at)} ({duration(Date.now() - at)}).</time>;
+  return <time class="muted" dateTime={new Date(at).toISOString()}>Reported since {time(at)} ({duration(Date.now() - at)}).</time>;
 }
 
 function PartLine(props: { part: Part }) {
@@ -88,7 +88,7 @@ export function Now() {
         <Age readAt={readAt} error={error} />
       </Heading>
       <p class="now-links">
-        <a href={link(['past-findings'])}>Earlier findings</a>
+        <a href={link(['past-findings'])}>See past findings</a>
         {isPolicymaker() && <a href={link(['thresholds'])}>Set thresholds</a>}
         {isAdministrator() && <a href={link(['alerts'])}>Send alerts</a>}
       </p>

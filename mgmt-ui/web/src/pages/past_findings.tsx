@@ -33,7 +33,7 @@ function Item({ finding }: { finding: PastFinding }): JSX.Element {
       <h2><a href={finding.link}>{finding.title}</a></h2>
       <p>{ended_at ? `From ${time(began_at)} to ${time(ended_at)} (${duration(ended_at - began_at)}).` : <>Since {time(began_at)}, and <strong>still open</strong>.</>}</p>
       <div class="fix">
-        {finding.reason} <a href={link(['history', ...historyOf(finding)], around)}>Charts</a> · <a href={link(['audit'], around)}>Audit log</a>
+        {finding.reason && `When it was reported: ${finding.reason}`} <a href={link(['history', ...historyOf(finding)], around)}>Charts</a> · <a href={link(['audit'], around)}>Audit log</a>
       </div>
     </li>
   );

@@ -40,7 +40,7 @@ export const kObstacles: Record<string, string> = {
   access_refused: 'you may not publish them to their exchange or queue',
   unavailable: 'the queue is down',
   rejected: 'the queue is full or did not confirm',
-  edit_failed: 'the text to replace is missing, or the edit does not fit the message',
+  edit_failed: 'the text to replace is missing, the body is compressed, or the edit does not fit the message',
   requeued: 'a consumer held them during the replay',
 };
 const kTones: Record<Replay['state'], Tone> = { counting: 'info', running: 'info', finished: 'good', cancelled: 'quiet', stopped: 'bad' };
@@ -87,7 +87,7 @@ const stayingOf = (replay: Replay): JSX.Element[] => replay.staying.map(({ origi
 export function ReplayLine({ queue, replay }: { queue: QueueName; replay: Replay }): JSX.Element {
   return (
     <div class="note wraps" role="status">
-      {replay.discards ? 'Discarding' : 'Sending back'} from {queue.name}: {stateOf(replay)} <Progress replay={replay} /> {isActive(replay) && <StopButton queue={queue} />}
+      {replay.dry_run ? 'Dry run' : replay.discards ? 'Discarding' : 'Sending back'} from {queue.name}: {stateOf(replay)} <Progress replay={replay} /> {isActive(replay) && <StopButton queue={queue} />}
       {replay.staying.length > 0 && <div>These messages stay: {stayingOf(replay)}</div>}
     </div>
   );

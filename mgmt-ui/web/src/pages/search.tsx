@@ -82,6 +82,12 @@ function Gaps({ vhost, searched }: { vhost: string; searched: Searched }): JSX.E
   );
 }
 
+function factsOf({ cursor, payload_bytes, routing_key, properties }: FoundMessage): string {
+  const { message_id, correlation_id } = properties as Record<string, string | undefined>;
+  const names = Object.entries({ message: cursor, id: message_id, 'correlation id': correlation_id, key: routing_key });
+  return [...names.flatMap(([label, value]) => (value ? [`${label} ${value}`] : [])), bytes(payload_bytes)].join(', ');
+}
+
 function Match({ vhost, message }: { vhost: string; message: FoundMessage }): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -90,7 +96,7 @@ function Match({ vhost, message }: { vhost: string; message: FoundMessage }): JS
         <button type="button" class="small" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>{isOpen ? 'Close' : 'Open'}</button>
         <QueueLink vhost={vhost} name={message.queue} />
         <MessageState queue={message.queue} message={message} />
-        <span class="muted">position {count(message.position)}, {bytes(message.payload_bytes)}</span>
+        <span class="muted wraps">{factsOf(message)}</span>
       </div>
       {isOpen ? <Opened vhost={vhost} queue={message.queue} message={message} /> : <code class="preview">{preview(message)}</code>}
     </li>
@@ -104,7 +110,7 @@ function Results({ question }: { question: Question }): JSX.Element {
   const { searched, state } = search;
   return (
     <>
-      <Progress {...search} />
+      {!(state instanceof ApiError && state.status === 400) && <Progress {...search} />}
       {state instanceof ApiError && <Failure error={state} />}
       <Gaps vhost={vhost} searched={searched} />
       <ul class="search-matches" aria-label="Matches">

@@ -31,7 +31,7 @@ function WatchForm({ vhost, vhosts, choose }: { vhost: string; vhosts: string[];
       <p class="wide">A watch shows what happens from now on to each message that matches all the fields that you fill in, on all nodes.</p>
       {vhosts.length > 1 && <ChoiceField label="Virtual host" value={vhost} set={choose} choices={vhosts} />}
       {Object.entries(kFilterLabels).map(([field, label]) => (
-        <TextField key={field} label={label} value={typed[field] ?? ''} set={(value) => setTyped({ ...typed, [field]: value })} placeholder={field === 'header' ? 'name or name=value' : ''} />
+        <TextField key={field} label={label} value={typed[field] ?? ''} set={(value) => setTyped({ ...typed, [field]: value })} hint={field === 'text' ? 'Compressed bodies are not unpacked.' : undefined} placeholder={field === 'header' ? 'name or name=value' : ''} />
       ))}
       <ChoiceField label="Watch for" value={seconds} set={setSeconds} choices={kDurations} />
     </ActionForm>

@@ -40,10 +40,9 @@ export function AnsweringNode(): JSX.Element {
   );
 }
 
-// A cluster without a name of its own has that of its first node, which may be down. The address in the browser says more then.
+// A cluster without a name of its own has that of its first node, which may be down.
 export function ClusterName(): JSX.Element | null {
   const overview = useLive<Overview>('/overview?disable_stats=true', { once: true }).data;
-  if (!overview?.cluster_name) return null;
-  const isOfNode = overview.cluster_name.includes('@');
-  return <span class="muted" title={`Cluster ${overview.cluster_name}`}>{isOfNode ? location.hostname : overview.cluster_name}</span>;
+  if (!overview?.cluster_name || overview.cluster_name.includes('@')) return null;
+  return <span class="muted" title={`Cluster ${overview.cluster_name}`}>{overview.cluster_name}</span>;
 }

@@ -54,7 +54,7 @@ export function Failure(props: { error: ApiError | undefined }) {
   const whole = all.find((fault) => !fault.pointer && typeof fault.reason === 'string' && fault.reason !== message);
   return (
     <div class="failure" role="alert">
-      <strong>{props.error.status ? `Refused (${props.error.status})` : 'No answer'}</strong> {message}
+      <strong>{props.error.status ? `Refused (${props.error.status})` : 'No answer'}</strong> {!(faults.length > 1 && faults[0]?.reason === message) && message}
       {whole && `: ${whole.reason as string}`}
       {faults.length > 1 && (
         <ul>
