@@ -291,7 +291,7 @@ bool Topology::Thread::awaits_silent_node(const Submitted& one) {
   const auto* declare = std::get_if<DeclareQueue>(&one.command);
   const Vhost* vhost = declare ? state_.catalog().find_vhost(declare->record.vhost) : nullptr;
   const CatalogQueue* queue = vhost ? vhost->find_queue(declare->record.name) : nullptr;
-  return queue && !outlives_node(*queue) &&
+  return queue && !outlives_node(*queue) && queue->members.empty() &&
          state_.node_states().of(queue->home) == NodeState::kSilent &&
          ChangeLog::Clock::now() < one.since + kLongestWait && !is_stopping();
 }
