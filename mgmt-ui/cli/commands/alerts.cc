@@ -14,7 +14,6 @@ namespace {
 constexpr Option kTargetOptions[] = {
     {"format"}, {"severity"}, {"authorization"}, {"dashboard-url"}};
 constexpr HttpAction kClear{"DELETE", {"coney", "alert-targets", "{0}"}};
-constexpr HttpAction kTest{"POST", {"coney", "alert-targets", "{0}", "test"}};
 
 Outcome set_target(Context& context) {
   json::object settings;
@@ -46,8 +45,12 @@ Outcome list_targets(Context& context) {
                std::move(*rows)};
 }
 
-std::string announce_test(const Context& context) {
-  return "Sending a test alert to " + context.argument(0) + " ...";
+Outcome test_target(Context& context) {
+  const std::string& name = context.argument(0);
+  const auto done =
+      context.node.post(api_path({"coney", "alert-targets", name, "test"}), json::object());
+  if (!done) return done.error();
+  return Message{name + " has accepted the test alert."};
 }
 
 constexpr Command kCommands[] = {
@@ -68,8 +71,7 @@ constexpr Command kCommands[] = {
      .help = "Sends a test alert to a webhook, and fails unless the webhook accepts it",
      .min_arguments = 1,
      .max_arguments = 1,
-     .run = run_http<kTest>,
-     .announce = announce_test},
+     .run = test_target},
     {.name = "clear_alert_target",
      .usage = "<name>",
      .help = "Stops sending alerts to a webhook",

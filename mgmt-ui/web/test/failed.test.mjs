@@ -57,3 +57,16 @@ pageTest('on a phone, discarding a group spares a message that has failed since'
   await picture(page, 'failed-narrow');
   assert.deepEqual([(await take(broker, 'mails')).length, (await take(broker, 'mails_error')).length], [0, 1]);
 });
+
+pageTest('a running action can still be stopped after a reload', {}, async (page, broker) => {
+  await fail(broker, 'slow', 90);
+  await open(page, broker, 'failed/%2F/slow');
+  await button(page, 'Send back all').click();
+  await page.getByLabel('Messages per second').fill('1');
+  await button(page, 'Send back 90 messages').click();
+  await button(page, 'Stop replay').waitFor();
+  await page.reload();
+  await button(page, 'Stop replay').click();
+  await button(page.getByRole('dialog'), 'Stop replay').click();
+  await page.getByText('cancelled', { exact: true }).waitFor();
+});
