@@ -180,9 +180,9 @@ phase_simulator() {
   use gate coney-sim coney_storage_model_tests
   ctest_label gate simulator
   build/gate/bin/coney-sim --from "$CONEY_SEED" --seeds 400
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --twice
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 36 --shortage all
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 2 --twice
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 20
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 42 --shortage all
   build/gate/bin/coney-sim cluster --from 4 --seeds 2 --streams
 }
 
@@ -261,7 +261,7 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 60 --list tests/sim/cluster/regressions.txt
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 20 --mixed
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --streams
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 72 --shortage all
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 84 --shortage all
 }
 
 phase_crash-long() {

@@ -50,6 +50,7 @@ BODIES = {"/publish": {"properties": {}, "routing_key": "none", "payload": "", "
           "/actions": {"action": "purge"},
           "/move": {"destination_queue": "to"},
           "/replays": {"rate": 0},  # A replay that starts would be in the way of the next caller's.
+          "/watches/": {"seconds": 1},
           "/offsets/": {"offset": 0},
           "/super-streams/": {"partitions": 1},
           "/replicas/": {"node": "nobody@nowhere", "selector": "all"},
@@ -116,6 +117,9 @@ class Tenant:
         self.listed("consumers", consumer_tag="thing")
         if target.kind == "coney":
             until("the unroutable message", lambda: target.http("GET", "coney", "unroutable"))
+            target.http("PUT", "queues", VHOST, "error", body={"durable": True})
+            self.client.publish("error")
+            until("a finding", lambda: VHOST in str(target.http("GET", "coney", "findings")))
 
     def restore(self):
         self.target.http("POST", "definitions", body=definitions(self.target.user, self.target.kind == "coney"))

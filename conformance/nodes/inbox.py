@@ -61,7 +61,7 @@ def worked_off() -> None:
         body = first.directory / "body"
         body.write_bytes(b"\xff\0")
         first.does("send_back_failed_messages", "dead", shown[2]["selection"], "--body-file", str(body))
-        for wrong in ({"edit": {"body": ""}}, {"edits": {}}, {"to": "nowhere"}, {"selection": "all"}):
+        for wrong in ({"edit": {"body": ""}}, {"edits": ""}, {"to": "nowhere"}, {"selection": "all"}):
             expect(act(second, "send-back", group, **wrong), 400)
         edit = {"replace": {"text": "hush", "with": "hushed"}, "set_headers": {"token": "hush"}}
         expect(act(second, "send-back", group, edit=edit), ("", 2, ["edit_failed"]))

@@ -16,7 +16,8 @@ HARMLESS = {
         gmtime_r inet_ntop inet_pton isalnum isdigit isspace isxdigit llround madvise malloc malloc_trim memchr memcmp
         memcpy memmove memset munmap pow realloc round sigaddset sigemptyset sigfillset sigismember snprintf sprintf
         strcasecmp strcat strchr strcmp strcpy strerror strerror_r strftime strlen strncat strncpy strnlen strrchr
-        strtol strtold strtoll strtoull timegm tolower trunc vsnprintf __snprintf_chk __sprintf_chk __strcat_chk""",
+        strtol strtold strtoll strtoull timegm tolower toupper trunc vsnprintf
+        __snprintf_chk __sprintf_chk __strcat_chk""",
     "They prepare objects that the simulated functions use.": """
         pthread_cond_destroy pthread_cond_init pthread_condattr_destroy pthread_condattr_init
         pthread_condattr_setclock pthread_key_create pthread_mutex_destroy pthread_mutex_init pthread_once""",

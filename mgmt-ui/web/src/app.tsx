@@ -5,7 +5,6 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { kIntervals, refreshAll, useInterval, useLive } from './api/live';
 import { AlarmBar } from './attention/alarm_bar';
 import { AttentionProvider, useAttention } from './attention/attention';
-import type { Overview as OverviewData } from './api/types';
 import { Alerts } from './pages/alerts';
 import { type AuditFilter, AuditOfObject, AuditPage } from './pages/audit';
 import { Backups } from './pages/backups';
