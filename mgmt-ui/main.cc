@@ -16,7 +16,9 @@
 #include "broker/server/restore.h"
 #include "broker/server/server.h"
 #include "broker/server/start_check.h"
+#include "mgmt-ui/api/audit/audit_log.h"
 #include "mgmt-ui/api/node_process.h"
+#include "persistence/directory/data_directory.h"
 #include "persistence/file/file.h"
 #include "persistence/recovery/check.h"
 
@@ -54,8 +56,23 @@ int check_data(const std::string& directory) {
   return report->sound && std::cout ? 0 : 1;
 }
 
+bool has_definitions(const coney::Config& config) {
+  std::error_code ignored;
+  return std::filesystem::exists(coney::DataDirectoryPaths(config.data_dir).definitions_path(),
+                                 ignored);
+}
+
+void audit_restore(const std::string& backup, const coney::Config& config) {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  const coney::AuditEvent event{.kind = "backup", .action = "restored", .name = backup};
+  const auto written =
+      coney::management::audit_while_stopped(config, {event}, now / std::chrono::milliseconds(1));
+  if (!written) std::cerr << "coney: " << written.error().message << '\n';
+}
+
 bool restore(const std::string& backup, const coney::Config& config) {
   ::umask(077);
+  const bool was_empty = !has_definitions(config);
   // The first process of a container ignores a signal for which it has no handler.
   const auto usual = std::signal(SIGTERM, [](int) { std::_Exit(1); });
   const auto report = coney::restore_backup(backup, config, [](const std::string& line) {
@@ -64,6 +81,7 @@ bool restore(const std::string& backup, const coney::Config& config) {
   std::signal(SIGTERM, usual);
   if (report) {
     std::cout << *report << std::flush;
+    if (was_empty && has_definitions(config)) audit_restore(backup, config);
   } else {
     std::cerr << "coney: cannot restore: " << report.error().message << '\n';
   }

@@ -150,6 +150,7 @@ def whole():
             restart(new[1])
             expect(drain(new[1], "large") == large, True)
             expect_queues(new[2])
+            expect([row["name"] for row in new[2].shows("list_audit", "--action", "restored")], [str(backup)])
             with mqtt.Place(new[1]) as place:
                 expect(place.connect("device", **mqtt.LASTING).take().topic, "orders")
             logs = "".join(node.log.read_text() for node in new)

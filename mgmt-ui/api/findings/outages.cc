@@ -8,11 +8,11 @@ namespace {
 // After a node's return, its statistics arrive and its clients reconnect within these times.
 constexpr Millisecond kUntilReported = 5000, kUntilReconnected = 20'000;
 
-// A new queue and a change of leader show these conditions for a moment.
+// A new queue, a restore and a change of leader show these conditions for a moment.
 std::optional<Millisecond> grace_of_replicas(std::string_view kind) {
   if (kind == "no_majority") return 4000;
   if (kind == "replicas_lagging") return 20'000;
-  if (kind == "too_few_replicas") return 0;
+  if (kind == "too_few_replicas") return 10'000;
   return std::nullopt;
 }
 
