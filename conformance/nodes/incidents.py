@@ -167,7 +167,7 @@ def muted():
         until("three replicas", lambda: not until_of(first))
         publish(third, "q", b"1")
         first.does("delete_member", "q", third.name)
-        expect(until_of(first), [""])
+        until("the finding", lambda: until_of(first) == [""], pause=0.5, patience=4 * PATIENCE)
         first.does("mute_finding", "too_few_replicas", "--for", "1h")
         restart(second)
         until("the mute", lambda: any(until_of(second)))

@@ -90,7 +90,7 @@ export function History(props: { of: string; isStream?: boolean; children?: Comp
       <Failure error={error} />
       {data && <Charts history={data} isStream={!!props.isStream} />}
       <Commands action={{ method: 'GET', path: where, cli: commandOf(props.of, isChosen ? timeOption(from || String(data?.from)) : `${age}s`, timeOption(to)) }} />
-      {data && <Panel title="Findings in this period"><FindingsOfPeriod filter={{ ...objectOf(props.of), from, to, age }} /></Panel>}
+      {data && <Panel title="Findings"><FindingsOfPeriod filter={{ ...objectOf(props.of), from, to, age }} /></Panel>}
     </>
   );
 }
