@@ -25,7 +25,7 @@ const kTitles = {
   nodes: 'Nodes', vhosts: 'Virtual hosts', configuration: 'Configuration', logs: 'Logs', users: 'Users', policies: 'Policies', limits: 'Limits', parameters: 'Parameters', definitions: 'Definitions',
   shovels: 'Shovels', moving: 'Move in', backups: 'Backups', alerts: 'Alerts', thresholds: 'Thresholds',
 };
-const kChanging = /^(Declare|Delete|Purge|Pause|Resume|Bind|Unbind|Move|Publish|Get|Cancel|Close|Add|Set|Change|Clear|Save|Import|Start|Stop|Protect|Allow)/;
+const kChanging = /^(Declare|Delete|Purge|Pause|Resume|Bind|Unbind|Move|Publish|Get|Cancel|Close|Add|Set|Change|Clear|Save|Import|Start(?! watching)|Stop|Protect|Allow)/;
 
 // Each place, with what the server has refused there and the buttons that change something.
 async function walk(page, broker, places) {
@@ -63,7 +63,7 @@ async function logInWith(page, broker, tag) {
 const kMayChange = {
   management: [],
   monitoring: [],
-  policymaker: ['policies: Add a policy', 'policies: Change', 'policies: Delete', 'policies?tab=simulator: Set this policy', 'parameters: Set a parameter'],
+  policymaker: ['policies: Add a policy', 'policies: Change', 'policies: Delete', 'policies?tab=simulator: Set this policy', 'thresholds: Set a threshold', 'parameters: Set a parameter'],
   administrator: [
     'consumers: Cancel', 'queues/%2F/seen?tab=consumers: Cancel', 'vhosts: Add a virtual host', 'vhosts/%2F: Set a permission', 'users: Add a user', 'policies: Add a policy',
     'policies?tab=operator: Add an operator policy', 'parameters: Set a parameter', 'parameters?tab=global: Set a parameter',

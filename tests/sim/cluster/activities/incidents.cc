@@ -1,5 +1,7 @@
 // An operator who reads what has happened, and sends dead letters back.
 
+#include <boost/json/parse.hpp>
+
 #include "tests/sim/cluster/setup.h"
 
 namespace coney::sim::cluster {
