@@ -4,7 +4,7 @@ import functools
 
 from conformance.checks import check, expect
 from conformance.cluster import Cluster
-from conformance.waiting import until
+from conformance.waiting import PATIENCE, until
 
 from .by_http import rules
 from .servers import Key, WebServer
@@ -44,6 +44,25 @@ def sessions():
     server.answer = rules
     until("the end at every node",
           lambda: {node.api("GET", "/whoami", login=None, headers=cookie)[0] for node in nodes} == {401}, 0.2)
+
+
+@check("every node gives a user of a backend the reporter's findings, with as much as that user may read")
+def findings():
+    def names_holder(node):
+        found = node.api("GET", "/coney/findings", login=VIEWER)[1]["findings"]
+        return {one["name"]: "has held the message" in one["reason"] for one in found
+                if one["kind"] == "not_acknowledging" and "since" in one}
+
+    _, _, nodes = shared()
+    wanted = {"stuck": True, "stuck.secret": False}
+    nodes[0].api("PUT", "/parameters/threshold/%2F/stuck", {"value": {"pattern": "^stuck", "max-ack-pause": 5}})
+    with nodes[0].connect("guest", "guest") as connection:
+        channel = connection.channel()
+        for queue in wanted:
+            channel.queue_declare(queue, durable=True, auto_delete=True)
+            channel.basic_consume(queue, lambda *_: None)
+            channel.basic_publish("", queue, b"")
+        until("the findings", lambda: all(names_holder(node) == wanted for node in nodes), 0.5, 3 * PATIENCE)
 
 
 @check("a request that another node answers keeps the caller's permissions")

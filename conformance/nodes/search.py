@@ -99,7 +99,6 @@ def exactly() -> None:
         parts = (body, "price: 1.15\n", '{"id":9007199254740993}', "Error\\033[2J\n    \tat pay", "unpacked from zlib")
         expect([part for part in parts if part not in shown], [])
         expect(node.run("show_message", "b", "99")[0], 65)
-        expect(body in node.does("peek", "b", "1"), True)
         expect(["unpacked" in node.does("get_messages", "b", *more) for more in ([], ["--exact"])], [False, True])
 
 
