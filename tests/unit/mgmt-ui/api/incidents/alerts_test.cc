@@ -245,9 +245,10 @@ TEST_F(AlertTargets, WrongSettingsAreRefused) {
 }
 
 TEST_F(AlertCommands, AUsageErrorRepeatsNoSecret) {
-  for (const char* line : {"set_alert_target a b https://hooks.example/s3cret",
-                           "--url http://ann:s3cret@localhost test_alert_target"})
-    EXPECT_THAT(run(line).errors, testing::AllOf(HasSubstr("Usage"), Not(HasSubstr("s3cret"))));
+  for (const char* line : {"coneyctl set_alert_target a b https://hooks.example/s3cret",
+                           "coneyctl --url http://ann:s3cret@localhost test_alert_target"})
+    EXPECT_THAT(run(line).errors,
+                testing::AllOf(HasSubstr("Arguments given"), Not(HasSubstr("s3cret"))));
 }
 
 TEST_F(AlertTargets, AnInvalidParameterIsListedWithItsFault) {
