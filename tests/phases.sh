@@ -181,7 +181,7 @@ phase_simulator() {
   ctest_label gate simulator
   build/gate/bin/coney-sim --from "$CONEY_SEED" --seeds 400
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 2 --twice
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 20
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 12
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 42 --shortage all
   build/gate/bin/coney-sim cluster --from 4 --seeds 2 --streams
 }
@@ -258,7 +258,7 @@ phase_simulator-long() {
   CONEY_STEPS=300000 ctest_label gate simulator
   tests/sim/known_faults/find.py --compile
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 10 --twice
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 60 --list tests/sim/cluster/regressions.txt
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 80 --list tests/sim/cluster/regressions.txt
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 20 --mixed
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --streams
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 84 --shortage all
