@@ -213,6 +213,7 @@ def node_down():
             expect(gap in node.log.read_text(), True)
             expect_queues(node, set(QUEUES) - {"second"})
             expect(drain(node, "second"), [b"bound"])
+        made[0].does("transfer_leadership", "quorum", made[2].name)  # A surviving leader vouches until it steps down.
         made[2].crash()
         code, text = made[0].run("backup", "--cluster", f"{backup}-last")
         expect((code, "has no majority" in text, "queue 'quorum'" in text), (75, True, True))
