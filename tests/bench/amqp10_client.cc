@@ -1,9 +1,5 @@
 #include "tests/bench/amqp10_client.h"
 
-#include <array>
-#include <cerrno>
-#include <cstring>
-
 #include "protocols/amqp10/performatives.h"
 #include "tests/bench/amqp10_links.h"
 
@@ -13,7 +9,8 @@ template <typename Performative>
 Performative Amqp10Client::await() {
   using enum amqp10::FrameStatus;
   amqp10::FrameRead read;
-  while ((read = amqp10::read_frame(input_, kAmqp10FrameSize)).status == kNeedMore) receive();
+  while ((read = amqp10::read_frame(input_, kAmqp10FrameSize)).status == kNeedMore)
+    socket_.receive_more(input_);
   if (read.status != kFrame) throw Failure("the broker sent a bad frame");
   frame_ = read.frame.body;
   input_.erase(0, read.size);
@@ -30,7 +27,7 @@ Amqp10Client::Amqp10Client(const Uri& uri, const ClientOptions& options)
   const std::string response = '\0' + uri.user + '\0' + uri.password;
   std::string frame;
   amqp10::append_frame(frame, 0, amqp10::SaslInit{"PLAIN", response});
-  send(frame);
+  socket_.send_all(frame);
   if (await<amqp10::SaslOutcome>().code != amqp10::kSaslOk)
     throw Failure("the broker refused the login of '{}'", uri.user);
   exchange_header(amqp10::kProtocolHeader);
@@ -39,36 +36,19 @@ Amqp10Client::Amqp10Client(const Uri& uri, const ClientOptions& options)
   if (options.heartbeat != 0) open.idle_time_out = std::uint32_t{options.heartbeat} * 1000;
   frame.clear();
   amqp10::append_frame(frame, 0, open);
-  send(frame);
+  socket_.send_all(frame);
   frame_max_ = await<amqp10::Open>().max_frame_size;
 }
 
 void Amqp10Client::exchange_header(std::string_view header) {
-  send(header);
-  while (input_.size() < header.size()) receive();
+  socket_.send_all(header);
+  while (input_.size() < header.size()) socket_.receive_more(input_);
   if (!input_.starts_with(header)) throw Failure("the broker does not speak AMQP 1.0");
   input_.erase(0, header.size());
 }
 
-void Amqp10Client::send(std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t sent = socket_.send(bytes, 0);
-    if (sent < 0) throw Failure("write: {}", std::strerror(errno));
-    bytes.remove_prefix(static_cast<std::size_t>(sent));
-  }
-}
-
-void Amqp10Client::receive() {
-  std::array<char, 16384> buffer{};
-  const ssize_t got = socket_.receive(buffer.data(), buffer.size(), 0);
-  if (got == 0) throw Failure("the broker closed the connection");
-  if (got < 0 && errno == EAGAIN) throw Failure("the broker does not answer");
-  if (got < 0) throw Failure("read: {}", std::strerror(errno));
-  input_.append(buffer.data(), static_cast<std::size_t>(got));
-}
-
 Socket Amqp10Client::release(std::string_view frames, std::string& unread) {
-  send(frames);
+  socket_.send_all(frames);
   socket_.set_non_blocking();
   unread = std::move(input_);
   return std::move(socket_);

@@ -20,8 +20,6 @@ class Amqp10Client {
   Socket release(std::string_view frames, std::string& unread);
 
  private:
-  void send(std::string_view bytes);
-  void receive();
   void exchange_header(std::string_view header);
   // The views in the result live until the next call.
   template <typename Performative>

@@ -1,15 +1,20 @@
 """The brokers of a comparison. Each has a name, a uri and a pid, and runs from its construction until stop().
 
-reached_for() returns the uri and the pids that serve a scenario, or None if the broker cannot serve it.
+reached_for() returns the nodes that serve a scenario, or None if the broker cannot serve it.
 """
 
+import contextlib
 import pathlib
 import socket
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from typing import NamedTuple
+
+import rabbitmq4
+from scenarios import Scenario
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.append(str(ROOT))
@@ -18,14 +23,27 @@ from conformance import broker
 from conformance.broker import BrokerFailed, free_port  # the benchmarks import these from here
 from conformance.certificates import certificate, tls_settings
 from conformance.cluster import Cluster
+from conformance.listeners import settings_of
 from conformance.rabbitmq.server import PlainRabbitMQ
+
+
+class Address(NamedTuple):
+    uri: str
+    pid: int
+
+
+def bench_words(scenario: Scenario, nodes: Sequence[Address | broker.Server]) -> list[str]:
+    """The arguments with which coney-bench runs the scenario against these nodes, and prints JSON."""
+    spread = [f"--spread-to={node.uri}" for node in nodes[1:] if scenario.fans_out()]
+    return [f"--uri={nodes[0].uri}", *(f"--pid={node.pid}" for node in nodes), "--json=-", scenario.mode,
+            *scenario.options, *spread]
 
 
 class PlainNode:
     """A single node without TLS."""
 
     def reached_for(self, scenario):
-        return None if scenario.tls or scenario.nodes != 1 else (self.uri, [self.pid])
+        return None if scenario.tls or scenario.nodes != 1 else [self]
 
 
 class Coney(PlainNode, broker.Coney):
@@ -40,15 +58,16 @@ class Coney(PlainNode, broker.Coney):
 class WholeConey(Coney):
     """Also listens for TLS, and starts a cluster of the same program for the first scenario that needs one."""
 
-    def __init__(self, binary, name="coney"):
+    def __init__(self, binary, name="coney", listeners=()):
+        self.ports = {listener: free_port() for listener in listeners}
         self.name, self.cluster, self.tls_port = name, None, free_port()
         self.certificates = tempfile.TemporaryDirectory()
         tls = tls_settings(pathlib.Path(self.certificates.name))
-        super().__init__(binary, "\n".join([*tls, f"listeners.ssl.default = {self.tls_port}"]))
+        super().__init__(binary, "\n".join([*tls, *settings_of(self.ports), f"listeners.ssl.default = {self.tls_port}"]))
 
     def reached_for(self, scenario):
         if scenario.tls:
-            return f"amqps://guest:guest@{self.host}:{self.tls_port}/", [self.pid]
+            return [Address(f"amqps://guest:guest@{self.host}:{self.tls_port}/", self.pid)]
         if scenario.nodes == 1:
             return super().reached_for(scenario)
         if not self.cluster:
@@ -56,7 +75,7 @@ class WholeConey(Coney):
             for node in cluster.nodes:
                 node.program = self.program
             self.cluster = cluster.start()
-        return self.cluster.nodes[0].uri, [node.pid for node in self.cluster.nodes]
+        return self.cluster.nodes
 
     def stop(self, patience=None):
         self.certificates.cleanup()
@@ -93,7 +112,7 @@ class Limit(PlainNode, broker.Server):
         """With `copies`, messages are synced in so many files, as on so many nodes."""
         super().__init__()
         self.name, self.bench, self.copies = "synced limit" if copies else "limit", bench, copies
-        self.variant = None  # the same program with TLS or with more copies, once a scenario needs it
+        self.variants = {}  # The same program with other options, once a scenario needs them.
         self.start()
 
     def command(self) -> list[str | pathlib.Path]:
@@ -103,16 +122,27 @@ class Limit(PlainNode, broker.Server):
     def reached_for(self, scenario):
         if not scenario.is_for_limit() or (self.copies and not scenario.is_persistent()):
             return None
-        if not self.copies and scenario.tls:
-            self.variant = self.variant or TlsLimit(self.bench)
+        if scenario.fans_out():
+            kind, copies = FanOutLimit, 0
+        elif not self.copies and scenario.tls:
+            kind, copies = TlsLimit, 0
         elif self.copies and scenario.nodes != 1:
-            self.variant = self.variant or Limit(self.bench, scenario.nodes)
+            kind, copies = Limit, scenario.nodes
         else:
             return super().reached_for(scenario)
-        return self.variant.uri, [self.variant.pid]
+        if kind not in self.variants:
+            self.variants[kind] = kind(self.bench, copies)
+        return [self.variants[kind]]
 
     def stop(self, patience=None):
-        return (self.variant.stop() if self.variant else []) + super().stop(patience)
+        return [line for variant in self.variants.values() for line in variant.stop()] + super().stop(patience)
+
+
+class FanOutLimit(Limit):
+    """The limit program, which gives every message to every consumer."""
+
+    def command(self) -> list[str | pathlib.Path]:
+        return [*super().command(), "--fanout"]
 
 
 class TlsLimit(Limit):
@@ -137,3 +167,23 @@ class RabbitMQ(PlainNode, PlainRabbitMQ):
     def __init__(self):
         super().__init__()
         self.start()
+
+
+class RabbitMQ4:
+    """Starts one node or three for the first scenario that needs them."""
+
+    name = "rabbitmq"
+
+    def __init__(self, root: pathlib.Path) -> None:
+        self.root, self.stack = root, contextlib.ExitStack()
+        self.nodes: dict[int, list[rabbitmq4.RabbitNode]] = {}
+
+    def reached_for(self, scenario: Scenario) -> list[rabbitmq4.RabbitNode] | None:
+        if scenario.tls:
+            return None
+        if scenario.nodes not in self.nodes:
+            self.nodes[scenario.nodes] = self.stack.enter_context(rabbitmq4.running(self.root, scenario.nodes))
+        return self.nodes[scenario.nodes]
+
+    def stop(self) -> None:
+        self.stack.close()

@@ -49,11 +49,11 @@ struct ConsumerLoop::Handler {
 ConsumerLoop::ConsumerLoop(SharedLoad& shared, const ConsumerHabits& habits)
     : shared_(shared), counters_(shared.new_counters()), habits_(habits) {}
 
-void ConsumerLoop::add(Socket socket, std::string unread, std::optional<Amqp10Receiver> links) {
+void ConsumerLoop::add(Socket socket, std::string unread, Scan scan) {
   const std::uint64_t index = consumers_.size();
   events_.add(socket.fd(), EPOLLIN, index);
   consumers_.push_back(
-      {std::move(socket), Inbound(std::move(unread)), index, 0, {}, false, std::move(links)});
+      {std::move(socket), Inbound(std::move(unread)), index, 0, {}, false, std::move(scan)});
 }
 
 void ConsumerLoop::run() {
@@ -79,11 +79,11 @@ void ConsumerLoop::loop() {
 
 void ConsumerLoop::serve(Consumer& consumer) {
   Handler handler{consumer, habits_.ack_every};
-  auto scan_amqp10 = [&](std::string_view bytes) {
-    return consumer.links->scan(bytes, consumer.output, handler.count);
+  auto scan = [&](std::string_view bytes) {
+    return consumer.scan(bytes, consumer.output, handler.count);
   };
-  consumer.links ? consumer.inbound.read(consumer.socket, buffer_, scan_amqp10)
-                 : consumer.inbound.read(consumer.socket, buffer_, handler);
+  consumer.scan ? consumer.inbound.read(consumer.socket, buffer_, scan)
+                : consumer.inbound.read(consumer.socket, buffer_, handler);
   if (handler.count == 0) return;
   delivered_ += handler.count;
   bench::add(counters_.delivered, handler.count);
@@ -114,11 +114,7 @@ void ConsumerLoop::send_heartbeats() {
   if (now < next_heartbeat_) return;
   next_heartbeat_ = now + habits_.heartbeat * 500 * kMillisecond;
   for (Consumer& consumer : consumers_) {
-    if (consumer.links) {
-      consumer.output.append(amqp10::kHeartbeat);
-    } else {
-      amqp::append_frame(consumer.output, amqp::FrameType::kHeartbeat, 0, "");
-    }
+    consumer.output.append(heartbeat_of(habits_.protocol));
     write(consumer);
   }
 }

@@ -3,12 +3,12 @@
 
 #include <cstdint>
 #include <deque>
-#include <optional>
+#include <functional>
 #include <string>
 
-#include "tests/bench/amqp10_links.h"
 #include "tests/bench/event_queue.h"
 #include "tests/bench/inbound.h"
+#include "tests/bench/protocol.h"
 #include "tests/bench/shared_load.h"
 #include "tests/bench/socket.h"
 
@@ -18,15 +18,18 @@ struct ConsumerHabits {
   std::uint32_t ack_every = 0;  // one ack (multiple) per so many deliveries, 0: auto-ack
   std::uint16_t heartbeat = 0;
   double rate = 0;  // deliveries per second that this thread takes at most, 0: no limit
+  Protocol protocol = Protocol::kAmqp091;
 };
 
 class ConsumerLoop {
  public:
+  // Reads the frames of another protocol than 0-9-1; see Amqp10Receiver::scan().
+  using Scan = std::function<std::size_t(std::string_view, std::string&, std::uint64_t&)>;
+
   ConsumerLoop(SharedLoad& shared, const ConsumerHabits& habits);
 
-  // REQUIRES: before run(). The socket is non-blocking and consumes on channel 1, or has sent the
-  // opening() of `links`.
-  void add(Socket socket, std::string unread, std::optional<Amqp10Receiver> links = {});
+  // REQUIRES: before run(). The socket is non-blocking and has subscribed, in 0-9-1 on channel 1.
+  void add(Socket socket, std::string unread, Scan scan = {});
   // Until shared.stopped(). Failures go to shared.
   void run();
 
@@ -38,7 +41,7 @@ class ConsumerLoop {
     std::uint32_t unacked = 0;
     std::string output;
     bool waits_for_writable = false;
-    std::optional<Amqp10Receiver> links{};
+    Scan scan{};
   };
   struct Handler;
 

@@ -59,6 +59,7 @@ struct LimitClient {
   std::deque<Confirm> unsent;
   std::string deliver;  // the frame; empty: it does not consume
   std::uint64_t delivered = 0, acknowledged = 0, prefetch = 0;
+  std::uint64_t next = 0;  // The messages in front of this byte are not for it.
 
   void send(std::uint16_t channel, const auto& method) {
     std::string frame;
@@ -89,8 +90,8 @@ std::size_t content_size(std::string_view bytes) {
 class Limit {
  public:
   // Without `copies` a message is committed as soon as it has been read.
-  Limit(int listener, LimitCopies* copies, std::optional<TlsContext> tls)
-      : listener_(listener), copies_(copies), tls_(std::move(tls)) {
+  Limit(int listener, LimitCopies* copies, std::optional<TlsContext> tls, bool fans_out)
+      : listener_(listener), copies_(copies), tls_(std::move(tls)), fans_out_(fans_out) {
     watch(listener);
     if (copies) events_.add(copies->news(), EPOLLIN | EPOLLET, kNews);
   }
@@ -104,19 +105,25 @@ class Limit {
     }
     if (copies_) copies_->submit();
     committed_ = copies_ ? copies_->committed() : appended_;
-    bool has_consumers = false;
+    std::uint64_t needed = appended_;
     for (auto& [fd, client] : clients_) {
-      has_consumers = has_consumers || !client.deliver.empty();
-      deliver(client);
+      if (client.deliver.empty()) continue;
+      serve(fd, client);
+      needed = std::min(needed, client.next);
     }
-    if (!has_consumers) fifo_.drop(fifo_.size());
-    for (auto& [fd, client] : clients_) write(fd, client);
+    fifo_.drop(needed - std::min(needed, front()));
+    for (auto& [fd, client] : clients_) {
+      if (client.deliver.empty()) write(fd, client);
+    }
   }
 
  private:
   static constexpr std::uint64_t kNews = UINT64_MAX;
 
-  bool has_committed_message() const { return appended_ - fifo_.size() < committed_; }
+  std::uint64_t front() const { return appended_ - fifo_.size(); }
+  bool can_deliver(const LimitClient& client) const {
+    return std::max(client.next, front()) < committed_ && client.takes_more();
+  }
 
   void watch(int fd) { events_.add(fd, EPOLLIN, static_cast<std::uint64_t>(fd)); }
 
@@ -217,15 +224,27 @@ class Limit {
     }
   }
 
+  // Consumers whose sockets take everything share one buffer, which stays in the processor's cache.
+  void serve(int fd, LimitClient& client) {
+    const bool borrows = client.out.size() == 0 && can_deliver(client);
+    if (borrows) std::swap(client.out, shared_out_);
+    deliver(client);
+    write(fd, client);
+    if (borrows && client.out.size() == 0) std::swap(client.out, shared_out_);
+  }
+
   void deliver(LimitClient& client) {
     constexpr std::size_t kTagAt =
         amqp::kFrameHeaderSize + 4 + 2;  // behind method and consumer tag
-    while (has_committed_message() && client.takes_more()) {
+    client.next = std::max(client.next, front());
+    while (can_deliver(client)) {
       amqp::wire::store(client.deliver.data() + kTagAt, ++client.delivered);
       client.out.append(client.deliver);
-      const std::size_t size = content_size(fifo_.view());
-      client.out.append(fifo_.view().substr(0, size));
-      fifo_.drop(size);
+      const std::string_view rest = fifo_.view().substr(client.next - front());
+      const std::size_t size = content_size(rest);
+      client.out.append(rest.substr(0, size));
+      client.next += size;
+      if (!fans_out_) fifo_.drop(size);
     }
   }
 
@@ -243,8 +262,7 @@ class Limit {
     }
     std::uint32_t events = 0;
     if (client.published == 0 || fifo_.size() < kLimitBacklog) events |= EPOLLIN;
-    if (client.out.size() != 0 || (has_committed_message() && client.takes_more()))
-      events |= EPOLLOUT;
+    if (client.out.size() != 0 || can_deliver(client)) events |= EPOLLOUT;
     if (std::exchange(client.events, events) != events)
       events_.change(fd, events, static_cast<std::uint64_t>(fd));
   }
@@ -252,7 +270,9 @@ class Limit {
   const int listener_;
   LimitCopies* const copies_;
   const std::optional<TlsContext> tls_;
+  const bool fans_out_;
   EventQueue events_;
+  ByteFifo shared_out_;
   std::map<int, LimitClient> clients_;
   std::uint64_t appended_ = 0, committed_ = 0;  // Bytes of all messages since the start.
   ByteFifo fifo_;                               // the content frames of messages
@@ -264,6 +284,7 @@ void serve_limit(const Uri& uri, const LimitOptions& options) {
   if (uri.tls == options.certificate_file.empty()) {
     throw Failure("amqps:// needs --cert and --key, and these options need amqps://");
   }
+  raise_descriptor_limit();
   std::optional<TlsContext> tls;
   if (uri.tls) tls = TlsContext::for_server(options.certificate_file, options.key_file);
   static LimitCopies* const copies =
@@ -279,7 +300,7 @@ void serve_limit(const Uri& uri, const LimitOptions& options) {
       ::listen(listener, SOMAXCONN) != 0) {
     throw Failure("cannot listen on port {}: {}", uri.port, std::strerror(errno));
   }
-  for (Limit limit(listener, copies, tls);; limit.turn()) throw_if_interrupted();
+  for (Limit limit(listener, copies, tls, options.fans_out);; limit.turn()) throw_if_interrupted();
 }
 
 }  // namespace bench

@@ -12,6 +12,7 @@ struct LimitOptions {
   // is confirmed or delivered.
   std::string sync_in;
   unsigned copies = 1;
+  bool fans_out = false;  // Every consumer gets every message, as if each had a queue.
   std::string certificate_file, key_file;  // They are needed for amqps.
 };
 

@@ -12,6 +12,8 @@
 #include "tests/bench/interruption.h"
 #include "tests/bench/process_usage.h"
 #include "tests/bench/publisher_loop.h"
+#include "tests/bench/stomp_client.h"
+#include "tests/bench/stomp_frames.h"
 
 namespace bench {
 namespace {
@@ -149,13 +151,14 @@ class LoadRun {
   // In AMQP 1.0, a client cannot decline the broker's wish for heartbeats.
   std::uint16_t heartbeat() const {
     constexpr std::uint16_t kUnasked = 10;
-    return load_.is_amqp10 && common_.heartbeat == 0 ? kUnasked : common_.heartbeat;
+    return load_.protocol == Protocol::kAmqp10 && common_.heartbeat == 0 ? kUnasked
+                                                                         : common_.heartbeat;
   }
 
   void add_consumers(const Route& route) {
     const int threads = std::min(load_.consumer_threads, load_.consumers);
     const ConsumerHabits habits{load_.auto_ack ? 0 : load_.ack_every, heartbeat(),
-                                load_.consumer_rate / std::max(threads, 1)};
+                                load_.consumer_rate / std::max(threads, 1), load_.protocol};
     for (int i = 0; i < threads; ++i) {
       consumer_loops_.push_back(std::make_unique<ConsumerLoop>(shared_, habits));
     }
@@ -163,31 +166,46 @@ class LoadRun {
     for (std::size_t i = 0; i < consumers; ++i) {
       ConsumerLoop& loop = *consumer_loops_[i % consumer_loops_.size()];
       const auto queues = picked(route.queues, share_of(i, consumers, route.queues.size()));
-      load_.is_amqp10 ? add_receiver(loop, queues) : add_consumer(loop, queues);
+      add_consumer(loop, common_.node_for(i), queues);
     }
   }
 
-  void add_consumer(ConsumerLoop& loop, const std::vector<std::string>& queues) {
-    Client client(common_.uri, client_options());
+  void add_consumer(ConsumerLoop& loop, const Uri& node, const std::vector<std::string>& queues) {
+    if (load_.protocol == Protocol::kAmqp10) return add_receiver(loop, node, queues);
+    if (load_.protocol == Protocol::kStomp) return add_subscriber(loop, queues);
+    Client client(node, client_options());
     subscribe(client, queues, load_);
     std::string unread;
     Socket socket = client.release(unread);
     loop.add(std::move(socket), std::move(unread));
   }
 
-  void add_receiver(ConsumerLoop& loop, const std::vector<std::string>& queues) {
+  void add_receiver(ConsumerLoop& loop, const Uri& node, const std::vector<std::string>& queues) {
     constexpr std::uint32_t kAmpleCredit = 1'000'000;
     Amqp10Receiver links({load_.auto_ack || load_.prefetch == 0 ? kAmpleCredit : load_.prefetch,
                           load_.auto_ack ? 0 : load_.ack_every});
     std::string unread;
-    Socket socket =
-        Amqp10Client(common_.uri, client_options()).release(links.opening(queues), unread);
-    loop.add(std::move(socket), std::move(unread), std::move(links));
+    Socket socket = Amqp10Client(node, client_options()).release(links.opening(queues), unread);
+    loop.add(std::move(socket), std::move(unread),
+             std::bind_front(&Amqp10Receiver::scan, std::move(links)));
+  }
+
+  void add_subscriber(ConsumerLoop& loop, const std::vector<std::string>& queues) {
+    const StompReceiver receiver(load_.auto_ack ? 0 : load_.ack_every);
+    std::string frames;
+    for (const std::string& queue : queues) frames += receiver.subscription(queue, load_.prefetch);
+    loop.add(stomp_socket(frames), {}, std::bind_front(&StompReceiver::scan, receiver));
+  }
+
+  Socket stomp_socket(std::string_view frames = {}) const {
+    Uri uri = common_.uri;
+    uri.port = std::to_string(load_.stomp_port);
+    return open_stomp(uri, client_options(), frames);
   }
 
   void add_publishers(const Route& route) {
     const PublisherLimits limits{load_.confirm_window, load_.rate / std::max(load_.publishers, 1),
-                                 heartbeat(), load_.per_write, load_.is_amqp10};
+                                 heartbeat(), load_.per_write, load_.protocol};
     for (int i = 0; i < std::min(load_.publisher_threads, load_.publishers); ++i) {
       publisher_loops_.push_back(std::make_unique<PublisherLoop>(shared_, limits));
     }
@@ -197,11 +215,13 @@ class LoadRun {
       PublisherLoop& loop = *publisher_loops_[i % publisher_loops_.size()];
       const auto share = share_of(i % groups, groups, route.routing_keys.size());
       const PublishForm form = form_for(route.exchange, picked(route.routing_keys, share));
-      load_.is_amqp10 ? add_sender(loop, form) : add_publisher(loop, form);
+      add_publisher(loop, form);
     }
   }
 
   void add_publisher(PublisherLoop& loop, const PublishForm& form) {
+    if (load_.protocol == Protocol::kAmqp10) return add_sender(loop, form);
+    if (load_.protocol == Protocol::kStomp) return loop.add(stomp_socket(), {}, batch_for(form, 0));
     Client client(common_.uri, client_options());
     if (load_.confirm_window > 0) client.call<amqp::ConfirmSelectOk>(amqp::ConfirmSelect{});
     auto batch = batch_for(form, client.frame_max());
@@ -229,7 +249,7 @@ class LoadRun {
             .varied = load_.varied,
             .as_applications = load_.as_applications,
             .largest_body_size = load_.largest_body_size,
-            .is_amqp10 = load_.is_amqp10,
+            .protocol = load_.protocol,
             .is_settled = load_.confirm_window == 0};
   }
 
@@ -325,6 +345,7 @@ LoadResult run_load(const CommonOptions& common, const LoadOptions& load, const 
 }
 
 Report run_throughput(const CommonOptions& common, const LoadOptions& load) {
+  raise_descriptor_limit();
   const Topology topology(common, load);
   const LoadResult result = run_load(common, load, topology.route());
   const double messages = load.consumers > 0 ? result.delivered : result.published;

@@ -19,7 +19,7 @@ namespace bench {
 namespace {
 
 struct CommandLine {
-  CLI::App app{"Load generator for brokers of AMQP 0-9-1 and 1.0"};
+  CLI::App app{"Load generator for brokers of AMQP 0-9-1, AMQP 1.0 and STOMP"};
   std::string uri = "amqp://guest:guest@localhost:5672/";
   std::string ca_file;
   std::string json_file;
@@ -28,6 +28,7 @@ struct CommandLine {
   LoadOptions load;
   bool identical = false;
   std::string protocol = "0-9-1";
+  std::vector<std::string> other_nodes;
   LoadOptions latency;
   LoadOptions routing;
   ChurnOptions churn;
@@ -40,6 +41,9 @@ const std::map<std::string, ExchangeKind> kExchangeKinds{{"default", ExchangeKin
                                                          {"direct", ExchangeKind::kDirect},
                                                          {"fanout", ExchangeKind::kFanout},
                                                          {"topic", ExchangeKind::kTopic}};
+
+const std::map<std::string, Protocol> kProtocols{
+    {"0-9-1", Protocol::kAmqp091}, {"1.0", Protocol::kAmqp10}, {"stomp", Protocol::kStomp}};
 
 const CLI::Validator kAssignment(
     [](std::string& text) { return text.find('=') > 0 ? "" : "KEY=VALUE is expected"; },
@@ -104,10 +108,14 @@ void add_load(CLI::App& mode, LoadOptions& load) {
 void add_throughput(CommandLine& line) {
   CLI::App* mode = line.app.add_subcommand("throughput", "Messages per second");
   add_load(*mode, line.load);
-  mode->add_option("--protocol", line.protocol,
-                   "The version of AMQP that publishers and consumers use")
+  mode->add_option("--protocol", line.protocol, "The protocol that publishers and consumers use")
       ->capture_default_str()
-      ->check(CLI::IsMember({"0-9-1", "1.0"}));
+      ->check(CLI::IsMember(kProtocols));
+  mode->add_option("--stomp-port", line.load.stomp_port, "With --protocol stomp: the port of STOMP")
+      ->capture_default_str();
+  mode->add_option(
+      "--spread-to", line.other_nodes,
+      "The URI of another node, which gets its share of the queues and consumers; repeatable");
   mode->add_option("--max-backlog", line.load.max_backlog,
                    "Publishers pause when so many messages wait; 0: never; default 100000 or "
                    "256 MiB of bodies");
@@ -142,6 +150,7 @@ void add_limit(CommandLine& line) {
   CLI::Option* key = mode->add_option("--key", line.limit.key_file, "With amqps: the private key");
   key->needs(mode->add_option("--cert", line.limit.certificate_file, "With amqps: the certificate")
                  ->needs(key));
+  mode->add_flag("--fanout", line.limit.fans_out, "Every consumer gets every message");
   mode->add_option("--copies", line.limit.copies,
                    "All copies but one are written over encrypted links")
       ->needs(directory)
@@ -210,11 +219,21 @@ void complete(LoadOptions& load) {
   if (load.publishers < 0 || load.consumers < 0 || load.publishers + load.consumers == 0) {
     throw Failure("nothing to do without publishers and consumers");
   }
-  if (load.is_amqp10 && !load.consume_arguments.empty())
+  if (load.protocol != Protocol::kAmqp091 && !load.consume_arguments.empty())
     throw Failure("--consume-argument needs --protocol 0-9-1");
+  if (load.protocol == Protocol::kStomp && !load.auto_ack && load.ack_every > 1 &&
+      load.consumers > 0 && load.consumers < load.queues)
+    throw Failure("an ACK of STOMP covers one queue, so --ack-every needs a consumer for each");
   if (!load.auto_ack && load.prefetch > 0 && load.ack_every > load.prefetch) {
     throw Failure("--ack-every above --prefetch would wait for ever");
   }
+}
+
+void take_other_nodes(CommandLine& line) {
+  if (line.load.protocol == Protocol::kStomp && !line.other_nodes.empty())
+    throw Failure("--spread-to needs --protocol 0-9-1 or 1.0");
+  for (const std::string& node : line.other_nodes)
+    line.common.other_nodes.emplace_back(parse_uri(node)).ca_file = line.ca_file;
 }
 
 Report run(CommandLine& line) {
@@ -222,7 +241,8 @@ Report run(CommandLine& line) {
   if (line.app.got_subcommand("throughput")) {
     if (!line.identical && !line.load.varied)
       act_as_applications(*line.app.get_subcommand("throughput"), line.load);
-    line.load.is_amqp10 = line.protocol == "1.0";
+    line.load.protocol = kProtocols.at(line.protocol);
+    take_other_nodes(line);
     complete(line.load);
     return run_throughput(line.common, line.load);
   }

@@ -54,8 +54,9 @@ def throughput(options: argparse.Namespace, figures: Figures, load: str) -> None
         figures.add(f"{broker}: CPU per delivery", median(broker, CPU), "us")
         figures.add(f"{broker}: the generator's CPU per delivery", median(broker, OWN_CPU), "us")
     if "coney" in brokers and "mosquitto" in brokers:
-        figures.above("coney : mosquitto, deliveries", median("coney", RATE) / median("mosquitto", RATE), "x", 2)
-        figures.below("coney : mosquitto, CPU per delivery", median("coney", CPU) / median("mosquitto", CPU), "x", 1)
+        goal = 4 if FAN_OUT in LOADS[load] else 2
+        figures.above("coney : mosquitto, deliveries", median("coney", RATE) / median("mosquitto", RATE), "x", goal)
+        figures.below("coney : mosquitto, CPU per delivery", median("coney", CPU) / median("mosquitto", CPU), "x", 0.5)
 
 
 def crowd(options: argparse.Namespace, figures: Figures) -> None:

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/bench/protocol.h"
 #include "tests/bench/uri.h"
 
 namespace bench {
@@ -14,12 +15,21 @@ struct CommonOptions {
   std::vector<int> pids;  // The broker's processes. Without any, the broker is not measured.
   std::uint16_t heartbeat = 0;
   int timeout_seconds = 30;
+  std::vector<Uri> other_nodes;
+
+  // The queues and the consumers of a load are spread over the nodes in turn.
+  std::size_t node_count() const { return other_nodes.size() + 1; }
+  const Uri& node_for(std::size_t index) const {
+    return index % node_count() == 0 ? uri : other_nodes[index % node_count() - 1];
+  }
 };
 
 enum class ExchangeKind : std::uint8_t { kDefault, kDirect, kFanout, kTopic };
 
 struct LoadOptions {
-  bool is_amqp10 = false;  // Of publishers and consumers. The topology is declared over 0-9-1.
+  // Of publishers and consumers. The topology is declared over 0-9-1.
+  Protocol protocol = Protocol::kAmqp091;
+  std::uint16_t stomp_port = 61613;
   int publishers = 1;
   int consumers = 1;
   int queues = 1;

@@ -5,6 +5,7 @@
 #include "amqp/table.h"
 #include "tests/bench/amqp10_transfer.h"
 #include "tests/bench/login.h"
+#include "tests/bench/stomp_frames.h"
 
 namespace bench {
 namespace {
@@ -62,6 +63,18 @@ std::uint64_t letters_of(std::uint32_t number) {
   return ((std::uint64_t{number} << 28 | number) & kLowHalves) + kLetters;
 }
 
+void append_message(std::string& out, const PublishForm& form, std::string_view key,
+                    const amqp::PropertyList& properties, std::string_view body) {
+  switch (form.protocol) {
+    case Protocol::kAmqp091:
+      return append_publish(out, 1, form.exchange, key, properties, body, form.frame_max);
+    case Protocol::kAmqp10:
+      return append_transfer(out, form, key, properties, body);
+    case Protocol::kStomp:
+      return append_send(out, form, key, properties, body);
+  }
+}
+
 }  // namespace
 
 void append_publish(std::string& out, std::uint16_t channel, std::string_view exchange,
@@ -77,8 +90,7 @@ void append_publish(std::string& out, std::uint16_t channel, std::string_view ex
   amqp::append_body_frames(out, channel, body, frame_max);
 }
 
-PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes)
-    : is_amqp10_(form.is_amqp10) {
+PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes) : protocol_(form.protocol) {
   const std::string longest(std::max(form.body_size, form.largest_body_size), 'x');
   std::uniform_int_distribution<std::size_t> body_size(form.body_size, longest.size());
   std::minstd_rand random;  // the same batch each time
@@ -93,9 +105,7 @@ PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes)
       }
       if (form.as_applications) add_properties_of_task(properties);
       const std::string_view body(longest.data(), body_size(random));
-      form.is_amqp10
-          ? append_transfer(bytes_, form, key, properties, body)
-          : append_publish(bytes_, 1, form.exchange, key, properties, body, form.frame_max);
+      append_message(bytes_, form, key, properties, body);
       offsets_.push_back(bytes_.size());
       if (form.as_applications) places_.push_back(places_in(range(messages() - 1, 1)));
     }
@@ -122,8 +132,13 @@ void PublishBatch::renew(char* message, const Places& places, std::uint64_t seri
     number *= kOdd;
     amqp::wire::store(message + id, letters_of(number));
   }
-  amqp::wire::store(message + places.timestamp,
-                    (kFirstTimestamp + serial) * (is_amqp10_ ? 1000 : 1));
+  const std::uint64_t time = kFirstTimestamp + serial;
+  if (protocol_ == Protocol::kStomp) {
+    store_stomp_number(message + places.timestamp, static_cast<std::uint32_t>(time));
+  } else {
+    amqp::wire::store(message + places.timestamp,
+                      time * (protocol_ == Protocol::kAmqp10 ? 1000 : 1));
+  }
   if (places.key_number == std::string_view::npos) return;
   for (std::size_t at = 0; at != kKeyNumber.size(); ++at, number /= 10)
     message[places.key_number + at] = static_cast<char>('0' + number % 10);
@@ -131,12 +146,13 @@ void PublishBatch::renew(char* message, const Places& places, std::uint64_t seri
 
 std::string_view PublishBatch::renewed(std::size_t first, std::size_t count, std::uint64_t serial,
                                        std::string& buffer, std::uint32_t delivery_id) const {
-  if (places_.empty() && !is_amqp10_) return range(first, count);
+  if (places_.empty() && protocol_ == Protocol::kAmqp091) return range(first, count);
   buffer.assign(range(first, count));
   for (std::size_t n = 0; n != count; ++n) {
     char* const message = buffer.data() + offsets_[first + n] - offsets_[first];
     if (!places_.empty()) renew(message, places_[first + n], serial + n);
-    if (is_amqp10_) number_transfer(message, delivery_id++);
+    if (protocol_ == Protocol::kAmqp10) number_transfer(message, delivery_id++);
+    if (protocol_ == Protocol::kStomp) number_send(message, delivery_id++);
   }
   return buffer;
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "amqp/properties.h"
+#include "tests/bench/protocol.h"
 
 namespace bench {
 
@@ -27,8 +28,8 @@ struct PublishForm {
   // Each message has its own ids, timestamp and six headers, as Celery or Spring send them.
   bool as_applications = false;
   std::size_t largest_body_size = 0;  // If this is larger than body_size, the sizes are mixed.
-  bool is_amqp10 = false;
-  bool is_settled = false;  // In AMQP 1.0, the broker does not answer the messages.
+  Protocol protocol = Protocol::kAmqp091;
+  bool is_settled = false;  // In AMQP 1.0 and STOMP, the broker does not answer the messages.
 };
 
 class PublishBatch {
@@ -44,8 +45,8 @@ class PublishBatch {
                                            offsets_[first + count] - offsets_[first]);
   }
   // The same messages, ready to be sent. Application traffic is copied to `buffer`, and gets the
-  // ids and keys that belong to the numbers from `serial` on. Transfers of AMQP 1.0 are copied too,
-  // and get the delivery ids from `delivery_id` on.
+  // ids and keys that belong to the numbers from `serial` on. Frames of AMQP 1.0 and STOMP are
+  // copied too, and get the delivery ids or receipts from `delivery_id` on.
   std::string_view renewed(std::size_t first, std::size_t count, std::uint64_t serial,
                            std::string& buffer, std::uint32_t delivery_id = 0) const;
 
@@ -60,7 +61,7 @@ class PublishBatch {
   static Places places_in(std::string_view message);
   void renew(char* message, const Places& places, std::uint64_t serial) const;
 
-  bool is_amqp10_;
+  Protocol protocol_;
   std::string bytes_;
   std::vector<Places> places_;  // Empty unless the batch is application traffic.
   std::vector<std::size_t> offsets_;

@@ -5,6 +5,7 @@
 #include "amqp/frame.h"
 #include "tests/bench/login.h"
 #include "tests/bench/process_usage.h"
+#include "tests/bench/stomp_frames.h"
 
 namespace bench {
 
@@ -40,7 +41,7 @@ void PublisherLoop::add(Socket socket, std::string unread,
   const std::size_t start = publishers_.size() % batch->messages();
   publishers_.push_back(
       {std::move(socket), Inbound(std::move(unread)), std::move(batch), {}, start, 0, {}, true});
-  if (limits_.is_amqp10) publishers_.back().link.emplace();
+  if (limits_.protocol == Protocol::kAmqp10) publishers_.back().link.emplace();
 }
 
 void PublisherLoop::run() {
@@ -122,22 +123,23 @@ bool PublisherLoop::write_pending(Publisher& publisher) {
 
 void PublisherLoop::read(Publisher& publisher) {
   Handler handler{publisher, counters_};
-  auto scan_amqp10 = [&](std::string_view bytes) {
-    return publisher.link->scan(bytes, publisher.window, counters_);
+  auto scan = [&](std::string_view bytes) {
+    return publisher.link ? publisher.link->scan(bytes, publisher.window, counters_)
+                          : scan_receipts(bytes, publisher.window, counters_);
   };
-  while (publisher.link ? publisher.inbound.read(publisher.socket, buffer_, scan_amqp10)
-                        : publisher.inbound.read(publisher.socket, buffer_, handler)) {
+  while (limits_.protocol != Protocol::kAmqp091
+             ? publisher.inbound.read(publisher.socket, buffer_, scan)
+             : publisher.inbound.read(publisher.socket, buffer_, handler)) {
   }
 }
 
 void PublisherLoop::send_heartbeats(std::uint64_t now) {
   if (now < next_heartbeat_) return;
   next_heartbeat_ = now + limits_.heartbeat * 500 * kMillisecond;
-  static constexpr std::string_view kHeartbeat{"\x08\0\0\0\0\0\0\xCE", 8};
   for (Publisher& publisher : publishers_) {
     // A connection in the middle of a write is not idle.
     if (!publisher.pending.empty()) continue;
-    publisher.pending = publisher.link ? amqp10::kHeartbeat : kHeartbeat;
+    publisher.pending = heartbeat_of(limits_.protocol);
     write_pending(publisher);
   }
 }

@@ -23,7 +23,8 @@ struct PublisherLimits {
   double rate = 0;                   // messages per second of each connection, 0: no limit
   std::uint16_t heartbeat = 0;
   std::size_t per_write = 0;  // The most messages in one write; 0 means no limit.
-  bool is_amqp10 = false;     // Each connection has sent Amqp10Sender::opening().
+  // In AMQP 1.0, each connection has sent Amqp10Sender::opening().
+  Protocol protocol = Protocol::kAmqp091;
 };
 
 class PublisherLoop {

@@ -8,6 +8,7 @@ KIB = ["--size", "1024"]
 PERSISTENT = ["--persistent"]
 NEVER_WAITS = ["--max-backlog", "0"]
 TEN = ["--publishers", "10", "--consumers", "10", "--queues", "10"]
+FAN_OUT = ["--fanout", "1000", "--consumers", "1000"]
 
 
 @dataclass(frozen=True)
@@ -28,9 +29,13 @@ class Scenario:
     def is_persistent(self):
         return "--persistent" in self.options
 
+    def fans_out(self) -> bool:
+        """Whether every consumer gets every message, from a queue of its own."""
+        return self.options == tuple(FAN_OUT)
+
     def is_for_limit(self):
         """The limit has one queue, which can stand in for several if all publishers publish to all of them."""
-        return self.has_one_queue() or "--to-all-queues" in self.options
+        return self.has_one_queue() or "--to-all-queues" in self.options or self.fans_out()
 
     def has_one_queue(self):
         return self.mode in ("throughput", "latency") and not {"--queues", "--fanout"} & set(self.options)
@@ -60,6 +65,8 @@ SCENARIOS = [
     application("E. 100 publishers await each confirm", PERSISTENT, WAITING, QUORUM),
     application("F. C on three nodes", PERSISTENT, CONFIRMS, QUORUM, nodes=3),
     application("G. E on three nodes", PERSISTENT, WAITING, QUORUM, nodes=3),
+    application("H. one publisher to 1,000 queues", FAN_OUT),
+    application("I. H spread over three nodes", FAN_OUT, nodes=3),
     throughput("16 B, manual ack", MANUAL, NEVER_WAITS),
     throughput("16 B, own id and headers", MANUAL, NEVER_WAITS, ["--varied"]),
     throughput("16 B, auto-ack", ["--auto-ack"], NEVER_WAITS),

@@ -8,6 +8,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 
@@ -49,6 +50,23 @@ ssize_t Socket::send(std::string_view bytes, int flags) {
 ssize_t Socket::receive(char* into, std::size_t size, int flags) {
   if (tls_) return tls_->receive(into, size, (flags & MSG_DONTWAIT) == 0);
   return ::recv(fd_, into, size, flags);
+}
+
+void Socket::send_all(std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t sent = send(bytes, 0);
+    if (sent < 0) throw Failure("write: {}", std::strerror(errno));
+    bytes.remove_prefix(static_cast<std::size_t>(sent));
+  }
+}
+
+void Socket::receive_more(std::string& input) {
+  std::array<char, 16384> buffer{};
+  const ssize_t got = receive(buffer.data(), buffer.size(), 0);
+  if (got == 0) throw Failure("the broker closed the connection");
+  if (got < 0 && errno == EAGAIN) throw Failure("the broker does not answer");
+  if (got < 0) throw Failure("read: {}", std::strerror(errno));
+  input.append(buffer.data(), static_cast<std::size_t>(got));
 }
 
 void Socket::set_non_blocking() {

@@ -34,6 +34,9 @@ class Socket {
   // is. After EAGAIN the next send has to begin with the same bytes.
   ssize_t send(std::string_view bytes, int flags);
   ssize_t receive(char* into, std::size_t size, int flags);
+  // These two block, and throw Failure.
+  void send_all(std::string_view bytes);
+  void receive_more(std::string& input);
   // Whether TLS holds received bytes, for which epoll reports no event.
   bool has_pending() const { return tls_ && tls_->has_pending(); }
   void set_non_blocking();

@@ -4,21 +4,12 @@ import contextlib
 import dataclasses
 import os
 import pathlib
-import secrets
-import socket
-import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
+import rabbitmq4
 
-from conformance.broker import Broker, BrokerFailed, Server, free_port, start_together
+from conformance.broker import Broker, BrokerFailed, Server, free_port
 from conformance.cluster import Cluster
-from conformance.node import accepts
-
-# These mounts exist only for the program that is started, and end with it.
-_ENTER_ROOT = """root=$1 own=$2 && shift 2 && mount --rbind /proc "$root/proc" && mount --rbind /dev "$root/dev" &&
-mount --bind "$own" "$root/mnt" && exec chroot "$root" "$@"
-"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -27,11 +18,6 @@ class Nodes:
     ports: list[int]  # One is enough, because clients ask that node for the others.
     pids: list[int]
     directories: list[pathlib.Path]
-
-
-def _listener(host: str, port: int) -> list[str]:
-    return [f"stream.listeners.tcp.default = {host}:{port}", f"stream.advertised_host = {host}",
-            f"stream.advertised_port = {port}"]
 
 
 def _nodes_of(servers: Sequence[Server], ports: list[int]) -> Nodes:
@@ -48,7 +34,7 @@ def coney(program: pathlib.Path, size: int, settings: Sequence[str]) -> Iterator
     try:
         for server, port in zip(servers, ports, strict=True):
             with server.config.open("a") as config:
-                print(*_listener(server.host, port), sep="\n", file=config)
+                print(*rabbitmq4.stream_listener(server.host, port), sep="\n", file=config)
         broker.start()
         yield _nodes_of(servers, ports)
         if complaints := broker.stop():
@@ -57,78 +43,7 @@ def coney(program: pathlib.Path, size: int, settings: Sequence[str]) -> Iterator
         broker.kill()
 
 
-class _InRoot(Server):
-    """A program of the system below `root`, which sees its directory as /mnt. Starting it needs root's rights."""
-
-    poll_interval = 0.1
-    words: Sequence[str]
-
-    def __init__(self, root: pathlib.Path) -> None:
-        super().__init__()
-        self.root = root
-        self.variables = {"PATH": "/usr/lib/rabbitmq/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/mnt",
-                          "LANG": "C.UTF-8", "ERL_EPMD_ADDRESS": self.host}
-        self.environment = self.variables
-
-    def command(self) -> list[str | pathlib.Path]:
-        return ["unshare", "--mount", "sh", "-c", _ENTER_ROOT, "sh", self.root, self.directory, *self.words]
-
-
-class _PortMapper(_InRoot):
-    """Erlang's epmd. A node would otherwise start one as a daemon, which would outlive the benchmark."""
-
-    def __init__(self, root: pathlib.Path) -> None:
-        super().__init__(root)
-        self.words = ["epmd", "-port", str(self.port)]
-
-    def is_ready(self, logged: Callable[[], str]) -> bool:
-        return accepts(self.port)
-
-
-class _RabbitNode(_InRoot):
-    """RabbitMQ with its defaults, which give it one scheduler for each core. `port` serves the stream protocol."""
-
-    start_patience = 150.0
-    words = ("rabbitmq-server",)
-
-    def __init__(self, mapper: _PortMapper, name: str, members: Sequence[str], cookie: str) -> None:
-        super().__init__(mapper.root)
-        settings = ["listeners.tcp = none", *_listener(self.host, self.port), "log.console = true", "log.file = false",
-                    f"distribution.listener.interface = {self.host}"]
-        if len(members) > 1:
-            settings += ["cluster_formation.peer_discovery_backend = classic_config",
-                         *(f"cluster_formation.classic_config.nodes.{n} = {each}" for n, each in enumerate(members, 1))]
-        # Replicas connect to each other by the machine's name.
-        hosts = f'{{host, {{127,0,0,1}}, ["localhost", "{socket.gethostname()}"]}}.\n{{lookup, [file]}}.'
-        for file, text in {"rabbitmq.conf": "\n".join(settings), "enabled_plugins": "[rabbitmq_stream].",
-                           "inetrc": hosts, ".erlang.cookie": cookie}.items():
-            (self.directory / file).touch(0o600)
-            (self.directory / file).write_text(text + "\n")
-        self.variables |= {
-            "RABBITMQ_NODENAME": name, "RABBITMQ_DIST_PORT": str(free_port()), "ERL_EPMD_PORT": str(mapper.port),
-            "RABBITMQ_CONFIG_FILE": "/mnt/rabbitmq.conf", "RABBITMQ_CONF_ENV_FILE": "/mnt/none",
-            "RABBITMQ_ENABLED_PLUGINS_FILE": "/mnt/enabled_plugins", "RABBITMQ_MNESIA_BASE": "/mnt/data",
-            "RABBITMQ_LOG_BASE": "/mnt/logs", "RABBITMQ_PID_FILE": "/mnt/pid", "ERL_INETRC": "/mnt/inetrc",
-            "ERL_CRASH_DUMP_SECONDS": "0"}
-
-    @property
-    def pid(self) -> int:
-        """The process id of the Erlang VM, which is a child of the script that was started."""
-        return int((self.directory / "pid").read_text())
-
-    def is_ready(self, logged: Callable[[], str]) -> bool:
-        return "Server startup complete" in logged()
-
-
 @contextlib.contextmanager
 def rabbitmq(root: pathlib.Path, size: int) -> Iterator[Nodes]:
-    """`root` is the root directory of a system that has Debian's package of RabbitMQ 4."""
-    with contextlib.ExitStack() as stack:
-        mapper = _PortMapper(root).start()
-        stack.callback(mapper.kill)
-        names, cookie = [f"bench{n}@localhost" for n in range(1, size + 1)], secrets.token_hex(16)
-        servers = [_RabbitNode(mapper, name, names, cookie) for name in names]
-        for server in servers:
-            stack.callback(server.kill)
-        start_together(servers)
-        yield _nodes_of(servers, [server.port for server in servers])
+    with rabbitmq4.running(root, size) as servers:
+        yield _nodes_of(servers, [server.ports["stream"] for server in servers])

@@ -10,6 +10,7 @@ import tempfile
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
+import rabbitmq4
 import stream_brokers
 from brokers import BrokerFailed
 from storage_broker import BIN, Figures, forget_pages
@@ -40,8 +41,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add("--nodes", action="append", type=int, choices=SIZES, help="run on so many nodes; repeatable (1 and 3)")
     add("--body", action="append", type=int, metavar="BYTES", help="the size of a body; repeatable (100 and 1024)")
     add("--broker", action="append", choices=(CONEY, RABBITMQ), help="run this broker; repeatable (both)")
-    add("--rabbitmq-root", type=pathlib.Path, metavar="DIR",
-        help="start RabbitMQ 4 from the system with this root directory; needs root's rights")
+    rabbitmq4.add_root_option(add)
     add("--rabbitmq", action="append", nargs="+", default=[], metavar=("HOST:PORT", "PID"),
         help="use a running RabbitMQ 4 with one or three processes; repeatable")
     add("--setting", action="append", default=[], metavar="LINE", help="a line for Coney's configuration; repeatable")
@@ -91,7 +91,7 @@ class Comparison:
                 host, _, port = address.rpartition(":")
                 return Nodes(host, [int(port)], [int(pid) for pid in pids], [])
         if self.options.rabbitmq_root:
-            return stack.enter_context(stream_brokers.rabbitmq(self.options.rabbitmq_root.resolve(), size))
+            return stack.enter_context(stream_brokers.rabbitmq(self.options.rabbitmq_root, size))
         print(f"RabbitMQ is left out: neither --rabbitmq-root nor --rabbitmq provides {_nodes(size)}.")
         return None
 

@@ -4,6 +4,7 @@
 
 #include <charconv>
 #include <cstdio>
+#include <deque>
 
 #include "amqp/table.h"
 #include "tests/bench/publish_batch.h"
@@ -112,13 +113,17 @@ void Topology::declare_named(const LoadOptions& load) {
 
 void Topology::declare_queues(const LoadOptions& load) {
   const std::string arguments = queue_arguments(load);
+  std::deque<Client> others;
+  for (const Uri& node : common_.other_nodes)
+    others.emplace_back(node, ClientOptions{0, common_.timeout_seconds});
   for (int i = 0; i < load.queues; ++i) {
+    const std::size_t node = route_.queues.size() % common_.node_count();
     const std::string& name = route_.queues.emplace_back(name_of(fmt::format("q{}", i)));
     amqp::QueueDeclare declare;
     declare.queue = name;
     declare.durable = load.durable;
     declare.arguments = arguments;
-    client_.call<amqp::QueueDeclareOk>(declare);
+    (node == 0 ? client_ : others[node - 1]).call<amqp::QueueDeclareOk>(declare);
   }
 }
 

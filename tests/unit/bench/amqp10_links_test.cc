@@ -40,7 +40,7 @@ TEST(Amqp10Transfers, CarryApplicationTrafficWithTheirOwnIdsAndAddresses) {
                          .body_size = 300,
                          .persistent = true,
                          .as_applications = true,
-                         .is_amqp10 = true};
+                         .protocol = Protocol::kAmqp10};
   EXPECT_EQ(common_address(form), std::nullopt);
   std::string buffer;
   std::string_view bytes = PublishBatch(form, 10'000).renewed(1, 3, 0, buffer, UINT32_MAX), payload;
