@@ -7,17 +7,6 @@
 #include "amqp/table.h"
 
 namespace amqp {
-namespace {
-
-// Keys are short and mostly differ early, so a call of memcmp would take longer than this loop.
-bool precedes(std::string_view one, std::string_view other) {
-  for (std::size_t at = 0; at != std::min(one.size(), other.size()); ++at) {
-    if (one[at] != other[at]) return std::char_traits<char>::lt(one[at], other[at]);
-  }
-  return one.size() < other.size();
-}
-
-}  // namespace
 
 std::optional<DecodeError> CanonicalTable::read(std::string_view bytes) {
   entries_.clear();

@@ -3,6 +3,7 @@
 // headers: keys strictly ascending, no 'L', bools 0 or 1. Use one object for the tables of one
 // publisher, because it first tries the order that sorted the previous table. Pure.
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -11,6 +12,15 @@
 #include "amqp/error.h"
 
 namespace amqp {
+
+// The order of keys. They are short and mostly differ early, so a call of memcmp would take longer
+// than this loop.
+inline bool precedes(std::string_view one, std::string_view other) {
+  for (std::size_t at = 0; at != std::min(one.size(), other.size()); ++at) {
+    if (one[at] != other[at]) return std::char_traits<char>::lt(one[at], other[at]);
+  }
+  return one.size() < other.size();
+}
 
 class CanonicalTable {
  public:

@@ -41,6 +41,16 @@ class OutputBuffer {
     size_ += count;
   }
   void append(std::string_view bytes);
+  // Appends what store(char*) writes, which is at most `most` bytes. It returns their end.
+  template <typename Store>
+  void append_stored(std::size_t most, const Store& store) {
+    std::unique_ptr<char[]> large;
+    if (most > kChunkSize / 8) large = std::make_unique_for_overwrite<char[]>(most);
+    char* const begin = large ? large.get() : reserve(most);
+    const auto size = static_cast<std::size_t>(store(begin) - begin);
+    assert(size <= most);
+    large ? append({begin, size}) : commit(size);
+  }
   // Part of the message's body, kept alive until it is written.
   void append_reference(MessageRef message, std::string_view part);
 

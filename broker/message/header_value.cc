@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 
+#include "amqp/canonical_table.h"
 #include "amqp/table.h"
 
 namespace coney {
@@ -85,6 +86,13 @@ bool equal_containers(const HeaderValue& a, const HeaderValue& b) {
   return left && right && *left == *right;
 }
 
+[[gnu::noinline]] void sort_headers(HeaderList& headers) {
+  auto less = [](const Header& a, const Header& b) { return a.key < b.key; };
+  auto same = [](const Header& a, const Header& b) { return a.key == b.key; };
+  std::stable_sort(headers.begin(), headers.end(), less);
+  headers.erase(std::unique(headers.begin(), headers.end(), same), headers.end());
+}
+
 }  // namespace
 
 HeaderValue read_header_value(amqp::Decoder& decoder) {
@@ -119,22 +127,19 @@ std::uint64_t header_hash(const HeaderValue& value) {
   return std::hash<std::string_view>{}(value.data);
 }
 
-HeaderList read_headers(std::string_view encoded_table) {
+[[gnu::flatten]] HeaderList read_headers(std::string_view encoded_table) {
   HeaderList headers;
+  bool ascends = true;
   amqp::Decoder decoder(encoded_table);
   while (!decoder.at_end()) {
     Header header;
     header.key = decoder.short_string();
     header.value = read_header_value(decoder);
     if (!decoder.ok()) break;
+    ascends = ascends && (headers.empty() || amqp::precedes(headers.back().key, header.key));
     headers.push_back(header);
   }
-  auto less = [](const Header& a, const Header& b) { return a.key < b.key; };
-  auto same = [](const Header& a, const Header& b) { return a.key == b.key; };
-  if (!std::is_sorted(headers.begin(), headers.end(), less)) {
-    std::stable_sort(headers.begin(), headers.end(), less);
-  }
-  headers.erase(std::unique(headers.begin(), headers.end(), same), headers.end());
+  if (!ascends) sort_headers(headers);
   return headers;
 }
 

@@ -4,13 +4,15 @@
 
 #include "amqp/properties.h"
 #include "broker/message/header_value.h"
-#include "broker/stomp/text_properties.h"
+#include "broker/stomp/known_headers.h"
 #include "protocols/stomp/destination.h"
 
 namespace coney {
 namespace {
 
-constexpr std::string_view kIdSeparator = "@@";
+using namespace std::string_view_literals;
+
+constexpr std::string_view kMessageLine = "MESSAGE\n", kIdSeparator = "@@";
 constexpr std::string_view kTagWithId = "T_", kTagWithoutId = "Q_";
 
 std::optional<std::int64_t> integer_of(const HeaderValue& value) {
@@ -35,49 +37,67 @@ std::optional<std::int64_t> integer_of(const HeaderValue& value) {
   }
 }
 
-// Many clients take the last of two headers with one name, although the first one counts.
-bool is_written_by_broker(std::string_view name, const amqp::PropertyList& properties) {
-  constexpr std::string_view kAlways[] = {"content-length", "subscription", "destination",
-                                          "message-id",     "redelivered",  "ack"};
-  if (std::ranges::find(kAlways, name) != std::end(kAlways)) return true;
-  const auto* text = std::ranges::find(kTextProperties, name, &TextProperty::header);
-  if (text != std::end(kTextProperties)) {
-    // The broker has checked the property user_id, and a header must not pass for it.
-    return (properties.*text->member).has_value() || name == "user-id";
+// This is rfind(), which would compare at every byte.
+std::size_t last_separator(std::string_view text) {
+  for (std::size_t end = text.size(); end >= kIdSeparator.size();) {
+    const void* found = ::memrchr(text.data() + 1, kIdSeparator.back(), end - 1);
+    if (!found) break;
+    end = static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
+    if (text[end - 1] == kIdSeparator.front()) return end - 1;
   }
-  return (properties.delivery_mode && name == "persistent") ||
-         (properties.priority && name == "priority") ||
-         (properties.timestamp && name == "timestamp");
+  return std::string_view::npos;
 }
 
-void append_own_headers(std::string& out, const amqp::PropertyList& properties) {
-  if (!properties.headers || properties.headers->empty()) return;
+// Many clients take the last of two headers with one name, although the first one counts.
+bool is_written_by_broker(std::string_view name, const amqp::PropertyList& properties) {
+  const KnownHeader* known = find_known_header(name);
+  if (!known) return false;
+  switch (known->role) {
+    case KnownHeader::Role::kText:
+      // The broker has checked the property user_id, and a header must not pass for it.
+      return (properties.*known->text).has_value() || name == "user-id";
+    case KnownHeader::Role::kPersistent:
+      return properties.delivery_mode.has_value();
+    case KnownHeader::Role::kPriority:
+      return properties.priority.has_value();
+    case KnownHeader::Role::kTimestamp:
+      return properties.timestamp.has_value();
+    default:
+      return true;
+  }
+}
+
+char* store_own_headers(char* to, const amqp::PropertyList& properties) {
+  if (!properties.headers || properties.headers->empty()) return to;
   for (const auto& [name, value] : read_headers(*properties.headers)) {
     if (is_written_by_broker(name, properties)) continue;
     if (value.tag == 'S' || value.tag == 'x') {
-      stomp::append_header(out, name, value.data);
+      to = stomp::store_header(to, name, value.data);
     } else if (const auto number = integer_of(value)) {
-      stomp::append_header(out, name, std::to_string(*number));
+      to = stomp::store_header(to, name, stomp::Digits(*number).text());
     }
   }
+  return to;
 }
 
-void append_properties(std::string& out, const amqp::PropertyList& properties) {
-  for (const auto& [header, member] : kTextProperties) {
-    const std::optional<std::string_view>& value = properties.*member;
+char* store_properties(char* to, const amqp::PropertyList& properties) {
+  for (const auto& [name, role, text] : kKnownHeaders) {
+    if (!text) break;
+    const std::optional<std::string_view>& value = properties.*text;
     if (!value) continue;
-    if (member == &amqp::PropertyList::reply_to && !stomp::is_reply_destination(*value)) {
-      stomp::append_header(out, header, std::string(stomp::kReplyQueuePrefix).append(*value));
+    if (text == &amqp::PropertyList::reply_to && !stomp::is_reply_destination(*value)) {
+      to = stomp::store_header(to, name, std::string(stomp::kReplyQueuePrefix).append(*value));
     } else {
-      stomp::append_header(out, header, *value);
+      to = stomp::store_header(to, name, *value);
     }
   }
   if (const auto time = properties.timestamp)
-    stomp::append_header(out, "timestamp", std::to_string(*time));
+    to = stomp::store_header(to, "timestamp", stomp::Digits(*time).text());
   if (const auto priority = properties.priority)
-    stomp::append_header(out, "priority", std::to_string(*priority));
+    to = stomp::store_header(to, "priority", stomp::Digits(*priority).text());
   if (const auto mode = properties.delivery_mode)
-    stomp::append_header(out, "persistent", *mode == 2 ? "true" : std::to_string(*mode));
+    to = stomp::store_header(to, "persistent", *mode == 2 ? "true" : stomp::Digits(*mode).text());
+  return to;
 }
 
 }  // namespace
@@ -95,11 +115,11 @@ std::optional<std::string_view> stomp_subscription_id(std::string_view consumer_
 
 // The id of a subscription may contain the separator, so the text is read from its end.
 std::optional<StompMessageId> parse_stomp_message_id(std::string_view text) {
-  const std::size_t second = text.rfind(kIdSeparator);
+  const std::size_t second = last_separator(text);
   if (second == std::string_view::npos) return std::nullopt;
   const auto tag = stomp::parse_number<DeliveryTag>(text.substr(second + kIdSeparator.size()));
   text = text.substr(0, second);
-  const std::size_t first = text.rfind(kIdSeparator);
+  const std::size_t first = last_separator(text);
   if (first == std::string_view::npos || !tag || *tag == 0) return std::nullopt;
   return StompMessageId{text.substr(0, first), text.substr(first + kIdSeparator.size()), *tag};
 }
@@ -108,7 +128,7 @@ std::optional<StompMessageId> parse_stomp_message_id(std::string_view text) {
 
 // The first lines of the frame are followed by the beginning of its message-id.
 std::string message_frame_prefix(std::string_view consumer_tag, std::string_view session) {
-  std::string prefix = "MESSAGE\n";
+  std::string prefix(kMessageLine);
   if (const auto id = stomp_subscription_id(consumer_tag))
     stomp::append_header(prefix, "subscription", *id);
   stomp::append_escaped(prefix, consumer_tag);
@@ -116,26 +136,29 @@ std::string message_frame_prefix(std::string_view consumer_tag, std::string_view
   return prefix;
 }
 
-void append_message_head(std::string& out, const StompDelivery& delivery, const Message& message,
+char* store_message_head(char* to, const StompDelivery& delivery, const Message& message,
                          std::string_view content_header) {
-  const std::size_t lines = delivery.prefix.rfind('\n') + 1;
+  const auto store = [&to](const auto&... texts) {
+    ((to = amqp::wire::store_bytes(to, texts)), ...);
+  };
+  // The prefix has at most one header.
+  const std::size_t lines =
+      std::max(kMessageLine.size(), delivery.prefix.find('\n', kMessageLine.size()) + 1);
   const std::string_view id = delivery.prefix.substr(lines);
-  const std::string tag = std::to_string(delivery.tag);
+  const stomp::Digits tag(delivery.tag);
   thread_local std::string destination;
   destination.clear();
   stomp::append_destination(destination, message.exchange(), message.routing_key(),
                             delivery.topic_exchange);
-  out.append(delivery.prefix.substr(0, lines)).append("destination:");
-  stomp::append_escaped(out, destination);
-  out.append("\nmessage-id:").append(id).append(tag);
-  out.append(delivery.redelivered ? "\nredelivered:true\n" : "\nredelivered:false\n");
-  if (delivery.has_ack_header) out.append("ack:").append(id).append(tag) += '\n';
+  store(delivery.prefix.substr(0, lines), "destination:"sv);
+  to = stomp::store_escaped(to, destination);
+  store("\nmessage-id:"sv, id, tag.text());
+  store(delivery.redelivered ? "\nredelivered:true\n"sv : "\nredelivered:false\n"sv);
+  if (delivery.has_ack_header) store("ack:"sv, id, tag.text(), "\n"sv);
   amqp::PropertyList properties;
-  if (!properties.read(content_header.substr(amqp::kContentHeaderSize))) {
-    append_own_headers(out, properties);
-    append_properties(out, properties);
-  }
-  stomp::end_headers(out, message.body().size());
+  if (!properties.read(content_header.substr(amqp::kContentHeaderSize)))
+    to = store_properties(store_own_headers(to, properties), properties);
+  return stomp::store_end_of_headers(to, message.body().size());
 }
 
 }  // namespace coney

@@ -35,8 +35,16 @@ struct StompDelivery {
   bool has_ack_header = false;
 };
 
-// Appends the frame up to its body. `content_header` is the message's own or takes its place.
-void append_message_head(std::string& out, const StompDelivery& delivery, const Message& message,
+// Stores the frame up to its body, and returns the end. `content_header` is the message's own or
+// takes its place.
+char* store_message_head(char* to, const StompDelivery& delivery, const Message& message,
                          std::string_view content_header);
+// The room that this needs. No escape and no integer's text more than triples the size of a field.
+inline std::size_t room_for_message_head(const StompDelivery& delivery, const Message& message,
+                                         std::string_view content_header) {
+  constexpr std::size_t kNamesAndNumbers = 400;  // Of all headers that the broker may write.
+  return kNamesAndNumbers + 2 * delivery.prefix.size() +
+         3 * (message.routing().size() + content_header.size());
+}
 
 }  // namespace coney

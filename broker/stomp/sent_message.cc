@@ -2,11 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
+#include "amqp/canonical_table.h"
 #include "broker/message/direct_reply.h"
+#include "broker/stomp/known_headers.h"
 #include "broker/stomp/stomp_answers.h"
-#include "broker/stomp/text_properties.h"
 
 namespace coney {
 namespace {
@@ -15,6 +14,10 @@ constexpr std::size_t kShortStringSize = 255;
 
 stomp::Error invalid_sent_header(std::string detail) {
   return {"Invalid header", std::move(detail)};
+}
+
+std::size_t encoded_size(const stomp::Header& header) {
+  return header.name.size() + header.value.size() + 6;  // With two lengths and the type.
 }
 
 }  // namespace
@@ -28,7 +31,7 @@ std::optional<stomp::Error> SentMessage::read(const stomp::Frame& frame, std::si
   std::size_t size = kFixedSize;
   for (const stomp::Header& header : frame.headers) {
     if (auto error = take(header)) return error;
-    size += header.name.size() + header.value.size() + 6;  // With two lengths and the type.
+    size += encoded_size(header);
   }
   if (max_size != 0 && size > max_size)
     return invalid_sent_header(fmt::format("The headers take more than {} bytes.\n", max_size));
@@ -37,40 +40,50 @@ std::optional<stomp::Error> SentMessage::read(const stomp::Frame& frame, std::si
 }
 
 std::optional<stomp::Error> SentMessage::take(const stomp::Header& header) {
+  using Role = KnownHeader::Role;
   const auto& [name, value] = header;
-  if (name == "destination") return std::nullopt;
-  if (name == "message-id") return invalid_sent_header("'message-id' is not allowed on 'SEND'.\n");
-  const auto* text = std::ranges::find(kTextProperties, name, &TextProperty::header);
-  if (text != std::end(kTextProperties)) {
+  const KnownHeader* known = find_known_header(name);
+  if (!known || known->role == Role::kOfDelivery) return take_other(header);
+  if (known->role == Role::kText) {
     if (value.size() > kShortStringSize)
       return invalid_sent_header(fmt::format("'{}' is longer than 255 bytes.\n", name));
-    properties_.*text->member = value;
-  } else if (name == "persistent") {
+    properties_.*known->text = value;
+  } else if (known->role == Role::kPersistent) {
     if (value == "true" || value == "True") properties_.delivery_mode = 2;
-  } else if (name == "priority") {
+  } else if (known->role == Role::kPriority) {
     properties_.priority = stomp::parse_number<std::uint8_t>(value);
     if (!properties_.priority) return malformed_stomp_header(name, "a number from 0 to 255");
-  } else if (name == "timestamp") {
+  } else if (known->role == Role::kTimestamp) {
     properties_.timestamp = stomp::parse_number<std::uint64_t>(value);
     if (!properties_.timestamp) return malformed_stomp_header(name, "a number");
-  } else if (name.size() > kShortStringSize || !amqp::is_utf8(name)) {
-    return invalid_sent_header("The name of a header must be UTF-8 of at most 255 bytes.\n");
-  } else {
-    has_copies_ = has_copies_ || name == "CC" || name == "BCC";
-    others_.push_back(header);
+  } else if (known->role == Role::kMessageId) {
+    return invalid_sent_header("'message-id' is not allowed on 'SEND'.\n");
   }
   return std::nullopt;
 }
 
-// The broker keeps the headers of every message sorted by key.
+std::optional<stomp::Error> SentMessage::take_other(const stomp::Header& header) {
+  if (header.name.size() > kShortStringSize || !amqp::is_utf8(header.name))
+    return invalid_sent_header("The name of a header must be UTF-8 of at most 255 bytes.\n");
+  has_copies_ = has_copies_ || header.name == "CC" || header.name == "BCC";
+  // The broker keeps the headers of every message sorted by key, and a frame has only a few.
+  others_.emplace_back();
+  auto place = others_.end() - 1;
+  for (; place != others_.begin() && amqp::precedes(header.name, place[-1].name); --place)
+    *place = place[-1];
+  *place = header;
+  return std::nullopt;
+}
+
 void SentMessage::encode_headers() {
-  std::ranges::sort(others_, {}, &stomp::Header::name);
-  table_.clear();
-  amqp::Encoder encoder(table_);
+  std::size_t size = 0;
+  for (const stomp::Header& header : others_) size += encoded_size(header);
+  table_.resize(size);
+  char* to = table_.data();
   for (const auto& [name, value] : others_) {
-    encoder.short_string(name);
-    encoder.u8('S');
-    encoder.long_string(value);
+    to = amqp::wire::store(amqp::wire::store_short_string(to, name), 'S');
+    to = amqp::wire::store(to, static_cast<std::uint32_t>(value.size()));
+    to = amqp::wire::store_bytes(to, value);
   }
   properties_.headers = table_;
 }

@@ -31,6 +31,7 @@ class SentMessage {
 
  private:
   std::optional<stomp::Error> take(const stomp::Header& header);
+  std::optional<stomp::Error> take_other(const stomp::Header& header);
   void encode_headers();
 
   amqp::PropertyList properties_;

@@ -25,6 +25,7 @@ void StompAcknowledger::settle(const stomp::Frame& frame) {
   const auto tag = read_tag(frame);
   if (!tag) return;
   if (transactions_.has_to_hold(frame)) {
+    end_batch();
     if (transactions_.hold(frame)) answers_.accept();
     return;
   }
@@ -33,14 +34,24 @@ void StompAcknowledger::settle(const stomp::Frame& frame) {
   if (delivery || subscriptions.unacked().may_be_late(*tag)) answers_.accept();
   if (delivery && unsettled_.contains(delivery->consumer))
     return settle_up_to(*tag, delivery->consumer, settlement_of(frame));
+  if (delivery && frame.command == stomp::Command::kAck)
+    return acknowledged_.add(subscriptions.unacked().take(*tag));
+  end_batch();
   channel_.scope().handles(amqp::BasicAck::kMethod.id);
   subscriptions.settlements().settle(*tag, false, settlement_of(frame));
+}
+
+void StompAcknowledger::end_batch() {
+  if (acknowledged_.runs.empty()) return;
+  UnackedRuns told = std::exchange(acknowledged_, {});
+  channel_.subscriptions().settlements().tell_queues(told, Settlement::kAcknowledge);
 }
 
 // Tells the client and returns nullopt if the frame names no message of this connection.
 std::optional<DeliveryTag> StompAcknowledger::read_tag(const stomp::Frame& frame) {
   const ConnectionIdentity& identity = channel_.scope().connection().identity();
-  const char* header = identity.protocol == ClientProtocol::kStomp12 ? "id" : "message-id";
+  const std::string_view header =
+      identity.protocol == ClientProtocol::kStomp12 ? "id" : "message-id";
   const auto text = frame.find(header);
   const auto id = parse_stomp_message_id(text.value_or(""));
   Subscriptions& subscriptions = channel_.subscriptions();

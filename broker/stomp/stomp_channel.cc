@@ -32,7 +32,8 @@ void StompChannel::continue_commit() {
 void StompChannel::dispatch(const stomp::Frame& frame) {
   using stomp::Command;
   scope().begin_request();
-  if (frame.command != Command::kSend) end_batch();
+  if (frame.command != Command::kSend) sender_.end_batch();
+  if (frame.command != Command::kAck) acknowledger_.end_batch();
   switch (frame.command) {
     case Command::kSend:
       return sender_.send(frame);
@@ -99,18 +100,15 @@ void StompChannel::write_message(const Consumer& consumer, DeliveryTag tag, bool
                                  const MessageRef& message, std::string_view content_header) {
   const bool has_ack_header =
       !consumer.no_ack && connection_.identity().protocol == ClientProtocol::kStomp12;
-  thread_local std::string frame;
-  frame.clear();
-  append_message_head(
-      frame,
-      {consumer.prefix, scope().config().stomp.topic_exchange, tag, redelivered, has_ack_header},
-      *message, content_header);
+  const StompDelivery delivery{consumer.prefix, scope().config().stomp.topic_exchange, tag,
+                               redelivered, has_ack_header};
   OutputBuffer& output = connection_.output();
+  output.append_stored(room_for_message_head(delivery, *message, content_header), [&](char* to) {
+    return store_message_head(to, delivery, *message, content_header);
+  });
   const std::string_view body = message->body();
-  if (body.size() < OutputBuffer::kReferenceFrom)
-    return output.append(frame.append(body).append(stomp::kFrameEnd));
-  output.append(frame);
-  output.append_reference(message, body);
+  body.size() < OutputBuffer::kReferenceFrom ? output.append(body)
+                                             : output.append_reference(message, body);
   output.append(stomp::kFrameEnd);
 }
 

@@ -2,6 +2,7 @@
 
 from conformance.checks import expect
 
+from .client import encode
 from .stage import in_fresh_vhost
 
 
@@ -28,6 +29,18 @@ def individual(place):
     client.call("ACK", message_id=ids[1])
     client.call("DISCONNECT")
     expect(place.drain("q"), ["0", "2"])
+
+
+@in_fresh_vhost("ACK frames in one write count although the next frame ends the connection")
+def together(place):
+    for queue in ("repeated", "malformed", "disconnect"):
+        client, ids = subscribed(place, queue, 4, ack="client-individual")
+        last = {"repeated": encode("ACK", id=ids[0]), "malformed": b"ACK\nid\n\n\0",
+                "disconnect": encode("DISCONNECT", receipt="r")}[queue]
+        client.link.sendall(b"".join(encode("ACK", id=ids[n]) for n in (0, 1, 3)) + last)
+        client.expect("RECEIPT" if queue == "disconnect" else "ERROR")
+        client.expect_end()
+        expect(place.drain(queue), ["2"])
 
 
 @in_fresh_vhost("NACK requeues, or dead-letters with requeue:false")

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "amqp/wire.h"
+#include "protocols/stomp/byte_search.h"
 
 namespace stomp {
 namespace {
@@ -33,6 +34,7 @@ const DestinationForm* form_of(std::string_view text) {
 }
 
 std::string with_slashes(std::string_view text) {
+  if (!has_byte(text, [](auto byte) { return byte == '%'; })) return std::string(text);
   std::string decoded;
   for (std::size_t at = 0; (at = text.find("%2F")) != std::string_view::npos;) {
     decoded.append(text.substr(0, at)) += '/';
@@ -79,9 +81,14 @@ std::variant<Destination, Error> read_destination(std::string_view text) {
 
 void append_percent_encoded(std::string& out, std::string_view text) {
   constexpr std::string_view kDigits = "0123456789ABCDEF";
+  // Bytes beyond ASCII are negative.
+  constexpr auto kIsEncoded = [](auto byte) {
+    return (byte < ' ') | (byte == '/') | (byte == '%');
+  };
+  if (!has_byte(text, kIsEncoded)) return void(out.append(text));
   for (const char letter : text) {
     const auto byte = static_cast<unsigned char>(letter);
-    if (byte >= ' ' && byte < 0x80 && byte != '/' && byte != '%') {
+    if (kIsEncoded(static_cast<signed char>(letter)) == 0) {
       out += letter;
     } else {
       out.append({'%', kDigits[byte >> 4], kDigits[byte & 15]});

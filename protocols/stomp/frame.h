@@ -34,6 +34,14 @@ struct Header {
   bool operator==(const Header&) const = default;
 };
 
+// A hash that is quicker than a comparison of two names, and below kNameHashes.
+inline constexpr std::size_t kNameHashes = 64;
+constexpr std::size_t hash_of_name(std::string_view name) {
+  if (name.empty()) return 0;
+  const std::size_t first = static_cast<std::uint8_t>(name.front());
+  return (name.size() * 1 + first * 47 + static_cast<std::uint8_t>(name.back())) % kNameHashes;
+}
+
 // All members are views. Headers are unescaped, and no name occurs twice.
 struct Frame {
   Command command = Command::kUnknown;

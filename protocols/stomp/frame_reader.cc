@@ -8,10 +8,8 @@ namespace {
 
 constexpr std::size_t kNowhere = std::string_view::npos;
 
-// Removes the first line from `text`, and returns it without its end. REQUIRES: there is one.
-std::string_view take_line(std::string_view& text) {
-  std::string_view line = text.substr(0, text.find('\n'));
-  text.remove_prefix(line.size() + 1);
+std::string_view line_between(std::string_view head, std::size_t begin, std::size_t end) {
+  std::string_view line(head.data() + begin, end - begin);
   if (line.ends_with('\r')) line.remove_suffix(1);
   return line;
 }
@@ -78,9 +76,10 @@ FrameReader::Result FrameReader::advance(std::string_view bytes) {
 
 FrameReader::MaybeFault FrameReader::find_head(std::string_view bytes) {
   const std::size_t from = progress_.searched;
-  std::size_t& at = progress_.searched;
+  if (from == 0) line_ends_.clear();
+  std::size_t at = from;
   while (at != bytes.size() && progress_.head_size == 0 &&
-         progress_.lines <= kMostHeaderLines + 1) {
+         line_ends_.size() <= kMostHeaderLines + 1) {
     const std::size_t line_end = bytes.find('\n', at);
     at = line_end == kNowhere ? bytes.size() : line_end + 1;
     if (line_end == kNowhere) break;
@@ -88,11 +87,12 @@ FrameReader::MaybeFault FrameReader::find_head(std::string_view bytes) {
     if (before.ends_with('\n') || before.ends_with("\n\r")) {
       progress_.head_size = at;
     } else {
-      ++progress_.lines;
+      line_ends_.push_back(line_end);
     }
   }
+  progress_.searched = at;
   if (bytes.substr(0, at).find('\0', from) != kNowhere) return FrameFault::kNulInHeaders;
-  if (progress_.lines > kMostHeaderLines + 1) return FrameFault::kTooManyHeaders;
+  if (line_ends_.size() > kMostHeaderLines + 1) return FrameFault::kTooManyHeaders;
   return std::nullopt;
 }
 
@@ -125,9 +125,11 @@ FrameReader::MaybeFault FrameReader::parse_head(std::string_view head) {
   unescaped_.clear();
   if (has_escapes) unescaped_.reserve(head.size());  // So that no view moves.
   frame_.headers.clear();
-  frame_.name = take_line(head);
+  name_bits_ = 0;
+  frame_.name = line_between(head, 0, line_ends_.front());
   frame_.command = command_named(frame_.name);
-  for (std::string_view line = take_line(head); !line.empty(); line = take_line(head)) {
+  for (std::size_t at = 1; at != line_ends_.size(); ++at) {
+    const std::string_view line = line_between(head, line_ends_[at - 1] + 1, line_ends_[at]);
     if (const auto fault = add_header(line, has_escapes)) return fault;
   }
   const bool is_connect = frame_.command == Command::kConnect;
@@ -141,7 +143,10 @@ FrameReader::MaybeFault FrameReader::add_header(std::string_view line, bool has_
   Header header{line.substr(0, colon), line.substr(colon + 1)};
   if (has_escapes && !(unescape(header.name) && unescape(header.value)))
     return FrameFault::kUnknownEscape;
-  if (frame_.find(header.name)) return std::nullopt;  // The first value counts.
+  const std::uint64_t bit = std::uint64_t{1} << hash_of_name(header.name);
+  if ((name_bits_ & bit) != 0 && frame_.find(header.name))
+    return std::nullopt;  // The first value counts.
+  name_bits_ |= bit;
   if (frame_.headers.size() == kMostHeaders) return FrameFault::kTooManyHeaders;
   frame_.headers.push_back(header);
   return std::nullopt;

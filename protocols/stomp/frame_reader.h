@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "protocols/stomp/frame.h"
 
@@ -59,7 +60,6 @@ class FrameReader {
   // What is known of an incomplete frame. The head is all in front of the body.
   struct Progress {
     std::size_t searched = 0;
-    std::size_t lines = 0;
     std::size_t head_size = 0;  // 0 until the head is complete.
     std::optional<std::size_t> body_size;
   };
@@ -77,6 +77,8 @@ class FrameReader {
   std::size_t max_size_;
   Version version_ = Version::k10;
   Progress progress_;
+  std::vector<std::size_t> line_ends_;  // Of the command and the headers that have been found.
+  std::uint64_t name_bits_ = 0;         // Has a bit for the hash of each name in frame_.
   Frame frame_;
   std::string unescaped_;  // Has the names and values of frame_ that had escapes.
 };

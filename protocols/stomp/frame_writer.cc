@@ -1,39 +1,65 @@
 #include "protocols/stomp/frame_writer.h"
 
-#include <algorithm>
-
+#include "amqp/wire.h"
+#include "protocols/stomp/byte_search.h"
 #include "protocols/stomp/negotiation.h"
 
 namespace stomp {
+namespace {
+
+using amqp::wire::store;
+using amqp::wire::store_bytes;
+
+constexpr auto kNeedsEscape = [](auto byte) {
+  return (byte == ':') | (byte == '\n') | (byte == '\r') | (byte == '\\');
+};
+
+// `most` is the room that `write` needs.
+void append_stored(std::string& out, std::size_t most, const auto& write) {
+  const std::size_t begin = out.size();
+  out.resize(begin + most);
+  out.resize(static_cast<std::size_t>(write(&out[begin]) - out.data()));
+}
+
+}  // namespace
+
+char* store_escaped(char* to, std::string_view text) {
+  if (!has_byte(text, kNeedsEscape)) return store_bytes(to, text);
+  for (const char byte : text) {
+    if (kNeedsEscape(byte) != 0) *to++ = '\\';
+    *to++ = byte == ':' ? 'c' : byte == '\n' ? 'n' : byte == '\r' ? 'r' : byte;
+  }
+  return to;
+}
+
+char* store_header(char* to, std::string_view name, std::string_view value) {
+  constexpr auto kIsNul = [](auto byte) { return byte == '\0'; };
+  constexpr auto kIsSpecial = [](auto byte) { return kNeedsEscape(byte) | (byte == '\0'); };
+  if (name.empty()) return to;
+  if (!has_byte(name, kIsSpecial) && !has_byte(value, kIsSpecial)) [[likely]]
+    return store(store_bytes(store(store_bytes(to, name), ':'), value), '\n');
+  if (has_byte(name, kIsNul) || has_byte(value, kIsNul)) return to;
+  return store(store_escaped(store(store_escaped(to, name), ':'), value), '\n');
+}
+
+char* store_end_of_headers(char* to, std::size_t body_size) {
+  if (body_size != 0)
+    to = store(store_bytes(store_bytes(to, "content-length:"), Digits(body_size).text()), '\n');
+  return store(to, '\n');
+}
 
 void append_escaped(std::string& out, std::string_view text) {
-  const auto is_special = [](char byte) {
-    return byte == ':' || byte == '\n' || byte == '\r' || byte == '\\';
-  };
-  while (true) {
-    const auto plain = std::ranges::find_if(text, is_special) - text.begin();
-    out.append(text.data(), static_cast<std::size_t>(plain));
-    text.remove_prefix(static_cast<std::size_t>(plain));
-    if (text.empty()) return;
-    const char byte = text.front();
-    out += '\\';
-    out += byte == ':' ? 'c' : byte == '\n' ? 'n' : byte == '\r' ? 'r' : '\\';
-    text.remove_prefix(1);
-  }
+  append_stored(out, 2 * text.size(), [=](char* to) { return store_escaped(to, text); });
 }
 
 void append_header(std::string& out, std::string_view name, std::string_view value) {
-  const auto has_nul = [](std::string_view text) { return text.find('\0') != text.npos; };
-  if (name.empty() || has_nul(name) || has_nul(value)) return;
-  append_escaped(out, name);
-  out += ':';
-  append_escaped(out, value);
-  out += '\n';
+  append_stored(out, 2 * (name.size() + value.size() + 1),
+                [=](char* to) { return store_header(to, name, value); });
 }
 
 void end_headers(std::string& out, std::size_t body_size) {
-  if (body_size != 0) out.append("content-length:").append(std::to_string(body_size)) += '\n';
-  out += '\n';
+  constexpr std::size_t kMost = 40;
+  append_stored(out, kMost, [=](char* to) { return store_end_of_headers(to, body_size); });
 }
 
 std::string encode_frame(std::string_view command, const std::vector<Header>& headers,

@@ -204,5 +204,16 @@ TEST(OutputBuffer, AnyMixComesOutInOrder) {
   EXPECT_EQ(content(buffer, 100'000), expected.substr(read));
 }
 
+TEST(OutputBuffer, TakesOnlyWhatWasStoredInRoomOfAnySize) {
+  OutputBuffer buffer;
+  std::string expected;
+  for (const std::size_t most : {10U, 3000U, 200'000U, 10U}) {
+    const std::string bytes(most / 2, static_cast<char>(most));
+    buffer.append_stored(most, [&bytes](char* to) { return to + bytes.copy(to, bytes.size()); });
+    expected += bytes;
+  }
+  EXPECT_EQ(content(buffer), expected);
+}
+
 }  // namespace
 }  // namespace coney

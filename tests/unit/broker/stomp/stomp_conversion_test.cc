@@ -5,6 +5,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "broker/stomp/known_headers.h"
 #include "broker/stomp/message_frame.h"
 #include "broker/stomp/sent_message.h"
 #include "broker/stomp/stomp_declarations.h"
@@ -16,11 +17,15 @@ namespace {
 
 using StompHeaders = std::vector<stomp::Header>;
 
-std::string message_head_of(const Message& message, bool has_ack_header = false) {
+std::string message_head_of(const Message& message, bool has_ack_header = false,
+                            DeliveryTag tag = 7) {
   const std::string prefix = message_frame_prefix(stomp_consumer_tag("a:b", ""), "session-1");
-  std::string head;
-  append_message_head(head, {prefix, "amq.topic", 7, true, has_ack_header}, message,
-                      message.header());
+  const StompDelivery delivery{prefix, "amq.topic", tag, true, has_ack_header};
+  const std::size_t room = room_for_message_head(delivery, message, message.header());
+  std::string buffer(2 * room, '\0');
+  std::string head(buffer.data(),
+                   store_message_head(buffer.data(), delivery, message, message.header()));
+  EXPECT_LE(head.size(), room);
   return head;
 }
 
@@ -151,6 +156,33 @@ TEST(FuzzSeeds, StompConnection) {
     ++seeds;
   }
   EXPECT_GE(seeds, 5u);
+}
+
+TEST(StompMessages, TheFieldsThatGrowMostFitTheRoomOfAHead) {
+  for (const std::size_t size : {0U, 1U, 255U}) {
+    const std::string colons(size, ':'), slashes(size, '/');
+    amqp::PropertyList properties{.delivery_mode = 2, .priority = 255, .timestamp = UINT64_MAX};
+    for (const KnownHeader& each : kKnownHeaders) {
+      if (each.text) properties.*each.text = colons;
+    }
+    std::string table, header;
+    for (std::size_t name = 1; name <= size; ++name)
+      table.append({'\1', static_cast<char>(name), 'l', '\x80'}).append(7, '\0');
+    properties.headers = table;
+    amqp::encode_content_header(header, size, properties);
+    MessageBuilder message(slashes, slashes, header, size, true);
+    message.append(colons);
+    EXPECT_THAT(message_head_of(*message.finish(), true, UINT64_MAX),
+                testing::HasSubstr("\ntimestamp:18446744073709551615\npriority:255\n"));
+  }
+}
+
+TEST(StompMessages, AMessageIdIsSplitAtItsLastTwoSeparators) {
+  const StompMessageId id = parse_stomp_message_id("T_a@@b@@@s@t@@7").value_or(StompMessageId{});
+  EXPECT_EQ(id.consumer_tag, "T_a@@b@");
+  EXPECT_EQ(id.session, "s@t");
+  for (const char* text : {"", "@", "@@", "@@7", "@@@7", "a@s@@7"})
+    EXPECT_FALSE(parse_stomp_message_id(text)) << text;
 }
 
 }  // namespace

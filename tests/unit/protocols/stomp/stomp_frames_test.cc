@@ -164,5 +164,29 @@ TEST(FuzzSeeds, StompFrames) {
   coney::run_seeds("stomp", fuzz::frames);
 }
 
+TEST(StompWriter, FindsASpecialByteAtEveryPlaceOfAnyLength) {
+  const auto written = [](const std::string& name, const std::string& value) {
+    std::string out;
+    append_header(out, name, value);
+    return out;
+  };
+  for (std::size_t size = 1; size != 70; ++size) {
+    for (std::size_t at = 0; at != size; ++at) {
+      const auto with = [=](const std::string& part) {
+        return std::string(size, 'x').replace(at, 1, part);
+      };
+      ASSERT_EQ(written("n", with("\n")), "n:" + with("\\n") + "\n");
+      ASSERT_EQ(written(with(":"), "v"), with("\\c") + ":v\n");
+      ASSERT_EQ(written("n", with("\0"s)), "");
+    }
+  }
+}
+
+TEST(StompReader, KeepsHeadersWhoseNamesHaveTheSameHash) {
+  static_assert(hash_of_name("a1z") == hash_of_name("a2z"));
+  EXPECT_THAT(read_whole("SEND\na1z:1\na2z:2\na2z:3\n\n\0"s).frames,
+              ElementsAre(OwnFrame{"SEND", {{"a1z", "1"}, {"a2z", "2"}}, ""}));
+}
+
 }  // namespace
 }  // namespace stomp
