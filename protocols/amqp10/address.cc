@@ -99,6 +99,7 @@ std::string percent_encode(std::string_view text) {
 }
 
 std::optional<std::string> percent_decode(std::string_view text) {
+  if (text.find('%') == std::string_view::npos) return std::string(text);
   std::string out;
   for (std::size_t at = 0; at != text.size(); ++at) {
     if (text[at] != '%') {
