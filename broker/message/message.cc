@@ -7,9 +7,10 @@
 
 namespace coney {
 
-inline char* MessageBuilder::allocate(const Sizes& sizes, std::size_t blind_size, bool persistent) {
-  void* memory =
-      std::malloc(sizeof(Message) + sizes.routing + sizes.header + sizes.body + blind_size);
+inline char* MessageBuilder::allocate(const Sizes& sizes, std::size_t blind_size, bool persistent,
+                                      bool borrows) {
+  const std::size_t bytes = sizes.routing + sizes.header + sizes.body + blind_size;
+  void* memory = std::malloc(sizeof(Message) + (borrows ? sizeof(Message::Loan) : bytes));
   if (!memory) throw std::bad_alloc();
   auto* message = new (memory) Message;
   message->routing_size_ = static_cast<std::uint16_t>(sizes.routing);
@@ -17,8 +18,9 @@ inline char* MessageBuilder::allocate(const Sizes& sizes, std::size_t blind_size
   message->body_size_ = sizes.body;
   message->blind_size_ = static_cast<std::uint32_t>(blind_size);
   message->persistent_ = persistent;
+  message->borrows_ = borrows;
   message_.message_ = message;
-  return message->data();
+  return message->own_data();
 }
 
 MessageBuilder::MessageBuilder(std::string_view exchange, std::string_view routing_key,
@@ -38,6 +40,19 @@ MessageBuilder::MessageBuilder(std::string_view bytes, const Sizes& sizes, bool 
   std::memcpy(allocate(sizes, blind_size, persistent), bytes.data(), bytes.size());
 }
 
+MessageRef MessageBuilder::borrowing(std::shared_ptr<const void> owner, std::string_view bytes,
+                                     const Sizes& sizes, bool persistent) {
+  const std::size_t blind_size = bytes.size() - sizes.routing - sizes.header - sizes.body;
+  MessageBuilder builder;
+  new (builder.allocate(sizes, blind_size, persistent, true))
+      Message::Loan{bytes.data(), std::move(owner)};
+  return builder.finish();
+}
+
+void Message::end_loan() {
+  std::destroy_at(loan());
+}
+
 MessageRef MessageBuilder::like(const Message& other, std::string_view body) {
   assert(body.size() == other.body_size_ && other.blind_size_ == 0 && !other.has_died());
   MessageBuilder builder;
@@ -49,7 +64,8 @@ MessageRef MessageBuilder::like(const Message& other, std::string_view body) {
 
 void MessageBuilder::append(std::string_view body_part) {
   Message& message = *message_.message_;
-  char* end = message.data() + message.routing_size_ + message.header_size_ + message.body_size_;
+  char* end =
+      message.own_data() + message.routing_size_ + message.header_size_ + message.body_size_;
   amqp::wire::store_bytes(end - missing_, body_part);
   missing_ -= body_part.size();
 }

@@ -3,11 +3,12 @@
 // intrusive count. It holds the bytes in the form in which they leave again: exchange and routing
 // key as two short strings, the payload of the content header frame, the body. Behind them stands
 // a trailer, which nobody receives: the keys of BCC, by which a message that dies is routed again,
-// or an MqttTrailer.
+// or an MqttTrailer. A message may also borrow these bytes from the chunk that it was read in.
 
 #include <atomic>
 #include <cstdint>
 #include <cstdlib>
+#include <memory>
 #include <string_view>
 #include <utility>
 
@@ -54,14 +55,27 @@ class Message {
   enum class Life : std::uint8_t { kAsPublished, kDied, kDiedWithNewKey };
   Message() = default;
 
-  char* data() { return reinterpret_cast<char*>(this + 1); }
-  const char* data() const { return reinterpret_cast<const char*>(this + 1); }
+  // Takes the place of the bytes.
+  struct Loan {
+    const char* data;
+    std::shared_ptr<const void> owner;
+  };
+
+  char* own_data() { return reinterpret_cast<char*>(this + 1); }
+  const Loan* loan() const { return reinterpret_cast<const Loan*>(this + 1); }
+  const char* data() const {
+    if (borrows_) [[unlikely]]
+      return loan()->data;
+    return reinterpret_cast<const char*>(this + 1);
+  }
+  void end_loan();
 
   std::atomic<std::uint32_t> references_{1};
   std::uint32_t header_size_ = 0;
   std::uint32_t blind_size_ = 0;
   std::uint16_t routing_size_ = 0;
-  bool persistent_ = false;
+  bool persistent_ : 1 = false;
+  bool borrows_ : 1 = false;
   Life life_ = Life::kAsPublished;
   std::uint64_t body_size_ = 0;
 };
@@ -98,6 +112,8 @@ class MessageRef {
     // The last holder needs no locked instruction.
     if (message_->references_.load(std::memory_order_acquire) == 1 ||
         message_->references_.fetch_sub(1, std::memory_order_acq_rel) == 1) {
+      if (message_->borrows_) [[unlikely]]
+        message_->end_loan();
       std::free(message_);
     }
   }
@@ -120,6 +136,10 @@ class MessageBuilder {
   };
   MessageBuilder(std::string_view bytes, const Sizes& sizes, bool persistent);
 
+  // The same without a copy. `owner` keeps the bytes alive and unchanged.
+  static MessageRef borrowing(std::shared_ptr<const void> owner, std::string_view bytes,
+                              const Sizes& sizes, bool persistent);
+
   // Another one that differs in the bytes of its body alone.
   // REQUIRES: they are as many; it is as published, and has no blind copies.
   static MessageRef like(const Message& other, std::string_view body);
@@ -132,7 +152,7 @@ class MessageBuilder {
   void abandon() { message_.reset(); }
 
  private:
-  char* allocate(const Sizes& sizes, std::size_t blind_size, bool persistent);
+  char* allocate(const Sizes& sizes, std::size_t blind_size, bool persistent, bool borrows = false);
 
   MessageRef message_;
   std::uint64_t missing_ = 0;

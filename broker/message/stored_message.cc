@@ -18,6 +18,9 @@ enum Version : char {
   kStreamRun,
 };
 
+// A message keeps at most so many times its size alive.
+constexpr std::size_t kMostLentFactor = 8;
+
 Version version_of(const Message& message) {
   if (message.has_one_key() && message.trailer().empty()) return kDiedWithNewKey;
   if (message.trailer().empty()) return message.has_died() ? kDied : kAsPublished;
@@ -61,7 +64,7 @@ bool StoredMessage::is_of_later_version(std::string_view bytes) {
   return bytes.size() >= kPrefixSize && static_cast<unsigned char>(bytes[0]) > kStreamRun;
 }
 
-MessageRef StoredMessage::decode(std::string_view bytes, bool persistent) {
+MessageRef StoredMessage::decode(std::string_view bytes, bool persistent, const Payload& whole) {
   if (bytes.size() < kPrefixSize) return {};
   const char version = bytes[0];
   if (version < kAsPublished || version > kStreamRun) return {};
@@ -81,7 +84,10 @@ MessageRef StoredMessage::decode(std::string_view bytes, bool persistent) {
   const bool has_copies =
       version == kWithBlindCopies || version == kDiedWithBlindCopies || version == kStreamRun;
   if (blind_copies.empty() == has_copies) return {};
-  MessageBuilder builder(bytes, {routing_size, header_size, content->body_size}, persistent);
+  const MessageBuilder::Sizes sizes{routing_size, header_size, content->body_size};
+  if (version == kStreamRun && whole && bytes.size() >= whole->size() / kMostLentFactor)
+    return MessageBuilder::borrowing(whole.owner(), bytes, sizes, persistent);
+  MessageBuilder builder(bytes, sizes, persistent);
   const bool has_died =
       version != kAsPublished && version != kWithBlindCopies && version != kStreamRun;
   if (has_died) {

@@ -18,6 +18,7 @@
 #include <string_view>
 
 #include "broker/message/message.h"
+#include "persistence/groups/payload.h"
 
 namespace coney {
 
@@ -30,7 +31,8 @@ class StoredMessage {
   std::string_view data() const { return data_; }  // lives as long as the message
 
   // From prefix and data back to back, as a copy. Empty when the bytes are not a message.
-  static MessageRef decode(std::string_view bytes, bool persistent);
+  // A StreamRun that is a large part of `whole` borrows its bytes from there instead.
+  static MessageRef decode(std::string_view bytes, bool persistent, const Payload& whole = {});
   // Whether decode() fails because a newer program has written the bytes. They must be kept then.
   static bool is_of_later_version(std::string_view bytes);
   // As it comes back from the disk, whatever its delivery mode says.

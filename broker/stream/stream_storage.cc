@@ -150,6 +150,10 @@ bool StreamStorage::seal(QueuePosition end) {
   const auto sealed = core_.seal(chunk_bytes_, end);
   if (!sealed) return false;
   ChunkBuilder builder;
+  std::size_t bytes = 0;
+  for (const StreamMessage& each : sealed->page->messages)
+    bytes += StoredMessage::kPrefixSize + each.message->bytes().size();
+  builder.expect(sealed->page->messages.size(), bytes);
   for (const StreamMessage& each : sealed->page->messages) {
     const StoredMessage stored(*each.message);
     builder.add(each.offset, true, each.facts(), stored.prefix(), stored.data());
@@ -197,7 +201,7 @@ StreamPagePtr StreamStorage::page(ChunkNumber number) {
   if (StreamPagePtr page = pages_.find(id_, number)) return page;
   Stored* stored = find(number);
   if (!stored) return nullptr;
-  if (stored->chunk.bytes()) return keep_page(number, *stored, *stored->chunk.bytes());
+  if (stored->chunk.bytes()) return keep_page(number, *stored, stored->chunk.bytes());
   ask(*stored, number);
   return nullptr;
 }
@@ -219,14 +223,15 @@ void StreamStorage::ask(Stored& stored, ChunkNumber number) {
 }
 
 StreamPagePtr StreamStorage::keep_page(ChunkNumber number, const Stored& stored,
-                                       const Chunk& chunk) {
+                                       const QueueChunk::Bytes& chunk) {
+  const Payload whole(chunk, chunk->bytes());
   auto page = std::make_shared<StreamPage>();
-  page->messages.reserve(std::min(chunk.header().count, kChunkTargetMessages));
+  page->messages.reserve(std::min(chunk->header().count, kChunkTargetMessages));
   std::uint64_t unreadable = 0;
   ChunkEntry entry;
-  for (ChunkReader reader = chunk.read(); reader.next(entry);) {
+  for (ChunkReader reader = chunk->read(); reader.next(entry);) {
     if (!is_in(stored.lives, entry.position)) continue;
-    if (MessageRef message = StoredMessage::decode(entry.payload, true)) {
+    if (MessageRef message = StoredMessage::decode(entry.payload, true, whole)) {
       page->messages.push_back(
           {entry.position, entry.facts.time, std::move(message), entry.facts.further});
     } else {
@@ -259,7 +264,7 @@ void StreamStorage::read(ChunkNumber number, StorageResult<std::shared_ptr<const
   }
   if (!read.wanted) return;
   if (chunk) {
-    keep_page(number, *stored, **chunk);
+    keep_page(number, *stored, *chunk);
     core_.page_arrived(number);
   } else {
     stored->chunk.fail();

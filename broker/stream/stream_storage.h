@@ -130,7 +130,7 @@ class StreamStorage final : public DiskTenant {
   bool seal(QueuePosition end);
   void add(ChunkNumber number, QueueChunk::Bytes chunk);
   void ask(Stored& stored, ChunkNumber number);
-  StreamPagePtr keep_page(ChunkNumber number, const Stored& stored, const Chunk& chunk);
+  StreamPagePtr keep_page(ChunkNumber number, const Stored& stored, const QueueChunk::Bytes& chunk);
   void give_up(ChunkNumber number, const StorageError& error);
   QueuePosition end_of(LogEpoch up_to) const;
   void restore_chunk(RecoveredChunk chunk);

@@ -184,6 +184,11 @@ void ChunkBuilder::make_room(std::size_t bytes) {
   next_ = buffer_.data() + used;
 }
 
+void ChunkBuilder::expect(std::size_t messages, std::size_t payload_bytes) {
+  constexpr std::size_t kUsualEntryHead = 20;
+  usual_bytes_ = ChunkHeader::kBytes + kMaxEntryHead + messages * kUsualEntryHead + payload_bytes;
+}
+
 std::uint32_t ChunkBuilder::add(QueuePosition position, bool persistent, const MessageFacts& facts,
                                 std::string_view prefix, std::string_view data, bool left_out) {
   assert(position >= facts.further);

@@ -111,6 +111,9 @@ class ChunkBuilder {
   std::uint32_t add(QueuePosition position, bool persistent, const MessageFacts& facts,
                     std::string_view prefix, std::string_view data, bool left_out = false);
 
+  // Spares the next chunk the copies of growing, if its messages take at most so many bytes.
+  void expect(std::size_t messages, std::size_t payload_bytes);
+
   bool empty() const { return count_ == 0; }
   // A restart brings none of its messages back.
   bool all_left_out() const { return left_out_ == count_; }

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "amqp/properties.h"
+#include "broker/message/stream_run.h"
 
 namespace coney {
 namespace {
@@ -74,6 +75,23 @@ TEST(StoredMessage, CutOrChangedBytesAreNoMessageOrAnother) {
     std::string changed = bytes;
     changed[at] = static_cast<char>(changed[at] ^ 0x40);
     EXPECT_FALSE(StoredMessage::decode(changed, true)) << at;
+  }
+}
+
+TEST(StoredMessage, ARunKeepsItsChunkAliveOnlyIfItIsALargePartOfIt) {
+  const MessageRef run = StreamRun{1, 1}.with_body({"\0\0\0\5hello", 9});
+  const std::string bytes = stored(run);
+  for (const std::size_t factor : {4U, 16U}) {
+    Payload chunk = Payload::of(bytes + std::string((factor - 1) * bytes.size(), '-'));
+    const std::weak_ptr<const void> alive = chunk.owner();
+    MessageRef read = StoredMessage::decode(chunk->substr(0, bytes.size()), true, chunk);
+    chunk = {};
+    EXPECT_EQ(alive.expired(), factor == 16);
+    EXPECT_EQ(stored(read), bytes);
+    EXPECT_EQ(read->body(), run->body());
+    EXPECT_EQ(read->size(), run->size());
+    read.reset();
+    EXPECT_TRUE(alive.expired());
   }
 }
 
