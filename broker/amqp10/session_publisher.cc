@@ -4,7 +4,6 @@
 
 #include "broker/amqp10/amqp10_session.h"
 #include "broker/arguments/resource_text.h"
-#include "broker/client/batch_limits.h"
 #include "broker/login/claimed_user.h"
 #include "protocols/amqp10/address.h"
 #include "protocols/amqp10/outcome.h"
@@ -101,7 +100,7 @@ void SessionPublisher::add_to_batch(IncomingLink& link, const IncomingDelivery& 
   session_.scope().shard().counters().count_messages(ClientProtocol::kAmqp10,
                                                      message->body().size(), 1);
   batch_.add(std::move(message));
-  if (is_full_batch(batch_, router_.queue_count())) end_batch();
+  if (router_.batch_limit().is_full(batch_)) end_batch();
 }
 
 void SessionPublisher::end_batch() {

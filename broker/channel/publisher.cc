@@ -1,7 +1,6 @@
 #include "broker/channel/publisher.h"
 
 #include "amqp/frame.h"
-#include "broker/client/batch_limits.h"
 
 namespace coney {
 
@@ -52,15 +51,14 @@ std::size_t Publisher::take_batch(std::string_view bytes, std::uint32_t max_payl
     if (is_routed && router_.takes_batches()) {
       if (!batch.empty() && batch.front()->persistent() != incoming_.persistent())
         router_.end_batch(batch);
-      const std::size_t before = batch.size(),
-                        most = longest_batch(frames.size(), router_.queue_count());
+      const std::size_t before = batch.size(), most = router_.batch_limit().longest(frames.size());
       // A batch that stays at one message needs no memory.
       if (before == (is_repeated ? 0 : 1))
         batch.reserve(std::min(most, before + 1 + left.size() / frames.size()));
       batch.add(incoming_.take());
       if (is_repeated && router_.has_lasting_route()) take_twins(frames, left, batch, most);
       client_.shard().counters().count_messages(body.size(), batch.size() - before);
-      if (batch.size() >= most) router_.end_batch(batch);
+      if (batch.size() >= most || router_.batch_limit().is_full(batch)) router_.end_batch(batch);
     } else {
       router_.end_batch(batch);
       is_routed ? router_.dispatch(incoming_.take(), incoming_.envelope().mandatory)

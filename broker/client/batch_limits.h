@@ -1,26 +1,40 @@
 #pragma once
-// How many messages a protocol may collect before Router::end_batch(). A batch stays in the
-// processor's cache, and does not go far beyond the connection's credit: it is copied for each
-// queue of another node. Pure.
+// How many messages a protocol may collect before Router::end_batch(). Pure.
+//
+// A batch does not go far beyond the connection's credit, although some queues copy it. Queues that
+// share its messages allow a longer batch, so that each of many consumers gets several messages
+// with one system call.
 
+#include <algorithm>
 #include <cstddef>
 
 #include "broker/message/message_batch.h"
 
 namespace coney {
 
-inline constexpr std::size_t kMostBatchMessages = 256, kMostBatchBytes = std::size_t{1} << 20;
+class BatchLimit {
+ public:
+  static constexpr std::size_t kMostMessages = 256;
+  static constexpr std::size_t kMostCopiedBytes = std::size_t{1} << 20;
+  // Bounds the work of one step, and what it adds to the consumers' output buffers.
+  static constexpr std::size_t kMostEnqueuedBytes = std::size_t{32} << 20;
 
-// `queues` is the number of queues that the batch goes to.
-inline bool is_full_batch(const MessageBatch& batch, std::size_t queues) {
-  return batch.size() >= kMostBatchMessages || batch.bytes() * queues >= kMostBatchBytes;
-}
+  BatchLimit() = default;
+  // `copies` of the queues keep their own copy of each message. REQUIRES: there is a queue.
+  BatchLimit(std::size_t queues, std::size_t copies)
+      : bytes_(std::min(kMostCopiedBytes / std::max<std::size_t>(copies, 1),
+                        kMostEnqueuedBytes / queues)) {}
 
-// The same limit in advance, for messages that all have `size` bytes.
-inline std::size_t longest_batch(std::size_t size, std::size_t queues) {
-  const std::size_t bytes = size * queues;
-  return bytes * kMostBatchMessages <= kMostBatchBytes ? kMostBatchMessages
-                                                       : kMostBatchBytes / bytes + 1;
-}
+  bool is_full(const MessageBatch& batch) const {
+    return batch.size() >= kMostMessages || batch.bytes() >= bytes_;
+  }
+  // The same limit in advance, for messages that all have `size` bytes.
+  std::size_t longest(std::size_t size) const {
+    return size * kMostMessages <= bytes_ ? kMostMessages : bytes_ / size + 1;
+  }
+
+ private:
+  std::size_t bytes_ = kMostCopiedBytes;
+};
 
 }  // namespace coney

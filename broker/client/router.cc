@@ -136,8 +136,15 @@ void Router::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
   const auto lasts = [](const CatalogQueue* to) {
     return to->record->durable && !to->record->exclusive;
   };
-  route_.has_lasting_queues =
-      route_.queues.size() > 1 && std::ranges::count_if(client_.catalog().last_routed(), lasts) > 1;
+  const auto copies = [](const CatalogQueue* to) {
+    return !to->members.empty() || to->settings->type != QueueType::kClassic;
+  };
+  const auto count = [this](const auto& holds) {
+    return static_cast<std::size_t>(std::ranges::count_if(client_.catalog().last_routed(), holds));
+  };
+  const std::size_t queues = route_.queues.size();
+  route_.has_lasting_queues = queues > 1 && count(lasts) > 1;
+  route_.batch_limit = queues > 1 ? BatchLimit(queues, count(copies)) : BatchLimit();
 }
 
 // ---- on its way ----

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/client/batch_limits.h"
 #include "broker/client/channel_output.h"
 #include "broker/client/channel_stats.h"
 #include "broker/client/client_scope.h"
@@ -55,7 +56,7 @@ class Router {
            (route_.version == client_.catalog().version() || route_permitted(envelope, batch));
   }
   // The following calls are about the route that finds_known_route() has found last.
-  std::size_t queue_count() const { return route_.queues.size(); }
+  BatchLimit batch_limit() const { return route_.batch_limit; }
   // The route also holds for other messages with this exchange and routing key.
   bool has_lasting_route() const { return route_.version != 0; }
   bool takes_batches() const { return !route_.queues.empty() && !uncommitted_.transactional; }
@@ -119,6 +120,7 @@ class Router {
     std::vector<QueueId> queues;
     std::shared_ptr<ExchangeCounters> exchange;
     bool has_lasting_queues = false;  // At least two of the queues outlive the broker.
+    BatchLimit batch_limit;
   };
   // In this version of the catalog, a plain message may go to this exchange.
   struct Permitted {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/client/batch_limits.h"
 #include "broker/message/message_draft.h"
 #include "broker/mqtt/mqtt_session.h"
 #include "broker/mqtt_state/mqtt_service.h"
@@ -182,7 +181,7 @@ void MqttPublisher::route(const Envelope& envelope, MessageRef message, bool is_
     session_.scope().shard().counters().count_messages(session_.connection().identity().protocol,
                                                        envelope.body_size, 1);
     batch_.add(std::move(message));
-    if (is_full_batch(batch_, router.queue_count())) end_batch();
+    if (router.batch_limit().is_full(batch_)) end_batch();
     return;
   }
   end_batch();

@@ -62,7 +62,7 @@ void Peer::write_batch(ShardId to, const Kind& mail) {
 void Peer::write_publish(ShardId to, const PublishMail& mail) {
   constexpr std::size_t kWorthSharing = 512;
   const MessageRef& first = mail.messages.front();
-  if (mail.messages.bytes() >= kWorthSharing * mail.messages.size()) {
+  if (mail.messages.bytes() >= kWorthSharing) {
     if (last_published_ && &*last_published_ == &*first) shared_.share_from(0);
     last_published_ = first;
   }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "amqp/methods.h"
-#include "broker/client/batch_limits.h"
 #include "broker/rules/declared_name.h"
 
 namespace coney {
@@ -138,7 +137,7 @@ bool StompSender::add_to_batch(const Envelope& envelope) {
     router.dispatch(std::move(message), false);
   }
   answer();
-  if (is_full_batch(batch_, router.queue_count())) end_batch();
+  if (router.batch_limit().is_full(batch_)) end_batch();
   return true;
 }
 
