@@ -36,6 +36,9 @@ void ClientChannel::rights_changed() {
 
 TickCount ClientChannel::enforce_timeouts(TickCount now) {
   on_tick();
+  // After a single message, these two would hold 5 KB for as long as the client stays.
+  router_.shrink();
+  subscriptions_.unacked().shrink();
   transaction_.enforce_deadline(now);
   return subscriptions_.enforce_timeouts(now);
 }

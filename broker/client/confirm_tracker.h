@@ -69,6 +69,9 @@ class ConfirmTracker {
     for (; first < end; ++first) settle(first, accepted);
   }
 
+  // Gives its memory back if all publishes are settled.
+  void shrink() { open_.shrink(); }
+
   bool pending() const { return contiguous_ != told_ || !single_.empty(); }
   // Of all that were published.
   std::uint64_t accepted() const { return accepted_; }

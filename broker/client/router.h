@@ -105,6 +105,8 @@ class Router {
   // There is something for send_confirms() to do.
   bool has_confirms() const { return confirm_mode_ && confirms_.pending(); }
   void send_confirms();
+  // See ConfirmTracker::shrink().
+  void shrink() { confirms_.shrink(); }
 
   // ---- statistics ----
   void measure(ChannelGauges& gauges) const;

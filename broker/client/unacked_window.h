@@ -64,6 +64,9 @@ class UnackedWindow {
     return window_.end() - count + 1;
   }
 
+  // An empty window gives its memory back.
+  void shrink() { window_.shrink(); }
+
   std::size_t size() const { return window_.size(); }
   bool empty() const { return window_.empty(); }
   // Null: it was settled, or there is no such tag. Valid until something is added or taken.

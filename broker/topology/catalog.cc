@@ -53,7 +53,10 @@ BindingTarget target_of(const Vhost& vhost, const BindingRecord& binding) {
 }  // namespace
 
 std::string binding_identity(const BindingRecord& binding) {
-  std::string identity(1, binding.destination_kind == DestinationKind::kQueue ? 'q' : 'e');
+  constexpr std::size_t kKindAndSizes = 13;
+  std::string identity;
+  identity.reserve(kKindAndSizes + binding.destination.size() + binding.routing_key.size());
+  identity += binding.destination_kind == DestinationKind::kQueue ? 'q' : 'e';
   append_text(identity, binding.destination);
   append_text(identity, binding.routing_key);
   amqp::encode_table(identity, binding.arguments);
@@ -143,7 +146,7 @@ const Outgoing* Catalog::find_binding(const BindingRecord& binding) const {
   const Vhost* vhost = find_vhost(binding.vhost);
   const Exchange* source = vhost ? vhost->find_exchange(binding.source) : nullptr;
   if (!source) return nullptr;
-  const auto found = source->outgoing.find(binding_identity(binding));
+  const auto found = source->outgoing.find(&binding);
   return found == source->outgoing.end() ? nullptr : &found->second;
 }
 
@@ -335,10 +338,11 @@ void Catalog::put(const BindingPut& change) {
   if (!source || !source->index) return;
   BindingTarget target = target_of(*vhost, binding);
   if (!target.incoming) return;
-  const auto [at, is_new] = source->outgoing.try_emplace(binding_identity(binding));
+  const auto [at, is_new] = source->outgoing.try_emplace(&binding);
   if (!is_new) return;
   const BindingNumber number = change.number != 0 ? change.number : ++last_binding_;
   at->second = {change.record, number};
+  if (target.incoming->empty()) target.incoming->reserve(1);  // It would begin with 13 buckets.
   target.incoming->insert(change.record);
   source->index->add_numbered(binding.routing_key, binding.arguments, target.index, number);
 }
@@ -358,7 +362,7 @@ void Catalog::put(const TracingPut& change) {
 void Catalog::unbind(Vhost& vhost, const BindingRecord& binding) {
   Exchange* source = vhost.find_exchange(binding.source);
   if (!source) return;
-  auto found = source->outgoing.find(binding_identity(binding));
+  auto found = source->outgoing.find(&binding);
   if (found == source->outgoing.end()) return;
   BindingTarget target = target_of(vhost, binding);
   const auto& [known, number] = found->second;

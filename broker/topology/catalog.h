@@ -52,11 +52,22 @@ struct Outgoing {
   BindingNumber number = 0;
 };
 
+// Compares bindings by binding_identity(), without keeping that text.
+struct SameBinding {
+  std::size_t operator()(const BindingRecord* binding) const {
+    return NameHash{}(binding_identity(*binding));
+  }
+  bool operator()(const BindingRecord* one, const BindingRecord* other) const {
+    return one == other || binding_identity(*one) == binding_identity(*other);
+  }
+};
+
 struct Exchange {
   std::shared_ptr<const ExchangeRecord> record;
   DestinationIndex destination = 0;     // as the destination of exchange-to-exchange bindings
   std::unique_ptr<BindingIndex> index;  // null for the default exchange, which needs none
-  ByName<Outgoing> outgoing;            // by binding identity (destination, key, arguments)
+  // Each key is the record that its value owns.
+  std::unordered_map<const BindingRecord*, Outgoing, SameBinding, SameBinding> outgoing;
   BindingSet incoming;
   std::shared_ptr<ExchangeCounters> counters;  // this thread's; null before the first publish
   std::string alternate;                       // of its arguments and policies; empty: none

@@ -195,6 +195,9 @@ class SparseWindow {
     if (size_ == 0 && kept_ == kNone) compact_at((end_ + ChunkSize - 1) / ChunkSize * ChunkSize);
   }
 
+  // The same without skipping a position.
+  void shrink() { skip_to(end_); }
+
   // Erases everything; positions go on from end().
   void clear() {
     for (std::uint64_t at = next(begin()); at != end_; at = next(at + 1)) erase(at);

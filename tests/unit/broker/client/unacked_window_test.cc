@@ -75,5 +75,16 @@ TEST(UnackedWindow, ListsTheDeliveriesOfOneQueueWithTheirAge) {
   EXPECT_TRUE(some.more);
 }
 
+TEST(UnackedWindow, ShrinkingChangesNoTagAndDropsNoDelivery) {
+  UnackedWindow window;
+  for (DeliveryTag tag = 1; tag != 300; ++tag) {
+    ASSERT_EQ(window.add(delivery_of(kQueue, tag)), tag);
+    window.shrink();
+    ASSERT_EQ(tags(window), std::vector{tag});
+    window.take(tag);
+    window.shrink();
+  }
+}
+
 }  // namespace
 }  // namespace coney
