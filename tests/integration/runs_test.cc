@@ -77,6 +77,25 @@ TEST_P(Runs, OnlyThePersistentOnesOutliveTheBroker) {
   EXPECT_EQ(bodies_of("b"), kept);
 }
 
+TEST_P(Runs, EachKeepsItsPriorityAcrossARestart) {
+  declare_bound("classic", table_of("x-max-priority", amqp::Value::int32(9)));
+  declare_bound("quorum", table_of("x-queue-type", amqp::Value::text("quorum")));
+  // A body is the priority, which "-" lacks, and a letter. A capital letter is transient.
+  for (const std::string body :
+       {"-a", "-b", "-c", "1d", "1e", "9f", "9g", "-h", "4i", "-J", "-K"}) {
+    amqp::PropertyList properties = body[1] >= 'a' ? persistent() : amqp::PropertyList{};
+    if (body[0] != '-') properties.priority = static_cast<std::uint8_t>(body[0] - '0');
+    publisher_.publish("amq.fanout", "", body, properties);
+  }
+  publisher_.wait_for_confirms();
+  publisher_.close();
+  other_.close();
+  broker_.emplace(directory_ / "data");
+  EXPECT_EQ(bodies_of("classic"), (Bodies{"9f", "9g", "4i", "1d", "1e", "-a", "-b", "-c", "-h"}));
+  EXPECT_EQ(bodies_of("quorum"),
+            (Bodies{"9f", "9g", "-a", "-b", "-c", "-h", "4i", "-J", "-K", "1d", "1e"}));
+}
+
 TEST_P(Runs, BodiesOfAllSizesKeepTheirOrder) {
   declare_bound("a");
   Bodies all;

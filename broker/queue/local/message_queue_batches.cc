@@ -10,9 +10,12 @@ std::uint32_t MessageQueue::batchable_count(std::span<const MessageRef> messages
   if (messages.size() == 1 || relay_ || duplicates_ || !core_.takes_batches()) return 0;
   const bool persistent = messages.front()->persistent();
   // If they are published one by one, the messages may be delivered before they are logged.
-  if (persistent && logs() && core_.gives_away()) return 0;
-  const auto other = std::ranges::find_if(messages, [persistent](const MessageRef& message) {
-    return message->persistent() != persistent || has_expiration(*message);
+  if (logs() && keeps(*messages.front()) && core_.gives_away()) return 0;
+  const QueueLevel level = core_.level_for(*messages.front());
+  const bool names_priority = has_priority(*messages.front());
+  const auto other = std::ranges::find_if(messages, [&](const MessageRef& message) {
+    return message->persistent() != persistent || has_expiration(*message) ||
+           ((names_priority || has_priority(*message)) && core_.level_for(*message) != level);
   });
   return static_cast<std::uint32_t>(other - messages.begin());
 }
@@ -22,7 +25,9 @@ Published MessageQueue::publish_some(std::span<MessageRef> messages, const Publi
   host_.check_thread();
   const std::uint32_t count = batchable_count(messages);
   if (count == 0) return {1, publish(std::move(messages.front()), id, body, {})};
-  QueueStorage* storage = logs() && keeps(*messages.front()) ? &lanes_.storage_of(0) : nullptr;
+  QueueStorage* storage = logs() && keeps(*messages.front())
+                              ? &lanes_.storage_of(core_.level_for(*messages.front()))
+                              : nullptr;
   if (storage) storage->will_append(messages.first(count), body);
   const QueuePosition first = core_.publish_batch(messages.first(count), storage != nullptr);
   for (auto at = first; at < first + count; at += kWatchedOf - at % kWatchedOf) note_arrival(at);
