@@ -74,6 +74,20 @@ void fan_out_to_node(World& world, Dice& dice) {
     violate(13, "a link has carried {} bytes for messages of {}", link.carried(), kBulky);
 }
 
+void fan_out_batch_to_node(World& world, Dice& dice) {
+  constexpr std::size_t kCount = 100, kSmall = 300;
+  const Cast cast = cast_of(world, dice);
+  const Route route = fan_of(world, dice, cast.first, QueueType::kClassic);
+  const NarrowLink link(world, cast.second, cast.first, 100 * kMegabyte);
+  with_client(cast.second, [&](Client& client) {
+    Publisher publisher(world, client);
+    for (std::size_t n = 0; n != kCount; ++n) publisher.publish(route, {.size = kSmall});
+    publisher.await_confirms();
+  });
+  if (link.carried() > kCount * kSmall * route.queues.size() / 2)
+    violate(13, "a link has carried {} bytes for {} small messages", link.carried(), kCount);
+}
+
 void fan_out_to_replicas(World& world, Dice& dice) {
   const Cast cast = cast_of(world, dice);
   const Route route = fan_of(world, dice, cast.first, QueueType::kQuorum);
@@ -151,6 +165,7 @@ constexpr Shortage kMemoryShortages[] = {
     {"memory-follower-behind", leave_follower_behind},
     {"memory-catching-up", catch_up_on_backlog},
     {"memory-fanout", fan_out_to_node},
+    {"memory-batch-fanout", fan_out_batch_to_node},
     {"memory-replicated-fanout", fan_out_to_replicas},
     {"memory-pieces", fan_out_in_pieces},
     {"memory-heads", fill_heads_of_many_queues},
