@@ -39,7 +39,7 @@ void QueueCore::take_settings(QueueSettingsPtr settings) {
   settings_ = std::move(settings);
   clock_.note_ttl(settings_->message_ttl);
   limit_.take_settings(*settings_);
-  plain_ = !settings_->message_ttl;
+  lacks_ttl_ = !settings_->message_ttl;
   delivery_limit_ =
       settings_->delivery_limit.value_or(quorum_ ? QueueSettings::kQuorumDeliveryLimit : -1);
 }
@@ -82,7 +82,7 @@ QueuePosition QueueCore::publish(MessageRef message, bool tracked, MessageFacts 
   MessageLane* to = &lanes_.lowest();
   Level level = 0;
   facts.time = 0;
-  if (!plain_ || quorum_ || settings_->max_priority != 0 || has_expiration(*message)) {
+  if (!lacks_ttl_ || quorum_ || settings_->max_priority != 0 || has_expiration(*message)) {
     level = judge(*message, facts);
     to = &lanes_.at(level);
   }

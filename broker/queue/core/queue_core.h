@@ -75,9 +75,7 @@ class QueueCore final : private LaneOwner {
   bool is_timed() const { return lanes_.is_timed() || !retries_.empty(); }
   // Time matters to what is given back.
   bool delays_retries() const { return settings_->delayed_retry != DelayedRetry::kDisabled; }
-  bool has_ttl(const Message& message) const {
-    return has_expiration(message) || (!plain_ && settings_->message_ttl);
-  }
+  bool has_ttl(const Message& message) const { return has_expiration(message) || !lacks_ttl_; }
   // Clients see how often a message came back.
   bool shows_counts() const { return delivery_limit_ >= 0 || quorum_; }
   // A consumer with link credit sees the failed deliveries in any queue.
@@ -104,9 +102,10 @@ class QueueCore final : private LaneOwner {
   // A tracked message is one that the disk has as well: see MessageLane::departures(). `facts`:
   // what it brings along from another queue; its time is set here.
   QueuePosition publish(MessageRef message, bool tracked = false, MessageFacts facts = {});
-  // Nothing is to be decided about a message that has no time to live of its own.
-  bool takes_batches() const { return plain_ && !limit_.is_set() && !is_timed(); }
-  // As publish() for each of them. REQUIRES: takes_batches(), and none has one.
+  // Only the level is to be decided about a message that has no time to live of its own.
+  bool takes_batches() const { return lacks_ttl_ && !limit_.is_set() && !is_timed(); }
+  // As publish() for each of them. REQUIRES: takes_batches(), none has one, and all belong to one
+  // level.
   QueuePosition publish_batch(std::span<MessageRef> messages, bool tracked);
   // A consumer that does not acknowledge waits for the next message.
   bool gives_away();
@@ -269,7 +268,7 @@ class QueueCore final : private LaneOwner {
   QueueSink& sink_;
   QueueSettingsPtr settings_;
   const bool quorum_, relays_;
-  bool plain_ = false;  // one priority, and no TTL but messages' own
+  bool lacks_ttl_ = false;  // Only messages with their own TTL expire.
   bool paused_ = false, held_ = false, leads_ = true;
   bool idle_ = false;     // held, or another leads
   bool stopped_ = false;  // idle or paused
