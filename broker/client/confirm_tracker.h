@@ -26,7 +26,7 @@ class ConfirmTracker {
     accepted_ += count;
     open_.skip_to(last_);
     if (open_.empty() && nacks_ == 0) {
-      contiguous_ = last_;
+      contiguous_ = newest_ = last_;
     } else {
       for (PublishSequence each = first; each <= last_; ++each) single_.push_back({each, true});
     }
@@ -51,7 +51,7 @@ class ConfirmTracker {
     if (!all_accepted) ++nacks_;
     if (nacks_ == 0) {
       contiguous_ = open_.next(contiguous_);  // all in front of the first open one are settled
-      if (contiguous_ >= sequence) return;
+      if (contiguous_ >= sequence) return void(newest_ = sequence);
     }
     single_.push_back({sequence, all_accepted});
   }
@@ -63,6 +63,7 @@ class ConfirmTracker {
         return open.answers == 1 && open.accepted;
       });
       accepted_ += done - contiguous_;
+      if (done != contiguous_) newest_ = done;
       contiguous_ = open_.next(done);
       first = done + 1;
     }
@@ -82,7 +83,11 @@ class ConfirmTracker {
   template <typename Ack, typename Nack>
   void flush(Ack&& ack, Nack&& nack) {
     if (contiguous_ > told_) {
-      ack(contiguous_, contiguous_ - told_ > 1);
+      for (const Single& single : single_) {
+        if (single.sequence <= contiguous_) newest_ = std::max(newest_, single.sequence);
+      }
+      assert(newest_ > told_);
+      ack(newest_, newest_ - told_ > 1);
       told_ = contiguous_;
     }
     std::sort(single_.begin(), single_.end(),
@@ -117,6 +122,9 @@ class ConfirmTracker {
   std::vector<Single> single_;    // settled out of order, to be told
   PublishSequence last_ = 0;
   PublishSequence contiguous_ = 0;  // all up to here are settled and accepted
+  // The last of these that was not told singly. An ack has to name it, because some clients ignore
+  // an ack whose own tag is confirmed already, together with all that it covers.
+  PublishSequence newest_ = 0;
   PublishSequence told_ = 0;
   std::uint64_t accepted_ = 0;
   std::uint64_t nacks_ = 0;  // since then nothing is told with `multiple`

@@ -291,7 +291,9 @@ MqttPublisher::Unanswered* MqttPublisher::find_unanswered(PublishSequence sequen
 }
 
 void MqttPublisher::confirm(PublishSequence sequence, bool multiple, bool accepted) {
-  for (PublishSequence each = multiple ? confirmed_ + 1 : sequence; each <= sequence; ++each) {
+  const PublishSequence oldest = unanswered_.empty() ? sequence : unanswered_.front().sequence;
+  for (PublishSequence each = multiple ? std::max(confirmed_ + 1, oldest) : sequence;
+       each <= sequence; ++each) {
     Unanswered* message = find_unanswered(each);
     if (!message || !std::exchange(message->awaits_queues, false)) continue;
     if (!accepted) message->reason = mqtt::Reason::kQuotaExceeded;

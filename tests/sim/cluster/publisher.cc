@@ -42,7 +42,7 @@ MessageId Publisher::publish(const Route& route, Message message, bool mandatory
 void Publisher::take_confirm(std::uint64_t number, bool includes_earlier, bool is_accepted) {
   const auto last = unanswered_.upper_bound(number);
   const auto first = includes_earlier ? unanswered_.begin() : unanswered_.find(number);
-  if (first == unanswered_.end()) violate(1, "publish {} is answered twice", number);
+  if (!unanswered_.contains(number)) violate(1, "publish {} is answered twice", number);
   for (auto each = first; each != last; ++each) {
     is_accepted ? world_.ledger.confirmed(each->second) : world_.ledger.refused(each->second);
   }

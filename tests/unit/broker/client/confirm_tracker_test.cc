@@ -69,7 +69,7 @@ TEST(ConfirmTracker, TellsOutOfOrderSingly) {
   tracker.settle(3, true);
   EXPECT_EQ(told(tracker), "ack 2, ack 3");
   tracker.settle(1, true);
-  EXPECT_FALSE(told(tracker).empty());
+  EXPECT_EQ(told(tracker), "ack 1");
   tracker.publish(0);
   EXPECT_EQ(told(tracker), "ack 4");
 }
@@ -111,6 +111,7 @@ TEST(ConfirmTracker, AnswersToUnknownSequencesChangeNothing) {
 struct Publisher {
   std::set<PublishSequence> unconfirmed, refused;
   void confirm(PublishSequence sequence, bool multiple, bool accepted) {
+    EXPECT_TRUE(unconfirmed.contains(sequence)) << sequence << " is named twice";
     auto first = multiple ? unconfirmed.begin() : unconfirmed.find(sequence);
     auto last = unconfirmed.upper_bound(sequence);
     for (; first != unconfirmed.end() && first != last; first = unconfirmed.erase(first)) {
