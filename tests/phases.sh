@@ -5,7 +5,7 @@
 # a compiler.
 
 gate_phases=(
-  "format          clang-format on all C++ sources"
+  "format          clang-format on changed C++ sources"
   "build           the one build of the gate, with assertions"
   "lint            clang-tidy, ruff and eslint on changed files"
   "types           mypy and tsc"
@@ -24,7 +24,7 @@ gate_phases=(
   "cluster         three nodes under load that are killed in turn"
 )
 further_phases=(
-  "lint-all        the linters on every file that they apply to"
+  "lint-all        clang-format and the linters on every file that they apply to"
   "release         the release build, which must print no warning"
   "simulator-long  more simulated clusters, and the check that each Raft rule is missed when left out"
   "crash-long      more kills of one node, under more load"
@@ -40,6 +40,7 @@ further_phases=(
   "sameness        the wire suite, the recordings and random programs on three nodes"
   "upgrade         a cluster of the last release is upgraded under load, and taken back"
   "pods            the container image under the operator's layout, the Helm chart and Compose"
+  "optimised       suites of all protocols, and kills, against the broker of the package"
   "asan            unit and integration tests under AddressSanitizer and UBSan"
   "nodes-asan      some multi-node suites and the logins under AddressSanitizer and UBSan"
   "simulator-asan  simulated clusters under AddressSanitizer and UBSan"
@@ -142,7 +143,7 @@ sanitized() {
 # --- the gate ------------------------------------------------------------------------------------
 
 phase_format() {
-  format --check
+  format --check $last_linted
 }
 
 phase_build() {
@@ -173,7 +174,7 @@ phase_unit() {
 
 phase_integration() {
   use_gate
-  ctest_label gate integration
+  CTEST_PARALLEL_LEVEL=$((CTEST_PARALLEL_LEVEL + 1)) ctest_label gate integration  # They wait half of the time.
 }
 
 phase_simulator() {
@@ -182,7 +183,7 @@ phase_simulator() {
   build/gate/bin/coney-sim --from "$CONEY_SEED" --seeds 400
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 2 --twice
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 12
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 42 --shortage all
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 43 --shortage all
   build/gate/bin/coney-sim cluster --from 4 --seeds 2 --streams
 }
 
@@ -236,6 +237,7 @@ phase_cluster() {
 
 phase_lint-all() {
   use_gate
+  format --check
   tests/lint/lint.py build/gate
 }
 
@@ -261,7 +263,7 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 80 --list tests/sim/cluster/regressions.txt
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 20 --mixed
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --streams
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 84 --shortage all
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 86 --shortage all
 }
 
 phase_crash-long() {
@@ -340,6 +342,16 @@ phase_pods() {
   rm -f build/release/coney_*.deb
   package
   with_python_of nodes conformance/pods/check.py build/release/coney_*.deb
+}
+
+phase_optimised() {
+  optimised coneyctl coney-crash
+  export CONEY_BINARY=$PWD/build/optimised/bin/coney
+  suites wire pika amqp10-messages management
+  suites stomp --script=--quick
+  python3 -B conformance/mqtt/check.py --quick
+  python3 -B conformance/streams/check.py --quick
+  python3 -B conformance/nodes/kills.py --only kill --faults 5
 }
 
 phase_asan() {
