@@ -62,7 +62,7 @@ def bar(y: float, rate: float, highest: float, colour: str, broker: str) -> str:
 
 
 def drawn(group: Group, rates: dict[str, float], top: int) -> list[str]:
-    rows = [(label, *(rates[group.key.format(load, broker)] for broker in ("coney", group.peer.lower())))
+    rows = [(label, rates[group.key.format(load, "coney")], rates[group.key.format(load, group.peer.lower())])
             for load, label in group.loads.items()]
     highest = max(max(ours, theirs) for _, ours, theirs in rows)
     parts = [text(14, top + 22, group.title, ' font-weight="bold"'),

@@ -106,7 +106,7 @@ class LoadRun {
     if (ends.size() != 6) return result;
     const double fifth = static_cast<double>(count) / 5 * 1e9;
     result.first_fifth = fifth / static_cast<double>(ends[1] - ends[0]);
-    result.last_fifth = fifth / static_cast<double>(ends[5] - ends[4]);
+    if (ends[5] != ends[4]) result.last_fifth = fifth / static_cast<double>(ends[5] - ends[4]);
     return result;
   }
 

@@ -73,7 +73,9 @@ void add_load(CLI::App& mode, LoadOptions& load) {
   mode.add_option("--publishers", load.publishers, "Connections that publish")
       ->capture_default_str();
   mode.add_option("--consumers", load.consumers, "Connections that consume")->capture_default_str();
-  mode.add_option("--queues", load.queues)->capture_default_str()->check(CLI::PositiveNumber);
+  mode.add_option("--queues", load.queues, "Queues that the clients share")
+      ->capture_default_str()
+      ->check(CLI::PositiveNumber);
   mode.add_option("--queue", load.queue,
                   "Use the queue of this name and leave it; declared when it is not there");
   mode.add_option(
@@ -95,9 +97,9 @@ void add_load(CLI::App& mode, LoadOptions& load) {
   mode.add_option("--ack-every", load.ack_every,
                   "One ack (multiple) per so many deliveries; by default 1, with --identical 100")
       ->check(CLI::PositiveNumber);
-  mode.add_flag("--auto-ack", load.auto_ack);
+  mode.add_flag("--auto-ack", load.auto_ack, "Consumers do not acknowledge");
   mode.add_option("--exchange", load.exchange, "default, direct, fanout or topic")
-      ->transform(CLI::CheckedTransformer(kExchangeKinds));
+      ->transform(CLI::CheckedTransformer(kExchangeKinds).description(""));
   mode.add_option("--fanout", load.fanout, "Every publish goes to this many queues");
   mode.add_option("--rate", load.rate, "Publishes per second in total, 0: as fast as possible")
       ->capture_default_str();

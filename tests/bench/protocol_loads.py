@@ -96,6 +96,10 @@ def arguments() -> argparse.Namespace:
     options.only = options.only or list(loads)
     if not set(options.only) <= set(loads):
         parser.error(f"the loads of {options.protocol} are {', '.join(loads)}")
+    if not options.bench.is_file():
+        parser.error(f"{options.bench} is not a program; see --bench")
+    if options.json and not options.json.parent.is_dir():
+        parser.error(f"the directory of {options.json} does not exist")
     if min(options.time, options.runs) <= 0:
         parser.error("--time and --runs have to be positive")
     return options

@@ -100,6 +100,7 @@ Address resolve(const Uri& uri) {
   }
   Address address;
   std::memcpy(&address.storage, best->ai_addr, best->ai_addrlen);
+  address.name = fmt::format("{}:{}", uri.host, uri.port);
   address.size = best->ai_addrlen;
   address.family = best->ai_family;
   if (uri.tls) address.tls.emplace(uri.host, uri.ca_file);
@@ -111,7 +112,7 @@ Socket connect_to(const Address& address) {
   Socket socket = open_socket(address, 0);
   const auto* target = reinterpret_cast<const sockaddr*>(&address.storage);
   if (::connect(socket.fd(), target, address.size) != 0) {
-    throw Failure("cannot connect: {}", std::strerror(errno));
+    throw Failure("cannot connect to {}: {}", address.name, std::strerror(errno));
   }
   return socket;
 }
@@ -121,7 +122,7 @@ Socket start_connect(const Address& address, const Address* source) {
   if (source != nullptr) bind_source(socket, *source);
   const auto* target = reinterpret_cast<const sockaddr*>(&address.storage);
   if (::connect(socket.fd(), target, address.size) != 0 && errno != EINPROGRESS) {
-    throw Failure("cannot connect: {}", std::strerror(errno));
+    throw Failure("cannot connect to {}: {}", address.name, std::strerror(errno));
   }
   return socket;
 }

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -54,6 +55,7 @@ struct Address {
   socklen_t size = 0;
   int family = 0;
   std::optional<TlsContext> tls;
+  std::string name;  // For errors.
 };
 
 // The first address of the host; throws Failure.
