@@ -10,6 +10,9 @@ export default defineConfig(
     files: ['src/**/*.{ts,tsx}'],
     extends: [tseslint.configs.recommendedTypeChecked],
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
+    rules: {
+      'no-restricted-imports': ['error', { name: 'preact/hooks', importNames: ['useId'], message: 'Take it from ui/id.ts.' }],
+    },
   },
   {
     // The compiler knows which names there are: in the sources the browser's, here those of Node.js.

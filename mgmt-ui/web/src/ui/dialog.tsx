@@ -1,9 +1,10 @@
 // Dialogs on the browser's own <dialog>: focus stays inside, Escape closes.
 
 import type { ComponentChildren } from 'preact';
-import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Action } from '../api/client';
 import { ActionForm } from './form';
+import { useId } from './id';
 import { say } from './toast';
 
 const kFirstButton = '.form-end > button';

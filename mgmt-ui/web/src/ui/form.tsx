@@ -2,11 +2,12 @@
 // what they hold, can be shown as a command, and what the server finds wrong with it stands below.
 
 import type { ComponentChildren } from 'preact';
-import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Action, ApiError, request } from '../api/client';
 import { exactNumber, kKeepsLongIntegers, mayHaveLongInteger, parseExact } from '../api/exact_json';
 import { refreshAll } from '../api/live';
 import { Commands } from './command';
+import { useId } from './id';
 import { Failure } from './status';
 
 interface FieldProps {

@@ -3,10 +3,11 @@
 // address.
 
 import { type ComponentChildren, Fragment } from 'preact';
-import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { withQuery } from '../api/client';
 import { useLive } from '../api/live';
 import { setQuery, useRoute } from '../route/route';
+import { useId } from './id';
 import { useNarrow } from './narrow';
 import { isPattern } from './pattern';
 import { Age, Empty, Failure } from './status';

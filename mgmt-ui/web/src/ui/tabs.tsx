@@ -1,8 +1,9 @@
 // Tabs whose choice is in the address.
 
 import type { ComponentChildren } from 'preact';
-import { useEffect, useId, useRef } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { useQuery } from '../route/route';
+import { useId } from './id';
 
 export interface Tab {
   id: string;
