@@ -41,7 +41,10 @@ function clusterTest(name, body) {
     await until('three nodes', async () => (await nodes[0].api('GET', '/nodes')).filter((node) => node.running).length === 3);
     const page = await openPage(suite.browser, nodes[1]);
     t.after(() => page.context().close());
-    await body(page, nodes[0], nodes[1]);
+    await body(page, nodes[0], nodes[1]).catch(async (failure) => {
+      t.diagnostic(`The page says: ${await page.locator('body').innerText()}`);
+      throw failure;
+    });
     assert.deepEqual(page.faults, []);
   });
 }
@@ -132,10 +135,12 @@ clusterTest('dead letters are grouped, sampled and sent back', async (page, firs
   await submit(page, 'Start');
   await page.getByText(/([3-9]|\d\d) of 120/).waitFor();
   await picture(page, 'dead-letters');
+  // The count after the replay finds the queue without a leader.
+  await page.route(/\/dead-letters\?/, (route) => route.fulfill({ status: 503, json: { error: 'unavailable', reason: 'There is no leader.' } }), { times: 1 });
   await button(page, 'Stop replay').click();
   await submit(page, 'Stop replay');
   await row(page, 'Replays', 'cancelled').waitFor();
-  await button(page, /^Send back \d+ messages/).click();
+  await button(page, /^Send back (?!120)\d+ messages/).click();
   await submit(page, 'Start');
   await until('the orders', async () => (await row(page, 'Groups of dead letters', 'orders').count()) === 0);
   assert.deepEqual([await second.ready('orders'), await second.ready('dead')], [120, 11]);

@@ -30,6 +30,7 @@ interface Survey {
 }
 
 const kMostGroups = 1000;
+const kRetryMilliseconds = 2000;
 const kPeriods: [string, string][] = [['60', 'minute'], ['3600', 'hour'], ['86400', 'day (UTC)']];
 
 const keyOf = (group: Group): string => JSON.stringify([group.origin, group.reason, group.from]);
@@ -48,16 +49,26 @@ async function readGroups(where: string, signal: AbortSignal, show: (survey: Sur
   }
 }
 
-// The queue is read again whenever `version` changes.
+// The queue is read again whenever `version` changes, and for as long as it or the node does not answer.
 function useSurvey(queue: Queue, period: string, version: string): Survey {
   const [survey, setSurvey] = useState<Survey>({});
   const where = withQuery('/coney/queues' + path(queue.vhost, queue.name, 'dead-letters'), { period, scan: 50_000 });
   useEffect(() => {
     const controller = new AbortController();
-    readGroups(where, controller.signal, setSurvey).catch((error: unknown) => {
-      if (!controller.signal.aborted) setSurvey({ error: error as ApiError });
-    });
-    return () => controller.abort();
+    let retry: ReturnType<typeof setTimeout> | undefined;
+    const read = (): void => {
+      readGroups(where, controller.signal, setSurvey).catch((failure: unknown) => {
+        if (controller.signal.aborted) return;
+        const error = failure as ApiError;
+        setSurvey({ error });
+        if (error.status === 0 || error.status === 503) retry = setTimeout(read, kRetryMilliseconds);
+      });
+    };
+    read();
+    return () => {
+      controller.abort();
+      clearTimeout(retry);
+    };
   }, [where, version]);
   return survey;
 }
