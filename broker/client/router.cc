@@ -133,16 +133,20 @@ void Router::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
   stats_.published_by(route_.exchange, route_.queues);
   route_.exchange = exchange;
   route_.queues.swap(routed_);
+  const std::size_t queues = route_.queues.size();
   const auto lasts = [](const CatalogQueue* to) {
     return to->record->durable && !to->record->exclusive;
   };
-  const auto copies = [](const CatalogQueue* to) {
-    return !to->members.empty() || to->settings->type != QueueType::kClassic;
+  // The link to an older node carries a copy for each queue.
+  const bool links_share =
+      queues > 1 &&
+      versions_of(client_.shard().server().cluster.links).all_have(link_version::kPieces);
+  const auto copies = [links_share](const CatalogQueue* to) {
+    return !links_share || !to->members.empty() || to->settings->type != QueueType::kClassic;
   };
   const auto count = [this](const auto& holds) {
     return static_cast<std::size_t>(std::ranges::count_if(client_.catalog().last_routed(), holds));
   };
-  const std::size_t queues = route_.queues.size();
   route_.has_lasting_queues = queues > 1 && count(lasts) > 1;
   route_.batch_limit = queues > 1 ? BatchLimit(queues, count(copies)) : BatchLimit();
 }

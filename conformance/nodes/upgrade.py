@@ -9,6 +9,7 @@ import contextlib
 import functools
 import json
 import pathlib
+import signal
 import socket
 import subprocess
 import sys
@@ -184,6 +185,32 @@ def read_short_stream(number):
     expect(method is not None, True)
     expect("asks the other replicas" in cluster.nodes[number].log.read_text(), False)
     fill_short_stream(2)
+
+
+def fan_out(number):
+    """The link to 0.3.0 carries a copy for each queue. The node must not make all 256 MB of them at once."""
+    process = cluster.nodes[number].process
+    about = pathlib.Path(f"/proc/{process.pid}")
+
+    def peak_megabytes():
+        return int((about / "status").read_text().split("VmHWM:")[1].split()[0]) // 1000
+
+    with channel_at(number + 1) as there, contextlib.ExitStack() as stack:
+        for _ in range(500):
+            queue = there.queue_declare("", exclusive=True, arguments={"x-max-length": 1}).method.queue
+            there.queue_bind(queue, "amq.fanout")
+        publishers = [stack.enter_context(channel_at(number)) for _ in range(8)]
+        (about / "clear_refs").write_text("5")  # This resets the peak.
+        before = peak_megabytes()
+        process.send_signal(signal.SIGSTOP)  # The node then finds all messages in its sockets.
+        for publisher in publishers * 16:
+            publisher.basic_publish("amq.fanout", "", bytes(4000))
+        process.send_signal(signal.SIGCONT)
+        for publisher in publishers:
+            publisher.basic_qos(prefetch_count=1)
+        growth = peak_megabytes() - before
+    print(f"# a wide fan-out took {growth} MB")
+    expect(growth < 128, True)
 
 
 def try_new_type(number):
@@ -365,6 +392,8 @@ def step(number, program, name):
     read_short_stream(number)
     if number == 0:
         kill_leader(number)
+    if number == 0 and program == binary():
+        fan_out(number)
     if number != SIZE - 1:    # there are both versions
         for other in range(SIZE):
             define(f"{name}.{other}", other)
