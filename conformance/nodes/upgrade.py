@@ -187,7 +187,25 @@ def read_short_stream(number):
     fill_short_stream(2)
 
 
-def fan_out(number):
+@contextlib.contextmanager
+def fan_out(source, target):
+    """Yields publishers at the source node that have used their route to 500 queues of the target node."""
+    queues = [f"wide.{number}" for number in range(500)]
+    with channel_at(target) as there:
+        for queue in queues:
+            there.queue_declare(queue, durable=True, arguments={"x-max-length": 1})
+            there.queue_bind(queue, "amq.fanout")
+    with contextlib.ExitStack() as stack:
+        publishers = [stack.enter_context(channel_at(source)) for _ in range(8)]
+        for publisher in publishers:
+            publisher.basic_publish("amq.fanout", "", b"first")
+            publisher.basic_qos(prefetch_count=1)
+        yield publishers
+        for queue in queues:
+            publishers[0].queue_delete(queue)
+
+
+def publish_burst(number, publishers):
     """The link to 0.3.0 carries a copy for each queue. The node must not make all 256 MB of them at once."""
     process = cluster.nodes[number].process
     about = pathlib.Path(f"/proc/{process.pid}")
@@ -195,20 +213,17 @@ def fan_out(number):
     def peak_megabytes():
         return int((about / "status").read_text().split("VmHWM:")[1].split()[0]) // 1000
 
-    with channel_at(number + 1) as there, contextlib.ExitStack() as stack:
-        for _ in range(500):
-            queue = there.queue_declare("", exclusive=True, arguments={"x-max-length": 1}).method.queue
-            there.queue_bind(queue, "amq.fanout")
-        publishers = [stack.enter_context(channel_at(number)) for _ in range(8)]
-        (about / "clear_refs").write_text("5")  # This resets the peak.
-        before = peak_megabytes()
-        process.send_signal(signal.SIGSTOP)  # The node then finds all messages in its sockets.
+    (about / "clear_refs").write_text("5")  # This resets the peak.
+    before = peak_megabytes()
+    process.send_signal(signal.SIGSTOP)  # The node then finds all messages in its sockets.
+    try:
         for publisher in publishers * 16:
             publisher.basic_publish("amq.fanout", "", bytes(4000))
+    finally:
         process.send_signal(signal.SIGCONT)
-        for publisher in publishers:
-            publisher.basic_qos(prefetch_count=1)
-        growth = peak_megabytes() - before
+    for publisher in publishers:
+        publisher.basic_qos(prefetch_count=1)
+    growth = peak_megabytes() - before
     print(f"# a wide fan-out took {growth} MB")
     expect(growth < 128, True)
 
@@ -387,13 +402,26 @@ def begin():
         clients.append(Traffic(places, queue, arguments, number))
 
 
+def replace_first_node(program):
+    """Publishers at a node of this version then fan out to a node of the earlier one."""
+    if program == binary():
+        replace(0, program)
+        with fan_out(0, 1) as publishers:
+            publish_burst(0, publishers)
+    else:
+        with fan_out(1, 0) as publishers:
+            replace(0, program)
+            publish_burst(1, publishers)
+
+
 def step(number, program, name):
-    replace(number, program)
+    if number == 0:
+        replace_first_node(program)
+    else:
+        replace(number, program)
     read_short_stream(number)
     if number == 0:
         kill_leader(number)
-    if number == 0 and program == binary():
-        fan_out(number)
     if number != SIZE - 1:    # there are both versions
         for other in range(SIZE):
             define(f"{name}.{other}", other)
