@@ -59,8 +59,6 @@ source tests/runner/runner.sh
 use() {
   need_to_build "${test_packages[@]}"
   need_programs "${node_programs[@]}"
-  # The gate takes the sanitizers' runtime too. Installing that later can upgrade the C library's
-  # headers, and Clang then refuses the gate's precompiled headers.
   [ "$1" = release ] || need "${clang_packages[@]}"
   build "$1" coney coneyctl "${@:2}"
   export CONEY_BINARY=$PWD/build/$1/bin/coney
