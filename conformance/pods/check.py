@@ -162,6 +162,16 @@ def earlier_volume():
             run(name, {}, expect_message)
 
 
+@check("the package has every file that its manual links to")
+def manual():
+    with tempfile.TemporaryDirectory() as root:
+        subprocess.run(["dpkg-deb", "--extract", package, root], check=True)
+        folder = pathlib.Path(root, "usr/share/doc/coney")
+        missing = [f"{page.name}: {link}" for page in (folder / "README.md", *folder.glob("docs/**/*.md"))
+                   for link in re.findall(r"]\(([^)#:]+)[)#]", page.read_text()) if not (page.parent / link).exists()]
+    expect(missing, [])
+
+
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("package", type=pathlib.Path, help="the Debian package of the broker")
 package = parser.parse_args().package
