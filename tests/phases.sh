@@ -49,7 +49,7 @@ further_phases=(
   "fuzz            15 seconds for each fuzzer"
 )
 last_release=508d7f83  # 0.3.0
-last_linted=b6ca3e5f   # A commit whose files have passed the linters; the gate checks those that differ.
+last_linted=0fabb7c6   # A commit whose files have passed the linters; the gate checks those that differ.
 
 source tests/runner/runner.sh
 
