@@ -74,7 +74,7 @@ Readers::Subscription& Readers::add(const Checked& checked, const CatalogQueue& 
       {.id = request.subscription, .stream = use.name, .consumer = consumer},
       &use,
       start_of(request.start),
-      std::make_unique<StreamFeed>(context_, request.subscription, stream.id, use.name,
+      std::make_unique<StreamFeed>(context_, request.subscription, stream.id, use,
                                    checked.options.filter)};
   for (const auto& [key, value] : request.properties)
     added.facts.properties.emplace_back(key, value);

@@ -189,6 +189,7 @@ bool StreamChannel::answers_with(const ProtocolError& error) {
 // ---- from the streams ----
 
 void StreamChannel::take_answer(const QueueAnswerMail& mail) {
+  watch_.review();  // The answer may hold messages that the user may no longer read.
   calls_.take(mail);
   go_on();
 }

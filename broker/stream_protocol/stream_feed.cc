@@ -15,11 +15,11 @@ constexpr std::size_t kSmallestBatch = std::size_t{8} << 10, kLargestBatch = std
 }  // namespace
 
 StreamFeed::StreamFeed(FeedContext& context, std::uint8_t subscription, QueueId stream,
-                       std::string name, StreamFilter filter)
+                       const StreamUse& use, StreamFilter filter)
     : context_(context),
       subscription_(subscription),
       stream_(stream),
-      name_(std::move(name)),
+      use_(use),
       filter_(std::move(filter)) {
   ++context_.feeds;
   for (const std::string& value : filter_.values) filter_bytes_ += value.size();
@@ -108,7 +108,7 @@ void StreamFeed::serve() {
 }
 
 bool StreamFeed::may_deliver() {
-  if (credit_ == 0) return false;
+  if (credit_ == 0 || use_.ends_at) return false;
   if (context_.connection.output().size() < DeliveryWindow::kLimit) return true;
   context_.connection.await_output_room();
   return false;
@@ -125,7 +125,7 @@ bool StreamFeed::deliver_chunk() {
                      extent_.last_run, connection.shard().tap() ? &tapped : nullptr},
                     context_.sections);
   if (!tapped.empty()) [[unlikely]]
-    tap_client(connection, 0, {.kind = MessageStep::Kind::kDelivered, .queue = name_}, tapped);
+    tap_client(connection, 0, {.kind = MessageStep::Kind::kDelivered, .queue = use_.name}, tapped);
   context_.bytes += chunks_.bytes();
   connection.output_changed();
   connection.flow().note_delivery();

@@ -8,6 +8,7 @@
 #include "broker/client/channel_stats.h"
 #include "broker/stream_protocol/background_calls.h"
 #include "broker/stream_protocol/chunk_queue.h"
+#include "broker/stream_protocol/stream_uses.h"
 #include "broker/stream_protocol/wire.h"
 
 namespace coney::stream_protocol {
@@ -26,8 +27,8 @@ struct FeedContext {
 
 class StreamFeed {
  public:
-  // `context` outlives it. It reads nothing before it has begun.
-  StreamFeed(FeedContext& context, std::uint8_t subscription, QueueId stream, std::string name,
+  // `context` and `use` outlive it. It reads nothing before it has begun.
+  StreamFeed(FeedContext& context, std::uint8_t subscription, QueueId stream, const StreamUse& use,
              StreamFilter filter);
   StreamFeed(const StreamFeed&) = delete;
   StreamFeed& operator=(const StreamFeed&) = delete;
@@ -41,7 +42,8 @@ class StreamFeed {
   void stop();
 
   void add_credit(std::uint16_t chunks);
-  // Returns false if it has no chunk, no credit or no room. ask() has to follow.
+  // Returns false if it has no chunk, no credit or no room, or is about to end. ask() has to
+  // follow.
   bool deliver_chunk();
   // Calls the stream if something is to be asked.
   void ask();
@@ -62,7 +64,7 @@ class StreamFeed {
   FeedContext& context_;
   const std::uint8_t subscription_;
   const QueueId stream_;
-  const std::string name_;
+  const StreamUse& use_;
   const StreamFilter filter_;
   std::size_t filter_bytes_ = 0;
 

@@ -21,7 +21,7 @@ struct StreamUse {
   bool has_replica = false;  // On this node, as the subscriptions have found it.
   bool is_being_located = false;
   // The client is told that the stream is not available when its confirms have been sent, or at
-  // this time. Until then, nothing more is published to the stream.
+  // this time. Until then, nothing more is published to the stream or delivered from it.
   std::optional<std::chrono::steady_clock::time_point> ends_at{};
 
   bool is_idle() const { return publishers == 0 && subscriptions == 0; }

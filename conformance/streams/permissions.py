@@ -70,6 +70,16 @@ def cleared(place):
     expect({writer.declare("s"), reader.subscribe("s")}, {Code.ACCESS_REFUSED})
 
 
+@in_fresh_vhost("an idle reader gets no message that is published after it has lost its permission")
+def nothing_after(place):
+    place.add_user("revoked")
+    writer, reader = place.writer(), place.connect("revoked")
+    expect(reader.subscribe("s", NEXT), Code.OK)
+    place.http("DELETE", "permissions", place.vhost, "revoked")
+    writer.publish([b"forbidden"])
+    expect((reader.lost_stream(), reader.has_got(Key.DELIVER)), ("s", False))
+
+
 @in_fresh_vhost("the log has the reasons for a refused Metadata and for dropped offsets, but only ten in a minute")
 def logged(place):
     place.add_user("logged", read="^missing$", write="")
