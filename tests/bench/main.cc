@@ -45,6 +45,8 @@ const std::map<std::string, ExchangeKind> kExchangeKinds{{"default", ExchangeKin
 const std::map<std::string, Protocol> kProtocols{
     {"0-9-1", Protocol::kAmqp091}, {"1.0", Protocol::kAmqp10}, {"stomp", Protocol::kStomp}};
 
+const CLI::Range kAtLeastOne(std::int64_t{1}, std::int64_t{UINT32_MAX}, "POSITIVE");
+
 const CLI::Validator kAssignment(
     [](std::string& text) { return text.find('=') > 0 ? "" : "KEY=VALUE is expected"; },
     "KEY=VALUE");
@@ -64,7 +66,7 @@ void add_common(CommandLine& line) {
   line.app.add_option("--heartbeat", line.common.heartbeat, "Seconds, 0 for none");
   line.app.add_option("--timeout", line.common.timeout_seconds, "Seconds to wait for an answer")
       ->capture_default_str()
-      ->check(CLI::PositiveNumber);
+      ->check(kAtLeastOne);
   line.app.require_subcommand(1);
   line.app.fallthrough();
 }
@@ -75,7 +77,7 @@ void add_load(CLI::App& mode, LoadOptions& load) {
   mode.add_option("--consumers", load.consumers, "Connections that consume")->capture_default_str();
   mode.add_option("--queues", load.queues, "Queues that the clients share")
       ->capture_default_str()
-      ->check(CLI::PositiveNumber);
+      ->check(kAtLeastOne);
   mode.add_option("--queue", load.queue,
                   "Use the queue of this name and leave it; declared when it is not there");
   mode.add_option(
@@ -96,7 +98,7 @@ void add_load(CLI::App& mode, LoadOptions& load) {
   mode.add_option("--prefetch", load.prefetch, "0: no limit")->capture_default_str();
   mode.add_option("--ack-every", load.ack_every,
                   "One ack (multiple) per so many deliveries; by default 1, with --identical 100")
-      ->check(CLI::PositiveNumber);
+      ->check(kAtLeastOne);
   mode.add_flag("--auto-ack", load.auto_ack, "Consumers do not acknowledge");
   mode.add_option("--exchange", load.exchange, "default, direct, fanout or topic")
       ->transform(CLI::CheckedTransformer(kExchangeKinds).description(""));
@@ -176,14 +178,16 @@ void add_connections(CommandLine& line) {
   line.idle.seconds = 2;
   CLI::App* idle = line.app.add_subcommand("idle", "Memory of idle connections with a channel");
   idle->add_option("--connections", line.idle.connections)->capture_default_str();
-  idle->add_option("--parallel", line.idle.parallel)->capture_default_str();
+  idle->add_option("--parallel", line.idle.parallel)->capture_default_str()->check(kAtLeastOne);
   idle->add_option("--hold", line.idle.seconds, "Seconds")->capture_default_str();
 }
 
 void add_definitions(CommandLine& line) {
   CLI::App* queues = line.app.add_subcommand("queues", "Declaring many queues");
   queues->add_option("--queues", line.queues.queues)->capture_default_str();
-  queues->add_option("--connections", line.queues.connections)->capture_default_str();
+  queues->add_option("--connections", line.queues.connections)
+      ->capture_default_str()
+      ->check(kAtLeastOne);
   queues->add_flag("--durable", line.queues.durable);
   queues->add_flag("--bind", line.queues.bind, "Bind each to a direct exchange");
   queues->add_flag("--keep", line.queues.keep, "Leave them there");
@@ -191,7 +195,9 @@ void add_definitions(CommandLine& line) {
   line.routing.auto_ack = true;
   CLI::App* bindings =
       line.app.add_subcommand("bindings", "Many bindings on a topic exchange and their cost");
-  bindings->add_option("--bindings", line.bindings.bindings)->capture_default_str();
+  bindings->add_option("--bindings", line.bindings.bindings)
+      ->capture_default_str()
+      ->check(kAtLeastOne);
   bindings->add_option("--pattern", line.bindings.pattern)
       ->capture_default_str()
       ->check(CLI::IsMember({"exact", "star", "hash"}));
@@ -221,6 +227,10 @@ void complete(LoadOptions& load) {
   if (load.publishers < 0 || load.consumers < 0 || load.publishers + load.consumers == 0) {
     throw Failure("nothing to do without publishers and consumers");
   }
+  if (load.publishers > 0 && load.publisher_threads < 1)
+    throw Failure("--publisher-threads must be 1 at least");
+  if (load.consumers > 0 && load.consumer_threads < 1)
+    throw Failure("--consumer-threads must be 1 at least");
   if (load.protocol != Protocol::kAmqp091 && !load.consume_arguments.empty())
     throw Failure("--consume-argument needs --protocol 0-9-1");
   if (load.protocol == Protocol::kStomp && !load.auto_ack && load.ack_every > 1 &&
