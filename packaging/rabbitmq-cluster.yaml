@@ -4,7 +4,7 @@ kind: RabbitmqCluster
 metadata:
   name: orders
 spec:
-  image: registry.example/coney:0.3.0
+  image: registry.example/coney:0.4.0
   replicas: 3
   persistence:
     storage: 20Gi
