@@ -83,7 +83,7 @@ TEST_F(Limits, ChannelsThatAreChangedHoldForWhoComesThen) {
   before.open_channel(3);
 }
 
-// Quorum queues are yet to come, so it shows in the refusal.
+// AMQP has no way to ask for the type of a queue, so it shows in a refusal.
 TEST_F(Limits, QueueTypeOfADeclareWithoutOne) {
   Config quorum = config();
   quorum.default_queue_type = "quorum";
@@ -99,6 +99,14 @@ TEST_F(Limits, QueueTypeIsClassicUnlessConfigured) {
   LocalBroker broker(config());
   Client client(broker.port());
   client.declare("q", {.durable = true});
+  const auto declare_as = [&client](const char* type) {
+    client.declare("q", {.durable = true}, {{"x-queue-type", amqp::Value::text(type)}});
+  };
+  declare_as("classic");
+  expect_error([&] { declare_as("quorum"); }, 406,
+               "inequivalent arg 'x-queue-type' for queue 'q' in vhost '/': received 'quorum' but "
+               "current is 'classic'",
+               true);
 }
 
 }  // namespace

@@ -148,8 +148,15 @@ TEST(Administration, ExclusiveQueuesOfADeletedVhostAreForgotten) {
   exclusive.record.exclusive = true;
   exclusive.owner = kOwner;
   broker.succeed(exclusive);
+  const QueueId gone = broker.sink.shard().find_vhost("v")->find_queue("q")->id;
   broker.succeed(DeleteVhost{"v"});
+  // The end of the former owner must spare a new queue of the same name.
+  broker.succeed(PutVhost{.name = "v"});
+  broker.succeed(queue_in("v", "q"));
   broker.succeed(DeleteExclusiveQueues{kOwner});
+  broker.stop();
+  EXPECT_NE(broker.sink.shard().find_vhost("v")->find_queue("q"), nullptr);
+  EXPECT_EQ(broker.sink.retired(), std::vector{gone});
 }
 
 // ---- users and permissions ----
