@@ -14,6 +14,7 @@ import socket
 import subprocess
 import sys
 import urllib.request
+from typing import Any
 
 import pika
 
@@ -22,8 +23,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 from conformance.amqp10.client import FROM_FIRST, Client, Refused, at_exchange, at_queue, durable
 from conformance.broker import SLOWDOWN, binary
 from conformance.checks import check, expect, run_all
+from conformance.mqtt import client as mqtt
 from conformance.mqtt.packets import Reason
-from conformance.mqtt.stage import Place
 from conformance.nodes.scene import (
     PERSISTENT,
     SIZE,
@@ -47,7 +48,9 @@ LISTS = (("list_queues", "name", "type", "policy", "members", "state"), ("list_e
          ("list_bindings",), ("list_policies",), ("list_users",))
 OF_MQTT = {"mqtt.classic": {}, "mqtt.quorum": QUORUM, "mqtt.stream": STREAM}  # These get messages from MQTT.
 BOTH_WAYS = {"both.classic": {}, "both.quorum": QUORUM, "both.stream": STREAM}  # For AMQP 0-9-1 and 1.0.
+LASTING: dict[str, Any] = {"clean": False, "session_expiry": 3600}
 clients: list[Traffic] = []
+rounds: list[bytes] = []  # The message of each call of continue_state().
 
 
 def rows(*words, number=0):
@@ -243,10 +246,16 @@ def try_new_type(number):
     return True
 
 
+def mqtt_client(number: int, client_id: str, **options: Any) -> mqtt.Client:
+    """The CONNACK may refuse."""
+    node = cluster.nodes[number]
+    return mqtt.Client(mqtt.dial(node.host, node.ports["mqtt"])).greet(client_id, **options)
+
+
 def mqtt_answer(number):
     """The code of the node's CONNACK, or None if its version has no MQTT."""
-    with contextlib.suppress(ConnectionRefusedError), Place(cluster.nodes[number]) as place:
-        return place.attempt(f"probe-{number}").connack.code
+    with contextlib.suppress(ConnectionRefusedError), mqtt_client(number, f"probe-{number}") as client:
+        return client.connack.code
     return None
 
 
@@ -261,11 +270,10 @@ def try_mqtt():
 
 def publish_by_mqtt():
     """The messages have all that MQTT keeps in a trailer."""
-    with channel_at(0) as channel, Place(cluster.nodes[1]) as place:
+    with channel_at(0) as channel, mqtt_client(1, "device") as client:
         for queue, arguments in OF_MQTT.items():
             channel.queue_declare(queue, durable=True, arguments=arguments)
             channel.queue_bind(queue, "amq.topic", "v1.2.#")
-        client = place.connect("device")
         expect(client.publish("v1.2/x", "from MQTT", 2, retain=True, user=[("k", "v")], correlation_data=b"7"), 0)
         client.disconnect()
 
@@ -366,6 +374,50 @@ def publish_with_stream_client():
         expect(next(last)[2], b"from a stream client")
 
 
+def continue_session(number: int, message: bytes) -> None:
+    """The previous round has left a message in the session, and the same one retained."""
+    with mqtt_client(number, "lasting", **LASTING) as client:
+        expect((client.connack.code, client.connack.session_present), (Reason.SUCCESS, bool(rounds)))
+        if rounds:
+            expect(client.take().payload, rounds[-1])
+        else:
+            client.subscribe("state", 2)
+        expect(client.rest(), [])
+        client.disconnect()
+    with mqtt_client((number + 1) % SIZE, "passing") as client:
+        if rounds:
+            kept = client.subscribe("state").take()
+            expect((kept.payload, kept.retain, client.unsubscribe("state")), (rounds[-1], True, [Reason.SUCCESS]))
+        expect(client.publish("state", message, 2, retain=True), Reason.SUCCESS)
+        client.disconnect()
+
+
+def continue_stream(number: int, message: bytes) -> None:
+    """Each round adds one run, whose offset is the number of the round, and stores that offset."""
+    offset = len(rounds)
+    with stream_client(number) as client:
+        expect(client.enter("guest", "guest"), Code.OK)
+        expect(client.create("runs"), Code.STREAM_EXISTS if rounds else Code.OK)
+        expect((client.stored("runs", "reader"), client.sequence("runs", "writer")),
+               (offset - 1 if rounds else Code.NO_OFFSET, offset))
+        expect((client.declare("runs", "writer"), client.subscribe("runs")), (Code.OK, Code.OK))
+        client.publish([amqp_data(message)], first_id=offset + 1)
+        expect(client.read_up_to(offset), dict(enumerate(map(amqp_data, [*rounds, message]))))
+        client.store("runs", "reader", offset)
+        until("the stored offset", lambda: client.stored("runs", "reader") == offset)
+
+
+def continue_state() -> None:
+    """Each node takes up the state of MQTT and of a stream where another node has left it."""
+    try_mqtt()
+    try_protocol("the stream protocol", stream_answer)
+    for number in range(SIZE):
+        message = b"round %d" % len(rounds)
+        continue_session(number, message)
+        continue_stream(number, message)
+        rounds.append(message)
+
+
 def definitions_at(number):
     """To 0.2.0 the cluster's id is a parameter like any other, and it exports it."""
     parts = {key: part for key, part in api("definitions", number).items() if not key.endswith("version")}
@@ -457,29 +509,40 @@ def arguments():
     return parser.parse_args()
 
 
+def check_all(chosen: argparse.Namespace) -> int:
+    # From 0.4.0 on, a version has MQTT, AMQP 1.0 and the stream protocol, and can read what their clients store.
+    has_protocols = stream_answer(0) is not None
+    check("a cluster has clients")(begin)
+    if has_protocols:
+        check("clients of MQTT and of the stream protocol leave their state with the earlier version")(continue_state)
+    ways = [("upgraded", binary()), ("back", chosen.before)]
+    for way, program in ways[:1 + chosen.back]:
+        for number in range(SIZE):
+            check(f"node {number + 1} is {way}, and all of them do what they are asked to")(
+                functools.partial(step, number, program, f"{way}.{number}"))
+            if has_protocols:
+                check(f"node {number + 1} is {way}, and sessions, retained messages, runs and offsets go on")(
+                    continue_state)
+        if way == "upgraded":
+            check("an MQTT client publishes to ordinary queues")(publish_by_mqtt)
+            check("clients of AMQP 1.0 read the earlier version's messages, and publish")(use_amqp10)
+            check("stream clients read the earlier version's messages at every node")(read_with_stream_clients)
+            if has_protocols or not chosen.back:  # Its messages rule out a downgrade to 0.3.0.
+                check("a stream client publishes to a stream of the earlier version")(publish_with_stream_client)
+    check("these queues still have the message from MQTT")(read_what_mqtt_published)
+    check("the queues still have the message from AMQP 1.0")(read_what_amqp10_published)
+    check("clients went on, and all that was confirmed has come in its order")(is_kept)
+    check("no node has an alarming line in its log")(is_calm)
+    return run_all()
+
+
 def main():
     chosen = arguments()
     for node in cluster.nodes:
         node.program = chosen.before
         node.add_listener("mqtt")
         node.add_listener("stream")
-    check("a cluster has clients")(begin)
-    ways = [("upgraded", binary()), ("back", chosen.before)]
-    for way, program in ways[:1 + chosen.back]:
-        for number in range(SIZE):
-            check(f"node {number + 1} is {way}, and all of them do what they are asked to")(
-                functools.partial(step, number, program, f"{way}.{number}"))
-        if way == "upgraded":
-            check("an MQTT client publishes to ordinary queues")(publish_by_mqtt)
-            check("clients of AMQP 1.0 read the earlier version's messages, and publish")(use_amqp10)
-            check("stream clients read the earlier version's messages at every node")(read_with_stream_clients)
-    check("these queues still have the message from MQTT")(read_what_mqtt_published)
-    check("the queues still have the message from AMQP 1.0")(read_what_amqp10_published)
-    if not chosen.back:  # Its messages rule a downgrade out.
-        check("a stream client publishes to a stream of the earlier version")(publish_with_stream_client)
-    check("clients went on, and all that was confirmed has come in its order")(is_kept)
-    check("no node has an alarming line in its log")(is_calm)
-    return run(run_all)
+    return run(functools.partial(check_all, chosen))
 
 
 if __name__ == "__main__":
