@@ -1,6 +1,7 @@
 #include "broker/bridge/bridge_plan.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <openssl/sha.h>
 
 #include <boost/json.hpp>

@@ -1,6 +1,7 @@
 #include "broker/client/client_events.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "broker/client/client_connection.h"
 #include "broker/shard/server_context.h"

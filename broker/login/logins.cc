@@ -1,6 +1,7 @@
 #include "broker/login/logins.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <atomic>

@@ -1,6 +1,7 @@
 #include "broker/mqtt_state/queue_names.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <openssl/sha.h>
 
 #include <algorithm>

@@ -1,5 +1,7 @@
 #include "broker/config/advanced/erlang_arguments.h"
 
+#include <fmt/ranges.h>
+
 #include <array>
 #include <sstream>
 

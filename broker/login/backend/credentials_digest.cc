@@ -1,6 +1,7 @@
 #include "broker/login/backend/credentials_digest.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <openssl/hmac.h>
 #include <openssl/rand.h>
 #include <openssl/sha.h>

@@ -1,6 +1,7 @@
 #include "broker/login/http/http_backend.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <boost/algorithm/string/case_conv.hpp>
 

@@ -1,6 +1,7 @@
 #include "broker/login/ldap/ldap_query.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <boost/algorithm/string/case_conv.hpp>

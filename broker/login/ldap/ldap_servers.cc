@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <ldap.h>
 #include <openldap.h>
 #include <sys/socket.h>

@@ -1,6 +1,7 @@
 #include "broker/login/oauth/claims.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <boost/json.hpp>
 #include <set>

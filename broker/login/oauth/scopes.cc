@@ -1,6 +1,7 @@
 #include "broker/login/oauth/scopes.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <boost/algorithm/string/split.hpp>

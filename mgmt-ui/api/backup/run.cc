@@ -1,6 +1,7 @@
 #include "mgmt-ui/api/backup/run.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

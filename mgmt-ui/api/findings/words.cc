@@ -1,6 +1,7 @@
 #include "mgmt-ui/api/findings/words.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -2,6 +2,7 @@
 #include "mgmt-ui/api/replay/replays.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <boost/json.hpp>
 

@@ -1,6 +1,7 @@
 #include "mgmt-ui/api/routing/request_audit.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <boost/json.hpp>
 

@@ -1,6 +1,7 @@
 #include "mgmt-ui/api/watch/report.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/watch/event.h"

@@ -1,6 +1,7 @@
 #include "mgmt-ui/cli/command/node_report.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cmath>
 

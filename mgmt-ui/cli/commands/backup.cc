@@ -1,6 +1,7 @@
 #include "persistence/backup/backup.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/resource.h>
 
 #include <algorithm>

@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>

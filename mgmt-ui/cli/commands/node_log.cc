@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "mgmt-ui/cli/commands/commands.h"
 

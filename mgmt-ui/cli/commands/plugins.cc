@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "broker/config/known_plugins.h"
 #include "broker/pattern/pattern.h"

@@ -1,6 +1,7 @@
 #include "tests/sim/cluster/shortages/shortage.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <stdexcept>
 #include <vector>
