@@ -7,8 +7,9 @@ def certificate(folder, name, issuer=None, names="DNS:localhost"):
     """Writes NAME.pem and NAME.key: an authority, or with `issuer` a certificate for the names."""
     signed = ["-CA", f"{issuer}.pem", "-CAkey", f"{issuer}.key", "-addext", "basicConstraints=CA:FALSE",
               "-addext", f"subjectAltName={names}"]
+    authority = ["-addext", "keyUsage=critical,keyCertSign,cRLSign"]  # Python 3.13 trusts no authority without this.
     subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}",
-                    "-keyout", f"{name}.key", "-out", f"{name}.pem", *(signed if issuer else [])],
+                    "-keyout", f"{name}.key", "-out", f"{name}.pem", *(signed if issuer else authority)],
                    cwd=folder, check=True, capture_output=True)
 
 

@@ -8,11 +8,13 @@ import os
 import shutil
 import signal
 import subprocess
+import sys
 import threading
 import time
 
 from .broker import ROOT, SLOWDOWN, Broker, BrokerFailed
 from .listeners import variable_of
+from .locks import locked
 from .outages import during_outages
 from .tap import Check, Parser
 from .unpacked import UnpackFailed
@@ -53,7 +55,7 @@ def _command(words, suite):
 
 def _fingerprint(suite):
     """Digest of what the install depends on; a folder in `pins` stands for the files in it."""
-    digest = hashlib.sha256(repr((suite.install, suite.environment)).encode())
+    digest = hashlib.sha256(repr((suite.install, suite.environment, sys.version_info[:2])).encode())
     for pin in suite.pins:
         path = HERE / suite.name / pin
         for file in sorted(path.rglob("*")) if path.is_dir() else [path]:
@@ -69,11 +71,12 @@ def install(suite):
     for server in suite.servers:
         server.root()
     mark, due = cache_of(suite) / "installed", _fingerprint(suite)
-    if mark.exists() and mark.read_text() == due:
-        return
-    for words in suite.install:
-        _install_step(suite, words)
-    mark.write_text(due)
+    with locked(cache_of(suite)):
+        if mark.exists() and mark.read_text() == due:
+            return
+        for words in suite.install:
+            _install_step(suite, words)
+        mark.write_text(due)
 
 
 def _install_step(suite, words):

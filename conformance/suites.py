@@ -9,6 +9,7 @@ The checks also get the port of each of the suite's `listeners`, in variables su
 import dataclasses
 import os
 import shutil
+import sysconfig
 
 from .unpacked import MOSQUITTO_SOURCES, PROMETHEUS, RABBITMQ, RUBY_STOMP_SOURCES, SLAPD
 
@@ -42,7 +43,8 @@ class Suite:
         return dataclasses.replace(self, check=kept(self.check), side_by_side=kept(self.side_by_side))
 
     def missing_packages(self):
-        return [package for need, package in (each.split(":") for each in self.needs)
+        needs = (*self.needs, *(need for server in self.servers for need in server.needs))
+        return [package for need, package in (each.split(":") for each in needs)
                 if not (os.path.exists(need) if os.path.isabs(need) else shutil.which(need))]
 
 
@@ -61,7 +63,8 @@ INSTALL_MAVEN = ("mvn", "--quiet", "--batch-mode", "-Dmaven.repo.local={cache}/m
 NEEDS_ISOLATION = ("ip:iproute2", "unshare:util-linux")
 NEEDS_JAVA = ("java:default-jdk-headless", "javac:default-jdk-headless", "mvn:maven")
 NEEDS_TO_BUILD_PROTON = ("python3:python3-venv", "gcc:build-essential", "pkg-config:pkgconf",
-                         "/usr/include/openssl/ssl.h:libssl-dev", "/usr/include/python3.11/Python.h:python3-dev")
+                         "/usr/include/openssl/ssl.h:libssl-dev",
+                         f"{sysconfig.get_config_var('INCLUDEPY')}/Python.h:python3-dev")
 _GO_OF_TESTS = (("GOMODCACHE", "{cache}/../go/mod"), ("GOCACHE", "{cache}/../go/build"), *_GO[2:])
 _JAVA_TUTORIAL = ((("java", "-XX:TieredStopAtLevel=1", "-cp", "{cache}/classes:{cache}/lib/*", "Check"),),
                   (INSTALL_MAVEN, ("../java/compile", "{cache}", "../amqp10/Tap.java")),

@@ -13,8 +13,11 @@ import subprocess
 from collections.abc import Callable
 
 from .broker import ROOT
+from .locks import locked
 
 _FOLDER = ROOT / "build" / "packages"
+_KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
+_NEEDS_KEYRING = (f"{_KEYRING}:debian-archive-keyring",)  # Ubuntu has this package, but does not install it.
 
 
 class UnpackFailed(Exception):
@@ -31,9 +34,31 @@ def _apt_get(*words: str, folder: pathlib.Path, options: tuple[str, ...] = ()) -
     """Uses package lists of its own, because those of the system may be missing or out of date."""
     (folder / "lists" / "partial").mkdir(parents=True)
     apt = ("apt-get", "-qq", "-o", "Acquire::Retries=3", "-o", f"Dir::State::lists={folder / 'lists'}",
-           "-o", f"Dir::Cache={folder}", *options)
+           "-o", f"Dir::Cache={folder}", "-o", "Debug::NoLocking=1", *options)
     _run(*apt, "update", cwd=folder)
     _run(*apt, *words, cwd=folder)
+
+
+def _debian_12(kind: str, folder: pathlib.Path) -> tuple[str, ...]:
+    """Returns the options with which apt sees only that release, whatever the system is. `kind` is deb or deb-src."""
+    sources = folder / "sources.list"
+    sources.write_text(f"{kind} [signed-by={_KEYRING}] http://deb.debian.org/debian bookworm main\n")
+    (folder / "status").touch()
+    return ("-o", f"Dir::Etc::sourcelist={sources}", "-o", "Dir::Etc::sourceparts=-",
+            "-o", f"Dir::State::status={folder / 'status'}")
+
+
+def _made_once(name: str, fill: Callable[[pathlib.Path], None]) -> pathlib.Path:
+    """Unless the folder exists, `fill` gets a working folder, whose subfolder `root` then becomes the folder."""
+    root, work = _FOLDER / name, _FOLDER / f"{name}.download"
+    with locked(root):
+        if not root.is_dir():
+            shutil.rmtree(work, ignore_errors=True)
+            (work / "root").mkdir(parents=True)
+            fill(work)
+            (work / "root").rename(root)
+            shutil.rmtree(work)
+    return root
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,21 +66,25 @@ class Server:
     name: str
     packages: tuple[str, ...]
     relocate: Callable[[pathlib.Path], None] | None = None  # adapts the unpacked files to their place
+    is_pinned: bool = False  # The packages are those of Debian 12, not those of the system's release.
+    with_libraries: bool = False  # The dependencies that the system lacks are unpacked too; their names vary.
+
+    @property
+    def needs(self) -> tuple[str, ...]:
+        return _NEEDS_KEYRING if self.is_pinned else ()
 
     def root(self) -> pathlib.Path:
         """The folder that stands for / in the packages' paths. The first call downloads, or raises UnpackFailed."""
-        root = _FOLDER / self.name
-        if not root.is_dir():
-            work = _FOLDER / f"{self.name}.download"
-            shutil.rmtree(work, ignore_errors=True)
-            _apt_get("download", *self.packages, folder=work)
-            for package in work.glob("*.deb"):
-                _run("dpkg-deb", "--extract", package, "root", cwd=work)
-            if self.relocate:
-                self.relocate(work / "root")
-            (work / "root").rename(root)
-            shutil.rmtree(work)
-        return root
+        return _made_once(self.name, self._unpack)
+
+    def _unpack(self, work: pathlib.Path) -> None:
+        with_dependencies = ("install", "--download-only", "--reinstall", "--no-install-recommends")
+        _apt_get(*(with_dependencies if self.with_libraries else ("download",)), *self.packages, folder=work,
+                 options=_debian_12("deb", work) if self.is_pinned else ())
+        for package in list(work.rglob("*.deb")):
+            _run("dpkg-deb", "--extract", package, "root", cwd=work)
+        if self.relocate:
+            self.relocate(work / "root")
 
     def program(self, name: str) -> pathlib.Path:
         return self.root() / "usr" / "bin" / name
@@ -66,22 +95,16 @@ class Sources:
     """The upstream files of a source package of Debian 12, which has their tests."""
 
     name: str
+    needs = _NEEDS_KEYRING
 
     def root(self) -> pathlib.Path:
         """The top folder of the sources. The first call downloads, or raises UnpackFailed."""
-        root = _FOLDER / f"{self.name}-sources"
-        if not root.is_dir():
-            work = _FOLDER / f"{root.name}.download"
-            shutil.rmtree(work, ignore_errors=True)
-            (work / "root").mkdir(parents=True)
-            (work / "sources.list").write_text("deb-src http://deb.debian.org/debian bookworm main\n")
-            _apt_get("source", "--tar-only", "--download-only", self.name, folder=work,
-                     options=("-o", f"Dir::Etc::sourcelist={work / 'sources.list'}", "-o", "Dir::Etc::sourceparts=-"))
-            archive = next(path for path in work.glob("*.orig.tar.*") if path.suffix != ".asc")
-            _run("tar", "--extract", "--no-same-owner", "--strip-components=1", "--file", archive, cwd=work / "root")
-            (work / "root").rename(root)
-            shutil.rmtree(work)
-        return root
+        return _made_once(f"{self.name}-sources", self._unpack)
+
+    def _unpack(self, work: pathlib.Path) -> None:
+        _apt_get("source", "--tar-only", "--download-only", self.name, folder=work, options=_debian_12("deb-src", work))
+        archive = next(path for path in work.glob("*.orig.tar.*") if path.suffix != ".asc")
+        _run("tar", "--extract", "--no-same-owner", "--strip-components=1", "--file", archive, cwd=work / "root")
 
 
 def _relocate_erlang(root: pathlib.Path) -> None:
@@ -98,11 +121,13 @@ def _relocate_alertmanager(root: pathlib.Path) -> None:
 
 _ERLANG = ("base", "asn1", "crypto", "eldap", "ftp", "inets", "mnesia", "os-mon", "parsetools", "public-key",
            "runtime-tools", "snmp", "ssl", "syntax-tools", "tftp", "tools", "xmerl")
-RABBITMQ = Server("rabbitmq", ("rabbitmq-server", *(f"erlang-{part}" for part in _ERLANG)), _relocate_erlang)
-SLAPD = Server("slapd", ("slapd", "libldap-2.5-0", "libltdl7", "libodbc2", "libwrap0", "libsasl2-2"))
-PROMETHEUS = Server("prometheus", ("prometheus",))
-ALERTMANAGER = Server("alertmanager", ("prometheus-alertmanager",), _relocate_alertmanager)
-MOSQUITTO = Server("mosquitto", ("mosquitto", "libdlt2", "libwrap0"))
+# The suites expect RabbitMQ 3.10, which has mirrored queues and the rabbitmqadmin that is written in Python.
+RABBITMQ = Server("rabbitmq", ("rabbitmq-server", *(f"erlang-{part}" for part in _ERLANG)), _relocate_erlang,
+                  is_pinned=True)
+SLAPD = Server("slapd", ("slapd",), with_libraries=True)
+PROMETHEUS = Server("prometheus", ("prometheus",), is_pinned=True)
+ALERTMANAGER = Server("alertmanager", ("prometheus-alertmanager",), _relocate_alertmanager, is_pinned=True)
+MOSQUITTO = Server("mosquitto", ("mosquitto",), with_libraries=True)
 MOSQUITTO_SOURCES = Sources("mosquitto")
 RUBY_STOMP_SOURCES = Sources("ruby-stomp")
 
