@@ -1,11 +1,13 @@
 """Starts and stops the brokers of all Python suites and benchmarks, each on a free port in a temporary directory.
 
 `Server` runs any program that speaks AMQP, `Coney` adds a configuration and a data directory, and `Broker` adds what
-the suites need. No other Python module starts a broker's process.
+the suites need: listeners, the HTTP API, and a verdict on its end.
+No other Python module starts a broker's process.
 """
 
 import concurrent.futures
 import contextlib
+import json
 import os
 import pathlib
 import random
@@ -17,9 +19,11 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Mapping, Sequence
-from typing import Self
+from typing import Any, Self
 
+from .http_api import HttpApi
 from .listeners import settings_of
+from .waiting import LONG_PATIENCE, SLOWDOWN
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 _CANDIDATES = ("build/release/bin/coney", "build/gate/bin/coney", "build/dev/bin/coney")
@@ -28,17 +32,15 @@ _PROTOCOL_HEADER = b"AMQP\x00\x00\x09\x01"
 _STARTED = "Server startup complete"
 # "key = value" for every broker that is started.
 SETTINGS: list[str] = []
-# How many times slower the broker is than a release build; `./dev test` sets it for the sanitizers' builds. Time limits
-# grow by this factor, and the load of the kill test shrinks by it.
-SLOWDOWN = int(os.environ.get("CONEY_SLOWDOWN", "1"))
 
 # Lines of the log that no check may cause: errors of the broker itself, and what a sanitizer or an assertion
 # prints. Errors of a connection or a channel are the client's: a refused login, a fault that closes it.
-_ALARMING = re.compile(r"\[critical\]|\[error\] <(?!connection>|channel>)|Sanitizer|runtime error:|Assertion")
+FATAL = re.compile("Sanitizer|runtime error:|Assertion")
+_ALARMING = re.compile(rf"\[critical\]|\[error\] <(?!connection>|channel>)|{FATAL.pattern}")
 
 
 class BrokerFailed(Exception):
-    """The broker did not start; the text has the end of its log."""
+    """The broker did not start, or did not end as it should. The text has lines of its log."""
 
 
 def binary():
@@ -73,6 +75,14 @@ def free_port():
         return port
 
 
+def accepts(port: int) -> bool:
+    try:
+        socket.create_connection(("127.0.0.1", port), 1).close()
+        return True
+    except OSError:
+        return False
+
+
 def serves(port, host="127.0.0.1"):
     """True when an AMQP broker greets on the port."""
     try:
@@ -81,6 +91,31 @@ def serves(port, host="127.0.0.1"):
             return link.recv(7)[:3] == b"\x01\x00\x00"
     except OSError:
         return False
+
+
+class Judged:
+    """As a context, it starts a broker or a cluster, and at the end raises BrokerFailed if stop() complains.
+
+    If the body has failed, the complaints become a note of its exception, because they may name the cause.
+    """
+
+    start: Callable[..., Any]
+    stop: Callable[..., list[str]]
+    kill: Callable[[], None]
+
+    def __enter__(self) -> Self:
+        self.start()
+        return self
+
+    def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
+        try:
+            complaints = "" if isinstance(error, KeyboardInterrupt) else "\n".join(self.stop()[:20])
+        finally:
+            self.kill()
+        if complaints and isinstance(error, Exception):
+            error.add_note(complaints)
+        elif complaints:
+            raise BrokerFailed(complaints)
 
 
 class Server:
@@ -98,6 +133,7 @@ class Server:
         self.log = self.directory / "log"  # the standard output and error of every start
         self.process: subprocess.Popen[bytes] | None = None
         self.kept = False    # whether kill() leaves its data and log
+        self._awaited: subprocess.Popen[bytes] | None = None  # the process whose exit code a check has taken
 
     def command(self) -> list[str | pathlib.Path]:
         raise NotImplementedError
@@ -129,6 +165,19 @@ class Server:
     def restart(self, patience=None):
         """After its end, on what it has stored. BrokerFailed as from start()."""
         return self.start(patience)
+
+    def restart_cleanly(self) -> None:
+        """Ends it with SIGTERM, and starts it on what it has stored. Raises BrokerFailed if either fails."""
+        if complaints := self.terminate():
+            raise BrokerFailed("\n".join(complaints))
+        self.start()
+
+    def await_exit(self) -> int:
+        """Returns the exit code after a check has made the broker end. stop() does not complain of this end."""
+        assert self.process
+        code = self.process.wait(self.stop_patience * SLOWDOWN)
+        self._awaited = self.process
+        return code
 
     def _launch(self):
         command = self.command()
@@ -175,10 +224,10 @@ class Server:
     def stop(self, patience=None):
         """SIGTERM; a list of complaints: slow, wrong exit code, alarming lines in the log."""
         complaints, exit_code = [], self.process.poll()
-        if exit_code is not None:
-            complaints.append(f"the broker ended by itself with exit code {exit_code}")
-        else:
+        if exit_code is None:
             complaints += self.terminate(patience)
+        elif self.process is not self._awaited:
+            complaints.append(f"the broker ended by itself with exit code {exit_code}")
         complaints += [f"log: {line}" for line in self.alarming_lines()]
         self.kill()
         return complaints
@@ -206,7 +255,16 @@ class Coney(Server):
         super().__init__(host)
         self.program, self.within = program, within  # a new one counts from the next start on
         self.config = self.directory / "coney.conf"
-        self.config.write_text("".join(f"{line}\n" for line in [f"listeners.tcp.default = {self.port}", *settings]))
+        self.configure(f"listeners.tcp.default = {self.port}", *settings)
+
+    def configure(self, *lines: str) -> None:
+        """Adds lines to the configuration, which count from the next start on and override earlier ones."""
+        text = "".join(f"{line}\n" for line in lines)
+        with self.config.open("a") as config:
+            config.write(text)
+        if re.search(r"^shards *=", text, re.MULTILINE):  # The broker would prefer the variable to its file.
+            inherited = self.environment or os.environ
+            self.environment = {name: value for name, value in inherited.items() if name != "CONEY_SHARDS"}
 
     def command(self) -> list[str | pathlib.Path]:
         return [*self.within, self.program, "--config", self.config, "--data-dir", self.directory / "data"]
@@ -219,29 +277,46 @@ class Coney(Server):
         """The command line tool for this broker, by one of its names, as the words that start it."""
         return [str(self.program.parent / name), "--data-dir", str(self.directory / "data")]
 
+    def run(self, *words: str | pathlib.Path, name: str = "coneyctl",
+            merged: bool = False) -> subprocess.CompletedProcess[str]:
+        """Runs the command line tool, which may fail. With `merged`, its `stdout` includes the standard error."""
+        return subprocess.run([*self.tool(name), *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT if merged else subprocess.PIPE, text=True,
+                              timeout=LONG_PATIENCE, check=False)
 
-class Broker(Coney):
-    """The Coney that the suites check. It has the HTTP API on a free port, and stop() judges its log."""
+    def ctl(self, *words: str | pathlib.Path, name: str = "coneyctl", merged: bool = False) -> str:
+        """Returns the output, without its banner, of a command that has to succeed."""
+        done = self.run("--quiet", *words, name=name, merged=merged)
+        assert done.returncode == 0, f"{words}: exit code {done.returncode}: {done.stdout}{done.stderr or ''}"
+        return done.stdout
+
+    def ctl_json(self, *words: str, name: str = "coneyctl") -> Any:
+        return json.loads(self.ctl(*words, "--formatter", "json", name=name))
+
+
+class Broker(Coney, HttpApi, Judged):
+    """The Coney that the suites check. It has the HTTP API and the metrics on free ports, and stop() judges its log."""
 
     start_patience, stop_patience, poll_interval = 30.0, 10, 0.02
     own_session = False
 
-    def __init__(self, definitions=None, settings=(), host="127.0.0.1", within=(), listeners=()):
-        """`listeners` are names from listeners.py, and `ports` has the port of each."""
-        self.management_port = free_port()
+    def __init__(self, definitions=None, settings=(), host="127.0.0.1", within=(), listeners=(), advanced=None):
+        """`listeners` are names from listeners.py, and `ports` has the port of each. `advanced` is advanced.config."""
+        self.management_port, self.metrics_port = free_port(), free_port()
         self.ports = {name: free_port() for name in listeners}
         lines = [f"management.tcp.port = {self.management_port}", f"management.tcp.ip = {host}",
-                 "log.console = true",
+                 f"prometheus.tcp.port = {self.metrics_port}", f"prometheus.tcp.ip = {host}", "log.console = true",
                  "log.console.level = info", *settings_of(self.ports), *settings, *SETTINGS]
         if definitions:
             lines.append(f"load_definitions = {definitions}")
         super().__init__(binary(), lines, host, within)
+        if advanced:
+            (self.directory / "advanced.config").write_text(advanced)
 
     def add_listener(self, name: str) -> None:
         """It counts from the next start on."""
         self.ports[name] = free_port()
-        with self.config.open("a") as config:
-            print(*settings_of({name: self.ports[name]}), file=config)
+        self.configure(*settings_of({name: self.ports[name]}))
 
     def is_ready(self, logged: Callable[[], str]) -> bool:
         return _STARTED in logged() and super().is_ready(logged)

@@ -7,7 +7,8 @@ import random
 import socket
 import threading
 
-from .broker import Broker, BrokerFailed, free_port, start_together
+from .broker import Broker, BrokerFailed, Judged, free_port, start_together
+from .http_api import HttpApi
 
 SIZE = 3
 
@@ -88,14 +89,16 @@ class Balancer:
                 await target.drain()
 
 
-class Cluster:
+class Cluster(HttpApi, Judged):
     """Used as a Broker is. `nodes` are the brokers; one that was killed comes back by restart_node().
 
     `resting` is the number of one that gets no new clients.
     """
 
-    def __init__(self, definitions=None, settings=(), network=None, listeners=()):
-        """`network`: a Network that has a place for each; else they share this machine's."""
+    host = "127.0.0.1"
+
+    def __init__(self, definitions=None, settings=(), network=None, listeners=(), kind=Broker):
+        """`network`: a Network that has a place for each; else they share this machine's. `kind` is their class."""
         self.network = network
         hosts = network.hosts if network else [f"127.0.0.{n}" for n in range(1, SIZE + 1)]
         shared = [f"cluster_formation.classic_config.nodes.{n} = rabbit@{host}" for n, host in enumerate(hosts, 1)]
@@ -105,7 +108,7 @@ class Cluster:
         for n, host in enumerate(hosts):
             own = [*shared, f"nodename = rabbit@{host}", f"cluster.ip = {host}"]
             place = {"host": host, "within": network.within(n)} if network else {}
-            self.nodes.append(Broker(definitions, own, listeners=listeners, **place))
+            self.nodes.append(kind(definitions, own, listeners=listeners, **place))
         self.port, self.management_port, self.resting = free_port(), free_port(), None
         self.balancers = []    # each with its place at every node
         self.balance(self.port, [node.port for node in self.nodes])
@@ -153,6 +156,9 @@ class Cluster:
 
     def tool(self, name="coneyctl", number=0):
         return self.nodes[number].tool(name)
+
+    def ctl(self, *words: str) -> str:
+        return self.nodes[0].ctl(*words)
 
     def alive(self):
         return all(node.alive() for node in self.nodes)

@@ -1,39 +1,62 @@
-"""A vhost of a broker that a check has started, with what the checks of MQTT and STOMP ask of it from outside."""
+"""A vhost of a broker that a check has started, and the decorators that give a check such a vhost."""
 
 import contextlib
 import functools
-import subprocess
+import itertools
 import urllib.error
-from collections.abc import Iterator
-from typing import Any, Self
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any, ClassVar, Self
 
+from .broker import Broker
+from .checks import check
+from .modules import SHARED
 from .targets import Target
 from .wire import client as wire
 
 EVERYTHING = dict.fromkeys(("configure", "write", "read"), ".*")
+_vhosts = (f"v{number}" for number in itertools.count())
 
 
 class Vhost(contextlib.ExitStack):
-    """Its clients are dropped when it is left."""
+    """Its clients are dropped when it is left. A suite's subclass names its listeners and makes its clients."""
+
+    usual_listeners: ClassVar[Sequence[str]] = ()
+    usual_settings: ClassVar[Sequence[str]] = ()
+    _shared: ClassVar[Any] = None
 
     def __init__(self, broker: Any, vhost: str = "/") -> None:
         super().__init__()
-        self.broker, self.vhost, self.host = broker, vhost, getattr(broker, "host", "127.0.0.1")
+        self.broker, self.vhost, self.host = broker, vhost, broker.host
         self.target = Target(f"amqp://{self.host}:{broker.port}", f"http://{self.host}:{broker.management_port}")
         self.target.vhost = vhost
         self.http = self.target.http
 
     @classmethod
     @contextlib.contextmanager
-    def running(cls, broker: Any) -> Iterator[Self]:
-        """Starts the broker, yields its default vhost, and expects it to stop without a complaint."""
-        broker.start()
-        try:
-            with cls(broker) as place:
-                yield place
-        finally:
-            complaints = broker.stop()
-        assert not complaints, complaints
+    def own_broker(cls, *settings: str, listeners: Sequence[str] | None = None, kind: Any = Broker) -> Iterator[Self]:
+        """Starts a Broker or a Cluster, yields its default vhost, and expects it to stop without a complaint."""
+        listeners = cls.usual_listeners if listeners is None else listeners
+        with kind(settings=[*cls.usual_settings, *settings], listeners=listeners) as broker, cls(broker) as place:
+            yield place
+
+    @classmethod
+    def share(cls, *settings: str, kind: Any = Broker) -> None:
+        """Starts the broker of in_fresh_vhost(). Without this call, the first such check starts a single node."""
+        cls._shared = SHARED.enter_context(cls.own_broker(*settings, kind=kind))
+
+    @classmethod
+    def in_fresh_vhost(cls, about: str) -> Callable[[Callable[[Self], None]], None]:
+        """Registers a check that gets a new vhost of the shared broker."""
+        def fresh() -> Vhost:
+            if cls._shared is None:
+                cls.share()
+            return cls._shared.add_vhost()
+        return _check_within(about, fresh)
+
+    @classmethod
+    def with_settings(cls, about: str, *settings: str) -> Callable[[Callable[[Self], None]], None]:
+        """Registers a check that gets the default vhost of a broker of its own."""
+        return _check_within(about, lambda: cls.own_broker(*settings))
 
     @functools.cached_property
     def amqp(self) -> wire.Client:
@@ -47,16 +70,17 @@ class Vhost(contextlib.ExitStack):
         self.amqp.call("queue.bind", queue=name, exchange=exchange, routing_key=key)
         return name
 
-    def add_vhost(self, name: str) -> Self:
+    def add_vhost(self, name: str | None = None) -> Self:
+        name = next(_vhosts) if name is None else name
         self.http("PUT", "vhosts", name, body={})
         self.http("PUT", "permissions", name, "guest", body=EVERYTHING)
         added = type(self)(self.broker, name)
         self.enter_context(added)
         return added
 
-    def add_user(self, name: str, **permissions: str) -> None:
-        """The password is the name. Also changes the permissions of a user who exists."""
-        self.http("PUT", "users", name, body={"password": name, "tags": ""})
+    def add_user(self, name: str, password: str | None = None, **permissions: str) -> None:
+        """The usual password is the name. Also changes the permissions of a user who exists."""
+        self.http("PUT", "users", name, body={"password": password or name, "tags": ""})
         self.http("PUT", "permissions", self.vhost, name, body=EVERYTHING | permissions)
 
     def queue(self, name: str) -> Any:
@@ -68,5 +92,11 @@ class Vhost(contextlib.ExitStack):
                 raise
             return None
 
-    def ctl(self, *words: str) -> str:
-        return subprocess.check_output([*self.broker.tool(), "-q", *words], text=True)
+
+def _check_within(about: str, context: Callable[[], contextlib.AbstractContextManager[Any]]) -> Callable[..., None]:
+    def register(function: Callable[[Any], None]) -> None:
+        @check(about)
+        def run() -> None:
+            with context() as place:
+                function(place)
+    return register

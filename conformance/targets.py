@@ -1,6 +1,5 @@
 """The brokers that the scoreboard is about: one that runs already, or one that is started here, and may be stopped."""
 
-import base64
 import contextlib
 import functools
 import json
@@ -8,11 +7,11 @@ import pathlib
 import subprocess
 import tempfile
 import urllib.parse
-import urllib.request
 
 from .broker import Broker, BrokerFailed, binary, free_port, start_together
 from .certificates import tls_settings
 from .cluster import Cluster
+from .http_api import send
 from .listeners import LISTENERS
 from .rabbitmq.server import RabbitMQ
 from .wire.client import Client
@@ -69,12 +68,8 @@ class Target:
         """The body of an answer that says success; `path` is below /api."""
         if not self.management:
             raise NotHere("needs --management")
-        login = base64.b64encode(f"{self.user}:{self.password}".encode()).decode()
-        request = urllib.request.Request("/".join([self.management.rstrip("/"), "api", *map(quoted, path)]),
-                                         None if body is None else json.dumps(body).encode(),
-                                         {"Authorization": f"Basic {login}", "Content-Type": "application/json"},
-                                         method=method)
-        with urllib.request.urlopen(request, timeout=60) as answer:
+        url = "/".join([self.management.rstrip("/"), "api", *map(quoted, path)])
+        with send(method, url, body, (self.user, self.password)) as answer:
             return json.loads(answer.read() or "null")
 
     def first_place(self):
@@ -142,13 +137,11 @@ def coney(nodes=1, settings=()):
         target = OwnConey(broker, free_port(), folder)
         ports = [free_port() for _ in target.nodes] if nodes > 1 else [target.tls_port]
         for node, port in zip(target.nodes, ports, strict=True):
-            node.config.write_text(f"{node.config.read_text()}listeners.ssl.default = {port}\n")
+            node.configure(f"listeners.ssl.default = {port}")
         if nodes > 1:
             broker.balance(target.tls_port, ports)
-        broker.start()
-        yield target
-        if complaints := broker.stop():
-            raise BrokerFailed("\n".join(complaints))
+        with broker:
+            yield target
 
 
 @contextlib.contextmanager

@@ -1,11 +1,14 @@
-"""Waits for conditions."""
+"""Waits for conditions, and the time limits of all waits."""
 
+import os
 import time
 from collections.abc import Callable
 
-from .broker import SLOWDOWN
-
-PATIENCE = 20.0 * SLOWDOWN
+# How many times slower the broker is than a release build; `./dev test` sets it for the sanitizers' builds. Time limits
+# grow by this factor, and the load of the kill test shrinks by it.
+SLOWDOWN = int(os.environ.get("CONEY_SLOWDOWN", "1"))
+PATIENCE = 20.0 * SLOWDOWN  # seconds for a condition, or for an answer to a client
+LONG_PATIENCE = 60.0 * SLOWDOWN  # seconds for a command of coneyctl, or for a request to the HTTP API
 
 
 def until(what: str, condition: Callable[[], object], pause: float = 0.02, patience: float = PATIENCE) -> None:

@@ -54,11 +54,6 @@ def is_paged(queue):
     return queue.get("messages_ram", 0) < queue.get("messages", 0)
 
 
-def restart():
-    expect(broker.terminate(), [])
-    broker.restart()
-
-
 @check("the bare message outlasts paging and a restart")
 def paged():
     count, size = 6000, 4000  # A queue keeps neither so many messages nor so many bytes in memory.
@@ -68,7 +63,7 @@ def paged():
         for delivery in [sender.start(DURABLE + bare(number, size)) for number in range(count)]:
             expect(sender.outcome(delivery), "accepted")
     until("the queue to page", lambda: is_paged(place.queue("paged")))
-    restart()
+    broker.restart_cleanly()
     with connect() as client:
         for number, received in enumerate(client.receiver(at_queue("paged")).grant(count).take(count)):
             assert received.encoded.endswith(bare(number, size)), f"message {number} has changed"
@@ -85,7 +80,7 @@ def dead():
             client.bind(queue, "amq.direct", key)
         take_bare(client, "work", Delivery.REJECTED)
         until("the dead letter", lambda: of_queue("GET", "dead", "browse")["messages"])
-    restart()
+    broker.restart_cleanly()
     with connect() as client:
         expect(take_bare(client, "dead", Delivery.REJECTED)["x-first-death-queue"], "work")
         until("the second dead letter", lambda: of_queue("GET", "last", "browse")["messages"])
@@ -204,6 +199,6 @@ def events():
 
 
 if __name__ == "__main__":
-    with MqttPlace.running(broker) as place:
+    with broker, MqttPlace(broker) as place:
         code = run_all()
     sys.exit(code)

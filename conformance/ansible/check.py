@@ -8,18 +8,19 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
+from conformance.broker import Broker
 from conformance.checks import check, expect, run_all
-from conformance.node import PATIENCE, Node
+from conformance.waiting import LONG_PATIENCE
 
 MODULES = "ansible_collections.community.rabbitmq.plugins.modules.rabbitmq_"
 
 
 def changes(node, module, **arguments):
     """Runs a module as Ansible does on the managed machine, and says whether it has changed something."""
-    environment = os.environ | {"PATH": f"{node.broker.program.parent}:{os.environ['PATH']}",
-                                "CONEY_DATA_DIR": str(node.broker.directory / "data")}
+    environment = os.environ | {"PATH": f"{node.program.parent}:{os.environ['PATH']}",
+                                "CONEY_DATA_DIR": str(node.directory / "data")}
     done = subprocess.run([sys.executable, "-m", MODULES + module], env=environment, capture_output=True, text=True,
-                          input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}), timeout=PATIENCE, check=False)
+                          input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}), timeout=LONG_PATIENCE, check=False)
     assert done.returncode == 0, (module, done.stdout, done.stderr)
     return json.loads(done.stdout)["changed"]
 
@@ -36,17 +37,17 @@ def comes_and_goes(node, module, **arguments):
 
 @check("plugins settle, whether the node has a list or not")
 def plugins():
-    with Node() as node:
+    with Broker() as node:
         for _ in ("without a list", "with a list"):
             settles(node, "plugin", names="rabbitmq_shovel_management,rabbitmq_top")
             settles(node, "plugin", names="rabbitmq_event_exchange", new_only=True, broker_state="offline")
             settles(node, "plugin", names="rabbitmq_top", state="disabled")
-            node.broker.config.with_name("enabled_plugins").write_text("[rabbitmq_management,rabbitmq_sharding].")
+            node.config.with_name("enabled_plugins").write_text("[rabbitmq_management,rabbitmq_sharding].")
 
 
 @check("vhosts, users and their limits settle")
 def access():
-    with Node() as node:
+    with Broker() as node:
         settles(node, "vhost", name="shop", tracing=True)
         rights = {"vhost": "shop", "read_priv": r"^a\.", "write_priv": ".*"}
         for password in ("first", "second"):
@@ -61,16 +62,16 @@ def access():
 
 @check("policies and parameters settle")
 def parameters():
-    with Node() as node:
+    with Broker() as node:
         comes_and_goes(node, "policy", name="short", pattern=r"^(?!amq\.)", tags={"max-length": 5}, priority="2")
         comes_and_goes(node, "global_parameter", name="site", value='"north"')
         comes_and_goes(node, "parameter", component="federation-upstream", name="up",
-                       value=json.dumps({"uri": node.broker.uri, "expires": 1000}))
+                       value=json.dumps({"uri": node.uri, "expires": 1000}))
 
 
 @check("queues, exchanges and bindings settle")
 def topology():
-    with Node() as node:
+    with Broker() as node:
         api = {"login_host": node.host, "login_port": str(node.management_port)}
         settles(node, "queue", name="orders", message_ttl=1000, **api)
         settles(node, "exchange", name="shop", exchange_type="topic", **api)
@@ -83,7 +84,7 @@ def topology():
 
 @check("the steps of an upgrade find their feature flags, and settle")
 def upgrade():
-    with Node() as node:
+    with Broker() as node:
         expect(changes(node, "feature_flag", name="khepri_db"), False)
         for action in ("drain", "revive"):
             settles(node, "upgrade", action=action)

@@ -14,7 +14,8 @@ from proton.utils import BlockingConnection
 from conformance import checks
 from conformance.broker import Server
 from conformance.checks import check, expect
-from conformance.plugins.stage import SHARED, Stage, coney, crash
+from conformance.modules import SHARED
+from conformance.plugins.stage import Stage, coney, crash
 from conformance.wire.client import PATIENCE, until
 
 

@@ -6,7 +6,8 @@ import subprocess
 
 from checks import check, expect
 
-from conformance.node import PATIENCE, Node
+from conformance.broker import Broker
+from conformance.waiting import LONG_PATIENCE
 
 
 def make_device(path):
@@ -33,17 +34,17 @@ def replaced(path, make):
 def is_refused(node, path, words, makers=(os.mkfifo, make_device, make_huge)):
     for make in makers:
         with replaced(path, make):
-            done = subprocess.run([node.broker.program, "--config", node.broker.config, *words], capture_output=True,
-                                  text=True, timeout=PATIENCE, check=False)
+            done = subprocess.run([node.program, "--config", node.config, *words], capture_output=True,
+                                  text=True, timeout=LONG_PATIENCE, check=False)
         assert done.returncode > 0 and path.name in done.stderr, (path, make, done)
 
 
 @check("a new volume takes a backup, and a restore refuses a FIFO, a device or a huge file in it")
 def backup():
-    with Node() as node:
-        volume, target = node.broker.directory / "volume", node.broker.directory / "target"
+    with Broker() as node:
+        volume, target = node.directory / "volume", node.directory / "target"
         (volume / "lost+found").mkdir(parents=True)
-        node.output("backup", volume)
+        node.ctl("backup", volume)
         expect(node.run("backup", volume).returncode, 73)
         for path in [path for path in volume.rglob("*") if path.is_file()]:
             is_refused(node, path, ("--data-dir", target, "--restore", volume))
@@ -52,9 +53,10 @@ def backup():
 
 @check("a start, a check and an export refuse such a file in the data directory")
 def data_directory():
-    with Node() as node:
-        node.broker.terminate()
-        data = node.broker.directory / "data"
+    with Broker() as node:
+        node.process.terminate()
+        expect(node.await_exit(), 0)
+        data = node.directory / "data"
         for words in (("--data-dir", data), ("--fsck", data), ("--export-definitions", data)):
             for name in ("format", "lock", "deliveries.map", "definitions.sqlite", "wal/0000000000000001.wal",
                          "segments/0000000000000001.seg"):

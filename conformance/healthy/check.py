@@ -14,8 +14,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import free_port
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import Node, cluster_of, configure, publish, restart
-from conformance.replay import management
+from conformance.nodes.joining import Peer, cluster_of, publish
 from conformance.waiting import PATIENCE, until
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -25,18 +24,17 @@ SPRING = ("java", "-XX:TieredStopAtLevel=1", "-cp", f"{CACHE}/classes:{CACHE}/li
 QUORUM = {"x-queue-type": "quorum"}
 
 
-def get(node: Node, path: str) -> Any:
-    (answer,) = management.request(node, {"method": "GET", "path": f"/api/{path}", "show": True})
-    return answer["body"]
+def get(node: Peer, path: str) -> Any:
+    return node.api("GET", f"/{path}")[1]
 
 
-def findings(node: Node) -> list[tuple[str, str]]:
+def findings(node: Peer) -> list[tuple[str, str]]:
     """The free space of the machine's disk is not up to the applications."""
     return [(one["kind"], one["name"]) for one in get(node, "coney/findings")["findings"] if one["kind"] != "disk_low"]
 
 
 @contextlib.contextmanager
-def application(nodes: Sequence[Node], *command: str) -> Iterator[Callable[[str], int]]:
+def application(nodes: Sequence[Peer], *command: str) -> Iterator[Callable[[str], int]]:
     """Yields a function that counts a word in the application's output."""
     addresses = ",".join(f"127.0.0.1:{node.port}" for node in nodes)
     environment = {**os.environ, "ADDRESSES": addresses, "C_FORCE_ROOT": "1"}
@@ -52,7 +50,7 @@ def application(nodes: Sequence[Node], *command: str) -> Iterator[Callable[[str]
             process.kill()
 
 
-def quietly_until(nodes: Sequence[Node], what: str, condition: Callable[[], object]) -> None:
+def quietly_until(nodes: Sequence[Peer], what: str, condition: Callable[[], object]) -> None:
     def holds() -> object:
         for node in nodes:
             expect(findings(node) if node.alive() else [], [])
@@ -61,7 +59,7 @@ def quietly_until(nodes: Sequence[Node], what: str, condition: Callable[[], obje
     until(what, holds, 0.5, 6 * PATIENCE)
 
 
-def await_work(nodes: Sequence[Node], consumers: Sequence[Callable[[str], int]], messages: int) -> None:
+def await_work(nodes: Sequence[Peer], consumers: Sequence[Callable[[str], int]], messages: int) -> None:
     goals = [(count, count("handled") + messages) for count in consumers]
     quietly_until(nodes, "handled messages", lambda: all(count("handled") >= goal for count, goal in goals))
 
@@ -88,7 +86,7 @@ def healthy() -> None:
 
 @check("dead letters and unroutable messages are still reported when every node has restarted")
 def remembered() -> None:
-    def await_findings(node: Node) -> None:
+    def await_findings(node: Peer) -> None:
         wanted = [("dead_letters", "pay_error"), ("unroutable", "amq.topic")]
         until("the findings", lambda: findings(node) == wanted and get(node, "coney/unroutable?stage=reported"),
               0.5, 3 * PATIENCE)
@@ -100,7 +98,7 @@ def remembered() -> None:
         publish(nodes[2], "pay_error", b"payment")
         for node in nodes:
             await_findings(node)
-            restart(node)
+            node.restart_cleanly()
             await_findings(node)
 
 
@@ -114,16 +112,16 @@ def churn() -> None:
 
     with cluster_of(3) as nodes:
         for node, port in zip(nodes, ports, strict=True):
-            configure(node, f"prometheus.tcp.port = {port}", "prometheus.tcp.ip = 127.0.0.1")
-            restart(node)
-        nodes[0].does("await_online_nodes", "3")
+            node.configure(f"prometheus.tcp.port = {port}", "prometheus.tcp.ip = 127.0.0.1")
+            node.restart_cleanly()
+        nodes[0].ctl("await_online_nodes", "3")
         with nodes[1].channel() as maker, nodes[2].channel() as remover:
             for kind in ("classic", "quorum", "stream"):
                 maker.queue_declare(kind, durable=True, arguments={"x-queue-type": kind})
                 remover.queue_delete(kind)
         until("the deletions", lambda: sum(metric(port, "deleted") for port in ports) >= 3)
         for node in nodes:
-            node.does("list_queues")  # This collects the statistics of all nodes.
+            node.ctl("list_queues")  # This collects the statistics of all nodes.
             expect([get(node, "overview")["churn_rates"][f"queue_{event}"] for event in events], [3, 3, 3])
         expect([sum(metric(port, event) for port in ports) for event in events], [3, 3, 3])
 

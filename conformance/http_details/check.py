@@ -1,7 +1,6 @@
 """Details of the HTTP API that client suites rely on, and that no recorded request shows. Prints TAP."""
 
 import pathlib
-import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
@@ -57,7 +56,7 @@ def emptied_limits():
         target.http("POST", "definitions", "/", body=exported)
         expect([each["value"] for each in target.http("GET", "parameters")], [{"max-queues": 5}])
         empty()
-        subprocess.run([*target.own.tool(), "clear_vhost_limits"], check=True, capture_output=True)
+        target.own.ctl("clear_vhost_limits")
         expect(listed(), [])
 
 

@@ -7,13 +7,13 @@ import urllib.request
 
 import pika
 
-from conformance.broker import free_port
 from conformance.checks import check, expect
+from conformance.modules import SHARED
 from conformance.waiting import until
 
 from . import stage
 from .servers import WebServer, redirect
-from .stage import SHARED, allows, bind, declare, outcome, publish
+from .stage import allows, bind, declare, outcome, publish
 
 
 def rules(request):
@@ -201,10 +201,10 @@ def explained():
 
 @check("a backend that hangs stalls nobody else, is reported, and does not delay a stop")
 def hanging():
-    released, metrics = threading.Event(), free_port()
+    released = threading.Event()
     with WebServer(rules) as server, concurrent.futures.ThreadPoolExecutor(100) as pool:
         with stage.node("auth_backends.1 = internal", "auth_backends.2 = http", "auth_http.request_timeout = 3000",
-                        "shards = 1", f"prometheus.tcp.port = {metrics}", *server.backend_settings()) as node:
+                        "shards = 1", *server.backend_settings()) as node:
             known = node.connect("ann", "ann!").channel()
             known.confirm_delivery()
             publish("amq.direct")(known)
@@ -218,9 +218,9 @@ def hanging():
             assert "backend rabbit_auth_backend_http returned an error" in outcome(known.connection, declare("q"))
             (health,) = node.api("GET", "/coney/login/backends")[1]
             expect((health["failed"], health["last_error"]), (81, f"{server.url}/resource: no answer in time"))
-            with urllib.request.urlopen(f"http://127.0.0.1:{metrics}/metrics") as page:
+            with urllib.request.urlopen(f"http://127.0.0.1:{node.metrics_port}/metrics") as page:
                 assert 'coney_login_backend_failing{backend="http"} 1' in page.read().decode()
-            assert "hunter2" not in node.log()
+            assert "hunter2" not in node.log.read_text()
             server.take()
             pool.submit(node.admits, "late", "hunter2")
             pool.submit(node.api, "GET", "/whoami", login=("later", "hunter2"))

@@ -5,10 +5,11 @@ import signal
 import socket
 
 from conformance.checks import check, expect
+from conformance.modules import SHARED
 
 from . import stage
 from .servers import Slapd, WebServer
-from .stage import SHARED, allows, declare, publish
+from .stage import allows, declare, publish
 
 BASE = "dc=example,dc=com"
 PEOPLE, GROUPS = f"ou=people,{BASE}", f"ou=groups,{BASE}"
@@ -77,7 +78,7 @@ def binds():
               ("nobody", ""), ("nobody", "x"), ("*", "ann-password"), (f"ann,{PEOPLE}", "ann-password"))
     expect([shared().admits(*login) for login in logins], [True] * 3 + [False] * 6)
     expect(shared().api("GET", "/whoami", login=("ann", ""))[0], 401)
-    assert "-password" not in shared().log()
+    assert "-password" not in shared().log.read_text()
 
 
 @check("the queries of advanced.config decide on vhosts, resources, topics and tags")
@@ -128,7 +129,8 @@ def tls():
             with stage.node(*settings(port), BY_PATTERN, f"auth_ldap.{mode} = true",
                             f"auth_ldap.ssl_options.verify = {verify}", f"auth_ldap.ssl_options.sni = {host}",
                             f"auth_ldap.ssl_options.cacertfile = {stage.folder()}/{authority}.pem") as node:
-                assert node.admits("ann", "ann-password") == wanted, (mode, host, authority, node.log()[-600:])
+                assert node.admits("ann", "ann-password") == wanted, (
+                    mode, host, authority, node.log.read_text()[-600:])
 
 
 @check("the next server is tried when one is down or silent, also in a TLS handshake")

@@ -12,11 +12,12 @@ import jwt
 import pika
 
 from conformance.checks import check, expect
+from conformance.modules import SHARED
 from conformance.waiting import until
 
 from . import stage
 from .servers import Key, Provider
-from .stage import SHARED, allows, bind, declare, publish
+from .stage import allows, bind, declare, publish
 
 OAUTH = ("auth_backends.1 = oauth2", "auth_backends.2 = internal", "auth_oauth2.resource_server_id = rabbitmq")
 KEY = Key("one")
@@ -78,7 +79,7 @@ def invalid():
               f"{confused}.{encoded(hmac.digest(KEY.pem(), confused.encode(), 'sha256'))}", "a.b.c"]
     expect([shared().admits("", token) for token in tokens], [False] * len(tokens))
     expect(shared().api("GET", "/whoami", login=tokens[0])[0], 401)
-    assert signature not in shared().log()
+    assert signature not in shared().log.read_text()
 
 
 @check("a token that is not valid yet is refused")
@@ -294,7 +295,7 @@ def discovered_issuer():
     with Provider(KEY, tls=False) as provider:
         own, provider.issuer = provider.issuer, f"{provider.url}/other"
         with stage.node(*OAUTH, advanced=f'[{{rabbitmq_auth_backend_oauth2, [{{issuer, "{own}"}}]}}].') as node:
-            assert "the URL is not https" in node.log()
+            assert "the URL is not https" in node.log.read_text()
             assert "names another issuer" in node.explain("", KEY.token())[0][3]
             provider.issuer = own + "/"
             assert node.admits("", KEY.token())
@@ -323,6 +324,6 @@ def no_dashboard_login():
     for more in ([], ["management.oauth_client_id = ui", "management.oauth_initiated_logon_type = idp_initiated"]):
         with stage.node(*OAUTH, f"auth_oauth2.signing_keys.one = {KEY.file()}", "management.oauth_enabled = true",
                         *more) as node:
-            assert "the dashboard offers no OAuth login" in node.log()
+            assert "the dashboard offers no OAuth login" in node.log.read_text()
             expect(node.api("GET", "/coney/login/options")[1], {"passwords": True, "providers": []})
             assert node.admits("", KEY.token())

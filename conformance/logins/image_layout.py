@@ -6,7 +6,7 @@ import os
 import re
 import subprocess
 
-from conformance.broker import ROOT, Broker
+from conformance.broker import ROOT
 from conformance.checks import check, expect
 
 from . import stage
@@ -20,7 +20,7 @@ DEFINITIONS = json.dumps({
 ENCRYPTED = "73mjJZtcwbp06krlocAcNAP6oLd+8tATDYS+2Rnh+in3fv4nt3+rVbjIqJ3T9Ty4"
 
 
-class ImageBroker(Broker):
+class ImageBroker(stage.LoginBroker):
     """The image's /etc/rabbitmq and /var/lib/rabbitmq are below the broker's directory."""
 
     def __init__(self, files, variables):
@@ -41,19 +41,16 @@ class ImageBroker(Broker):
 
 @contextlib.contextmanager
 def started(files, **variables):
-    broker = ImageBroker(files, variables).start()
-    try:
+    with ImageBroker(files, variables) as broker:
         for words in (["coney", "--check-config"], ["rabbitmqctl", "await_startup"]):
             subprocess.check_output([broker.program.with_name(words[0]), words[1]], env=broker.environment)
-        yield stage.Node(broker)
-    finally:
-        expect(broker.stop(), [])
+        yield broker
 
 
 def expect_only_owner(files, **variables):
     with started(files, **variables) as node:
         expect([node.admits(*OWNER), node.admits("guest", "guest")], [True, False])
-        assert OWNER[1] not in node.log()
+        assert OWNER[1] not in node.log.read_text()
 
 
 @check("rabbitmq.config and advanced.config replace guest, whatever their line ends")
@@ -108,7 +105,7 @@ def link_certificate():
 @check("a plugin that Coney lacks is named in the log")
 def plugins():
     with started({"enabled_plugins": "[rabbitmq_management,rabbitmq_sharding]."}) as node:
-        assert "rabbitmq_sharding" in node.log()
+        assert "rabbitmq_sharding" in node.log.read_text()
 
 
 @check("a pipe without a writer does not hang the start")

@@ -4,11 +4,12 @@ import functools
 
 from conformance.checks import check, expect
 from conformance.cluster import Cluster
+from conformance.modules import SHARED
 from conformance.waiting import PATIENCE, until
 
 from .by_http import rules
 from .servers import Key, WebServer
-from .stage import SHARED, Node
+from .stage import LoginBroker
 
 KEY = Key("cluster")
 VIEWER = ("viewer", "viewer!")
@@ -19,24 +20,21 @@ def shared():
     server = SHARED.enter_context(WebServer(rules))
     cluster = Cluster(settings=["auth_backends.1 = internal", "auth_backends.2 = oauth2", "auth_backends.3 = http",
                                 "auth_oauth2.resource_server_id = rabbitmq",
-                                f"auth_oauth2.signing_keys.cluster = {KEY.file()}", *server.backend_settings()])
-    cluster.start()
-    SHARED.callback(lambda: expect(cluster.stop(), []))
-    return server, cluster, [Node(each) for each in cluster.nodes]
+                                f"auth_oauth2.signing_keys.cluster = {KEY.file()}", *server.backend_settings()],
+                      kind=LoginBroker)
+    return server, SHARED.enter_context(cluster), cluster.nodes
 
 
 @check("a session holds at every node, until its logout or until the backend refuses the user")
 def sessions():
     server, _, nodes = shared()
     for name, password in (VIEWER, ("", KEY.token("rabbitmq.tag:management"))):
-        expect(nodes[0].api("POST", "/login", {"username": name, "password": password}, None)[0], 200)
-        cookie = nodes[0].cookie
+        cookie = nodes[0].log_in(name, password)
         expect([node.api("GET", "/whoami", login=None, headers=cookie)[1]["name"] for node in nodes],
                [name or "alice"] * 3)
         nodes[1].api("DELETE", "/login", login=None, headers=cookie)
         expect([node.api("GET", "/whoami", login=None, headers=cookie)[0] for node in nodes], [401] * 3)
-    nodes[0].api("POST", "/login", dict(zip(("username", "password"), VIEWER, strict=True)), None)
-    cookie = nodes[0].cookie
+    cookie = nodes[0].log_in(*VIEWER)
     for answer, status in (((500, ""), 503), ("allow management", 200), ("deny", 401)):
         server.answer = lambda _, answer=answer: answer if _.path == "/user" else "allow"
         until(status,

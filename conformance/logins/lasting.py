@@ -1,28 +1,24 @@
 """Streams and replays end with their login."""
 
-import base64
 import threading
 import urllib.request
 
 from conformance.checks import check, expect
+from conformance.http_api import authorization
 from conformance.waiting import until
 
 from . import stage
 from .by_http import rules
 from .servers import WebServer
-from .tenants import BOSS, GUEST, KEY, Queues, add_user, change, fresh, session_of
+from .tenants import BOSS, GUEST, KEY, Queues, add_user, change, fresh
 
 LIVE = "/coney/live?view=/vhosts&view=/queues/%252F"
 STREAMS = ("/coney/log?backlog=0", "/events", LIVE)
 
 
-def basic(login):
-    return {"authorization": "Basic " + base64.b64encode(":".join(login).encode()).decode()}
-
-
 class Stream:
     def __init__(self, node, path, headers):
-        url = f"http://127.0.0.1:{node.broker.management_port}/api{path}"
+        url = f"http://127.0.0.1:{node.management_port}/api{path}"
         reply = urllib.request.urlopen(urllib.request.Request(url, headers=headers))
         self.lines = []
         self.reader = threading.Thread(target=self.lines.extend, args=(reply,), daemon=True)
@@ -40,15 +36,15 @@ def endings(node):
     """Yields the headers of an administrator's login, and the arguments of change() that end it."""
     for body in (None, {"password": "other", "tags": "administrator"}, {"password": "word", "tags": ""}):
         login = add_user(node, "administrator")
-        yield basic(login), ("PUT" if body else "DELETE", f"/users/{login[0]}", body)
-    cookie = session_of(node, GUEST)
+        yield authorization(login), ("PUT" if body else "DELETE", f"/users/{login[0]}", body)
+    cookie = node.log_in(*GUEST)
     yield cookie, ("DELETE", "/login", None, None, cookie)
 
 
 @check("a stream closes, and shows nothing more, when another node ends its login")
 def streams_end():
     _, _, nodes = fresh()
-    valid = [Stream(nodes[0], path, basic(GUEST)) for path in STREAMS]
+    valid = [Stream(nodes[0], path, authorization(GUEST)) for path in STREAMS]
     for number, (headers, ending) in enumerate(endings(nodes[0])):
         streams, news = [Stream(nodes[0], path, headers) for path in STREAMS], f"afterwards-{number}"
         change(nodes[1], *ending)
@@ -68,7 +64,7 @@ def token_expires():
 @check("streams wait for a failing backend, and do not repeat a password that it refuses")
 def backend_refuses():
     server, _, nodes = fresh()
-    streams = [Stream(nodes[0], path, basic(BOSS)) for path in STREAMS]
+    streams = [Stream(nodes[0], path, authorization(BOSS)) for path in STREAMS]
     server.answer = lambda _: (500, "")
     until("the failure", lambda: streams[2].count('"status":503'))
     change(nodes[0], "PUT", "/vhosts/meanwhile")
@@ -83,7 +79,7 @@ def backend_refuses():
 @check("a session does not repeat a password that its backend refuses")
 def session_ends():
     server, _, nodes = fresh()
-    cookie = session_of(nodes[1], BOSS)
+    cookie = nodes[1].log_in(*BOSS)
     server.answer = lambda _: "deny"
     change(nodes[1], "DELETE", "/coney/login/cache")
     server.take()
@@ -95,7 +91,7 @@ def session_ends():
 def earlier_backends():
     with (WebServer(rules) as server,
           stage.node("auth_backends.1 = http", "auth_backends.2 = internal", *server.backend_settings()) as node):
-        stream = Stream(node, LIVE, basic(GUEST))
+        stream = Stream(node, LIVE, authorization(GUEST))
         node.ctl("clear_auth_backend_cache")
         server.take()
         seen = stream.count("data:")
@@ -126,7 +122,7 @@ def permissions_end():
     _, _, nodes = fresh()
     for withdrawn in ("read", "write"):
         login = add_user(nodes[0])
-        queues = slow_replay(nodes[0], basic(login))
+        queues = slow_replay(nodes[0], authorization(login))
         change(nodes[1], "PUT", f"/permissions/%2F/{login[0]}",
                {"configure": ".*", "write": ".*", "read": ".*", withdrawn: "^$"})
         ended = queues.outcome()

@@ -15,6 +15,7 @@ from conformance.certificates import certificate
 from conformance.checks import expect
 from conformance.logins import by_http, by_ldap, by_token, stage
 from conformance.logins.by_token import KEY
+from conformance.modules import SHARED
 from conformance.waiting import until
 
 checks.forget_all()  # These modules lend their servers and brokers, and check.py runs their own checks.
@@ -24,7 +25,7 @@ EVERYTHING = dict.fromkeys(("configure", "write", "read"), ".*")
 
 
 def connect(node, *login, **options):
-    return Client("127.0.0.1", node.broker.port, *login, **options)
+    return Client("127.0.0.1", node.port, *login, **options)
 
 
 def admits(node, *login, **options):
@@ -154,7 +155,7 @@ def token_scopes():
         expect([allows(lambda name=name: client.declare(name)) for name in ("own", "other")], [True, False])
         expect([send(client, at_exchange("amq.topic", key)) for key in ("a.1", "b")], [True, False])
         expect(allows(lambda: client.receiver(at_queue("own"))), False)
-    assert token.rpartition(".")[2] not in node.log()
+    assert token.rpartition(".")[2] not in node.log.read_text()
 
 
 def renew(client, token):
@@ -190,5 +191,5 @@ def token_invalid():
             expect(client.ending().condition, UNAUTHORIZED)
 
 
-with stage.SHARED:
+with SHARED:
     sys.exit(checks.run_all())

@@ -13,6 +13,7 @@ from conformance.certificates import certificate
 from conformance.checks import expect
 from conformance.logins import by_http, by_ldap, by_token, stage
 from conformance.logins.by_token import KEY
+from conformance.modules import SHARED
 from conformance.place import EVERYTHING
 from conformance.streams.client import Client
 from conformance.streams.frames import Code
@@ -23,7 +24,7 @@ OK, REFUSED = Code.OK, Code.ACCESS_REFUSED
 
 
 def dial(node, listener="stream"):
-    return socket.create_connection(("127.0.0.1", node.broker.ports[listener]))
+    return socket.create_connection(("127.0.0.1", node.ports[listener]))
 
 
 def answer(node, *opening):
@@ -66,7 +67,7 @@ def external():
             expect((client.enter("", "", "/", "EXTERNAL"), client.create("s"), *rights(client, "s")), (OK,) * 4)
             client.publish([bytes(300_000)])
             expect(client.chunk().messages == [bytes(300_000)], True)
-            expect(client.locate("s")[0], ("127.0.0.1", node.broker.ports["stream_tls"]))
+            expect(client.locate("s")[0], ("127.0.0.1", node.ports["stream_tls"]))
         for name in "unknown", None:
             with over_tls(node, name) as client:
                 assert client.enter("", "", "/", "EXTERNAL") != OK, f"the certificate of {name} has logged in"
@@ -121,7 +122,7 @@ def token_scopes():
     expect({answer(node, "", each) for each in (KEY.token(lasts=-5), KEY.token(aud="other"))}, {Code.LOGIN_FAILED})
     with connect(node, "", token) as client:
         expect((client.create("own"), client.create("other"), *rights(client, "own")), (OK, REFUSED, OK, REFUSED))
-    assert token.rpartition(".")[2] not in node.log()
+    assert token.rpartition(".")[2] not in node.log.read_text()
 
 
 @check("a connection ends when its token expires, unless it has renewed the token")
@@ -153,5 +154,5 @@ def token_invalid():
             client.ending()
 
 
-with stage.SHARED:
+with SHARED:
     sys.exit(checks.run_all())

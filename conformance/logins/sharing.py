@@ -5,7 +5,7 @@ from conformance.waiting import until
 
 from . import stage
 from .servers import Slapd
-from .tenants import VIEWER, add_user, change, fresh, session_of
+from .tenants import VIEWER, add_user, change, fresh
 
 BASE = "dc=example,dc=com"
 ANN = ("ann", "word")
@@ -28,7 +28,7 @@ def tags_by_vhost():
         with directory_node(slapd, '{equals, "${vhost}", "shop"}') as node:
             expect(node.api("PUT", "/vhosts/shop", login=ANN)[0], 401)
             change(node, "PUT", "/vhosts/shop")
-            for login, headers in ((ANN, {"x-vhost": "shop"}), (None, session_of(node, ANN))):
+            for login, headers in ((ANN, {"x-vhost": "shop"}), (None, node.log_in(*ANN))):
                 expect([node.api("GET", path, None, login, headers)[0] for path in paths], [200, 401, 401])
             change(node, "POST", "/definitions/shop", {
                 "users": [{"name": "z", "password": "z", "tags": "administrator"}], "vhosts": [{"name": "z"}],
@@ -39,8 +39,8 @@ def tags_by_vhost():
             change(node, "PUT", "/vhosts/shop")
             expect([node.api("GET", path, login=ANN)[0] for path in paths], [200] * 3)
             change(node, "PUT", "/vhosts/last")
-            until("the log", lambda: "vhost 'last'" in node.log())
-            expect(node.log().count("login of user 'ann'"), 1)
+            until("the log", lambda: "vhost 'last'" in node.log.read_text())
+            expect(node.log.read_text().count("login of user 'ann'"), 1)
 
 
 @check("the audit log has the client of a proxy, also when another node does the work")
@@ -70,6 +70,6 @@ def unknown_fields():
     node = fresh()[2][0]
     change(node, "POST", "/coney/log-level", {"level": "info", "pin": "for-my-eyes"})
     change(node, "PUT", "/coney/settings", {"channel_max": 77, "pin": "for-my-eyes"})
-    until("the log", lambda: '{"channel_max":77}' in node.log())
+    until("the log", lambda: '{"channel_max":77}' in node.log.read_text())
     until("the entry", lambda: node.api("GET", "/coney/audit?action=log_level_set")[1]["entries"])
-    assert "for-my-eyes" not in node.log() + str(node.api("GET", "/coney/audit"))
+    assert "for-my-eyes" not in node.log.read_text() + str(node.api("GET", "/coney/audit"))

@@ -16,6 +16,7 @@ from pika.adapters.asyncio_connection import AsyncioConnection
 
 from conformance.logins import stage
 from conformance.logins.servers import Key, WebServer
+from conformance.modules import SHARED
 
 CLIENTS, ANSWER_SECONDS = 1000, 0.05
 NARROW_SCOPES = "rabbitmq.configure:*/* rabbitmq.write:*/*/*.* rabbitmq.read:*/*/*"
@@ -40,8 +41,8 @@ def slow_answer(_request: object) -> str:
     return "allow"
 
 
-def rate_of(bench: pathlib.Path, node: stage.Node, load: tuple[str, ...], user: str, password: str) -> float:
-    uri = f"amqp://{user}:{password}@127.0.0.1:{node.broker.port}/"
+def rate_of(bench: pathlib.Path, node: stage.LoginBroker, load: tuple[str, ...], user: str, password: str) -> float:
+    uri = f"amqp://{user}:{password}@127.0.0.1:{node.port}/"
     output = subprocess.check_output([bench, "--uri", uri, "--json", "-", "throughput", "--time", "2", *load])
     return float(json.loads(output)["delivered_per_second"])
 
@@ -60,7 +61,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=5)
     arguments = parser.parse_args()
     key = Key("speed")
-    with stage.SHARED, WebServer(slow_answer) as server, stage.node(
+    with SHARED, WebServer(slow_answer) as server, stage.node(
             "auth_backends.1 = internal", "auth_backends.2 = oauth2", "auth_backends.3 = http",
             *server.backend_settings(), "auth_oauth2.resource_server_id = rabbitmq",
             f"auth_oauth2.signing_keys.speed = {key.file()}") as node:
@@ -73,7 +74,7 @@ def main() -> None:
                     rates[name].append(rate_of(arguments.bench, node, load, *login))
             report(title, rates)
         began = time.monotonic()
-        asyncio.run(reconnect(node.broker.port))
+        asyncio.run(reconnect(node.port))
         print(f"{CLIENTS} clients are in after {time.monotonic() - began:.1f} s, with answers of {ANSWER_SECONDS} s")
 
 

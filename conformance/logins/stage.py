@@ -1,22 +1,18 @@
-"""The brokers of this folder's checks, and their clients. The checks share what SHARED holds until they end."""
+"""The brokers of this folder's checks, and their clients."""
 
-import base64
-import contextlib
 import functools
-import json
 import logging
 import pathlib
 import subprocess
 import tempfile
-import urllib.error
-import urllib.request
 
 import pika
 
 from conformance.broker import Broker, BrokerFailed
 from conformance.certificates import certificate
+from conformance.checks import expect
+from conformance.modules import SHARED
 
-SHARED = contextlib.ExitStack()
 logging.getLogger("pika").setLevel(logging.CRITICAL)
 
 
@@ -30,13 +26,12 @@ def folder():
     return made
 
 
-class Node:
-    def __init__(self, broker):
-        self.broker = broker
+class LoginBroker(Broker):
+    """A broker with the questions that only the checks of logins ask."""
 
     def connect(self, user, password, vhost="/", **options):
         return pika.BlockingConnection(pika.ConnectionParameters(
-            "127.0.0.1", self.broker.port, vhost, pika.PlainCredentials(user, password), **options))
+            self.host, self.port, vhost, pika.PlainCredentials(user, password), **options))
 
     def admits(self, user, password, vhost="/"):
         try:
@@ -45,55 +40,24 @@ class Node:
             return False
         return True
 
-    def api(self, method, path, body=None, login=("guest", "guest"), headers=None):
-        """Returns the status and the JSON. `login` is a name and a password, a bearer token, or None."""
-        headers = {"content-type": "application/json", **(headers or {})}
-        if login:
-            basic = isinstance(login, tuple) and base64.b64encode(":".join(login).encode()).decode()
-            headers["authorization"] = f"Basic {basic}" if basic else f"Bearer {login}"
-        data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
-        request = urllib.request.Request(f"http://{self.broker.host}:{self.broker.management_port}/api{path}", data,
-                                         headers, method=method)
-        try:
-            reply = urllib.request.urlopen(request, timeout=60)
-        except urllib.error.HTTPError as error:
-            reply = error
-        with reply:
-            self.cookie = {"cookie": reply.headers.get("set-cookie", "").split(";")[0]}
-            text = reply.read()
-            return reply.status, json.loads(text) if text else None
-
-    def ctl(self, *words):
-        return subprocess.check_output([*self.broker.tool(), *words], text=True)
+    def log_in(self, name: str, password: str) -> dict[str, str]:
+        """Logs in to the dashboard, which has to succeed. Returns the header with the session's cookie."""
+        with self.request("POST", "/login", {"username": name, "password": password}, None) as response:
+            expect(response.status, 200)
+            return {"cookie": response.headers["set-cookie"].split(";")[0]}
 
     def explain(self, *words):
         """The rows of explain_login, as (backend, check, outcome, reason)."""
-        return [tuple(row.values()) for row in json.loads(self.ctl("explain_login", "--formatter", "json", *words))]
-
-    def log(self):
-        return self.broker.log.read_text()
+        return [tuple(row.values()) for row in self.ctl_json("explain_login", *words)]
 
 
-def make_broker(settings, advanced=None, listeners=()):
-    broker = Broker(settings=settings, listeners=listeners)
-    if advanced:
-        (broker.directory / "advanced.config").write_text(advanced)
-    return broker
-
-
-@contextlib.contextmanager
 def node(*settings, advanced=None, listeners=("stream",)):
-    broker = make_broker(settings, advanced, listeners).start()
-    try:
-        yield Node(broker)
-    finally:
-        complaints = broker.stop()
-    assert not complaints, complaints
+    return LoginBroker(settings=settings, listeners=listeners, advanced=advanced)
 
 
 def refusal_to_start(*settings, advanced=None):
     """Also expects that --check-config foresees the refusal."""
-    broker = make_broker(settings, advanced)
+    broker = Broker(settings=settings, advanced=advanced)
     checked = subprocess.run([*broker.command(), "--check-config"], capture_output=True, check=False)
     try:
         broker.start().kill()

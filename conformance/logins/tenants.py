@@ -5,13 +5,13 @@ import itertools
 
 import pika
 
-from conformance.checks import expect
 from conformance.cluster import Cluster
+from conformance.modules import SHARED
 from conformance.waiting import until
 
 from .by_http import rules
 from .servers import Key, WebServer
-from .stage import SHARED, Node
+from .stage import LoginBroker
 
 KEY = Key("tenants")
 GUEST, BOSS, VIEWER = ("guest", "guest"), ("boss", "boss!"), ("viewer", "viewer!")
@@ -23,10 +23,9 @@ def _shared():
     server = SHARED.enter_context(WebServer(rules))
     cluster = Cluster(settings=["auth_backends.1 = internal", "auth_backends.2 = oauth2", "auth_backends.3 = http",
                                 "auth_oauth2.resource_server_id = rabbitmq",
-                                f"auth_oauth2.signing_keys.tenants = {KEY.file()}", *server.backend_settings()])
-    cluster.start()
-    SHARED.callback(lambda: expect(cluster.stop(), []))
-    return server, cluster, [Node(each) for each in cluster.nodes]
+                                f"auth_oauth2.signing_keys.tenants = {KEY.file()}", *server.backend_settings()],
+                      kind=LoginBroker)
+    return server, SHARED.enter_context(cluster), cluster.nodes
 
 
 def fresh():
@@ -46,11 +45,6 @@ def add_user(node, tags="management", write=".*"):
     change(node, "PUT", f"/users/{name}", {"password": "word", "tags": tags})
     change(node, "PUT", f"/permissions/%2F/{name}", {"configure": ".*", "write": write, "read": ".*"})
     return name, "word"
-
-
-def session_of(node, login):
-    change(node, "POST", "/login", {"username": login[0], "password": login[1]}, None)
-    return node.cookie
 
 
 class Queues:

@@ -13,7 +13,7 @@ from conformance.waiting import until
 from . import packets
 from .client import Client, dial
 from .packets import V5, V31, V311, Kind, Reason, Will
-from .stage import certificates, own_broker, queue_of, with_settings
+from .stage import Place, certificates, queue_of, with_settings
 from .steps import refusal
 
 
@@ -58,7 +58,7 @@ def anonymous_user(place):
 @check("allow_anonymous = false and anonymous_login_user = none refuse clients without credentials")
 def not_anonymous():
     for setting in ("mqtt.allow_anonymous = false", "anonymous_login_user = none"):
-        with own_broker(setting) as place:
+        with Place.own_broker(setting) as place:
             expect(refusal(place.dial().greet("client")), Reason.BAD_LOGIN)
             place.connect("client")
 
@@ -94,7 +94,7 @@ def connection_limits(place):
 
 
 def with_tls(*settings):
-    return own_broker(*certificates()[1], *settings, listeners=("mqtt", "mqtt_tls"))
+    return Place.own_broker(*certificates()[1], *settings, listeners=("mqtt", "mqtt_tls"))
 
 
 def over_tls(place, holder=None):
@@ -176,7 +176,7 @@ def with_backend(*more):
         paths = [f"auth_http.{name}_path = http://127.0.0.1:{backend.server_port}/{name}"
                  for name in ("user", "vhost", "resource", "topic")]
         try:
-            with own_broker("auth_backends.1 = internal", "auth_backends.2 = http", *paths, *more) as place:
+            with Place.own_broker("auth_backends.1 = internal", "auth_backends.2 = http", *paths, *more) as place:
                 yield backend, place
         finally:
             backend.may_answer.set()

@@ -29,7 +29,7 @@ def alarm(place):
     place.connect("reader", **LASTING).subscribe("t").disconnect()
     tap, writer = place.tap("t"), place.connect("writer")
     writer.publish("t", "before")
-    place.ctl("set_disk_free_limit", "1000000GB")
+    place.broker.ctl("set_disk_free_limit", "1000000GB")
     until("the alarm", lambda: place.http("GET", "nodes")[0]["disk_free_alarm"])
     writer = place.connect("writer", keep_alive=1)
     writer.send("t", "held")
@@ -39,7 +39,7 @@ def alarm(place):
     writer.send("t", "behind")
     time.sleep(2)
     assert place.amqp.count(tap) < 3
-    place.ctl("set_disk_free_limit", "1MB")
+    place.broker.ctl("set_disk_free_limit", "1MB")
     expect(([writer.wait(Kind.PUBACK).code for _ in range(2)], reader.texts(2)), ([0, 0], ["held", "behind"]))
 
 
@@ -62,7 +62,7 @@ def deleted_queue(place):
 
 @with_settings("a policy limits the backlog of a session")
 def policy(place):
-    place.ctl("set_policy", "short", "^mqtt-subscription-", '{"max-length": 2}')
+    place.broker.ctl("set_policy", "short", "^mqtt-subscription-", '{"max-length": 2}')
     place.connect("away", **LASTING).subscribe("t").disconnect()
     writer = place.connect("writer")
     for text in "abcd":
@@ -72,7 +72,7 @@ def policy(place):
 
 @with_settings("policies and limits for all queues leave sessions and retained messages alone")
 def policy_for_all(place):
-    place.ctl("set_policy", "tiny", ".*", '{"max-length": 1, "message-ttl": 60000}')
+    place.broker.ctl("set_policy", "tiny", ".*", '{"max-length": 1, "message-ttl": 60000}')
     place.http("PUT", "vhost-limits", "/", "max-queues", body={"value": 1})
     client = place.connect("client", **LASTING)
     for topic in "abc":
@@ -96,9 +96,9 @@ def vhost_again(place):
 @with_settings("a drained node closes its clients and takes no new ones, until it is revived")
 def drain(place):
     client = place.connect("client", **LASTING).subscribe("t")
-    place.ctl("drain")
+    place.broker.ctl("drain")
     assert client.end() >= 0x80
     with contextlib.suppress(Closed, ConnectionError):
         assert place.attempt("other").connack.code
-    place.ctl("revive")
+    place.broker.ctl("revive")
     assert place.connect("client", **LASTING).connack.session_present

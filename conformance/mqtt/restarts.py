@@ -6,13 +6,12 @@ from conformance.checks import check, expect
 from conformance.waiting import until
 
 from .packets import V311, Kind, Reason, Will
-from .stage import LASTING, own_broker, queue_of, with_settings
+from .stage import LASTING, Place, queue_of, with_settings
 from .steps import PROPERTIES, expect_retained, resumed
 
 
 def shut_down(place):
-    expect(place.broker.terminate(), [])
-    place.broker.restart()
+    place.broker.restart_cleanly()
 
 
 def kill(place):
@@ -23,7 +22,7 @@ def kill(place):
 def after_either(about):
     def register(function):
         def run(restart):
-            with own_broker() as place:
+            with Place.own_broker() as place:
                 function(place, functools.partial(restart, place))
 
         for name, restart in (("a shutdown", shut_down), ("kill -9", kill)):

@@ -3,7 +3,7 @@
 import socket
 
 from conformance.checks import expect
-from conformance.waiting import until
+from conformance.waiting import LONG_PATIENCE, until
 
 from . import packets
 from .client import Client
@@ -185,7 +185,7 @@ def login_timeout(place):
 def slow_subscriber(place):
     link = socket.socket()
     link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-    link.settimeout(60)
+    link.settimeout(LONG_PATIENCE)
     link.connect((place.host, place.broker.ports["mqtt"]))
     reader, writer = place.enter_context(Client(link)).greet("reader").subscribe("t", 0), place.connect("writer")
     for number in range(1000):

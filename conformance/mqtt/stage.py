@@ -1,27 +1,19 @@
-"""The brokers of this folder's checks. The checks share what SHARED holds until they end."""
+"""A vhost with clients of MQTT, and the decorators that give one to a check."""
 
-import contextlib
 import functools
-import itertools
 import pathlib
 import tempfile
-from collections.abc import Callable, Sequence
 from typing import Any
 
-from conformance.broker import Broker
 from conformance.certificates import tls_settings
-from conformance.checks import check
-from conformance.cluster import Cluster
+from conformance.modules import SHARED
 from conformance.place import Vhost
 
 from .client import Client, dial
 from .packets import V5
 
-SHARED = contextlib.ExitStack()
 # The options of a session that outlives its connection, in every version.
 LASTING = {"clean": False, "session_expiry": 600}
-shared_kind: type[Broker] | type[Cluster] = Broker
-_vhosts = (f"v{number}" for number in itertools.count())
 
 
 def queue_of(client_id: str, qos: int) -> str:
@@ -29,6 +21,8 @@ def queue_of(client_id: str, qos: int) -> str:
 
 
 class Place(Vhost):
+    usual_listeners = ("mqtt",)
+
     def dial(self, version: int = V5, listener: str = "mqtt") -> Client:
         return self.enter_context(Client(dial(self.host, self.broker.ports[listener]), version))
 
@@ -47,10 +41,7 @@ class Place(Vhost):
         return sorted(((each["routing_key"], each["arguments"]) for each in found if each["source"]), key=repr)
 
 
-@functools.cache
-def _shared() -> Place:
-    settings = ["mqtt.durable_queue_type = quorum"] if shared_kind is Cluster else []
-    return SHARED.enter_context(Place.running(shared_kind(settings=settings, listeners=["mqtt"])))
+in_fresh_vhost, with_settings = Place.in_fresh_vhost, Place.with_settings
 
 
 @functools.cache
@@ -58,27 +49,3 @@ def certificates() -> tuple[pathlib.Path, list[str]]:
     """Returns the folder of ca, server and client, and the settings of a broker that uses them."""
     folder = pathlib.Path(SHARED.enter_context(tempfile.TemporaryDirectory(prefix="coney-mqtt-")))
     return folder, tls_settings(folder)
-
-
-def own_broker(*settings: str, listeners: Sequence[str] = ("mqtt",)) -> contextlib.AbstractContextManager[Place]:
-    return Place.running(Broker(settings=settings, listeners=listeners))
-
-
-def in_fresh_vhost(about: str) -> Callable[[Callable[[Place], None]], None]:
-    """Registers a check that gets a new vhost of the shared broker."""
-    def register(function: Callable[[Place], None]) -> None:
-        @check(about)
-        def run() -> None:
-            with _shared().add_vhost(next(_vhosts)) as place:
-                function(place)
-    return register
-
-
-def with_settings(about: str, *settings: str) -> Callable[[Callable[[Place], None]], None]:
-    """Registers a check that gets the default vhost of a broker of its own."""
-    def register(function: Callable[[Place], None]) -> None:
-        @check(about)
-        def run() -> None:
-            with own_broker(*settings) as place:
-                function(place)
-    return register

@@ -16,7 +16,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import free_port
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import Node, cluster_of, nodes, restart
+from conformance.nodes.joining import Peer, cluster_of, nodes
 from conformance.unpacked import ALERTMANAGER
 from conformance.waiting import PATIENCE, until
 
@@ -53,7 +53,7 @@ def heard(hook, kind, name):
 
 
 def rows(node, command, kind=None):
-    return [row for row in json.loads(node.does(command, "--formatter", "json")) if kind in (None, row.get("kind"))]
+    return [row for row in node.ctl_json(command) if kind in (None, row.get("kind"))]
 
 
 def eventually(what, condition):
@@ -61,20 +61,20 @@ def eventually(what, condition):
 
 
 def alarm(node, is_on):
-    node.does("set_disk_free_limit", "900000GB" if is_on else "1MB")
+    node.ctl("set_disk_free_limit", "900000GB" if is_on else "1MB")
 
 
 @check("an alert is retried, is sent once although its sender dies, and every node knows its start and end")
 def once():
     with webhook() as hook, cluster_of(3) as (first, second, third):
         hook.status = 503
-        second.does("set_alert_target", "hook", hook.url)
+        second.ctl("set_alert_target", "hook", hook.url)
         alarm(third, True)
         eventually("the finding about the target", lambda: rows(second, "list_findings", "alerts_failing"))
         hook.status = 200
         eventually("the delivery", lambda: rows(third, "list_alert_targets")[0]["succeeded_at"])
         eventually("a later alert", lambda: "resolved" in heard(hook, "alerts_failing", "hook"))
-        assert "s3cret" not in first.log.read_text() + second.log.read_text() + third.does("export_audit")
+        assert "s3cret" not in first.log.read_text() + second.log.read_text() + third.ctl("export_audit", merged=True)
         first.crash()
         eventually("the lost node", lambda: heard(hook, "node_down", first.name))
         first.restart()
@@ -99,16 +99,16 @@ def tested():
                        check=True, capture_output=True)
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(certificate, key)
-        with webhook(tls) as hook, nodes(Node(1, free_port())) as (node,):
-            node.does("set_alert_target", "hook", hook.url, "--authorization", "Bearer s3cret")
-            code, text = node.run("test_alert_target", "hook")
-            assert code != 0 and "certificate" in text and "s3cret" not in text, text
+        with webhook(tls) as hook, nodes(Peer(1, free_port())) as (node,):
+            node.ctl("set_alert_target", "hook", hook.url, "--authorization", "Bearer s3cret")
+            done = node.run("test_alert_target", "hook", merged=True)
+            assert done.returncode != 0 and "certificate" in done.stdout and "s3cret" not in done.stdout, done.stdout
             node.environment = {**os.environ, "SSL_CERT_FILE": certificate}
-            restart(node)
-            node.does("test_alert_target", "hook")
+            node.restart_cleanly()
+            node.ctl("test_alert_target", "hook")
             expect((heard(hook, "test", "hook"), hook.authorization), (["firing"], "Bearer s3cret"))
             hook.status = 307
-            assert "status 307" in node.run("test_alert_target", "hook")[1]
+            assert "status 307" in node.run("test_alert_target", "hook", merged=True).stdout
 
 
 @contextlib.contextmanager
@@ -131,9 +131,9 @@ def with_alertmanager():
         with urllib.request.urlopen(f"{url}/api/v2/alerts?filter=kind%3Ddisk_alarm", timeout=10) as answer:
             return [(alert["labels"]["alertname"], alert["labels"]["name"]) for alert in json.load(answer)]
 
-    with alertmanager() as url, nodes(Node(1, free_port())) as (node,):
-        node.does("set_alert_target", "am", url, "--format", "alertmanager", "--dashboard-url", "http://localhost")
-        until("Alertmanager", lambda: node.run("test_alert_target", "am")[0] == 0, pause=0.5)
+    with alertmanager() as url, nodes(Peer(1, free_port())) as (node,):
+        node.ctl("set_alert_target", "am", url, "--format", "alertmanager", "--dashboard-url", "http://localhost")
+        until("Alertmanager", lambda: node.run("test_alert_target", "am").returncode == 0, pause=0.5)
         alarm(node, True)
         eventually("the alert", lambda: active() == [("ConeyDiskAlarm", node.name)])
         alarm(node, False)

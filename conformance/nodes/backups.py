@@ -16,16 +16,16 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import free_port
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import PATIENCE, Node, cluster_of, drain, nodes, publish, restart
+from conformance.nodes.joining import Peer, cluster_of, drain, nodes, publish
 from conformance.nodes.traffic import Traffic
-from conformance.waiting import until
+from conformance.waiting import PATIENCE, until
 
 # Each backup lies beside the definitions that its node exported. Three queues got 40 messages, half of them before a
 # restart, and the first 5 were consumed.
 RELEASED = pathlib.Path(__file__).with_name("backups-0.3.0.tar.xz")
 
 
-class Restored(Node):
+class Restored(Peer):
     def __init__(self, backup, *words, **options):
         super().__init__(*words, **options)
         self.backup = backup
@@ -41,13 +41,13 @@ class Restored(Node):
 
 @contextlib.contextmanager
 def backup_of_single_node(bodies):
-    with nodes(Node(1, free_port(), is_alone=True)) as (node,):
+    with nodes(Peer(1, free_port(), is_alone=True)) as (node,):
         with node.channel() as channel:
             channel.queue_declare("q", durable=True)
         publish(node, "q", *bodies)
         busy = Traffic(lambda: [pika.ConnectionParameters("127.0.0.1", node.port)], "busy", {}, 0)
         busy.goes_on()
-        node.does("backup", str(node.directory / "backup"))
+        node.ctl("backup", str(node.directory / "backup"))
         expect(busy.end(), [])
         yield node, node.directory / "backup"
 
@@ -57,15 +57,15 @@ def single():
     bodies = [b"%d" % number + bytes(500_000) for number in range(300)]
     with backup_of_single_node(bodies) as (node, backup):
         expect(any((backup / "segments").iterdir()), True)
-        expect(node.run("backup", str(backup))[0], 73)
-        node.does("add_vhost", "later")  # The backup has left the broker's own databases intact.
+        expect(node.run("backup", str(backup)).returncode, 73)
+        node.ctl("add_vhost", "later")  # The backup has left the broker's own databases intact.
         node.crash()
         node.restart()
-        expect("later" in node.does("list_vhosts"), True)
+        expect("later" in node.ctl("list_vhosts"), True)
         with nodes(Restored(backup, 2, free_port(), is_alone=True)) as (restored,):
             expect("queue 'q' in vhost '/': 300 messages" in restored.log.read_text(), True)
             expect(drain(restored, "q") == bodies, True)
-            restart(restored)
+            restored.restart_cleanly()
             expect((drain(restored, "q"), restored.alarming_lines()), ([], []))
 
 
@@ -102,18 +102,18 @@ def from_cluster():
                 channel.queue_declare(name, durable=True, arguments={"x-queue-type": kind})
             publish(node, name, b"a", b"b")
         backup = two.directory / "backup"
-        two.does("backup", str(backup))
+        two.ctl("backup", str(backup))
         links = free_port()
-        with nodes(Restored(backup, 1, links), Node(2, links)) as (first, second):
+        with nodes(Restored(backup, 1, links), Peer(2, links)) as (first, second):
             expect("are not restored:\n  queue 'far'" in first.log.read_text(), True)
-            second.does("join_cluster", first.name)
+            second.ctl("join_cluster", first.name)
             expect(second.members(), [first.name, second.name])
             expect([drain(second, name) for name in ("near", "copied")], [[b"a", b"b"]] * 2)
             with second.channel() as channel:
                 channel.basic_qos(prefetch_count=2)
                 events = channel.consume("events", arguments={"x-stream-offset": "first"}, inactivity_timeout=PATIENCE)
                 expect([next(events)[2] for _ in range(2)], [b"a", b"b"])
-            until("a second replica", lambda: second.name in first.does("quorum_status", "copied"))
+            until("a second replica", lambda: second.name in first.ctl("quorum_status", "copied"))
         with nodes(Restored(backup, 4, free_port(), ())) as (single,):
             expect(drain(single, "copied"), [b"a", b"b"])
         publish(one, "copied", b"The old cluster goes on.")
@@ -135,13 +135,13 @@ def released():
         archive.extractall(folder)
         for backup in (pathlib.Path(folder, "single"), pathlib.Path(folder, "member")):
             with nodes(Restored(backup, 1, free_port(), is_alone=True)) as (node,):
-                exported = json.loads(node.does("export_definitions", "-"))
+                exported = json.loads(node.ctl("export_definitions", "-"))
                 for kind, definitions in json.loads(backup.with_suffix(".json").read_text()).items():
                     expect((kind, exported[kind]), (kind, definitions))
                 for queue, first in (("classic", 5), ("quorum", 5), ("stream", 0)):
                     expect([(body, headers["number"]) for body, headers in stored_in(node, queue)],
                            [(b"message %d" % number, number) for number in range(first, 40)])
-                node.does("authenticate_user", "ann", "secret")
+                node.ctl("authenticate_user", "ann", "secret")
                 expect(node.alarming_lines(), [])
 
 

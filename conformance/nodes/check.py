@@ -1,8 +1,6 @@
 """Three nodes as their clients see them, while nodes end and come back. Starts them itself."""
 
-import json
 import pathlib
-import subprocess
 import sys
 
 import pika
@@ -101,9 +99,8 @@ def home_is_down():
 @check("each node's list has the lengths of all queues")
 def lengths():
     def lists(number):
-        text = subprocess.run([*cluster.tool(number=number), "-q", "list_queues", "name", "messages", "--formatter",
-                               "json"], check=True, capture_output=True, text=True).stdout
-        return {row["name"]: row["messages"] for row in json.loads(text) if row["name"].startswith("length.")}
+        rows = cluster.nodes[number].ctl_json("list_queues", "name", "messages")
+        return {row["name"]: row["messages"] for row in rows if row["name"].startswith("length.")}
 
     with channel_at(0) as one, channel_at(1) as two:
         one.confirm_delivery()
@@ -129,7 +126,7 @@ def limits():
             cluster.nodes[number].host, cluster.nodes[number].port, "limited"))
 
     def coneyctl(*words):
-        subprocess.run([*cluster.tool(), "-q", *words], check=True, capture_output=True)
+        cluster.ctl(*words)
 
     coneyctl("add_vhost", "limited")
     coneyctl("set_permissions", "-p", "limited", "guest", ".*", ".*", ".*")
@@ -177,7 +174,7 @@ def global_prefetch():
 @check("a publisher to a queue of a node without memory is told, others are not")
 def alarm_elsewhere():
     def alarm(expression):
-        subprocess.run([*cluster.tool(number=2), "-q", "eval", expression], check=True, capture_output=True)
+        cluster.nodes[2].ctl("eval", expression)
 
     told = []
     with channel_at(2) as home, channel_at(0) as publisher, channel_at(0) as other:

@@ -1,7 +1,6 @@
 """Backups of whole clusters, their schedule, and clusters that start from them."""
 
 import contextlib
-import json
 import pathlib
 import shutil
 import sys
@@ -16,7 +15,7 @@ from conformance.broker import BrokerFailed, free_port, start_together
 from conformance.checks import check, expect, run_all
 from conformance.mqtt import stage as mqtt
 from conformance.mqtt.steps import expect_retained
-from conformance.nodes.joining import PERSISTENT, SECRET, Node, drain, listing, nodes, publish, restart, unstarted
+from conformance.nodes.joining import PERSISTENT, SECRET, Peer, drain, listing, nodes, publish, unstarted
 from conformance.nodes.traffic import Traffic
 from conformance.streams import stage as streams
 from conformance.waiting import until
@@ -29,7 +28,7 @@ QUEUES = {"first": {}, "second": {"x-max-priority": 3}, "third": {}, "mirrored":
           "lone": {**QUORUM, "x-quorum-initial-group-size": 1}}
 
 
-class Member(Node):
+class Member(Peer):
     def __init__(self, backup, *words, **options):
         super().__init__(*words, **options)
         self.backup = backup
@@ -39,11 +38,8 @@ class Member(Node):
     def command(self):
         return [*super().command(), *(("--restore", self.backup) if self.backup else ())]
 
-    def shows(self, *words):
-        return json.loads(self.does(*words, "--formatter", "json"))
-
     def backup_findings(self):
-        return sorted(row["kind"] for row in self.shows("list_findings") if row["kind"].startswith("backup"))
+        return sorted(row["kind"] for row in self.ctl_json("list_findings") if row["kind"].startswith("backup"))
 
 
 def members(*backups, peers=(1, 2, 3)):
@@ -57,7 +53,7 @@ def started(*backups, **options):
     with members(*backups, **options) as (_, made):
         start_together(made)
         for node in made:
-            node.does("await_online_nodes", "3")
+            node.ctl("await_online_nodes", "3")
         yield made
 
 
@@ -77,7 +73,7 @@ def declare_delay(channel):
 
 
 def fill(made):
-    made[0].does("set_policy", "ha", "^mirrored$", '{"ha-mode": "all"}')
+    made[0].ctl("set_policy", "ha", "^mirrored$", '{"ha-mode": "all"}')
     for number, (name, arguments) in enumerate(QUEUES.items()):
         with made[number % 3].channel() as channel:
             channel.queue_declare(name, durable=True, arguments=arguments)
@@ -139,18 +135,18 @@ def whole():
         busy = Traffic(lambda: [pika.ConnectionParameters("127.0.0.1", node.port) for node in old], "busy", QUORUM, 1)
         busy.goes_on()
         backup = old[0].directory / "all"
-        old[0].does("backup", "--cluster", str(backup))
+        old[0].ctl("backup", "--cluster", str(backup))
         expect(busy.end(), [])
-        expect(old[0].run("backup", "--cluster", str(backup))[0], 73)
-        until("the audit entries", lambda: [run["result"] for run in old[1].shows("backup_status")["runs"]] ==
+        expect(old[0].run("backup", "--cluster", str(backup)).returncode, 73)
+        until("the audit entries", lambda: [run["result"] for run in old[1].ctl_json("backup_status")["runs"]] ==
               ["failed", "completed"])
         with started(backup, backup, backup) as new:
             for node in new:
                 await_replicas(node)
-            restart(new[1])
+            new[1].restart_cleanly()
             expect(drain(new[1], "large") == large, True)
             expect_queues(new[2])
-            expect([row["name"] for row in new[2].shows("list_audit", "--action", "restored")], [str(backup)])
+            expect([row["name"] for row in new[2].ctl_json("list_audit", "--action", "restored")], [str(backup)])
             with mqtt.Place(new[1]) as place:
                 expect(place.connect("device", **mqtt.LASTING).take().topic, "orders")
             logs = "".join(node.log.read_text() for node in new)
@@ -189,7 +185,7 @@ def own_backups():
         fill(old)
         backups = [node.directory / "own" for node in old]
         for node, backup in zip(old, backups, strict=True):
-            node.does("backup", str(backup))
+            node.ctl("backup", str(backup))
         for peers in (1, 2, 3), ():
             with members(*backups, peers=peers) as (pool, made):
                 failures = [start.exception() for start in [pool.submit(node.start) for node in made]]
@@ -205,18 +201,18 @@ def node_down():
         fill(made)
         made[1].crash()
         backup = made[0].directory / "most"
-        code, text = made[0].run("backup", "--cluster", str(backup))
+        done = made[0].run("backup", "--cluster", str(backup), merged=True)
         gap = f"queue 'second' in vhost '/': its node {made[1].name} is down"
-        expect((code, gap in text, text.count("queue '")), (75, True, 1))
+        expect((done.returncode, gap in done.stdout, done.stdout.count("queue '")), (75, True, 1))
         until("a finding", lambda: made[2].backup_findings() == ["backup_failed"])
         with alone(backup) as node:
             expect(gap in node.log.read_text(), True)
             expect_queues(node, set(QUEUES) - {"second"})
             expect(drain(node, "second"), [b"bound"])
-        made[0].does("transfer_leadership", "quorum", made[2].name)  # A surviving leader vouches until it steps down.
+        made[0].ctl("transfer_leadership", "quorum", made[2].name)  # A surviving leader vouches until it steps down.
         made[2].crash()
-        code, text = made[0].run("backup", "--cluster", f"{backup}-last")
-        expect((code, "has no majority" in text, "queue 'quorum'" in text), (75, True, True))
+        done = made[0].run("backup", "--cluster", f"{backup}-last", merged=True)
+        expect((done.returncode, "has no majority" in done.stdout, "queue 'quorum'" in done.stdout), (75, True, True))
         with alone(f"{backup}-last") as node:
             expect_queues(node, ["first", "quorum"])
 
@@ -232,7 +228,7 @@ def moving():
             for number in range(500):
                 channel.basic_publish("later", "", b"%d" % number, delayed(1 + 4 * number))
         backup, seen = two.directory / "all", set()
-        two.does("backup", "--cluster", str(backup), "--url", f"http://guest:guest@127.0.0.1:{two.management_port}")
+        two.ctl("backup", "--cluster", str(backup), "--url", f"http://guest:guest@127.0.0.1:{two.management_port}")
         with alone(backup) as node:
             until("all delayed messages", lambda: seen.update(drain(node, "due")) or len(seen) == 500)
 
@@ -240,27 +236,27 @@ def moving():
 @check("the schedule keeps its last backups, goes on without its node, and reports failed and old backups")
 def schedule():
     def complete_by(node):
-        return [run for run in three.shows("backup_status")["runs"]
+        return [run for run in three.ctl_json("backup_status")["runs"]
                 if run["result"] == "completed" and run["node"] == node.name]
 
     with started(None, None, None) as (one, two, three):
         folder = one.directory / "backups"
         folder.write_text("not a directory")
-        three.does("set_backup_schedule", str(folder), "--every", "2s", "--keep", "2", "--max-age", "4s")
+        three.ctl("set_backup_schedule", str(folder), "--every", "2s", "--keep", "2", "--max-age", "4s")
         until("two findings", lambda: two.backup_findings() == ["backup_failed", "backup_old"])
         folder.unlink()
         (folder / "mine").mkdir(parents=True)
-        three.does("set_backup_schedule", str(folder), "--every", "2s", "--keep", "2")
+        three.ctl("set_backup_schedule", str(folder), "--every", "2s", "--keep", "2")
         until("three backups", lambda: len(complete_by(one)) >= 3)
         expect(two.backup_findings(), [])
         one.crash()
         until("a backup by another node", lambda: complete_by(two) or complete_by(three))
-        three.does("clear_backup_schedule")
-        until("the last backup to end", lambda: not three.shows("backup_status")["running"])
+        three.ctl("clear_backup_schedule")
+        until("the last backup to end", lambda: not three.ctl_json("backup_status")["running"])
         expect(sorted(path.name[:5] for path in folder.iterdir()), ["coney", "coney", "mine"])
-        expect("retention" in two.does("list_audit", "--kind", "backup"), True)
+        expect("retention" in two.ctl("list_audit", "--kind", "backup"), True)
         until("the mark of a deleted backup", lambda: complete_by(one)[-1]["deleted"])
-        expect(two.run("start_backup")[0], 69)
+        expect(two.run("start_backup").returncode, 69)
 
 
 if __name__ == "__main__":

@@ -9,8 +9,8 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import PATIENCE, PERSISTENT, cluster_of, publish, restart
-from conformance.waiting import until
+from conformance.nodes.joining import PERSISTENT, cluster_of, publish
+from conformance.waiting import PATIENCE, until
 
 COUNT = 5200  # These messages are more than a queue keeps in memory.
 DAMAGED = 900
@@ -57,7 +57,7 @@ def fsck(node):
 
 
 def make_leader(node):
-    until("the new leader", lambda: node.run("transfer_leadership", "q", node.name)[0] == 0)
+    until("the new leader", lambda: node.run("transfer_leadership", "q", node.name).returncode == 0)
 
 
 def turn_log_over(node):
@@ -75,7 +75,7 @@ def turn_log_over(node):
 
 def await_stored_definitions(node):
     """Until then, a start would apply the latest changes of the definitions once more."""
-    node.does("add_vhost", "the-last-change")
+    node.ctl("add_vhost", "the-last-change")
     data = node.directory / "data"
     until("the definitions are stored",
           lambda: any(b"the-last-change" in path.read_bytes() for path in data.glob("definitions.sqlite*")))
@@ -115,7 +115,7 @@ def stream():
         damage(one)
         expect(missing(two, "stream"), [])
         until("the message is on disk again", lambda: copies(one))
-        restart(one)
+        one.restart_cleanly()
         damage(two)
         damage(three)
         expect(missing(one, "stream"), [])
@@ -126,9 +126,9 @@ def new_replica():
     for kind in ("quorum", "stream"):
         with cluster_of(3) as (one, _, three):
             fill(one, kind)
-            one.does("delete_member", "q", three.name)
+            one.ctl("delete_member", "q", three.name)
             damage(one)
-            one.does("add_member", "q", three.name)
+            one.ctl("add_member", "q", three.name)
             make_leader(three)
             expect(missing(three, kind), [])
 
@@ -145,7 +145,7 @@ def lost_files():
             expect((report.returncode, "are in no file" in report.stdout), (1, True))
             one.restart()
             turn_log_over(one)  # The next checkpoint must still list the missing messages.
-            restart(one)
+            one.restart_cleanly()
             make_leader(one)
             expect(missing(two, kind), [])
             expect("a segment file was missing" in one.log.read_text(), True)
@@ -191,9 +191,9 @@ def former_retention():
         fill(one, "stream")
         turn_log_over(one)
         oldest = min((one.directory / "data" / "segments").iterdir())
-        one.does("set_policy", "short", "^q$", '{"max-length-bytes": 1000000}')
+        one.ctl("set_policy", "short", "^q$", '{"max-length-bytes": 1000000}')
         until("the oldest segment is gone", lambda: not oldest.exists())
-        one.does("clear_policy", "short")
+        one.ctl("clear_policy", "short")
         await_stored_definitions(one)
         one.crash()
         one.restart()

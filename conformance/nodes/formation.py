@@ -1,15 +1,12 @@
 """Clusters as orchestrators and scripts start, ask, restart and reconfigure them."""
 
 import concurrent.futures
-import json
 import os
 import pathlib
 import re
 import subprocess
 import sys
 import tempfile
-import urllib.error
-import urllib.request
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
@@ -18,44 +15,23 @@ from checks import check, expect, run_all
 
 from conformance.broker import BrokerFailed, free_port, start_together
 from conformance.certificates import certificate
-from conformance.nodes.joining import (
-    SECRET,
-    Node,
-    cluster_of,
-    configure,
-    drain,
-    listing,
-    nodes,
-    publish,
-    restart,
-    unstarted,
-)
+from conformance.nodes.joining import SECRET, Peer, cluster_of, drain, listing, nodes, publish, unstarted
 from conformance.waiting import until
 
-GUEST = {"Authorization": "Basic Z3Vlc3Q6Z3Vlc3Q=", "Content-Type": "application/json"}
 QUORUM = {"x-queue-type": "quorum"}
-
-
-def http(node, path, method="GET", data=None, headers=None):
-    request = urllib.request.Request(f"http://127.0.0.1:{node.management_port}/api/{path}", data, headers or {},
-                                     method=method)
-    try:
-        return urllib.request.urlopen(request, timeout=60)
-    except urllib.error.HTTPError as error:
-        return error
 
 
 @check("a node whose discovery cannot work refuses its first start, and starts with a warning if it has data")
 def never_silently_alone():
     consul = "cluster_formation.peer_discovery_backend = consul"
     try:
-        Node(1, free_port(), [SECRET, consul]).start().kill()
+        Peer(1, free_port(), [SECRET, consul]).start().kill()
         raise AssertionError("the node has started")
     except BrokerFailed as failure:
         expect("would serve alone: the peer discovery backend consul is not supported" in str(failure), True)
-    with nodes(Node(1, free_port())) as (node,):
-        configure(node, consul)
-        restart(node)
+    with nodes(Peer(1, free_port())) as (node,):
+        node.configure(consul)
+        node.restart_cleanly()
         expect("THIS NODE CANNOT FIND OTHER NODES" in node.log.read_text(), True)
 
 
@@ -63,17 +39,18 @@ def never_silently_alone():
 def waiting():
     links = free_port()
     hurried = "cluster_formation.discovery_retry_limit = 1"
-    made = Node(1, links, [SECRET, hurried, *listing(1, 2, 3)]), Node(2, links, ["cluster.secret = another"])
-    with unstarted(*made, Node(4, links)) as (pool, (one, two, four)):
+    made = Peer(1, links, [SECRET, hurried, *listing(1, 2, 3)]), Peer(2, links, ["cluster.secret = another"])
+    with unstarted(*made, Peer(4, links)) as (pool, (one, two, four)):
         start_together([two, four])
         started = pool.submit(one.start)
-        until("the wrong secret to be reported", lambda: "127.0.0.2: the peer does not know" in one.run("status")[1])
+        until("the wrong secret to be reported",
+              lambda: "127.0.0.2: the peer does not know" in one.run("status", merged=True).stdout)
         for command in ("check_running", "status", "cluster_status"):
-            expect("rabbit@127.0.0.3: Connection refused" in one.does(command), True)
-        one.does("ping")
-        expect((one.run("is_running")[0], one.run("list_users")[0]), (69, 64))
-        expect(one.does("eval", "rabbit_nodes:reached_target_cluster_size().").strip(), "false")
-        one.does("join_cluster", four.name)
+            expect("rabbit@127.0.0.3: Connection refused" in one.ctl(command), True)
+        one.ctl("ping")
+        expect((one.run("is_running").returncode, one.run("list_users").returncode), (69, 64))
+        expect(one.ctl("eval", "rabbit_nodes:reached_target_cluster_size().").strip(), "false")
+        one.ctl("join_cluster", four.name)
         started.result()
         expect(one.members(), [one.name, four.name])
 
@@ -84,7 +61,7 @@ def waiting_for_majority():
         for node in made:
             node.terminate()
         started = pool.submit(made[0].restart)
-        until("an answer", lambda: "waiting for a majority" in made[0].run("check_running")[1])
+        until("an answer", lambda: "waiting for a majority" in made[0].run("check_running", merged=True).stdout)
         made[1].restart()
         started.result()
 
@@ -93,26 +70,26 @@ def waiting_for_majority():
 def first_alone():
     links = free_port()
     settings = [SECRET, "cluster_formation.discovery_retry_limit = 1", "cluster_formation.target_cluster_size_hint = 2"]
-    with unstarted(Node(1, links, [*settings, *listing(2)]), Node(2, links, [*settings, *listing(1)])) as (_, made):
+    with unstarted(Peer(1, links, [*settings, *listing(2)]), Peer(2, links, [*settings, *listing(1)])) as (_, made):
         for node, status, answer in ((made[1], 503, "false"), (made[0], 200, "true")):
             node.start()
-            expect(http(node, "health/checks/reached-target-cluster-size").status, status)
-            expect(node.does("eval", "rabbit_nodes:reached_target_cluster_size().").strip(), answer)
+            expect(node.request("GET", "/health/checks/reached-target-cluster-size", login=None).status, status)
+            expect(node.ctl("eval", "rabbit_nodes:reached_target_cluster_size().").strip(), answer)
 
 
 @check("a lone node keeps its queues under another name, and can be joined under it")
 def renamed():
     links = free_port()
-    with nodes(Node(1, links), Node(2, links)) as (one, two):
+    with nodes(Peer(1, links), Peer(2, links)) as (one, two):
         with one.channel() as channel:
             channel.queue_declare("plain", durable=True)
             channel.queue_declare("quorum", durable=True, arguments=QUORUM)
         for queue in ("plain", "quorum"):
             publish(one, queue, b"kept")
         one.name = "renamed@127.0.0.1"
-        configure(one, f"nodename = {one.name}")
-        restart(one)
-        two.does("join_cluster", one.name)
+        one.configure(f"nodename = {one.name}")
+        one.restart_cleanly()
+        two.ctl("join_cluster", one.name)
         expect(two.members(), [two.name, one.name])
         expect([drain(two, queue) for queue in ("plain", "quorum")], [[b"kept"]] * 2)
 
@@ -120,14 +97,14 @@ def renamed():
 @check("join_cluster needs no stop_app, erases nothing of a member, and leaves a node running if it fails")
 def join_again():
     links = free_port()
-    with nodes(Node(1, links), Node(2, links)) as (one, two):
-        expect(two.run("join_cluster", "rabbit@127.0.0.9")[0], 69)
-        two.does("await_startup")
-        two.does("join_cluster", one.name)
+    with nodes(Peer(1, links), Peer(2, links)) as (one, two):
+        expect(two.run("join_cluster", "rabbit@127.0.0.9").returncode, 69)
+        two.ctl("await_startup")
+        two.ctl("join_cluster", one.name)
         with two.channel() as channel:
             channel.queue_declare("here", durable=True)
         publish(two, "here", b"kept")
-        two.does("join_cluster", one.name)
+        two.ctl("join_cluster", one.name)
         two.joins(one)
         expect(drain(two, "here"), [b"kept"])
 
@@ -137,17 +114,17 @@ def one_address():
     ports = {name: free_port() for name in ("a", "b", "c")}
     shared = [SECRET, *(f"cluster.node_port.{name} = {port}" for name, port in ports.items()),
               *(f"cluster_formation.classic_config.nodes.{name} = {name}@127.0.0.1" for name in ports)]
-    made = [Node(1, free_port(), [*shared, f"nodename = {name}@127.0.0.1"]) for name in ports]
+    made = [Peer(1, free_port(), [*shared, f"nodename = {name}@127.0.0.1"]) for name in ports]
     with unstarted(*made):
         start_together(made)
-        restart(made[0])
-        made[0].does("await_online_nodes", "3", "-t", "20")
+        made[0].restart_cleanly()
+        made[0].ctl("await_online_nodes", "3", "-t", "20")
 
 
 @check("a balanced classic queue goes to each running node in turn, and works at once through every node")
 def balanced():
     def homes():
-        rows = json.load(http(made[0], "queues?columns=node", headers=GUEST))
+        rows = made[0].get("/queues?columns=node")
         return [[row["node"] for row in rows].count(node.name) for node in made]
 
     with cluster_of(3, [SECRET, "queue_master_locator = min-masters"]) as made:
@@ -157,8 +134,8 @@ def balanced():
                 publish(made[number // 2], f"q{number}", b"x")
             channel.queue_declare("local", durable=True, arguments={"x-queue-leader-locator": "client-local"})
         expect(homes(), [3, 2, 2])
-        made[2].does("drain")
-        expect([http(made[0], f"queues/%2F/{name}", "PUT", b'{"durable": true}', GUEST).status for name in "aabcd"],
+        made[2].ctl("drain")
+        expect([made[0].api("PUT", f"/queues/%2F/{name}", {"durable": True})[0] for name in "aabcd"],
                [201, 204, 201, 201, 201])
         expect(homes(), [5, 4, 2])
 
@@ -166,20 +143,20 @@ def balanced():
 @check("-n has another node answer, for administrators only, and never stops that node")
 def other_node():
     with cluster_of(3) as (one, two, three):
-        expect(json.loads(one.does("-n", two.name, "status", "--formatter", "json"))["pid"], two.pid)
-        one.does("-n", two.name, "declare_queue", "there", "--durable")
-        expect(two.does("list_queues", "--local", "name", "-s").split(), ["there"])
-        expect(one.does("-n", three.name, "list_queues", "name", "-s").split(), ["there"])
-        expect([one.run("-n", two.name, command)[0] for command in ("stop_app", "stop")], [69, 69])
-        expect(http(one, "health/checks/is-in-service", headers={"x-coney-node": two.name}).status, 401)
+        expect(one.ctl_json("-n", two.name, "status")["pid"], two.pid)
+        one.ctl("-n", two.name, "declare_queue", "there", "--durable")
+        expect(two.ctl("list_queues", "--local", "name", "-s").split(), ["there"])
+        expect(one.ctl("-n", three.name, "list_queues", "name", "-s").split(), ["there"])
+        expect([one.run("-n", two.name, command).returncode for command in ("stop_app", "stop")], [69, 69])
+        expect(one.api("GET", "/health/checks/is-in-service", None, None, {"x-coney-node": two.name})[0], 401)
         three.terminate()
-        expect(one.run("-n", three.name, "ping")[0], 69)
+        expect(one.run("-n", three.name, "ping").returncode, 69)
 
 
 @check("rebalance moves only the leaders that its type and patterns select, and post_upgrade moves the rest")
 def rebalance():
     def leaders(prefix):
-        rows = json.loads(made[0].does("list_queues", "name", "leader", "--formatter", "json"))
+        rows = made[0].ctl_json("list_queues", "name", "leader")
         return len({row["leader"] for row in rows if row["name"].startswith(prefix)} - {None, ""})
 
     with cluster_of(3) as made:
@@ -187,37 +164,37 @@ def rebalance():
             for name in (f"{prefix}{number}" for prefix in "ab" for number in range(3)):
                 channel.queue_declare(name, durable=True, arguments=QUORUM)
                 channel.queue_purge(name)  # The leader answers this.
-        made[0].does("rebalance", "stream")
+        made[0].ctl("rebalance", "stream")
         until("three leaders",
-              lambda: made[0].does("rebalance", "quorum", "--queue-pattern", "^a") or leaders("a") == 3)
+              lambda: made[0].ctl("rebalance", "quorum", "--queue-pattern", "^a") or leaders("a") == 3)
         expect(leaders("b"), 1)
-        expect(made[0].run("rebalance", "all", "--queue-pattern", "(")[0], 69)
-        until("more leaders", lambda: made[0].does("post_upgrade") or (leaders("a"), leaders("b")) != (3, 1))
+        expect(made[0].run("rebalance", "all", "--queue-pattern", "(").returncode, 69)
+        until("more leaders", lambda: made[0].ctl("post_upgrade") or (leaders("a"), leaders("b")) != (3, 1))
 
 
 @check("a login holds at every node, also a restarted one, until a logout or the deletion of its user")
 def logins():
     def log_in(user):
-        answer = http(made[0], "login", "POST", f"username={user}&password=guest".encode())
+        answer = made[0].request("POST", "/login", f"username={user}&password=guest".encode(), None)
         return {"Cookie": answer.headers["Set-Cookie"].split(";")[0]}
 
     def statuses(cookie):
-        return [http(node, "whoami", headers=cookie).status for node in made]
+        return [node.api("GET", "/whoami", login=None, headers=cookie)[0] for node in made]
 
     with cluster_of(3) as made:
-        made[0].does("add_user", "ann", "guest")
-        made[0].does("set_user_tags", "ann", "management")
-        restart(made[0])
-        until("the other nodes", lambda: made[0].run("-n", made[1].name, "ping")[0] == 0
-              and made[0].run("-n", made[2].name, "ping")[0] == 0)
+        made[0].ctl("add_user", "ann", "guest")
+        made[0].ctl("set_user_tags", "ann", "management")
+        made[0].restart_cleanly()
+        until("the other nodes", lambda: made[0].run("-n", made[1].name, "ping").returncode == 0
+              and made[0].run("-n", made[2].name, "ping").returncode == 0)
         guest, ann = log_in("guest"), log_in("ann")
         expect(statuses(guest), [200] * 3)
-        restart(made[2])
+        made[2].restart_cleanly()
         until("the login to arrive", lambda: statuses(guest) == [200] * 3)
-        until("the third node", lambda: made[1].run("-n", made[2].name, "ping")[0] == 0)
-        http(made[1], "login", "DELETE", headers=guest)
+        until("the third node", lambda: made[1].run("-n", made[2].name, "ping").returncode == 0)
+        made[1].api("DELETE", "/login", login=None, headers=guest)
         expect((statuses(guest), statuses(ann)), ([401] * 3, [200] * 3))
-        made[2].does("delete_user", "ann")
+        made[2].ctl("delete_user", "ann")
         until("the deletion to arrive", lambda: statuses(ann) == [401] * 3)
 
 
@@ -231,14 +208,14 @@ def rotate_secret(settings, changes=((), (), ())):
             for node in made:
                 kept = re.sub(r"cluster\.(accepted_secret|secret|ssl_options\.\w+) = .*\n", "", node.config.read_text())
                 node.config.write_text(kept)
-                configure(node, *lines, f"cluster.secret = {secret}",
+                node.configure(*lines, f"cluster.secret = {secret}",
                           f"cluster.accepted_secret = {accepted}" if accepted else "")
-                restart(node)
-                node.does("await_online_nodes", "3", "-t", "20")
+                node.restart_cleanly()
+                node.ctl("await_online_nodes", "3", "-t", "20")
                 publish(node, "q", b"x")
         expect(drain(made[0], "q"), [b"x"] * 9)
         expect([node.name for node in made if "cluster's secret" in node.log.read_text()], [])
-        return made[0].run("check_certificate_expiration")[0]
+        return made[0].run("check_certificate_expiration").returncode
 
 
 @check("three rolling restarts replace the secret without a refused link")
@@ -266,27 +243,27 @@ def rotation_with_certificates():
 @check("either node of a pair hands over its votes when it stops, and the other keeps confirming and declaring")
 def pair():
     with cluster_of(2) as made:
-        made[0].does("set_policy", "mirrors", "^mirrored$", '{"ha-mode": "all"}')
+        made[0].ctl("set_policy", "mirrors", "^mirrored$", '{"ha-mode": "all"}')
         with made[0].channel() as channel:
             channel.queue_declare("mirrored", durable=True)
             channel.queue_declare("quorum", durable=True, arguments=QUORUM)
         for number, (leaving, staying) in enumerate((made, made[::-1], made)):
-            leaving.does("await_online_quorum_plus_one")
+            leaving.ctl("await_online_quorum_plus_one")
             expect(leaving.terminate(), [])
             for queue in ("mirrored", "quorum"):
                 publish(staying, queue, b"%d" % number)
             with staying.channel() as channel:
                 channel.queue_declare("", exclusive=True)
-            expect(staying.does("list_queues", "state", "-s").split()[:2], ["running"] * 2)
+            expect(staying.ctl("list_queues", "state", "-s").split()[:2], ["running"] * 2)
             if number == 1:
-                restart(staying)  # It needs no other node.
+                staying.restart_cleanly()  # It needs no other node.
             leaving.restart()
         expect([drain(made[0], queue) for queue in ("mirrored", "quorum")], [[b"0", b"1", b"2"]] * 2)
 
 
 @check("advanced.config gives consumers a prefetch, and runs a static shovel with its declarations")
 def advanced_config():
-    with unstarted(Node(1, free_port())) as (_, (node,)):
+    with unstarted(Peer(1, free_port())) as (_, (node,)):
         (node.directory / "advanced.config").write_text("""
             [{rabbit, [{default_consumer_prefetch, {false, 2}}]},
              {rabbitmq_shovel, [{shovels, [{s, [
@@ -297,18 +274,18 @@ def advanced_config():
                               {declarations, [{'queue.declare', [{queue, <<"out">>}, durable]}]},
                               {publish_fields, [{exchange, <<>>}, {routing_key, <<"out">>}]}]}]}]}]}].""")
         node.start()
-        until("the shovel", lambda: "running" in node.does("shovel_status"))
+        until("the shovel", lambda: "running" in node.ctl("shovel_status"))
         with node.channel() as channel:
             for _ in range(5):
                 channel.basic_publish("in", "", b"x")
             channel.basic_consume("out", print)
             counts = ("list_queues", "name", "messages_ready", "messages_unacknowledged", "-s")
-            until("two of five deliveries", lambda: "out\t3\t2" in node.does(*counts))
+            until("two of five deliveries", lambda: "out\t3\t2" in node.ctl(*counts))
 
 
 @check("rabbitmq-plugins keeps the names that select a behaviour, without a node; -detached returns at once")
 def plugins_and_detached():
-    with unstarted(Node(1, free_port())) as (_, (node,)):
+    with unstarted(Peer(1, free_port())) as (_, (node,)):
         def change(*words):
             subprocess.run([*node.tool("rabbitmq-plugins"), "--config", node.config, *words], check=True,
                            capture_output=True)
@@ -318,11 +295,11 @@ def plugins_and_detached():
         expect(change("set", "rabbitmq_management"), "[rabbitmq_management].\n")
         subprocess.run([*node.command(), "-detached"], check=True, timeout=20, capture_output=True)
         try:
-            node.does("await_startup")
-            pid = json.loads(node.does("status", "--formatter", "json"))["pid"]
+            node.ctl("await_startup")
+            pid = node.ctl_json("status")["pid"]
             expect(os.getsid(pid) != os.getsid(0), True)
         finally:
-            node.does("stop")
+            node.ctl("stop")
         log = node.directory / "data" / "log" / "coney.log"
         until("the end of the log", lambda: "stopped" in log.read_text())
 

@@ -1,14 +1,11 @@
 """What a cluster guarantees when faults meet features: timers, lost links, pauses, lost majorities and backups."""
 
-import json
 import pathlib
 import re
 import shutil
 import socket
 import subprocess
 import sys
-import urllib.error
-import urllib.request
 from typing import Any
 
 import pika
@@ -38,14 +35,7 @@ QUORUM = {"x-queue-type": "quorum"}
 
 
 def api(number: int, path: str) -> tuple[int, Any]:
-    node = cluster.nodes[number]
-    request = urllib.request.Request(f"http://{node.host}:{node.management_port}/api/{path}",
-                                     headers={"Authorization": "Basic Z3Vlc3Q6Z3Vlc3Q="})
-    try:
-        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-            return answer.status, json.load(answer)
-    except urllib.error.HTTPError as error:
-        return error.code, json.load(error)
+    return cluster.nodes[number].api("GET", f"/{path}")
 
 
 def exists(number: int, queue: str) -> bool:

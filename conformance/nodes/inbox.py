@@ -11,15 +11,15 @@ import pika
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import PATIENCE, Node, cluster_of, drain, publish, restart
-from conformance.nodes.on_call import QUORUM, REPLAYS, TO_DEAD, ask, declare, entry, kill_messages, rows, single_node
-from conformance.waiting import until
+from conformance.nodes.joining import Peer, cluster_of, drain, publish
+from conformance.nodes.on_call import QUORUM, REPLAYS, TO_DEAD, ask, declare, entry, kill_messages, single_node
+from conformance.waiting import PATIENCE, until
 
 INBOX = "coney/failed-messages"
 FAULT = {"NServiceBus.FailedQ": "work", "NServiceBus.ExceptionInfo.ExceptionType": "Shop.Declined"}
 
 
-def report(node: Node, headers: dict[str, Any], *bodies: bytes, queue: str = "dead", **properties: Any) -> None:
+def report(node: Peer, headers: dict[str, Any], *bodies: bytes, queue: str = "dead", **properties: Any) -> None:
     with node.channel() as channel:
         channel.tx_select()
         for body in bodies:
@@ -27,18 +27,18 @@ def report(node: Node, headers: dict[str, Any], *bodies: bytes, queue: str = "de
         channel.tx_commit()
 
 
-def only_group(node: Node, query: str = "") -> Any:
+def only_group(node: Peer, query: str = "") -> Any:
     (group,) = ask(node, INBOX + query)["groups"]
     return group
 
 
-def result(node: Node) -> tuple[str, int, list[str]]:
+def result(node: Peer) -> tuple[str, int, list[str]]:
     until("the end", lambda: ask(node, REPLAYS)[0]["state"] not in ("counting", "running"), patience=3 * PATIENCE)
     done = ask(node, REPLAYS)[0]
     return done["stopped"], done["moved"], [one["obstacle"] for one in done["staying"]]
 
 
-def act(node: Node, action: str, seen: Any, user: str = "guest", **more: Any) -> Any:
+def act(node: Peer, action: str, seen: Any, user: str = "guest", **more: Any) -> Any:
     started = ask(node, f"{INBOX}/%2F/dead/{action}", "POST", {"selection": seen["selection"], **more}, user)
     return started if isinstance(started, int) else result(node)
 
@@ -53,14 +53,15 @@ def worked_off() -> None:
         with first.channel() as channel:
             for _ in range(5):
                 channel.basic_reject(channel.basic_get("work")[0].delivery_tag, requeue=False)
-        until("the group", lambda: [one["messages"] for one in rows(second, "list_failed_messages", "work")] == [5])
+        until("the group", lambda: [one["messages"] for one in second.ctl_json("list_failed_messages", "work")] == [5])
         group = only_group(third)
         expect([group[key] for key in ("origin", "cause", "queue")], ["work", "shop.pay", "dead"])
-        shown = rows(first, "show_failed_messages", "dead", group["selection"])
-        expect(second.does("discard_failed_messages", "dead", shown[1]["selection"]), "Discarded 1 of 1 messages\n")
+        shown = first.ctl_json("show_failed_messages", "dead", group["selection"])
+        expect(second.ctl("discard_failed_messages", "dead", shown[1]["selection"], merged=True),
+               "Discarded 1 of 1 messages\n")
         body = first.directory / "body"
         body.write_bytes(b"\xff\0")
-        first.does("send_back_failed_messages", "dead", shown[2]["selection"], "--body-file", str(body))
+        first.ctl("send_back_failed_messages", "dead", shown[2]["selection"], "--body-file", str(body))
         for wrong in ({"edit": {"body": ""}}, {"edits": ""}, {"to": "nowhere"}, {"selection": "all"}):
             expect(act(second, "send-back", group, **wrong), 400)
         edit = {"replace": {"text": "hush", "with": "hushed"}, "set_headers": {"token": "hush"}}
@@ -70,7 +71,7 @@ def worked_off() -> None:
         expect(entry(second, "action=replay_ended")["details"]["request"]["edit"],
                {"set_headers": ["token"], "body": "text replaced"})
         expect(entry(second, "action=discard_ended")["related"], "work")
-        expect("hush" in second.does("export_audit"), False)
+        expect("hush" in second.ctl("export_audit", merged=True), False)
 
 
 @check("a selection outlasts the leader, spares later arrivals, and a queue that is down makes the list partial")
@@ -80,7 +81,7 @@ def leader_dies() -> None:
         bodies = kill_messages(first, "work", 60)
         group = only_group(first)
         kill_messages(first, "work", 2)
-        second.does("send_back_failed_messages", "dead", group["selection"], "--rate", "10", "--no-wait")
+        second.ctl("send_back_failed_messages", "dead", group["selection"], "--rate", "10", "--no-wait")
         until("progress", lambda: ask(third, REPLAYS)[0]["moved"] > 0)
         first.crash()
         page = ask(third, INBOX)
@@ -98,13 +99,13 @@ def places() -> None:
         for priority in (0, 3):
             report(node, FAULT, b"a", b"b", priority=priority)
         group = only_group(node)
-        restart(node)
+        node.restart_cleanly()
         for priority in (0, 2, 3, 5):
             report(node, FAULT, b"late", priority=priority)
         ask(node, "coney/alarms/disk", "PUT")
         expect((act(node, "discard", group), drain(node, "dead")), (("", 4, []), [b"late"] * 4))
         ask(node, "coney/alarms/disk", "DELETE")
-        node.does("delete_queue", "dead")
+        node.ctl("delete_queue", "dead")
         declare(node, "dead")
         report(node, FAULT, b"a", b"b")
         expect((act(node, "discard", group), drain(node, "dead")), (("changed", 0, []), [b"a", b"b"]))
@@ -118,12 +119,12 @@ def permitted() -> None:
         ask(node, "users/ann", "PUT", {"password": "ann", "tags": "management"})
         report(node, FAULT, b"a")
         group, refused = only_group(node), ("", 0, ["access_refused"])
-        node.does("set_permissions", "ann", ".*", ".*", "^work$")
+        node.ctl("set_permissions", "ann", ".*", ".*", "^work$")
         expect(ask(node, INBOX, user="ann")["groups"], [])
         expect(ask(node, f"{INBOX}/%2F/dead?selection={group['selection']}", user="ann"), 401)
         expect(act(node, "discard", group, "ann"), 401)
         for write, wanted in (("^work$", refused), ("^amq.default$", refused), (".*", ("", 1, []))):
-            node.does("set_permissions", "ann", ".*", write, ".*")
+            node.ctl("set_permissions", "ann", ".*", write, ".*")
             expect(act(node, "send-back", group, "ann"), wanted)
         report(node, {}, b"b", queue="work", user_id="guest")
         with node.channel() as channel:
@@ -161,16 +162,16 @@ def bounded() -> None:
         expect(act(node, "discard", only_group(node, "?scan=3")), ("", 2, []))
         expect(only_group(node, f"/%2F?queue=dead&before={partial['before']}")["messages"], 3)
         report(node, {}, *[b"sound"] * 2000)
-        expect("(sampled)" in node.does("list_failed_messages"), True)
+        expect("(sampled)" in node.ctl("list_failed_messages"), True)
         expect(only_group(node, "?queue=dead")["messages"], 3)
-        node.does("purge_queue", "dead")
+        node.ctl("purge_queue", "dead")
         with node.channel() as channel:
             channel.confirm_delivery()
             for number in range(205):
                 name = channel.queue_declare(f"a/%{number}", durable=True).method.queue
                 channel.basic_publish("", name, b"", pika.BasicProperties(headers=FAULT))
         expect(urllib.parse.unquote(ask(node, INBOX)["next"])[:5], "//a/%")
-        expect(len(rows(node, "list_failed_messages", "--all-vhosts")), 205)
+        expect(len(node.ctl_json("list_failed_messages", "--all-vhosts")), 205)
 
 
 sys.exit(run_all())

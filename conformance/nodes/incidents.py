@@ -12,15 +12,15 @@ import pika
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import PATIENCE, cluster_of, drain, publish, restart
-from conformance.nodes.on_call import QUORUM, REPLAYS, ask, declare, entries, entry, kill_messages, rows, single_node
-from conformance.waiting import until
+from conformance.nodes.joining import cluster_of, drain, publish
+from conformance.nodes.on_call import QUORUM, REPLAYS, ask, declare, entries, entry, kill_messages, single_node
+from conformance.waiting import PATIENCE, until
 
 
 def add_tenant(node):
-    node.does("add_vhost", "shop")
+    node.ctl("add_vhost", "shop")
     ask(node, "users/ann", "PUT", {"password": "ann", "tags": "policymaker"})
-    node.does("set_permissions", "-p", "shop", "ann", ".*", ".*", ".*")
+    node.ctl("set_permissions", "-p", "shop", "ann", ".*", ".*", ".*")
 
 
 @check("the audit log says who did what and how, also when that node is dead")
@@ -32,7 +32,7 @@ def audited():
         with first.channel() as channel:
             channel.queue_purge("=orders")
         for length in (5, 9):
-            first.does("set_policy", "short", "^x", json.dumps({"max-length": length}))
+            first.ctl("set_policy", "short", "^x", json.dumps({"max-length": length}))
         ask(first, "queues/%2F/=orders", "DELETE")
         entry(second, "action=deleted")
         first.crash()
@@ -44,9 +44,9 @@ def audited():
         expect((purged["route"], "Pika" in purged["client"], purged["details"]), ("amqp", True, {"messages": 2}))
         changed = entry(third, "kind=policy&action=changed")
         expect([changed["details"][when]["definition"]["max-length"] for when in ("before", "after")], [5, 9])
-        expect([row["route"] for row in rows(third, "list_audit", "--name", "short", "--since", "1h")],
+        expect([row["route"] for row in third.ctl_json("list_audit", "--name", "short", "--since", "1h")],
                ["coneyctl"] * 2)
-        exported = csv.DictReader(third.does("export_audit", "--action", "deleted").splitlines())
+        exported = csv.DictReader(third.ctl("export_audit", "--action", "deleted").splitlines())
         expect([row["name"] for row in exported], ["'=orders"])
         page = ask(third, "coney/audit?kind=policy&limit=1")
         expect([one["action"] for one in entries(third, f"kind=policy&cursor={page['next']}")], ["created"])
@@ -70,16 +70,16 @@ def reasons():
 def guarded():
     with single_node() as (node,):
         add_tenant(node)
-        node.does("add_user", "bob", "hush")
-        node.does("set_parameter", "federation-upstream", "far", '{"uri": "amqp://u:hush@127.0.0.1"}')
-        node.does("set_global_parameter", "key", '"hush"')
+        node.ctl("add_user", "bob", "hush")
+        node.ctl("set_parameter", "federation-upstream", "far", '{"uri": "amqp://u:hush@127.0.0.1"}')
+        node.ctl("set_global_parameter", "key", '"hush"')
         expect([ask(node, "auth/hash_password/hush", user=user) for user in ("ann", "bob")], [401, 401])
         for password in ("hush", "ann"):
             with contextlib.suppress(pika.exceptions.AMQPConnectionError):
                 pika.BlockingConnection(pika.URLParameters(f"amqp://ann:{password}@127.0.0.1:{node.port}/%2F"))
         expect(sorted((one["action"], one["route"]) for one in entries(node, "kind=access")),
                [(action, route) for action in ("login_failed", "refused") for route in ("amqp", "http")])
-        everything = node.does("export_audit")
+        everything = node.ctl("export_audit", merged=True)
         expect([secret in everything for secret in ("hush", ask(node, "users/bob")["password_hash"])], [False, False])
         declare(node, "hidden")
         expect({(one["kind"], one["vhost"], one["address"]) for one in entries(node, "", "ann")},
@@ -116,17 +116,17 @@ def history():
         until("samples of the new leader", lambda: points(second, "safe")[-1][0] > noticed_at, 0.2)
         in_outage = points(second, "safe")[-1][0]
         await_next_sample(second, "safe")
-        expect(rows(second, "history", "node", first.name)[0]["mem_used"] > 0, True)
+        expect(second.ctl_json("history", "node", first.name)[0]["mem_used"] > 0, True)
         first.restart()
         until("new samples", lambda: points(first, "plain")[-1][0] > in_outage, 0.2)
         expect({one[2] for name in ("plain", "safe") for one in points(first, name)}, {3})
         expect([any(one[0] <= in_outage < one[1] for one in points(first, name)) for name in ("plain", "safe")],
                [False, True])
-        second.does("set_policy", "p", "^safe", '{"max-length": 9}')
+        second.ctl("set_policy", "p", "^safe", '{"max-length": 9}')
         ask(second, "coney/alarms/disk", "PUT")
         wanted = {"node started", "node unreachable", "queue leader_elected", "policy created", "alarm raised"}
         until("marks", lambda: wanted <= {f"{one['kind']} {one['action']}"
-                                          for one in rows(first, "history", "queue", "safe", "--marks")}, 0.2)
+                                          for one in first.ctl_json("history", "queue", "safe", "--marks")}, 0.2)
 
 
 @check("damaged files and files that cannot be opened do not stop a node")
@@ -145,7 +145,7 @@ def damaged():
         audit.rmdir()
         entry(node, "name=meanwhile")
         until("a new file", lambda: ask(node, "coney/history/cluster") != 503 and points(node, "q"), 0.2)
-        restart(node)
+        node.restart_cleanly()
         expect(points(node, "q")[0][2], 3)
 
 
@@ -160,18 +160,18 @@ def switched_off():
 @check("a quorum queue that is left with two replicas is found, and a mute reaches all nodes and ends")
 def muted():
     def until_of(node):
-        return [one["muted_until"] for one in rows(node, "list_findings") if one["kind"] == "too_few_replicas"]
+        return [one["muted_until"] for one in node.ctl_json("list_findings") if one["kind"] == "too_few_replicas"]
 
     with cluster_of(3) as (first, second, third):
         declare(first, "q", QUORUM)
         until("three replicas", lambda: not until_of(first))
         publish(third, "q", b"1")
-        first.does("delete_member", "q", third.name)
+        first.ctl("delete_member", "q", third.name)
         until("the finding", lambda: until_of(first) == [""], pause=0.5, patience=4 * PATIENCE)
-        first.does("mute_finding", "too_few_replicas", "--for", "1h")
-        restart(second)
+        first.ctl("mute_finding", "too_few_replicas", "--for", "1h")
+        second.restart_cleanly()
         until("the mute", lambda: any(until_of(second)))
-        second.does("mute_finding", "too_few_replicas", "--for", "1s")
+        second.ctl("mute_finding", "too_few_replicas", "--for", "1s")
         until("its end", lambda: until_of(first) == [""])
 
 
@@ -181,21 +181,21 @@ def replayed():
         for name in ("full", "a", "b", "gone", "again"):
             bodies = kill_messages(first, name, 3, QUORUM if name == "a" else {})
         publish(first, "dead", b"stray")
-        first.does("delete_queue", "gone")
-        first.does("set_policy", "full", "^full", '{"max-length": 1, "overflow": "reject-publish"}')
-        first.does("set_policy", "again", "^again", '{"message-ttl": 0}')
-        expect({one["origin"]: one["obstacle"] for one in rows(second, "list_dead_letters", "dead")},
+        first.ctl("delete_queue", "gone")
+        first.ctl("set_policy", "full", "^full", '{"max-length": 1, "overflow": "reject-publish"}')
+        first.ctl("set_policy", "again", "^again", '{"message-ttl": 0}')
+        expect({one["origin"]: one["obstacle"] for one in second.ctl_json("list_dead_letters", "dead")},
                {"": "no_origin", "a": "", "b": "", "again": "", "full": "", "gone": "missing"})
-        expect(rows(second, "replay_dead_letters", "dead", "--dry-run")["total"], 12)
+        expect(second.ctl_json("replay_dead_letters", "dead", "--dry-run")["total"], 12)
         for wrong in ({"dryrun": True}, {"groups": [{"orign": "a"}]}, {"rate": 0}):
             expect(ask(second, REPLAYS, "POST", wrong), 400)
         add_tenant(first)
-        first.does("set_permissions", "ann", ".*", "^(a|amq.default)$", ".*")
+        first.ctl("set_permissions", "ann", ".*", "^(a|amq.default)$", ".*")
         ask(second, REPLAYS, "POST", {}, "ann")
         until("the end", lambda: ask(first, REPLAYS)[0]["state"] == "finished")
         expect((drain(first, "a"), drain(first, "b")), (bodies, []))
-        expect(rows(second, "replay_dead_letters", "dead", "--origin", "b", "--reason", "expired")["moved"], 0)
-        done = rows(second, "replay_dead_letters", "dead")
+        expect(second.ctl_json("replay_dead_letters", "dead", "--origin", "b", "--reason", "expired")["moved"], 0)
+        done = second.ctl_json("replay_dead_letters", "dead")
         expect((done["moved"], {one["obstacle"]: one["messages"] for one in done["staying"]}),
                (7, {"no_origin": 1, "missing": 3, "rejected": 2}))
         with first.channel() as channel:
@@ -211,17 +211,17 @@ def interrupted():
 
     with cluster_of(3) as (first, second, third):
         bodies = kill_messages(first, "work", 600)
-        second.does("replay_dead_letters", "dead", "--rate", "10", "--no-wait")
+        second.ctl("replay_dead_letters", "dead", "--rate", "10", "--no-wait")
         advance(third)
-        third.does("cancel_replay", "dead")
-        until("the cancellation", lambda: rows(first, "list_replays", "dead")[0]["state"] == "cancelled")
-        second.does("replay_dead_letters", "dead", "--rate", "10", "--no-wait")
+        third.ctl("cancel_replay", "dead")
+        until("the cancellation", lambda: first.ctl_json("list_replays", "dead")[0]["state"] == "cancelled")
+        second.ctl("replay_dead_letters", "dead", "--rate", "10", "--no-wait")
         advance(second)
         first.crash()
         advance(second)
         first.restart()
         second.crash()
-        third.does("replay_dead_letters", "dead")
+        third.ctl("replay_dead_letters", "dead")
         expect((set(drain(third, "work")), drain(third, "dead")), (set(bodies), []))
 
 

@@ -2,20 +2,17 @@
 
 import concurrent.futures
 import contextlib
-import json
-import subprocess
+import signal
 
 import pika
 
-from conformance.broker import SLOWDOWN, Broker, free_port, start_together
-from conformance.checks import expect
+from conformance.broker import FATAL, Broker, free_port, start_together
 
-PATIENCE = 20.0 * SLOWDOWN
 SECRET = "cluster.secret = conformance"
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
 
 
-class Node(Broker):
+class Peer(Broker):
     """One at 127.0.0.NUMBER that others can join."""
 
     def __init__(self, number, links, settings=(SECRET,), is_alone=False):
@@ -26,29 +23,26 @@ class Node(Broker):
         if not is_alone:
             self.allow_links()
 
-    def run(self, *words, tool="coneyctl"):
-        """Exit code, and all that it says."""
-        done = subprocess.run([*self.tool(tool), "-q", *words], capture_output=True, text=True, timeout=60,
-                              check=False)
-        return done.returncode, done.stdout + done.stderr
-
-    def does(self, *words):
-        code, text = self.run(*words)
-        expect((code, text if code else ""), (0, ""))
-        return text
+    def stop(self, patience: float | None = None) -> list[str]:
+        """Kills it. Checks damage and strand these nodes on purpose, so only crashes and sanitizers count."""
+        code = self.process.poll() if self.process else None
+        self.crash()
+        complaints = [f"ended by signal {-code}"] if code and code < 0 and code != -signal.SIGKILL else []
+        with contextlib.suppress(FileNotFoundError):  # A start that has failed leaves no log.
+            complaints += filter(FATAL.search, self.alarming_lines())
+        self.kill()
+        return [f"{self.name}: {complaint}" for complaint in complaints]
 
     def allow_links(self):
-        with self.config.open("a") as config:
-            config.writelines(f"{line}\n" for line in self.for_links)
+        self.configure(*self.for_links)
 
     def joins(self, other):
-        self.does("stop_app")
-        self.does("join_cluster", other.name)
-        self.does("start_app")
+        self.ctl("stop_app")
+        self.ctl("join_cluster", other.name)
+        self.ctl("start_app")
 
     def members(self):
-        text = self.does("cluster_status", "--formatter", "json")
-        return sorted(json.loads(text)["disk_nodes"])
+        return sorted(self.ctl_json("cluster_status")["disk_nodes"])
 
     @contextlib.contextmanager
     def channel(self):
@@ -63,13 +57,10 @@ class Node(Broker):
 @contextlib.contextmanager
 def nodes(*made):
     """Started one after the other."""
-    try:
+    with unstarted(*made):
         for node in made:
             node.start()
         yield made
-    finally:
-        for node in made:
-            node.kill()
 
 
 def listing(*numbers):
@@ -79,31 +70,19 @@ def listing(*numbers):
 @contextlib.contextmanager
 def unstarted(*made):
     """Yields a pool for starts that wait, and the nodes."""
-    with concurrent.futures.ThreadPoolExecutor(len(made)) as pool:
-        try:
-            yield pool, made
-        finally:
-            for node in made:
-                node.kill()
+    with concurrent.futures.ThreadPoolExecutor(len(made)) as pool, contextlib.ExitStack() as stack:
+        for node in made:
+            stack.push(node)
+        yield pool, made
 
 
 @contextlib.contextmanager
 def cluster_of(size, settings=(SECRET,)):
     links, numbers = free_port(), range(1, size + 1)
-    with unstarted(*(Node(number, links, [*settings, *listing(*numbers)]) for number in numbers)) as (_, made):
+    with unstarted(*(Peer(number, links, [*settings, *listing(*numbers)]) for number in numbers)) as (_, made):
         start_together(made)
-        made[0].does("await_online_nodes", str(size))
+        made[0].ctl("await_online_nodes", str(size))
         yield made
-
-
-def configure(node, *lines):
-    with node.config.open("a") as config:
-        config.writelines(f"{line}\n" for line in lines)
-
-
-def restart(node):
-    expect(node.terminate(), [])
-    node.restart()
 
 
 def publish(node, queue, *bodies):

@@ -13,9 +13,9 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import free_port
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import PATIENCE, Node, cluster_of, drain, publish, restart
+from conformance.nodes.joining import Peer, cluster_of, drain, publish
 from conformance.nodes.joining import nodes as started
-from conformance.waiting import until
+from conformance.waiting import PATIENCE, until
 
 LOSSES = {
     "its oldest log file": lambda files: files[0].unlink(),
@@ -40,10 +40,10 @@ def replica(lose):
     """Only node one keeps both messages. The other two must not elect a leader while it is down."""
     with concurrent.futures.ThreadPoolExecutor() as pool, cluster_of(3) as (one, two, three):
         declare(one, "quorum")
-        until("a complete third replica", lambda: three.run("transfer_leadership", "q", three.name)[0] == 0)
+        until("a complete third replica", lambda: three.run("transfer_leadership", "q", three.name).returncode == 0)
         expect(three.terminate(), [])
         publish(one, "q", b"first message")
-        restart(two)
+        two.restart_cleanly()
         publish(one, "q", b"second message")
         one.crash()
         two.crash()
@@ -52,11 +52,11 @@ def replica(lose):
         until("node two to notice the loss, or to serve",
               lambda: has_noticed(two) or starts[0].done())
         if starts[0].done():
-            until("a leader", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+            until("a leader", lambda: two.run("transfer_leadership", "q", two.name).returncode == 0)
         one.restart()
         for start in starts:
             start.result()
-        until("the new leader", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+        until("the new leader", lambda: two.run("transfer_leadership", "q", two.name).returncode == 0)
         expect(drain(two, "q"), [b"first message", b"second message"])
 
 
@@ -66,7 +66,7 @@ def all_nodes(lose):
         publish(made[0], "q", b"first message")
         until("all nodes have the message", lambda: all(map(log_files, made)))
         for node in made:
-            restart(node)
+            node.restart_cleanly()
         publish(made[0], "q", b"second message")
         until("all nodes have the message",
               lambda: all(b"second message" in log_files(node)[-1].read_bytes() for node in made))
@@ -75,15 +75,15 @@ def all_nodes(lose):
             lose(log_files(node))
         starts = [pool.submit(node.restart) for node in made]
         until("the advice", lambda: all("recover_majority" in node.log.read_text() for node in made))
-        made[0].does("stop_app")
+        made[0].ctl("stop_app")
         question = subprocess.run([*made[0].tool(), "recover_majority"], input="no\n", capture_output=True, text=True,
                                   check=False).stdout
         promised = int(re.search(r"queue 'q' .*: (\d+) message", question)[1])
-        made[0].does("recover_majority", "--yes")
-        made[0].does("start_app")
+        made[0].ctl("recover_majority", "--yes")
+        made[0].ctl("start_app")
         starts[0].result()
         publish(made[0], "q", b"third message")
-        restart(made[0])
+        made[0].restart_cleanly()
         expect(drain(made[0], "q")[promised:], [b"third message"])
 
 
@@ -97,7 +97,7 @@ def ahead_of_the_last_node(size):
     """Yields the crashed nodes that have both messages. In a cluster of three, the running node has neither."""
     with concurrent.futures.ThreadPoolExecutor() as pool, cluster_of(size) as (*ahead, last):
         declare(ahead[0], "quorum")
-        until("a complete replica", lambda: last.run("transfer_leadership", "q", last.name)[0] == 0)
+        until("a complete replica", lambda: last.run("transfer_leadership", "q", last.name).returncode == 0)
         if size == 3:
             expect(last.terminate(), [])
         publish(ahead[0], "q", b"first message")
@@ -125,11 +125,11 @@ def files_put_back(lose, size=3):
         copies = {path: path.read_bytes() for node in nodes for path in log_files(node)}
         starts = start_damaged(pool, nodes, lose)
         for node in nodes:
-            node.does("stop_app")
+            node.ctl("stop_app")
         for path, content in copies.items():
             path.write_bytes(content)
         for node in nodes:
-            node.does("start_app")
+            node.ctl("start_app")
         for start in starts:
             start.result()
         expect(drain(nodes[0], "q"), [b"first message", b"second message"])
@@ -140,7 +140,7 @@ def damaged_node_recovers():
     with ahead_of_the_last_node(3) as (pool, nodes):
         starts = start_damaged(pool, nodes, LOSSES["its newest log file"])
         for command in (["stop_app"], ["recover_majority", "--yes"], ["start_app"]):
-            nodes[0].does(*command)
+            nodes[0].ctl(*command)
         starts[0].result()
         expect(drain(nodes[0], "q"), [b"first message"])
         until("the other node to tell why it waits", lambda: "to another cluster" in nodes[1].log.read_text())
@@ -150,36 +150,36 @@ def damaged_node_recovers():
 def pair_after_handover():
     with cluster_of(2) as (one, two):
         declare(one, "quorum")
-        until("a complete replica", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+        until("a complete replica", lambda: two.run("transfer_leadership", "q", two.name).returncode == 0)
         publish(one, "q", b"first message")
         expect(two.terminate(), [])
         log_files(two)[-1].unlink()
         two.restart(patience=2 * PATIENCE)
-        until("the new leader", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+        until("the new leader", lambda: two.run("transfer_leadership", "q", two.name).returncode == 0)
         expect(drain(two, "q"), [b"first message"])
-        expect(f"{two.name} has found damage" in one.does("list_findings"), True)
+        expect(f"{two.name} has found damage" in one.ctl("list_findings"), True)
 
 
 @check("damage that a node has found while it was alone does not count against it in a cluster")
 def old_damage():
     links = free_port()
-    with started(Node(1, links), Node(2, links)) as (one, two):
+    with started(Peer(1, links), Peer(2, links)) as (one, two):
         declare(one, "quorum")
         publish(one, "q", b"first message")
-        restart(one)
+        one.restart_cleanly()
         one.crash()
         (damaged,) = log_files(one)
         damaged.write_bytes(damaged.read_bytes().replace(b"first message", b"wrong message"))
         one.restart()
-        expect("has found damage" in one.does("list_findings"), True)
+        expect("has found damage" in one.ctl("list_findings"), True)
         two.joins(one)
-        until("a complete replica", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+        until("a complete replica", lambda: two.run("transfer_leadership", "q", two.name).returncode == 0)
         publish(one, "q", b"second message")
         until("the damaged file to go", lambda: not damaged.exists())
         one.crash()
         one.restart()
         expect(drain(one, "q"), [b"second message"])
-        expect("has found damage" in one.does("list_findings"), False)
+        expect("has found damage" in one.ctl("list_findings"), False)
 
 
 def forgotten_partner(keeps_disk):
@@ -188,11 +188,11 @@ def forgotten_partner(keeps_disk):
         publish(two, "q", b"first message")
         two.crash()
         log_files(two)[-1].unlink() if keeps_disk else shutil.rmtree(two.directory / "data")
-        until("node two to be forgotten", lambda: one.run("forget_cluster_node", two.name)[0] == 0)
-        until("the queue to go on", lambda: one.run("transfer_leadership", "q", one.name)[0] == 0)
+        until("node two to be forgotten", lambda: one.run("forget_cluster_node", two.name).returncode == 0)
+        until("the queue to go on", lambda: one.run("transfer_leadership", "q", one.name).returncode == 0)
         publish(one, "q", b"second message")
         two.restart(patience=2 * PATIENCE)
-        until("the new leader", lambda: two.run("transfer_leadership", "q", two.name)[0] == 0)
+        until("the new leader", lambda: two.run("transfer_leadership", "q", two.name).returncode == 0)
         expect(drain(two, "q"), [b"first message", b"second message"])
 
 
@@ -200,7 +200,7 @@ def single_node(lose, kind):
     with cluster_of(1) as (node,):
         declare(node, kind)
         publish(node, "q", b"first message")
-        restart(node)
+        node.restart_cleanly()
         publish(node, "q", b"second message")
         node.crash()
         lose(log_files(node))

@@ -11,8 +11,8 @@ import pika
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import PATIENCE, cluster_of, drain, publish, restart
-from conformance.waiting import until
+from conformance.nodes.joining import cluster_of, drain, publish
+from conformance.waiting import PATIENCE, until
 
 
 def declare(node, kind):
@@ -21,17 +21,17 @@ def declare(node, kind):
 
 
 def holders(nodes):
-    members = nodes[0].does("list_queues", "members", "pid", "slave_pids")
+    members = nodes[0].ctl("list_queues", "members", "pid", "slave_pids")
     return [node for node in nodes if node.name in members]
 
 
 def make_leader(node):
-    until(f"{node.name} to lead", lambda: node.run("transfer_leadership", "q", node.name)[0] == 0 and
-          node.name in node.does("list_queues", "leader", "pid"))
+    until(f"{node.name} to lead", lambda: node.run("transfer_leadership", "q", node.name).returncode == 0 and
+          node.name in node.ctl("list_queues", "leader", "pid"))
 
 
 def forget(node, lost):
-    until(f"{lost.name} to be forgotten", lambda: node.run("forget_cluster_node", lost.name)[0] == 0)
+    until(f"{lost.name} to be forgotten", lambda: node.run("forget_cluster_node", lost.name).returncode == 0)
 
 
 def messages(node, kind):
@@ -48,7 +48,7 @@ def queue_on_three_of_five(kind):
     """Yields the nodes with a replica, of which the first surely has the message, and the other nodes."""
     with cluster_of(5) as nodes:
         if kind == "classic":
-            nodes[0].does("set_policy", "ha", "^q$", '{"ha-mode": "exactly", "ha-params": 3}')
+            nodes[0].ctl("set_policy", "ha", "^q$", '{"ha-mode": "exactly", "ha-params": 3}')
         declare(nodes[0], kind)
         publish(nodes[0], "q", b"first message")
         replicas = holders(nodes)
@@ -67,7 +67,7 @@ def two_of_five(kind, returns):
                 node.restart()
             else:
                 forget(survivor, node)
-        until("the finding", lambda: "majority_lost" in others[0].does("list_findings"))
+        until("the finding", lambda: "majority_lost" in others[0].ctl("list_findings"))
         publish(others[0], "q", b"second message")
         for node in victims if returns else others:
             make_leader(node)
@@ -85,7 +85,7 @@ def flag_after_restart():
         two.crash()
         forget(one, two)
         publish(one, "q", b"second message")
-        restart(one)
+        one.restart_cleanly()
         with one.channel() as channel:
             expect([channel.basic_get("q")[0].redelivered for _ in range(2)], [True, False])
 

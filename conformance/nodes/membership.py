@@ -17,14 +17,15 @@ from checks import check, expect, run_all
 
 from conformance.broker import Broker, free_port, start_together
 from conformance.certificates import certificate
-from conformance.nodes.joining import PATIENCE, PERSISTENT, Node, nodes
+from conformance.nodes.joining import PERSISTENT, Peer, nodes
+from conformance.waiting import PATIENCE
 
 
 @check("queue_leader_locator spreads the leaders of queues that do not say otherwise")
 def leader_locator():
     links = free_port()
     settings = ("cluster.secret = conformance", "queue_leader_locator = balanced")
-    with nodes(Node(1, links, settings), Node(2, links)) as (one, two):
+    with nodes(Peer(1, links, settings), Peer(2, links)) as (one, two):
         two.joins(one)
         with one.channel() as channel:
             for name, arguments in (("any", {}), ("here", {"x-queue-leader-locator": "client-local"})):
@@ -32,14 +33,14 @@ def leader_locator():
                     channel.queue_declare(f"{name}{number}", durable=True,
                                           arguments={"x-queue-type": "quorum", **arguments})
                     channel.queue_purge(f"{name}{number}")    # answered by its leader
-        leaders = one.does("list_queues", "leader", "-s").split()
+        leaders = one.ctl("list_queues", "leader", "-s").split()
         expect((sorted(leaders[:2]), leaders[2:]), ([one.name, two.name], [one.name] * 2))
 
 
 @check("a node joins another one, which keeps what it had, and is forgotten when it is down")
 def join_and_forget():
     links = free_port()
-    with nodes(Node(1, links), Node(2, links)) as (one, two):
+    with nodes(Peer(1, links), Peer(2, links)) as (one, two):
         with one.channel() as channel:
             channel.confirm_delivery()
             channel.queue_declare("old", durable=True)
@@ -49,20 +50,20 @@ def join_and_forget():
         with two.channel() as channel:
             expect(channel.basic_get("old", auto_ack=True)[2], b"kept")
             channel.queue_declare("new", durable=True)
-        expect(one.run("forget_cluster_node", two.name)[0], 64)  # it runs
-        two.does("stop_app")
-        one.does("forget_cluster_node", two.name)
+        expect(one.run("forget_cluster_node", two.name).returncode, 64)  # it runs
+        two.ctl("stop_app")
+        one.ctl("forget_cluster_node", two.name)
         expect(one.members(), [one.name])
         with one.channel() as channel:
             channel.queue_declare("new", durable=True)  # the other one has gone with its node
-        code, text = two.run("start_app")
-        expect((code, "removed this node from the cluster" in text), (70, True))
-        two.does("reset")
-        two.does("start_app")
+        done = two.run("start_app", merged=True)
+        expect((done.returncode, "removed this node from the cluster" in done.stdout), (70, True))
+        two.ctl("reset")
+        two.ctl("start_app")
         expect(two.members(), [two.name])
 
 
-def at_terminal(node: Node, answer: bytes, *words: str) -> int:
+def at_terminal(node: Peer, answer: bytes, *words: str) -> int:
     keyboard, terminal = os.openpty()
     try:
         os.write(keyboard, answer)
@@ -76,29 +77,29 @@ def at_terminal(node: Node, answer: bytes, *words: str) -> int:
 @check("commands that erase a node name its queues, ask on a terminal, and refuse with --if-safe")
 def announced_losses():
     links = free_port()
-    with nodes(Node(1, links), Node(2, links)) as (one, two):
+    with nodes(Peer(1, links), Peer(2, links)) as (one, two):
         for command in (["force_reset"], ["join_cluster", one.name], ["reset"]):
             with two.channel() as channel:
                 channel.queue_declare("orders", durable=True)
-            two.does("stop_app")
+            two.ctl("stop_app")
             expect(at_terminal(two, b"no\n", *command), 64)
-            code, text = two.run(*command, "--if-safe")
-            expect((code, "queue 'orders' in vhost '/': loses its last copy" in text), (69, True))
+            done = two.run(*command, "--if-safe", merged=True)
+            expect((done.returncode, "queue 'orders' in vhost '/': loses its last copy" in done.stdout), (69, True))
             expect(at_terminal(two, b"yes\n", *command), 0)
-            two.does("start_app")
-            expect("orders" in two.does("list_audit", "--action", "last_copy_lost"), True)
-        two.does("stop_app")
-        expect(two.does("reset", "--if-safe"), "")
+            two.ctl("start_app")
+            expect("orders" in two.ctl("list_audit", "--action", "last_copy_lost"), True)
+        two.ctl("stop_app")
+        expect(two.ctl("reset", "--if-safe", merged=True), "")
 
 
 @check("a join that is refused leaves a running node's clients and transient messages alone")
 def refused_join():
     links = free_port()
-    with nodes(Node(1, links), Node(2, links)) as (one, two), two.channel() as channel:
+    with nodes(Peer(1, links), Peer(2, links)) as (one, two), two.channel() as channel:
         channel.queue_declare("orders", durable=True)
         channel.basic_publish("", "orders", b"transient")
-        code, text = two.run("join_cluster", one.name, "--if-safe")
-        expect((code, "queue 'orders' in vhost '/': loses its last copy" in text), (69, True))
+        done = two.run("join_cluster", one.name, "--if-safe", merged=True)
+        expect((done.returncode, "queue 'orders' in vhost '/': loses its last copy" in done.stdout), (69, True))
         expect(at_terminal(two, b"no\n", "join_cluster", one.name), 64)
         expect(channel.basic_get("orders", auto_ack=True)[2], b"transient")
 
@@ -106,10 +107,10 @@ def refused_join():
 @check("one of two leaves, and the other goes on")
 def leave():
     links = free_port()
-    with nodes(Node(1, links), Node(2, links)) as (one, two):
+    with nodes(Peer(1, links), Peer(2, links)) as (one, two):
         two.joins(one)
-        one.does("stop_app")
-        one.does("reset")
+        one.ctl("stop_app")
+        one.ctl("reset")
         expect(two.members(), [two.name])
         with two.channel() as channel:
             channel.queue_declare("alone", durable=True)
@@ -121,15 +122,15 @@ def leave():
 @check("nodes know each other by the file .erlang.cookie, and not by different ones")
 def cookie():
     links = free_port()
-    made = [Node(number, links, ()) for number in (1, 2, 3)]
+    made = [Peer(number, links, ()) for number in (1, 2, 3)]
     for node, text in zip(made, ("RABBIT\n", "RABBIT", "OTHER"), strict=True):
         (node.directory / "data").mkdir()
         (node.directory / "data" / ".erlang.cookie").write_text(text)
     with nodes(*made) as (one, two, three):
         two.joins(one)
         expect(one.members(), [one.name, two.name])
-        three.does("stop_app")
-        expect("cluster's secret" in three.run("join_cluster", one.name)[1], True)
+        three.ctl("stop_app")
+        expect("cluster's secret" in three.run("join_cluster", one.name, merged=True).stdout, True)
 
 
 def secure(folder, name, authority):
@@ -147,8 +148,8 @@ def tls():
         certificate(folder, "theirs")
         for name, issuer in (("one", "ours"), ("two", "ours"), ("three", "theirs")):
             certificate(folder, name, issuer)
-        made = [Node(1, links, secure(folder, "one", "ours")), Node(2, links, secure(folder, "two", "ours")),
-                Node(3, links, secure(folder, "three", "theirs"))]
+        made = [Peer(1, links, secure(folder, "one", "ours")), Peer(2, links, secure(folder, "two", "ours")),
+                Peer(3, links, secure(folder, "three", "theirs"))]
         one, two, three = stack.enter_context(nodes(*made))
         two.joins(one)
         with two.channel() as channel, one.channel() as home:
@@ -156,15 +157,15 @@ def tls():
             channel.confirm_delivery()
             channel.basic_publish("", "large", bytes(5_000_000), PERSISTENT, mandatory=True)
             expect(len(channel.basic_get("large", auto_ack=True)[2]), 5_000_000)
-        three.does("stop_app")
-        expect(three.run("join_cluster", one.name)[0], 69)
+        three.ctl("stop_app")
+        expect(three.run("join_cluster", one.name).returncode, 69)
 
 
 @check("who is no node is sent away from the links' port, and holds up nobody")
 def strangers():
     links = free_port()
     greeting = b"Coney node" + bytes(60)
-    with nodes(Node(1, links), Node(2, links)) as (one, two):
+    with nodes(Peer(1, links), Peer(2, links)) as (one, two):
         silent = [socket.create_connection(("127.0.0.1", links)) for _ in range(50)]
         for sent in (b"GET / HTTP/1.1\r\n\r\n", b"\xff" * 4, struct.pack("<I", len(greeting)) + greeting[:20],
                      struct.pack("<I", len(greeting)) + greeting, struct.pack("<I", 0) * 3):

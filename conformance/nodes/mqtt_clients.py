@@ -1,7 +1,6 @@
 """MQTT clients of three nodes, while nodes are killed, halted and cut off. Starts the nodes itself."""
 
 import contextlib
-import itertools
 import pathlib
 import select
 import sys
@@ -18,7 +17,6 @@ from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, ha
 from conformance.waiting import SLOWDOWN
 
 TICKTIME = 10  # Seconds after which a silent node is given up, and the wills of its clients are published.
-vhosts = (f"v{number}" for number in itertools.count())
 
 
 def across_nodes(about):
@@ -28,7 +26,7 @@ def across_nodes(about):
         def in_new_vhost():
             await_view(EVERY_NODE)
             with contextlib.ExitStack() as stack:
-                vhost = stack.enter_context(Place(cluster.nodes[0])).add_vhost(next(vhosts)).vhost
+                vhost = stack.enter_context(Place(cluster.nodes[0])).add_vhost().vhost
                 function(*(stack.enter_context(Place(node, vhost)) for node in cluster.nodes))
     return register
 
@@ -339,7 +337,5 @@ def all_killed(first, second, third):
 if __name__ == "__main__":
     for each in cluster.nodes:
         each.add_listener("mqtt")
-        each.config.write_text(
-            f"{each.config.read_text()}mqtt.durable_queue_type = quorum\nnet_ticktime = {TICKTIME}\n"
-        )
+        each.configure("mqtt.durable_queue_type = quorum", f"net_ticktime = {TICKTIME}")
     sys.exit(run(run_all))

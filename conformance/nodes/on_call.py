@@ -1,11 +1,9 @@
 """What the checks of incidents and of the inbox do with a node."""
 
-import json
 from typing import Any
 
 from conformance.broker import free_port
-from conformance.nodes.joining import Node, nodes, publish
-from conformance.replay import management
+from conformance.nodes.joining import Peer, nodes, publish
 from conformance.waiting import until
 
 QUORUM = {"x-queue-type": "quorum"}
@@ -13,36 +11,31 @@ TO_DEAD = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
 REPLAYS = "coney/queues/%2F/dead/replays"
 
 
-def ask(node: Node, path: str, method: str = "GET", body: Any = None, user: str = "guest") -> Any:
+def ask(node: Peer, path: str, method: str = "GET", body: Any = None, user: str = "guest") -> Any:
     """Returns the body of a successful answer, and otherwise the status."""
-    step = {"method": method, "path": f"/api/{path}", "body": body, "show": True, "auth": f"{user}:{user}"}
-    (answer,) = management.request(node, step)
-    return answer["body"] if answer["status"] < 300 else answer["status"]
+    status, answer = node.api(method, f"/{path}", body, (user, user))
+    return answer if status < 300 else status
 
 
-def rows(node: Node, *words: str) -> Any:
-    return json.loads(node.does(*words, "--formatter", "json"))
-
-
-def entries(node: Node, query: str, user: str = "guest") -> Any:
+def entries(node: Peer, query: str, user: str = "guest") -> Any:
     return ask(node, f"coney/audit?{query}", user=user)["entries"]
 
 
-def entry(node: Node, query: str) -> Any:
+def entry(node: Peer, query: str) -> Any:
     until(query, lambda: entries(node, query))
     return entries(node, query)[0]
 
 
-def declare(node: Node, name: str, arguments: dict[str, Any] | None = None) -> None:
+def declare(node: Peer, name: str, arguments: dict[str, Any] | None = None) -> None:
     with node.channel() as channel:
         channel.queue_declare(name, durable=True, arguments=arguments)
 
 
 def single_node(*settings: str) -> Any:
-    return nodes(Node(1, free_port(), ["cluster.secret = conformance", *settings]))
+    return nodes(Peer(1, free_port(), ["cluster.secret = conformance", *settings]))
 
 
-def kill_messages(node: Node, queue: str, count: int, arguments: dict[str, Any] = QUORUM) -> list[bytes]:
+def kill_messages(node: Peer, queue: str, count: int, arguments: dict[str, Any] = QUORUM) -> list[bytes]:
     declare(node, queue, {**arguments, **TO_DEAD})
     bodies = [b"%d" % n for n in range(count)]
     with node.channel() as channel:

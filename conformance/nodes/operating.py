@@ -1,13 +1,11 @@
 """What an operator does with the nodes of a cluster: takes them down one by one, and saves what is left."""
 
-import base64
 import contextlib
 import json
 import pathlib
 import shutil
 import subprocess
 import sys
-import urllib.request
 
 import pika
 
@@ -41,17 +39,8 @@ def leads(node, number=0):
 
 def fails(*words, number=0):
     """Exit code and what is said."""
-    done = subprocess.run([*cluster.tool(number=number), "-q", *words], capture_output=True, text=True, check=False)
+    done = cluster.nodes[number].run("-q", *words)
     return done.returncode, done.stderr
-
-
-def api(path, number=0):
-    node = cluster.nodes[number]
-    credentials = base64.b64encode(b"guest:guest").decode()
-    request = urllib.request.Request(f"http://{node.host}:{node.management_port}{path}",
-                                     headers={"Authorization": f"Basic {credentials}"})
-    with urllib.request.urlopen(request, timeout=10) as answer:
-        return answer.read()
 
 
 @contextlib.contextmanager
@@ -134,9 +123,9 @@ def awaits_quorum():
             expect((code, "time is up, no quorum + 1 online" in text), (70, True))
             expect(fails("await_online_synchronized_mirror", "-t", "0.5")[0], 70)
             expect("queue 'mirrored' in vhost '/' would lose its only" in fails(waits[2])[1], True)
-            lagging = json.loads(api("/api/coney/replication"))["lagging_nodes"]
+            lagging = cluster.nodes[0].get("/coney/replication")["lagging_nodes"]
             expect([(node["name"], node["down"]["count"]) for node in lagging], [(cluster.name_of(2), 4)])
-            departure = json.loads(api(f"/api/coney/nodes/{cluster.name_of(0)}/departure"))
+            departure = cluster.nodes[0].get(f"/coney/nodes/{cluster.name_of(0)}/departure")
             expect((departure["without_majority"]["count"], departure["away"]["first"][0]["name"]), (4, "single"))
         for wait in waits:
             coneyctl(wait)

@@ -12,13 +12,14 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import binary, free_port
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import PATIENCE, PERSISTENT, Node
+from conformance.nodes.joining import PERSISTENT, Peer
+from conformance.waiting import PATIENCE
 
 KEPT = pathlib.Path(__file__).with_name("data-0.1.0.tar.xz")
 QUEUES = {"quorum": {"x-queue-type": "quorum"}, "mirrored": {}, "stream": {"x-queue-type": "stream"}, "plain": {}}
 TAKEN, STORED, ALL = 50, 600, 700    # how many had been consumed and published with the release; and in the end
 LINKS = free_port()
-one, two, three = nodes = [Node(number, LINKS, is_alone=True) for number in (1, 2, 3)]
+one, two, three = nodes = [Peer(number, LINKS, is_alone=True) for number in (1, 2, 3)]
 
 
 def body(number):
@@ -50,8 +51,8 @@ def write_with(program):
     """It ends in order once and is killed once, so that messages are in its segments and in its log."""
     one.program = program
     one.start()
-    one.does("add_user", "ann", "secret")
-    one.does("set_policy", "mirrored", "^mirrored$", '{"ha-mode": "all"}')
+    one.ctl("add_user", "ann", "secret")
+    one.ctl("set_policy", "mirrored", "^mirrored$", '{"ha-mode": "all"}')
     with one.channel() as channel:
         channel.exchange_declare("orders", "topic", durable=True)
         for queue, arguments in QUEUES.items():
@@ -96,10 +97,10 @@ def grown():
     for node in (two, three):
         node.joins(one)
         for queue in ("quorum", "stream"):
-            one.does("add_member", queue, node.name)
-    three.does("authenticate_user", "ann", "secret")
+            one.ctl("add_member", queue, node.name)
+    three.ctl("authenticate_user", "ann", "secret")
     publish(two, range(STORED, ALL))
-    one.does("await_online_quorum_plus_one", "-t", str(int(PATIENCE)))
+    one.ctl("await_online_quorum_plus_one", "-t", str(int(PATIENCE)))
 
 
 @check("the new nodes have every message when the first one is killed")

@@ -7,7 +7,6 @@ import shutil
 import sys
 import threading
 import time
-import urllib.request
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
@@ -39,10 +38,7 @@ def members(queue, number=0):
 
 def group(queue):
     """The same rows, of a mirrored queue, too."""
-    url = f"http://{cluster.nodes[0].host}:{cluster.nodes[0].management_port}/api/queues/quorum/%2F/{queue}/status"
-    request = urllib.request.Request(url, headers={"Authorization": "Basic Z3Vlc3Q6Z3Vlc3Q="})
-    with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-        return json.load(answer)
+    return cluster.nodes[0].get(f"/queues/quorum/%2F/{queue}/status")
 
 
 def leader(queue, number=0):

@@ -4,7 +4,6 @@ import contextlib
 import json
 import pathlib
 import signal
-import subprocess
 import sys
 
 import pika
@@ -65,8 +64,7 @@ def without(*numbers):
 
 
 def coneyctl(*words, number=0):
-    return subprocess.run([*cluster.tool(number=number), "-q", *words], check=True, capture_output=True,
-                          text=True).stdout
+    return cluster.nodes[number].ctl(*words)
 
 
 def running_nodes(number):

@@ -2,7 +2,6 @@
 
 import decimal
 import itertools
-import json
 import pathlib
 import sys
 import zlib
@@ -14,8 +13,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import free_port
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import Node, cluster_of, nodes, publish
-from conformance.replay import management
+from conformance.nodes.joining import Peer, cluster_of, nodes, publish
 from conformance.waiting import until
 
 QUEUES: dict[str, dict[str, Any]] = {
@@ -24,12 +22,11 @@ LENGTH, EVERY = 3000, 250
 NEEDLES = [(queue, number) for queue in QUEUES for number in range(0, LENGTH, EVERY)]
 
 
-def page_of(node: Node, query: str) -> Any:
-    step = {"method": "GET", "path": f"/api/coney/search/%2F?{query}", "show": True, "auth": "guest:guest"}
-    return management.request(node, step)[0]["body"]
+def page_of(node: Peer, query: str) -> Any:
+    return node.api("GET", f"/coney/search/%2F?{query}")[1]
 
 
-def search(asked: list[Node], query: str, cursor: str = "") -> tuple[list[Any], set[str]]:
+def search(asked: list[Peer], query: str, cursor: str = "") -> tuple[list[Any], set[str]]:
     """Asks the nodes in turn, as a load balancer would. Returns the matches, and the queues with gaps."""
     rows, gaps, turns = [], set(), itertools.cycle(asked)
     while cursor is not None:
@@ -44,7 +41,7 @@ def numbers(rows: list[Any]) -> list[tuple[str, int]]:
     return sorted((row["queue"], int(row["properties"]["message_id"])) for row in rows)
 
 
-def fill(node: Node) -> None:
+def fill(node: Peer) -> None:
     for queue, arguments in QUEUES.items():
         with node.channel() as channel:
             channel.queue_declare(queue, durable=True, arguments=arguments)
@@ -73,8 +70,9 @@ def through_all_nodes() -> None:
         rows, gaps = search([second, third], "text=needle&limit=5", begun["next"])
         expect(numbers(begun["messages"] + rows), [each for each in NEEDLES if each[0] != "c.classic"])
         expect(gaps, {"c.classic"})
-        code, text = second.run("search_messages", "--message-id", "7")
-        expect((code, "b.stream\t0-7\t" in text, "c.classic: unavailable" in text), (69, True, True))
+        done = second.run("search_messages", "--message-id", "7", merged=True)
+        expect((done.returncode, "b.stream\t0-7\t" in done.stdout, "c.classic: unavailable" in done.stdout),
+               (69, True, True))
 
         second.crash()
         until("the node to be cut off", lambda: page_of(third, "text=x&queues=none")["cut_off"])
@@ -86,20 +84,20 @@ def exactly() -> None:
     body = '{"order":1541815603606036481,"price":1.10,"price":2}'
     headers = {"compression": "application/x-gzip", "price": decimal.Decimal("1.15"),
                "customer": {"id": 9007199254740993}, "trace": "Error\x1b[2J\n\tat pay"}
-    with nodes(Node(1, free_port(), is_alone=True)) as (node,), node.channel() as channel:
+    with nodes(Peer(1, free_port(), is_alone=True)) as (node,), node.channel() as channel:
         channel.confirm_delivery()
         for queue in ("a", "b"):
             channel.queue_declare(queue, durable=True, arguments={"x-queue-type": "quorum"})
             channel.basic_publish("", queue, zlib.compress(body.encode()), pika.BasicProperties(headers=headers))
         words = ("search_messages", "--text", "1541815603606036481")
-        cursor = node.does(*words, "--limit", "1").split("--from ")[1].strip()
-        (row,) = json.loads(node.does(*words, "--from", cursor, "--formatter", "json"))
+        cursor = node.ctl(*words, "--limit", "1", merged=True).split("--from ")[1].strip()
+        (row,) = node.ctl_json(*words, "--from", cursor)
         expect((row["queue"], row["payload"]), ("b", body))
-        shown = node.does("show_message", "b", row["cursor"])
+        shown = node.ctl("show_message", "b", row["cursor"])
         parts = (body, "price: 1.15\n", '{"id":9007199254740993}', "Error\\033[2J\n    \tat pay", "unpacked from zlib")
         expect([part for part in parts if part not in shown], [])
-        expect(node.run("show_message", "b", "99")[0], 65)
-        expect(["unpacked" in node.does("get_messages", "b", *more) for more in ([], ["--exact"])], [False, True])
+        expect(node.run("show_message", "b", "99").returncode, 65)
+        expect(["unpacked" in node.ctl("get_messages", "b", *more) for more in ([], ["--exact"])], [False, True])
 
 
 sys.exit(run_all())

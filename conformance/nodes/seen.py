@@ -11,13 +11,12 @@ import urllib.request
 import pika
 from scene import channel_at, cluster, coneyctl, refusal, run, until, without
 
-from conformance.broker import SLOWDOWN, binary, free_port
+from conformance.broker import SLOWDOWN, binary
 from conformance.checks import check, expect, run_all
 from conformance.replay import management
 
 ALL = range(len(cluster.nodes))
 NAMES = [cluster.name_of(number) for number in ALL]
-METRICS = [free_port() for _ in ALL]
 QUORUM = {"x-queue-type": "quorum"}
 
 
@@ -45,7 +44,8 @@ def nodes_of(rows):
 
 
 def metric(number, name, query=""):
-    with urllib.request.urlopen(f"http://{cluster.nodes[number].host}:{METRICS[number]}/metrics{query}") as answer:
+    node = cluster.nodes[number]
+    with urllib.request.urlopen(f"http://{node.host}:{node.metrics_port}/metrics{query}") as answer:
         return next(float(line.split()[1]) for line in answer.read().decode().splitlines()
                     if line.startswith(name + " "))
 
@@ -194,6 +194,4 @@ def flow():
 
 
 if __name__ == "__main__":
-    for node, port in zip(cluster.nodes, METRICS, strict=True):
-        node.config.write_text(f"{node.config.read_text()}prometheus.tcp.port = {port}\n")
     sys.exit(run(run_all))

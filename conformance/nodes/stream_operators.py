@@ -3,16 +3,15 @@
 import json
 import pathlib
 import socket
-import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
 from conformance.cluster import SIZE, Cluster
+from conformance.place import Vhost
 from conformance.streams.client import Client
 from conformance.streams.frames import Code, amqp_data
-from conformance.targets import Target
 from conformance.waiting import until
 
 cluster = Cluster(listeners=("stream",))
@@ -31,20 +30,16 @@ def client_at(number):
 
 
 def http_at(number, method, *path, body=None):
-    node = cluster.nodes[number]
-    target = Target(f"amqp://guest:guest@{node.host}:{node.port}/%2F", f"http://{node.host}:{node.management_port}")
-    return target.http(method, *path, body=body)
+    return Vhost(cluster.nodes[number]).http(method, *path, body=body)
 
 
 def command_at(number, *words):
-    tool = cluster.tool("rabbitmq-streams", number)
-    return subprocess.run([*tool, "-q", *words], check=True, capture_output=True, text=True).stdout
+    return cluster.nodes[number].ctl(*words, name="rabbitmq-streams")
 
 
 def failure_at(number, *words):
     """Returns what the command has complained of, which is nothing if it has succeeded."""
-    tool = cluster.tool("rabbitmq-streams", number)
-    ran = subprocess.run([*tool, *words], check=False, capture_output=True, text=True)
+    ran = cluster.nodes[number].run(*words, name="rabbitmq-streams")
     return ran.stderr if ran.returncode else ""
 
 

@@ -25,7 +25,6 @@ from nodes.scene import (
     without,
 )
 
-from conformance.logins.stage import Node
 from conformance.waiting import PATIENCE
 
 STREAM = {"x-queue-type": "stream"}
@@ -191,7 +190,7 @@ def retention():
 @check("followers delete the old messages of an idle stream, as its leader does")
 def followers_age():
     def stored():
-        answers = [Node(each).api("GET", "/coney/storage")[1] for each in cluster.nodes]
+        answers = [each.get("/coney/storage") for each in cluster.nodes]
         return [sum(row["live_bytes"] for row in each["queues"] if row["name"] == "aged") for each in answers]
 
     with channel_at(0) as channel:

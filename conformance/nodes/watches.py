@@ -1,7 +1,6 @@
 """Watch live on three nodes. Each request goes to the next node, as behind a load balancer."""
 
 import itertools
-import json
 import pathlib
 import sys
 
@@ -11,7 +10,6 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
 from conformance.nodes.joining import cluster_of, publish
-from conformance.replay import management
 from conformance.waiting import until
 
 TO_DEAD = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
@@ -19,7 +17,7 @@ TO_DEAD = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
 
 class Watch:
     def __init__(self, *options):
-        self.id = first.does("watch_messages", "--no-wait", "--duration", "10m", *options).strip()
+        self.id = first.ctl("watch_messages", "--no-wait", "--duration", "10m", *options).strip()
         self.nodes = itertools.cycle((second, third, first))
         self.page = {"next": ""}
         self.events = []
@@ -28,12 +26,10 @@ class Watch:
         return self
 
     def __exit__(self, *_):
-        third.does("stop_watch", self.id)
+        third.ctl("stop_watch", self.id)
 
     def read(self):
-        path = f"/api/coney/watches/%2F/{self.id}?{self.page['next']}"
-        (answer,) = management.request(next(self.nodes), {"method": "GET", "path": path, "show": True})
-        self.page = answer["body"]
+        self.page = next(self.nodes).api("GET", f"/coney/watches/%2F/{self.id}?{self.page['next']}")[1]
         self.events += self.page["events"]
         return self.page
 
@@ -116,11 +112,11 @@ def other_ways():
 
 @check("a watch ends by itself, and is in the audit log")
 def ends_by_itself():
-    second.does("watch_messages", "--duration", "1s", "--text", "private")
-    newest = json.loads(third.does("list_watches", "--formatter", "json"))[0]
+    second.ctl("watch_messages", "--duration", "1s", "--text", "private")
+    newest = third.ctl_json("list_watches")[0]
     expect(newest["state"], "finished")
-    until("the entry", lambda: newest["id"] in first.does("export_audit"))
-    expect("private" in first.does("export_audit"), False)
+    until("the entry", lambda: newest["id"] in first.ctl("export_audit"))
+    expect("private" in first.ctl("export_audit", merged=True), False)
 
 
 @check("a watch that is full on one node ends on all")
@@ -132,7 +128,7 @@ def full():
             return watch.read()["state"] == "full"
 
         until("the end", is_full)
-        expect("The watch is full" in first.does("show_watch", watch.id), True)
+        expect("The watch is full" in first.ctl("show_watch", watch.id, merged=True), True)
 
 
 @check("a new leader shows the end of a message that the old one has delivered")
@@ -141,7 +137,7 @@ def leader_moves():
     with Watch("--routing-key", "handed") as watch, third.channel() as channel:
         publish(third, "handed", b"held")
         tag = next(channel.consume("handed"))[0].delivery_tag
-        until("the transfer", lambda: first.run("transfer_leadership", "handed", second.name)[0] == 0)
+        until("the transfer", lambda: first.run("transfer_leadership", "handed", second.name).returncode == 0)
         channel.basic_ack(tag)
         expect(watch.shows("published", "delivered", "acknowledged")[2]["node"], second.name)
 

@@ -1,15 +1,10 @@
 """What RabbitMQ has from plugins. The arguments name modules of this folder; prints TAP."""
 
-import importlib
 import pathlib
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance import checks
-from conformance.plugins import stage
+from conformance.modules import run_modules
 
-for name in sys.argv[1:]:
-    importlib.import_module(f"conformance.plugins.{name}")
-with stage.SHARED:
-    sys.exit(checks.run_all())
+sys.exit(run_modules("plugins", sys.argv[1:]))

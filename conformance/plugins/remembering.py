@@ -4,10 +4,11 @@ import functools
 
 from conformance import targets
 from conformance.checks import check, expect
+from conformance.modules import SHARED
 from conformance.wire.client import until
 from conformance.wire.scene import QUORUM, closes
 
-from .stage import SHARED, Stage, coney, crash
+from .stage import Stage, coney, crash
 
 ONCE = {"x-message-deduplication": True}
 

@@ -2,13 +2,11 @@
 
 import contextlib
 import functools
-import subprocess
 
 from conformance import targets
+from conformance.modules import SHARED
 from conformance.wire.client import until
 from conformance.wire.scene import Scene
-
-SHARED = contextlib.ExitStack()
 
 
 @functools.cache
@@ -23,7 +21,7 @@ def rabbitmq():
 
 class Stage(Scene):
     def ctl(self, *words):
-        return subprocess.check_output([*self.target.own.tool(), *words], text=True)
+        return self.target.own.ctl(*words)
 
     def put(self, *path, body):
         """Something of the HTTP API that goes in the end, if it is still there."""

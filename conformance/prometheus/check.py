@@ -12,9 +12,9 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 import checks
 from checks import check, expect
-from conformance.broker import ROOT, free_port
-from conformance.node import Node, becomes_true
+from conformance.broker import Broker, ROOT, free_port
 from conformance.unpacked import PROMETHEUS
+from conformance.waiting import until
 
 RULES = ROOT / "packaging/alerts.yml"
 JOBS = {
@@ -75,22 +75,17 @@ class Prometheus:
         return [float(each["value"][1]) for each in self.ask(f"query?query={query}").get("result", [])]
 
 
-def metrics_node(port):
-    return Node([f"prometheus.tcp.port = {port}", "prometheus.tcp.ip = 127.0.0.1"])
-
-
 @check("all targets are up, and values arrive")
 def scraped():
-    port = free_port()
-    with metrics_node(port) as node, Prometheus(port) as prometheus:
-        expect(node.http("PUT", "/api/queues/%2F/q", {"durable": True})[0], 201)
+    with Broker() as node, Prometheus(node.metrics_port) as prometheus:
+        expect(node.api("PUT", "/queues/%2F/q", {"durable": True})[0], 201)
         for text in ("one", "two", "three"):
             node.publish("q", text)
-        becomes_true(lambda: prometheus.targets() == {name: "up" for name in JOBS})
-        becomes_true(lambda: prometheus.values('rabbitmq_queue_messages_ready{job="aggregated"}') == [3])
-        becomes_true(lambda: prometheus.values(
+        until("the targets", lambda: prometheus.targets() == {name: "up" for name in JOBS})
+        until("the value", lambda: prometheus.values('rabbitmq_queue_messages_ready{job="aggregated"}') == [3])
+        until("the value", lambda: prometheus.values(
             'rabbitmq_queue_messages_ready{job="per-object",queue="q"}') == [3])
-        becomes_true(lambda: prometheus.values(
+        until("the value", lambda: prometheus.values(
             'rabbitmq_detailed_queue_messages_ready{job="detailed",queue="q"}') == [3])
         expect(len(prometheus.values("rabbitmq_build_info*on(instance)rabbitmq_identity_info")) > 0
                or len(prometheus.values("rabbitmq_build_info")) > 0, True)
@@ -98,12 +93,11 @@ def scraped():
 
 @check("promtool finds nothing but two of RabbitMQ's names")
 def linted():
-    port = free_port()
-    with metrics_node(port) as node:
-        expect(node.http("PUT", "/api/queues/%2F/q", {"durable": True})[0], 201)
+    with Broker() as node:
+        expect(node.api("PUT", "/queues/%2F/q", {"durable": True})[0], 201)
         for path in ("/metrics", "/metrics/per-object", "/metrics/findings",
                      "/metrics/detailed?family=queue_coarse_metrics&family=node_metrics"):
-            with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=10) as got:
+            with urllib.request.urlopen(f"http://127.0.0.1:{node.metrics_port}{path}", timeout=10) as got:
                 text = got.read().decode()
             done = subprocess.run([PROMETHEUS.program("promtool"), "check", "metrics"], input=text, text=True,
                                   capture_output=True, check=False)
@@ -120,13 +114,12 @@ def rules():
 
 @check("a finding raises its alert until it is muted")
 def alerted():
-    port = free_port()
-    with metrics_node(port) as node, Prometheus(port) as prometheus:
-        node.http("PUT", "/api/coney/alarms/disk")
+    with Broker() as node, Prometheus(node.metrics_port) as prometheus:
+        node.api("PUT", "/coney/alarms/disk")
         firing = 'ALERTS{alertname="ConeyDiskAlarm",alertstate="firing",severity="critical"}'
-        becomes_true(lambda: prometheus.values(firing))
-        node.output("mute_finding", "disk_alarm", node.json("list_findings")[0]["name"], "--for", "1h")
-        becomes_true(lambda: not prometheus.values(firing))
+        until("the alert", lambda: prometheus.values(firing))
+        node.ctl("mute_finding", "disk_alarm", node.ctl_json("list_findings")[0]["name"], "--for", "1h")
+        until("the end of the alert", lambda: not prometheus.values(firing))
 
 
 sys.exit(checks.run_all())

@@ -9,7 +9,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 import checks
 from checks import check, expect
-from conformance.node import Node
+from conformance.broker import Broker
 from server import RabbitMQ
 
 _QUEUES = {
@@ -32,7 +32,7 @@ _EXCHANGES = {
 def fill(broker):
     """Something of every kind, in a vhost of its own."""
     def put(path, body):
-        status, answer = broker.http("PUT", "/api/" + path, body)
+        status, answer = broker.api("PUT", "/" + path, body)
         expect((path, status in (201, 204), answer if status >= 300 else None), (path, True, None))
 
     put("vhosts/rich", {})
@@ -60,12 +60,12 @@ def fill(broker):
             ("ch/q/prio", {"routing_key": "10"}),
             ("h/q/quorum", {"routing_key": "", "arguments": {
                 "x-match": "any", "n": 1, "s": "text", "b": True, "f": 1.5, "l": [1, "a"]}})):
-        status, _ = broker.http("POST", "/api/bindings/rich/e/" + path, body)
+        status, _ = broker.api("POST", "/bindings/rich/e/" + path, body)
         expect((path, status), (path, 201))
 
 
 def exported(broker):
-    status, definitions = broker.http("GET", "/api/definitions")
+    status, definitions = broker.api("GET", "/definitions")
     expect(status, 200)
     return definitions
 
@@ -97,28 +97,28 @@ def _plain(kind, thing):
 
 @check("definitions of a RabbitMQ are imported as they are, and ours by it")
 def there_and_back():
-    with RabbitMQ() as rabbit, Node() as node:
+    with RabbitMQ() as rabbit, Broker() as node:
         fill(rabbit)
         theirs = exported(rabbit)
-        status, answer = node.http("POST", "/api/definitions", theirs)
+        status, answer = node.api("POST", "/definitions", theirs)
         expect((status, answer), (204, None))
         ours = exported(node)
         expect(told(ours), told(theirs))
         expect(node.run("authenticate_user", "u1", "p1").returncode, 0)
 
-        expect(rabbit.http("POST", "/api/definitions", ours)[0], 204)  # over what is there
-        expect(rabbit.http("DELETE", "/api/vhosts/rich")[0], 204)
-        expect(rabbit.http("DELETE", "/api/users/u1")[0], 204)
-        expect(rabbit.http("POST", "/api/definitions", ours)[0], 204)
+        expect(rabbit.api("POST", "/definitions", ours)[0], 204)  # over what is there
+        expect(rabbit.api("DELETE", "/vhosts/rich")[0], 204)
+        expect(rabbit.api("DELETE", "/users/u1")[0], 204)
+        expect(rabbit.api("POST", "/definitions", ours)[0], 204)
         expect(told(exported(rabbit)), told(theirs))
 
 
 @check("definitions that were made here are imported by a RabbitMQ")
 def made_here():
-    with RabbitMQ() as rabbit, Node() as node:
+    with RabbitMQ() as rabbit, Broker() as node:
         fill(node)
         ours = exported(node)
-        expect(rabbit.http("POST", "/api/definitions", ours)[0], 204)
+        expect(rabbit.api("POST", "/definitions", ours)[0], 204)
         expect(told(exported(rabbit)), told(ours))
 
 

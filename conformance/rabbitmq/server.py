@@ -1,12 +1,12 @@
 """Debian's RabbitMQ on free ports with a directory of its own."""
 
-import json
 import os
 import pathlib
 import subprocess
 from collections.abc import Callable, Sequence
 
 from conformance.broker import BrokerFailed, Server, free_port
+from conformance.http_api import HttpApi
 from conformance.listeners import plugins_of, settings_of
 from conformance.replay import management
 from conformance.unpacked import erlang_environment, rabbitmq_server
@@ -48,7 +48,7 @@ class PlainRabbitMQ(Server):
         subprocess.run(["epmd", "-kill"], env=self.environment, check=False, capture_output=True)
 
 
-class RabbitMQ(PlainRabbitMQ):
+class RabbitMQ(PlainRabbitMQ, HttpApi):
     """Started as a context."""
 
     start_patience, stop_patience = 90.0, 60.0
@@ -80,9 +80,3 @@ class RabbitMQ(PlainRabbitMQ):
             return management.request(self, {"path": "/api/overview"})[0]["status"] == 200 and super().is_ready(logged)
         except OSError:
             return False
-
-    def http(self, method, path, body=None):
-        """(status, body)"""
-        answer = management.request(self, {"method": method, "path": path, "show": True,
-                                           "body": None if body is None else json.dumps(body)})
-        return answer[0]["status"], answer[0]["body"]

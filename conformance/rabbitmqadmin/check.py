@@ -11,7 +11,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 import checks
 from checks import check, expect
-from conformance.node import Node
+from conformance.broker import Broker
 from conformance.unpacked import RABBITMQ
 
 
@@ -68,7 +68,7 @@ THINGS = (
 
 @check("declare, list and delete of everything there is")
 def things():
-    with Node() as node:
+    with Broker() as node:
         admin = Admin(node)
         known = admin("help", "subcommands")
         names = {words.split()[0] for words, _, _ in THINGS if f"declare {words.split()[0]} " in known}
@@ -89,7 +89,7 @@ def things():
 
 @check("all lists, in all formats")
 def lists():
-    with Node() as node:
+    with Broker() as node:
         admin = Admin(node)
         admin("declare", "queue", "name=q")
         words = [line.split()[1] for line in admin("help", "subcommands").splitlines()
@@ -106,7 +106,7 @@ def lists():
 
 @check("publish, get, purge")
 def messages():
-    with Node() as node, tempfile.TemporaryDirectory() as folder:
+    with Broker() as node, tempfile.TemporaryDirectory() as folder:
         admin = Admin(node)
         admin("declare", "queue", "name=q")
         admin("publish", "routing_key=q", "payload=one")
@@ -124,7 +124,7 @@ def messages():
 
 @check("export and import, of the broker and of one vhost")
 def definitions():
-    with Node() as node, tempfile.TemporaryDirectory() as folder:
+    with Broker() as node, tempfile.TemporaryDirectory() as folder:
         admin, file = Admin(node), str(pathlib.Path(folder) / "definitions.json")
         admin("declare", "queue", "name=q")
         for scope in ((), ("--vhost", "/")):
@@ -136,7 +136,7 @@ def definitions():
 
 @check("close connection, and what is refused")
 def refused():
-    with Node() as node:
+    with Broker() as node:
         admin = Admin(node)
         for words in (("delete", "queue", "name=nosuch"), ("close", "connection", "name=nosuch"),
                       ("--password", "wrong", "list", "queues"),

@@ -9,13 +9,15 @@ import select
 import socket
 import struct
 
+from conformance.waiting import PATIENCE
+
 from . import codec
 from .methods import WITH_CONTENT
 
 
 class Connection:
     def __init__(self, host, port):
-        self.socket = socket.create_connection((host, port), 5)
+        self.socket = socket.create_connection((host, port), PATIENCE)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.buffer, self.dead, self.pending = b"", False, {}
         self.answer_close = True

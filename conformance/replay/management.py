@@ -5,10 +5,12 @@ import http.client
 import json
 import subprocess
 
+from conformance.waiting import PATIENCE
+
 
 def request(target, do):
     """One HTTP request; [{"status"}], with the "body" when the step shows it."""
-    link = http.client.HTTPConnection(target.host, target.management_port, timeout=20)
+    link = http.client.HTTPConnection(target.host, target.management_port, timeout=PATIENCE)
     credentials = do.get("auth", "guest:guest")
     headers = {}
     if credentials:

@@ -7,6 +7,8 @@ the grace shows in a later step, and the last step of a case waits long enough f
 
 import time
 
+from conformance.waiting import SLOWDOWN
+
 from . import codec, management
 from .connection import Connection
 from .methods import SYNCHRONOUS, answers
@@ -15,8 +17,8 @@ from .normal import normal
 GRACE = 0.012        # seconds of silence after the expected events
 LAST_GRACE = 0.08    # the same at the end of a case
 SILENCE = 0.03       # a step that should bring nothing
-MISSING = 1.5        # how long to wait for expected events
-ANSWER = 5.0         # how long to wait for the answer of a synchronous method
+MISSING = 1.5 * SLOWDOWN  # how long to wait for expected events
+ANSWER = 5.0 * SLOWDOWN   # how long to wait for the answer of a synchronous method
 
 _CAPABILITIES = {"capabilities": {
     "publisher_confirms": True, "exchange_exchange_bindings": True, "basic.nack": True,

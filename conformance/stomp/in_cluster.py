@@ -6,17 +6,18 @@ import select
 
 from conformance.checks import check, expect
 from conformance.cluster import Cluster
+from conformance.modules import SHARED
 from conformance.waiting import until
 
 from .client import encode
-from .stage import SHARED, Place
+from .stage import Place
 
 QUORUM = {"x_queue_type": "quorum", "persistent": "true"}
 
 
 @functools.cache
 def cluster():
-    return SHARED.enter_context(Place.running(Cluster(listeners=["stomp"]))).broker
+    return SHARED.enter_context(Cluster(listeners=["stomp"]))
 
 
 @contextlib.contextmanager

@@ -13,7 +13,7 @@ from conformance.certificates import tls_settings
 from conformance.checks import check, expect
 
 from .client import Client, encode
-from .stage import own_broker
+from .stage import Place
 
 
 def over_tls(place, folder, certificate=None, **headers):
@@ -30,7 +30,7 @@ def over_tls(place, folder, certificate=None, **headers):
 def certificates():
     with tempfile.TemporaryDirectory(prefix="coney-stomp-") as name:
         folder = pathlib.Path(name)
-        with own_broker(*tls_settings(folder), "stomp.ssl_cert_login = true", "ssl_cert_login_from = common_name",
+        with Place.own_broker(*tls_settings(folder), "stomp.ssl_cert_login = true", "ssl_cert_login_from = common_name",
                         "anonymous_login_user = none", listeners=["stomp_tls"]) as place:
             place.add_user("client")
             for certificate, headers, user in [("client", {}, "client"),
@@ -67,7 +67,7 @@ def with_backend():
         paths = [f"auth_http.{name}_path = http://127.0.0.1:{server.server_port}/{name}"
                  for name in ("user", "vhost", "resource", "topic")]
         try:
-            with own_broker("auth_backends.1 = internal", "auth_backends.2 = http", *paths) as place:
+            with Place.own_broker("auth_backends.1 = internal", "auth_backends.2 = http", *paths) as place:
                 yield place
         finally:
             server.shutdown()

@@ -21,7 +21,7 @@ def alarm(place):
     def states():
         return sorted(each.get("state", "") for each in place.http("GET", "connections"))
 
-    place.ctl("set_vm_memory_high_watermark", "0")
+    place.broker.ctl("set_vm_memory_high_watermark", "0")
     until("the alarm", lambda: states() == ["blocking"] * 3, pause=0.2)
     sender.write("SEND", "held", destination="/queue/q", receipt="r")
     committer.write("COMMIT", transaction="t", receipt="r")
@@ -29,7 +29,7 @@ def alarm(place):
     consumer.call("SUBSCRIBE", destination="/queue/q", ack="client")
     consumer.call("ACK", id=consumer.message().headers["ack"])
     expect(list(consumer.early), [])
-    place.ctl("set_vm_memory_high_watermark", "0.6")
+    place.broker.ctl("set_vm_memory_high_watermark", "0.6")
     for client in sender, committer:
         client.expect("RECEIPT")
     expect(consumer.bodies(2), ["held"] * 2)

@@ -1,22 +1,15 @@
-"""The brokers of this folder's checks. The checks share what SHARED holds until they end."""
+"""A vhost with clients of STOMP, and the decorators that give one to a check."""
 
-import contextlib
-import functools
-import itertools
 import socket
-from collections.abc import Callable, Sequence
 
-from conformance.broker import Broker
-from conformance.checks import check
 from conformance.place import Vhost
 
 from .client import Client
 
-SHARED = contextlib.ExitStack()
-_vhosts = (f"v{number}" for number in itertools.count())
-
 
 class Place(Vhost):
+    usual_listeners = ("stomp",)
+
     def dial(self) -> Client:
         return self.enter_context(Client(socket.create_connection((self.host, self.broker.ports["stomp"]))))
 
@@ -55,30 +48,4 @@ class Place(Vhost):
         return [queue["name"] for queue in self.http("GET", "queues", self.vhost)]
 
 
-def own_broker(*settings: str, listeners: Sequence[str] = ("stomp",)) -> contextlib.AbstractContextManager[Place]:
-    return Place.running(Broker(settings=settings, listeners=listeners))
-
-
-@functools.cache
-def _shared() -> Place:
-    return SHARED.enter_context(own_broker())
-
-
-def in_fresh_vhost(about: str) -> Callable[[Callable[[Place], None]], None]:
-    """Registers a check that gets a new vhost of the shared broker."""
-    def register(function: Callable[[Place], None]) -> None:
-        @check(about)
-        def run() -> None:
-            with _shared().add_vhost(next(_vhosts)) as place:
-                function(place)
-    return register
-
-
-def with_settings(about: str, *settings: str) -> Callable[[Callable[[Place], None]], None]:
-    """Registers a check that gets the default vhost of a broker of its own."""
-    def register(function: Callable[[Place], None]) -> None:
-        @check(about)
-        def run() -> None:
-            with own_broker(*settings) as place:
-                function(place)
-    return register
+in_fresh_vhost, with_settings = Place.in_fresh_vhost, Place.with_settings

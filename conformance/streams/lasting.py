@@ -72,8 +72,8 @@ def backup(place):
             return [*super().command(), "--restore", folder]
 
     writer, folder = begin(place), place.broker.directory / "backup"
-    place.ctl("backup", str(folder))
+    place.broker.ctl("backup", str(folder))
     writer.store("s", "reader", 99)
     writer.publish([b"later"], first_id=99)
-    with Place.running(Restored(listeners=["stream"])) as restored:
+    with Place.own_broker(kind=Restored) as restored:
         expect_everything(restored)

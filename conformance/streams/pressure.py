@@ -16,20 +16,20 @@ def states(place):
 def disk_alarm(place):
     writer, reader = place.writer(), place.connect()
     writer.publish([b"before"])
-    place.ctl("set_disk_free_limit", "1000000GB")
+    place.broker.ctl("set_disk_free_limit", "1000000GB")
     until("the alarm", lambda: "running" not in states(place), pause=0.2)
     held = writer.send([b"held"], first_id=2)
     until("a blocked connection", lambda: "blocked" in states(place), pause=0.2)
     expect((reader.declare("s"), reader.subscribe("s")), (Code.PRECONDITION_FAILED, Code.OK))
     expect((reader.chunk().messages, reader.stats("s")["committed_offset"]), ([b"before"], 0))
-    place.ctl("set_disk_free_limit", "1MB")
+    place.broker.ctl("set_disk_free_limit", "1MB")
     writer.await_confirms(held)
     expect(reader.chunk().messages, [b"held"])
 
 
 @with_settings("as in RabbitMQ, a memory alarm does not stop stream publishers")
 def memory_alarm(place):
-    place.ctl("set_vm_memory_high_watermark", "0")
+    place.broker.ctl("set_vm_memory_high_watermark", "0")
     until("the alarm", lambda: place.http("GET", "nodes")[0]["mem_alarm"], pause=0.2)
     writer = place.writer()
     writer.await_confirms([number for first in range(0, 1000, 10) for number in writer.send([b"m"] * 10, first)])

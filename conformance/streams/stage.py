@@ -1,25 +1,20 @@
-"""The brokers of this folder's checks. The checks share what SHARED holds until they end."""
+"""A vhost with clients of the stream protocol, and the decorators that give one to a check."""
 
-import contextlib
-import functools
-import itertools
 import socket
-from collections.abc import Callable
 from typing import Any
 
-from conformance.broker import Broker
-from conformance.checks import check, expect
+from conformance.checks import expect
 from conformance.place import Vhost
 
 from .client import Client
 from .frames import Code
 
-SHARED = contextlib.ExitStack()
 GROUP: dict[str, Any] = {"single_active_consumer": "true", "name": "group"}  # the properties of a member
-_vhosts = (f"v{number}" for number in itertools.count())
 
 
 class Place(Vhost):
+    usual_listeners = ("stream",)
+
     def dial(self, host: str | None = None) -> Client:
         return self.enter_context(Client(socket.create_connection((host or self.host, self.broker.ports["stream"]))))
 
@@ -47,30 +42,4 @@ class Place(Vhost):
         return old, new
 
 
-def own_broker(*settings: str) -> contextlib.AbstractContextManager[Place]:
-    return Place.running(Broker(settings=settings, listeners=["stream"]))
-
-
-@functools.cache
-def _shared() -> Place:
-    return SHARED.enter_context(own_broker())
-
-
-def in_fresh_vhost(about: str) -> Callable[[Callable[[Place], None]], None]:
-    """Registers a check that gets a new vhost of the shared broker."""
-    def register(function: Callable[[Place], None]) -> None:
-        @check(about)
-        def run() -> None:
-            with _shared().add_vhost(next(_vhosts)) as place:
-                function(place)
-    return register
-
-
-def with_settings(about: str, *settings: str) -> Callable[[Callable[[Place], None]], None]:
-    """Registers a check that gets the default vhost of a broker of its own."""
-    def register(function: Callable[[Place], None]) -> None:
-        @check(about)
-        def run() -> None:
-            with own_broker(*settings) as place:
-                function(place)
-    return register
+in_fresh_vhost, with_settings = Place.in_fresh_vhost, Place.with_settings

@@ -1,8 +1,6 @@
 """The listeners of MQTT and STOMP: TLS, WebSockets, the PROXY protocol, limits and maintenance. Prints TAP."""
 
-import base64
 import contextlib
-import json
 import pathlib
 import random
 import signal
@@ -11,16 +9,17 @@ import ssl
 import subprocess
 import sys
 import tempfile
-import urllib.request
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from websockets.exceptions import InvalidStatus, WebSocketException
 
-from conformance.broker import Broker, free_port, serves
+from conformance.broker import free_port, serves
 from conformance.certificates import certificate, tls_settings
 from conformance.checks import SEED, check, expect, run_all
+from conformance.http_api import authorization
 from conformance.listeners import OF_PLUGINS
+from conformance.place import Vhost
 from conformance.transports.clients import Link, Mqtt, Stomp
 from conformance.waiting import PATIENCE, until
 
@@ -34,7 +33,6 @@ TLS = [line.replace("ssl_options", prefix) for line in tls_settings(FOLDER)
 
 def client_tls(shows_certificate=False):
     context = ssl.create_default_context(cafile=FOLDER / "ca.pem")
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     if shows_certificate:
         context.load_cert_chain(FOLDER / "client.pem", FOLDER / "client.key")
     return context
@@ -44,13 +42,9 @@ def for_both_web(*settings):
     return [f"{prefix}.{line}" for prefix in WEB for line in settings]
 
 
-class Node(contextlib.ExitStack):
-    """A broker with all eight listeners, unless it is given others."""
-
-    def __init__(self, *settings, listeners=tuple(OF_PLUGINS)):
-        super().__init__()
-        self.broker = Broker(settings=[*TLS, "prometheus.tcp = none", *settings], listeners=listeners).start()
-        self.callback(lambda: expect(self.broker.stop(), []))
+class Place(Vhost):
+    usual_listeners = tuple(OF_PLUGINS)
+    usual_settings = (*TLS, "prometheus.tcp = none")
 
     def link(self, listener, **options):
         link = Link(self.broker.ports[listener], listener, **{"tls": client_tls(), **options})
@@ -75,29 +69,12 @@ class Node(contextlib.ExitStack):
         except InvalidStatus as refusal:
             return refusal.response.status_code
 
-    def get(self, path):
-        request = urllib.request.Request(f"http://127.0.0.1:{self.broker.management_port}/api/{path}",
-                                         headers=basic_login("guest:guest"))
-        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-            return json.load(answer)
-
     def listeners(self):
-        return {each["protocol"]: each["port"] for each in self.get("overview")["listeners"]}
+        return {each["protocol"]: each["port"] for each in self.broker.get("/overview")["listeners"]}
 
     def connections(self, field, count):
-        until("the connections", lambda: len(self.get("connections")) == count)
-        return [each[field] for each in self.get("connections")]
-
-    def ctl(self, *words):
-        subprocess.run([*self.broker.tool(), *words], check=True, capture_output=True)
-
-    def add_user(self, name, password):
-        self.ctl("add_user", name, password)
-        self.ctl("set_permissions", name, ".*", ".*", ".*")
-
-
-def basic_login(pair):
-    return {"Authorization": "Basic " + base64.b64encode(pair.encode()).decode()}
+        until("the connections", lambda: len(self.broker.get("/connections")) == count)
+        return [each[field] for each in self.broker.get("/connections")]
 
 
 def echo(client, *bodies):
@@ -109,7 +86,7 @@ def echo(client, *bodies):
 
 @check("no port opens unless it is asked for")
 def no_new_port():
-    with Node("mqtt.vhost = /", listeners=()) as node:
+    with Place.own_broker("mqtt.vhost = /", listeners=()) as node:
         expect(sorted(node.listeners()), ["amqp", "http"])
         expect(node.broker.log.read_text().count("listening on"), 2)
 
@@ -118,7 +95,7 @@ def no_new_port():
 def every_listener():
     names = ("mqtt", "stomp", "http/web-mqtt", "http/web-stomp", "mqtt/ssl", "stomp/ssl", "https/web-mqtt",
              "https/web-stomp")
-    with Node() as node:
+    with Place.own_broker() as node:
         expect([node.listeners()[name] for name in names], list(node.broker.ports.values()))
         for listener in OF_PLUGINS:
             echo(node.client(listener), b"a", random.Random(SEED).randbytes(3_000_000), b"b")
@@ -126,8 +103,9 @@ def every_listener():
 
 @check("every TLS listener can demand a certificate, and takes the user from it")
 def client_certificates():
-    with Node("ssl_options.fail_if_no_peer_cert = true", *for_both_web("ssl.fail_if_no_peer_cert = true"),
-              "ssl_cert_login_from = common_name", "mqtt.ssl_cert_login = true", "stomp.ssl_cert_login = true") as node:
+    with Place.own_broker("ssl_options.fail_if_no_peer_cert = true", *for_both_web("ssl.fail_if_no_peer_cert = true"),
+                          "ssl_cert_login_from = common_name", "mqtt.ssl_cert_login = true",
+                          "stomp.ssl_cert_login = true") as node:
         node.add_user("client", "unused")
         for listener in SECURE:
             assert node.refuses(listener), listener
@@ -140,7 +118,7 @@ def renewal():
     def shown(listener):
         return ssl.get_server_certificate(("127.0.0.1", node.broker.ports[listener]), timeout=PATIENCE)
 
-    with Node() as node:
+    with Place.own_broker() as node:
         clients = [node.client(listener) for listener in SECURE]
         certificate(FOLDER, "server", "ca")
         node.broker.process.send_signal(signal.SIGHUP)
@@ -152,7 +130,8 @@ def renewal():
 @check("each protocol has its own switch for the PROXY protocol, also in front of TLS")
 def proxy_protocol():
     for proxied in (("mqtt", "web_stomp"), ("stomp", "web_mqtt")):
-        with Node("loopback_users = none", *(f"{name}.proxy_protocol = true" for name in proxied)) as node:
+        switches = [f"{name}.proxy_protocol = true" for name in proxied]
+        with Place.own_broker("loopback_users = none", *switches) as node:
             for listener, port in node.broker.ports.items():
                 header = f"PROXY TCP4 192.0.2.1 192.0.2.9 50000 {port}\r\n".encode()
                 needs_header = listener.removesuffix("_tls") in proxied
@@ -163,13 +142,13 @@ def proxy_protocol():
 
 @check("drain closes all listeners and their clients, and revive opens them again")
 def maintenance():
-    with Node() as node:
+    with Place.own_broker() as node:
         clients = [node.client(listener) for listener in OF_PLUGINS]
-        node.ctl("drain")
+        node.broker.ctl("drain")
         for listener, client in zip(OF_PLUGINS, clients, strict=True):
             client.link.await_end()
             assert node.refuses(listener), listener
-        node.ctl("revive")
+        node.broker.ctl("revive")
         for listener in OF_PLUGINS:
             echo(node.client(listener), b"a")
 
@@ -177,21 +156,21 @@ def maintenance():
 @check("a node starts without a listener whose port is taken or whose certificate is missing")
 def unavailable_listeners():
     with socket.create_server(("127.0.0.1", free_port())) as taken, \
-            Node(f"mqtt.listeners.tcp.1 = 127.0.0.1:{taken.getsockname()[1]}",
-                 f"web_mqtt.ssl.certfile = {FOLDER}/absent", listeners=("web_mqtt_tls", "stomp")) as node:
+            Place.own_broker(f"mqtt.listeners.tcp.1 = 127.0.0.1:{taken.getsockname()[1]}",
+                             f"web_mqtt.ssl.certfile = {FOLDER}/absent", listeners=("web_mqtt_tls", "stomp")) as node:
         expect(sorted(node.listeners()), ["amqp", "http", "stomp"])
         expect(node.broker.log.read_text().count("stays closed"), 2)
         checked = subprocess.run([*node.broker.command(), "--check-config"], check=True, capture_output=True, text=True)
         assert "the listener stays closed" in checked.stdout + checked.stderr
-        node.ctl("drain")
-        node.ctl("revive")
+        node.broker.ctl("drain")
+        node.broker.ctl("revive")
         assert serves(node.broker.port)
         echo(node.client("stomp"), b"a")
 
 
 @check("a WebSocket needs the path and an allowed origin")
 def path_and_origin():
-    with Node(*for_both_web("ws_path = /a", "allow_origins.1 = https://example.com")) as node:
+    with Place.own_broker(*for_both_web("ws_path = /a", "allow_origins.1 = https://example.com")) as node:
         for listener in (*WEB, "web_mqtt_tls", "web_stomp_tls"):
             expect(node.status(listener), 404)
             expect(node.status(listener, path="/a", origin="https://example.org"), 403)
@@ -202,7 +181,7 @@ def path_and_origin():
 def stomp_messages():
     bodies = [b"a", b"\0\n\n", b"\xff", "ü".encode() * 500_000, b"b"]
     for setting, types in (("text", [str, str, bytes, str, str]), ("binary", [bytes] * 5)):
-        with Node(f"web_stomp.ws_frame = {setting}") as node:
+        with Place.own_broker(f"web_stomp.ws_frame = {setting}") as node:
             client = node.client("web_stomp")
             client.subscribe()
             for body in bodies:
@@ -216,7 +195,7 @@ def stomp_messages():
 
 @check("ws_opts.compress compresses in both directions")
 def compression():
-    with Node(*for_both_web("ws_opts.compress = true")) as node:
+    with Place.own_broker(*for_both_web("ws_opts.compress = true")) as node:
         for listener in (*WEB, "web_mqtt_tls"):
             client = node.client(listener)
             expect([each.name for each in client.link.web.protocol.extensions], ["permessage-deflate"])
@@ -225,7 +204,7 @@ def compression():
 
 @check("a WebSocket answers pings, and its close code says why it ends")
 def close_codes():
-    with Node(*for_both_web("ws_opts.max_frame_size = 1000")) as node:
+    with Place.own_broker(*for_both_web("ws_opts.max_frame_size = 1000")) as node:
         for listener in (*WEB, "web_mqtt_tls"):
             large, leaving = node.client(listener), node.client(listener)
             assert large.link.web.ping().wait(PATIENCE)
@@ -240,7 +219,7 @@ def close_codes():
 
 @check("an idle WebSocket, and a handshake that never ends, are closed")
 def timeouts():
-    with Node("web_stomp.ws_opts.idle_timeout = 1000", "ssl_handshake_timeout = 2000") as node:
+    with Place.own_broker("web_stomp.ws_opts.idle_timeout = 1000", "ssl_handshake_timeout = 2000") as node:
         expect(node.client("web_stomp").link.await_end(), 1001)
         with contextlib.closing(Link(node.broker.ports["web_mqtt"], "plain", first=b"GET /ws")) as unfinished:
             unfinished.await_end()
@@ -248,9 +227,9 @@ def timeouts():
 
 @check("STOMP's limits before the login are those of the configuration")
 def stomp_before_login():
-    with Node("stomp.login_timeout = 500", "handshake_timeout = infinity") as node:
+    with Place.own_broker("stomp.login_timeout = 500", "handshake_timeout = infinity") as node:
         node.link("stomp").await_end()
-    with Node("stomp.max_frame_size_unauthenticated = 100") as node:
+    with Place.own_broker("stomp.max_frame_size_unauthenticated = 100") as node:
         echo(node.client("stomp"), b"a" * 1000)
         large = node.link("stomp")
         large.send(b"CONNECT\naccept-version:1.2\nx:" + b"a" * 100 + b"\n\n\0")
@@ -259,7 +238,7 @@ def stomp_before_login():
 
 @check("max_connections counts the WebSockets of both listeners of a protocol")
 def connection_limits():
-    with Node(*for_both_web("max_connections = 2")) as node:
+    with Place.own_broker(*for_both_web("max_connections = 2")) as node:
         for listener in WEB:
             first, _ = node.client(listener), node.client(f"{listener}_tls")
             expect(node.status(listener), 503)
@@ -270,10 +249,10 @@ def connection_limits():
 @check("web_stomp.use_http_auth takes the login from the handshake")
 def http_login():
     for setting, user in (("true", "alice"), ("false", "guest")):
-        with Node(f"web_stomp.use_http_auth = {setting}") as node:
+        with Place.own_broker(f"web_stomp.use_http_auth = {setting}") as node:
             node.add_user("alice", "secret")
             for login in b"", b"login:guest\npasscode:guest\n":
-                Stomp(node.link("web_stomp", additional_headers=basic_login("alice:secret")), login)
+                Stomp(node.link("web_stomp", additional_headers=authorization(("alice", "secret"))), login)
             expect(node.connections("user", 2), [user] * 2)
 
 

@@ -9,8 +9,9 @@ import types
 
 from conformance.replay import codec
 from conformance.replay.methods import WITH_CONTENT
+from conformance.waiting import SLOWDOWN
 
-PATIENCE = 30.0
+PATIENCE = 30.0 * SLOWDOWN
 CAPABILITIES = dict.fromkeys(["publisher_confirms", "basic.nack", "consumer_cancel_notify", "connection.blocked",
                               "authentication_failure_close"], True)
 

@@ -4,17 +4,17 @@ All have the same window of unacknowledged QoS 1 deliveries, `in_flight`, and no
 """
 
 import contextlib
-import dataclasses
+import functools
 import getpass
 import os
 import pathlib
 import socket
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance.broker import Broker, BrokerFailed, Server, free_port
+from conformance.broker import Broker, Server
 from conformance.cluster import Cluster
 from conformance.unpacked import MOSQUITTO
 from conformance.waiting import until
@@ -22,13 +22,6 @@ from conformance.waiting import until
 CONNECT = b"\x10\x11\x00\x04MQTT\x04\x02\x00\x3c\x00\x05probe"
 ACCEPTED = b"\x20\x02\x00\x00"
 DISCONNECT = b"\xe0\x00"
-
-
-@dataclasses.dataclass(frozen=True)
-class Node:
-    host: str
-    port: int
-    pid: int
 
 
 def accepts_clients(host: str, port: int) -> bool:
@@ -46,6 +39,7 @@ class Mosquitto(Server):
     def __init__(self, in_flight: int) -> None:
         self.root = MOSQUITTO.root()
         super().__init__()
+        self.ports = {"mqtt": self.port}
         self.environment = {**os.environ, "LD_LIBRARY_PATH": ":".join(map(str, self.root.glob("**/lib/*-linux-gnu")))}
         self.config = self.directory / "mosquitto.conf"
         settings = [f"listener {self.port} {self.host}", "allow_anonymous true", f"user {getpass.getuser()}",
@@ -60,42 +54,22 @@ class Mosquitto(Server):
 
 
 @contextlib.contextmanager
-def mosquitto(in_flight: int) -> Iterator[list[Node]]:
+def mosquitto(in_flight: int) -> Iterator[list[Mosquitto]]:
     server = Mosquitto(in_flight).start()
     try:
-        yield [Node(server.host, server.port, server.pid)]
+        yield [server]
     finally:
         server.kill()
 
 
 @contextlib.contextmanager
-def _serving_mqtt(broker: Broker | Cluster, servers: list[Broker], in_flight: int) -> Iterator[list[Node]]:
+def coney(kind: type[Broker] | type[Cluster], in_flight: int) -> Iterator[list[Broker]]:
     """Raises BrokerFailed afterwards if a node has logged an internal error or does not stop cleanly."""
-    ports = [free_port() for _ in servers]
-    for server, port in zip(servers, ports, strict=True):
-        with server.config.open("a") as config:
-            print(f"mqtt.listeners.tcp.default = {server.host}:{port}", f"mqtt.prefetch = {in_flight}",
-                  "mqtt.mailbox_soft_limit = 0", sep="\n", file=config)
-    try:
-        broker.start()
-        nodes = [Node(server.host, port, server.pid) for server, port in zip(servers, ports, strict=True)]
-        until("a CONNACK from every node", lambda: all(accepts_clients(node.host, node.port) for node in nodes))
+    with kind(settings=[f"mqtt.prefetch = {in_flight}", "mqtt.mailbox_soft_limit = 0"], listeners=["mqtt"]) as broker:
+        nodes = broker.nodes if isinstance(broker, Cluster) else [broker]
+        until("a CONNACK from every node", lambda: all(accepts_clients(one.host, one.ports["mqtt"]) for one in nodes))
         yield nodes
-        if complaints := broker.stop():
-            raise BrokerFailed("\n".join(complaints[:10]))
-    finally:
-        broker.kill()
 
 
-def coney(in_flight: int) -> contextlib.AbstractContextManager[list[Node]]:
-    broker = Broker()
-    return _serving_mqtt(broker, [broker], in_flight)
-
-
-def cluster(in_flight: int) -> contextlib.AbstractContextManager[list[Node]]:
-    nodes = Cluster()
-    return _serving_mqtt(nodes, nodes.nodes, in_flight)
-
-
-BROKERS: dict[str, Callable[[int], contextlib.AbstractContextManager[list[Node]]]] = {
-    "coney": coney, "cluster": cluster, "mosquitto": mosquitto}
+BROKERS: dict[str, Callable[[int], contextlib.AbstractContextManager[Sequence[Broker | Mosquitto]]]] = {
+    "coney": functools.partial(coney, Broker), "cluster": functools.partial(coney, Cluster), "mosquitto": mosquitto}

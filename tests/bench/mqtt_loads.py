@@ -30,8 +30,8 @@ def run(options: argparse.Namespace, broker: str, load: str, *words: str) -> Res
     """Runs the generator once against a fresh broker."""
     with BROKERS[broker](options.in_flight) as nodes:
         command = [options.generator, "--json", f"--parallel={options.parallel * len(nodes)}",
-                   *(f"--node={node.host}:{node.port}" for node in nodes), *(f"--pid={node.pid}" for node in nodes),
-                   *words]
+                   *(f"--node={node.host}:{node.ports['mqtt']}" for node in nodes),
+                   *(f"--pid={node.pid}" for node in nodes), *words]
         if options.perf:
             command = ["perf", "record", "--quiet", "-g", "--output", options.perf / f"{load}.{broker}.data",
                        "--pid", ",".join(str(node.pid) for node in nodes), "--", *command]

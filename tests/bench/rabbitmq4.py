@@ -10,8 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance.broker import Server, free_port, start_together
-from conformance.node import accepts
+from conformance.broker import Server, accepts, free_port, start_together
 
 # These mounts exist only for the program that is started, and end with it.
 _ENTER_ROOT = """root=$1 own=$2 && shift 2 && mount --rbind /proc "$root/proc" && mount --rbind /dev "$root/dev" &&

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 
 import rabbitmq4
 
-from conformance.broker import Broker, BrokerFailed, Server, free_port
+from conformance.broker import Broker, Server, free_port
 from conformance.cluster import Cluster
 
 
@@ -31,16 +31,10 @@ def coney(program: pathlib.Path, size: int, settings: Sequence[str]) -> Iterator
     broker = Broker(settings=settings) if size == 1 else Cluster(settings=settings)
     servers = broker.nodes if isinstance(broker, Cluster) else [broker]
     ports = [free_port() for _ in servers]
-    try:
-        for server, port in zip(servers, ports, strict=True):
-            with server.config.open("a") as config:
-                print(*rabbitmq4.stream_listener(server.host, port), sep="\n", file=config)
-        broker.start()
+    for server, port in zip(servers, ports, strict=True):
+        server.configure(*rabbitmq4.stream_listener(server.host, port))
+    with broker:
         yield _nodes_of(servers, ports)
-        if complaints := broker.stop():
-            raise BrokerFailed("\n".join(complaints[:10]))
-    finally:
-        broker.kill()
 
 
 @contextlib.contextmanager

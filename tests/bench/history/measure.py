@@ -11,24 +11,23 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
-from conformance.broker import binary
-from conformance.node import Node
+from conformance.broker import Broker, binary
 
 OFF = ("management.history.max_size = 0", "management.audit.max_size = 0")
 
 
-def recording_seconds(node: Node) -> float:
+def recording_seconds(node: Broker) -> float:
     """The CPU time of the threads that sample and store."""
-    threads = pathlib.Path(f"/proc/{node.broker.pid}/task").iterdir()
+    threads = pathlib.Path(f"/proc/{node.pid}/task").iterdir()
     return sum(int((thread / "schedstat").read_text().split()[0]) / 1e9 for thread in threads
                if (thread / "comm").read_text().strip() in ("management", "history", "audit log"))
 
 
 def publish(settings: tuple[str, ...], queues: int) -> tuple[float, float]:
     """Returns the messages per second, and the share of a core that those threads take."""
-    with Node(settings) as node:
+    with Broker(settings=settings) as node:
         began, used = time.monotonic(), recording_seconds(node)
-        output = subprocess.check_output([binary().with_name("coney-bench"), "--uri", node.broker.uri, "--json", "-",
+        output = subprocess.check_output([binary().with_name("coney-bench"), "--uri", node.uri, "--json", "-",
                                           "throughput", "--time=10", "--persistent", "--durable", "--confirms=100",
                                           f"--queues={queues}", f"--publishers={queues}", f"--consumers={queues}"])
         return json.loads(output)["delivered_per_second"], (recording_seconds(node) - used) / (time.monotonic() - began)
@@ -43,8 +42,8 @@ def compare(rounds: int, queues: int) -> None:
 
 
 def load_month(queues: int) -> None:
-    node = Node()
-    file = node.broker.directory / "data/history.sqlite"
+    node = Broker()
+    file = node.directory / "data/history.sqlite"
     file.parent.mkdir()
     subprocess.run([binary().with_name("history-fill"), file, str(queues)], check=True)
     print(f"A month of {queues:,} queues takes {file.stat().st_size / 1e6:.0f} MB")
@@ -54,7 +53,7 @@ def load_month(queues: int) -> None:
             os.posix_fadvise(opened.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
             for cache in ("from the disk", "cached"):
                 began = time.monotonic()
-                points = node.http("GET", f"/api/coney/history/queues/%2F/{queue}?age={30 * 86400}")[1]["points"]
+                points = node.api("GET", f"/coney/history/queues/%2F/{queue}?age={30 * 86400}")[1]["points"]
                 took = time.monotonic() - began
                 days = sum(point[1] - point[0] for point in points) / 86_400_000
                 print(f"{queue}, {cache}: {len(points)} points of {days:.1f} days in {1000 * took:.0f} ms")
