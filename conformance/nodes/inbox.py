@@ -162,7 +162,7 @@ def bounded() -> None:
         expect(act(node, "discard", only_group(node, "?scan=3")), ("", 2, []))
         expect(only_group(node, f"/%2F?queue=dead&before={partial['before']}")["messages"], 3)
         report(node, {}, *[b"sound"] * 2000)
-        expect("(sampled)" in node.ctl("list_failed_messages"), True)
+        expect("(sampled)" in node.ctl("list_failed_messages", merged=True), True)
         expect(only_group(node, "?queue=dead")["messages"], 3)
         node.ctl("purge_queue", "dead")
         with node.channel() as channel:
