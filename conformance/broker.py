@@ -43,6 +43,13 @@ class BrokerFailed(Exception):
     """The broker did not start, or did not end as it should. The text has lines of its log."""
 
 
+class CommandFailed(subprocess.CalledProcessError):
+    """Its text includes what the command has printed."""
+
+    def __str__(self) -> str:
+        return f"{super().__str__()}\n{self.stdout}{self.stderr or ''}"
+
+
 def binary():
     """Path of the broker to check: $CONEY_BINARY, else the first that is built of release, gate and dev."""
     if os.environ.get("CONEY_BINARY"):
@@ -285,9 +292,10 @@ class Coney(Server):
                               timeout=LONG_PATIENCE, check=False)
 
     def ctl(self, *words: str | pathlib.Path, name: str = "coneyctl", merged: bool = False) -> str:
-        """Returns the output, without its banner, of a command that has to succeed."""
+        """Returns the output, without its banner, of a command that has to succeed, or raises CommandFailed."""
         done = self.run("--quiet", *words, name=name, merged=merged)
-        assert done.returncode == 0, f"{words}: exit code {done.returncode}: {done.stdout}{done.stderr or ''}"
+        if done.returncode != 0:
+            raise CommandFailed(done.returncode, done.args, done.stdout, done.stderr)
         return done.stdout
 
     def ctl_json(self, *words: str, name: str = "coneyctl") -> Any:
