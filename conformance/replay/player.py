@@ -17,8 +17,8 @@ from .normal import normal
 GRACE = 0.012        # seconds of silence after the expected events
 LAST_GRACE = 0.08    # the same at the end of a case
 SILENCE = 0.03       # a step that should bring nothing
-MISSING = 1.5 * SLOWDOWN  # how long to wait for expected events
-ANSWER = 5.0 * SLOWDOWN   # how long to wait for the answer of a synchronous method
+MISSING = 1.5        # how long to wait for expected events
+ANSWER = 5.0         # how long to wait for the answer of a synchronous method
 
 _CAPABILITIES = {"capabilities": {
     "publisher_confirms": True, "exchange_exchange_bindings": True, "basic.nack": True,
@@ -56,8 +56,9 @@ class Player:
         """Events until `need` has been met and `wanted` events are there, then until silence."""
         events, start, met = [], time.monotonic(), need is None
         while not connection.dead:
-            left = limit - (time.monotonic() - start)
             done = met and len(events) >= wanted
+            # A slow broker gets longer for the expected events, but its heartbeats must not prolong the step.
+            left = limit * (1 if done else SLOWDOWN) - (time.monotonic() - start)
             if not done and left <= 0:
                 break
             new = connection.pump(grace if done else left)
@@ -243,7 +244,7 @@ def clean_up(target, case):
 def _delete_all(player, names):
     connection, channel = player._connection("Z"), 1
     todo = [(kind, name) for kind, declared in names.items() for name in dict.fromkeys(declared)]
-    end = time.monotonic() + ANSWER
+    end = time.monotonic() + ANSWER * SLOWDOWN
     while todo:
         kind, name = todo[0]
         method = kind + ".delete"
