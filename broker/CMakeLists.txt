@@ -22,10 +22,10 @@ coney_batch(coney_broker server OPTIMISE 1 server definitions policy arguments)
 coney_batch(coney_broker backends OPTIMISE 1 login/http login/ldap login/oauth log config erlang)
 coney_batch(coney_broker configuration OPTIMISE 0 config/keys config/advanced config/loader)
 coney_in_batches(coney_broker)
-target_link_libraries(coney_broker PUBLIC coney_persistence coney_protocols coney_raft_engine fmt re2 pcre2-8 ssl crypto boost_json
-  boost_url ldap lber)
+target_link_libraries(coney_broker PUBLIC coney_persistence coney_protocols coney_raft_engine fmt::fmt
+  PkgConfig::re2 PkgConfig::libpcre2-8 PkgConfig::openssl Boost::json Boost::url PkgConfig::ldap PkgConfig::lber)
 # spdlog is used from its headers, so that sanitizers see all of it.
-target_compile_definitions(coney_broker PUBLIC SPDLOG_FMT_EXTERNAL)
+target_link_libraries(coney_broker PUBLIC spdlog::spdlog_header_only)
 coney_precompile(coney_broker <broker/precompiled.h>)
 # These headers change often, so the preset `dev` does not precompile them.
 if(CONEY_BATCHES)

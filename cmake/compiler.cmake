@@ -1,4 +1,9 @@
 # Warnings, sanitizers and include root for every target of the project.
+if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12) OR
+   (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14))
+  message(FATAL_ERROR "Coney needs GCC 12, Clang 14 or a later version, and found "
+    "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}.")
+endif()
 find_program(CCACHE ccache)
 if(CCACHE)
   # Without the sloppiness it takes no file that uses a precompiled header. By preprocessed text, rather
@@ -11,7 +16,6 @@ if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})
   set(CMAKE_C_COMPILER_LAUNCHER ${launcher})
 endif()
-find_package(Threads REQUIRED)
 
 add_library(coney_options INTERFACE)
 target_include_directories(coney_options INTERFACE ${PROJECT_SOURCE_DIR})
@@ -20,7 +24,7 @@ target_compile_options(coney_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow
 target_compile_definitions(coney_options INTERFACE
   BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION
   CONEY_VERSION="${coney_version}")
-target_link_libraries(coney_options INTERFACE Threads::Threads)
+target_link_libraries(coney_options INTERFACE Threads::Threads Boost::headers)
 if(CONEY_SANITIZE)
   # Left to itself UBSan prints what it finds and lets the test pass.
   target_compile_options(coney_options INTERFACE -fsanitize=${CONEY_SANITIZE} -fno-sanitize-recover=all
@@ -36,9 +40,21 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # CMake would also name the header by its absolute path, which ccache does not make relative.
   set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
-find_program(LLD ld.lld-14)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND LLD)
-  add_link_options(-fuse-ld=lld)  # It links the test programs several times as fast.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=lld CONEY_HAS_LLD)
+  if(CONEY_HAS_LLD)
+    add_link_options(-fuse-ld=lld)  # It links the test programs several times as fast.
+  endif()
+  # Clang 19 warns that the std::stable_sort of libstdc++ 12 calls a deprecated function.
+  include(CheckCXXSourceCompiles)
+  set(CMAKE_REQUIRED_FLAGS -Werror=deprecated-declarations)
+  check_cxx_source_compiles("#include <algorithm>\nint main() { int one[1]{}; std::stable_sort(one, one + 1); }"
+    CONEY_SORTS_WITHOUT_WARNING)
+  unset(CMAKE_REQUIRED_FLAGS)
+  if(NOT CONEY_SORTS_WITHOUT_WARNING)
+    target_compile_options(coney_options INTERFACE -Wno-deprecated-declarations)
+  endif()
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
   target_compile_options(coney_options INTERFACE -fno-plt -ffunction-sections -fdata-sections)
@@ -66,12 +82,20 @@ function(coney_precompile target)
   file(CONFIGURE OUTPUT CMakeFiles/${target}.dir/cmake_pch.hxx.pch.sum CONTENT ${target})
 endfunction()
 
+# coney_guides_fuzzers(TARGET...)
+# Lets libFuzzer see which branches these targets take. The test programs of the same build do without.
+function(coney_guides_fuzzers)
+  foreach(target ${ARGN})
+    target_compile_options(${target} PRIVATE $<$<BOOL:${CONEY_FUZZ}>:-fsanitize=fuzzer-no-link>)
+  endforeach()
+endfunction()
+
 # Tests and what is around them spend their time in the libraries: but in what users run, where half the
 # time to compile is optimisation, they go without.
 function(coney_compiled_plainly target)
   if(CMAKE_BUILD_TYPE STREQUAL "Debug")
     target_compile_options(${target} PRIVATE -O0)
-    if(NOT CONEY_SANITIZE AND NOT CONEY_FUZZ AND CONEY_BATCHES)
+    if(NOT CONEY_SANITIZE AND CONEY_BATCHES)
       target_compile_options(${target} PRIVATE -g0)  # Only a sanitizer's report needs their line numbers.
     endif()
   endif()

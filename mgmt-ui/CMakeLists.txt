@@ -4,6 +4,7 @@ file(GLOB_RECURSE web_sources CONFIGURE_DEPENDS ${web}/src/* ${web}/tools/*)
 add_custom_command(
   OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/embedded_assets.cc
   COMMAND ${CMAKE_COMMAND} -D WEB=${web} -D OUT=${PROJECT_BINARY_DIR}/web
+          -D DASHBOARD=${CONEY_DASHBOARD} -D NPM=${CONEY_NPM}
           -D WRITES=${CMAKE_CURRENT_BINARY_DIR}/embedded_assets.cc -P ${web}/build.cmake
   DEPENDS ${web_sources} ${web}/build.cmake ${web}/index.html ${web}/vite.config.ts
           ${web}/package.json ${web}/package-lock.json
@@ -16,12 +17,6 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS api/*.cc)
 add_library(coney_management STATIC ${sources})
 target_link_libraries(coney_management PUBLIC coney_broker PRIVATE coney_web)
 coney_compiled_plainly(coney_management)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")  # clang 14 cannot assemble coroutines under UBSan
-  foreach(name http_server session plain_stream tls_stream)
-    set_source_files_properties(api/server/${name}.cc PROPERTIES COMPILE_OPTIONS
-      -fno-sanitize=undefined)
-  endforeach()
-endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
   # GCC 12 sees a coroutine's memory freed by another's rules. In a batch, it also takes the file
   # for a header, in which a coroutine's frame must not have local types.

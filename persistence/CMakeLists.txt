@@ -1,7 +1,6 @@
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 add_library(coney_persistence STATIC ${sources})
-find_library(ISAL isal REQUIRED)  # CRC-32C
-target_link_libraries(coney_persistence PUBLIC coney_amqp sqlite3 PRIVATE ${ISAL})
+target_link_libraries(coney_persistence PUBLIC coney_amqp PkgConfig::sqlite3 PRIVATE PkgConfig::libisal)
 coney_batch(coney_persistence messages . file log segments deliveries groups recovery reserve)
 coney_batch(coney_persistence databases OPTIMISE 1 definitions history backup directory inventory)
 coney_in_batches(coney_persistence)

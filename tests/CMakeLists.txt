@@ -1,5 +1,4 @@
 # One test program per library; a new file in the folder is enough.
-find_package(GTest REQUIRED)
 include(GoogleTest)
 
 add_custom_target(unit_and_integration_tests)
@@ -19,6 +18,12 @@ file(GLOB sources CONFIGURE_DEPENDS support/*.cc)
 add_library(coney_test_support STATIC ${sources})
 coney_in_batches(coney_test_support)
 target_link_libraries(coney_test_support PUBLIC coney_persistence)
+
+# What the fuzzers of connections share with the tests of their seeds.
+file(GLOB sources CONFIGURE_DEPENDS fuzz/harness/*.cc)
+add_library(coney_fuzz_harness STATIC ${sources})
+coney_in_batches(coney_fuzz_harness)
+target_link_libraries(coney_fuzz_harness PUBLIC coney_broker coney_client coney_test_support)
 
 # PARTS splits the cases of a program into so many processes, which ctest spreads over the processors.
 function(coney_tests name)
@@ -62,7 +67,7 @@ foreach(library amqp protocols persistence broker bench)
     list(APPEND more PRECOMPILED <broker/shard/mail.h>)
   endif()
   if(library STREQUAL protocols)  # Only this test program links Proton, to check the codec of AMQP 1.0.
-    set(more qpid-proton)
+    set(more PkgConfig::libqpid-proton)
   endif()
   if(library STREQUAL bench)  # its TLS needs certificates
     list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/test_certificates.cc)
@@ -88,7 +93,7 @@ foreach(name loopback test_certificates tls_peer)
   list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/${name}.cc)
 endforeach()
 coney_tests(coney_integration_tests SOURCES ${sources} LIBRARIES coney_broker coney_client
-  coney_test_support PARTS 6 LABEL integration
+  coney_test_support coney_fuzz_harness PARTS 6 LABEL integration
   PRECOMPILED <tests/integration/broker.h> <tests/integration/client.h>)
 
 # The include graph, and that the check finds fault with a tree that is wrong in each way it knows.
@@ -106,8 +111,10 @@ foreach(fault "upward.h:3: amqp may not include persistence" "absent.h is not a 
   set_tests_properties(${name} PROPERTIES LABELS sources PASS_REGULAR_EXPRESSION ${fault})
 endforeach()
 
-add_test(NAME phase_runner COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/runner/runner_test.py)
-set_tests_properties(phase_runner PROPERTIES LABELS sources)
+foreach(script runner/runner portability/libraries portability/packages)
+  add_test(NAME ${script} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py)
+  set_tests_properties(${script} PROPERTIES LABELS sources)
+endforeach()
 
 add_subdirectory(client)
 add_subdirectory(bench)
@@ -131,6 +138,6 @@ file(GLOB sources CONFIGURE_DEPENDS unit/broker/replication/*.cc)
 coney_tests(coney_replication_tests SOURCES ${sources} LIBRARIES coney_broker)
 file(GLOB sources CONFIGURE_DEPENDS crash/*_test.cc crash/cluster/*_test.cc)
 coney_tests(coney_crash_tests SOURCES ${sources} LIBRARIES coney_crash)
-if(CONEY_FUZZ AND EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/CMakeLists.txt)
+if(CONEY_FUZZ)
   add_subdirectory(fuzz)
 endif()

@@ -1,24 +1,9 @@
-# Builds the dashboard into OUT with npm, when Node.js is there and new enough. Without it, or where
-# its packages cannot be had, what an earlier build left in OUT stays; a fault in the sources is an
-# error. Last, WRITES a C++ file that holds the content of OUT.
+# Builds the dashboard into OUT with npm, and writes a C++ file that holds the content of OUT. Any failure
+# is an error. If DASHBOARD is off, the C++ file holds no page.
 #
-# cmake -D WEB=mgmt-ui/web -D OUT=DIR -D WRITES=FILE -P build.cmake
-find_program(NODE NAMES node nodejs)
-find_program(NPM npm)
+# cmake -D WEB=mgmt-ui/web -D OUT=DIR -D DASHBOARD=ON -D NPM=npm -D WRITES=FILE -P build.cmake
 
-# Sets `why` to why it cannot be built.
-function(install_packages why)
-  set(${why} "" PARENT_SCOPE)
-  if(NOT NODE OR NOT NPM)
-    set(${why} "Node.js or npm is not there" PARENT_SCOPE)
-    return()
-  endif()
-  execute_process(COMMAND ${NODE} --version OUTPUT_VARIABLE version OUTPUT_STRIP_TRAILING_WHITESPACE)
-  string(REPLACE "v" "" version "${version}")
-  if(version VERSION_LESS 18)
-    set(${why} "Node.js ${version} is too old, 18 is needed" PARENT_SCOPE)
-    return()
-  endif()
+function(install_packages)
   if(NOT ${WEB}/package-lock.json IS_NEWER_THAN ${WEB}/node_modules/.package-lock.json)
     return()
   endif()
@@ -27,7 +12,8 @@ function(install_packages why)
                           --loglevel=error
                   WORKING_DIRECTORY ${WEB} RESULT_VARIABLE result OUTPUT_QUIET)
   if(NOT result EQUAL 0)
-    set(${why} "npm cannot install its packages" PARENT_SCOPE)
+    message(FATAL_ERROR "npm cannot install the dashboard's packages. For a broker without the dashboard, "
+      "give --without-dashboard to ./dev, or -DCONEY_DASHBOARD=OFF to cmake.")
   endif()
 endfunction()
 
@@ -89,12 +75,10 @@ function(write_source)
   file(WRITE ${WRITES} "${code}")
 endfunction()
 
-install_packages(why)
-if(NOT why)
+if(DASHBOARD)
+  install_packages()
   build_pages()
-elseif(EXISTS ${OUT}/index.html)
-  message(WARNING "the dashboard is that of an earlier build: ${why}")
 else()
-  message(WARNING "the program is built without the dashboard: ${why}")
+  file(REMOVE_RECURSE ${OUT})
 endif()
 write_source()

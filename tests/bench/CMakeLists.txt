@@ -1,11 +1,9 @@
 # coney-bench. Everything but main.cc is a library, so that its pure parts have unit tests.
-find_package(CLI11 REQUIRED)
-find_package(fmt REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "/main\\.cc$")
 add_library(coney_bench STATIC ${sources})
 coney_in_batches(coney_bench)
-target_link_libraries(coney_bench PUBLIC coney_client coney_protocols fmt::fmt ssl crypto ${ISAL})
+target_link_libraries(coney_bench PUBLIC coney_client coney_protocols fmt::fmt PkgConfig::openssl PkgConfig::libisal)
 coney_precompile(coney_bench <tests/bench/precompiled.h>)
 add_executable(coney-bench main.cc)
 target_link_libraries(coney-bench PRIVATE coney_bench CLI11::CLI11)

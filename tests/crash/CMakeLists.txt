@@ -1,5 +1,4 @@
 # The clients of the kill tests. All but main.cc is a library: the ledger has unit tests.
-find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cc cluster/*.cc)
 list(FILTER sources EXCLUDE REGEX "/(main|[a-z_]*_test)\\.cc$")
 add_library(coney_crash STATIC ${sources})

@@ -1,5 +1,4 @@
 # Several nodes in one process.
-find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "/main\\.cc$")
 add_library(coney_sim STATIC ${sources})
@@ -12,7 +11,7 @@ add_library(coney_sim_libc OBJECT ${sources})
 coney_in_batches(coney_sim_libc ALONE sockets.cc)
 target_link_libraries(coney_sim_libc PRIVATE coney_options)
 target_compile_options(coney_sim_libc PRIVATE -U_FORTIFY_SOURCE)
-if(CONEY_SANITIZE OR CONEY_FUZZ)
+if(CONEY_SANITIZE)
   target_compile_definitions(coney_sim_libc PRIVATE CONEY_SANITIZED)
 endif()
 get_target_property(sources coney_sim_libc SOURCES)
@@ -21,7 +20,7 @@ set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -fno-sanitize=
 file(GLOB sources CONFIGURE_DEPENDS system/*.cc)
 add_library(coney_sim_system STATIC ${sources})
 coney_in_batches(coney_sim_system)
-target_link_libraries(coney_sim_system PUBLIC coney_options boost_context)
+target_link_libraries(coney_sim_system PUBLIC coney_options Boost::context)
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS cluster/*.cc)
 add_library(coney_sim_cluster STATIC ${sources})

@@ -16,7 +16,7 @@ struct Asset {
   std::string_view brotli;
 };
 
-// Empty: the program was built without Node.js, and nothing of an earlier build was there.
+// It is empty if the program was built with CONEY_DASHBOARD=OFF.
 std::span<const Asset> embedded_assets();
 
 }  // namespace coney::management

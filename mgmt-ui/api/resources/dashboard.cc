@@ -10,7 +10,7 @@ namespace {
 constexpr std::string_view kMissing =
     "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta "
     "charset=\"utf-8\"><title>Coney</title></head>\n<body>\n<h1>Coney</h1>\n<p>The dashboard is "
-    "not part of this program: it was built without Node.js. The <a href=\"api/index.html\">HTTP "
+    "not part of this program: it was left out of the build. The <a href=\"api/index.html\">HTTP "
     "API</a> is available.</p>\n</body>\n</html>\n";
 
 // The page's own addresses are relative: below a path prefix it needs the slash at its end.

@@ -1,0 +1,16 @@
+# Finds the programs that build the dashboard. cmake/libraries.cmake includes this file, and reports what it lacks.
+find_program(CONEY_NODE NAMES node nodejs)
+find_program(CONEY_NPM npm)
+set(node_version "")
+if(CONEY_NODE)
+  execute_process(COMMAND ${CONEY_NODE} --version OUTPUT_VARIABLE node_version OUTPUT_STRIP_TRAILING_WHITESPACE)
+  string(REPLACE "v" "" node_version "${node_version}")
+endif()
+if(node_version VERSION_LESS 18)
+  coney_lacks("Node.js 18 or later, for the dashboard" "${node_version}" nodejs)
+  unset(CONEY_NODE CACHE)  # The next run looks again.
+endif()
+if(NOT EXISTS "${CONEY_NPM}")
+  coney_lacks("npm, for the dashboard" "" npm)
+  unset(CONEY_NPM CACHE)
+endif()
