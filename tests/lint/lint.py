@@ -77,6 +77,12 @@ def folder_flags(build: pathlib.Path) -> dict[str, list[str]]:
     return flags
 
 
+def llvm_program(name: str, build: pathlib.Path) -> str:
+    """Returns the program in the version of the build's compiler, which alone can read its precompiled headers."""
+    command = json.loads((build / "compile_commands.json").read_text())[0]["command"]
+    return name + re.findall(r"\bclang(?:\+\+)?(-\d+)? ", command)[0]
+
+
 def as_one(folders: list[list[str]], build: pathlib.Path) -> pathlib.Path:
     together = build / "lint" / (re.sub(r"\W", "_", folders[0][0]) + ".cc")
     together.write_text("".join(f'#include "{name}"\n' for folder in folders for name in folder))
@@ -88,8 +94,8 @@ def units(folders: list[list[str]], flags: tuple[str, ...], build: pathlib.Path)
     together = as_one(folders, build)
     if len(folders) == 1:
         return [together]
-    tried = subprocess.run(["clang++-14", "-fsyntax-only", "-ferror-limit=0", *flags, together], cwd=build,
-                           capture_output=True, text=True, check=False)
+    tried = subprocess.run([llvm_program("clang++", build), "-fsyntax-only", "-ferror-limit=0", *flags, together],
+                           cwd=build, capture_output=True, text=True, check=False)
     if tried.returncode == 0:
         return [together]
     faulty = " ".join(re.findall(r"\S+(?=: error:)", tried.stderr))
@@ -118,7 +124,7 @@ def tidy(names: list[str], build: pathlib.Path) -> bool:
 
     def check(flags: tuple[str, ...]) -> bool:
         """Marks a target by itself, so that one finding does not make the next run repeat all targets."""
-        results = [passes("clang-tidy-14", "--quiet", f"--config-file={ROOT / '.clang-tidy'}",
+        results = [passes(llvm_program("clang-tidy", build), "--quiet", f"--config-file={ROOT / '.clang-tidy'}",
                           f"--header-filter={only}", unit, "--", *flags, cwd=build)
                    for unit in units(targets[flags], flags, build)]
         for folder in targets[flags] if all(results) else []:

@@ -13,6 +13,7 @@ ROOT = Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build/coverage"
 FOLDERS = ["cluster", "replication", "queue", "shard", "stream", "topology"]
 WANTED_PERCENT = 90
+LLVM = os.environ.get("LLVM_SUFFIX", "")  # `./dev simulate coverage` gives the version of the compiler, such as -19.
 
 
 def simulate(first: int, seeds: int) -> Path:
@@ -23,13 +24,13 @@ def simulate(first: int, seeds: int) -> Path:
     # A seed that fails is reported, and does not end the measurement.
     command += ["--no-shrink", f"--failures={seeds}"]
     subprocess.run(command, env=os.environ | {"LLVM_PROFILE_FILE": str(runs / "%m.profraw")}, check=False)
-    subprocess.run(["llvm-profdata-14", "merge", "-sparse", "-o", profile, *runs.iterdir()], check=True)
+    subprocess.run([f"llvm-profdata{LLVM}", "merge", "-sparse", "-o", profile, *runs.iterdir()], check=True)
     return profile
 
 
 def llvm_cov(profile: Path, *arguments: str) -> str:
     folders = [str(ROOT / "broker" / folder) for folder in FOLDERS]
-    command = ["llvm-cov-14", *arguments, f"-instr-profile={profile}", str(BUILD / "bin/coney-sim"), *folders]
+    command = [f"llvm-cov{LLVM}", *arguments, f"-instr-profile={profile}", str(BUILD / "bin/coney-sim"), *folders]
     return subprocess.check_output(command, text=True)
 
 
