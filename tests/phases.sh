@@ -1,15 +1,15 @@
 # The phases of `./dev test`. `dev` sources this file and provides `need`, `build` and their like.
 #
-# A phase is a function `phase_NAME` and a row in one of the two tables. It installs and builds what it
-# needs, so it can run alone. Phases run one after the other, so no test shares the processors with
-# a compiler.
+# A phase is a function `phase_NAME` and a row in one of the three tables. It installs and builds what it
+# needs, so it can run alone. Phases run one after the other, apart from `waiting_phases`, so no test shares the
+# processors with a compiler. folders.sh says which files matter to each phase.
 
 gate_phases=(
   "format          clang-format on changed C++ sources"
   "build           the one build of the gate, with assertions"
   "lint            clang-tidy, ruff and eslint on changed files"
   "types           mypy and tsc"
-  "layers          the include graph, the calls to the system, and the tests of this runner"
+  "layers          the include graph, the calls to the system, and the tests of the build and of this runner"
   "unit            unit and property tests"
   "integration     brokers and a cluster with clients on their sockets"
   "simulator       whole clusters, Raft groups and crashes of one node in a simulation"
@@ -20,37 +20,45 @@ gate_phases=(
   "http            the HTTP API and who may use it, against RabbitMQ's recorded answers; coneyctl"
   "stomp           STOMP over raw sockets, without its timers and settings"
   "stream-wire     the stream protocol over raw sockets, without its timers and settings"
+  "golden          the data and the backups that release 0.4.0 has written"
   "browser         one test of the dashboard in Chromium"
   "cluster         three nodes under load that are killed in turn"
+)
+feature_phases=(
+  "build-asan      the one build for AddressSanitizer, UBSan and the fuzzers"
+  "asan            unit and integration tests under AddressSanitizer and UBSan"
+  "simulator-asan  simulated clusters under AddressSanitizer and UBSan"
+  "protocols-asan  the quick suites of all protocols and of HTTP under AddressSanitizer and UBSan"
+  "fuzz            10 seconds for each fuzzer"
 )
 further_phases=(
   "lint-all        clang-format and the linters on every file that they apply to"
   "release         the release build, which must print no warning"
   "simulator-long  more simulated clusters, and the check that each Raft rule is missed when left out"
   "crash-long      more kills of one node, under more load"
-  "clients         the wire suite and the client libraries, against the release build"
-  "mqtt-all        all of MQTT's suites: other people's tests, real clients, settings and restarts"
   "peers           shovels, federation, definitions and random programs with RabbitMQ; Prometheus"
-  "stomp-all       all of STOMP's suites: Ruby's tests, real clients, settings and a cluster"
-  "amqp10          AMQP 1.0: the tests of two Go clients, and tutorials with five more clients"
   "streams         the stream protocol: the Go client's tests, three more clients, settings and a cluster"
-  "dashboard       every test of the dashboard"
-  "nodes           the multi-node suites"
+  "mqtt-all        all of MQTT's suites: other people's tests, real clients, settings and restarts"
+  "clients         the wire suite and the client libraries, against the release build"
+  "amqp10          AMQP 1.0: the tests of two Go clients, and tutorials with five more clients"
+  "stomp-all       all of STOMP's suites: Ruby's tests, real clients, settings and a cluster"
   "healthy         Celery, Spring and MassTransit's traffic raise no finding in a rolling restart"
   "sameness        the wire suite, the recordings and random programs on three nodes"
+  "dashboard       every test of the dashboard"
+  "nodes           the multi-node suites"
   "upgrade         a cluster of the last release is upgraded under load, and taken back"
-  "pods            the container image under the operator's layout, the Helm chart and Compose"
-  "optimised       suites of all protocols, and kills, against the broker of the package"
-  "asan            unit and integration tests under AddressSanitizer and UBSan"
   "nodes-asan      some multi-node suites and the logins under AddressSanitizer and UBSan"
-  "simulator-asan  simulated clusters under AddressSanitizer and UBSan"
+  "protocols-tsan  the quick suites of all protocols with 16 shards, under ThreadSanitizer"
   "tsan            unit and integration tests under ThreadSanitizer"
   "nodes-tsan      some multi-node suites and the logins under ThreadSanitizer"
-  "fuzz            15 seconds for each fuzzer"
+  "pods            the container image under the operator's layout, the Helm chart and Compose"
+  "optimised       suites of all protocols, and kills, against the broker of the package"
 )
-last_release=508d7f83  # 0.3.0
-last_linted=0fabb7c6   # A commit whose files have passed the linters; the gate checks those that differ.
+waiting_phases=(peers streams mqtt-all clients amqp10 stomp-all healthy sameness)  # They run side by side.
+last_release=dce835a9  # 0.4.0
 
+source tests/marks.sh
+source tests/folders.sh
 source tests/runner/runner.sh
 
 # --- what phases share ---------------------------------------------------------------------------
@@ -58,14 +66,16 @@ source tests/runner/runner.sh
 # use PRESET [TARGET...]: builds the broker and the targets, and makes it the broker of the suites.
 use() {
   need_to_build "${test_packages[@]}"
-  need_programs "${node_programs[@]}"
-  [ "$1" = release ] || need "${clang_packages[@]}"
   build "$1" coney coneyctl "${@:2}"
   export CONEY_BINARY=$PWD/build/$1/bin/coney
 }
 
 use_gate() {
   use gate coney-crash coney-sim coney_storage_model_tests unit_and_integration_tests
+}
+
+use_sanitized() {
+  use sanitized coney-sim coney_storage_model_tests unit_and_integration_tests fuzzers
 }
 
 # ctest_label PRESET LABELS: counts each case of a GoogleTest program, and any other program as one.
@@ -92,7 +102,7 @@ suites() { # suites NAME...
 side_by_side() {
   local pids=() command n result=0
   for command in "$@"; do
-    eval "$command" >"$logs/$phase.${#pids[@]}.part" 2>&1 &
+    in_background eval "$command" >"$logs/$phase.${#pids[@]}.part" 2>&1
     pids+=($!)
   done
   for n in "${!pids[@]}"; do
@@ -100,6 +110,17 @@ side_by_side() {
     cat "$logs/$phase.$n.part"
     rm "$logs/$phase.$n.part"
   done
+  return $result
+}
+
+# Real clients on real sockets, with each protocol and each transport.
+quick_suites() {
+  need_for_suites wire amqp10-messages transports stomp management http_details
+  local result=0
+  side_by_side 'conformance/run wire' 'python3 -B conformance/mqtt/check.py --quick' \
+    'conformance/run stomp --script=--quick' || result=$?
+  side_by_side 'conformance/run amqp10-messages transports' 'python3 -B conformance/streams/check.py --quick' \
+    'conformance/run management http_details' || result=$?
   return $result
 }
 
@@ -150,6 +171,7 @@ phase_build() {
 
 phase_lint() {
   use_gate
+  need_clang clang-tidy
   tests/lint/lint.py build/gate --changed-since $last_linted
 }
 
@@ -221,6 +243,11 @@ phase_stream-wire() {
   python3 -B conformance/streams/check.py --quick
 }
 
+phase_golden() {
+  use gate
+  suites golden
+}
+
 phase_browser() {
   use gate
   browser_tests test/messages.test.mjs
@@ -231,10 +258,39 @@ phase_cluster() {
   python3 -B conformance/nodes/kills.py --only kill --faults 3
 }
 
+# --- a feature -----------------------------------------------------------------------------------
+
+phase_build-asan() {
+  use_sanitized
+}
+
+phase_asan() {
+  use sanitized unit_and_integration_tests
+  CTEST_PARALLEL_LEVEL=$((CTEST_PARALLEL_LEVEL + 1)) sanitized ctest_label sanitized 'unit|integration'
+}
+
+phase_simulator-asan() {
+  use sanitized coney-sim coney_storage_model_tests
+  sanitized ctest_label sanitized simulator
+  sanitized build/sanitized/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 12 --no-shrink
+  sanitized build/sanitized/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --streams --no-shrink
+  sanitized build/sanitized/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30 --shortage all
+}
+
+phase_protocols-asan() {
+  use sanitized
+  sanitized quick_suites
+}
+
+phase_fuzz() {
+  fuzz 10
+}
+
 # --- everything else -----------------------------------------------------------------------------
 
 phase_lint-all() {
   use_gate
+  need_clang clang-tidy
   format --check
   tests/lint/lint.py build/gate
 }
@@ -352,22 +408,14 @@ phase_optimised() {
   python3 -B conformance/nodes/kills.py --only kill --faults 5
 }
 
-phase_asan() {
-  use asan-ubsan unit_and_integration_tests
-  sanitized ctest_label asan-ubsan 'unit|integration'
-}
-
 phase_nodes-asan() {
-  use asan-ubsan coney-crash
+  use sanitized coney-crash
   sanitized suites_for_sanitizers
 }
 
-phase_simulator-asan() {
-  use asan-ubsan coney-sim coney_storage_model_tests
-  sanitized ctest_label asan-ubsan simulator
-  sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 12 --no-shrink
-  sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 4 --streams --no-shrink
-  sanitized build/asan-ubsan/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 30 --shortage all
+phase_protocols-tsan() {
+  use tsan
+  CONEY_SHARDS=16 sanitized quick_suites
 }
 
 phase_tsan() {
@@ -378,8 +426,4 @@ phase_tsan() {
 phase_nodes-tsan() {
   use tsan coney-crash
   sanitized suites_for_sanitizers
-}
-
-phase_fuzz() {
-  fuzz 15
 }

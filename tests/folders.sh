@@ -1,0 +1,58 @@
+# Which files matter to which phase. tests/runner/passes.sh uses these tables.
+
+# A phase's sources are all files but the manual. These are the files that it does not read either.
+unread_by() { # unread_by PHASE
+  case $1 in
+    format | lint | lint-all | types | layers) ;;
+    build* | release | unit | integration | simulator* | asan | tsan | fuzz) echo conformance mgmt-ui/web/test ;;
+    *) echo tests/{unit,property,integration,fuzz,sim,lint,layers} ;;
+  esac
+}
+
+# These parts of the manual are checked by a phase.
+also_read_by() { # also_read_by PHASE
+  case $1 in
+    unit | asan | tsan) echo docs/configuration.md ;;
+    pods) echo docs '*.md' ;;
+  esac
+}
+
+# `./dev test feature` runs a further phase when one of its folders has changed. A phase without folders
+# runs only in `./dev test all`.
+watched_by() { # watched_by PHASE
+  case $1 in
+    release) echo cmake CMakeLists.txt CMakePresets.json ;;
+    simulator-long) echo broker/{replication,queue,stream,topology} tests/sim ;;
+    crash-long) echo persistence broker/storage tests/crash ;;
+    clients)
+      echo amqp broker/{arguments,channel,client,connection,dead_letter,exchange,message,policy,rules,transport} \
+        {protocols,broker}/websocket conformance/{clients,transports,go,node,java,celery,amqp-tools,http-go,http-node}
+      ;;
+    mqtt-all)
+      echo {protocols,broker}/mqtt broker/mqtt_state \
+        conformance/{mqtt,mosquitto,gmqtt,mosquitto-clients,paho,mqtt-js}
+      ;;
+    stomp-all) echo {protocols,broker}/stomp conformance/{stomp,ruby-stomp,stomp-js,spring} ;;
+    amqp10)
+      echo {protocols,broker}/amqp10 broker/{amqp10_message,filter} \
+        conformance/{amqp10,rabbitmq-go,go-amqp,qpid-proton,rhea,qpid-jms,rabbitmq-java,rabbitmq-python}
+      ;;
+    streams)
+      echo protocols/stream broker/{stream,stream_protocol} \
+        conformance/{streams,stream-go,stream-java,rstream,stream-js,stream-nodes}
+      ;;
+    peers)
+      echo broker/{auth,bridge,definitions,login} mgmt-ui/api/prometheus \
+        conformance/{plugins,artemis,logins,rabbitmq,rabbitmqadmin,ansible,prometheus,programs}
+      ;;
+    healthy) echo broker/stats mgmt-ui/api/{findings,stats} conformance/healthy ;;
+    sameness) echo broker/queue conformance/sameness ;;
+    dashboard) echo mgmt-ui/web/{src,test} ;;
+    nodes)
+      echo broker/{cluster,replication,queue,server,shard,topology,trace} mgmt-ui/cli \
+        mgmt-ui/api/{alerts,backup,cluster,inbox,replay,search,watch} conformance/nodes
+      ;;
+    upgrade) echo broker/queue/wire broker/node_versions.h conformance/nodes/upgrade.py ;;
+    protocols-tsan) echo broker/{shard,storage} ;;
+  esac
+}

@@ -1,0 +1,86 @@
+# Remembers the sources with which each phase has passed. A pass is an empty file that is named for the
+# fingerprint of these sources, so it holds in every checkout and on every branch that has them.
+#
+# REQUIRES: `cache` names a folder, and `last_checked` a commit. `unread_by PHASE`, `also_read_by PHASE` and
+# `watched_by PHASE` print paths of the repository, separated by blanks.
+
+passes=$cache/passes/$(source /etc/os-release && echo "$ID-${VERSION_ID:-}")
+prose=(':!*.md' ':!docs' ':!tests/marks.sh')  # A change of these files alone repeats no phase.
+
+# in_snapshot GIT_ARGUMENT...: runs Git on the files as they were at the last take_snapshot.
+in_snapshot() {
+  GIT_INDEX_FILE=$snapshot git "$@"
+}
+
+# Notes the content of all files that Git does not ignore, in an index of its own.
+take_snapshot() {
+  cp -p "$(git rev-parse --git-path index)" "$snapshot"
+  git ls-files -z --modified --others --exclude-standard |
+    in_snapshot update-index --add --remove --replace --info-only -z --stdin
+}
+
+# sources_fingerprint PHASE: covers every file that can change the phase's result.
+sources_fingerprint() {
+  local unread also
+  read -r -a unread <<<"$(unread_by "$1" | xargs)"
+  read -r -a also <<<"$(also_read_by "$1" | xargs)"
+  {
+    in_snapshot ls-files --stage -- "${prose[@]}" "${unread[@]/#/:!}"
+    [ ${#also[@]} = 0 ] || in_snapshot ls-files --stage -- "${also[@]}"
+  } | sha256sum | cut -c -32
+}
+
+# watched_fingerprint PHASE: covers only the folders that the phase is there for.
+watched_fingerprint() {
+  # shellcheck disable=SC2046
+  in_snapshot ls-files --stage -- "${prose[@]}" $(watched_by "$1") | sha256sum | sed -E 's/(.{32}).*/watched-\1/'
+}
+
+fingerprints() { # fingerprints PHASE
+  sources_fingerprint "$1"
+  [ -z "$(watched_by "$1")" ] || watched_fingerprint "$1"
+}
+
+has_passed() { # has_passed PHASE
+  [ -e "$passes/$1/$(sources_fingerprint "$1")" ]
+}
+
+# has_changed_folders PHASE: whether its folders differ from the commit `last_checked`. They do if this
+# clone lacks that commit.
+has_changed_folders() {
+  local changed
+  [ -n "$(watched_by "$1")" ] || return 1
+  # shellcheck disable=SC2046
+  changed=$(in_snapshot diff-index --cached --name-only "$last_checked" -- "${prose[@]}" $(watched_by "$1")) || return 0
+  [ -n "$changed" ]
+}
+
+has_passed_with_folders() { # has_passed_with_folders PHASE
+  [ -e "$passes/$1/$(watched_fingerprint "$1")" ]
+}
+
+# forget_pass PHASE: a phase that starts, and then fails or is interrupted, has not passed.
+forget_pass() {
+  local fingerprint
+  for fingerprint in $(fingerprints "$1"); do
+    rm -f "$passes/$1/$fingerprint"
+  done
+}
+
+# remember_pass PHASE FINGERPRINTS: takes the fingerprints from before the phase. Nothing is known about
+# sources that were edited meanwhile.
+remember_pass() {
+  local fingerprint
+  take_snapshot
+  [ "$(fingerprints "$1")" = "$2" ] || { echo "== $1: its sources have changed meanwhile" && return; }
+  mkdir -p "$passes/$1"
+  find "$passes/$1" -type f -mtime +90 -delete
+  for fingerprint in $2; do
+    touch "$passes/$1/$fingerprint"
+  done
+  echo "$(date '+%F %R') at $(git describe --always --dirty)" >"$passes/$1/last"
+}
+
+last_pass() { # last_pass PHASE
+  cat "$passes/$1/last" 2>/dev/null || echo never
+}
