@@ -5,7 +5,6 @@
 
 #include "broker/message/message_draft.h"
 #include "broker/mqtt/mqtt_session.h"
-#include "broker/mqtt_state/mqtt_service.h"
 #include "broker/mqtt_state/retained_store.h"
 #include "broker/mqtt_state/session_queues.h"
 #include "broker/rules/access_rules.h"
@@ -212,11 +211,8 @@ void MqttPublisher::hold(const mqtt::Publish& publish, const ConvertedPublish& c
     held.awaits_store = false;
     route_stored();
   });
-  session_.service().with_retained(
-      session_.scope().vhost_name(),
-      [topic = converted.topic(), message = held.message, stored](RetainedStore& store) {
-        store.put(topic, message, stored);
-      });
+  session_.hold().with_retained([topic = converted.topic(), message = held.message, stored](
+                                    RetainedStore& store) { store.put(topic, message, stored); });
 }
 
 void MqttPublisher::route_stored() {
@@ -271,8 +267,7 @@ void MqttPublisher::after_own_messages(std::function<void()> then) {
 }
 
 void MqttPublisher::after_retained_messages(std::function<void()> then) {
-  session_.service().with_retained(
-      session_.scope().vhost_name(),
+  session_.hold().with_retained(
       [wake = session_.await<>(std::move(then))](RetainedStore& store) { store.after_puts(wake); });
 }
 

@@ -5,7 +5,6 @@
 
 #include "broker/arguments/mqtt_queues.h"
 #include "broker/mqtt/mqtt_session.h"
-#include "broker/mqtt_state/mqtt_service.h"
 #include "broker/mqtt_state/retained_store.h"
 
 namespace coney {
@@ -44,8 +43,7 @@ void RetainedFeed::ask(const Lookup& lookup, bool waits,
     then(std::move(page));
   };
   const std::string& vhost = session_.scope().vhost_name();
-  session_.service().with_retained(
-      vhost,
+  session_.hold().with_retained(
       [query = RetainedQuery{vhost, shown_topic(session_.config(), lookup.filter), lookup.from},
        answer = waits ? session_.await<Answer>(found) : session_.later<Answer>(found),
        follows_binding = state_->followed_requests != state_->requests](RetainedStore& store) {

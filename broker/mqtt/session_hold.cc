@@ -71,6 +71,14 @@ void SessionHold::release(std::vector<MessageRef> unrouted) {
       });
 }
 
+void SessionHold::with_retained(std::function<void(RetainedStore&)> task) {
+  session_.service().with_sessions(session_.scope().vhost_name(),
+                                   [nonce = nonce_, task = std::move(task)](SessionStore& store) {
+                                     if (RetainedStore* retained = store.retained_for(nonce))
+                                       task(*retained);
+                                   });
+}
+
 void SessionHold::save(std::function<void()> then) {
   constexpr std::size_t kMostUnsaved = 3 * std::size_t{UINT16_MAX};
   if (unsaved_.size() == kMostUnsaved)

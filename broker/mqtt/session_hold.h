@@ -14,6 +14,7 @@
 namespace coney {
 
 class MqttSession;
+class RetainedStore;
 
 // Is never 0, and cannot be guessed.
 std::uint64_t random_number();
@@ -32,6 +33,9 @@ class SessionHold {
   // overwrite newer ones. Returns false, and stops the parsing, until the claim is verified.
   bool is_verified();
 
+  // Runs `task` on the first shard, in order with the other requests of this connection. It does
+  // not run if the vhost has been deleted, which closes the connection.
+  void with_retained(std::function<void(RetainedStore&)> task);
   // See RetainedStore::is_full().
   bool is_retained_store_full() const {
     return is_retained_store_full_ && *is_retained_store_full_;

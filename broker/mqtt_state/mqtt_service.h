@@ -53,7 +53,6 @@ class MqttService {
   std::uint32_t stalls(std::chrono::steady_clock::time_point now) const;
   // Runs `task` on the first shard. Tasks of one thread run in order.
   void with_sessions(std::string vhost, std::function<void(SessionStore&)> task);
-  void with_retained(std::string vhost, std::function<void(RetainedStore&)> task);
 
  private:
   struct Stores {
@@ -61,6 +60,7 @@ class MqttService {
     std::shared_ptr<RetainedStore> retained;
   };
 
+  void with_retained(std::string vhost, std::function<void(RetainedStore&)> task);
   Stores& stores_of(const std::string& vhost);
   void keep_ticking();
   void find_stores();

@@ -79,7 +79,7 @@ void SessionStore::save(std::uint64_t nonce, const SessionRecord& record,
 
 void SessionStore::release(std::uint64_t nonce, std::optional<SessionRecord> last,
                            std::vector<MessageRef> unrouted) {
-  if (unrouted.empty()) return end_hold(nonce, std::move(last));
+  if (unrouted.empty() || !retained_for(nonce)) return end_hold(nonce, std::move(last));
   retained_->after_puts(
       table_.if_alive([this, nonce, last = std::move(last), unrouted = std::move(unrouted)] {
         for (const MessageRef& message : unrouted) {

@@ -56,6 +56,11 @@ class SessionStore {
   // its last messages, which still wait for the RetainedStore. They are routed before the will.
   void release(std::uint64_t nonce, std::optional<SessionRecord> last,
                std::vector<MessageRef> unrouted);
+  // Returns null if this store has not got that claim. A connection's requests name their vhost, so
+  // its last ones may reach the store of a new vhost with the same name.
+  RetainedStore* retained_for(std::uint64_t nonce) const {
+    return table_.holders.contains(nonce) ? retained_.get() : nullptr;
+  }
 
   // See MqttService.
   void list(std::function<void(std::optional<std::vector<SessionSummary>>)> then);
