@@ -214,7 +214,8 @@ void RetainedStore::go_on(const std::shared_ptr<Search>& search) {
   RetainedQuery& query = search->query;
   auto at = entries.lower_bound(query.from);
   for (; (at = find_match(entries, at, query.filter, search->steps)) != entries.end(); ++at) {
-    const auto& [topic, entry] = *at;
+    const std::string& topic = at->first;
+    const KeyedIndex::Entry& entry = at->second;
     if (search->is_full()) {
       search->page.next = topic;
       break;
@@ -225,7 +226,7 @@ void RetainedStore::go_on(const std::shared_ptr<Search>& search) {
       continue;
     }
     query.from = topic + '\0';
-    return log_->fetch(entry.position, [self = shared_from_this(), search, topic = topic,
+    return log_->fetch(entry.position, [self = shared_from_this(), search, topic,
                                         position = entry.position](const MessageRef& logged) {
       const KeyedIndex::Entry* now = self->log_->index().find(topic);
       if (!logged && now && now->position == position) return search->then(std::nullopt);

@@ -108,8 +108,8 @@ void Wills::send(const SendingPtr& sending) {
     const QueueId queue = find_queue_in(shard_, table_.vhost, name)->id;
     if (!queue.valid() || std::exchange(is_awaited, true)) continue;
     const auto answered = [this, alive = std::weak_ptr(table_.log), sending,
-                           name = name](PublishAnswer answer) {
-      if (!alive.expired()) take_answer(sending, name, answer.taken != 0);
+                           target = name](PublishAnswer answer) {
+      if (!alive.expired()) take_answer(sending, target, answer.taken != 0);
     };
     shard_.publish_to(queue, {sending->message}, answered);
   }

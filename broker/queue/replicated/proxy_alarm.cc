@@ -9,7 +9,7 @@ void ProxyAlarm::update(NodeNumber leader, std::span<const MemberId> needed_repl
   for (const auto& [node, reason] : links_.alarms()) {
     if (node == links_.self().node) continue;
     const bool has_replica = std::ranges::any_of(
-        needed_replicas, [node = node](MemberId id) { return node_of(id) == node; });
+        needed_replicas, [alarmed = node](MemberId id) { return node_of(id) == alarmed; });
     if (node == leader || (has_replica && links_.has_disk_alarm(node))) reason_ = reason;
   }
   if (reason_.empty()) unblock_all();
