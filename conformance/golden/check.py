@@ -5,7 +5,6 @@ import functools
 import json
 import pathlib
 import shutil
-import subprocess
 import sys
 import tarfile
 import tempfile
@@ -15,28 +14,28 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
 from conformance.golden import runs, sessions, trailers
-from conformance.golden.stage import CLUSTER_BACKUP, DATA, Node, Writing, running, single_node, three_nodes
+from conformance.golden.stage import CLUSTER_BACKUP, DATA, GoldenBroker, Writing, running, single_node, three_nodes
 
 CHECKS = (*runs.CHECKS, *trailers.CHECKS, *sessions.CHECKS)  # The docstring of each is its name.
 
 
-def open_data(stack: contextlib.ExitStack, files: pathlib.Path) -> list[Node]:
+def open_data(stack: contextlib.ExitStack, files: pathlib.Path) -> list[GoldenBroker]:
     (node,) = single_node()
     shutil.move(files, node.data)
     return stack.enter_context(running([node]))
 
 
-def reopen_data(stack: contextlib.ExitStack, files: pathlib.Path) -> list[Node]:
+def reopen_data(stack: contextlib.ExitStack, files: pathlib.Path) -> list[GoldenBroker]:
     """The second start reads what the first has made of the files."""
     (node,) = open_data(stack, files)
     expect(node.terminate(), [])
     return [node.restart()]
 
 
-def restore_cluster(stack: contextlib.ExitStack, files: pathlib.Path) -> list[Node]:
+def restore_cluster(stack: contextlib.ExitStack, files: pathlib.Path) -> list[GoldenBroker]:
     nodes = stack.enter_context(running(three_nodes(files)))
     for node in nodes:
-        subprocess.run([*node.tool(), "-q", "await_online_nodes", "3"], check=True)
+        node.ctl("await_online_nodes", "3")
     return nodes
 
 
@@ -44,10 +43,10 @@ class Reading(contextlib.ExitStack):
     """The brokers on one copy of an archive. The checks run in order, and some consume what they read."""
 
     def __init__(self, name: str, archive: pathlib.Path,
-                 start: Callable[[contextlib.ExitStack, pathlib.Path], list[Node]]) -> None:
+                 start: Callable[[contextlib.ExitStack, pathlib.Path], list[GoldenBroker]]) -> None:
         super().__init__()
         self.archive, self.start = archive, start
-        self.nodes: list[Node] = []
+        self.nodes: list[GoldenBroker] = []
         check(f"{name}: the broker starts")(self.begin)
         for number, function in enumerate(CHECKS):
             check(f"{name}: {function.__doc__}")(functools.partial(self.read, number, function))
@@ -61,7 +60,7 @@ class Reading(contextlib.ExitStack):
         self.writing = Writing(**json.loads((folder / "writing.json").read_text()))
         self.nodes = self.start(self, folder / "files")
 
-    def read(self, number: int, function: Callable[[Node, Writing], None]) -> None:
+    def read(self, number: int, function: Callable[[GoldenBroker, Writing], None]) -> None:
         assert self.nodes, "the broker has not started"
         function(self.nodes[number % len(self.nodes)], self.writing)
 

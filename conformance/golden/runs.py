@@ -5,7 +5,7 @@ from conformance.streams.client import publish_frame
 from conformance.streams.frames import FIRST, LAST, Code, amqp_data, blob, from_offset, gzip_batch, string
 from conformance.waiting import until
 
-from .stage import PARTS, Node, Writing
+from .stage import PARTS, GoldenBroker, Writing
 
 STREAM = "runs"
 PER_PART = 12  # messages
@@ -20,7 +20,7 @@ def body(part: str, number: int) -> bytes:
 BODIES = [body(part, number) for part in PARTS for number in range(PER_PART)]
 
 
-def write(node: Node, part: str, _: Writing) -> None:
+def write(node: GoldenBroker, part: str, _: Writing) -> None:
     """Writes a run of five entries, a batch of five with gzip, and two entries that have a filter value each."""
     messages, first = [amqp_data(body(part, number)) for number in range(PER_PART)], FIRST_IDS[part]
     with node.stream() as client:
@@ -37,7 +37,7 @@ def write(node: Node, part: str, _: Writing) -> None:
         until("the stored offset", lambda: client.stored(STREAM, "moving reader") == OFFSETS[part])
 
 
-def messages(node: Node, writing: Writing) -> None:
+def messages(node: GoldenBroker, writing: Writing) -> None:
     """stream clients get each message at its offset, in the chunks and with the times of its publishing"""
     with node.stream() as client:
         expect(client.subscribe(STREAM), Code.OK)
@@ -50,21 +50,21 @@ def messages(node: Node, writing: Writing) -> None:
     expect([chunk.offset for chunk in chunks if not writing.began <= chunk.time <= writing.ended], [])
 
 
-def positions(node: Node, _: Writing) -> None:
+def positions(node: GoldenBroker, _: Writing) -> None:
     """a stream client can begin in the middle of a run, and at the last one"""
     for start, offset in (from_offset(3), 0), (from_offset(19), 17), (LAST, 23):
         with node.stream() as client:
             expect((client.subscribe(STREAM, start), client.chunk().offset), (Code.OK, offset))
 
 
-def filters(node: Node, _: Writing) -> None:
+def filters(node: GoldenBroker, _: Writing) -> None:
     """runs have their filter values"""
     with node.stream() as client:
         expect(client.subscribe(STREAM, FIRST, 0, 100, **{"filter.0": "blue"}), Code.OK)
         expect(client.read_up_to(23), {offset: amqp_data(BODIES[offset]) for offset in (11, 23)})
 
 
-def unpacked(node: Node, _: Writing) -> None:
+def unpacked(node: GoldenBroker, _: Writing) -> None:
     """a consumer of AMQP 0-9-1 gets each message of a run at its offset"""
     with node.amqp() as client:
         client.call("basic.qos", prefetch_count=100)
@@ -73,7 +73,7 @@ def unpacked(node: Node, _: Writing) -> None:
     expect([(each.properties["headers"]["x-stream-offset"]["v"], each.body) for each in got], list(enumerate(BODIES)))
 
 
-def tracking(node: Node, _: Writing) -> None:
+def tracking(node: GoldenBroker, _: Writing) -> None:
     """stored offsets and publishing ids are kept, and a repeated id is not stored again"""
     with node.stream() as client:
         expect([client.stored(STREAM, f"{name} reader") for name in (*PARTS, "moving", "unknown")],

@@ -7,7 +7,7 @@ from conformance.checks import expect
 from conformance.mqtt.client import NO_LOCAL, RETAIN_AS_PUBLISHED, Client
 from conformance.mqtt.packets import V5, V311, Kind, Packet, Reason, Will
 
-from .stage import PARTS, Node, Writing
+from .stage import PARTS, GoldenBroker, Writing
 from .trailers import OF_MQTT
 
 # A start begins these times anew.
@@ -16,7 +16,7 @@ LASTING: dict[str, Any] = {"clean": False, "session_expiry": DAY}
 TEN_YEARS = 3650 * DAY  # No message can have a longer expiry.
 
 
-def write(node: Node, part: str, writing: Writing) -> None:
+def write(node: GoldenBroker, part: str, writing: Writing) -> None:
     with node.mqtt("publisher") as publisher:
         _write_subscribers(node, publisher, part)
         _write_retained(publisher, part)
@@ -24,7 +24,7 @@ def write(node: Node, part: str, writing: Writing) -> None:
     _write_wills(node, part)
 
 
-def _resumed(node: Node, client_id: str, version: int = V5) -> Client:
+def _resumed(node: GoldenBroker, client_id: str, version: int = V5) -> Client:
     client = node.mqtt(client_id, version, **LASTING)
     assert client.connack.session_present, f"the session of {client_id} is not present"
     return client
@@ -34,7 +34,7 @@ def _content(message: Packet) -> tuple[str, str, int, bool, dict[str, Any]]:
     return message.topic, message.payload.decode(), message.qos, message.retain, message.properties
 
 
-def _write_subscribers(node: Node, publisher: Client, part: str) -> None:
+def _write_subscribers(node: GoldenBroker, publisher: Client, part: str) -> None:
     reader = node.mqtt(f"{part}-reader", **LASTING)
     reader.subscribe(f"{part}/v1.2/+", 2 | NO_LOCAL | RETAIN_AS_PUBLISHED, subscription_ids=7)
     reader.subscribe(f"{part}/qos0", 0).subscribe(f"{part}/left").unsubscribe(f"{part}/left")
@@ -47,7 +47,7 @@ def _write_subscribers(node: Node, publisher: Client, part: str) -> None:
     expect(publisher.publish(f"{part}/v1.2/b", f"{part} queued 2", 2, retain=True), 0)
 
 
-def queued(node: Node, _: Writing) -> None:
+def queued(node: GoldenBroker, _: Writing) -> None:
     """sessions are present, and have their queued messages with topic, QoS, retain flag and properties"""
     for part in PARTS:
         first, second = (f"{part}/v1.2/a", f"{part} queued 1"), (f"{part}/v1.2/b", f"{part} queued 2")
@@ -65,7 +65,7 @@ def queued(node: Node, _: Writing) -> None:
             expect(client.connack.session_present, False)
 
 
-def subscriptions(node: Node, _: Writing) -> None:
+def subscriptions(node: GoldenBroker, _: Writing) -> None:
     """sessions have their subscriptions, with their options"""
     for part in PARTS:
         with (_resumed(node, f"{part}-reader") as reader, _resumed(node, f"{part}-member") as member,
@@ -79,7 +79,7 @@ def subscriptions(node: Node, _: Writing) -> None:
             expect(_content(member.take()), (f"{part}/v1.2/a", "new", 1, False, {}))
 
 
-def _write_qos2(node: Node, part: str) -> int:
+def _write_qos2(node: GoldenBroker, part: str) -> int:
     """Leaves a receiver that owes PUBCOMP for the returned id, and a sender that owes PUBREL for the next message."""
     with node.mqtt(f"{part}-receiver", **LASTING) as receiver, node.mqtt(f"{part}-sender", **LASTING) as sender:
         receiver.subscribe(f"{part}/once", 2)
@@ -93,7 +93,7 @@ def _write_qos2(node: Node, part: str) -> int:
     return released
 
 
-def qos2(node: Node, writing: Writing) -> None:
+def qos2(node: GoldenBroker, writing: Writing) -> None:
     """both sides of QoS 2 continue where they were"""
     for part in PARTS:
         with _resumed(node, f"{part}-sender") as sender:
@@ -105,14 +105,14 @@ def qos2(node: Node, writing: Writing) -> None:
             expect(receiver.rest_texts(), [f"{part} not released", "new"])
 
 
-def _write_wills(node: Node, part: str) -> None:
+def _write_wills(node: GoldenBroker, part: str) -> None:
     will = Will(f"wills/{part}", f"{part} will", 1, True, OF_MQTT)
     node.connected.append(node.mqtt(f"{part}-connected", will=will, **LASTING))
     delayed = Will(f"delayed/{part}", f"{part} delayed will", 1, True, {"will_delay": DAY})
     node.mqtt(f"{part}-gone", will=delayed, **LASTING).disconnect(Reason.WITH_WILL)
 
 
-def wills(node: Node, _: Writing) -> None:
+def wills(node: GoldenBroker, _: Writing) -> None:
     """the wills of the clients that were connected are published"""
     for part in PARTS:
         with node.mqtt("watcher") as watcher:
@@ -120,7 +120,7 @@ def wills(node: Node, _: Writing) -> None:
             expect(_content(watcher.take()), (f"wills/{part}", f"{part} will", 1, True, OF_MQTT))
 
 
-def delayed_wills(node: Node, _: Writing) -> None:
+def delayed_wills(node: GoldenBroker, _: Writing) -> None:
     """delayed wills still wait"""
     for part in PARTS:
         session = node.target.http("GET", "coney", "mqtt", "clients", "/", f"{part}-gone")
@@ -140,7 +140,7 @@ def _write_retained(publisher: Client, part: str) -> None:
     publisher.publish(f"expiring/{part}", f"{part} expiring", retain=True, message_expiry=TEN_YEARS)
 
 
-def retained(node: Node, _: Writing) -> None:
+def retained(node: GoldenBroker, _: Writing) -> None:
     """retained messages have their QoS and properties, and replaced and removed ones are gone"""
     for part in PARTS:
         with node.mqtt("watcher") as client:
@@ -152,7 +152,7 @@ def retained(node: Node, _: Writing) -> None:
             expect(client.rest(), [])
 
 
-def expiry(node: Node, writing: Writing) -> None:
+def expiry(node: GoldenBroker, writing: Writing) -> None:
     """the expiry of a retained message counts from its publishing"""
     def left(published: int) -> float:
         return min(TEN_YEARS, published / 1000 + TEN_YEARS - time.time())

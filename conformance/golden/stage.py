@@ -33,7 +33,7 @@ class Writing:
     released: dict[str, int] = dataclasses.field(default_factory=dict)  # The packet id of each part's open PUBREL.
 
 
-class Node(Broker):
+class GoldenBroker(Broker):
     def __init__(self, settings: Sequence[str], backup: pathlib.Path | None) -> None:
         super().__init__(settings=["cluster_name = golden", *settings], listeners=["mqtt", "stream"])
         self.data, self.backup = self.directory / "data", backup
@@ -61,19 +61,19 @@ class Node(Broker):
         return client
 
 
-def single_node() -> list[Node]:
-    return [Node(["nodename = rabbit@localhost"], None)]
+def single_node() -> list[GoldenBroker]:
+    return [GoldenBroker(["nodename = rabbit@localhost"], None)]
 
 
-def three_nodes(backup: pathlib.Path | None = None) -> list[Node]:
+def three_nodes(backup: pathlib.Path | None = None) -> list[GoldenBroker]:
     hosts = [f"127.0.0.{number}" for number in (1, 2, 3)]
     shared = [f"cluster_formation.classic_config.nodes.{n} = rabbit@{host}" for n, host in enumerate(hosts, 1)]
     shared += ["cluster.secret = conformance", f"cluster.port = {free_port()}", "mqtt.durable_queue_type = quorum"]
-    return [Node([*shared, f"nodename = rabbit@{host}", f"cluster.ip = {host}"], backup) for host in hosts]
+    return [GoldenBroker([*shared, f"nodename = rabbit@{host}", f"cluster.ip = {host}"], backup) for host in hosts]
 
 
 @contextlib.contextmanager
-def running(nodes: list[Node]) -> Iterator[list[Node]]:
+def running(nodes: list[GoldenBroker]) -> Iterator[list[GoldenBroker]]:
     try:
         start_together(nodes)
         yield nodes

@@ -8,7 +8,7 @@ from conformance.amqp10.client import FROM_FIRST, Client, Received, at_exchange,
 from conformance.checks import expect
 from conformance.waiting import until
 
-from .stage import PARTS, Node, Writing
+from .stage import PARTS, GoldenBroker, Writing
 
 KINDS = ("classic", "quorum", "stream")
 DURABLE = b"\0\x53\x70\xc0\2\1\x41"
@@ -29,7 +29,7 @@ def bare_messages(part: str) -> list[bytes]:
     return [subject + application + body for body in (data_and_footer, value, sequence)]
 
 
-def write(node: Node, part: str, _: Writing) -> None:
+def write(node: GoldenBroker, part: str, _: Writing) -> None:
     with node.amqp10() as client:
         for kind in KINDS:
             for queue, exchange, key in (f"bare.{kind}", "amq.direct", "bare"), (f"mqtt.{kind}", "amq.topic", "v1.#"):
@@ -47,7 +47,7 @@ def _send(client: Client, address: str, bare: bytes) -> None:
     expect(client.sender(address).send(DURABLE + ANNOTATIONS + bare), "accepted")
 
 
-def _write_dead_letter(node: Node, client: Client, part: str) -> None:
+def _write_dead_letter(node: GoldenBroker, client: Client, part: str) -> None:
     client.declare("dead", "quorum")
     client.declare(f"work.{part}", "classic", {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"})
     _send(client, at_queue(f"work.{part}"), bare_messages(part)[0])
@@ -69,7 +69,7 @@ def _write_annotated(client: Client, part: str) -> None:
     expect(receiver.grant(1).take(1, None)[0].message.annotations["x-opt-reason"], f"{part} annotation")
 
 
-def _read(node: Node, queue: str, count: int) -> list[Received]:
+def _read(node: GoldenBroker, queue: str, count: int) -> list[Received]:
     with node.amqp10() as client:
         receiver = client.receiver(at_queue(queue), FROM_FIRST if queue.endswith("stream") else None)
         got = receiver.grant(count).take(count)
@@ -87,7 +87,7 @@ def _annotations_before(bare: bytes, received: Received) -> dict[str, Any]:
     return annotations
 
 
-def bare(node: Node, _: Writing) -> None:
+def bare(node: GoldenBroker, _: Writing) -> None:
     """queues of each type have the bare messages of AMQP 1.0 byte for byte, and their annotations"""
     sent = [message for part in PARTS for message in bare_messages(part)]
     for kind in KINDS:
@@ -96,7 +96,7 @@ def bare(node: Node, _: Writing) -> None:
             expect(_annotations_before(message, got), {"x-exchange": "amq.direct", "x-routing-key": "bare"} | of_stream)
 
 
-def dead_letters(node: Node, writing: Writing) -> None:
+def dead_letters(node: GoldenBroker, writing: Writing) -> None:
     """a dead letter of AMQP 1.0 has its bare message, its new key, and the cause and the time of its death"""
     for part, got in zip(PARTS, _read(node, "dead", len(PARTS)), strict=True):
         annotations = _annotations_before(bare_messages(part)[0], got)
@@ -106,7 +106,7 @@ def dead_letters(node: Node, writing: Writing) -> None:
         expect(writing.began <= death["first-time"] == death["last-time"] <= writing.ended, True)
 
 
-def annotated(node: Node, _: Writing) -> None:
+def annotated(node: GoldenBroker, _: Writing) -> None:
     """a quorum queue has the annotations that a consumer has added"""
     for part in PARTS:
         (got,) = _read(node, f"annotated.{part}", 1)
@@ -114,7 +114,7 @@ def annotated(node: Node, _: Writing) -> None:
         expect((got.message.first_acquirer, got.message.delivery_count > 0), (False, True))
 
 
-def from_mqtt(node: Node, _: Writing) -> None:
+def from_mqtt(node: GoldenBroker, _: Writing) -> None:
     """queues of each type have the messages of MQTT 5 with their properties"""
     for kind in KINDS:
         with node.amqp() as client:

@@ -17,7 +17,16 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 from conformance.broker import binary
 from conformance.checks import expect
 from conformance.golden import runs, sessions, trailers
-from conformance.golden.stage import CLUSTER_BACKUP, DATA, PARTS, Node, Writing, running, single_node, three_nodes
+from conformance.golden.stage import (
+    CLUSTER_BACKUP,
+    DATA,
+    PARTS,
+    GoldenBroker,
+    Writing,
+    running,
+    single_node,
+    three_nodes,
+)
 from conformance.waiting import until
 
 # Each of these texts follows the name of a part in some body.
@@ -26,7 +35,7 @@ MARKS = ("run 0", "bare", "properties", "queued 1", "not released", "will", "ret
 LEFT_OUT = ("history.sqlite*", "audit.sqlite*", "lock", "reserve", "*.spare")
 
 
-def retire_first_log_file(nodes: list[Node]) -> None:
+def retire_first_log_file(nodes: list[GoldenBroker]) -> None:
     logs = [min(node.data.glob("wal/*.wal")) for node in nodes]
     with nodes[0].amqp() as client:
         client.call("queue.declare", queue="filler", durable=True, arguments={"x-queue-type": "quorum"})
@@ -42,7 +51,7 @@ def retire_first_log_file(nodes: list[Node]) -> None:
         client.call("queue.delete", queue="filler")
 
 
-def fill(nodes: list[Node]) -> Writing:
+def fill(nodes: list[GoldenBroker]) -> Writing:
     writing = Writing(began=time.time_ns() // 1_000_000)
     for part in PARTS:
         for number, subject in enumerate((runs, trailers, sessions)):
