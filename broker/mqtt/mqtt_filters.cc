@@ -156,8 +156,8 @@ mqtt::Reason MqttFilters::add_share(const mqtt::Subscribe::Item& item) {
   std::vector<SharedSubscription>& shares = session_.hold().record().shares;
   const auto known = std::ranges::find(shares, item.filter, &SharedSubscription::filter);
   if (known == shares.end() && shares.size() == kMostShares) return mqtt::Reason::kQuotaExceeded;
-  (known == shares.end() ? shares.emplace_back() : *known) = {std::string(item.filter),
-                                                              item.options};
+  (known == shares.end() ? shares.emplace_back() : *known) =
+      SharedSubscription{std::string(item.filter), item.options};
   request_->changes_shares = true;
   return static_cast<mqtt::Reason>(item.options.qos);
 }
