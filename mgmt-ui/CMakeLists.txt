@@ -17,11 +17,13 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS api/*.cc)
 add_library(coney_management STATIC ${sources})
 target_link_libraries(coney_management PUBLIC coney_broker PRIVATE coney_web)
 coney_compiled_plainly(coney_management)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  # GCC 12 sees a coroutine's memory freed by another's rules. In a batch, it also takes the file
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # GCC sees a coroutine's memory freed by another's rules. In a batch, it also takes the file
   # for a header, in which a coroutine's frame must not have local types.
   set_source_files_properties(api/server/session.cc PROPERTIES COMPILE_OPTIONS
     "-Wno-mismatched-new-delete;-Wno-subobject-linkage")
+  # GCC 14 takes an empty std::optional for an uninitialized one.
+  set_source_files_properties(api/alerts/current_findings.cc PROPERTIES COMPILE_OPTIONS -Wno-maybe-uninitialized)
 endif()
 coney_batch(coney_management resources api/resources)  # It makes the rows of long lists.
 coney_batch(coney_management tables api/stats api/directory api/listing api/prometheus)

@@ -10,7 +10,8 @@ namespace coney {
 std::optional<std::uint64_t> ExpiryClock::longest_stay(const MessageLane& lane,
                                                        const Message& message) const {
   if (relays_) return longest_delay_step(lanes_.level(lane));
-  auto ttl = has_expiration(message) ? message_expiration(message) : std::nullopt;
+  std::optional<std::int64_t> ttl;
+  if (has_expiration(message)) ttl = message_expiration(message);
   if (!ttl && was_set_back_) ttl = longest_ttl_;
   if (declared_ttl_ && (!ttl || *declared_ttl_ < *ttl)) ttl = declared_ttl_;
   return ttl ? std::optional(static_cast<std::uint64_t>(*ttl)) : std::nullopt;
