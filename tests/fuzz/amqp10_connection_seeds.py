@@ -1,4 +1,4 @@
-"""The seeds of the fuzzer amqp10_connection, which make_seeds.py writes. See amqp10_connection_entry.h."""
+"""The seeds of the fuzzer amqp10_connection, which make_seeds.py writes. See harness/amqp10_dialect.cc."""
 import struct
 
 OPEN, BEGIN, ATTACH, FLOW, TRANSFER, DISPOSITION, DETACH, END, CLOSE = range(0x10, 0x19)
@@ -123,3 +123,8 @@ def conversations():
                      management(("PUT", "/queues/s", {"durable": True, "arguments": {"x-queue-type": "stream"}})) +
                      attach(2, target=["/queues/s"]) + transfer(2, 1, message()) +
                      attach(3, ["/queues/s", *[None] * 6, filters]) + flow(3, 5, drain=True) + PAUSE)
+    yield "quorum", (OPENED +
+                     management(("PUT", "/queues/q", {"durable": True, "arguments": {"x-queue-type": "quorum"}})) +
+                     attach(2, target=["/queues/q"]) + transfer(2, 1, message()) + transfer(2, 2, message()) +
+                     attach(3, ["/queues/q"]) + flow(3, 5) + PAUSE + settle(1, ACCEPTED) + settle(2, MODIFIED, True))
+    yield "far", OPENED + attach(0, target=["/queues/far"]) + transfer(0, 0, message()) + PAUSE

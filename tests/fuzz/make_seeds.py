@@ -12,6 +12,8 @@ import amqp10_connection_seeds
 import amqp10_request_seeds
 import amqp10_seeds
 import bridge_client_seeds
+import mqtt_connection_seeds
+import stomp_connection_seeds
 import stream_connection_seeds
 import stream_frames_seeds
 import stream_run_seeds
@@ -196,7 +198,8 @@ def handshake(mechanism=b"PLAIN", response=b"\x00guest\x00guest", vhost=b"/", se
 
 
 CLOSE = call(0, 10, 50, struct.pack(">H", 200) + short(b"") + b"\x00\x00\x00\x00")
-OPENED, FAR = 1, 2  # the flags of tests/fuzz/connection_entry.h
+OPENED, FAR = 1, 2  # the flags of tests/fuzz/harness/dialect.h
+PAUSE = frame(8, 0, b"")
 
 
 def logins():
@@ -231,7 +234,8 @@ def deliveries():
                   + get(1, b"far") + call(1, 50, 30, RESERVED + short(b"far") + b"\x00")
                   + call(1, 50, 40, RESERVED + short(b"far") + b"\x01"))
     yield "direct-reply", (consume(1, b"amq.rabbitmq.reply-to", b"", 2) + publish(
-        1, b"", b"far", b"ask", 0, 0x0600, short(b"1") + short(b"amq.rabbitmq.reply-to")) * 2)
+        1, b"", b"far", b"ask", 0, 0x0600, short(b"1") + short(b"amq.rabbitmq.reply-to")) * 2
+        + PAUSE)
     yield "exclusive", (declare(1, b"", 4) + consume(1, b"", b"only", 4)
                         + publish(1, b"", b"", b"x", 1) + consume(1, b"far", b"c", 4))
     yield "priority", (declare(1, b"q", 8) + consume(1, b"q", b"a", 0, table(
@@ -240,6 +244,12 @@ def deliveries():
     yield "global-qos", (declare(1, b"q") + call(1, 60, 10, struct.pack(">IHB", 0, 1, 1))
                          + consume(1, b"q", b"a") + consume(1, b"q", b"b")
                          + publish(1, b"", b"q", b"x") * 3 + settle(1, 80, 0, 1))
+    for kind in (b"classic", b"quorum", b"stream"):
+        yield "stored-" + kind.decode(), (
+            declare(1, b"q", 2, table((b"x-queue-type", b"S" + long(kind)))) + call(1, 85, 10, b"\x00")
+            + call(1, 60, 10, struct.pack(">IHB", 0, 2, 0)) + consume(1, b"q", b"c")
+            + publish(1, b"", b"q", b"kept", 0, 0x1000, b"\x02") * 3 + PAUSE
+            + settle(1, 80, 1, 0) + settle(1, 120, 2, 2))
     yield "dropped", declare(1, b"q") + publish(1, b"", b"q", b"x") * 2 + consume(1, b"q", b"c")
 
 
@@ -596,7 +606,9 @@ def searches() -> list[tuple[str, bytes]]:
 def main():
     for target, seeds in (("frame", frames()), ("table", tables()),
                           ("properties", properties()), ("methods", methods()),
-                          ("connection", connections()), ("stomp", stomp()), ("stomp_connection", stomp()),
+                          ("connection", connections()), ("stomp", stomp()),
+                          ("stomp_connection", stomp_connection_seeds.conversations()),
+                          ("mqtt_connection", mqtt_connection_seeds.conversations()),
                           ("amqp10_connection", amqp10_connection_seeds.conversations()),
                           ("stream_connection", stream_connection_seeds.conversations()),
                           ("stream_frames", stream_frames_seeds.frames()),

@@ -1,4 +1,4 @@
-"""The seeds of the fuzzer stream_connection, which make_seeds.py writes. See stream_connection_entry.h."""
+"""The seeds of the fuzzer stream_connection, which make_seeds.py writes. See harness/stream_dialect.cc."""
 import gzip
 import struct
 

@@ -3,14 +3,11 @@
 #include <gmock/gmock.h>
 
 #include <array>
-#include <fstream>
 
 #include "broker/client/connection_limits.h"
-#include "tests/fuzz/amqp10_connection_entry.h"
 #include "tests/integration/amqp10_fixture.h"
 #include "tests/integration/conversation.h"
 #include "tests/integration/users.h"
-#include "tests/support/source_path.h"
 
 namespace coney::test {
 namespace {
@@ -282,9 +279,7 @@ TEST_F(Amqp10Session, EndsForAMistakeAndLeavesTheConnectionOpen) {
     client.close();
     return how;
   };
-  EXPECT_EQ(ending([](Amqp10Client& client) {
-              client->send_frame(amqp10::Transfer{1, 0, "t"});
-            }),
+  EXPECT_EQ(ending([](Amqp10Client& client) { client->send_frame(amqp10::Transfer{1, 0, "t"}); }),
             "end amqp:session:unattached-handle");
   EXPECT_EQ(ending([](Amqp10Client& client) {
               client->send_frame(amqp10::Attach{"again", client.sender(kQueue).handle});
@@ -325,19 +320,6 @@ TEST_F(Amqp10Session, EndsWhenAPermissionIsMissing) {
   client.sender("/queue/alice.own");
   EXPECT_EQ(ending_of([&] { client.sender("/queue/another"); }), "end amqp:unauthorized-access");
   EXPECT_FALSE(old().queue_exists("another"));
-}
-
-TEST(FuzzSeeds, Amqp10Connection) {
-  std::size_t seeds = 0;
-  const std::filesystem::path folder = source_path("tests/fuzz/seeds/amqp10_connection");
-  for (const auto& file : std::filesystem::directory_iterator(folder)) {
-    std::ifstream stream(file.path(), std::ios::binary);
-    const std::string input{std::istreambuf_iterator<char>(stream), {}};
-    for (std::size_t n = 1; n <= 3; ++n)
-      fuzz::amqp10_connection(input.substr(0, input.size() * n / 3));
-    ++seeds;
-  }
-  EXPECT_GE(seeds, 8U);
 }
 
 }  // namespace

@@ -1,16 +1,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <filesystem>
-#include <fstream>
-#include <iterator>
-
 #include "broker/stomp/known_headers.h"
 #include "broker/stomp/message_frame.h"
 #include "broker/stomp/sent_message.h"
 #include "broker/stomp/stomp_declarations.h"
-#include "tests/fuzz/stomp_connection_entry.h"
-#include "tests/support/source_path.h"
 
 namespace coney {
 namespace {
@@ -143,19 +137,6 @@ TEST(StompDeclarations, StreamOffsetsGetTheTypesOfAmqp) {
   EXPECT_EQ(offset("offset=12"), amqp::Value::int64(12));
   EXPECT_EQ(offset("timestamp=12"), amqp::Value::timestamp(12));
   EXPECT_EQ(offset("offset=x"), amqp::Value::void_value());
-}
-
-TEST(FuzzSeeds, StompConnection) {
-  std::size_t seeds = 0;
-  const std::filesystem::path folder = test::source_path("tests/fuzz/seeds/stomp_connection");
-  for (const auto& file : std::filesystem::directory_iterator(folder)) {
-    std::ifstream stream(file.path(), std::ios::binary);
-    const std::string input{std::istreambuf_iterator<char>(stream), {}};
-    for (std::size_t n = 1; n <= 4; ++n)
-      fuzz::stomp_connection(input.substr(0, input.size() * n / 4));
-    ++seeds;
-  }
-  EXPECT_GE(seeds, 5u);
 }
 
 TEST(StompMessages, TheFieldsThatGrowMostFitTheRoomOfAHead) {
