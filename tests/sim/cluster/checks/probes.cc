@@ -32,8 +32,8 @@ void probe(World& world, Node& node, const Queues& queues, Probes& probes) try {
 // With a TTL of 0, a message is owed to a consumer only if that has room for it at that moment.
 void check_consumers_get(const Probes& probes) {
   for (const auto& [queue, id] : probes) {
-    const auto is_settled = [queue = queue, id = id] {
-      return queue->serving_consumers == 0 || queue->copies[id].deliveries != 0;
+    const auto is_settled = [probed = queue, message = id] {
+      return probed->serving_consumers == 0 || probed->copies[message].deliveries != 0;
     };
     if (queue->limits.any() || queue->shovelled_to || becomes_true(30s, is_settled)) continue;
     if (queue->last_delivery_at > now() - 1s) continue;  // It still has a backlog.
