@@ -45,13 +45,11 @@ void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* befo
   if (!is_client_id(key)) return wills_.on_change(key, before, now);
   const SessionRecord old = record_of(before), record = record_of(now);
   table_.shares.change(old.shares, record.shares);
+  // A claim that loses before it is granted tries again, and closes the winner's connection.
   const auto holder = before ? table_.holders.find(before->version.nonce) : table_.holders.end();
-  if (holder != table_.holders.end() && (!now || now->version.nonce != before->version.nonce)) {
+  if (holder != table_.holders.end() && holder->second.epoch != 0 &&
+      (!now || now->version.nonce != before->version.nonce))
     close_connection(old);
-    // A claim that is not granted yet must not try again. Another node may have read its record and
-    // be closing its connection, so both the claim and the winner would be closed.
-    if (holder->second.epoch == 0) table_.holders.erase(holder);
-  }
   endings_.watch(std::string(key), now, record);
 }
 
