@@ -9,10 +9,10 @@ unread_by() { # unread_by PHASE
   esac
 }
 
-# These parts of the manual are checked by a phase.
+# A phase reads these files all the same.
 also_read_by() { # also_read_by PHASE
   case $1 in
-    unit | asan | tsan) echo docs/configuration.md ;;
+    unit | asan | tsan) echo docs/configuration.md conformance/replay/golden ;;
     pods) echo docs '*.md' ;;
   esac
 }
@@ -47,12 +47,12 @@ watched_by() { # watched_by PHASE
       ;;
     healthy) echo broker/stats mgmt-ui/api/{findings,stats} conformance/healthy ;;
     sameness) echo broker/queue conformance/sameness ;;
-    dashboard) echo mgmt-ui/web/{src,test} ;;
+    dashboard) echo mgmt-ui/web/{src,test,tools,index.html,package-lock.json,vite.config.ts} mgmt-ui/api/{assets,resources} ;;
     nodes)
       echo broker/{cluster,replication,queue,server,shard,topology,trace} mgmt-ui/cli \
-        mgmt-ui/api/{alerts,backup,cluster,inbox,replay,search,watch} conformance/nodes
+        mgmt-ui/api/{alerts,backup,cluster,inbox,replay,search,watch} conformance/{nodes,broker.py,cluster.py}
       ;;
-    upgrade) echo broker/queue/wire broker/node_versions.h conformance/nodes/upgrade.py ;;
+    upgrade) echo persistence broker/{storage,queue/wire,node_versions.h} conformance/nodes/upgrade.py ;;
     protocols-tsan) echo broker/{shard,storage} ;;
   esac
 }

@@ -57,6 +57,7 @@ further_phases=(
 waiting_phases=(peers streams mqtt-all clients amqp10 stomp-all healthy sameness)  # They run side by side.
 last_release=dce835a9  # 0.4.0
 
+definitions=(dev cmake/system.sh tests/{phases,folders}.sh tests/runner/{runner,passes}.sh)
 source tests/marks.sh
 source tests/folders.sh
 source tests/runner/runner.sh

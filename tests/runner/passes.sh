@@ -1,8 +1,9 @@
 # Remembers the sources with which each phase has passed. A pass is an empty file that is named for the
 # fingerprint of these sources, so it holds in every checkout and on every branch that has them.
 #
-# REQUIRES: `cache` names a folder, and `last_checked` a commit. `unread_by PHASE`, `also_read_by PHASE` and
-# `watched_by PHASE` print paths of the repository, separated by blanks.
+# REQUIRES: `cache` names a folder, `last_checked` a commit, and the array `definitions` the scripts that define
+# the phases. `unread_by PHASE`, `also_read_by PHASE` and `watched_by PHASE` print paths of the repository,
+# separated by blanks.
 
 passes=$cache/passes/$(source /etc/os-release && echo "$ID-${VERSION_ID:-}")
 prose=(':!*.md' ':!docs' ':!tests/marks.sh')  # A change of these files alone repeats no phase.
@@ -19,15 +20,17 @@ take_snapshot() {
     in_snapshot update-index --add --remove --replace --info-only -z --stdin
 }
 
-# sources_fingerprint PHASE: covers every file that can change the phase's result.
-sources_fingerprint() {
+# list_sources PHASE OPTION: lists every file that can change the phase's result, with this option of ls-files.
+list_sources() {
   local unread also
   read -r -a unread <<<"$(unread_by "$1" | xargs)"
   read -r -a also <<<"$(also_read_by "$1" | xargs)"
-  {
-    in_snapshot ls-files --stage -- "${prose[@]}" "${unread[@]/#/:!}"
-    [ ${#also[@]} = 0 ] || in_snapshot ls-files --stage -- "${also[@]}"
-  } | sha256sum | cut -c -32
+  in_snapshot ls-files "$2" -- "${prose[@]}" "${unread[@]/#/:!}"
+  [ ${#also[@]} = 0 ] || in_snapshot ls-files "$2" -- "${also[@]}"
+}
+
+sources_fingerprint() { # sources_fingerprint PHASE
+  list_sources "$1" --stage | sha256sum | cut -c -32
 }
 
 # watched_fingerprint PHASE: covers only the folders that the phase is there for.
@@ -67,12 +70,21 @@ forget_pass() {
   done
 }
 
-# remember_pass PHASE FINGERPRINTS: takes the fingerprints from before the phase. Nothing is known about
-# sources that were edited meanwhile.
+# was_edited PHASE RUN_STAMP PHASE_STAMP: also notices an edit that has been undone. The definitions count from
+# the start of the run, because they are read only then.
+was_edited() {
+  [ -n "$(find "${definitions[@]}" -cnewer "$2")$(list_sources "$1" -z | find -files0-from - -prune -cnewer "$3")" ]
+}
+
+# remember_pass PHASE FINGERPRINTS RUN_STAMP PHASE_STAMP: takes the fingerprints from before the phase. Nothing is
+# known about sources that were edited meanwhile.
 remember_pass() {
   local fingerprint
   take_snapshot
-  [ "$(fingerprints "$1")" = "$2" ] || { echo "== $1: its sources have changed meanwhile" && return; }
+  if [ "$(fingerprints "$1")" != "$2" ] || was_edited "$1" "$3" "$4"; then
+    echo "== $1 is not remembered, because its sources have changed meanwhile"
+    return
+  fi
   mkdir -p "$passes/$1"
   find "$passes/$1" -type f -mtime +90 -delete
   for fingerprint in $2; do
@@ -83,4 +95,18 @@ remember_pass() {
 
 last_pass() { # last_pass PHASE
   cat "$passes/$1/last" 2>/dev/null || echo never
+}
+
+# A phase repeats a seed with which it has failed until it passes, because a fresh seed could hide the fault.
+remember_seed() { # remember_seed PHASE SEED FAILED_CHECKS
+  mkdir -p "$passes/$1"
+  if [ "$3" != 0 ]; then
+    echo "$2" >"$passes/$1/failed-seed"
+  elif [ "$(failed_seed "$1")" = "$2" ]; then
+    rm "$passes/$1/failed-seed"
+  fi
+}
+
+failed_seed() { # failed_seed PHASE
+  cat "$passes/$1/failed-seed" 2>/dev/null || true
 }

@@ -89,6 +89,7 @@ note_result() {
 run_phase() {
   local phase=$1 began=$SECONDS snapshot=$results/$1.index before code good bad outcome=ok
   echo "== $phase, seed $2"
+  touch "$results/$phase.began"
   take_snapshot
   before=$(fingerprints "$phase")
   forget_pass "$phase"
@@ -102,8 +103,9 @@ run_phase() {
   code=${PIPESTATUS[0]}
   set -e
   read -r good bad < <(counts_of "$logs/$phase.log" "$code")
+  remember_seed "$phase" "$2" "$bad"
   if [ "$bad" = 0 ]; then
-    remember_pass "$phase" "$before"
+    remember_pass "$phase" "$before" "$results/.began" "$results/$phase.began"
   else
     outcome="FAILED: see $logs/$phase.log; repeat with CONEY_SEED=$2 ./dev test $phase"
   fi
@@ -137,11 +139,12 @@ has_failed() { # has_failed PHASE
 }
 
 # run_phases NAME...: phases that mostly wait run side by side, and every other phase runs alone.
-# The gate's phases use a fixed seed and the others a fresh one, unless CONEY_SEED gives the seed.
+# The gate's phases use a fixed seed and the others a fresh or a failed one, unless CONEY_SEED gives the seed.
 run_phases() {
   local name seed fresh_seed=$((SRANDOM % 1000000000 + 2))
   for name in "$@"; do
-    seed=$fresh_seed
+    seed=$(failed_seed "$name")
+    seed=${seed:-$fresh_seed}
     ! is_among "$name" "${gate_phases[@]}" || seed=$gate_seed
     echo "0 1 $name did not end" >"$results/$name"
     take_snapshot
@@ -196,6 +199,7 @@ run_tests() {
   mkdir -p $logs
   results=$(mktemp -d)
   trap 'wait; rm -r "$results"' EXIT
+  touch "$results/.began"
   snapshot=$results/index
   take_snapshot
   case "$*" in

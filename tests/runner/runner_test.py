@@ -13,6 +13,7 @@ SCRIPT = f"""
 set -euo pipefail
 cache=$HOME/cache
 last_checked=checked
+definitions=(phases.sh)
 gate_phases=("build  compiles" "quick  a test")
 feature_phases=("deep  a test under sanitizers")
 further_phases=("slow  another test" "left  waits" "right  waits too" "last  has no folders")
@@ -39,7 +40,8 @@ class Checkout(unittest.TestCase):
     def setUp(self):
         self.home = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.folder = self.home / "repository"
-        self.edit(".gitignore", "core/queue.cc", "mqtt/session.cc", "suites/check.py", "docs/page.md", text="/build/")
+        self.edit(".gitignore", "phases.sh", "core/queue.cc", "mqtt/session.cc", "suites/check.py", "docs/page.md",
+                  text="/build/")
         self.git("init", "--quiet")
         self.commit()
         self.git("tag", "checked")
@@ -168,6 +170,22 @@ class Passes(Checkout):
         self.assertIn("quick", self.status())
         self.git("reset", "--quiet", "--hard")
         self.assertIn("quick", self.status())
+
+    def test_an_edit_that_is_undone_meanwhile_counts_too(self):
+        self.dev("quick", quick="echo edited >core/queue.cc; git checkout core/queue.cc")
+        self.assertIn("quick", self.status())
+
+    def test_a_definition_that_has_been_replaced_earns_no_pass(self):
+        self.dev(build="echo edited >phases.sh")
+        self.assertIn("quick", self.status())
+
+    def test_a_failed_seed_is_repeated_until_it_passes(self):
+        def seed(*words, **variables):
+            return re.search(r"slow has seed (\d+)", self.dev(*words, **variables)[1])[1]
+
+        seed("slow", slow="false", CONEY_SEED="1")
+        self.assertEqual([seed("slow", slow="false"), seed("all")], ["1", "1"])
+        self.assertNotEqual(seed("slow"), "1")  # No fresh seed is 1.
 
     def test_leaves_the_index_of_git_alone(self):
         self.edit("core/queue.cc", "core/new.cc")
