@@ -13,14 +13,14 @@ has_apt() {
 }
 
 as_root() {
-  if [ "$(id -u)" = 0 ]; then
-    "$@"
-  elif command -v sudo >/dev/null; then
-    sudo "$@"
-  else
-    echo "dev: there is no sudo, so run this as root: $*" >&2
-    return 1
-  fi
+  if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
+}
+
+# require_root ADVICE: fails with the advice if this user cannot install packages.
+require_root() {
+  [ "$(id -u)" != 0 ] && ! command -v sudo >/dev/null || return 0
+  echo "dev: there is no sudo, so root has to $1" >&2
+  return 1
 }
 
 # exclusively COMMAND...: phases that run side by side install and build one at a time.
@@ -47,6 +47,7 @@ install_packages() {
 }
 
 update_package_lists() {
+  require_root "run: apt-get update"
   [ -n "${has_fresh_lists:-}" ] || apt_get update >&2
   has_fresh_lists=yes
 }
@@ -58,6 +59,10 @@ installed() { # installed PACKAGE...: prints those that are installed.
 offered() { # offered PACKAGE...: prints those that apt can install.
   LC_ALL=C apt-cache policy "$@" 2>/dev/null |
     awk '/^[^ ]/ { name = $1; sub(/:.*/, "", name) } $1 == "Candidate:" && $2 != "(none)" { print name }'
+}
+
+offered_after_update() { # offered_after_update PACKAGE...
+  exclusively update_package_lists && offered "$@"
 }
 
 # Installs what is missing of the packages named; without any it takes no network and no time.
@@ -73,6 +78,7 @@ need() {
     grep -qxF "$package" <<<"$present" || missing+=("$package")
   done
   [ ${#missing[@]} = 0 ] && return
+  require_root "run: apt-get install --no-install-recommends ${missing[*]}"
   echo "dev: installing ${missing[*]}"
   exclusively update_package_lists
   exclusively install_packages "${missing[@]}"
@@ -94,8 +100,7 @@ choose_version() {
   shift
   # shellcheck disable=SC2059
   mapfile -t names < <(printf "$pattern\n" "$@")
-  for among in installed offered; do
-    [ $among = installed ] || exclusively update_package_lists
+  for among in installed offered offered_after_update; do
     found=$($among "${names[@]}")
     for version in "$@"; do
       ! grep -qxF "${pattern/\%s/$version}" <<<"$found" || return 0
@@ -112,19 +117,19 @@ need_boost() {
   need libboost{,-json,-url,-context}"$version"-dev "$@"
 }
 
-# Sets $llvm to the suffix of Clang's programs, such as -19. It is empty on a system without apt.
+# choose_clang PROGRAM: sets $llvm to the suffix of Clang's programs, such as -19. It is empty on a system without apt.
 choose_clang() {
   local version
   llvm=
   has_apt || return 0
   # shellcheck disable=SC2046
-  choose_version clang-%s $(sed -n 's/^set(coney_clang_versions \(.*\))$/\1/p' cmake/clang.cmake)
+  choose_version "$1-%s" $(sed -n 's/^set(coney_clang_versions \(.*\))$/\1/p' cmake/clang.cmake)
   llvm=-$version
 }
 
 # need_clang [TOOL...]: the compiler with its linker, sanitizers and fuzzer, and such tools as clang-tidy.
 need_clang() {
-  choose_clang
+  choose_clang clang
   local tools=(clang lld llvm "$@")
   need "${tools[@]/%/$llvm}" "libclang-rt$llvm-dev"
 }
@@ -142,6 +147,7 @@ need_libraft() {
 
 install_backported_libraft() {
   local parts
+  require_root "add bookworm-backports to apt's sources, and run: apt-get install -t bookworm-backports libraft-dev"
   parts=$(mktemp -d)
   cp /etc/apt/sources.list.d/* "$parts" 2>/dev/null || true
   apt-cache policy | grep bookworm-backports >/dev/null ||

@@ -18,6 +18,7 @@ apt-cache() {
   done
 }
 apt_get() { echo "apt $*"; }
+id() { echo 0; }
 eval "$3"
 """
 
@@ -52,6 +53,12 @@ class Packages(unittest.TestCase):
         self.assertEqual(installs("need_clang clang-tidy", installed="clang-14", offered="clang-14 clang-18 clang-19"),
                          ["clang-19", "lld-19", "llvm-19", "clang-tidy-19", "libclang-rt-19-dev"])
         self.assertIn("libclang-rt-18-dev", installs("need_clang", offered="clang-17 clang-18"))
+
+    def test_names_the_packages_for_a_user_who_cannot_install_them(self):
+        without_sudo = "id() { echo 1000; }; command() { [ $2 != sudo ]; }; "
+        code, output = run(without_sudo + "need_boost cmake", offered="libboost1.83-dev")
+        self.assertNotEqual(code, 0)
+        self.assertRegex(output, r"^dev: there is no sudo, so root has to run: apt-get install .*1\.83-dev cmake\n$")
 
     def test_uses_no_network_if_everything_is_installed(self):
         self.assertEqual(run("need_clang", installed="clang-18 lld-18 llvm-18 libclang-rt-18-dev", offered="clang-19"),
