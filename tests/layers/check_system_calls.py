@@ -18,7 +18,8 @@ HARMLESS = {
         memcpy memmove memset munmap pow realloc round sigaddset sigemptyset sigfillset sigismember snprintf sprintf
         strcasecmp strcat strchr strcmp strcpy strerror strerror_r strftime strlen strncat strncpy strnlen strrchr
         strtol strtold strtoll strtoull timegm tolower toupper trunc vsnprintf
-        __snprintf_chk __sprintf_chk __strcat_chk""",
+        __snprintf_chk __sprintf_chk __strcat_chk
+        __isoc23_sscanf __isoc23_strtol __isoc23_strtoll __isoc23_strtoull isprint""",
     "They prepare objects that the simulated functions use.": """
         pthread_cond_destroy pthread_cond_init pthread_condattr_destroy pthread_condattr_init
         pthread_condattr_setclock pthread_key_create pthread_mutex_destroy pthread_mutex_init pthread_once""",
