@@ -107,6 +107,7 @@ FILE* fopen64(const char* path, const char* mode) {
   const int fd = open(path, O_RDONLY);
   return fd < 0 ? nullptr : streams().emplace(fopencookie(nullptr, "r", {}), fd).first->first;
 }
+FILE* fopen(const char*, const char*) __attribute__((alias("fopen64")));
 
 int fileno(FILE* stream) noexcept {
   PASS_ON_IF(!is_simulated() || !streams().contains(stream), fileno, stream);
@@ -140,7 +141,7 @@ int fstat64(int, struct stat64*) noexcept __attribute__((alias("fstat")));
 
 int access(const char* path, int mode) noexcept {
   PASS_ON(access, path, mode);
-  struct stat ignored {};
+  struct stat ignored{};
   return describe(absolute(path), &ignored);
 }
 
