@@ -21,6 +21,11 @@ file(GLOB sources CONFIGURE_DEPENDS system/*.cc)
 add_library(coney_sim_system STATIC ${sources})
 coney_in_batches(coney_sim_system)
 target_link_libraries(coney_sim_system PUBLIC coney_options Boost::context)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CONEY_SANITIZE MATCHES "address")
+  # Boost enters a new fiber without telling the sanitizer. The fiber's first frame would be on the fake
+  # stack of its creator, which may end first.
+  target_compile_options(coney_sim_system PRIVATE -fsanitize-address-use-after-return=never)
+endif()
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS cluster/*.cc)
 add_library(coney_sim_cluster STATIC ${sources})
