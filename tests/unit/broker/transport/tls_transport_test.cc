@@ -206,7 +206,7 @@ TEST_F(TlsTransportTest, SaysWhenBytesAreHeldInside) {
   EXPECT_FALSE(pair.server.pending());
 }
 
-TEST_F(TlsTransportTest, BytesThatCameWithTheHandshakesEndArePending) {
+TEST_F(TlsTransportTest, BytesThatCameWithTheHandshakesEndArePendingOrStillInTheSocket) {
   auto context = files_.context();
   TlsPair pair(*context);
   pair.client.handshake();
@@ -217,7 +217,8 @@ TEST_F(TlsTransportTest, BytesThatCameWithTheHandshakesEndArePending) {
   ASSERT_TRUE(pair.client.write("at once"));
   ASSERT_TRUE(wait_for(pair.server.fd(), POLLIN));
   ASSERT_EQ(pair.server.handshake().status, IoStatus::kOk);
-  EXPECT_TRUE(pair.server.pending());
+  // OpenSSL 3.0 reads beyond the handshake, and 3.5 does not. Either way the caller must notice.
+  EXPECT_TRUE(pair.server.pending() || wait_for(pair.server.fd(), POLLIN));
   std::string received;
   EXPECT_EQ(read_from(pair.server, received).status, IoStatus::kOk);
   EXPECT_EQ(received, "at once");
