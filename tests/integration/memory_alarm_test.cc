@@ -63,7 +63,9 @@ TEST_F(MemoryAlarmTest, BlocksWhoPublishesAndNobodyElse) {
 constexpr std::uint64_t kMiB = 1 << 20;
 
 TEST_F(MemoryAlarmTest, EndsWhenConsumersHaveCaughtUp) {
-  BrokerProcess broker(config(), 64 * kMiB);
+  // Otherwise paging can keep up with the publisher, and the alarm never comes.
+  const StorageOptions without_paging{.queue_window = std::uint64_t{1} << 40};
+  BrokerProcess broker(config(), 64 * kMiB, without_paging);
   Client publisher(broker.port()), consumer(broker.port());
   consumer.declare("q");
   const std::uint32_t count = publish_until_blocked(publisher, std::string(kMiB, 'x'));
