@@ -61,14 +61,20 @@ bool SessionHold::is_verified() {
   return false;
 }
 
+// The successor may be on another node, whose commands could overtake those of this connection.
 void SessionHold::release(std::vector<MessageRef> unrouted) {
   if (nonce_ == 0) return;
-  session_.service().with_sessions(
-      session_.scope().vhost_name(),
-      [nonce = std::exchange(nonce_, 0), last = is_granted_ ? std::optional(record_) : std::nullopt,
-       unrouted = std::move(unrouted)](SessionStore& store) {
-        store.release(nonce, last, unrouted);
-      });
+  auto task = [nonce = std::exchange(nonce_, 0),
+               last = is_granted_ ? std::optional(record_) : std::nullopt,
+               unrouted = std::move(unrouted)](SessionStore& store) {
+    store.release(nonce, last, unrouted);
+  };
+  ClientScope& scope = session_.scope();
+  MqttService& service = session_.service();
+  if (!scope.has_commands()) return service.with_sessions(scope.vhost_name(), std::move(task));
+  scope.shard().topology().submit(
+      CatchUp{}, [&service, vhost = scope.vhost_name(), task = std::move(task)](
+                     const TopologyAnswer&) { service.with_sessions(vhost, task); });
 }
 
 void SessionHold::with_retained(std::function<void(RetainedStore&)> task) {

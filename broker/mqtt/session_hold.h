@@ -26,7 +26,7 @@ class SessionHold {
   // `then` learns whether a session goes on. If the claim fails, the client is refused instead.
   void claim(SessionRecord wanted, bool clean_start, std::function<void(bool is_present)> then);
   // Passes the record on for the last time, with the messages that the connection has not routed
-  // yet. Does nothing without a claim.
+  // yet. That waits until the connection's commands have ended. Does nothing without a claim.
   void release(std::vector<MessageRef> unrouted);
 
   // While this node stood still, the client may have gone on elsewhere, and its old messages would

@@ -11,8 +11,8 @@
 namespace coney {
 namespace {
 
-// All three are milliseconds.
-constexpr std::uint64_t kLookAgain = 5, kForPredecessor = 2000, kForClaim = 9000;
+// Both are milliseconds.
+constexpr std::uint64_t kTryAgain = 100, kForClaim = 9000;
 
 }  // namespace
 
@@ -45,22 +45,12 @@ void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* befo
   if (!is_client_id(key)) return wills_.on_change(key, before, now);
   const SessionRecord old = record_of(before), record = record_of(now);
   table_.shares.change(old.shares, record.shares);
-  // A claim that loses before it is granted tries again, and closes the winner's connection.
-  const auto holder = before ? table_.holders.find(before->version.nonce) : table_.holders.end();
-  if (holder != table_.holders.end() && holder->second.epoch != 0 &&
-      (!now || now->version.nonce != before->version.nonce))
-    close_connection(old);
-  endings_.watch(std::string(key), now, record);
-}
-
-void SessionStore::close_connection(const SessionRecord& record) {
-  ConnectionId connection = record.connection;
-  if (!table_.nodes.is_own(record.node)) {
-    connection.shard = shard_of(record.node, static_cast<std::uint8_t>(connection.shard));
-    if (!versions_of(shard_.server().cluster.links).has(record.node, link_version::kMqtt)) return;
+  if (before && (!now || now->version.nonce != before->version.nonce)) {
+    if (table_.holders.contains(before->version.nonce)) table_.close_connection(old);
+    if (old.is_connected && now && now->version.nonce != (before->version.nonce | 1))
+      races_.on_displaced(before->version, old, now->version);
   }
-  if (shard_.exists(connection.shard))
-    shard_.post(connection.shard, CloseConnectionMail{connection, std::string(kTakenOver)});
+  endings_.watch(std::string(key), now, record);
 }
 
 void SessionStore::save(std::uint64_t nonce, const SessionRecord& record,
@@ -92,6 +82,7 @@ void SessionStore::release(std::uint64_t nonce, std::optional<SessionRecord> las
 
 void SessionStore::end_hold(std::uint64_t nonce, std::optional<SessionRecord> last) {
   const auto holder = table_.holders.extract(nonce);
+  races_.on_released(nonce);
   if (!holder || holder.mapped().epoch == 0 || shard_.is_ending()) return;
   const std::string& client_id = holder.mapped().client_id;
   if (!last) {
@@ -109,7 +100,7 @@ void SessionStore::verify_until(std::uint64_t nonce, std::uint64_t uptime,
                                 const std::function<void(bool)>& then) {
   table_.log->catch_up([this, nonce, uptime, then](bool is_current) {
     if (!is_current && shard_.uptime() < uptime)
-      return table_.after(20 * kLookAgain,
+      return table_.after(kTryAgain,
                           [this, nonce, uptime, then] { verify_until(nonce, uptime, then); });
     const auto holder = table_.holders.find(nonce);
     const KeyedIndex::Entry* entry =
@@ -140,9 +131,10 @@ void SessionStore::list(std::function<void(std::optional<std::vector<SessionSumm
 struct SessionStore::Claiming {
   SessionClaim claim;
   std::function<void(std::optional<SessionGrant>)> then;
-  // The epoch of the client id's record when the claim has last looked, and the uptime of that.
-  std::uint64_t seen_epoch = 0, seen_at = 0;
-  std::optional<KeyVersion> predecessor{};
+  // The version of the client id's record when the claim has last looked, and the uptime of that.
+  KeyVersion seen{};
+  std::uint64_t seen_at = 0;
+  std::uint64_t predecessor = 0;  // The nonce that its ending has.
   std::uint64_t waits_until = 0;  // For that predecessor.
   bool takes_over = false;        // It has found a connection.
   // Is chosen when the claim decides. So a claim that decides later has no lower epoch, however
@@ -173,12 +165,12 @@ void SessionStore::try_claim(const ClaimPtr& claiming) {
     const PeerLinks* links = shard_.server().cluster.links;
     const auto again = [this, claiming] { try_claim(claiming); };
     if (!is_current || table_.log->is_full() || (links && !links->has_current_definitions()))
-      return table_.after(20 * kLookAgain, again);
+      return table_.after(kTryAgain, again);
     if (is_overtaken(*claiming)) return claiming->answer(std::nullopt);
     note_holder(*claiming);
     const std::optional<SessionRecord> old = table_.find(claiming->claim.client_id);
-    if (awaits_predecessor(*claiming, old)) return table_.after(kLookAgain, again);
-    if (old && wills_.has_to_wait(*old)) return table_.after(20 * kLookAgain, again);
+    if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
+    if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
     claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
     table_.claiming.insert(claiming->claim.client_id);
     clear_the_way(claiming, old);
@@ -190,7 +182,7 @@ void SessionStore::try_claim(const ClaimPtr& claiming) {
 
 void SessionStore::note_holder(Claiming& claiming) const {
   const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
-  claiming.seen_epoch = entry ? entry->version.epoch : 0;
+  claiming.seen = entry ? entry->version : KeyVersion{};
   claiming.seen_at = shard_.uptime();
 }
 
@@ -200,7 +192,7 @@ bool SessionStore::is_overtaken(const Claiming& claiming) const {
   constexpr std::uint64_t kHeldUp = 1000;  // Milliseconds.
   const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
   return shard_.uptime() > claiming.seen_at + kHeldUp && entry &&
-         entry->version.epoch != claiming.seen_epoch &&
+         entry->version.epoch != claiming.seen.epoch &&
          !endings_.has_ended(claiming.claim.client_id);
 }
 
@@ -210,17 +202,14 @@ bool SessionStore::awaits_predecessor(Claiming& claiming, const std::optional<Se
   if (table_.claiming.contains(client_id)) return true;
   if (!old) return false;
   const KeyVersion version = table_.entry_of(client_id)->version;
-  const PeerLinks* links = shard_.server().cluster.links;
-  const bool is_alive = old->is_connected &&
-                        (table_.nodes.is_own(old->node) ? table_.holders.contains(version.nonce)
-                                                        : links && links->is_connected(old->node));
+  const bool is_alive = table_.may_be_open(*old, version.nonce);
   claiming.takes_over =
       claiming.takes_over || (old->is_connected && !endings_.is_ending(client_id));
   if (!is_alive && !endings_.is_ending(client_id)) return false;
-  if (!claiming.predecessor || claiming.predecessor->epoch != version.epoch) {
-    claiming.predecessor = version;
-    claiming.waits_until = shard_.uptime() + kForPredecessor;
-    if (is_alive) close_connection(*old);
+  if (claiming.predecessor != (version.nonce | 1)) {
+    claiming.predecessor = version.nonce | 1;
+    claiming.waits_until = shard_.uptime() + SessionTable::kForPredecessor;
+    if (is_alive) table_.close_connection(*old);
   }
   return shard_.uptime() < claiming.waits_until;
 }
@@ -277,17 +266,26 @@ void SessionStore::store_claim(const ClaimPtr& claiming, const SessionGrant& gra
     table_.claiming.erase(claim.client_id);
     return claiming->answer(std::nullopt);
   }
+  const auto settled = [this, claiming, grant, old_shares](bool is_displaced) {
+    table_.claiming.erase(claiming->claim.client_id);
+    // Any node may be closing a connection whose record it has read. If that claim tried again, it
+    // would close the winner too. A record that has never won is unknown to the other nodes.
+    if (is_displaced) return;  // on_change() has closed the connection.
+    if (!table_.wins(claiming->claim.client_id, claiming->version)) return try_claim(claiming);
+    grant_claim(claiming, grant, old_shares);
+  };
+  races_.begin(claim.nonce, claiming->seen);
+  table_.write(claim.client_id, claiming->version, grant.record,
+               [this, nonce = claim.nonce, settled] { races_.settle(nonce, settled); });
+}
+
+void SessionStore::grant_claim(const ClaimPtr& claiming, const SessionGrant& grant,
+                               const ShareCounts::Shares& old_shares) {
   const KeyVersion version = claiming->version;
-  table_.write(claim.client_id, version, grant.record,
-               [this, claiming, grant, old_shares, version] {
-                 const std::string& client_id = claiming->claim.client_id;
-                 table_.claiming.erase(client_id);
-                 if (!table_.wins(client_id, version)) return try_claim(claiming);
-                 const bool is_wanted = table_.holders.contains(version.nonce) && claiming->then;
-                 table_.holders[version.nonce] = {client_id, version.epoch};
-                 if (!is_wanted) return end_hold(version.nonce, std::nullopt);
-                 table_.shares.clean_up(old_shares, [claiming, grant] { claiming->answer(grant); });
-               });
+  const bool is_wanted = table_.holders.contains(version.nonce) && claiming->then;
+  table_.holders[version.nonce] = {claiming->claim.client_id, version.epoch};
+  if (!is_wanted) return end_hold(version.nonce, std::nullopt);
+  table_.shares.clean_up(old_shares, [claiming, grant] { claiming->answer(grant); });
 }
 
 }  // namespace coney

@@ -7,7 +7,8 @@
 // newest connection wins on every node, and the late writes of an older one change nothing. A node
 // closes its connection when it reads that another version has won.
 //
-// This class handles the claims. SessionEndings does what follows the end of a connection.
+// This class handles the claims, and ClaimRaces those that two nodes write at once. SessionEndings
+// does what follows the end of a connection.
 
 #include <atomic>
 #include <cstdint>
@@ -17,15 +18,13 @@
 #include <string>
 #include <vector>
 
+#include "broker/mqtt_state/claim_races.h"
 #include "broker/mqtt_state/retained_store.h"
 #include "broker/mqtt_state/session_endings.h"
 #include "broker/mqtt_state/session_table.h"
 #include "broker/mqtt_state/wills.h"
 
 namespace coney {
-
-// The reason with which the store closes a connection.
-inline constexpr std::string_view kTakenOver = "another connection has taken over the MQTT session";
 
 struct SessionClaim {
   std::string client_id;
@@ -45,8 +44,9 @@ class SessionStore {
 
   // Ends the previous connection, publishes its will, and deletes the queues of a session that does
   // not go on. `then` gets nullopt if that has not succeeded within nine seconds, or if another
-  // claim has been stored while this one was held up. release() has to
-  // follow in either case, and may come before the answer.
+  // claim has been stored while this one was held up. A claim that is displaced before its grant
+  // gets no answer, and its connection is closed. release() has to follow in each case, and may
+  // come before the answer.
   void claim(SessionClaim claim, std::function<void(std::optional<SessionGrant>)> then);
   // `then` is called when the record is stored, and never if the claim has been lost.
   void save(std::uint64_t nonce, const SessionRecord& record, std::function<void()> then);
@@ -74,7 +74,6 @@ class SessionStore {
 
   void on_change(std::string_view key, const KeyedIndex::Entry* before,
                  const KeyedIndex::Entry* now);
-  void close_connection(const SessionRecord& record);
   void end_hold(std::uint64_t nonce, std::optional<SessionRecord> last);
 
   // ---- claims ----
@@ -88,10 +87,13 @@ class SessionStore {
   void clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old);
   void store_claim(const ClaimPtr& claiming, const SessionGrant& grant,
                    const ShareCounts::Shares& old_shares);
+  void grant_claim(const ClaimPtr& claiming, const SessionGrant& grant,
+                   const ShareCounts::Shares& old_shares);
 
   Shard& shard_;
   const std::shared_ptr<RetainedStore> retained_;
   SessionTable table_;
+  ClaimRaces races_{table_};
   Wills wills_{table_, *retained_};
   SessionEndings endings_{table_, wills_};
   unsigned ticks_ = 0;

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "broker/arguments/mqtt_queues.h"
+#include "broker/shard/peer_links.h"
+#include "broker/shard/server_context.h"
 
 namespace coney {
 
@@ -36,6 +38,23 @@ void SessionTable::write(const std::string& client_id, KeyVersion version,
   if (record.expiry == 0 && record.will.empty() && record.shares.empty() && !record.has_queues)
     return log->write_transient({client_id, version, value}, std::move(then));
   log->write({client_id, version, value}, std::move(then));
+}
+
+bool SessionTable::may_be_open(const SessionRecord& record, std::uint64_t nonce) const {
+  if (!record.is_connected) return false;
+  if (nodes.is_own(record.node)) return holders.contains(nonce);
+  const PeerLinks* links = shard.server().cluster.links;
+  return links && links->is_connected(record.node);
+}
+
+void SessionTable::close_connection(const SessionRecord& record) const {
+  ConnectionId connection = record.connection;
+  if (!nodes.is_own(record.node)) {
+    connection.shard = shard_of(record.node, static_cast<std::uint8_t>(connection.shard));
+    if (!versions_of(shard.server().cluster.links).has(record.node, link_version::kMqtt)) return;
+  }
+  if (shard.exists(connection.shard))
+    shard.post(connection.shard, CloseConnectionMail{connection, std::string(kTakenOver)});
 }
 
 std::function<void()> SessionTable::if_alive(std::function<void()> step) const {

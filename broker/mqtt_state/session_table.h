@@ -18,7 +18,11 @@
 
 namespace coney {
 
-// The log's other keys are those of owed wills. They begin with NUL, which no client id contains.
+// The reason with which the store closes a connection.
+inline constexpr std::string_view kTakenOver = "another connection has taken over the MQTT session";
+
+// The log's other keys belong to Wills and ClaimRaces. They begin with NUL, which no client id
+// contains.
 inline bool is_client_id(std::string_view key) {
   return !key.starts_with('\0');
 }
@@ -27,10 +31,13 @@ inline bool is_client_id(std::string_view key) {
 SessionRecord record_of(const KeyedIndex::Entry* entry);
 
 struct SessionTable {
+  // The milliseconds for which a claim waits for another connection's end, and between its looks.
+  static constexpr std::uint64_t kForPredecessor = 2000, kLookAgain = 5;
+
   // A connection of this node that has claimed a client id and has not released it.
   struct Holder {
     std::string client_id;
-    std::uint64_t epoch = 0;  // Is 0 until the claim is stored.
+    std::uint64_t epoch = 0;  // Is 0 until the claim is granted.
   };
 
   SessionTable(Shard& its_shard, const std::string& its_vhost, KeyedLog::Observer observer);
@@ -40,6 +47,11 @@ struct SessionTable {
   bool wins(const std::string& client_id, KeyVersion version) const;
   void write(const std::string& client_id, KeyVersion version, const SessionRecord& record,
              std::function<void()> then) const;
+
+  // Whether the record's connection, whose claim has this nonce, can still end in order.
+  bool may_be_open(const SessionRecord& record, std::uint64_t nonce) const;
+  // Closes the record's connection with kTakenOver, on any node.
+  void close_connection(const SessionRecord& record) const;
 
   // With both, `step` runs only if the store still exists.
   std::function<void()> if_alive(std::function<void()> step) const;

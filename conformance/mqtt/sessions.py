@@ -151,12 +151,11 @@ def quick_reconnects(place):
             client.drop()
 
 
-@in_fresh_vhost("of several connections that claim a client id at once, exactly one stays")
-def race(place):
+def race(place, client_id, behind_connect):
     def stays(client):
         try:
             client.wait(Kind.CONNACK)
-            client.subscribe("t").ping()
+            client.wait(Kind.SUBACK) if behind_connect else client.subscribe("t")
         except Closed:
             return False
         return True
@@ -170,12 +169,26 @@ def race(place):
 
     clients = [place.dial() for _ in range(6)]
     for client in clients:
-        client.write(packets.connect("client", user=f"{place.vhost}:guest", password="guest"))
-    clients = list(filter(stays, clients))
-    until("the others to be closed", lambda: sum(map(is_open, clients)) <= 1)
-    [winner] = filter(is_open, clients)
+        client.write(packets.connect(client_id, user=f"{place.vhost}:guest", password="guest") + behind_connect)
+    subscribed = list(filter(stays, clients))
+    until("the others to be closed", lambda: sum(map(is_open, subscribed)) <= 1)
+    [winner] = filter(is_open, subscribed)
     winner.publish("t", "mine")
     expect(winner.rest_texts(), ["mine"])
+    for client in clients:
+        client.drop()
+
+
+@in_fresh_vhost("of several connections that claim a client id at once, exactly one stays")
+def races(place):
+    for number in range(20):
+        race(place, f"client-{number}", b"")
+
+
+@in_fresh_vhost("the subscriptions of those that lose such a race do not harm the winner")
+def races_with_subscriptions(place):
+    for number in range(20):
+        race(place, f"client-{number}", packets.subscribe(V5, {"t": 1}, 100))
 
 
 @in_fresh_vhost("a session that has come with RabbitMQ's definitions gets the topics with dots that it had there")
