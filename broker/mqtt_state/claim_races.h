@@ -3,15 +3,19 @@
 // MqttService.
 //
 // Two nodes can decide on the same record, and both write a claim. If the lower version reaches the
-// log first, its node may grant it before the higher version displaces it. The two connections must
-// not work on the session's queues at once, so the winner waits until that rival has ended. The
-// rival's own records can no longer win, so its node reports the end under a key of its own.
+// log first, its node may grant it before the higher version displaces it. That rival is then the
+// winner's true predecessor, so the winner waits for its end and decides again. The rival's own
+// records can no longer win, so its node reports the end under a key of its own.
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <unordered_map>
 #include <unordered_set>
+#include <vector>
 
 #include "broker/mqtt_state/session_table.h"
 
@@ -19,38 +23,55 @@ namespace coney {
 
 class ClaimRaces {
  public:
-  explicit ClaimRaces(SessionTable& table) : table_(table) {}
-
-  // This node is about to write a claim, which has decided on the record with the version `seen`.
-  void begin(std::uint64_t nonce, KeyVersion seen);
-  // Follows the write. Closes the claim's rival, if it has one, and waits for its end for at most
-  // SessionTable::kForPredecessor. `then` learns whether the claim has been displaced in turn.
-  void settle(std::uint64_t nonce, std::function<void(bool is_displaced)> then);
-
-  // A record with the version `winner` has replaced that of another claim's open connection.
-  void on_displaced(KeyVersion loser, const SessionRecord& record, KeyVersion winner);
-  // The claim has left SessionTable::holders.
-  void on_released(std::uint64_t nonce) { report_end(nonce); }
-
- private:
+  // Another claim whose record has won between a claim's decision and its write. The record has all
+  // that the rival's client was told, because an answer waits until its record has won.
   struct Rival {
-    std::uint64_t nonce = 0;
+    KeyVersion version;
     SessionRecord record;
   };
+  using Then = std::function<void(std::optional<Rival>)>;
+
+  explicit ClaimRaces(SessionTable& table) : table_(table) {}
+
+  // A claim is in SessionTable::claiming between these calls. It has decided on the version `seen`.
+  void begin(const std::string& client_id, std::uint64_t nonce, KeyVersion seen);
+  void end(const std::string& client_id);
+
+  // The claim's record has won, at least for a while, so other nodes may have read it.
+  bool has_won(const std::string& client_id) const { return races_.at(client_id).has_won; }
+  bool has_rivals(const std::string& client_id) const {
+    return !races_.at(client_id).rivals.empty();
+  }
+  // Closes the rivals, waits for their ends for at most SessionTable::kForPredecessor, and forgets
+  // them. `then` gets the last one whose client may have been accepted.
+  void end_rivals(const std::string& client_id, const Then& then);
+
+  // Gets each change of a session's record, like a KeyedLog::Observer.
+  void on_change(std::string_view client_id, const KeyedIndex::Entry* now,
+                 const SessionRecord& record);
+  // Another claim has replaced the record of this node's open connection.
+  void on_displaced(std::string_view client_id, std::uint64_t nonce);
+  // The claim has left SessionTable::holders.
+  void on_released(std::uint64_t nonce, bool was_accepted);
+
+ private:
   struct Race {
+    std::uint64_t nonce = 0;
     KeyVersion seen;
-    std::optional<Rival> rival{};
-    std::uint64_t waits_until = 0;  // An uptime.
-    std::function<void(bool)> then{};
+    std::vector<Rival> rivals{};  // In the order of the log.
+    bool has_won = false;
   };
 
-  bool awaits_rival(const Race& race) const;
-  void look(std::uint64_t nonce);
+  bool is_reported(const Rival& rival, bool was_accepted) const;
+  void await_rivals(const std::string& client_id, std::uint64_t uptime, const Then& then);
   void report_end(std::uint64_t nonce);
 
   SessionTable& table_;
-  std::unordered_map<std::uint64_t, Race> races_;  // By nonce, from begin() until it is settled.
-  std::unordered_set<std::uint64_t> displaced_;  // This node's claims, until their end is reported.
+  std::map<std::string, Race, std::less<>> races_;  // By client id.
+  // The client ids of this node's displaced claims by nonce, until their ends are reported.
+  std::unordered_map<std::uint64_t, std::string> displaced_;
+  std::unordered_set<std::uint64_t>
+      refused_;  // The claims that have lately ended without a CONNACK.
 };
 
 }  // namespace coney

@@ -47,9 +47,11 @@ void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* befo
   table_.shares.change(old.shares, record.shares);
   if (before && (!now || now->version.nonce != before->version.nonce)) {
     if (table_.holders.contains(before->version.nonce)) table_.close_connection(old);
-    if (old.is_connected && now && now->version.nonce != (before->version.nonce | 1))
-      races_.on_displaced(before->version, old, now->version);
+    if (old.is_connected && table_.nodes.is_own(old.node) && now &&
+        !is_same_claim(before->version, now->version))
+      races_.on_displaced(key, before->version.nonce);
   }
+  races_.on_change(key, now, record);
   endings_.watch(std::string(key), now, record);
 }
 
@@ -82,7 +84,7 @@ void SessionStore::release(std::uint64_t nonce, std::optional<SessionRecord> las
 
 void SessionStore::end_hold(std::uint64_t nonce, std::optional<SessionRecord> last) {
   const auto holder = table_.holders.extract(nonce);
-  races_.on_released(nonce);
+  races_.on_released(nonce, last.has_value());
   if (!holder || holder.mapped().epoch == 0 || shard_.is_ending()) return;
   const std::string& client_id = holder.mapped().client_id;
   if (!last) {
@@ -134,15 +136,18 @@ struct SessionStore::Claiming {
   // The version of the client id's record when the claim has last looked, and the uptime of that.
   KeyVersion seen{};
   std::uint64_t seen_at = 0;
-  std::uint64_t predecessor = 0;  // The nonce that its ending has.
+  KeyVersion predecessor{};
   std::uint64_t waits_until = 0;  // For that predecessor.
   bool takes_over = false;        // It has found a connection.
   // Is chosen when the claim decides. So a claim that decides later has no lower epoch, however
   // long this one is held up.
   KeyVersion version{};
+  // What the claim has decided, and the shared subscriptions of the record that it replaces.
+  SessionGrant grant{};
+  ShareCounts::Shares old_shares{};
 
-  void answer(std::optional<SessionGrant> grant) {
-    if (then) std::exchange(then, nullptr)(std::move(grant));
+  void answer(std::optional<SessionGrant> outcome) {
+    if (then) std::exchange(then, nullptr)(std::move(outcome));
   }
 };
 
@@ -161,7 +166,7 @@ void SessionStore::claim(SessionClaim claim,
 
 void SessionStore::try_claim(const ClaimPtr& claiming) {
   const auto decide = [this, claiming](bool is_current) {
-    if (!claiming->then || !table_.holders.contains(claiming->claim.nonce)) return;
+    if (!is_wanted(*claiming)) return;
     const PeerLinks* links = shard_.server().cluster.links;
     const auto again = [this, claiming] { try_claim(claiming); };
     if (!is_current || table_.log->is_full() || (links && !links->has_current_definitions()))
@@ -172,8 +177,8 @@ void SessionStore::try_claim(const ClaimPtr& claiming) {
     if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
     if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
     claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
-    table_.claiming.insert(claiming->claim.client_id);
-    clear_the_way(claiming, old);
+    races_.begin(claiming->claim.client_id, claiming->claim.nonce, claiming->seen);
+    clear_the_way(claiming, old, claiming->seen);
   };
   table_.log->catch_up(
       decide, {.creates = shard_.is_in_cluster(),
@@ -206,8 +211,8 @@ bool SessionStore::awaits_predecessor(Claiming& claiming, const std::optional<Se
   claiming.takes_over =
       claiming.takes_over || (old->is_connected && !endings_.is_ending(client_id));
   if (!is_alive && !endings_.is_ending(client_id)) return false;
-  if (claiming.predecessor != (version.nonce | 1)) {
-    claiming.predecessor = version.nonce | 1;
+  if (!is_same_claim(claiming.predecessor, version)) {
+    claiming.predecessor = version;
     claiming.waits_until = shard_.uptime() + SessionTable::kForPredecessor;
     if (is_alive) table_.close_connection(*old);
   }
@@ -224,10 +229,11 @@ bool SessionStore::goes_on(const SessionClaim& claim,
          (has_queues || !old->has_queues);
 }
 
-void SessionStore::clear_the_way(const ClaimPtr& claiming,
-                                 const std::optional<SessionRecord>& old) {
+void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old,
+                                 KeyVersion old_version) {
   const SessionClaim& claim = claiming->claim;
-  SessionGrant grant{goes_on(claim, old), claim.wanted, retained_->fullness()};
+  SessionGrant& grant = claiming->grant;
+  grant = {goes_on(claim, old), claim.wanted, retained_->fullness()};
   if (old && grant.is_present) {
     grant.record.shares = old->shares;
     grant.record.incoming = old->incoming;
@@ -238,10 +244,8 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming,
   grant.record.is_imported = grant.is_present && (!old || old->is_imported);
   grant.record.has_queues =
       grant.is_present && !lasting_queues(shard_, table_.vhost, claim.client_id).empty();
-  Countdown countdown(
-      table_.if_alive([this, claiming, grant, shares = old ? old->shares : ShareCounts::Shares()] {
-        store_claim(claiming, grant, shares);
-      }));
+  claiming->old_shares = old ? old->shares : ShareCounts::Shares();
+  Countdown countdown(table_.if_alive([this, claiming] { store_claim(claiming); }));
   for (std::uint8_t qos = 0; qos != 2 && !grant.is_present; ++qos) {
     delete_session_queue(shard_, table_.vhost, subscription_queue_name(claim.client_id, qos),
                          countdown.add());
@@ -253,39 +257,55 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming,
   if ((grant.is_present || has_waited) &&
       endings_.seconds_since_end(claim.client_id) < std::min(old->time_of_will(), old->lifetime()))
     return;
-  wills_.publish(*old, table_.entry_of(claim.client_id)->version, Wills::Cause::kTakeover,
-                 countdown.add());
+  wills_.publish(*old, old_version, Wills::Cause::kTakeover, countdown.add());
 }
 
-void SessionStore::store_claim(const ClaimPtr& claiming, const SessionGrant& grant,
-                               const ShareCounts::Shares& old_shares) {
-  const SessionClaim& claim = claiming->claim;
+bool SessionStore::is_wanted(const Claiming& claiming) const {
+  return claiming.then && table_.holders.contains(claiming.claim.nonce);
+}
+
+void SessionStore::store_claim(const ClaimPtr& claiming) {
+  const std::string& client_id = claiming->claim.client_id;
   const bool has_old_queues =
-      !grant.is_present && !lasting_queues(shard_, table_.vhost, claim.client_id).empty();
+      !claiming->grant.is_present && !lasting_queues(shard_, table_.vhost, client_id).empty();
   if (has_old_queues || is_overtaken(*claiming)) {
-    table_.claiming.erase(claim.client_id);
-    return claiming->answer(std::nullopt);
+    claiming->answer(std::nullopt);
+    return races_.has_won(client_id) ? finish_claim(claiming) : races_.end(client_id);
   }
-  const auto settled = [this, claiming, grant, old_shares](bool is_displaced) {
-    table_.claiming.erase(claiming->claim.client_id);
-    // Any node may be closing a connection whose record it has read. If that claim tried again, it
-    // would close the winner too. A record that has never won is unknown to the other nodes.
-    if (is_displaced) return;  // on_change() has closed the connection.
-    if (!table_.wins(claiming->claim.client_id, claiming->version)) return try_claim(claiming);
-    grant_claim(claiming, grant, old_shares);
-  };
-  races_.begin(claim.nonce, claiming->seen);
-  table_.write(claim.client_id, claiming->version, grant.record,
-               [this, nonce = claim.nonce, settled] { races_.settle(nonce, settled); });
+  if (!is_wanted(*claiming)) claiming->grant.record.drop_will();
+  table_.write(client_id, claiming->version, claiming->grant.record,
+               [this, claiming] { finish_claim(claiming); });
 }
 
-void SessionStore::grant_claim(const ClaimPtr& claiming, const SessionGrant& grant,
-                               const ShareCounts::Shares& old_shares) {
+void SessionStore::finish_claim(const ClaimPtr& claiming) {
+  const std::string& client_id = claiming->claim.client_id;
   const KeyVersion version = claiming->version;
-  const bool is_wanted = table_.holders.contains(version.nonce) && claiming->then;
-  table_.holders[version.nonce] = {claiming->claim.client_id, version.epoch};
-  if (!is_wanted) return end_hold(version.nonce, std::nullopt);
-  table_.shares.clean_up(old_shares, [claiming, grant] { claiming->answer(grant); });
+  const bool wins = table_.wins(client_id, version), has_won = races_.has_won(client_id);
+  if (wins && races_.has_rivals(client_id)) return take_over_from_rivals(claiming);
+  races_.end(client_id);
+  // A displaced claim must not try again and close the winner, because any node that has read its
+  // record may be closing its connection. So on_change() has closed it.
+  if (!wins) return has_won ? void() : try_claim(claiming);
+  const bool was_wanted = is_wanted(*claiming);
+  table_.holders[version.nonce] = {client_id, version.epoch};
+  if (!was_wanted) return end_hold(version.nonce, std::nullopt);
+  table_.shares.clean_up(claiming->old_shares, [claiming] { claiming->answer(claiming->grant); });
+}
+
+// The record has no will during the wait, because the client may still be refused.
+void SessionStore::take_over_from_rivals(const ClaimPtr& claiming) {
+  const std::string& client_id = claiming->claim.client_id;
+  if (SessionRecord waiting = claiming->grant.record; !waiting.will.empty()) {
+    waiting.drop_will();
+    table_.write(client_id, claiming->version, waiting, [] {});
+  }
+  races_.end_rivals(client_id, [this, claiming](const std::optional<ClaimRaces::Rival>& rival) {
+    if (!table_.wins(claiming->claim.client_id, claiming->version)) return finish_claim(claiming);
+    note_holder(*claiming);
+    if (!rival) return store_claim(claiming);
+    claiming->takes_over = rival->record.is_connected;
+    clear_the_way(claiming, rival->record, rival->version);
+  });
 }
 
 }  // namespace coney

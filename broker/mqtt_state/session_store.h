@@ -84,11 +84,12 @@ class SessionStore {
   bool is_overtaken(const Claiming& claiming) const;
   bool awaits_predecessor(Claiming& claiming, const std::optional<SessionRecord>& old);
   bool goes_on(const SessionClaim& claim, const std::optional<SessionRecord>& old) const;
-  void clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old);
-  void store_claim(const ClaimPtr& claiming, const SessionGrant& grant,
-                   const ShareCounts::Shares& old_shares);
-  void grant_claim(const ClaimPtr& claiming, const SessionGrant& grant,
-                   const ShareCounts::Shares& old_shares);
+  void clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old,
+                     KeyVersion old_version);
+  bool is_wanted(const Claiming& claiming) const;
+  void store_claim(const ClaimPtr& claiming);
+  void finish_claim(const ClaimPtr& claiming);
+  void take_over_from_rivals(const ClaimPtr& claiming);
 
   Shard& shard_;
   const std::shared_ptr<RetainedStore> retained_;

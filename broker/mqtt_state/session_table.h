@@ -27,6 +27,11 @@ inline bool is_client_id(std::string_view key) {
   return !key.starts_with('\0');
 }
 
+// A claim's nonce is even, and its ending has the next odd one.
+inline bool is_same_claim(KeyVersion one, KeyVersion other) {
+  return one.epoch == other.epoch && (one.nonce | 1) == (other.nonce | 1);
+}
+
 // Returns the defaults for null.
 SessionRecord record_of(const KeyedIndex::Entry* entry);
 

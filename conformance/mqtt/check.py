@@ -10,8 +10,8 @@ from conformance.modules import parser_of_modules, run_modules
 from conformance.mqtt.stage import Place
 
 # These share one broker and wait for no timer.
-QUICK = ["connecting", "routing", "delivery", "sessions", "retained", "wills", "sharing", "with_amqp", "rights",
-         "bad_input"]
+QUICK = ["connecting", "routing", "delivery", "sessions", "races", "retained", "wills", "sharing", "with_amqp",
+         "rights", "bad_input"]
 SLOW = ["timers", "settings", "logins", "operating", "restarts"]
 
 parser = parser_of_modules(__doc__)

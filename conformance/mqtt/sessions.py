@@ -3,8 +3,7 @@
 from conformance.checks import expect
 from conformance.waiting import until
 
-from . import packets
-from .client import NO_LOCAL, Closed
+from .client import NO_LOCAL
 from .packets import V5, V311, Kind, Reason
 from .stage import LASTING, in_fresh_vhost, queue_of
 from .steps import resumed
@@ -149,46 +148,6 @@ def quick_reconnects(place):
         expect(client.texts(2), [str(number)] * 2)
         if number % 3:
             client.drop()
-
-
-def race(place, client_id, behind_connect):
-    def stays(client):
-        try:
-            client.wait(Kind.CONNACK)
-            client.wait(Kind.SUBACK) if behind_connect else client.subscribe("t")
-        except Closed:
-            return False
-        return True
-
-    def is_open(client):
-        try:
-            client.ping()
-        except Closed:
-            return False
-        return True
-
-    clients = [place.dial() for _ in range(6)]
-    for client in clients:
-        client.write(packets.connect(client_id, user=f"{place.vhost}:guest", password="guest") + behind_connect)
-    subscribed = list(filter(stays, clients))
-    until("the others to be closed", lambda: sum(map(is_open, subscribed)) <= 1)
-    [winner] = filter(is_open, subscribed)
-    winner.publish("t", "mine")
-    expect(winner.rest_texts(), ["mine"])
-    for client in clients:
-        client.drop()
-
-
-@in_fresh_vhost("of several connections that claim a client id at once, exactly one stays")
-def races(place):
-    for number in range(20):
-        race(place, f"client-{number}", b"")
-
-
-@in_fresh_vhost("the subscriptions of those that lose such a race do not harm the winner")
-def races_with_subscriptions(place):
-    for number in range(20):
-        race(place, f"client-{number}", packets.subscribe(V5, {"t": 1}, 100))
 
 
 @in_fresh_vhost("a session that has come with RabbitMQ's definitions gets the topics with dots that it had there")
