@@ -18,11 +18,11 @@ also_read_by() { # also_read_by PHASE
 }
 
 # `./dev test feature` runs a further phase when one of its folders has changed. A phase without folders
-# runs only in `./dev test all`.
+# runs only in `./dev test all`. That holds for `pods` too, because it has to build the package first.
 watched_by() { # watched_by PHASE
   case $1 in
     release) echo cmake CMakeLists.txt CMakePresets.json ;;
-    simulator-long) echo broker/{replication,queue,stream,topology} tests/sim ;;
+    simulator-long) echo broker/{mqtt_state,replication,queue,stream,topology} tests/sim ;;
     crash-long) echo persistence broker/storage tests/crash ;;
     clients)
       echo amqp broker/{arguments,channel,client,connection,dead_letter,exchange,message,policy,rules,transport} \
@@ -49,10 +49,13 @@ watched_by() { # watched_by PHASE
     sameness) echo broker/queue conformance/sameness ;;
     dashboard) echo mgmt-ui/web/{src,test,tools,index.html,package-lock.json,vite.config.ts} mgmt-ui/api/{assets,resources} ;;
     nodes)
-      echo broker/{cluster,replication,queue,server,shard,topology,trace} mgmt-ui/cli \
+      echo broker/{cluster,mqtt_state,replication,queue,server,shard,topology,trace} mgmt-ui/cli \
         mgmt-ui/api/{alerts,backup,cluster,inbox,replay,search,watch} conformance/{nodes,broker.py,cluster.py}
       ;;
-    upgrade) echo persistence broker/{storage,queue/wire,node_versions.h} conformance/nodes/upgrade.py ;;
+    upgrade)
+      echo persistence broker/{cluster,message,mqtt_state,replication,storage,stream,queue/wire,node_versions.h} \
+        conformance/nodes/upgrade.py
+      ;;
     protocols-tsan) echo broker/{shard,storage} ;;
   esac
 }

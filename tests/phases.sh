@@ -1,8 +1,8 @@
 # The phases of `./dev test`. `dev` sources this file and provides `need`, `build` and their like.
 #
 # A phase is a function `phase_NAME` and a row in one of the three tables. It installs and builds what it
-# needs, so it can run alone. Phases run one after the other, apart from `waiting_phases`, so no test shares the
-# processors with a compiler. folders.sh says which files matter to each phase.
+# needs, so it can run alone. Phases run one after the other, apart from `waiting_phases`.
+# folders.sh says which files matter to each phase.
 
 gate_phases=(
   "format          clang-format on changed C++ sources"

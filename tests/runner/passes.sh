@@ -20,6 +20,16 @@ take_snapshot() {
     in_snapshot update-index --add --remove --replace --info-only -z --stdin
 }
 
+# Ninja goes by dates, and would not compile a file that `mv` or `cp -p` has brought back with an old one.
+redate_restored_files() {
+  local changed modified file
+  git ls-files -z --cached --others --exclude-standard |
+    { find -files0-from - -prune -type f -printf '%Cs %Ts %p\0' 2>/dev/null || true; } |
+    while read -r -d '' changed modified file; do
+      ((changed <= modified + 1)) || touch -c -- "$file"
+    done
+}
+
 # list_sources PHASE OPTION: lists every file that can change the phase's result, with this option of ls-files.
 list_sources() {
   local unread also
@@ -45,7 +55,7 @@ fingerprints() { # fingerprints PHASE
 }
 
 has_passed() { # has_passed PHASE
-  [ -e "$passes/$1/$(sources_fingerprint "$1")" ]
+  [ -e "$passes/$1/$(sources_fingerprint "$1")" ] && [ -z "$(failed_seed "$1")" ]
 }
 
 # has_changed_folders PHASE: whether its folders differ from the commit `last_checked`. They do if this
@@ -98,15 +108,20 @@ last_pass() { # last_pass PHASE
 }
 
 # A phase repeats a seed with which it has failed until it passes, because a fresh seed could hide the fault.
+# The seed also stays with the failed sources, which may return after a pass on others, as with `git stash`.
 remember_seed() { # remember_seed PHASE SEED FAILED_CHECKS
+  local file
   mkdir -p "$passes/$1"
-  if [ "$3" != 0 ]; then
-    echo "$2" >"$passes/$1/failed-seed"
-  elif [ "$(failed_seed "$1")" = "$2" ]; then
-    rm "$passes/$1/failed-seed"
-  fi
+  for file in "$passes/$1"/failed-seed{"-$(sources_fingerprint "$1")",}; do
+    if [ "$3" != 0 ]; then
+      echo "$2" >"$file"
+    elif grep -qsx "$2" "$file"; then
+      rm "$file"
+    fi
+  done
 }
 
 failed_seed() { # failed_seed PHASE
-  cat "$passes/$1/failed-seed" 2>/dev/null || true
-}
+  compgen -G "$passes/$1/failed-seed*" >/dev/null || return 0
+  cat "$passes/$1/failed-seed-$(sources_fingerprint "$1")" || cat "$passes/$1/failed-seed" || true
+} 2>/dev/null

@@ -37,6 +37,7 @@ list_phases() {
 
 # Whether `./dev test feature` has to run this further phase.
 is_due() { # is_due PHASE
+  [ -z "$(watched_by "$1")" ] || [ -z "$(failed_seed "$1")" ] || return 0
   has_changed_folders "$1" && { [ "$again" = yes ] || ! has_passed_with_folders "$1"; }
 }
 
@@ -85,10 +86,16 @@ note_result() {
   echo "== $(cut -d ' ' -f 3- "$results/$1")"
 }
 
+# Prints the names of the variables that are set and make a phase check less.
+weakening_variables() {
+  compgen -e | awk '/^(GTEST_(FILTER|REPEAT)|CONEY_(STEPS|WRITE_GOLDEN))$/' | xargs
+}
+
 # run_phase NAME SEED
 run_phase() {
   local phase=$1 began=$SECONDS snapshot=$results/$1.index before code good bad outcome=ok
   echo "== $phase, seed $2"
+  redate_restored_files
   touch "$results/$phase.began"
   take_snapshot
   before=$(fingerprints "$phase")
@@ -103,10 +110,13 @@ run_phase() {
   code=${PIPESTATUS[0]}
   set -e
   read -r good bad < <(counts_of "$logs/$phase.log" "$code")
-  remember_seed "$phase" "$2" "$bad"
-  if [ "$bad" = 0 ]; then
+  if [ "$bad" = 0 ] && [ -n "$(weakening_variables)" ]; then
+    echo "== $phase is not remembered, because it has run with $(weakening_variables)"
+  elif [ "$bad" = 0 ]; then
+    remember_seed "$phase" "$2" "$bad"
     remember_pass "$phase" "$before" "$results/.began" "$results/$phase.began"
   else
+    remember_seed "$phase" "$2" "$bad"
     outcome="FAILED: see $logs/$phase.log; repeat with CONEY_SEED=$2 ./dev test $phase"
   fi
   note_result "$phase" "$good" "$bad" "$(minutes $((SECONDS - began)))" "$outcome"
@@ -143,11 +153,11 @@ has_failed() { # has_failed PHASE
 run_phases() {
   local name seed fresh_seed=$((SRANDOM % 1000000000 + 2))
   for name in "$@"; do
+    take_snapshot
     seed=$(failed_seed "$name")
     seed=${seed:-$fresh_seed}
     ! is_among "$name" "${gate_phases[@]}" || seed=$gate_seed
     echo "0 1 $name did not end" >"$results/$name"
-    take_snapshot
     if [ "$again" = no ] && has_passed "$name"; then
       note_result "$name" 0 0 - "has passed on these sources"
     elif is_among "$name" "${waiting_phases[@]}" && [ $# != 1 ]; then
@@ -199,6 +209,7 @@ run_tests() {
   mkdir -p $logs
   results=$(mktemp -d)
   trap 'wait; rm -r "$results"' EXIT
+  [ "$*" = status ] || redate_restored_files
   touch "$results/.began"
   snapshot=$results/index
   take_snapshot

@@ -187,6 +187,31 @@ class Passes(Checkout):
         self.assertEqual([seed("slow", slow="false"), seed("all")], ["1", "1"])
         self.assertNotEqual(seed("slow"), "1")  # No fresh seed is 1.
 
+    def test_a_pass_with_another_seed_does_not_hide_a_failed_one(self):
+        self.dev("slow", slow="false", CONEY_SEED="7")
+        self.dev("slow", CONEY_SEED="8")
+        self.assertIn("slow has seed 7\n", self.dev("feature")[1])
+        self.assertEqual(self.phases_run("feature"), [])
+
+    def test_a_failed_seed_returns_with_its_sources(self):
+        self.edit("core/queue.cc")
+        self.dev("slow", slow="false", CONEY_SEED="7")
+        self.git("stash", "--quiet")
+        self.dev("slow")
+        self.git("stash", "pop", "--quiet")
+        self.assertIn("slow has seed 7\n", self.dev("slow")[1])
+
+    def test_a_file_that_returns_with_an_old_date_is_newer_than_the_last_build(self):
+        self.edit("build/queue.o")
+        os.utime(self.folder / "build/queue.o", (2000, 2000))
+        os.utime(self.folder / "core/queue.cc", (1000, 1000))
+        self.dev("quick", quick="test core/queue.cc -nt build/queue.o")
+        self.assertNotIn("quick", self.status())
+
+    def test_a_filtered_run_earns_no_pass(self):
+        self.assertEqual(self.dev("quick", GTEST_FILTER="One.*")[0], 0)
+        self.assertIn("quick", self.status())
+
     def test_leaves_the_index_of_git_alone(self):
         self.edit("core/queue.cc", "core/new.cc")
         self.dev("quick")
