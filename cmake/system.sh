@@ -47,7 +47,7 @@ install_packages() {
 }
 
 update_package_lists() {
-  require_root "run: apt-get update"
+  require_root "run: apt-get update" || return
   [ -n "${has_fresh_lists:-}" ] || apt_get update >&2
   has_fresh_lists=yes
 }
@@ -101,7 +101,7 @@ choose_version() {
   # shellcheck disable=SC2059
   mapfile -t names < <(printf "$pattern\n" "$@")
   for among in installed offered offered_after_update; do
-    found=$($among "${names[@]}")
+    found=$($among "${names[@]}") || return
     for version in "$@"; do
       ! grep -qxF "${pattern/\%s/$version}" <<<"$found" || return 0
     done
