@@ -1,15 +1,19 @@
 #include "broker/mqtt_state/claim_races.h"
 
 #include <algorithm>
+#include <array>
 #include <cassert>
 #include <utility>
 
 namespace coney {
 namespace {
 
+// They are in the order of ClaimRaces::End.
+constexpr std::array kNamesOfEnds{"ended ", "held ", "left ", "refused "};
+
 // The report is a tombstone, so it leaves the log by itself, and release 0.4.0 ignores it.
-std::string key_of_report(std::uint64_t nonce, bool was_accepted) {
-  return '\0' + ((was_accepted ? "ended " : "refused ") + std::to_string(nonce));
+std::string key_of_report(std::uint64_t nonce, std::size_t end) {
+  return '\0' + (kNamesOfEnds.at(end) + std::to_string(nonce));
 }
 
 }  // namespace
@@ -50,16 +54,21 @@ void ClaimRaces::end_rivals(const std::string& client_id, const Then& then) {
   await_rivals(client_id, table_.shard.uptime() + SessionTable::kForPredecessor, then);
 }
 
-bool ClaimRaces::is_reported(const Rival& rival, bool was_accepted) const {
-  return table_.log->index().entries().contains(key_of_report(rival.version.nonce, was_accepted));
+std::optional<ClaimRaces::End> ClaimRaces::reported_end(const Rival& rival) const {
+  for (std::size_t n = 0; n != kNamesOfEnds.size(); ++n) {
+    if (table_.log->index().entries().contains(key_of_report(rival.version.nonce, n)))
+      return static_cast<End>(n);
+  }
+  return std::nullopt;
 }
 
 void ClaimRaces::await_rivals(const std::string& client_id, std::uint64_t uptime,
                               const Then& then) {
   std::vector<Rival>& rivals = races_.at(client_id).rivals;
-  std::erase_if(rivals, [this](const Rival& rival) { return is_reported(rival, false); });
+  std::erase_if(rivals,
+                [this](const Rival& rival) { return reported_end(rival) == End::kRefused; });
   const auto is_open = [this](const Rival& rival) {
-    return table_.may_be_open(rival.record, rival.version.nonce) && !is_reported(rival, true);
+    return table_.may_be_open(rival.record, rival.version.nonce) && !reported_end(rival);
   };
   if (table_.shard.uptime() < uptime && std::ranges::any_of(rivals, is_open)) {
     const auto again = [this, client_id, uptime, then](bool /*is_current*/) {
@@ -67,8 +76,12 @@ void ClaimRaces::await_rivals(const std::string& client_id, std::uint64_t uptime
     };
     return table_.after(SessionTable::kLookAgain, [this, again] { table_.log->catch_up(again); });
   }
-  std::vector<Rival> ended = std::exchange(rivals, {});
-  then(ended.empty() ? std::nullopt : std::optional(std::move(ended.back())));
+  if (rivals.empty()) return then(std::nullopt);
+  Rival last = std::move(rivals.back());
+  rivals.clear();
+  if (reported_end(last) == End::kWithoutWill) last.record.drop_will();
+  if (reported_end(last) == End::kWithHeldWill) last.record.has_held_will = true;
+  then(std::move(last));
 }
 
 // ---- the loser ----
@@ -80,9 +93,13 @@ void ClaimRaces::on_displaced(std::string_view client_id, std::uint64_t nonce) {
 }
 
 // This node may learn of the displacement only after the release.
-void ClaimRaces::on_released(std::uint64_t nonce, bool was_accepted) {
-  if (!was_accepted && table_.shard.is_in_cluster() && refused_.insert(nonce).second)
-    table_.after(2 * SessionTable::kForPredecessor, [this, nonce] { refused_.erase(nonce); });
+void ClaimRaces::on_released(std::uint64_t nonce, const std::optional<SessionRecord>& last) {
+  if (!table_.shard.is_in_cluster()) return;
+  ends_[nonce] = !last                 ? End::kRefused
+                 : last->will.empty()  ? End::kWithoutWill
+                 : last->has_held_will ? End::kWithHeldWill
+                                       : End::kWithWill;
+  table_.after(2 * SessionTable::kForPredecessor, [this, nonce] { ends_.erase(nonce); });
   report_end(nonce);
 }
 
@@ -93,8 +110,9 @@ void ClaimRaces::report_end(std::uint64_t nonce) {
   const auto race = races_.find(displaced->second);
   if (race != races_.end() && race->second.nonce == nonce) return;
   displaced_.erase(displaced);
-  if (!table_.shard.is_ending())
-    table_.log->write({key_of_report(nonce, !refused_.contains(nonce))}, [] {});
+  if (table_.shard.is_ending()) return;
+  const End how = ends_.contains(nonce) ? ends_.at(nonce) : End::kWithWill;
+  table_.log->write({key_of_report(nonce, static_cast<std::size_t>(how))}, [] {});
 }
 
 }  // namespace coney

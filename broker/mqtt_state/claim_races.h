@@ -6,6 +6,8 @@
 // log first, its node may grant it before the higher version displaces it. That rival is then the
 // winner's true predecessor, so the winner waits for its end and decides again. The rival's own
 // records can no longer win, so its node reports the end under a key of its own.
+//
+// A node that has to read the whole log again sees only the last record, and so misses the rivals.
 
 #include <cstdint>
 #include <functional>
@@ -14,7 +16,6 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
 #include "broker/mqtt_state/session_table.h"
@@ -51,10 +52,12 @@ class ClaimRaces {
                  const SessionRecord& record);
   // Another claim has replaced the record of this node's open connection.
   void on_displaced(std::string_view client_id, std::uint64_t nonce);
-  // The claim has left SessionTable::holders.
-  void on_released(std::uint64_t nonce, bool was_accepted);
+  // The claim has left SessionTable::holders. `last` is as in SessionStore::release().
+  void on_released(std::uint64_t nonce, const std::optional<SessionRecord>& last);
 
  private:
+  // How a connection has ended. With kRefused, its client was never accepted.
+  enum class End : std::uint8_t { kWithWill, kWithHeldWill, kWithoutWill, kRefused };
   struct Race {
     std::uint64_t nonce = 0;
     KeyVersion seen;
@@ -62,7 +65,7 @@ class ClaimRaces {
     bool has_won = false;
   };
 
-  bool is_reported(const Rival& rival, bool was_accepted) const;
+  std::optional<End> reported_end(const Rival& rival) const;
   void await_rivals(const std::string& client_id, std::uint64_t uptime, const Then& then);
   void report_end(std::uint64_t nonce);
 
@@ -70,8 +73,7 @@ class ClaimRaces {
   std::map<std::string, Race, std::less<>> races_;  // By client id.
   // The client ids of this node's displaced claims by nonce, until their ends are reported.
   std::unordered_map<std::uint64_t, std::string> displaced_;
-  std::unordered_set<std::uint64_t>
-      refused_;  // The claims that have lately ended without a CONNACK.
+  std::unordered_map<std::uint64_t, End> ends_;  // Of the claims that were released lately.
 };
 
 }  // namespace coney

@@ -84,12 +84,14 @@ void SessionStore::release(std::uint64_t nonce, std::optional<SessionRecord> las
 
 void SessionStore::end_hold(std::uint64_t nonce, std::optional<SessionRecord> last) {
   const auto holder = table_.holders.extract(nonce);
-  races_.on_released(nonce, last.has_value());
+  races_.on_released(nonce, last);
   if (!holder || holder.mapped().epoch == 0 || shard_.is_ending()) return;
   const std::string& client_id = holder.mapped().client_id;
   if (!last) {
     last = table_.find(client_id).value_or(SessionRecord{});
     last->drop_will();
+    // The client would take an empty session that it was never told of for its earlier one.
+    if (holder.mapped().has_new_session) last->expiry = 0;
   }
   endings_.begin(client_id, {holder.mapped().epoch, nonce}, std::move(*last));
 }
@@ -287,7 +289,7 @@ void SessionStore::finish_claim(const ClaimPtr& claiming) {
   // record may be closing its connection. So on_change() has closed it.
   if (!wins) return has_won ? void() : try_claim(claiming);
   const bool was_wanted = is_wanted(*claiming);
-  table_.holders[version.nonce] = {client_id, version.epoch};
+  table_.holders[version.nonce] = {client_id, version.epoch, !claiming->grant.is_present};
   if (!was_wanted) return end_hold(version.nonce, std::nullopt);
   table_.shares.clean_up(claiming->old_shares, [claiming] { claiming->answer(claiming->grant); });
 }
@@ -299,13 +301,27 @@ void SessionStore::take_over_from_rivals(const ClaimPtr& claiming) {
     waiting.drop_will();
     table_.write(client_id, claiming->version, waiting, [] {});
   }
-  races_.end_rivals(client_id, [this, claiming](const std::optional<ClaimRaces::Rival>& rival) {
-    if (!table_.wins(claiming->claim.client_id, claiming->version)) return finish_claim(claiming);
-    note_holder(*claiming);
-    if (!rival) return store_claim(claiming);
-    claiming->takes_over = rival->record.is_connected;
-    clear_the_way(claiming, rival->record, rival->version);
-  });
+  races_.end_rivals(client_id, std::bind_front(&SessionStore::decide_again, this, claiming));
+}
+
+void SessionStore::decide_again(const ClaimPtr& claiming,
+                                const std::optional<ClaimRaces::Rival>& rival) {
+  SessionClaim& claim = claiming->claim;
+  if (!table_.wins(claim.client_id, claiming->version)) return finish_claim(claiming);
+  if (rival && wills_.has_to_wait(rival->record))
+    return table_.after(kTryAgain, [this, claiming, rival] { decide_again(claiming, rival); });
+  note_holder(*claiming);
+  if (!rival) {  // All were refused, but one with Clean Start has deleted the queues before that.
+    const bool has_lost_session = claiming->grant.record.has_queues &&
+                                  lasting_queues(shard_, table_.vhost, claim.client_id).empty();
+    return has_lost_session ? clear_the_way(claiming, std::nullopt, {}) : store_claim(claiming);
+  }
+  if (!is_wanted(*claiming)) {  // A client that is not accepted must not end the rival's session.
+    claim.clean_start = false;
+    claim.wanted.expiry = rival->record.expiry;
+  }
+  claiming->takes_over = rival->record.is_connected;
+  clear_the_way(claiming, rival->record, rival->version);
 }
 
 }  // namespace coney

@@ -90,6 +90,7 @@ class SessionStore {
   void store_claim(const ClaimPtr& claiming);
   void finish_claim(const ClaimPtr& claiming);
   void take_over_from_rivals(const ClaimPtr& claiming);
+  void decide_again(const ClaimPtr& claiming, const std::optional<ClaimRaces::Rival>& rival);
 
   Shard& shard_;
   const std::shared_ptr<RetainedStore> retained_;

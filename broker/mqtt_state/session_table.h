@@ -43,6 +43,7 @@ struct SessionTable {
   struct Holder {
     std::string client_id;
     std::uint64_t epoch = 0;  // Is 0 until the claim is granted.
+    bool has_new_session = false;
   };
 
   SessionTable(Shard& its_shard, const std::string& its_vhost, KeyedLog::Observer observer);

@@ -20,7 +20,8 @@ def connect(place, client_id, **options):
 
 def is_accepted(client):
     with contextlib.suppress(Closed):
-        return client.wait(Kind.CONNACK).code == 0
+        client.connack = client.wait(Kind.CONNACK)
+        return client.connack.code == 0
     return False
 
 
@@ -72,6 +73,30 @@ def wills(place):
     while not due <= seen:
         seen.update(watcher.texts(1))
     expect(seen.union(watcher.rest_texts()), due)
+
+
+@in_fresh_vhost("a loser whose DISCONNECT has come with its CONNECT has no will")
+def disconnects(place):
+    watcher = place.connect("watcher").subscribe("will")
+    for client_id in CLIENT_IDS:
+        clients = [place.dial() for _ in CLAIMANTS]
+        for client in clients:
+            client.write(connect(place, client_id, will=packets.Will("will", "x")) + packets.framed(Kind.DISCONNECT))
+        for client in clients:
+            client.end()
+    expect(watcher.rest_texts(), [])
+
+
+@in_fresh_vhost("the winner is not told of a session that a loser's clean start has ended")
+def wiped(place):
+    for client_id in CLIENT_IDS:
+        place.connect(client_id, **LASTING).subscribe(client_id).disconnect()
+        openings = [connect(place, client_id)] + 2 * [connect(place, client_id, **LASTING)]
+        with race(place, openings) as (winner, _, losers):
+            winner.publish(client_id)
+            is_subscribed = winner.rest_texts() == ["x"]
+            has_new_session_of_loser = not is_subscribed and set(losers) - {0}
+            assert winner.connack.session_present == is_subscribed or has_new_session_of_loser, winner.connack
 
 
 @in_fresh_vhost("a message with QoS 2 that each connection of such a race repeats arrives once")
