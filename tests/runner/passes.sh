@@ -114,14 +114,15 @@ remember_seed() { # remember_seed PHASE SEED FAILED_CHECKS
   mkdir -p "$passes/$1"
   for file in "$passes/$1"/failed-seed{"-$(sources_fingerprint "$1")",}; do
     if [ "$3" != 0 ]; then
-      echo "$2" >"$file"
+      grep -qsx "$2" "$file" || echo "$2" >>"$file"
     elif grep -qsx "$2" "$file"; then
-      rm "$file"
+      sed -i "/^$2\$/d" "$file"
+      [ -s "$file" ] || rm "$file"
     fi
   done
 }
 
 failed_seed() { # failed_seed PHASE
   compgen -G "$passes/$1/failed-seed*" >/dev/null || return 0
-  cat "$passes/$1/failed-seed-$(sources_fingerprint "$1")" || cat "$passes/$1/failed-seed" || true
+  head -n 1 "$passes/$1/failed-seed-$(sources_fingerprint "$1")" || head -n 1 "$passes/$1/failed-seed" || true
 } 2>/dev/null

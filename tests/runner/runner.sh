@@ -88,7 +88,7 @@ note_result() {
 
 # Prints the names of the variables that are set and make a phase check less.
 weakening_variables() {
-  compgen -e | awk '/^(GTEST_(FILTER|REPEAT)|CONEY_(STEPS|WRITE_GOLDEN))$/' | xargs
+  compgen -e | awk '/^(GTEST_(FILTER|FLAGFILE|REPEAT|TOTAL_SHARDS)|CONEY_(STEPS|WRITE_GOLDEN))$/' | xargs
 }
 
 # run_phase NAME SEED
@@ -116,7 +116,7 @@ run_phase() {
     remember_seed "$phase" "$2" "$bad"
     remember_pass "$phase" "$before" "$results/.began" "$results/$phase.began"
   else
-    remember_seed "$phase" "$2" "$bad"
+    is_among "$phase" "${gate_phases[@]}" || remember_seed "$phase" "$2" "$bad"  # The gate's seed is fixed.
     outcome="FAILED: see $logs/$phase.log; repeat with CONEY_SEED=$2 ./dev test $phase"
   fi
   note_result "$phase" "$good" "$bad" "$(minutes $((SECONDS - began)))" "$outcome"

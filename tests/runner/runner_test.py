@@ -189,6 +189,7 @@ class Passes(Checkout):
 
     def test_a_pass_with_another_seed_does_not_hide_a_failed_one(self):
         self.dev("slow", slow="false", CONEY_SEED="7")
+        self.dev("slow", slow="false", CONEY_SEED="8")
         self.dev("slow", CONEY_SEED="8")
         self.assertIn("slow has seed 7\n", self.dev("feature")[1])
         self.assertEqual(self.phases_run("feature"), [])
