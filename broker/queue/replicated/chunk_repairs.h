@@ -38,7 +38,8 @@ class ChunkRepairs {
   // attempt. `then` is called later, and at most once.
   void begin(PositionRange positions, bool waits, MessageRemoval removal,
              const std::set<NodeNumber>& nodes, Milliseconds now, Then then);
-  void receive(NodeNumber from, const RepairPart& part);
+  // `is_current` says that this replica has applied what was settled before it started.
+  void receive(NodeNumber from, const RepairPart& part, bool is_current);
   // When on_time() is due, or UINT64_MAX.
   Milliseconds next_time() const;
   // `nodes` are the other nodes that have replicas by now.

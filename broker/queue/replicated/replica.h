@@ -133,7 +133,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void receive(NodeNumber from, const CopyRequest& request);
   void receive(NodeNumber from, const CopyPart& part);
   void receive(NodeNumber from, const RepairRequest& request);
-  void receive(NodeNumber from, const RepairPart& part) { repairs_.receive(from, part); }
+  void receive(NodeNumber from, const RepairPart& part) {
+    repairs_.receive(from, part, raft_ && may_end_repairs());
+  }
   void node_linked(NodeNumber node);
   void node_lost(NodeNumber node);
   void alarms_changed();

@@ -34,7 +34,8 @@ class ChunkRepairsTest : public testing::Test {
                    });
   }
   void answer(std::size_t node, const BrowseSlice& slice, QueuePosition first = 10) {
-    repairs_.receive(number(node), ChunkRepairs::answer(request_from(first), slice).value());
+    repairs_.receive(number(node), ChunkRepairs::answer(request_from(first), slice).value(),
+                     is_current_);
   }
   void pass_time() { repairs_.on_time(nodes_, repairs_.next_time()); }
   Places repaired() const {
@@ -54,6 +55,7 @@ class ChunkRepairsTest : public testing::Test {
   std::set<NodeNumber> nodes_{number(2), number(3)};
   ChunkRepairs repairs_{&links_, Node::kStored};
   std::optional<ChunkRepairs::Outcome> outcome_;
+  bool is_current_ = true;
 };
 
 TEST_F(ChunkRepairsTest, OneReplicaWithEveryMessageIsEnough) {
@@ -100,6 +102,19 @@ TEST_F(ChunkRepairsTest, WaitsForTheLastPossibleCopyUntilItsNodeIsRemoved) {
   EXPECT_FALSE(outcome_);
   EXPECT_EQ(std::ranges::count(wire_, number(3), &OnItsWay::to), 100);
   nodes_.erase(number(3));
+  pass_time();
+  EXPECT_EQ(repaired(), Places{});
+}
+
+TEST_F(ChunkRepairsTest, OnlyAReplicaThatKnowsWhatIsSettledGivesUpAtOnceWhatAllLack) {
+  for (const bool is_current : {true, false}) {
+    is_current_ = is_current;
+    outcome_.reset();
+    begin();
+    answer(2, damaged_before(20));
+    answer(3, damaged_before(20));
+    EXPECT_EQ(outcome_.has_value(), is_current);
+  }
   pass_time();
   EXPECT_EQ(repaired(), Places{});
 }
