@@ -1,5 +1,3 @@
-#include <ctime>
-
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 // Exchanges, queues and bindings.
@@ -150,9 +148,9 @@ TEST_F(TopologyApiTest, QueuesOfOthersAreNotListed) {
   EXPECT_EQ(get("/api/queues/v").status, 404u);
 }
 
-// A hundred thousand queues, each page by any column in a tenth of a second.
-TEST_F(TopologyApiTest, PageOfManyQueuesIsQuick) {
-  constexpr int kQueues = 100'000;
+// `./dev bench management` measures how long such a page takes.
+TEST_F(TopologyApiTest, ManyQueuesHaveFullPagesByAnyColumn) {
+  constexpr int kQueues = 10'000;
   Changes changes;
   for (int n = 0; n < kQueues; ++n) {
     auto record = std::make_shared<QueueRecord>();
@@ -164,13 +162,9 @@ TEST_F(TopologyApiTest, PageOfManyQueuesIsQuick) {
   }
   directory_.apply(changes);
   for (std::string column : {"name", "type", "durable", "state", "policy"}) {
-    get("/api/queues?page=1&page_size=500");  // sorts what has come
-    const std::clock_t before = std::clock();
     const json::value page = body_of("/api/queues?page=3&page_size=500&sort=" + column);
-    const double took = static_cast<double>(std::clock() - before) / CLOCKS_PER_SEC;
-    EXPECT_EQ(page.at("item_count"), 500);
-    EXPECT_LT(took, 2) << column;  // of CPU: it may be an unoptimized build on a busy machine
-    RecordProperty("seconds by " + column, std::to_string(took));
+    EXPECT_EQ(page.at("item_count"), 500) << column;
+    EXPECT_EQ(page.at("items").as_array().size(), 500u) << column;
   }
 }
 
