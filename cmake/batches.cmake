@@ -5,16 +5,17 @@
 option(CONEY_BATCHES "Compile the sources in batches" OFF)
 set(coney_batch_size 12)
 
-# coney_batch(TARGET NAME [OPTIMISE LEVEL] [PRECOMPILED] FOLDER...)
+# coney_batch(TARGET NAME [OPTIMISE LEVEL] [PRECOMPILED] [PARSERS] FOLDER...)
 # Compiles the target's sources in these folders, without their subfolders, as one batch.
 #   OPTIMISE     is for code that no message passes through. It replaces -O2 in a release build, and other
 #                builds do not optimise the batch.
 #   PRECOMPILED  uses the target's precompiled header. GCC takes the level of optimisation from that header.
+#   PARSERS      has the meaning that it has for coney_guides_fuzzers().
 function(coney_batch target name)
   if(NOT CONEY_BATCHES)
     return()
   endif()
-  cmake_parse_arguments(arg "PRECOMPILED" "OPTIMISE" "" ${ARGN})
+  cmake_parse_arguments(arg "PRECOMPILED;PARSERS" "OPTIMISE" "" ${ARGN})
   get_target_property(sources ${target} SOURCES)
   set(members)
   set(options)
@@ -34,6 +35,9 @@ function(coney_batch target name)
   endforeach()
   if(DEFINED arg_OPTIMISE)
     list(APPEND options -O$<IF:$<CONFIG:Release>,${arg_OPTIMISE},0>)
+  endif()
+  if(arg_PARSERS)
+    list(APPEND options ${coney_trace_comparisons})
   endif()
   coney_write_batch(${target} ${name} file ${members})
   set_source_files_properties(${file} PROPERTIES COMPILE_OPTIONS "${options}")

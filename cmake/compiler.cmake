@@ -82,11 +82,22 @@ function(coney_precompile target)
   file(CONFIGURE OUTPUT CMakeFiles/${target}.dir/cmake_pch.hxx.pch.sum CONTENT ${target})
 endfunction()
 
-# coney_guides_fuzzers(TARGET...)
+# coney_guides_fuzzers([TARGET...] [PARSERS TARGET...])
 # Lets libFuzzer see which branches these targets take. The test programs of the same build do without.
+# Only parsers also report the numbers that they compare, because that costs a call for each comparison,
+# also for those that UBSan adds.
+set(coney_trace_comparisons $<$<BOOL:${CONEY_FUZZ}>:-fsanitize-coverage=trace-cmp>)
 function(coney_guides_fuzzers)
-  foreach(target ${ARGN})
-    target_compile_options(${target} PRIVATE $<$<BOOL:${CONEY_FUZZ}>:-fsanitize=fuzzer-no-link>)
+  if(NOT CONEY_FUZZ)
+    return()
+  endif()
+  cmake_parse_arguments(arg "" "" "PARSERS" ${ARGN})
+  foreach(target ${arg_UNPARSED_ARGUMENTS} ${arg_PARSERS})
+    target_compile_options(${target} PRIVATE -fsanitize=fuzzer-no-link
+      -fno-sanitize-coverage=trace-cmp,indirect-calls)
+  endforeach()
+  foreach(target ${arg_PARSERS})
+    target_compile_options(${target} PRIVATE ${coney_trace_comparisons})
   endforeach()
 endfunction()
 

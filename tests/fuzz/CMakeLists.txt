@@ -7,6 +7,6 @@ foreach(source ${sources})
   add_executable(fuzz_${name} ${source})
   target_link_libraries(fuzz_${name} PRIVATE coney_fuzz_harness coney_management coney_cli)
   target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
-  coney_guides_fuzzers(fuzz_${name})  # Some parsers are templates in headers.
+  coney_guides_fuzzers(PARSERS fuzz_${name})  # Some parsers are templates in headers.
   add_dependencies(fuzzers fuzz_${name})
 endforeach()
