@@ -41,7 +41,7 @@ function clusterTest(name, body) {
     await until('three nodes', async () => (await nodes[0].api('GET', '/nodes')).filter((node) => node.running).length === 3);
     const page = await openPage(suite.browser, nodes[1]);
     t.after(() => page.context().close());
-    await body(page, nodes[0], nodes[1]).catch(async (failure) => {
+    await body(page, ...nodes).catch(async (failure) => {
       t.diagnostic(`The page says: ${await page.locator('body').innerText()}`);
       throw failure;
     });
@@ -111,7 +111,7 @@ clusterTest('the audit log is searched, exported and shown with an object', asyn
   await row(page, 'Audit entries', 'queue deleted').getByText('12 messages').waitFor();
 });
 
-clusterTest('dead letters are grouped, sampled and sent back', async (page, first, second) => {
+clusterTest('dead letters are grouped, sampled and sent back', async (page, first, second, third) => {
   await declare(first, 'dead');
   for (const [name, count] of [['orders', 120], ['mails', 8], ['legacy', 3]]) {
     await declare(first, name, { ...kQuorum, 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'dead' });
@@ -144,6 +144,11 @@ clusterTest('dead letters are grouped, sampled and sent back', async (page, firs
   await submit(page, 'Start');
   await until('the orders', async () => (await row(page, 'Groups of dead letters', 'orders').count()) === 0);
   assert.deepEqual([await second.ready('orders'), await second.ready('dead')], [120, 11]);
+  await button(page, 'Send back all').click();
+  await page.getByLabel('Messages per second').fill('7');
+  await third.halt();
+  await page.getByText('The messages of this queue are unavailable').waitFor();
+  assert.equal(await page.getByLabel('Messages per second').inputValue(), '7');
 });
 
 clusterTest('Now knows on first opening that a queue has been growing, and mutes a finding', async (page, first, second) => {

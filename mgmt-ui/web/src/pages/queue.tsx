@@ -1,5 +1,6 @@
 // One queue: how it is, what it is bound to, who consumes, and what can be done with it.
 
+import { useRef } from 'preact/hooks';
 import { path, withQuery } from '../api/client';
 import { useLive } from '../api/live';
 import { type Binding, isUncounted, type Queue, rateOf, type Stats } from '../api/types';
@@ -204,7 +205,11 @@ function lengthsOf(queue: Queue): { name: string; value: string }[] {
 function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
   const { queue, bindings } = props;
   const owner = queue.owner_pid_details as { name?: string; user_provided_name?: string } | undefined;
-  const canRead = may('read', queue.vhost, queue.name) && !isUncounted(queue);
+  // The open tab outlasts a change of leader, so that its selection and its dialogs are not lost.
+  const [tab] = useQuery('tab');
+  const keptTab = useRef<typeof tab | undefined>(undefined);
+  if (!isUncounted(queue)) keptTab.current = tab;
+  const canRead = (id: string) => may('read', queue.vhost, queue.name) && (!isUncounted(queue) || id === keptTab.current);
   const isStream = queue.type === 'stream';
   const canPublish = may('write', queue.vhost, '') && !queue.internal;
   return (
@@ -231,18 +236,18 @@ function QueueBody(props: { queue: Queue; bindings: number | undefined }) {
         label="Parts of the queue"
         tabs={[
           { id: 'overview', label: 'Overview', body: () => <QueueOverview queue={queue} /> },
-          ...(canRead ? [{ id: 'messages', label: 'Messages', body: () => <MessageExplorer vhost={queue.vhost} queue={queue.name} isStream={isStream} /> }] : []),
-          ...(canRead && !isStream ? [{ id: 'unacked', label: 'Unacked', count: queue.messages_unacknowledged, body: () => <UnackedOfQueue vhost={queue.vhost} queue={queue.name} /> }] : []),
+          ...(canRead('messages') ? [{ id: 'messages', label: 'Messages', body: () => <MessageExplorer vhost={queue.vhost} queue={queue.name} isStream={isStream} /> }] : []),
+          ...(canRead('unacked') && !isStream ? [{ id: 'unacked', label: 'Unacked', count: queue.messages_unacknowledged, body: () => <UnackedOfQueue vhost={queue.vhost} queue={queue.name} /> }] : []),
           { id: 'bindings', label: 'Bindings', count: bindings, body: () => <QueueBindings queue={queue} /> },
           ...(isStream ? [{ id: 'publishers', label: 'Publishers', body: () => <StreamPublishers stream={queue} /> }] : []),
           { id: 'consumers', label: 'Consumers', count: queue.consumers, body: () => (isStream ? <StreamConsumers stream={queue} /> : <QueueConsumers queue={queue} />) },
           ...(canPublish
             ? [{ id: 'publish', label: 'Publish', body: () => <Panel title="Publish to this queue"><PublishMessage vhost={queue.vhost} exchange="" routingKey={queue.name} /></Panel> }]
             : []),
-          ...(canRead && !isStream && !queue.exclusive
+          ...(canRead('get') && !isStream && !queue.exclusive
             ? [{ id: 'get', label: 'Get', body: () => <Panel title="Get messages"><GetMessages queue={queue} /></Panel> }]
             : []),
-          ...(canRead && !isStream && !queue.exclusive ? [{ id: 'dead', label: 'Dead letters', body: () => <DeadLetterWorkbench queue={queue} /> }] : []),
+          ...(canRead('dead') && !isStream && !queue.exclusive ? [{ id: 'dead', label: 'Dead letters', body: () => <DeadLetterWorkbench queue={queue} /> }] : []),
           { id: 'history', label: 'History', body: () => <History of={path('queues', queue.vhost, queue.name)} isStream={isStream} /> },
         ]}
       />
