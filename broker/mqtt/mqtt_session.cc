@@ -182,7 +182,7 @@ void MqttSession::take_disconnect(const mqtt::Disconnect& disconnect) {
 // The user may have lost the permission for the will since the login.
 void MqttSession::end(bool is_taken_over) {
   SessionRecord& record = hold_.record();
-  record.has_held_will = is_taken_over && record.follows_mosquitto && record.will_delay == 0;
+  record.has_held_will = is_taken_over && (record.follows_mosquitto || record.will_delay != 0);
   if (const MessageRef will = StoredMessage::decode(record.will, true)) {
     const std::string& vhost = scope().vhost_name();
     for (const Question& question :

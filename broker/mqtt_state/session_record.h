@@ -63,7 +63,9 @@ struct SessionRecord {
 
   // The seconds from the end of the connection until the will is due, and until the record goes.
   // Mosquitto keeps to a will's delay even if the session ends with its connection.
-  std::uint32_t time_of_will() const { return has_held_will ? kHeldFor : will_delay; }
+  std::uint32_t time_of_will() const {
+    return has_held_will && will_delay == 0 ? kHeldFor : will_delay;
+  }
   std::uint32_t lifetime() const {
     return follows_mosquitto && expiry == 0 && !will.empty() ? will_delay : expiry;
   }

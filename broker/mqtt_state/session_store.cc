@@ -139,8 +139,9 @@ struct SessionStore::Claiming {
   KeyVersion seen{};
   std::uint64_t seen_at = 0;
   KeyVersion predecessor{};
-  std::uint64_t waits_until = 0;  // For that predecessor.
-  bool takes_over = false;        // It has found a connection.
+  std::uint64_t waits_until = 0;                       // For that predecessor.
+  bool takes_over = false;                             // It has found a connection.
+  bool has_asked_for_clean_start = claim.clean_start;  // decide_again() may change the claim.
   // Is chosen when the claim decides. So a claim that decides later has no lower epoch, however
   // long this one is held up.
   KeyVersion version{};
@@ -256,7 +257,8 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   delete_session_queue(shard_, table_.vhost, will_queue_name(claim.client_id), countdown.add());
   // A will that is waiting is cancelled by any new connection, as in RabbitMQ and Mosquitto.
   const bool has_waited = !claiming->takes_over && !old->has_held_will;
-  if ((grant.is_present || has_waited) &&
+  const bool resumes = grant.is_present && !claiming->has_asked_for_clean_start;
+  if ((resumes || has_waited) &&
       endings_.seconds_since_end(claim.client_id) < std::min(old->time_of_will(), old->lifetime()))
     return;
   wills_.publish(*old, old_version, Wills::Cause::kTakeover, countdown.add());

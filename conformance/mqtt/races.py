@@ -62,17 +62,27 @@ def subscriptions(place):
                 expect(winner.rest_texts(), [topics[number]])
 
 
-@in_fresh_vhost("of the losers of such a race, those that were accepted have their wills published")
-def wills(place):
+def check_wills(place, will_properties, **options):
     watcher, due, seen = place.connect("watcher").subscribe("will"), set(), set()
     for client_id in CLIENT_IDS:
         texts = [f"{client_id}/{number}" for number in CLAIMANTS]
-        openings = [connect(place, client_id, will=packets.Will("will", text)) for text in texts]
+        openings = [connect(place, client_id, will=packets.Will("will", text, properties=will_properties), **options)
+                    for text in texts]
         with race(place, openings) as (_, _, losers):
             due.update(texts[number] for number in losers)
     while not due <= seen:
         seen.update(watcher.texts(1))
     expect(seen.union(watcher.rest_texts()), due)
+
+
+@in_fresh_vhost("of the losers of such a race, those that were accepted have their wills published")
+def wills(place):
+    check_wills(place, {})
+
+
+@in_fresh_vhost("so are delayed wills, because the winner's clean start ends their sessions")
+def delayed_wills(place):
+    check_wills(place, {"will_delay": 600}, session_expiry=600)
 
 
 @in_fresh_vhost("a loser whose DISCONNECT has come with its CONNECT has no will")
