@@ -25,6 +25,7 @@ MessageQueue::MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
 void MessageQueue::change_settings(QueueSettingsPtr settings) {
   if (is_being_deleted_) return;
   set_time();
+  for (auto& lane : lanes_.storages()) lane.storage->take_settings(*settings);
   core_.change_settings(std::move(settings));
   used();
   changed();

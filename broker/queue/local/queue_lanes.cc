@@ -52,6 +52,7 @@ QueueStorage& QueueLanes::storage_of(QueueLevel level) {
   storages_.push_back({level, std::make_unique<QueueStorage>(queue_.journal(), lane_of(level),
                                                              LaneId{queue_.id(), level}, stored,
                                                              durability, replication_)});
+  storages_.back().storage->take_settings(core_.settings());
   return *storages_.back().storage;
 }
 

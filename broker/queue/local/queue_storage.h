@@ -62,6 +62,7 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   static bool takes_scarce_memory(const QueueJournal& journal, const MessageLane& lane);
   // Unless `needs_head` is set, even the next message may leave the memory until wake().
   void free_memory(bool needs_head);
+  void take_settings(const QueueSettings& settings) { pages_.take_settings(settings); }
   bool rests() const { return pages_.rests(); }
   void wake() { pages_.wake(); }
   void take_departures();

@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "broker/message/stored_message.h"
+#include "broker/queue/core/length_limit.h"
 #include "broker/queue/paging/space_tally.h"
 
 namespace coney {
@@ -23,6 +24,8 @@ void QueuePages::release_all() {
 // ---- finding ----
 
 QueuePages::Chunks::iterator QueuePages::find(ChunkNumber number) {
+  const auto measured = at_or_behind(estimated_from_);  // It can be far from the head.
+  if (measured != chunks_.end() && measured->number == number) return measured;
   return std::find_if(chunks_.begin(), chunks_.end(),
                       [number](const Page& page) { return page.number == number; });
 }
@@ -173,6 +176,7 @@ void QueuePages::read_ahead() {
     ahead_.pop_front();
   }
   take_what_is_there();
+  if (limits_bytes_) ask_to_measure();
   if (!needs_next_page() || first_paged().is_too_new) return;
   auto at = at_or_behind(lane_.first_paged().first);
   std::uint64_t bytes = 0;
@@ -244,6 +248,7 @@ void QueuePages::put_back(Page& page, const Chunk& chunk) {
   page.live = resident + count + unreadable;
   page.paged_from.reset();
   page.paged_count = 0;
+  page.is_estimated = false;
   ahead_.emplace_back(page.positions.last, chunk.bytes().size());
   ahead_bytes_ += chunk.bytes().size();
   if (page.live == 0) shrink(find(page.number), 0);
@@ -255,6 +260,67 @@ void QueuePages::give_up(Page& page) {
   disk_.lost(page.paged_count, *page.corrupt);
   page.corrupt.reset();
   lane_.give_up_first_paged();  // heard of by departed()
+}
+
+// ---- the sizes of the bodies ----
+
+void QueuePages::take_settings(const QueueSettings& settings) {
+  LengthLimit limit(settings.type == QueueType::kQuorum);
+  limit.take_settings(settings);
+  limits_bytes_ = settings.max_length_bytes.has_value();
+  drops_for_bytes_ = limits_bytes_ && limit.drops_head();
+  if (!drops_for_bytes_) return;
+  for (auto at = at_or_behind(estimated_from_); at != chunks_.end(); ++at) {
+    if (at->is_estimated) set_body_bytes(*at, 0);
+  }
+}
+
+void QueuePages::note_estimate(Page& page) {
+  page.is_estimated = true;
+  estimated_from_ = std::min(estimated_from_, page.positions.first);
+  if (drops_for_bytes_) set_body_bytes(page, 0);
+}
+
+bool QueuePages::needs_measuring(const Page& page) const {
+  return limits_bytes_ && page.is_estimated && page.paged_from;
+}
+
+void QueuePages::ask_to_measure() {
+  for (auto at = at_or_behind(estimated_from_); at != chunks_.end(); ++at) {
+    estimated_from_ = at->positions.first;
+    if (!needs_measuring(*at)) continue;
+    if (!at->bytes()) {
+      if (!at->chunk.has_failed() && at->chunk.ask()) disk_.read(at->number, at->chunk.place());
+      return;
+    }
+    measure(*at, at->bytes());
+  }
+  estimated_from_ = UINT64_MAX;
+}
+
+// A damaged chunk counts as zero. It is read again, and given up, only when its turn comes.
+void QueuePages::measure(Page& page, const StorageResult<QueueChunk::Bytes>& chunk) {
+  if (!chunk && chunk.error().code != StorageErrorCode::kCorrupt) return page.chunk.fail();
+  std::uint64_t bytes = 0;
+  if (chunk) {
+    ChunkEntry entry;
+    for (ChunkReader reader = (*chunk)->read(); reader.next(entry);) {
+      if (!is_wanted(page, entry)) continue;
+      if (const MessageRef message = StoredMessage::decode(entry.payload, entry.persistent))
+        bytes += message->body().size();
+    }
+  }
+  page.is_estimated = false;
+  set_body_bytes(page, bytes);
+  lane_.restored();  // The queue checks its limit again.
+}
+
+void QueuePages::set_body_bytes(const Page& page, std::uint64_t bytes) {
+  const PagedRange* paged = lane_.paged_at_or_behind(page.positions.first);
+  if (!paged || paged->first > page.positions.last) return;  // The lane has dropped the range.
+  PagedRange range = *paged;
+  range.body_bytes = bytes;
+  lane_.restore_paged(range);
 }
 
 // ---- leaving ----
@@ -355,6 +421,7 @@ std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& mes
       if (is_in_runs(departing_, each->position)) continue;  // The lane has dropped it already.
       if (is_paged_out(*at, each->position)) {
         next_may_differ = lane_.remove_paged(*each) || next_may_differ;
+        if (each->body_bytes == 0) note_estimate(*at);
         add_to(removed, each->position);
         ++paged;
       } else if (each->position < at->positions.first || lane_.find(each->position)) {
@@ -427,6 +494,8 @@ void QueuePages::read(ChunkNumber number, StorageResult<std::shared_ptr<const Ch
   if (at == chunks_.end()) return;
   const QueueChunk::Read read = at->chunk.read();
   if (read.moves && chunk) write_copy(*at, **chunk);
+  // The chunk is not kept. If its messages are needed soon, read_ahead() asks for it again.
+  if (read.wanted && needs_measuring(*at)) return measure(*at, chunk);
   if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt) {
     at->has_transient = false;
     if (at->paged_from && !at->arrived) at->corrupt = chunk.error();
@@ -729,6 +798,7 @@ void QueuePages::restore(RecoveredChunk chunk, QueuePosition delivered) {
   page.paged_from = page.positions.first;
   page.restored = true;
   lane_.restore_paged({page.positions.first, page.positions.last, chunk.count, bytes, chunk.count});
+  note_estimate(page);
   chunks_.push_back(std::move(page));
   shrink(std::prev(chunks_.end()), 0);
 }

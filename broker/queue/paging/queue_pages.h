@@ -7,6 +7,9 @@
 // restart leaves them out. A chunk is *resident* while its messages are in the lane,
 // else the lane has its range as paged out. The bytes of a chunk that is not written yet stay in
 // memory, so whatever the disk does, nothing depends on it for order or content.
+//
+// A chunk's header does not give the size of the bodies. The lane therefore has only an estimate
+// after a restart, or after another replica has removed messages; see take_settings().
 
 #include <cstdint>
 #include <memory>
@@ -14,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/arguments/queue_settings.h"
 #include "broker/fifo.h"
 #include "broker/queue/core/message_lane.h"
 #include "broker/queue/paging/chunk_view.h"
@@ -55,6 +59,10 @@ class QueuePages {
   void keep_from(QueuePosition position) { keep_from_ = position; }
   // The queue is deleted: nothing of it is needed on disk. Just destroyed, everything stays there.
   void release_all();
+  // Under a limit in bytes, read_ahead() measures the estimated chunks, one at a time. If the queue
+  // drops its head, they count as zero until then. REQUIRES: it precedes the core's use of the
+  // limit.
+  void take_settings(const QueueSettings& settings);
 
   // Takes one chunk's worth out of memory, but nothing of the first `keep` bytes.
   void page_out(std::uint64_t keep);
@@ -76,7 +84,7 @@ class QueuePages {
   void departed(const PositionRun& run);
   // Takes those of these (ascending) that are paged out out of the queue, and says which they were.
   // Those that were in memory have been taken out of the lane before: they are not brought back
-  // either when their chunk is paged out again.
+  // either when their chunk is paged out again. A size of zero stands for an unknown size too.
   std::vector<PositionRun> remove(const std::vector<ReadyMessage>& messages);
   // A message at this position is in the queue, and only on disk.
   bool is_paged_out(QueuePosition position);
@@ -162,7 +170,8 @@ class QueuePages {
     bool restored = false;  // a restart has found it
     // A restart would leave out some messages of the chunk, and of the copy that is being written.
     bool has_transient = false, copy_has_transient = false;
-    bool is_too_new = false;  // See QueueDisk::stopped_at().
+    bool is_too_new = false;    // See QueueDisk::stopped_at().
+    bool is_estimated = false;  // The lane does not have the true size of the paged bodies.
     std::optional<StorageError> corrupt;
 
     const QueueChunk::Bytes& bytes() const { return arrived ? arrived : chunk.bytes(); }
@@ -189,6 +198,11 @@ class QueuePages {
   Chunks::iterator shrink(Chunks::iterator at, std::uint64_t messages);
   void leave_behind(const QueueChunk::File& file);
   bool is_paged_out(const Page& page, QueuePosition position) const;
+  void note_estimate(Page& page);
+  bool needs_measuring(const Page& page) const;
+  void ask_to_measure();
+  void measure(Page& page, const StorageResult<QueueChunk::Bytes>& chunk);
+  void set_body_bytes(const Page& page, std::uint64_t bytes);
 
   MessageLane& lane_;
   QueueDisk& disk_;
@@ -205,6 +219,8 @@ class QueuePages {
   // Files that still hold chunks of which nothing lives.
   std::vector<std::weak_ptr<SegmentFile>> left_behind_;
   std::uint64_t ahead_bytes_ = 0;
+  QueuePosition estimated_from_ = UINT64_MAX;  // No chunk in front of it is estimated.
+  bool limits_bytes_ = false, drops_for_bytes_ = false;
   bool keeps_transient_ = false;  // until no chunk has marked messages
 };
 

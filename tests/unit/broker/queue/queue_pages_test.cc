@@ -292,6 +292,93 @@ TEST_F(QueuePagesTest, AMessageOfANewerVersionStaysOnDisk) {
   EXPECT_TRUE(pages_.is_paged_out(0));
 }
 
+class ByteLimitTest : public QueuePagesTest {
+ protected:
+  static constexpr std::uint64_t kCount = 30'000, kSize = 10;
+
+  void limit_to(std::uint64_t bytes, Overflow overflow = Overflow::kDropHead) {
+    QueueSettings settings;
+    settings.max_length_bytes = static_cast<std::int64_t>(bytes);
+    settings.overflow = overflow;
+    pages_.take_settings(settings);
+    core_.change_settings(std::make_shared<const QueueSettings>(settings));
+  }
+  // Gives the queue the chunks that an earlier one has written.
+  void restart() {
+    QueueCore before(*this);
+    QueuePages pages(before.lanes().at(0), *this, StoredQueueId{1});
+    for (std::uint64_t n = 0; n != kCount; ++n) before.publish(message(kSize), true);
+    pages.store(kCount);
+    lane_.restore(0, kCount);
+    for (const auto& [number, place] : std::exchange(written_, {})) {
+      const ChunkHeader header = chunks_.at(place.file.get())->header();
+      pages_.restore({place, header.positions, header.count, header.count, {}, {}}, 0);
+    }
+    lane_.restored();
+  }
+  void finish_disk_work() {
+    do {
+      finish_reads();
+      for (const PositionRun& run : std::exchange(lane_.departures(), {})) pages_.departed(run);
+      pages_.read_ahead();
+    } while (!to_read_.empty() || !lane_.departures().empty());
+  }
+};
+
+TEST_F(ByteLimitTest, AFullQueueKeepsAllMessagesInARestartAndThenDropsOneForEachNewOne) {
+  limit_to(kCount * kSize);
+  restart();
+  finish_disk_work();
+  EXPECT_EQ(core_.ready_count(), kCount);
+  EXPECT_EQ(core_.ready_bytes(), kCount * kSize);
+  EXPECT_GT(lane_.paged_count(), kCount / 2);
+  EXPECT_EQ(chunks_.at(files_.back().get()).use_count(), 1);
+  core_.publish(message(kSize), true);
+  EXPECT_EQ(core_.get(true)->position, 1U);
+}
+
+TEST_F(ByteLimitTest, ALimitThatIsSetAfterARestartDropsOnlyTheExcess) {
+  restart();
+  finish_disk_work();
+  limit_to(7'000 * kSize);
+  finish_disk_work();
+  EXPECT_EQ(core_.ready_count(), 7'000U);
+}
+
+TEST_F(ByteLimitTest, AQueueThatRefusesPublishesFindsItsRoomAfterARestart) {
+  limit_to((kCount + 1) * kSize, Overflow::kRejectPublish);
+  restart();
+  EXPECT_TRUE(core_.refuses(kSize + 1));
+  finish_disk_work();
+  EXPECT_TRUE(core_.refuses(kSize + 1));
+  EXPECT_FALSE(core_.refuses(kSize));
+}
+
+TEST_F(ByteLimitTest, APagedMessageThatAnotherReplicaHasRemovedMakesRoom) {
+  limit_to(kCount * kSize);
+  restart();
+  finish_disk_work();
+  pages_.remove({{kCount - 1, 0, true}});
+  core_.publish(message(kSize), true);
+  finish_disk_work();
+  EXPECT_EQ(core_.ready_count(), kCount);
+  EXPECT_EQ(core_.ready_bytes(), kCount * kSize);
+}
+
+TEST_F(ByteLimitTest, AChunkThatCouldNotBeReadIsMeasuredAtTheNextRetry) {
+  restart();
+  finish_disk_work();
+  limit_to(kCount * kSize);
+  pages_.read_ahead();
+  ASSERT_EQ(to_read_.size(), 1U);
+  pages_.read(std::exchange(to_read_, {})[0].first, StorageError{StorageErrorCode::kIo, "failed"});
+  pages_.read_ahead();
+  EXPECT_TRUE(to_read_.empty());
+  pages_.retry();
+  finish_disk_work();
+  EXPECT_EQ(core_.ready_bytes(), kCount * kSize);
+}
+
 TEST_F(QueuePagesTest, ConsumersGetWhatStandsBehindADamagedChunk) {
   page_out(1);
   core_.publish(message(10), true);
