@@ -28,7 +28,7 @@ set(coney_doc_dir ${CMAKE_INSTALL_DATAROOTDIR}/doc/coney)
 install(DIRECTORY docs DESTINATION ${coney_doc_dir})
 foreach(file
     README.md CHANGELOG.md CONTRIBUTING.md LICENSE NOTICE packaging/alerts.yml
-    amqp/README.md broker/README.md broker/amqp10/README.md
+    amqp/README.md broker/README.md broker/protocols/amqp10/README.md
     conformance/README.md conformance/expected_failures.toml mgmt-ui/README.md
     persistence/README.md persistence/FORMAT.md protocols/README.md
     tests/README.md tests/bench/README.md tests/sim/README.md)

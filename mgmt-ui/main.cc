@@ -10,12 +10,12 @@
 #include <cstring>
 #include <iostream>
 
+#include "broker/base/log/log.h"
 #include "broker/config/loader/command_line.h"
-#include "broker/definitions/offline_export.h"
-#include "broker/log/log.h"
 #include "broker/server/restore.h"
 #include "broker/server/server.h"
 #include "broker/server/start_check.h"
+#include "broker/topology/definitions/offline_export.h"
 #include "mgmt-ui/api/audit/audit_log.h"
 #include "mgmt-ui/api/node_process.h"
 #include "persistence/directory/data_directory.h"

@@ -57,7 +57,7 @@ endfunction()
 
 foreach(library amqp protocols persistence broker bench)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS unit/${library}/*.cc property/${library}/*.cc)
-  list(FILTER sources EXCLUDE REGEX "/broker/replication/|/property/broker/storage/")
+  list(FILTER sources EXCLUDE REGEX "/broker/replication/|/property/broker/queue/storage/")
   set(more)
   if(library MATCHES "persistence|broker")
     set(more coney_test_support)
@@ -70,7 +70,7 @@ foreach(library amqp protocols persistence broker bench)
     set(more PkgConfig::libqpid-proton)
   endif()
   if(library STREQUAL bench)  # its TLS needs certificates
-    list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/test_certificates.cc)
+    list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/base/transport/test_certificates.cc)
   endif()
   coney_tests(coney_${library}_tests SOURCES ${sources} PARTS 4 LIBRARIES coney_${library} ${more})
 endforeach()
@@ -90,7 +90,7 @@ coney_tests(coney_management_tests SOURCES ${sources} LIBRARIES coney_management
 # A broker with clients on its sockets.
 file(GLOB sources CONFIGURE_DEPENDS integration/*.cc)
 foreach(name loopback test_certificates tls_peer)
-  list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/transport/${name}.cc)
+  list(APPEND sources ${CMAKE_CURRENT_SOURCE_DIR}/unit/broker/base/transport/${name}.cc)
 endforeach()
 coney_tests(coney_integration_tests SOURCES ${sources} LIBRARIES coney_broker coney_client
   coney_test_support coney_fuzz_harness PARTS 6 LABEL integration
@@ -122,7 +122,7 @@ add_subdirectory(crash)
 add_subdirectory(sim)
 
 # A single node in the simulated system, held against naive queues.
-file(GLOB sources CONFIGURE_DEPENDS property/broker/storage/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS property/broker/queue/storage/*.cc)
 add_executable(coney_storage_model_tests ${sources})
 coney_in_batches(coney_storage_model_tests)
 target_link_libraries(coney_storage_model_tests PRIVATE coney_broker coney_sim_system coney_sim_libc

@@ -22,40 +22,38 @@ also_read_by() { # also_read_by PHASE
 watched_by() { # watched_by PHASE
   case $1 in
     release) echo cmake CMakeLists.txt CMakePresets.json ;;
-    simulator-long) echo broker/{mqtt_state,replication,queue,stream,topology} tests/sim ;;
-    crash-long) echo persistence broker/storage tests/crash ;;
+    simulator-long) echo broker/{protocols/mqtt/state,replication,queue,topology} tests/sim ;;
+    crash-long) echo persistence broker/queue/storage tests/crash ;;
     clients)
-      echo amqp broker/{arguments,channel,client,connection,dead_letter,exchange,message,policy,rules,transport} \
-        {protocols,broker}/websocket conformance/{clients,transports,go,node,java,celery,amqp-tools,http-go,http-node}
+      echo amqp broker/{access/rules,base/transport,client,protocols/amqp091} {protocols,broker/base}/websocket \
+        broker/model/{arguments,dead_letter,exchange,message,policy} \
+        conformance/{clients,transports,go,node,java,celery,amqp-tools,http-go,http-node}
       ;;
-    mqtt-all)
-      echo {protocols,broker}/mqtt broker/mqtt_state \
-        conformance/{mqtt,mosquitto,gmqtt,mosquitto-clients,paho,mqtt-js}
-      ;;
-    stomp-all) echo {protocols,broker}/stomp conformance/{stomp,ruby-stomp,stomp-js,spring} ;;
+    mqtt-all) echo {,broker/}protocols/mqtt conformance/{mqtt,mosquitto,gmqtt,mosquitto-clients,paho,mqtt-js} ;;
+    stomp-all) echo {,broker/}protocols/stomp conformance/{stomp,ruby-stomp,stomp-js,spring} ;;
     amqp10)
-      echo {protocols,broker}/amqp10 broker/{amqp10_message,filter} \
+      echo {,broker/}protocols/amqp10 broker/model/{amqp10_message,filter} \
         conformance/{amqp10,rabbitmq-go,go-amqp,qpid-proton,rhea,qpid-jms,rabbitmq-java,rabbitmq-python}
       ;;
     streams)
-      echo protocols/stream broker/{stream,stream_protocol} \
+      echo {,broker/}protocols/stream broker/queue/stream \
         conformance/{streams,stream-go,stream-java,rstream,stream-js,stream-nodes}
       ;;
     peers)
-      echo broker/{auth,bridge,definitions,login} mgmt-ui/api/prometheus \
+      echo broker/{access/login,bridge,model/auth,topology/definitions} mgmt-ui/api/prometheus \
         conformance/{plugins,artemis,logins,rabbitmq,rabbitmqadmin,ansible,prometheus,programs}
       ;;
-    healthy) echo broker/stats mgmt-ui/api/{findings,stats} conformance/healthy ;;
+    healthy) echo broker/model/stats mgmt-ui/api/{findings,stats} conformance/healthy ;;
     sameness) echo broker/queue conformance/sameness ;;
     dashboard) echo mgmt-ui/web/{src,test,tools,index.html,package-lock.json,vite.config.ts} mgmt-ui/api/{assets,resources} ;;
     nodes)
-      echo broker/{cluster,mqtt_state,replication,queue,server,shard,topology,trace} mgmt-ui/cli \
+      echo broker/{cluster,model/trace,protocols/mqtt/state,replication,queue,server,shard,topology} mgmt-ui/cli \
         mgmt-ui/api/{alerts,backup,cluster,inbox,replay,search,watch} conformance/{nodes,broker.py,cluster.py}
       ;;
     upgrade)
-      echo persistence broker/{cluster,message,mqtt_state,replication,storage,stream,queue/wire,node_versions.h} \
-        conformance/nodes/upgrade.py
+      echo persistence broker/{base/node_versions.h,cluster,model/message,protocols/mqtt/state,replication} \
+        broker/queue/{storage,stream,wire} conformance/nodes/upgrade.py
       ;;
-    protocols-tsan) echo broker/{shard,storage} ;;
+    protocols-tsan) echo broker/{shard,queue/storage} ;;
   esac
 }

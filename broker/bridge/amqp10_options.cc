@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/trace/broker_event.h"
+#include "broker/model/trace/broker_event.h"
 #include "protocols/amqp10/frame.h"
 
 namespace coney {

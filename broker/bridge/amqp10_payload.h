@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "amqp/table.h"
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 #include "broker/topology/amqp10_property.h"
 
 namespace coney {

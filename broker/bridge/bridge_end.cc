@@ -1,7 +1,7 @@
 #include "broker/bridge/bridge_end.h"
 
+#include "broker/base/transport/memory_transport.h"
 #include "broker/bridge/amqp10_client.h"
-#include "broker/transport/memory_transport.h"
 
 namespace coney {
 

@@ -7,8 +7,8 @@
 #include <boost/json.hpp>
 #include <cmath>
 
-#include "broker/definitions/argument_json.h"
 #include "broker/topology/cluster_name.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "broker/topology/parameter_component.h"
 
 namespace coney {

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "amqp/table.h"
-#include "broker/ids.h"
-#include "broker/message/message.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/message.h"
 #include "broker/topology/amqp_uri.h"
 
 namespace coney {

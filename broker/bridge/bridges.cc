@@ -2,9 +2,9 @@
 
 #include <pthread.h>
 
+#include "broker/base/log/log.h"
 #include "broker/bridge/federation_link.h"
 #include "broker/bridge/shovel.h"
-#include "broker/log/log.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_routes.h"

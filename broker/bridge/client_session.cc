@@ -5,7 +5,7 @@
 #include <limits>
 
 #include "amqp/properties.h"
-#include "broker/trace/broker_event.h"
+#include "broker/model/trace/broker_event.h"
 
 namespace coney {
 namespace {

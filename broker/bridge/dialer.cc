@@ -8,9 +8,9 @@
 #include <system_error>
 #include <thread>
 
+#include "broker/base/transport/tcp_transport.h"
+#include "broker/base/transport/tls_transport.h"
 #include "broker/config/tls_options.h"
-#include "broker/transport/tcp_transport.h"
-#include "broker/transport/tls_transport.h"
 
 namespace coney {
 namespace {

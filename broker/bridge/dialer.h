@@ -6,13 +6,13 @@
 #include <memory>
 #include <vector>
 
+#include "broker/base/transport/setup_error.h"
+#include "broker/base/transport/socket_address.h"
+#include "broker/base/transport/tls_context.h"
+#include "broker/base/transport/transport.h"
 #include "broker/config/config.h"
 #include "broker/shard/event_loop.h"
 #include "broker/topology/amqp_uri.h"
-#include "broker/transport/setup_error.h"
-#include "broker/transport/socket_address.h"
-#include "broker/transport/tls_context.h"
-#include "broker/transport/transport.h"
 
 namespace coney {
 

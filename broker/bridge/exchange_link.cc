@@ -1,7 +1,7 @@
 #include <set>
 
 #include "broker/bridge/federation_link.h"
-#include "broker/exchange/federation_exchange.h"
+#include "broker/model/exchange/federation_exchange.h"
 
 // A federated exchange. The upstream gets a queue for it, and in front of that a gate: an exchange
 // that is bound as the one here is. Nobody can ask which bindings a gate has, so each connection

@@ -1,6 +1,6 @@
 #include "broker/bridge/federation_link.h"
 
-#include "broker/exchange/federation_exchange.h"
+#include "broker/model/exchange/federation_exchange.h"
 #include "broker/topology/parameter_component.h"
 
 namespace coney {

@@ -3,7 +3,7 @@
 // RabbitMQ does, so that either may be at either end.
 
 #include "broker/bridge/bridge.h"
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 
 namespace coney {
 

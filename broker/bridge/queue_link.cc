@@ -1,5 +1,5 @@
 #include "broker/bridge/federation_link.h"
-#include "broker/exchange/federation_exchange.h"
+#include "broker/model/exchange/federation_exchange.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_routes.h"
 

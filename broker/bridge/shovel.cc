@@ -2,7 +2,7 @@
 
 #include "broker/bridge/declarations.h"
 #include "broker/bridge/shovel_conversion.h"
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 #include "broker/topology/parameter_component.h"
 
 namespace coney {

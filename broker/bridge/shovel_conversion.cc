@@ -3,7 +3,7 @@
 #include <cassert>
 
 #include "broker/bridge/amqp10_framer.h"
-#include "broker/trace/broker_event.h"
+#include "broker/model/trace/broker_event.h"
 #include "protocols/amqp10/sections.h"
 
 namespace coney {

@@ -5,10 +5,10 @@
 #include <chrono>
 #include <string>
 
-#include "broker/amqp10_message/delivered_sections.h"
-#include "broker/amqp10_message/published_sections.h"
 #include "broker/bridge/amqp10_payload.h"
 #include "broker/bridge/bridge_plan.h"
+#include "broker/model/amqp10_message/delivered_sections.h"
+#include "broker/model/amqp10_message/published_sections.h"
 
 namespace coney {
 

@@ -7,8 +7,8 @@
 #include <set>
 #include <vector>
 
-#include "broker/ids.h"
-#include "broker/message/message.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/message.h"
 
 namespace coney {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/base/log/log.h"
 #include "broker/config/live_settings.h"
-#include "broker/log/log.h"
 #include "broker/shard/server_context.h"
 
 namespace coney {

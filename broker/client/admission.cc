@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <cassert>
 
+#include "broker/base/log/log.h"
+#include "broker/base/transport/peer_identity.h"
 #include "broker/client/connection_limits.h"
 #include "broker/config/config.h"
 #include "broker/config/live_settings.h"
-#include "broker/log/log.h"
 #include "broker/topology/catalog.h"
-#include "broker/transport/peer_identity.h"
 
 namespace coney {
 namespace {

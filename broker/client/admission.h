@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "broker/auth/sasl.h"
+#include "broker/access/login/permits.h"
 #include "broker/client/connection_identity.h"
-#include "broker/login/permits.h"
+#include "broker/model/auth/sasl.h"
 
 namespace coney {
 

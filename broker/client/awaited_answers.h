@@ -8,7 +8,7 @@
 #include <map>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/queue/interfaces/queue_call.h"
 
 namespace coney {

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "broker/message/message_batch.h"
+#include "broker/model/message/message_batch.h"
 
 namespace coney {
 

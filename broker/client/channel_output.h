@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "broker/ids.h"
-#include "broker/message/message.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/message.h"
 #include "broker/queue/interfaces/refusal.h"
 
 namespace coney {

@@ -7,8 +7,8 @@
 #include <memory>
 #include <string>
 
+#include "broker/access/login/permits.h"
 #include "broker/client/client_connection.h"
-#include "broker/login/permits.h"
 
 namespace coney {
 

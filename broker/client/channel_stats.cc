@@ -3,8 +3,8 @@
 #include <cassert>
 
 #include "broker/client/client_events.h"
+#include "broker/model/stats/fingerprint.h"
 #include "broker/shard/shard_stats.h"
-#include "broker/stats/fingerprint.h"
 
 namespace coney {
 namespace {

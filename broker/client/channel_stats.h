@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "broker/client/client_scope.h"
-#include "broker/message/message.h"
-#include "broker/stats/channel_traffic.h"
-#include "broker/stats/counters.h"
-#include "broker/stats/stats_event.h"
-#include "broker/stats/unroutable.h"
+#include "broker/model/message/message.h"
+#include "broker/model/stats/channel_traffic.h"
+#include "broker/model/stats/counters.h"
+#include "broker/model/stats/stats_event.h"
+#include "broker/model/stats/unroutable.h"
 
 namespace coney {
 

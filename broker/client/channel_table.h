@@ -8,8 +8,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "broker/base/ids.h"
 #include "broker/client/acknowledgement_deadline.h"
-#include "broker/ids.h"
 #include "broker/topology/protocol_error.h"
 
 namespace coney {

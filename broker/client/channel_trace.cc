@@ -1,7 +1,7 @@
 #include "broker/client/channel_trace.h"
 
+#include "broker/model/trace/firehose.h"
 #include "broker/shard/server_context.h"
-#include "broker/trace/firehose.h"
 
 namespace coney {
 namespace {

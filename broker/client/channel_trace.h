@@ -1,12 +1,12 @@
 #pragma once
-// The firehose (broker/trace/firehose.h) of one channel: copies of what its client publishes and is
+// The firehose (broker/model/trace/firehose.h) of one channel: copies of what its client publishes and is
 // sent go to the vhost's trace exchange. Used on the connection's shard only.
 
 #include <span>
 #include <string_view>
 
 #include "broker/client/client_scope.h"
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 
 namespace coney {
 

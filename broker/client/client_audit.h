@@ -3,7 +3,7 @@
 // topology reports. Used on the connection's shard.
 
 #include "broker/client/client_connection.h"
-#include "broker/trace/audit_event.h"
+#include "broker/model/trace/audit_event.h"
 
 namespace coney {
 

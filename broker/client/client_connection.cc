@@ -2,10 +2,10 @@
 
 #include <cassert>
 
+#include "broker/base/log/log.h"
 #include "broker/client/client_audit.h"
 #include "broker/client/client_channel.h"
 #include "broker/client/client_events.h"
-#include "broker/log/log.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
 

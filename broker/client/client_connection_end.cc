@@ -1,11 +1,11 @@
+#include "broker/base/log/log.h"
+#include "broker/base/transport/socket_peer.h"
 #include "broker/client/client_audit.h"
 #include "broker/client/client_channel.h"
 #include "broker/client/client_connection.h"
 #include "broker/client/client_events.h"
-#include "broker/log/log.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
-#include "broker/transport/socket_peer.h"
 
 // The ways in which a channel or a connection ends.
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 
 namespace coney {
 

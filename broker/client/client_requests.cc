@@ -2,7 +2,7 @@
 
 #include "broker/client/client_audit.h"
 #include "broker/client/client_connection.h"
-#include "broker/storage/shard_storage.h"
+#include "broker/queue/storage/shard_storage.h"
 
 namespace coney {
 

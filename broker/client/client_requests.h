@@ -13,9 +13,9 @@
 #include <memory>
 #include <vector>
 
+#include "broker/access/login/logins.h"
 #include "broker/client/awaited_answers.h"
-#include "broker/login/logins.h"
-#include "broker/message/direct_reply.h"
+#include "broker/model/message/direct_reply.h"
 #include "broker/queue/interfaces/queue_client.h"
 #include "broker/topology/topology.h"
 

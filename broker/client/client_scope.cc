@@ -2,9 +2,9 @@
 
 #include <cassert>
 
-#include "broker/arguments/equivalence.h"
-#include "broker/arguments/resource_text.h"
-#include "broker/rules/access_rules.h"
+#include "broker/access/rules/access_rules.h"
+#include "broker/model/arguments/equivalence.h"
+#include "broker/model/arguments/resource_text.h"
 
 namespace coney {
 

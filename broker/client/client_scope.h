@@ -9,11 +9,11 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/access/rules/requester.h"
+#include "broker/base/ids.h"
 #include "broker/client/channel_rights.h"
 #include "broker/client/client_connection.h"
-#include "broker/ids.h"
-#include "broker/rules/requester.h"
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 
 namespace coney {
 

@@ -7,10 +7,10 @@
 #include <memory>
 #include <span>
 
+#include "broker/base/transport/transport.h"
 #include "broker/client/output_buffer.h"
+#include "broker/model/stats/stats_event.h"
 #include "broker/shard/socket_handler.h"
-#include "broker/stats/stats_event.h"
-#include "broker/transport/transport.h"
 
 namespace coney {
 

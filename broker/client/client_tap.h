@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "broker/client/client_scope.h"
-#include "broker/trace/message_tap.h"
+#include "broker/model/trace/message_tap.h"
 
 namespace coney {
 

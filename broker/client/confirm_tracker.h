@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/queue/core/sparse_window.h"
 
 namespace coney {

@@ -1,7 +1,7 @@
 #include "broker/client/connection_identity.h"
 
 #include "amqp/table.h"
-#include "broker/trace/broker_event.h"
+#include "broker/model/trace/broker_event.h"
 
 namespace coney {
 

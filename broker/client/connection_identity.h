@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "amqp/field.h"
-#include "broker/login/principal.h"
-#include "broker/stats/client_protocol.h"
-#include "broker/transport/socket_address.h"
+#include "broker/access/login/principal.h"
+#include "broker/base/transport/socket_address.h"
+#include "broker/model/stats/client_protocol.h"
 
 namespace coney {
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "broker/arguments/consumer_arguments.h"
-#include "broker/arguments/resource_text.h"
+#include "broker/access/rules/access_rules.h"
+#include "broker/access/rules/declared_name.h"
 #include "broker/client/client_events.h"
-#include "broker/rules/access_rules.h"
-#include "broker/rules/declared_name.h"
+#include "broker/model/arguments/consumer_arguments.h"
+#include "broker/model/arguments/resource_text.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
 

@@ -13,12 +13,12 @@
 #include <unordered_map>
 
 #include "amqp/table.h"
+#include "broker/base/fifo.h"
 #include "broker/client/acknowledgement_deadline.h"
 #include "broker/client/channel_output.h"
 #include "broker/client/client_scope.h"
 #include "broker/client/direct_reply_consumer.h"
 #include "broker/client/numbered_list.h"
-#include "broker/fifo.h"
 #include "broker/queue/interfaces/consumer_gate.h"
 
 namespace coney {

@@ -1,9 +1,9 @@
 #include "broker/client/deliveries.h"
 
-#include "broker/arguments/resource_text.h"
 #include "broker/client/channel_trace.h"
 #include "broker/client/client_tap.h"
-#include "broker/message/counted_message.h"
+#include "broker/model/arguments/resource_text.h"
+#include "broker/model/message/counted_message.h"
 
 namespace coney {
 

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "broker/message/direct_reply.h"
-#include "broker/stats/stats_event.h"
+#include "broker/model/message/direct_reply.h"
+#include "broker/model/stats/stats_event.h"
 
 namespace coney {
 

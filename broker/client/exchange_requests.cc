@@ -1,10 +1,10 @@
 #include "broker/client/exchange_requests.h"
 
-#include "broker/arguments/equivalence.h"
-#include "broker/arguments/resource_text.h"
-#include "broker/message/direct_reply.h"
-#include "broker/rules/access_rules.h"
-#include "broker/rules/declare_rules.h"
+#include "broker/access/rules/access_rules.h"
+#include "broker/access/rules/declare_rules.h"
+#include "broker/model/arguments/equivalence.h"
+#include "broker/model/arguments/resource_text.h"
+#include "broker/model/message/direct_reply.h"
 #include "broker/shard/history_replay.h"
 
 namespace coney {

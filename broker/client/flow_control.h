@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "broker/model/stats/stats_event.h"
 #include "broker/queue/interfaces/queue_client.h"
-#include "broker/stats/stats_event.h"
 
 namespace coney {
 

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "amqp/frame.h"
+#include "broker/base/ids.h"
 #include "broker/client/awaited_answers.h"
-#include "broker/ids.h"
 
 namespace coney {
 

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 
 namespace coney {
 

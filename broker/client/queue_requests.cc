@@ -1,12 +1,12 @@
 #include "broker/client/queue_requests.h"
 
-#include "broker/arguments/equivalence.h"
-#include "broker/arguments/resource_text.h"
+#include "broker/access/rules/access_rules.h"
+#include "broker/access/rules/declare_rules.h"
+#include "broker/access/rules/declared_name.h"
+#include "broker/base/log/log.h"
 #include "broker/client/client_audit.h"
-#include "broker/log/log.h"
-#include "broker/rules/access_rules.h"
-#include "broker/rules/declare_rules.h"
-#include "broker/rules/declared_name.h"
+#include "broker/model/arguments/equivalence.h"
+#include "broker/model/arguments/resource_text.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
 

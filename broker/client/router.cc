@@ -1,15 +1,15 @@
 #include "broker/client/router.h"
 
-#include "broker/arguments/mqtt_queues.h"
+#include "broker/access/rules/access_rules.h"
+#include "broker/access/rules/publish_rules.h"
 #include "broker/client/channel_trace.h"
 #include "broker/client/client_tap.h"
-#include "broker/message/expiration.h"
-#include "broker/message/mqtt_trailer.h"
-#include "broker/rules/access_rules.h"
-#include "broker/rules/publish_rules.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/message/expiration.h"
+#include "broker/model/message/mqtt_trailer.h"
+#include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
-#include "broker/storage/shard_storage.h"
 
 namespace coney {
 

@@ -1,7 +1,7 @@
 #include "broker/client/secret_update.h"
 
+#include "broker/base/log/log.h"
 #include "broker/client/client_channel.h"
-#include "broker/log/log.h"
 #include "broker/shard/server_context.h"
 
 namespace coney {

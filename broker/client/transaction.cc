@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/server_context.h"
-#include "broker/storage/shard_storage.h"
 
 namespace coney {
 namespace {

@@ -8,10 +8,10 @@
 #include <cstdint>
 #include <vector>
 
+#include "broker/base/ids.h"
 #include "broker/client/acknowledgement_deadline.h"
-#include "broker/ids.h"
+#include "broker/model/stats/unacked_list.h"
 #include "broker/queue/core/sparse_window.h"
-#include "broker/stats/unacked_list.h"
 
 namespace coney {
 

@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "broker/ids.h"
-#include "broker/message/direct_reply.h"
-#include "broker/message/message.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/direct_reply.h"
+#include "broker/model/message/message.h"
 #include "broker/queue/interfaces/queue_call.h"
 
 namespace coney {

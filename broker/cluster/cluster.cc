@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "broker/base/log/log.h"
 #include "broker/cluster/advertised_addresses.h"
 #include "broker/cluster/connection_counts.h"
 #include "broker/cluster/joining.h"
 #include "broker/cluster/link_messages.h"
 #include "broker/cluster/restoring.h"
 #include "broker/config/peer_discovery.h"
-#include "broker/log/log.h"
 #include "broker/shard/shard.h"
 #include "broker/topology/topology.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 
 namespace coney {
 

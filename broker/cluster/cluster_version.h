@@ -9,7 +9,7 @@
 #include <mutex>
 #include <vector>
 
-#include "broker/node_versions.h"
+#include "broker/base/node_versions.h"
 #include "persistence/groups/member_store.h"
 
 namespace coney {

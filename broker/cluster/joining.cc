@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "broker/base/log/log.h"
 #include "broker/cluster/bootstrap_rule.h"
 #include "broker/cluster/dns_discovery.h"
 #include "broker/cluster/inquiry.h"
 #include "broker/config/peer_discovery.h"
 #include "broker/config/tls_options.h"
-#include "broker/log/log.h"
 
 namespace coney {
 namespace {

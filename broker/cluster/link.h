@@ -13,10 +13,10 @@
 #include <string>
 #include <string_view>
 
+#include "broker/base/transport/tls_credentials.h"
 #include "broker/cluster/link_proof.h"
 #include "broker/cluster/link_tls.h"
-#include "broker/message/parcel.h"
-#include "broker/transport/tls_credentials.h"
+#include "broker/model/message/parcel.h"
 #include "persistence/byte_buffer.h"
 
 namespace coney {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/node_versions.h"
+#include "broker/base/node_versions.h"
 #include "persistence/groups/group_records.h"
 
 namespace coney {

@@ -11,7 +11,7 @@
 #include <cassert>
 #include <new>
 
-#include "broker/transport/openssl_error.h"
+#include "broker/base/transport/openssl_error.h"
 
 namespace coney {
 namespace {

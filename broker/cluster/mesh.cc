@@ -12,12 +12,12 @@
 #include <thread>
 #include <utility>
 
+#include "broker/base/early_mail.h"
+#include "broker/base/log/log.h"
 #include "broker/cluster/listen.h"
 #include "broker/cluster/name_lookups.h"
 #include "broker/cluster/old_nodes.h"
 #include "broker/cluster/tunnels.h"
-#include "broker/early_mail.h"
-#include "broker/log/log.h"
 
 namespace coney {
 namespace {

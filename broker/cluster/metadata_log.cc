@@ -5,8 +5,8 @@
 #include <random>
 #include <stdexcept>
 
+#include "broker/base/log/log.h"
 #include "broker/cluster/link_messages.h"
-#include "broker/log/log.h"
 #include "broker/replication/group_coding.h"
 #include "broker/topology/snapshot.h"
 #include "broker/topology/stored_changes.h"

@@ -4,8 +4,8 @@
 #include <cassert>
 #include <utility>
 
+#include "broker/base/slot_fields.h"
 #include "broker/cluster/link_messages.h"
-#include "broker/slot_fields.h"
 
 namespace coney {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "persistence/fields.h"
 
 namespace coney {

@@ -2,8 +2,8 @@
 
 #include <cassert>
 
+#include "broker/base/log/log.h"
 #include "broker/cluster/link_messages.h"
-#include "broker/log/log.h"
 #include "persistence/encoding.h"
 
 namespace coney {

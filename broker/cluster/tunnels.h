@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "broker/cluster/mesh_events.h"
-#include "broker/message/parcel.h"
+#include "broker/model/message/parcel.h"
 #include "persistence/definitions/records.h"
 
 namespace coney {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "amqp/table.h"
-#include "broker/erlang/term.h"
+#include "broker/base/erlang/term.h"
 
 namespace coney {
 

@@ -15,11 +15,11 @@
 #include <vector>
 
 #include "amqp/table.h"
+#include "broker/base/log/log_config.h"
 #include "broker/config/listener_config.h"
 #include "broker/config/login_config.h"
 #include "broker/config/protocol_config.h"
 #include "broker/config/tls_config.h"
-#include "broker/log/log_config.h"
 
 namespace coney {
 

@@ -8,8 +8,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "broker/base/pattern/pattern.h"
 #include "broker/config/plain_text.h"
-#include "broker/pattern/pattern.h"
 
 namespace coney {
 namespace {

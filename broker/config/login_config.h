@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/base/erlang/term.h"
 #include "broker/config/tls_config.h"
-#include "broker/erlang/term.h"
 
 namespace coney {
 

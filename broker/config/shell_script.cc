@@ -11,8 +11,8 @@
 #include <cstring>
 #include <sstream>
 
+#include "broker/base/transport/file_descriptor.h"
 #include "broker/config/text_file.h"
-#include "broker/transport/file_descriptor.h"
 
 namespace coney {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "broker/base/transport/setup_error.h"
 #include "broker/config/conf_file.h"
-#include "broker/transport/setup_error.h"
 
 namespace coney {
 

@@ -9,8 +9,8 @@
 #include <cstring>
 #include <filesystem>
 
+#include "broker/base/transport/file_descriptor.h"
 #include "broker/config/text_encoding.h"
-#include "broker/transport/file_descriptor.h"
 
 namespace coney {
 

@@ -1,8 +1,8 @@
 #pragma once
 // What `ssl_options.*` and its like ask for, as TLS contexts are made from it.
 
+#include "broker/base/transport/tls_options.h"
 #include "broker/config/config.h"
-#include "broker/transport/tls_options.h"
 
 namespace coney {
 

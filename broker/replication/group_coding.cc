@@ -3,8 +3,8 @@
 #include <type_traits>
 #include <utility>
 
-#include "broker/message/message_parts.h"
-#include "broker/message/stored_message.h"
+#include "broker/model/message/message_parts.h"
+#include "broker/model/message/stored_message.h"
 #include "broker/replication/link_parts.h"
 #include "persistence/fields.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/message/parcel.h"
+#include "broker/model/message/parcel.h"
 #include "broker/replication/group_message.h"
 
 namespace coney {

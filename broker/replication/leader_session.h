@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/fifo.h"
+#include "broker/base/fifo.h"
 #include "broker/replication/held_messages.h"
 #include "broker/replication/pending_flushes.h"
 #include "broker/replication/proxy_messages.h"

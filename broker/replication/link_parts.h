@@ -2,8 +2,8 @@
 // The wire format of the types in link_credit.h; see persistence/fields.h. Only a node that has
 // link_version::kAmqp10 is sent them.
 
-#include "broker/link_credit.h"
-#include "broker/message/message_parts.h"
+#include "broker/base/link_credit.h"
+#include "broker/model/message/message_parts.h"
 
 namespace coney {
 

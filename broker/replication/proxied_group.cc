@@ -4,8 +4,8 @@
 #include <cassert>
 #include <iterator>
 
-#include "broker/message/recent_messages.h"
-#include "broker/message/stored_message.h"
+#include "broker/model/message/recent_messages.h"
+#include "broker/model/message/stored_message.h"
 
 namespace coney {
 namespace {

@@ -8,8 +8,8 @@
 #include <variant>
 #include <vector>
 
-#include "broker/link_credit.h"
-#include "broker/message/message.h"
+#include "broker/base/link_credit.h"
+#include "broker/model/message/message.h"
 #include "broker/replication/settlement.h"
 #include "persistence/groups/queue_operations.h"
 

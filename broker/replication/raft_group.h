@@ -22,7 +22,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/fifo.h"
+#include "broker/base/fifo.h"
 #include "broker/replication/engine_clock.h"
 #include "broker/replication/raft_rules.h"
 #include "broker/replication/raft_types.h"

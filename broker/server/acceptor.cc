@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_connections.h"
 

@@ -9,9 +9,9 @@
 #include <cstdint>
 #include <memory>
 
+#include "broker/base/transport/listen_socket.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/socket_handler.h"
-#include "broker/transport/listen_socket.h"
 
 namespace coney {
 

@@ -5,9 +5,9 @@
 #include <memory>
 #include <utility>
 
+#include "broker/base/log/log.h"
 #include "broker/config/tls_options.h"
-#include "broker/connection/make_connection.h"
-#include "broker/log/log.h"
+#include "broker/protocols/amqp091/make_connection.h"
 #include "broker/server/acceptor.h"
 #include "broker/server/listener_plan.h"
 #include "broker/shard/server_context.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/transport/endpoint.h"
+#include "broker/base/transport/endpoint.h"
 
 namespace coney {
 

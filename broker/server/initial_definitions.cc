@@ -6,10 +6,10 @@
 #include <future>
 #include <thread>
 
-#include "broker/definitions/definition_sources.h"
-#include "broker/definitions/definitions_file.h"
-#include "broker/login/http/http_client.h"
+#include "broker/access/login/http/http_client.h"
 #include "broker/server/signals.h"
+#include "broker/topology/definitions/definition_sources.h"
+#include "broker/topology/definitions/definitions_file.h"
 #include "broker/topology/own_parameters.h"
 #include "broker/topology/topology.h"
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "broker/connection/make_connection.h"
-#include "broker/mqtt/make_mqtt_connection.h"
-#include "broker/stomp/make_stomp_connection.h"
-#include "broker/stream_protocol/make_stream_connection.h"
-#include "broker/websocket/websocket_transport.h"
+#include "broker/base/websocket/websocket_transport.h"
+#include "broker/protocols/amqp091/make_connection.h"
+#include "broker/protocols/mqtt/make_mqtt_connection.h"
+#include "broker/protocols/stomp/make_stomp_connection.h"
+#include "broker/protocols/stream/make_stream_connection.h"
 
 namespace coney {
 namespace {

@@ -5,8 +5,8 @@
 #include <csignal>
 #include <thread>
 
+#include "broker/base/log/log.h"
 #include "broker/cluster/cluster.h"
-#include "broker/log/log.h"
 #include "broker/topology/topology.h"
 
 namespace coney {

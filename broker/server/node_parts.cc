@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/access/login/logins.h"
+#include "broker/base/log/log.h"
 #include "broker/bridge/bridges.h"
 #include "broker/cluster/cluster.h"
-#include "broker/log/log.h"
-#include "broker/login/logins.h"
-#include "broker/mqtt_state/mqtt_service.h"
+#include "broker/protocols/mqtt/state/mqtt_service.h"
+#include "broker/queue/storage/node_storage.h"
 #include "broker/server/initial_definitions.h"
 #include "broker/server/processors.h"
 #include "broker/server/topology_mailer.h"
 #include "broker/shard/shard.h"
-#include "broker/storage/node_storage.h"
 #include "broker/topology/topology.h"
 #include "persistence/definitions/definition_store.h"
 #include "persistence/recovery/missing_definitions.h"

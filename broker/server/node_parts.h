@@ -13,12 +13,12 @@
 
 #include "broker/client/connection_limits.h"
 #include "broker/config/live_settings.h"
+#include "broker/queue/storage/storage_options.h"
 #include "broker/server/client_listeners.h"
 #include "broker/server/membership.h"
 #include "broker/server/resource_monitor.h"
 #include "broker/server/server_extension.h"
 #include "broker/shard/server_context.h"
-#include "broker/storage/storage_options.h"
 #include "persistence/directory/data_directory.h"
 #include "persistence/stored_ids.h"
 

@@ -2,14 +2,14 @@
 
 #include <utility>
 
+#include "broker/base/log/log.h"
 #include "broker/cluster/cluster.h"
 #include "broker/config/live_settings.h"
-#include "broker/log/log.h"
+#include "broker/queue/storage/node_storage.h"
 #include "broker/server/disk_monitor.h"
 #include "broker/server/memory_monitor.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
-#include "broker/storage/node_storage.h"
 #include "broker/topology/topology.h"
 #include "persistence/free_memory.h"
 

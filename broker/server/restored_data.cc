@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <set>
 
-#include "broker/arguments/resource_text.h"
 #include "broker/cluster/recovering.h"
 #include "broker/cluster/stored_homes.h"
+#include "broker/model/arguments/resource_text.h"
 #include "persistence/backup/file_copy.h"
 #include "persistence/backup/queue_export.h"
 #include "persistence/backup/queue_import.h"

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <utility>
 
+#include "broker/access/login/logins.h"
+#include "broker/base/log/log.h"
 #include "broker/cluster/cluster.h"
-#include "broker/log/log.h"
-#include "broker/login/logins.h"
 #include "broker/server/node_parts.h"
 #include "broker/server/notify.h"
 #include "broker/shard/shard.h"

@@ -10,13 +10,13 @@
 #include <string>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
+#include "broker/queue/storage/storage_options.h"
 #include "broker/server/alarms.h"
 #include "broker/server/resource_probe.h"
 #include "broker/server/resource_status.h"
 #include "broker/server/signals.h"
 #include "broker/server/watchdog.h"
-#include "broker/storage/storage_options.h"
 
 namespace coney {
 

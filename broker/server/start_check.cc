@@ -9,15 +9,15 @@
 #include <map>
 #include <optional>
 
+#include "broker/access/login/logins.h"
+#include "broker/base/transport/listen_socket.h"
+#include "broker/base/transport/tls_context.h"
 #include "broker/bridge/bridge_plan.h"
 #include "broker/cluster/joining.h"
 #include "broker/config/tls_options.h"
-#include "broker/login/logins.h"
 #include "broker/server/initial_definitions.h"
 #include "broker/server/listener_plan.h"
 #include "broker/topology/topology.h"
-#include "broker/transport/listen_socket.h"
-#include "broker/transport/tls_context.h"
 #include "persistence/definitions/definition_store.h"
 #include "persistence/directory/data_directory.h"
 #include "persistence/recovery/missing_definitions.h"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 
 namespace coney {
 

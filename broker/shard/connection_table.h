@@ -9,7 +9,7 @@
 #include <memory>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/shard/shard_client.h"
 
 namespace coney {

@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 
 namespace coney {
 

@@ -14,8 +14,8 @@
 #include <mutex>
 #include <vector>
 
+#include "broker/base/transport/file_descriptor.h"
 #include "broker/shard/socket_handler.h"
-#include "broker/transport/file_descriptor.h"
 
 namespace coney {
 

@@ -1,6 +1,6 @@
 #include "broker/shard/history_replay.h"
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 #include "broker/shard/publish_in_time.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_routes.h"

@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-#include "broker/fifo.h"
+#include "broker/base/fifo.h"
 
 namespace coney {
 

@@ -11,14 +11,14 @@
 #include <variant>
 #include <vector>
 
-#include "broker/ids.h"
-#include "broker/message/direct_reply.h"
-#include "broker/message/message.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/direct_reply.h"
+#include "broker/model/message/message.h"
+#include "broker/model/stats/unacked_list.h"
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_client.h"
 #include "broker/queue/interfaces/queue_host.h"
-#include "broker/stats/unacked_list.h"
-#include "broker/storage/storage_mail.h"
+#include "broker/queue/storage/storage_mail.h"
 #include "broker/topology/topology.h"
 #include "persistence/groups/payload.h"
 

@@ -8,7 +8,7 @@
 #include <map>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 
 namespace coney {
 

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "broker/queue/interfaces/queue.h"
+#include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_groups.h"
 #include "broker/shard/shard_queues.h"
 #include "broker/shard/shard_routes.h"
-#include "broker/storage/shard_storage.h"
 
 namespace coney {
 namespace {

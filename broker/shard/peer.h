@@ -14,7 +14,7 @@
 #include <tuple>
 #include <vector>
 
-#include "broker/owed_credit.h"
+#include "broker/base/owed_credit.h"
 #include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/queue/interfaces/pending_calls.h"
 #include "broker/shard/mail.h"

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "broker/message/parcel.h"
-#include "broker/node_versions.h"
+#include "broker/base/node_versions.h"
+#include "broker/model/message/parcel.h"
 
 namespace coney {
 

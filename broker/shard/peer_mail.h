@@ -6,7 +6,7 @@
 #include <string>
 #include <variant>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/queue/wire/peer_fields.h"
 #include "broker/replication/group_message.h"
 #include "broker/shard/mail.h"

@@ -1,6 +1,6 @@
 #include "broker/shard/proxy_greeting.h"
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "broker/shard/server_context.h"
 
 namespace coney {

@@ -7,10 +7,10 @@
 #include <memory>
 #include <string>
 
+#include "broker/base/transport/file_descriptor.h"
+#include "broker/base/transport/proxy_receiver.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/socket_handler.h"
-#include "broker/transport/file_descriptor.h"
-#include "broker/transport/proxy_receiver.h"
 
 namespace coney {
 

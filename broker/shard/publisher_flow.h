@@ -10,7 +10,7 @@
 #include <optional>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/queue/interfaces/backlog.h"
 
 namespace coney {

@@ -4,8 +4,8 @@
 
 #include "broker/queue/replicated/lone_proxy.h"
 #include "broker/queue/replicated/message_replica.h"
-#include "broker/storage/shard_storage.h"
-#include "broker/stream/stream_queue.h"
+#include "broker/queue/storage/shard_storage.h"
+#include "broker/queue/stream/stream_queue.h"
 
 namespace coney {
 namespace {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/queue/interfaces/queue.h"
 
 namespace coney {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
-#include "broker/message/recent_messages.h"
+#include "broker/model/message/recent_messages.h"
 #include "broker/replication/group_coding.h"
 
 namespace coney {

@@ -10,9 +10,9 @@
 #include <optional>
 #include <string>
 
-#include "broker/fifo.h"
-#include "broker/ids.h"
-#include "broker/message/parcel.h"
+#include "broker/base/fifo.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/parcel.h"
 #include "broker/replication/group_message.h"
 #include "broker/shard/link_window.h"
 

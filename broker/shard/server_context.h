@@ -9,16 +9,16 @@
 #include <string>
 #include <vector>
 
+#include "broker/base/ids.h"
+#include "broker/base/transport/endpoint.h"
+#include "broker/base/transport/socket_address.h"
+#include "broker/base/transport/tls_credentials.h"
+#include "broker/base/transport/transport.h"
+#include "broker/base/transport/trusted_sources.h"
 #include "broker/config/config.h"
-#include "broker/ids.h"
+#include "broker/model/trace/audit_event.h"
 #include "broker/shard/shard_client.h"
 #include "broker/shard/stream_addresses.h"
-#include "broker/trace/audit_event.h"
-#include "broker/transport/endpoint.h"
-#include "broker/transport/socket_address.h"
-#include "broker/transport/tls_credentials.h"
-#include "broker/transport/transport.h"
-#include "broker/transport/trusted_sources.h"
 
 namespace coney {
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "broker/base/transport/file_descriptor.h"
+#include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/event_loop.h"
 #include "broker/shard/outbox.h"
 #include "broker/shard/server_context.h"
@@ -14,8 +16,6 @@
 #include "broker/shard/shard_requests.h"
 #include "broker/shard/shard_routes.h"
 #include "broker/shard/shard_stats.h"
-#include "broker/storage/shard_storage.h"
-#include "broker/transport/file_descriptor.h"
 #include "persistence/free_memory.h"
 
 namespace coney {

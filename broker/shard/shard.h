@@ -23,7 +23,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/shard/inbox.h"
 #include "broker/shard/mail.h"

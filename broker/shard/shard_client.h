@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
+#include "broker/model/stats/stats_event.h"
 #include "broker/queue/interfaces/queue_client.h"
 #include "broker/shard/affinity.h"
 #include "broker/shard/mail.h"
 #include "broker/shard/socket_handler.h"
-#include "broker/stats/stats_event.h"
 
 namespace coney {
 

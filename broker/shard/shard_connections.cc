@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/base/transport/tcp_transport.h"
+#include "broker/base/transport/tls_transport.h"
 #include "broker/shard/proxy_greeting.h"
 #include "broker/shard/server_context.h"
-#include "broker/transport/tcp_transport.h"
-#include "broker/transport/tls_transport.h"
 
 namespace coney {
 

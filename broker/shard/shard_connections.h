@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/shard/connection_table.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_client.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "broker/queue/replicated/queue_proxy.h"
 #include "broker/replication/group_coding.h"
 #include "broker/shard/peer.h"

@@ -6,7 +6,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/early_mail.h"
+#include "broker/base/early_mail.h"
 #include "broker/queue/replicated/group_links.h"
 #include "broker/shard/peer_mail.h"
 

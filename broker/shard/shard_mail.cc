@@ -1,6 +1,7 @@
 // What a shard does with each kind of mail.
 
-#include "broker/message/cache_hints.h"
+#include "broker/model/message/cache_hints.h"
+#include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/outbox.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/shard.h"
@@ -10,7 +11,6 @@
 #include "broker/shard/shard_requests.h"
 #include "broker/shard/shard_routes.h"
 #include "broker/shard/shard_stats.h"
-#include "broker/storage/shard_storage.h"
 
 namespace coney {
 namespace {

@@ -10,7 +10,7 @@
 
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/shard/shard_load.h"
 
 namespace coney {

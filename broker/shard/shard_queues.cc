@@ -3,13 +3,13 @@
 #include <chrono>
 #include <utility>
 
+#include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/queue_factory.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_groups.h"
 #include "broker/shard/shard_requests.h"
 #include "broker/shard/shard_stats.h"
-#include "broker/storage/shard_storage.h"
 
 namespace coney {
 namespace {

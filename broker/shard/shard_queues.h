@@ -7,13 +7,13 @@
 #include <functional>
 #include <vector>
 
-#include "broker/fifo.h"
-#include "broker/ids.h"
+#include "broker/base/fifo.h"
+#include "broker/base/ids.h"
+#include "broker/queue/storage/storage_host.h"
 #include "broker/shard/queue_table.h"
 #include "broker/shard/queue_timers.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/waiting_mail.h"
-#include "broker/storage/storage_host.h"
 
 namespace coney {
 

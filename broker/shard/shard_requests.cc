@@ -3,9 +3,9 @@
 #include <cassert>
 #include <utility>
 
+#include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_queues.h"
-#include "broker/storage/shard_storage.h"
 
 namespace coney {
 

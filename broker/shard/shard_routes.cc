@@ -3,12 +3,12 @@
 #include <cassert>
 
 #include "broker/queue/interfaces/queue.h"
+#include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/outbox.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_queues.h"
-#include "broker/storage/shard_storage.h"
 #include "broker/topology/change_events.h"
 #include "broker/topology/exchange_queues.h"
 

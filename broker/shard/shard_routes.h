@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/shard/mail.h"
 #include "broker/shard/publisher_flow.h"
 

@@ -1,10 +1,10 @@
 #include "broker/shard/shard_stats.h"
 
 #include "broker/queue/interfaces/queue.h"
+#include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_queues.h"
-#include "broker/storage/shard_storage.h"
 
 namespace coney {
 namespace {

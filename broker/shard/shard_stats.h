@@ -9,8 +9,8 @@
 #include <memory>
 #include <vector>
 
-#include "broker/ids.h"
-#include "broker/stats/stats_receiver.h"
+#include "broker/base/ids.h"
+#include "broker/model/stats/stats_receiver.h"
 
 namespace coney {
 

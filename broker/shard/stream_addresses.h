@@ -11,8 +11,8 @@
 #include <optional>
 #include <string>
 
+#include "broker/base/transport/socket_address.h"
 #include "broker/config/protocol_config.h"
-#include "broker/transport/socket_address.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {

@@ -7,7 +7,7 @@
 #include <set>
 #include <vector>
 
-#include "broker/early_mail.h"
+#include "broker/base/early_mail.h"
 #include "broker/shard/mail.h"
 #include "broker/shard/queue_table.h"
 

@@ -5,7 +5,7 @@
 #include <cctype>
 #include <charconv>
 
-#include "broker/arguments/erlang_term.h"
+#include "broker/model/arguments/erlang_term.h"
 
 namespace coney {
 namespace {

@@ -1,7 +1,7 @@
 #include "broker/topology/catalog.h"
 
-#include "broker/arguments/exchange_arguments.h"
-#include "broker/exchange/exchange_type.h"
+#include "broker/model/arguments/exchange_arguments.h"
+#include "broker/model/exchange/exchange_type.h"
 #include "broker/topology/exchange_queues.h"
 
 namespace coney {

@@ -20,11 +20,11 @@
 #include <utility>
 #include <vector>
 
-#include "broker/auth/permission_pattern.h"
-#include "broker/auth/topic_pattern.h"
-#include "broker/exchange/binding_index.h"
-#include "broker/ids.h"
-#include "broker/policy/policy_list.h"
+#include "broker/base/ids.h"
+#include "broker/model/auth/permission_pattern.h"
+#include "broker/model/auth/topic_pattern.h"
+#include "broker/model/exchange/binding_index.h"
+#include "broker/model/policy/policy_list.h"
 #include "broker/topology/change.h"
 
 namespace coney {
@@ -42,7 +42,7 @@ using ByName = std::unordered_map<std::string, T, NameHash, std::equal_to<>>;
 using BindingPtr = std::shared_ptr<const BindingRecord>;
 using BindingSet = std::unordered_set<BindingPtr>;
 
-struct ExchangeCounters;  // broker/stats/counters.h
+struct ExchangeCounters;  // broker/model/stats/counters.h
 
 // What makes a binding of an exchange the same: destination, routing key and arguments.
 std::string binding_identity(const BindingRecord& binding);

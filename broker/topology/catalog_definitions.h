@@ -1,8 +1,8 @@
 #pragma once
 // What exists, as definitions: for exports and for comparing with a file.
 
-#include "broker/definitions/definition_records.h"
 #include "broker/topology/catalog.h"
+#include "broker/topology/definitions/definition_records.h"
 
 namespace coney {
 

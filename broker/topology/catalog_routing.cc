@@ -1,8 +1,8 @@
 // Catalog::route(): runs for every message, so it allocates only until its vectors have grown.
 
-#include "broker/arguments/mqtt_queues.h"
-#include "broker/message/message_draft.h"
-#include "broker/message/waiting_message.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/model/message/waiting_message.h"
 #include "broker/topology/catalog.h"
 
 namespace coney {

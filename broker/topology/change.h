@@ -8,8 +8,8 @@
 #include <variant>
 #include <vector>
 
-#include "broker/arguments/queue_settings.h"
-#include "broker/ids.h"
+#include "broker/base/ids.h"
+#include "broker/model/arguments/queue_settings.h"
 #include "persistence/definitions/records.h"
 #include "persistence/stored_ids.h"
 

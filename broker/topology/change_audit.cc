@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 #include <cassert>
 
-#include "broker/definitions/record_json.h"
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
+#include "broker/topology/definitions/record_json.h"
 
 namespace coney {
 namespace {

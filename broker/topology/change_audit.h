@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "broker/model/trace/audit_event.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/queue_loss.h"
-#include "broker/trace/audit_event.h"
 
 namespace coney {
 

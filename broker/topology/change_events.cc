@@ -1,6 +1,6 @@
 #include "broker/topology/change_events.h"
 
-#include "broker/policy/policy_target.h"
+#include "broker/model/policy/policy_target.h"
 #include "broker/topology/parameter_component.h"
 #include "broker/topology/secret_parameters.h"
 

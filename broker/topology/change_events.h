@@ -3,8 +3,8 @@
 
 #include <vector>
 
+#include "broker/model/trace/broker_event.h"
 #include "broker/topology/catalog.h"
-#include "broker/trace/broker_event.h"
 
 namespace coney {
 

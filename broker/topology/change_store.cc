@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/slot_fields.h"
+#include "broker/base/slot_fields.h"
 #include "broker/topology/overloaded.h"
 #include "broker/topology/predeclared_exchanges.h"
 

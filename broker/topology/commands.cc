@@ -1,9 +1,9 @@
 #include "broker/topology/commands.h"
 
-#include "broker/arguments/equivalence.h"
-#include "broker/arguments/mqtt_queues.h"
-#include "broker/arguments/resource_text.h"
-#include "broker/exchange/exchange_type.h"
+#include "broker/model/arguments/equivalence.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/arguments/resource_text.h"
+#include "broker/model/exchange/exchange_type.h"
 #include "broker/topology/execute_administration.h"
 #include "broker/topology/queue_members.h"
 #include "broker/topology/topic_access.h"

@@ -3,12 +3,12 @@
 #include <map>
 #include <utility>
 
-#include "broker/arguments/exchange_arguments.h"
-#include "broker/arguments/queue_arguments.h"
-#include "broker/arguments/resource_text.h"
-#include "broker/exchange/exchange_type.h"
-#include "broker/log/log.h"
-#include "broker/policy/policy_check.h"
+#include "broker/base/log/log.h"
+#include "broker/model/arguments/exchange_arguments.h"
+#include "broker/model/arguments/queue_arguments.h"
+#include "broker/model/arguments/resource_text.h"
+#include "broker/model/exchange/exchange_type.h"
+#include "broker/model/policy/policy_check.h"
 #include "broker/topology/own_parameters.h"
 #include "broker/topology/parameter_component.h"
 #include "broker/topology/predeclared_exchanges.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/trace/broker_event.h"
+#include "broker/model/trace/broker_event.h"
 
 namespace coney {
 

@@ -1,12 +1,12 @@
 #include "broker/topology/exchange_queues.h"
 
-#include "broker/exchange/deduplication_exchange.h"
-#include "broker/exchange/delayed_exchange.h"
-#include "broker/exchange/recent_history_exchange.h"
-#include "broker/log/log.h"
-#include "broker/message/message_draft.h"
-#include "broker/message/mqtt_trailer.h"
-#include "broker/message/waiting_message.h"
+#include "broker/base/log/log.h"
+#include "broker/model/exchange/deduplication_exchange.h"
+#include "broker/model/exchange/delayed_exchange.h"
+#include "broker/model/exchange/recent_history_exchange.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/model/message/mqtt_trailer.h"
+#include "broker/model/message/waiting_message.h"
 #include "broker/topology/topology_state.h"
 
 namespace coney {

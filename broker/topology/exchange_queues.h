@@ -1,10 +1,10 @@
 #pragma once
-// Creates and deletes the internal queues of exchanges (broker/arguments/queue_purpose.h) in the
+// Creates and deletes the internal queues of exchanges (broker/model/arguments/queue_purpose.h) in the
 // same commit as the change that requires it.
 
 #include <vector>
 
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 #include "broker/topology/catalog.h"
 
 namespace coney {

@@ -4,10 +4,10 @@
 #include <boost/json.hpp>
 #include <initializer_list>
 
-#include "broker/arguments/erlang_term.h"
-#include "broker/arguments/queue_type.h"
-#include "broker/pattern/pattern.h"
-#include "broker/policy/policy_check.h"
+#include "broker/base/pattern/pattern.h"
+#include "broker/model/arguments/erlang_term.h"
+#include "broker/model/arguments/queue_type.h"
+#include "broker/model/policy/policy_check.h"
 #include "broker/topology/definitions_import.h"
 #include "broker/topology/parameter_component.h"
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "broker/arguments/resource_text.h"
-#include "broker/auth/password_hash.h"
-#include "broker/exchange/exchange_type.h"
-#include "broker/log/log.h"
-#include "broker/policy/policy_check.h"
+#include "broker/base/log/log.h"
+#include "broker/model/arguments/resource_text.h"
+#include "broker/model/auth/password_hash.h"
+#include "broker/model/exchange/exchange_type.h"
+#include "broker/model/policy/policy_check.h"
 #include "broker/topology/definitions_import.h"
 #include "broker/topology/predeclared_exchanges.h"
 #include "broker/topology/record_checks.h"

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <map>
 
-#include "broker/node_versions.h"
+#include "broker/base/node_versions.h"
 
 namespace coney {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "broker/topology/parameter_value.h"
 #include "broker/topology/threshold.h"
 

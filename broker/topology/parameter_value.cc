@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
-#include "broker/arguments/consumer_arguments.h"
-#include "broker/arguments/erlang_term.h"
-#include "broker/arguments/queue_argument_table.h"
-#include "broker/definitions/argument_json.h"
+#include "broker/model/arguments/consumer_arguments.h"
+#include "broker/model/arguments/erlang_term.h"
+#include "broker/model/arguments/queue_argument_table.h"
 #include "broker/topology/amqp_uri.h"
+#include "broker/topology/definitions/argument_json.h"
 
 namespace coney {
 namespace {

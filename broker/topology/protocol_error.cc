@@ -1,7 +1,7 @@
 #include "broker/topology/protocol_error.h"
 
-#include "broker/arguments/erlang_term.h"
-#include "broker/definitions/argument_json.h"
+#include "broker/model/arguments/erlang_term.h"
+#include "broker/topology/definitions/argument_json.h"
 
 namespace coney {
 namespace {

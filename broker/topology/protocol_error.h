@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "amqp/field.h"
-#include "broker/arguments/argument_fault.h"
+#include "broker/model/arguments/argument_fault.h"
 
 namespace coney {
 

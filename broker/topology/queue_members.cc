@@ -6,7 +6,7 @@
 #include <functional>
 #include <span>
 
-#include "broker/policy/effective_value.h"
+#include "broker/model/policy/effective_value.h"
 
 namespace coney {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 
 namespace coney {
 

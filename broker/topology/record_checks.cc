@@ -1,6 +1,6 @@
 #include "broker/topology/record_checks.h"
 
-#include "broker/arguments/resource_text.h"
+#include "broker/model/arguments/resource_text.h"
 
 namespace coney {
 namespace {

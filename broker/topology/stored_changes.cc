@@ -3,7 +3,7 @@
 #include <tuple>
 #include <type_traits>
 
-#include "broker/slot_fields.h"
+#include "broker/base/slot_fields.h"
 #include "broker/topology/overloaded.h"
 
 namespace coney {

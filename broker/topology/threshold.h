@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/pattern/pattern.h"
+#include "broker/base/pattern/pattern.h"
 #include "persistence/definitions/records.h"
 
 namespace coney {

@@ -8,8 +8,8 @@
 #include <mutex>
 #include <thread>
 
-#include "broker/arguments/resource_text.h"
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
+#include "broker/model/arguments/resource_text.h"
 #include "broker/topology/commands.h"
 #include "broker/topology/definitions_import.h"
 #include "broker/topology/initial_state.h"

@@ -17,16 +17,16 @@
 #include <variant>
 #include <vector>
 
+#include "broker/base/deletion_reasons.h"
+#include "broker/base/ids.h"
 #include "broker/config/config.h"
-#include "broker/deletion_reasons.h"
-#include "broker/ids.h"
+#include "broker/model/trace/audit_event.h"
+#include "broker/model/trace/broker_event.h"
 #include "broker/topology/administration.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/change_log.h"
 #include "broker/topology/protocol_error.h"
 #include "broker/topology/queue_loss.h"
-#include "broker/trace/audit_event.h"
-#include "broker/trace/broker_event.h"
 #include "persistence/definitions/definition_store.h"
 
 namespace coney {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "broker/arguments/mqtt_queues.h"
-#include "broker/policy/effective_settings.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/policy/effective_settings.h"
 #include "broker/topology/exchange_queues.h"
 #include "broker/topology/queue_members.h"
 

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/policy/settings_pool.h"
+#include "broker/model/policy/settings_pool.h"
 #include "broker/topology/bootstrapped_queues.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/change.h"

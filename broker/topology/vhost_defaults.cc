@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "broker/auth/password_hash.h"
-#include "broker/policy/policy_target.h"
+#include "broker/model/auth/password_hash.h"
+#include "broker/model/policy/policy_target.h"
 
 namespace coney {
 namespace {

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/base/pattern/pattern.h"
 #include "broker/config/config.h"
-#include "broker/pattern/pattern.h"
 #include "persistence/definitions/records.h"
 
 namespace coney {

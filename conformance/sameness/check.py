@@ -127,7 +127,7 @@ def is_answered_alike(brokers: Any, kind: str, seed: int) -> None:
 
 @check("the programs know every queue argument and policy key of the broker")
 def settings_are_complete() -> None:
-    tables = (ROOT / "broker/arguments/queue_argument_table.cc", ROOT / "broker/policy/policy_key.cc")
+    tables = (ROOT / "broker/model/arguments/queue_argument_table.cc", ROOT / "broker/model/policy/policy_key.cc")
     names = {name for table in tables for name in re.findall(r'^    \{"(?:x-)?([a-z-]+)", k', table.read_text(), re.M)}
     expect(names ^ (set(SETTINGS) | SET_ELSEWHERE | NOT_OF_THESE_QUEUES), set())
 

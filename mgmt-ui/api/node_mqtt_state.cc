@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/node_mqtt_state.h"
 
-#include "broker/mqtt_state/mqtt_service.h"
+#include "broker/protocols/mqtt/state/mqtt_service.h"
 #include "mgmt-ui/api/services/services.h"
 #include "mgmt-ui/api/work/mailbox.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "broker/config/loader/config_loader.h"
-#include "broker/storage/storage_options.h"
+#include "broker/queue/storage/storage_options.h"
 
 namespace coney::management {
 

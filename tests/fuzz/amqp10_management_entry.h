@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/amqp10/management_request.h"
+#include "broker/protocols/amqp10/management_request.h"
 #include "protocols/amqp10/sections.h"
 #include "tests/fuzz/check.h"
 

@@ -5,16 +5,16 @@
 #include <string>
 #include <string_view>
 
-#include "broker/amqp10_message/annotations.h"
-#include "broker/amqp10_message/delivered_sections.h"
-#include "broker/amqp10_message/message_fields.h"
-#include "broker/amqp10_message/published_sections.h"
 #include "broker/config/protocol_config.h"
-#include "broker/dead_letter/death.h"
-#include "broker/message/counted_message.h"
-#include "broker/message/message_draft.h"
-#include "broker/message/stored_message.h"
-#include "broker/mqtt/message_conversion.h"
+#include "broker/model/amqp10_message/annotations.h"
+#include "broker/model/amqp10_message/delivered_sections.h"
+#include "broker/model/amqp10_message/message_fields.h"
+#include "broker/model/amqp10_message/published_sections.h"
+#include "broker/model/dead_letter/death.h"
+#include "broker/model/message/counted_message.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/model/message/stored_message.h"
+#include "broker/protocols/mqtt/message_conversion.h"
 #include "tests/fuzz/check.h"
 
 namespace coney::fuzz {

@@ -1,8 +1,8 @@
 #pragma once
 #include <string_view>
 
-#include "broker/definitions/definitions_export.h"
-#include "broker/definitions/definitions_file.h"
+#include "broker/topology/definitions/definitions_export.h"
+#include "broker/topology/definitions/definitions_file.h"
 #include "tests/fuzz/check.h"
 
 namespace coney::fuzz {

@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "broker/filter/message_operands.h"
+#include "broker/model/filter/message_operands.h"
 #include "tests/fuzz/check.h"
-#include "tests/unit/broker/filter/filter_fixture.h"
+#include "tests/unit/broker/model/filter/filter_fixture.h"
 
 namespace coney::fuzz {
 

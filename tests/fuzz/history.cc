@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <cstdlib>
 
-#include "broker/dead_letter/death.h"
+#include "broker/model/dead_letter/death.h"
 #include "mgmt-ui/api/alerts/payload.h"
 #include "mgmt-ui/api/audit/audit_json.h"
 #include "mgmt-ui/api/history/history_json.h"

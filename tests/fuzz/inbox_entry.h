@@ -3,9 +3,9 @@
 
 #include <boost/json.hpp>
 
-#include "broker/amqp10_message/delivered_sections.h"
-#include "broker/amqp10_message/published_sections.h"
 #include "broker/config/config.h"
+#include "broker/model/amqp10_message/delivered_sections.h"
+#include "broker/model/amqp10_message/published_sections.h"
 #include "mgmt-ui/api/inbox/error_report.h"
 #include "mgmt-ui/api/inbox/message_edit.h"
 #include "mgmt-ui/api/inbox/seen_messages.h"

@@ -1,10 +1,10 @@
 #pragma once
 #include <string_view>
 
-#include "broker/login/http/http_backend.h"
-#include "broker/login/ldap/ldap_query.h"
-#include "broker/login/oauth/claims.h"
-#include "broker/login/oauth/provider.h"
+#include "broker/access/login/http/http_backend.h"
+#include "broker/access/login/ldap/ldap_query.h"
+#include "broker/access/login/oauth/claims.h"
+#include "broker/access/login/oauth/provider.h"
 #include "tests/fuzz/check.h"
 
 namespace coney::fuzz {

@@ -3,10 +3,10 @@
 #include <string_view>
 
 #include "amqp/properties.h"
-#include "broker/message/mqtt_trailer.h"
-#include "broker/message/stored_message.h"
-#include "broker/mqtt_state/keyed_index.h"
-#include "broker/mqtt_state/session_record.h"
+#include "broker/model/message/mqtt_trailer.h"
+#include "broker/model/message/stored_message.h"
+#include "broker/protocols/mqtt/state/keyed_index.h"
+#include "broker/protocols/mqtt/state/session_record.h"
 #include "tests/fuzz/check.h"
 
 namespace coney::fuzz {

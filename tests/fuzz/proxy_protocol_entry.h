@@ -1,7 +1,7 @@
 #pragma once
 #include <string_view>
 
-#include "broker/transport/proxy_protocol.h"
+#include "broker/base/transport/proxy_protocol.h"
 #include "tests/fuzz/check.h"
 
 namespace coney::fuzz {

@@ -3,10 +3,10 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/amqp10_message/delivered_sections.h"
-#include "broker/amqp10_message/run_messages.h"
-#include "broker/message/stream_run.h"
-#include "broker/stream/stream_header.h"
+#include "broker/model/amqp10_message/delivered_sections.h"
+#include "broker/model/amqp10_message/run_messages.h"
+#include "broker/model/message/stream_run.h"
+#include "broker/queue/stream/stream_header.h"
 #include "protocols/amqp10/sections.h"
 #include "protocols/stream/compression.h"
 #include "tests/fuzz/check.h"

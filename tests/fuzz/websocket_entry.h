@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/websocket/upgrade_request.h"
+#include "broker/base/websocket/upgrade_request.h"
 #include "protocols/websocket/decoder.h"
 #include "tests/fuzz/check.h"
 

@@ -9,9 +9,9 @@
 #include <stdexcept>
 #include <utility>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
+#include "broker/base/transport/file_descriptor.h"
 #include "broker/server/memory_monitor.h"
-#include "broker/transport/file_descriptor.h"
 
 namespace coney::test {
 namespace {

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "broker/base/transport/endpoint.h"
 #include "broker/config/config.h"
 #include "broker/config/live_settings.h"
 #include "broker/server/server.h"
 #include "broker/shard/server_context.h"
-#include "broker/transport/endpoint.h"
 
 namespace coney::test {
 

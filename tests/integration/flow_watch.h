@@ -5,7 +5,7 @@
 #include <atomic>
 #include <vector>
 
-#include "broker/stats/stats_receiver.h"
+#include "broker/model/stats/stats_receiver.h"
 
 namespace coney::test {
 

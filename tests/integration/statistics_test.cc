@@ -7,9 +7,9 @@
 #include <mutex>
 #include <set>
 
+#include "broker/model/stats/stats_receiver.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
-#include "broker/stats/stats_receiver.h"
 #include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"

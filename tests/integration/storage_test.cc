@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/storage/node_storage.h"
+#include "broker/queue/storage/node_storage.h"
 #include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"

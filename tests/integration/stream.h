@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/transport/file_descriptor.h"
+#include "broker/base/transport/file_descriptor.h"
 
 namespace coney::test {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/base/transport/endpoint.h"
 #include "broker/client/held_frames.h"
-#include "broker/transport/endpoint.h"
 #include "tests/integration/becomes_true.h"
 #include "tests/integration/broker.h"
 #include "tests/integration/client.h"

@@ -2,7 +2,7 @@
 // A Stream over TLS.
 
 #include "tests/integration/stream.h"
-#include "tests/unit/broker/transport/tls_peer.h"
+#include "tests/unit/broker/base/transport/tls_peer.h"
 
 namespace coney::test {
 

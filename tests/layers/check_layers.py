@@ -22,22 +22,33 @@ LAYERS = {
 FLOORS = {
     "broker": [
         ["server"],
-        ["bridge", "cluster"],
-        ["connection", "mqtt", "stomp", "stream_protocol"],
-        ["amqp10", "channel", "mqtt_state"],
+        ["bridge", "cluster", "protocols"],
         ["client"],
-        ["rules", "shard"],
-        ["login", "storage"],
-        ["stream"],
+        ["access", "shard"],
         ["queue"],
-        ["topology"],
-        ["dead_letter", "definitions", "exchange", "replication", "trace"],
-        ["filter"],
+        ["replication", "topology"],
+        ["model"],
+        ["config"],
+        [".", "base"],
+    ],
+    "broker/protocols": [
+        ["amqp091"],  # It hands the clients of AMQP 1.0 over, which connect to the same port.
+        ["amqp10", "mqtt", "stomp", "stream"],
+    ],
+    "broker/protocols/amqp091": [["."], ["channel"]],
+    "broker/protocols/mqtt": [["."], ["state"]],
+    "broker/access": [["rules"], ["login"]],
+    "broker/topology": [["."], ["definitions"]],
+    "broker/model": [
+        ["dead_letter", "exchange", "filter", "trace"],
         ["amqp10_message"],
         ["message", "policy"],
         ["arguments", "auth", "stats"],
-        ["config", "websocket"],
-        [".", "erlang", "log", "pattern", "transport"],
+    ],
+    "broker/base": [
+        ["websocket"],
+        ["erlang", "log", "pattern", "transport"],
+        ["."],
     ],
     "broker/config": [
         ["loader"],
@@ -45,6 +56,8 @@ FLOORS = {
         ["."],
     ],
     "broker/queue": [
+        ["storage"],
+        ["stream"],
         ["replicated"],
         ["local", "wire"],
         ["interfaces"],

@@ -11,7 +11,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build/coverage"
-FOLDERS = ["cluster", "replication", "queue", "shard", "stream", "topology"]
+FOLDERS = ["cluster", "replication", "queue", "shard", "topology"]
 WANTED_PERCENT = 90
 LLVM = os.environ.get("LLVM_SUFFIX", "")  # `./dev simulate coverage` gives the version of the compiler, such as -19.
 

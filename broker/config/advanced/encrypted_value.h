@@ -5,8 +5,8 @@
 
 #include <string_view>
 
-#include "broker/erlang/term.h"
-#include "broker/transport/setup_error.h"
+#include "broker/base/erlang/term.h"
+#include "broker/base/transport/setup_error.h"
 
 namespace coney::advanced {
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/erlang/term.h"
+#include "broker/base/erlang/term.h"
 
 namespace coney::advanced {
 

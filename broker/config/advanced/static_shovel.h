@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "amqp/table.h"
-#include "broker/erlang/term.h"
+#include "broker/base/erlang/term.h"
 
 namespace coney::advanced {
 

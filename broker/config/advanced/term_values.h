@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/erlang/term.h"
+#include "broker/base/erlang/term.h"
 
 namespace coney::advanced {
 

@@ -6,12 +6,12 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "broker/base/transport/certificate_purpose.h"
+#include "broker/base/transport/tls_ciphers.h"
 #include "broker/config/erlang_cookie.h"
 #include "broker/config/loader/tls_faults.h"
 #include "broker/config/login_settings.h"
 #include "broker/config/peer_discovery.h"
-#include "broker/transport/certificate_purpose.h"
-#include "broker/transport/tls_ciphers.h"
 #include "persistence/directory/data_directory.h"
 
 namespace coney {

@@ -7,9 +7,9 @@
 #include <array>
 #include <iterator>
 
+#include "broker/base/log/log_config.h"
 #include "broker/config/advanced/erlang_arguments.h"
 #include "broker/config/text_file.h"
-#include "broker/log/log_config.h"
 
 namespace coney {
 namespace {

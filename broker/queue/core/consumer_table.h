@@ -20,9 +20,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/arguments/stream_reading.h"
-#include "broker/ids.h"
-#include "broker/link_credit.h"
+#include "broker/base/ids.h"
+#include "broker/base/link_credit.h"
+#include "broker/model/arguments/stream_reading.h"
 #include "broker/queue/core/consumer_options.h"
 
 namespace coney {

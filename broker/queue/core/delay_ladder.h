@@ -8,8 +8,8 @@
 #include <bit>
 #include <cstdint>
 
-#include "broker/ids.h"
-#include "broker/message/waiting_message.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/waiting_message.h"
 
 namespace coney {
 

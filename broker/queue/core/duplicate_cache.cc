@@ -1,6 +1,6 @@
 #include "broker/queue/core/duplicate_cache.h"
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 
 namespace coney {
 

@@ -5,7 +5,7 @@
 #include <deque>
 #include <map>
 
-#include "broker/arguments/deduplication.h"
+#include "broker/model/arguments/deduplication.h"
 #include "broker/queue/core/duplicate_filter.h"
 
 namespace coney {

@@ -2,7 +2,7 @@
 
 #include <openssl/sha.h>
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 
 namespace coney {
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {

@@ -1,6 +1,6 @@
 #include "broker/queue/core/expiry_clock.h"
 
-#include "broker/message/message_options.h"
+#include "broker/model/message/message_options.h"
 #include "broker/queue/core/delay_ladder.h"
 
 namespace coney {

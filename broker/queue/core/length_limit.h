@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "broker/arguments/queue_settings.h"
+#include "broker/model/arguments/queue_settings.h"
 
 namespace coney {
 

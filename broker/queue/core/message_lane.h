@@ -15,9 +15,9 @@
 #include <queue>
 #include <vector>
 
-#include "broker/fifo.h"
-#include "broker/message/message.h"
-#include "broker/message/message_batch.h"
+#include "broker/base/fifo.h"
+#include "broker/model/message/message.h"
+#include "broker/model/message/message_batch.h"
 #include "broker/queue/core/arrival_times.h"
 #include "broker/queue/core/sparse_window.h"
 #include "persistence/message_facts.h"

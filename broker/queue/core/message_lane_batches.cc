@@ -1,6 +1,6 @@
 // Operations on a batch of consecutive messages of a lane.
 
-#include "broker/message/cache_hints.h"
+#include "broker/model/message/cache_hints.h"
 #include "broker/queue/core/message_lane.h"
 
 namespace coney {

@@ -16,10 +16,10 @@
 #include <span>
 #include <vector>
 
-#include "broker/arguments/queue_settings.h"
-#include "broker/dead_letter/death_reason.h"
-#include "broker/ids.h"
-#include "broker/message/message_options.h"
+#include "broker/base/ids.h"
+#include "broker/model/arguments/queue_settings.h"
+#include "broker/model/dead_letter/death_reason.h"
+#include "broker/model/message/message_options.h"
 #include "broker/queue/core/consumer_table.h"
 #include "broker/queue/core/delayed_retries.h"
 #include "broker/queue/core/expiry_clock.h"

@@ -1,7 +1,7 @@
 #include <cassert>
 #include <utility>
 
-#include "broker/arguments/value_check.h"
+#include "broker/model/arguments/value_check.h"
 #include "broker/queue/core/queue_core.h"
 
 // Messages that may not stay, and those that have to wait before they are tried again.

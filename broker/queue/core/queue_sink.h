@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <optional>
 
-#include "broker/dead_letter/death_reason.h"
-#include "broker/ids.h"
-#include "broker/message/message.h"
-#include "broker/message/message_batch.h"
+#include "broker/base/ids.h"
+#include "broker/model/dead_letter/death_reason.h"
+#include "broker/model/message/message.h"
+#include "broker/model/message/message_batch.h"
 #include "broker/queue/core/arrival_times.h"
 #include "broker/queue/core/consumer_options.h"
 #include "persistence/message_facts.h"

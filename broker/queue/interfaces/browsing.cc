@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/message/stored_message.h"
+#include "broker/model/message/stored_message.h"
 #include "broker/queue/interfaces/queue_host.h"
 
 namespace coney {

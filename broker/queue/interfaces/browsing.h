@@ -12,8 +12,8 @@
 #include <optional>
 #include <vector>
 
-#include "broker/ids.h"
-#include "broker/message/message.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/message.h"
 #include "broker/queue/core/arrival_times.h"
 #include "broker/queue/core/message_lane.h"
 #include "broker/queue/paging/chunk_view.h"

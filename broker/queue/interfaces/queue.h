@@ -9,12 +9,12 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/model/stats/stats_event.h"
 #include "broker/queue/interfaces/backlog.h"
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/interfaces/queue_journal.h"
 #include "broker/queue/interfaces/stored_queue.h"
-#include "broker/stats/stats_event.h"
 #include "persistence/definitions/records.h"
 #include "persistence/groups/group_recovery.h"
 

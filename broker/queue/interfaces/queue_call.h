@@ -9,7 +9,7 @@
 #include <optional>
 #include <variant>
 
-#include "broker/arguments/stream_reading.h"
+#include "broker/model/arguments/stream_reading.h"
 #include "broker/queue/core/queue_core.h"
 #include "broker/queue/interfaces/stream_call.h"
 #include "broker/replication/settlement.h"

@@ -4,10 +4,10 @@
 
 #include <cstdint>
 
-#include "broker/ids.h"
-#include "broker/link_credit.h"
-#include "broker/message/message.h"
-#include "broker/message/message_batch.h"
+#include "broker/base/ids.h"
+#include "broker/base/link_credit.h"
+#include "broker/model/message/message.h"
+#include "broker/model/message/message_batch.h"
 #include "broker/queue/interfaces/queue_call.h"
 #include "broker/queue/interfaces/refusal.h"
 #include "persistence/message_facts.h"

@@ -9,17 +9,17 @@
 #include <memory>
 #include <thread>
 
+#include "broker/base/deletion_reasons.h"
+#include "broker/base/ids.h"
 #include "broker/config/config.h"
-#include "broker/deletion_reasons.h"
-#include "broker/ids.h"
+#include "broker/model/stats/shard_counters.h"
 #include "broker/queue/interfaces/queue_call.h"
 #include "broker/queue/interfaces/queue_client.h"
-#include "broker/stats/shard_counters.h"
 #include "broker/topology/catalog.h"
 
 namespace coney {
 
-class MessageTap;  // broker/trace/message_tap.h
+class MessageTap;  // broker/model/trace/message_tap.h
 
 // A dead letter on its way to a target queue. If `source` is valid, the source queue keeps the dead
 // letter until Queue::dead_letter_arrived() answers.

@@ -1,6 +1,6 @@
 #include "broker/queue/interfaces/queue_journal.h"
 
-#include "broker/message/stored_message.h"
+#include "broker/model/message/stored_message.h"
 
 namespace coney {
 

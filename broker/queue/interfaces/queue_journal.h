@@ -7,9 +7,9 @@
 #include <functional>
 #include <memory>
 
+#include "broker/base/ids.h"
 #include "broker/config/config.h"
-#include "broker/ids.h"
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 #include "broker/queue/interfaces/queue_client.h"
 #include "broker/queue/paging/queue_pages.h"
 #include "persistence/deliveries/delivery_map.h"

@@ -11,9 +11,9 @@
 #include <variant>
 #include <vector>
 
-#include "broker/arguments/stream_reading.h"
-#include "broker/ids.h"
-#include "broker/message/stream_message.h"
+#include "broker/base/ids.h"
+#include "broker/model/arguments/stream_reading.h"
+#include "broker/model/message/stream_message.h"
 #include "persistence/groups/stream_tracking.h"
 
 namespace coney {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/amqp10_message/annotations.h"
+#include "broker/model/amqp10_message/annotations.h"
 #include "protocols/amqp10/value.h"
 
 namespace coney {

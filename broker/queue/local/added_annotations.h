@@ -14,7 +14,7 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 #include "persistence/log/log_sink.h"
 #include "persistence/stored_ids.h"
 

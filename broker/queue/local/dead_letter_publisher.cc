@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/dead_letter/death.h"
-#include "broker/message/stored_message.h"
+#include "broker/model/dead_letter/death.h"
+#include "broker/model/message/stored_message.h"
+#include "broker/model/trace/message_tap.h"
 #include "broker/queue/local/queue_lanes.h"
 #include "broker/replication/queue_group.h"
-#include "broker/trace/message_tap.h"
 
 namespace coney {
 namespace {

@@ -14,7 +14,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/queue/core/queue_core.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/interfaces/queue_journal.h"

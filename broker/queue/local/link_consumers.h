@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "broker/ids.h"
-#include "broker/link_credit.h"
+#include "broker/base/ids.h"
+#include "broker/base/link_credit.h"
 
 namespace coney {
 

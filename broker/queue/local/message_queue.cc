@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "amqp/properties.h"
+#include "broker/base/steady_time.h"
 #include "broker/queue/local/queue_browser.h"
 #include "broker/queue/local/queue_tap.h"
-#include "broker/steady_time.h"
 #include "broker/topology/exchange_queues.h"
 
 namespace coney {

@@ -1,5 +1,5 @@
-#include "broker/log/log.h"
-#include "broker/message/waiting_message.h"
+#include "broker/base/log/log.h"
+#include "broker/model/message/waiting_message.h"
 #include "broker/queue/core/duplicate_cache.h"
 #include "broker/queue/core/queued_twins.h"
 #include "broker/queue/local/message_queue.h"

@@ -12,7 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 #include "broker/queue/core/message_lane.h"
 
 namespace coney {

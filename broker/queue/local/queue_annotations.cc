@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "broker/amqp10_message/annotations.h"
-#include "broker/arguments/value_check.h"
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
+#include "broker/model/amqp10_message/annotations.h"
+#include "broker/model/arguments/value_check.h"
 #include "broker/queue/local/message_queue.h"
 
 namespace coney {

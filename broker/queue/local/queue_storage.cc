@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "broker/log/log.h"
-#include "broker/message/stored_message.h"
+#include "broker/base/log/log.h"
+#include "broker/model/message/stored_message.h"
 #include "broker/queue/local/queue_replication.h"
 
 namespace coney {

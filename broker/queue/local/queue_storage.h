@@ -4,9 +4,9 @@
 
 #include <vector>
 
+#include "broker/base/fifo.h"
+#include "broker/base/ids.h"
 #include "broker/config/config.h"
-#include "broker/fifo.h"
-#include "broker/ids.h"
 #include "broker/queue/interfaces/disk_tenant.h"
 #include "broker/queue/interfaces/queue_journal.h"
 #include "persistence/log/log_sink.h"

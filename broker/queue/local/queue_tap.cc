@@ -1,6 +1,6 @@
 #include "broker/queue/local/queue_tap.h"
 
-#include "broker/dead_letter/death.h"
+#include "broker/model/dead_letter/death.h"
 
 namespace coney {
 namespace {

@@ -2,8 +2,8 @@
 // Shows the shard's MessageTap what a queue decides. Used on the queue's shard, before the decision
 // is carried out. REQUIRES: the shard has a tap.
 
+#include "broker/model/trace/message_tap.h"
 #include "broker/queue/local/message_queue.h"
-#include "broker/trace/message_tap.h"
 
 namespace coney {
 

@@ -17,8 +17,8 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/arguments/queue_settings.h"
-#include "broker/fifo.h"
+#include "broker/base/fifo.h"
+#include "broker/model/arguments/queue_settings.h"
 #include "broker/queue/core/message_lane.h"
 #include "broker/queue/paging/chunk_view.h"
 #include "broker/queue/paging/queue_chunk.h"

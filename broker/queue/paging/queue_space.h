@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "broker/ids.h"
+#include "broker/base/ids.h"
 
 namespace coney {
 

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "broker/node_versions.h"
+#include "broker/base/node_versions.h"
+#include "broker/model/stats/replica_state.h"
 #include "broker/queue/replicated/replication_memory.h"
 #include "broker/replication/group_message.h"
-#include "broker/stats/replica_state.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {

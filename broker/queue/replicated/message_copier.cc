@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "broker/log/log.h"
-#include "broker/message/stored_message.h"
+#include "broker/base/log/log.h"
+#include "broker/model/message/stored_message.h"
 #include "broker/queue/local/queue_browser.h"
 #include "broker/queue/replicated/message_replica.h"
 #include "broker/queue/replicated/slice_operations.h"

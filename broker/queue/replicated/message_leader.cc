@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
-#include "broker/message/waiting_message.h"
+#include "broker/model/message/waiting_message.h"
 #include "broker/queue/local/queue_tap.h"
 #include "broker/queue/wire/call_coding.h"
 

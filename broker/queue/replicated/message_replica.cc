@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
-#include "broker/message/stored_message.h"
+#include "broker/model/message/stored_message.h"
 #include "broker/queue/local/queue_tap.h"
 
 namespace coney {

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/owed_credit.h"
+#include "broker/base/owed_credit.h"
 #include "broker/queue/replicated/replica_queue.h"
 #include "broker/replication/leader_session.h"
 

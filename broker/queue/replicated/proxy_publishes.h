@@ -6,7 +6,7 @@
 #include <variant>
 #include <vector>
 
-#include "broker/fifo.h"
+#include "broker/base/fifo.h"
 #include "broker/queue/interfaces/queue.h"
 #include "broker/replication/leader_session.h"
 

@@ -4,9 +4,9 @@
 #include <cassert>
 #include <utility>
 
-#include "broker/log/log.h"
-#include "broker/message/stored_message.h"
-#include "broker/message/waiting_message.h"
+#include "broker/base/log/log.h"
+#include "broker/model/message/stored_message.h"
+#include "broker/model/message/waiting_message.h"
 #include "broker/queue/wire/call_coding.h"
 
 namespace coney {

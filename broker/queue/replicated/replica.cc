@@ -4,8 +4,8 @@
 #include <cassert>
 #include <utility>
 
-#include "broker/log/log.h"
-#include "broker/message/stored_message.h"
+#include "broker/base/log/log.h"
+#include "broker/model/message/stored_message.h"
 
 namespace coney {
 namespace {

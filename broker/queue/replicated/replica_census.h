@@ -4,8 +4,8 @@
 
 #include <vector>
 
+#include "broker/model/stats/replica_state.h"
 #include "broker/replication/raft_group.h"
-#include "broker/stats/replica_state.h"
 
 namespace coney {
 

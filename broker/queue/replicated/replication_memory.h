@@ -6,8 +6,8 @@
 #include <map>
 #include <memory>
 
-#include "broker/ids.h"
-#include "broker/message/recent_messages.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/recent_messages.h"
 #include "broker/queue/replicated/shared_budget.h"
 
 namespace coney {

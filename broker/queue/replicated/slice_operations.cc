@@ -1,6 +1,6 @@
 #include "broker/queue/replicated/slice_operations.h"
 
-#include "broker/message/stored_message.h"
+#include "broker/model/message/stored_message.h"
 
 namespace coney {
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <utility>
 
-#include "broker/fifo.h"
-#include "broker/message/message.h"
+#include "broker/base/fifo.h"
+#include "broker/model/message/message.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {

@@ -5,10 +5,10 @@
 #include <optional>
 #include <variant>
 
+#include "broker/model/stats/counters.h"
+#include "broker/model/stats/stats_event.h"
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_call.h"
-#include "broker/stats/counters.h"
-#include "broker/stats/stats_event.h"
 #include "persistence/groups/group_records.h"
 
 namespace coney {

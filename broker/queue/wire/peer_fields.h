@@ -8,10 +8,10 @@
 #include <tuple>
 #include <vector>
 
-#include "broker/ids.h"
-#include "broker/message/message.h"
-#include "broker/message/parcel.h"
-#include "broker/message/stored_message.h"
+#include "broker/base/ids.h"
+#include "broker/model/message/message.h"
+#include "broker/model/message/parcel.h"
+#include "broker/model/message/stored_message.h"
 #include "broker/queue/wire/shared_messages.h"
 #include "persistence/fields.h"
 

@@ -6,15 +6,15 @@
 #include <type_traits>
 #include <utility>
 
-#include "broker/message/direct_reply.h"
-#include "broker/message/message_parts.h"
+#include "broker/base/steady_time.h"
+#include "broker/model/message/direct_reply.h"
+#include "broker/model/message/message_parts.h"
+#include "broker/model/stats/stats_event.h"
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/wire/peer_fields.h"
 #include "broker/queue/wire/stream_parts.h"
 #include "broker/replication/link_parts.h"
-#include "broker/stats/stats_event.h"
-#include "broker/steady_time.h"
 
 namespace coney {
 

@@ -11,8 +11,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/message/parcel.h"
-#include "broker/message/recent_messages.h"
+#include "broker/model/message/parcel.h"
+#include "broker/model/message/recent_messages.h"
 
 namespace coney {
 

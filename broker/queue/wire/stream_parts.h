@@ -1,7 +1,7 @@
 #pragma once
 // The wire format of the types of streams that nodes exchange; see peer_parts.h.
 
-#include "broker/message/message_parts.h"
+#include "broker/model/message/message_parts.h"
 #include "broker/queue/interfaces/stream_call.h"
 
 namespace coney {

@@ -1,7 +1,7 @@
 #include "mgmt-ui/api/access/api_logins.h"
 
-#include "broker/log/log.h"
-#include "broker/login/backend/credentials_digest.h"
+#include "broker/access/login/backend/credentials_digest.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/access/admitted_login.h"
 
 namespace coney::management {

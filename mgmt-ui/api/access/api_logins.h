@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/login/backend/expiring_map.h"
+#include "broker/access/login/backend/expiring_map.h"
 #include "mgmt-ui/api/access/caller.h"
 #include "mgmt-ui/api/directory/directory.h"
 #include "mgmt-ui/api/services/services.h"

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/login/permits.h"
-#include "broker/trace/audit_event.h"
+#include "broker/access/login/permits.h"
+#include "broker/model/trace/audit_event.h"
 #include "mgmt-ui/api/http/request.h"
 
 namespace coney::management {

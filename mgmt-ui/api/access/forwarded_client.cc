@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <boost/algorithm/string/predicate.hpp>
 
-#include "broker/transport/trusted_sources.h"
+#include "broker/base/transport/trusted_sources.h"
 
 namespace coney::management {
 namespace {

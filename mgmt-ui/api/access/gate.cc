@@ -2,9 +2,9 @@
 
 #include <boost/json.hpp>
 
-#include "broker/auth/loopback.h"
+#include "broker/base/log/log.h"
 #include "broker/config/config.h"
-#include "broker/log/log.h"
+#include "broker/model/auth/loopback.h"
 #include "mgmt-ui/api/http/base64.h"
 #include "mgmt-ui/api/services/services.h"
 

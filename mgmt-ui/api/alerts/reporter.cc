@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/alerts/reporter.h"
 
-#include "broker/steady_time.h"
+#include "broker/base/steady_time.h"
 #include "broker/topology/cluster_name.h"
 #include "mgmt-ui/api/alerts/payload.h"
 

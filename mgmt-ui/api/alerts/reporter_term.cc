@@ -2,8 +2,8 @@
 
 #include <random>
 
-#include "broker/log/log.h"
-#include "broker/steady_time.h"
+#include "broker/base/log/log.h"
+#include "broker/base/steady_time.h"
 #include "broker/topology/cluster_name.h"
 #include "mgmt-ui/api/alerts/journal.h"
 #include "mgmt-ui/api/alerts/payload.h"

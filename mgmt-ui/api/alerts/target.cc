@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "broker/login/http/http_client.h"
+#include "broker/access/login/http/http_client.h"
 #include "broker/topology/secret_parameters.h"
 
 namespace coney::management::alerts {

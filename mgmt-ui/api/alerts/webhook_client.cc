@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/alerts/webhook_client.h"
 
-#include "broker/login/http/http_client.h"
+#include "broker/access/login/http/http_client.h"
 
 namespace coney::management::alerts {
 namespace {

@@ -2,7 +2,7 @@
 // Posts to webhooks on threads of its own, so that a slow target holds up nothing else. It trusts
 // the system's certificate authorities, and follows no redirect. Used by the management's thread.
 
-#include "broker/login/workers.h"
+#include "broker/access/login/workers.h"
 #include "mgmt-ui/api/alerts/target.h"
 #include "mgmt-ui/api/work/mailbox.h"
 

@@ -7,7 +7,7 @@
 #include <deque>
 #include <mutex>
 
-#include "broker/trace/audit_event.h"
+#include "broker/model/trace/audit_event.h"
 #include "persistence/history/audit_shares.h"
 
 namespace coney::management {

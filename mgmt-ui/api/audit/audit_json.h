@@ -3,7 +3,7 @@
 
 #include <boost/json/object.hpp>
 
-#include "broker/trace/audit_event.h"
+#include "broker/model/trace/audit_event.h"
 
 namespace coney::management {
 

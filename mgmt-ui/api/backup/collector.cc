@@ -5,7 +5,7 @@
 #include <set>
 #include <thread>
 
-#include "broker/arguments/resource_text.h"
+#include "broker/model/arguments/resource_text.h"
 #include "persistence/backup/backup.h"
 #include "persistence/backup/file_copy.h"
 #include "persistence/backup/queue_import.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/trace/audit_event.h"
+#include "broker/model/trace/audit_event.h"
 #include "mgmt-ui/api/findings/row.h"
 
 namespace coney::management::backup {

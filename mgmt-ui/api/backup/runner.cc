@@ -2,7 +2,7 @@
 
 #include <sys/stat.h>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "broker/topology/own_parameters.h"
 #include "persistence/backup/file_copy.h"
 #include "persistence/file/crc32c.h"

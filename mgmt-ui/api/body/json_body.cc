@@ -6,7 +6,7 @@
 #include <stdexcept>
 
 #include "broker/config/text_encoding.h"
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 
 namespace coney::management {
 

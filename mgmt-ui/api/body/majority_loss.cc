@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/body/majority_loss.h"
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 
 namespace coney::management {
 

@@ -6,7 +6,7 @@
 #include <boost/json.hpp>
 #include <set>
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 
 namespace coney::management {
 namespace {

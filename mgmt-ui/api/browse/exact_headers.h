@@ -7,7 +7,7 @@
 #include <string>
 
 #include "amqp/table.h"
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 
 namespace coney::management {
 

@@ -4,8 +4,8 @@
 #include <charconv>
 #include <cmath>
 
-#include "broker/amqp10_message/shown_message.h"
-#include "broker/message/message_draft.h"
+#include "broker/model/amqp10_message/shown_message.h"
+#include "broker/model/message/message_draft.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/browse/exact_headers.h"
 #include "mgmt-ui/api/browse/message_json.h"

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/pattern/pattern.h"
+#include "broker/base/pattern/pattern.h"
 #include "broker/queue/interfaces/browsing.h"
 #include "mgmt-ui/api/body/faults.h"
 #include "mgmt-ui/api/http/request.h"

@@ -1,9 +1,9 @@
 #include "mgmt-ui/api/browse/message_json.h"
 
-#include "broker/amqp10_message/message_fields.h"
-#include "broker/amqp10_message/shown_message.h"
-#include "broker/definitions/argument_json.h"
-#include "broker/message/amqp10_trailer.h"
+#include "broker/model/amqp10_message/message_fields.h"
+#include "broker/model/amqp10_message/shown_message.h"
+#include "broker/model/message/amqp10_trailer.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/browse/exact_headers.h"
 #include "mgmt-ui/api/browse/unpacked_body.h"
 #include "mgmt-ui/api/http/base64.h"

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "amqp/properties.h"
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 #include "mgmt-ui/api/body/faults.h"
 
 namespace coney::management {

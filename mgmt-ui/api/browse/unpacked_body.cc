@@ -7,7 +7,7 @@
 #include <cctype>
 #include <memory>
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 
 namespace coney::management {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 
 namespace coney::management {
 

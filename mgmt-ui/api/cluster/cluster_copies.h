@@ -9,7 +9,7 @@
 #include <map>
 #include <set>
 
-#include "broker/stats/replica_state.h"
+#include "broker/model/stats/replica_state.h"
 #include "broker/topology/catalog.h"
 #include "broker/topology/queue_copies.h"
 #include "mgmt-ui/api/services/services.h"

@@ -8,7 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 
 namespace coney::management {
 

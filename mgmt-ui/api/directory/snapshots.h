@@ -9,7 +9,7 @@
 #include <memory>
 #include <vector>
 
-#include "broker/definitions/definition_records.h"
+#include "broker/topology/definitions/definition_records.h"
 #include "mgmt-ui/api/directory/directory.h"
 #include "mgmt-ui/api/services/services.h"
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 
 namespace coney::management {
 namespace {

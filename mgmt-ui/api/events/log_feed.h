@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/log/log_tail.h"
+#include "broker/base/log/log_tail.h"
 #include "mgmt-ui/api/events/event_feed.h"
 
 namespace coney::management {

@@ -2,7 +2,7 @@
 // The habits of Celery, Spring AMQP, MassTransit and NServiceBus that look like trouble and are
 // none. Pure.
 
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 #include "broker/topology/catalog.h"
 
 namespace coney::management::findings {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "broker/definitions/argument_json.h"
-#include "broker/steady_time.h"
+#include "broker/base/steady_time.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/findings/finding.h"
 #include "mgmt-ui/api/findings/of_backups.h"
 #include "mgmt-ui/api/findings/of_queues.h"

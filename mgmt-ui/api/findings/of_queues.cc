@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "broker/arguments/mqtt_queues.h"
+#include "broker/model/arguments/mqtt_queues.h"
 
 namespace coney::management::findings {
 namespace {

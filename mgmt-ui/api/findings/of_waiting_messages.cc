@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "broker/arguments/mqtt_queues.h"
+#include "broker/model/arguments/mqtt_queues.h"
 #include "mgmt-ui/api/findings/of_queues.h"
 
 namespace coney::management::findings {

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "broker/ids.h"
-#include "broker/stats/stream_client_state.h"
+#include "broker/base/ids.h"
+#include "broker/model/stats/stream_client_state.h"
 #include "mgmt-ui/api/findings/watched_stream.h"
 
 namespace coney::management::findings {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/arguments/max_age.h"
+#include "broker/model/arguments/max_age.h"
 #include "mgmt-ui/api/findings/of_streams.h"
 #include "mgmt-ui/api/stats/client_name.h"
 #include "mgmt-ui/api/stats/statistics.h"

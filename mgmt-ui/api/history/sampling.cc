@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/history/sampling.h"
 
-#include "broker/arguments/mqtt_queues.h"
+#include "broker/model/arguments/mqtt_queues.h"
 #include "persistence/history/history_store.h"
 
 namespace coney::management {

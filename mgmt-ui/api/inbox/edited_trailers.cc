@@ -1,9 +1,9 @@
 #include "mgmt-ui/api/inbox/edited_trailers.h"
 
-#include "broker/amqp10_message/annotation_names.h"
-#include "broker/amqp10_message/value_conversion.h"
-#include "broker/message/amqp10_trailer.h"
-#include "broker/message/mqtt_trailer.h"
+#include "broker/model/amqp10_message/annotation_names.h"
+#include "broker/model/amqp10_message/value_conversion.h"
+#include "broker/model/message/amqp10_trailer.h"
+#include "broker/model/message/mqtt_trailer.h"
 #include "protocols/amqp10/sections.h"
 #include "protocols/mqtt/properties.h"
 

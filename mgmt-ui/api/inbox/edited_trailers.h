@@ -3,7 +3,7 @@
 // so an edit has to reach the trailer too. Pure.
 
 #include "amqp/table.h"
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 
 namespace coney::management::inbox {
 

@@ -4,7 +4,7 @@
 
 #include <cctype>
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 #include "mgmt-ui/api/browse/message_json.h"
 #include "mgmt-ui/api/inbox/error_report.h"
 

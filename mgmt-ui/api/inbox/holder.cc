@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "broker/exchange/routed_message.h"
-#include "broker/message/message_draft.h"
+#include "broker/model/exchange/routed_message.h"
+#include "broker/model/message/message_draft.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
 namespace coney::management::inbox {

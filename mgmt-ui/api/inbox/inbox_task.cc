@@ -2,7 +2,7 @@
 
 #include <boost/json.hpp>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/inbox/error_report.h"
 
 namespace coney::management::inbox {

@@ -2,11 +2,11 @@
 
 #include <boost/json.hpp>
 
-#include "broker/amqp10_message/derived_header.h"
-#include "broker/definitions/argument_json.h"
-#include "broker/message/header_value.h"
-#include "broker/message/message_copy.h"
-#include "broker/message/message_draft.h"
+#include "broker/model/amqp10_message/derived_header.h"
+#include "broker/model/message/header_value.h"
+#include "broker/model/message/message_copy.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/http/base64.h"
 
 namespace coney::management::inbox {

@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/inbox/survey.h"
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/browse/message_cursor.h"
 #include "mgmt-ui/api/replay/selection.h"
 

@@ -3,7 +3,7 @@
 #include <charconv>
 #include <numeric>
 
-#include "broker/pattern/pattern.h"
+#include "broker/base/pattern/pattern.h"
 
 namespace coney::management {
 

@@ -2,7 +2,7 @@
 
 #include <boost/asio/post.hpp>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/local/local_door.h"
 #include "mgmt-ui/api/resources/resources.h"
 

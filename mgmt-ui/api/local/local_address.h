@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/transport/file_descriptor.h"
+#include "broker/base/transport/file_descriptor.h"
 
 namespace coney::management {
 

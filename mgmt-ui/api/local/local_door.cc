@@ -13,7 +13,7 @@
 #include <thread>
 #include <vector>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/local/local_address.h"
 
 namespace coney::management {

@@ -4,9 +4,9 @@
 
 #include <boost/asio/executor_work_guard.hpp>
 
+#include "broker/base/log/log.h"
 #include "broker/cluster/joining.h"
 #include "broker/cluster/reset_losses.h"
-#include "broker/log/log.h"
 #include "broker/server/signals.h"
 #include "broker/topology/change_audit.h"
 #include "mgmt-ui/api/audit/audit_log.h"

@@ -4,7 +4,7 @@
 
 #include <cmath>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 
 namespace coney::management {
 namespace {

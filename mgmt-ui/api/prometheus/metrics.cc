@@ -3,8 +3,8 @@
 #include <charconv>
 #include <set>
 
-#include "broker/arguments/mqtt_queues.h"
-#include "broker/auth/permission_pattern.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/auth/permission_pattern.h"
 #include "mgmt-ui/api/findings/row.h"
 #include "mgmt-ui/api/prometheus/login_exposition.h"
 #include "mgmt-ui/api/prometheus/metric_table.h"

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "broker/arguments/mqtt_queues.h"
+#include "broker/model/arguments/mqtt_queues.h"
 #include "broker/topology/cluster_name.h"
 #include "mgmt-ui/api/prometheus/protocol_exposition.h"
 #include "mgmt-ui/api/prometheus/scope.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Metrics of the node as a whole that stand in no table.
 
-#include "broker/arguments/queue_type.h"
+#include "broker/model/arguments/queue_type.h"
 #include "mgmt-ui/api/prometheus/exposition.h"
 #include "mgmt-ui/api/routing/call.h"
 

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "broker/arguments/mqtt_queues.h"
+#include "broker/model/arguments/mqtt_queues.h"
 #include "mgmt-ui/api/prometheus/node_exposition.h"
 #include "mgmt-ui/api/prometheus/scope.h"
 #include "mgmt-ui/api/prometheus/stream_exposition.h"

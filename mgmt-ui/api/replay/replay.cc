@@ -5,7 +5,7 @@
 #include <boost/json.hpp>
 #include <random>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/routing/message_rights.h"
 
 namespace coney::management {

@@ -1,7 +1,7 @@
 #pragma once
 // Which dead letters of a queue are meant. Pure.
 
-#include "broker/dead_letter/death.h"
+#include "broker/model/dead_letter/death.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/replay/replay_task.h"
 

@@ -1,7 +1,7 @@
 #include "mgmt-ui/api/replay/targets.h"
 
-#include "broker/exchange/routed_message.h"
-#include "broker/message/message_draft.h"
+#include "broker/model/exchange/routed_message.h"
+#include "broker/model/message/message_draft.h"
 #include "mgmt-ui/api/routing/message_rights.h"
 
 namespace coney::management {

@@ -2,7 +2,7 @@
 // Whether dead letters can go back to the queue that they came from. Used by the management's
 // thread.
 
-#include "broker/dead_letter/death.h"
+#include "broker/model/dead_letter/death.h"
 #include "mgmt-ui/api/routing/call.h"
 
 namespace coney::management {

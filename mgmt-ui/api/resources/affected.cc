@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 
 namespace coney::management {
 

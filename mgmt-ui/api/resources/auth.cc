@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/auth/password_hash.h"
+#include "broker/model/auth/password_hash.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/forwarding.h"

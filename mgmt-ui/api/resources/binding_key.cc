@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/resources/binding_key.h"
 
-#include "broker/exchange/erlang_hash.h"
+#include "broker/model/exchange/erlang_hash.h"
 #include "mgmt-ui/api/http/request.h"
 #include "persistence/file/crc32c.h"
 

@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/rules/declare_rules.h"
+#include "broker/access/rules/declare_rules.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/directory/snapshots.h"
 #include "mgmt-ui/api/listing/record_rows.h"

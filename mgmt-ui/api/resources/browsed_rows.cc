@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/resources/browsed_rows.h"
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/browse/message_cursor.h"
 #include "mgmt-ui/api/browse/message_json.h"

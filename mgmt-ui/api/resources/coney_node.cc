@@ -2,8 +2,8 @@
 
 #include <boost/json.hpp>
 
-#include "broker/log/log.h"
-#include "broker/log/log_level.h"
+#include "broker/base/log/log.h"
+#include "broker/base/log/log_level.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/resources/limit_json.h"
 #include "mgmt-ui/api/resources/node_facts.h"

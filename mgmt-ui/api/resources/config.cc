@@ -3,9 +3,9 @@
 #include <boost/json.hpp>
 #include <map>
 
+#include "broker/base/log/log_level.h"
 #include "broker/config/config_key.h"
 #include "broker/config/live_settings.h"
-#include "broker/log/log_level.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/forwarding.h"

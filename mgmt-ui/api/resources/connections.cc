@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/object_statistics.h"

@@ -3,7 +3,7 @@
 // one goes on.
 #include <boost/json.hpp>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/browse/browse_query.h"
 #include "mgmt-ui/api/browse/message_cursor.h"

@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/resources/declaring.h"
 
-#include "broker/rules/declare_rules.h"
+#include "broker/access/rules/declare_rules.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/routing/call_requester.h"
 #include "mgmt-ui/api/routing/forwarding.h"

@@ -1,10 +1,10 @@
 #include <boost/json.hpp>
 
-#include "broker/definitions/definitions_diff.h"
-#include "broker/definitions/definitions_export.h"
-#include "broker/definitions/definitions_file.h"
 #include "broker/topology/catalog_definitions.h"
 #include "broker/topology/cluster_name.h"
+#include "broker/topology/definitions/definitions_diff.h"
+#include "broker/topology/definitions/definitions_export.h"
+#include "broker/topology/definitions/definitions_file.h"
 #include "broker/topology/definitions_import.h"
 #include "mgmt-ui/api/access/api_logins.h"
 #include "mgmt-ui/api/body/json_body.h"

@@ -1,5 +1,5 @@
-#include "broker/arguments/resource_text.h"
-#include "broker/rules/declare_rules.h"
+#include "broker/access/rules/declare_rules.h"
+#include "broker/model/arguments/resource_text.h"
 #include "broker/shard/mail.h"
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/queue_use.h"

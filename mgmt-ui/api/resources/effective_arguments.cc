@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 
-#include "broker/definitions/argument_json.h"
-#include "broker/policy/explanation.h"
+#include "broker/model/policy/explanation.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/declaring.h"
 #include "mgmt-ui/api/resources/queue_use.h"

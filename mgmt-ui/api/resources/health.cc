@@ -2,9 +2,9 @@
 #include <charconv>
 #include <set>
 
-#include "broker/arguments/resource_text.h"
-#include "broker/pattern/pattern.h"
-#include "broker/transport/tls_context.h"
+#include "broker/base/pattern/pattern.h"
+#include "broker/base/transport/tls_context.h"
+#include "broker/model/arguments/resource_text.h"
 #include "mgmt-ui/api/resources/node_facts.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/rows.h"

@@ -1,7 +1,7 @@
 #include "mgmt-ui/api/resources/limit_value.h"
 
-#include "broker/arguments/erlang_term.h"
-#include "broker/definitions/argument_json.h"
+#include "broker/model/arguments/erlang_term.h"
+#include "broker/topology/definitions/argument_json.h"
 
 namespace coney::management {
 

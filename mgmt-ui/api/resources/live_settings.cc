@@ -2,7 +2,7 @@
 
 #include <boost/json.hpp>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/resources/limit_json.h"
 #include "mgmt-ui/api/resources/resources.h"

@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/resources/meant_node.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/routing/change_log.h"

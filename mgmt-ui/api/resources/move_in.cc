@@ -3,9 +3,9 @@
 // round.
 #include <boost/json.hpp>
 
-#include "broker/definitions/argument_json.h"
-#include "broker/pattern/pattern.h"
+#include "broker/base/pattern/pattern.h"
 #include "broker/topology/amqp_uri.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/resources/resources.h"
 

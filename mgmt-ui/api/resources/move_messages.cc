@@ -3,9 +3,9 @@
 #include <boost/json.hpp>
 
 #include "amqp/properties.h"
-#include "broker/exchange/routed_message.h"
-#include "broker/message/cc_header.h"
-#include "broker/message/message_copy.h"
+#include "broker/model/exchange/routed_message.h"
+#include "broker/model/message/cc_header.h"
+#include "broker/model/message/message_copy.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/browse/browse_query.h"
 #include "mgmt-ui/api/browse/message_cursor.h"

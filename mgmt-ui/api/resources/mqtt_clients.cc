@@ -1,9 +1,9 @@
 // /api/coney/mqtt/clients: the MQTT sessions, online or not, with their subscriptions and backlog.
 #include <set>
 
-#include "broker/arguments/mqtt_queues.h"
-#include "broker/definitions/argument_json.h"
-#include "broker/mqtt_state/queue_names.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/queue_names.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/resources.h"

@@ -2,7 +2,7 @@
 
 #include <openssl/crypto.h>
 
-#include "broker/exchange/exchange_type.h"
+#include "broker/model/exchange/exchange_type.h"
 #include "mgmt-ui/api/services/listener_names.h"
 
 namespace coney::management {

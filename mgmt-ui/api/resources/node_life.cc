@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/body/majority_loss.h"
 #include "mgmt-ui/api/resources/meant_node.h"

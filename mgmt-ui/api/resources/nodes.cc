@@ -2,8 +2,8 @@
 
 #include <boost/json.hpp>
 
+#include "broker/base/log/log.h"
 #include "broker/config/known_plugins.h"
-#include "broker/log/log.h"
 #include "broker/server/processors.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"

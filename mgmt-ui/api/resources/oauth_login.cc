@@ -2,8 +2,8 @@
 
 #include <boost/json.hpp>
 
-#include "broker/login/backend_runner.h"
-#include "broker/login/oauth/oauth_backend.h"
+#include "broker/access/login/backend_runner.h"
+#include "broker/access/login/oauth/oauth_backend.h"
 #include "mgmt-ui/api/resources/resources.h"
 
 // What the dashboard needs to log in at an identity provider. The browser runs the code flow, and

@@ -4,7 +4,7 @@
 
 #include <ctime>
 
-#include "broker/dead_letter/death.h"
+#include "broker/model/dead_letter/death.h"
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/rows.h"
 #include "mgmt-ui/api/resources/traffic_rows.h"

@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/arguments/mqtt_queues.h"
+#include "broker/model/arguments/mqtt_queues.h"
 #include "broker/topology/cluster_name.h"
 #include "broker/topology/own_parameters.h"
 #include "mgmt-ui/api/listing/listing.h"

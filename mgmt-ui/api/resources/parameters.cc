@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 
-#include "broker/definitions/policy_json.h"
-#include "broker/rules/declared_name.h"
+#include "broker/access/rules/declared_name.h"
+#include "broker/topology/definitions/policy_json.h"
 #include "broker/topology/event_access.h"
 #include "broker/topology/parameter_component.h"
 #include "mgmt-ui/api/body/json_body.h"

@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/definitions/policy_json.h"
+#include "broker/topology/definitions/policy_json.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/record_rows.h"
 #include "mgmt-ui/api/resources/resources.h"

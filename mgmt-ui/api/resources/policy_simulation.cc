@@ -1,9 +1,9 @@
 #include <boost/json.hpp>
 #include <charconv>
 
-#include "broker/definitions/argument_json.h"
-#include "broker/definitions/policy_json.h"
-#include "broker/policy/simulation.h"
+#include "broker/model/policy/simulation.h"
+#include "broker/topology/definitions/argument_json.h"
+#include "broker/topology/definitions/policy_json.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/resources/resources.h"
 

@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 
-#include "broker/message/cc_header.h"
-#include "broker/rules/publish_rules.h"
+#include "broker/access/rules/publish_rules.h"
+#include "broker/model/message/cc_header.h"
 #include "broker/shard/mail.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/browse/message_json.h"

@@ -1,8 +1,8 @@
 #include <boost/json.hpp>
 #include <charconv>
 
-#include "broker/arguments/equivalence.h"
-#include "broker/arguments/resource_text.h"
+#include "broker/model/arguments/equivalence.h"
+#include "broker/model/arguments/resource_text.h"
 #include "broker/shard/mail.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/body/query_values.h"

@@ -4,8 +4,8 @@
 #include <array>
 #include <boost/json.hpp>
 
-#include "broker/definitions/argument_json.h"
-#include "broker/policy/explanation.h"
+#include "broker/model/policy/explanation.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/listing/columns.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/resources/rows.h"

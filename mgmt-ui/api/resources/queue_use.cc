@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/resources/queue_use.h"
 
-#include "broker/arguments/equivalence.h"
+#include "broker/model/arguments/equivalence.h"
 #include "mgmt-ui/api/resources/declaring.h"
 
 namespace coney::management {

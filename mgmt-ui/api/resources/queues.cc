@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 
-#include "broker/arguments/equivalence.h"
-#include "broker/arguments/mqtt_queues.h"
+#include "broker/model/arguments/equivalence.h"
+#include "broker/model/arguments/mqtt_queues.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/declaring.h"

@@ -2,8 +2,8 @@
 #include <boost/json.hpp>
 #include <map>
 
-#include "broker/definitions/argument_json.h"
-#include "broker/pattern/pattern.h"
+#include "broker/base/pattern/pattern.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/queue_use.h"

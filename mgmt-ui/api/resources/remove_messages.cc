@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 #include <map>
 
-#include "broker/arguments/resource_text.h"
+#include "broker/model/arguments/resource_text.h"
 #include "broker/shard/mail.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/browse/browse_query.h"

@@ -1,8 +1,8 @@
 // /api/coney/mqtt/retained: the tree of the retained messages' topics, and the messages themselves.
 // Reading needs the rights of a subscription to the same topics, and deleting those of a publish.
-#include "broker/arguments/mqtt_queues.h"
-#include "broker/definitions/argument_json.h"
-#include "broker/message/mqtt_trailer.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/message/mqtt_trailer.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/browse/message_json.h"
 #include "mgmt-ui/api/listing/listing.h"

@@ -4,10 +4,10 @@
 #include <map>
 #include <span>
 
-#include "broker/auth/password_hash.h"
-#include "broker/definitions/argument_json.h"
-#include "broker/definitions/policy_json.h"
-#include "broker/policy/explanation.h"
+#include "broker/model/auth/password_hash.h"
+#include "broker/model/policy/explanation.h"
+#include "broker/topology/definitions/argument_json.h"
+#include "broker/topology/definitions/policy_json.h"
 #include "mgmt-ui/api/cluster/cluster_copies.h"
 #include "mgmt-ui/api/resources/binding_key.h"
 #include "mgmt-ui/api/resources/json_parts.h"

@@ -1,5 +1,5 @@
 // GET /api/coney/search/{vhost}: the next page of a search through all queues of a vhost.
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/browse/browse_query.h"
 #include "mgmt-ui/api/resources/browsed_rows.h"
 #include "mgmt-ui/api/resources/declaring.h"

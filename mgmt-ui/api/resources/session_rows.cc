@@ -3,7 +3,7 @@
 #include <cassert>
 #include <cmath>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/http/base64.h"
 #include "mgmt-ui/api/stats/client_name.h"
 #include "protocols/amqp10/value.h"

@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 #include <map>
 
-#include "broker/storage/storage_space.h"
+#include "broker/queue/storage/storage_space.h"
 #include "mgmt-ui/api/backup/exports.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/cluster/cluster_copies.h"

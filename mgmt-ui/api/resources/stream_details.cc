@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/resources/arrival_times.h"
 #include "mgmt-ui/api/resources/queue_use.h"

@@ -2,7 +2,7 @@
 
 #include "mgmt-ui/api/resources/stream_groups.h"
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/stream_rows.h"

@@ -2,7 +2,7 @@
 // super stream. By name, the partitions of a super stream stand together and in their order.
 #include <fmt/format.h>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/findings/stream_watch.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/object_statistics.h"

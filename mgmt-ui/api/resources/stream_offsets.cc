@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "mgmt-ui/api/resources/stream_use.h"

@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/resources/stream_rows.h"
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/routing/forwarding.h"

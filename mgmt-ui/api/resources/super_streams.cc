@@ -1,6 +1,6 @@
 // Creates and deletes super streams. RabbitMQ's API has only the creation.
 
-#include "broker/rules/super_streams.h"
+#include "broker/access/rules/super_streams.h"
 
 #include <fmt/format.h>
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <span>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/resources/client_rows.h"
 #include "mgmt-ui/api/resources/object_statistics.h"
 #include "mgmt-ui/api/routing/tables_of.h"

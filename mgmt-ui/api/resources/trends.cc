@@ -1,6 +1,6 @@
 // GET /api/coney/trends: what the stored histories of all nodes say about queues and disks.
-#include "broker/arguments/mqtt_queues.h"
-#include "broker/definitions/argument_json.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/findings/row.h"
 #include "mgmt-ui/api/history/stored_history.h"
 #include "mgmt-ui/api/resources/resources.h"

@@ -2,8 +2,8 @@
 #include <map>
 #include <set>
 
-#include "broker/definitions/argument_json.h"
 #include "broker/queue/core/queue_core.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/body/query_values.h"
 #include "mgmt-ui/api/browse/message_cursor.h"
 #include "mgmt-ui/api/resources/client_rows.h"

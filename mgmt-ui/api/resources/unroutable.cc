@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/definitions/argument_json.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/findings/unroutable_watch.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/client_rows.h"

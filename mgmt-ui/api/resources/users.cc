@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 
-#include "broker/auth/password_hash.h"
-#include "broker/definitions/first_permissions.h"
+#include "broker/model/auth/password_hash.h"
+#include "broker/topology/definitions/first_permissions.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/record_rows.h"
 #include "mgmt-ui/api/resources/resources.h"

@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/policy/policy_check.h"
+#include "broker/model/policy/policy_check.h"
 #include "mgmt-ui/api/body/json_body.h"
 #include "mgmt-ui/api/listing/listing.h"
 #include "mgmt-ui/api/resources/json_parts.h"

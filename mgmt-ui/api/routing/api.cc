@@ -2,7 +2,7 @@
 
 #include <boost/json.hpp>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/access/forwarded_client.h"
 #include "mgmt-ui/api/routing/forwarding.h"
 #include "mgmt-ui/api/routing/passed_grants.h"

@@ -3,9 +3,9 @@
 #include <boost/json.hpp>
 #include <cassert>
 
-#include "broker/arguments/queue_purpose.h"
-#include "broker/log/log.h"
-#include "broker/login/internal_backend.h"
+#include "broker/access/login/internal_backend.h"
+#include "broker/base/log/log.h"
+#include "broker/model/arguments/queue_purpose.h"
 #include "mgmt-ui/api/routing/change_log.h"
 
 namespace coney::management {

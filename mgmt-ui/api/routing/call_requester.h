@@ -1,8 +1,8 @@
 #pragma once
-// The caller of a request as the broker's rules see it (broker/rules). The call outlives it. Used
+// The caller of a request as the broker's rules see it (broker/access/rules). The call outlives it. Used
 // by the management's thread.
 
-#include "broker/rules/requester.h"
+#include "broker/access/rules/requester.h"
 #include "mgmt-ui/api/routing/call.h"
 
 namespace coney::management {

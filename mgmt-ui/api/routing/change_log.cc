@@ -6,9 +6,9 @@
 #include <boost/json.hpp>
 #include <string_view>
 
-#include "broker/arguments/resource_text.h"
-#include "broker/definitions/policy_json.h"
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
+#include "broker/model/arguments/resource_text.h"
+#include "broker/topology/definitions/policy_json.h"
 #include "mgmt-ui/api/routing/call.h"
 
 namespace coney::management {

@@ -1,9 +1,9 @@
 #include "mgmt-ui/api/routing/message_rights.h"
 
-#include "broker/dead_letter/death.h"
-#include "broker/login/claimed_user.h"
-#include "broker/message/message_draft.h"
-#include "broker/rules/access_rules.h"
+#include "broker/access/login/claimed_user.h"
+#include "broker/access/rules/access_rules.h"
+#include "broker/model/dead_letter/death.h"
+#include "broker/model/message/message_draft.h"
 
 namespace coney::management {
 namespace {

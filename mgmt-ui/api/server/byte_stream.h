@@ -9,8 +9,8 @@
 #include <chrono>
 #include <memory>
 
-#include "broker/transport/file_descriptor.h"
-#include "broker/transport/tls_credentials.h"
+#include "broker/base/transport/file_descriptor.h"
+#include "broker/base/transport/tls_credentials.h"
 
 namespace boost::asio {
 class io_context;

@@ -9,10 +9,10 @@
 #include <memory>
 #include <string>
 
+#include "broker/base/transport/file_descriptor.h"
+#include "broker/base/transport/listen_socket.h"
+#include "broker/base/transport/tls_credentials.h"
 #include "broker/config/config.h"
-#include "broker/transport/file_descriptor.h"
-#include "broker/transport/listen_socket.h"
-#include "broker/transport/tls_credentials.h"
 #include "mgmt-ui/api/routing/api.h"
 #include "mgmt-ui/api/server/waiting_clients.h"
 

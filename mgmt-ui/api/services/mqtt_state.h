@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/mqtt_state/mqtt_listings.h"
+#include "broker/protocols/mqtt/state/mqtt_listings.h"
 #include "mgmt-ui/api/http/answer.h"
 
 namespace coney::management {

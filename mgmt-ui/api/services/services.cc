@@ -1,6 +1,6 @@
 #include "mgmt-ui/api/services/services.h"
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/stats/statistics.h"
 
 namespace coney::management {

@@ -11,17 +11,17 @@
 #include <variant>
 #include <vector>
 
+#include "broker/access/login/logins.h"
+#include "broker/base/ids.h"
 #include "broker/bridge/bridge_status.h"
 #include "broker/cluster/cluster_wait.h"
 #include "broker/cluster/recovering.h"
 #include "broker/config/config.h"
 #include "broker/config/live_settings.h"
 #include "broker/config/loader/config_loader.h"
-#include "broker/ids.h"
-#include "broker/login/logins.h"
+#include "broker/queue/storage/storage_space.h"
 #include "broker/server/alarms.h"
 #include "broker/shard/mail.h"
-#include "broker/storage/storage_space.h"
 #include "broker/topology/exchange_queues.h"
 #include "broker/topology/topology.h"
 #include "mgmt-ui/api/events/live_feed.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 #include "mgmt-ui/api/stats/stats_tables.h"
 
 namespace coney::management {

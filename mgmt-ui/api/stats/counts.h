@@ -6,7 +6,7 @@
 #include <array>
 #include <cstdint>
 
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 
 namespace coney::management {
 

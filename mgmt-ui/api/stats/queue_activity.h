@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 #include "mgmt-ui/api/stats/counts.h"
 
 namespace coney::management {

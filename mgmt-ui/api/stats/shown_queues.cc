@@ -1,7 +1,7 @@
 #include "mgmt-ui/api/stats/shown_queues.h"
 
-#include "broker/arguments/mqtt_queues.h"
-#include "broker/arguments/queue_purpose.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/arguments/queue_purpose.h"
 
 namespace coney::management {
 

@@ -7,7 +7,7 @@
 #include <mutex>
 #include <vector>
 
-#include "broker/stats/stats_receiver.h"
+#include "broker/model/stats/stats_receiver.h"
 
 namespace coney::management {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "broker/arguments/mqtt_queues.h"
+#include "broker/model/arguments/mqtt_queues.h"
 
 namespace coney::management {
 namespace {

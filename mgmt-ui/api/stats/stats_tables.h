@@ -15,7 +15,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 #include "broker/topology/catalog.h"
 #include "mgmt-ui/api/stats/counts.h"
 #include "mgmt-ui/api/stats/history.h"

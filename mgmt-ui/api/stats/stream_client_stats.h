@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/ids.h"
-#include "broker/stats/stream_client_state.h"
+#include "broker/base/ids.h"
+#include "broker/model/stats/stream_client_state.h"
 #include "mgmt-ui/api/stats/history.h"
 
 namespace coney::management {

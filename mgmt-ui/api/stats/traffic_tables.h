@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 #include "broker/topology/catalog.h"
 #include "mgmt-ui/api/stats/pair_table.h"
 

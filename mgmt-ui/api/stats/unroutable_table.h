@@ -7,7 +7,7 @@
 #include <string>
 #include <tuple>
 
-#include "broker/stats/stats_event.h"
+#include "broker/model/stats/stats_event.h"
 #include "mgmt-ui/api/stats/history.h"
 
 namespace coney::management {

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "broker/amqp10_message/shown_message.h"
-#include "broker/definitions/argument_json.h"
-#include "broker/message/message_draft.h"
+#include "broker/model/amqp10_message/shown_message.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/api/browse/message_json.h"
 #include "mgmt-ui/api/watch/identity.h"
 #include "mgmt-ui/api/watch/route_walk.h"

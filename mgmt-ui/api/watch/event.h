@@ -4,8 +4,8 @@
 #include <boost/json/object.hpp>
 #include <string>
 
+#include "broker/model/trace/message_tap.h"
 #include "broker/topology/catalog.h"
-#include "broker/trace/message_tap.h"
 
 namespace coney::management::watch {
 

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "broker/message/message_draft.h"
-#include "broker/stats/fingerprint.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/model/stats/fingerprint.h"
 
 namespace coney::management::watch {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 
 namespace coney::management::watch {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 #include "mgmt-ui/api/watch/identity.h"
 
 namespace coney::management::watch {

@@ -3,10 +3,10 @@
 #include <boost/json.hpp>
 #include <set>
 
-#include "broker/definitions/argument_json.h"
-#include "broker/exchange/exchange_type.h"
-#include "broker/message/message_draft.h"
-#include "broker/message/mqtt_trailer.h"
+#include "broker/model/exchange/exchange_type.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/model/message/mqtt_trailer.h"
+#include "broker/topology/definitions/argument_json.h"
 
 namespace coney::management::watch {
 namespace {

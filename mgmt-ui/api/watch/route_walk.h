@@ -5,7 +5,7 @@
 #include <boost/json/array.hpp>
 #include <span>
 
-#include "broker/message/message.h"
+#include "broker/model/message/message.h"
 #include "broker/topology/catalog.h"
 
 namespace coney::management::watch {

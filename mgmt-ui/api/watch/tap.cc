@@ -1,7 +1,7 @@
 #include "mgmt-ui/api/watch/tap.h"
 
-#include "broker/amqp10_message/run_messages.h"
-#include "broker/message/stream_run.h"
+#include "broker/model/amqp10_message/run_messages.h"
+#include "broker/model/message/stream_run.h"
 #include "mgmt-ui/api/watch/event.h"
 
 namespace coney::management::watch {

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "broker/trace/message_tap.h"
+#include "broker/model/trace/message_tap.h"
 #include "mgmt-ui/api/watch/watch.h"
 
 namespace coney::management::watch {

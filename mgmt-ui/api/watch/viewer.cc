@@ -1,8 +1,8 @@
 #include "mgmt-ui/api/watch/viewer.h"
 
-#include "broker/login/internal_backend.h"
-#include "broker/rules/access_rules.h"
-#include "broker/trace/message_tap.h"
+#include "broker/access/login/internal_backend.h"
+#include "broker/access/rules/access_rules.h"
+#include "broker/model/trace/message_tap.h"
 #include "mgmt-ui/api/watch/fields.h"
 
 namespace coney::management::watch {

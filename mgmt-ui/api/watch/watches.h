@@ -6,7 +6,7 @@
 #include <functional>
 #include <vector>
 
-#include "broker/trace/message_tap.h"
+#include "broker/model/trace/message_tap.h"
 #include "mgmt-ui/api/watch/watch.h"
 
 namespace coney {

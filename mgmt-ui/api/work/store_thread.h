@@ -5,7 +5,7 @@
 #include <chrono>
 #include <optional>
 
-#include "broker/log/log.h"
+#include "broker/base/log/log.h"
 #include "mgmt-ui/api/work/mailbox.h"
 #include "mgmt-ui/api/work/worker.h"
 #include "persistence/storage_error.h"

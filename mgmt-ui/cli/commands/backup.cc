@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <set>
 
-#include "broker/arguments/resource_text.h"
-#include "broker/stats/replica_state.h"
+#include "broker/model/arguments/resource_text.h"
+#include "broker/model/stats/replica_state.h"
 #include "mgmt-ui/api/backup/collector.h"
 #include "mgmt-ui/api/services/node_request.h"
 #include "mgmt-ui/cli/command/node_replicas.h"

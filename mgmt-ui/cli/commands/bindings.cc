@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "broker/exchange/topic_exchange.h"
+#include "broker/model/exchange/topic_exchange.h"
 #include "mgmt-ui/cli/command/listing.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"

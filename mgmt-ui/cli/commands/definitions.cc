@@ -7,8 +7,8 @@
 #include <map>
 #include <ostream>
 
-#include "broker/definitions/definition_sources.h"
-#include "broker/transport/file_descriptor.h"
+#include "broker/base/transport/file_descriptor.h"
+#include "broker/topology/definitions/definition_sources.h"
 #include "mgmt-ui/api/http/request.h"
 #include "mgmt-ui/cli/command/json_argument.h"
 #include "mgmt-ui/cli/command/waiting.h"

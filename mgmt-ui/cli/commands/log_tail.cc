@@ -3,7 +3,7 @@
 #include <ctime>
 #include <ostream>
 
-#include "broker/log/log_line.h"
+#include "broker/base/log/log_line.h"
 #include "mgmt-ui/api/http/request.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/node/event_reader.h"

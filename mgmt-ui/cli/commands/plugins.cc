@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "broker/base/pattern/pattern.h"
 #include "broker/config/known_plugins.h"
-#include "broker/pattern/pattern.h"
 #include "mgmt-ui/cli/command/plugin_lookup.h"
 #include "mgmt-ui/cli/commands/commands.h"
 

@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "broker/pattern/pattern.h"
+#include "broker/base/pattern/pattern.h"
 #include "mgmt-ui/api/http/request.h"
 #include "mgmt-ui/cli/command/member_change.h"
 #include "mgmt-ui/cli/command/node_report.h"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/arguments/erlang_term.h"
+#include "broker/model/arguments/erlang_term.h"
 
 namespace coney::cli {
 namespace {

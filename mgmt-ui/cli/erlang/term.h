@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "broker/erlang/term.h"
+#include "broker/base/erlang/term.h"
 
 namespace coney::cli {
 

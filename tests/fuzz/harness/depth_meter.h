@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "broker/stats/stats_receiver.h"
+#include "broker/model/stats/stats_receiver.h"
 #include "tests/fuzz/harness/depth.h"
 
 namespace coney::fuzz {

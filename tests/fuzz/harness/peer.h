@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/transport/file_descriptor.h"
+#include "broker/base/transport/file_descriptor.h"
 
 namespace coney::fuzz {
 

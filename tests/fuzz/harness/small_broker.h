@@ -10,7 +10,7 @@
 #include <memory>
 #include <string_view>
 
-#include "broker/transport/file_descriptor.h"
+#include "broker/base/transport/file_descriptor.h"
 #include "tests/fuzz/harness/depth.h"
 
 namespace coney::fuzz {

@@ -10,8 +10,8 @@
 #include <map>
 #include <sstream>
 
+#include "broker/base/log/log_redirect.h"
 #include "broker/config/loader/config_loader.h"
-#include "broker/log/log_redirect.h"
 #include "broker/server/restore.h"
 #include "mgmt-ui/api/node_process.h"
 #include "mgmt-ui/cli/cli.h"

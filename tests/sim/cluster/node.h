@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/storage/storage_options.h"
+#include "broker/queue/storage/storage_options.h"
 #include "tests/sim/cluster/trace.h"
 
 namespace coney::sim::cluster {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/arguments/queue_type.h"
-#include "broker/storage/storage_options.h"
+#include "broker/model/arguments/queue_type.h"
+#include "broker/queue/storage/storage_options.h"
 #include "tests/sim/cluster/shortages/shortage.h"
 #include "tests/sim/cluster/trace.h"
 

@@ -6,8 +6,8 @@
 #include <map>
 #include <vector>
 
-#include "broker/arguments/queue_argument_table.h"
-#include "broker/policy/policy_key.h"
+#include "broker/model/arguments/queue_argument_table.h"
+#include "broker/model/policy/policy_key.h"
 #include "tests/sim/cluster/trace.h"
 
 namespace coney::sim::cluster {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "amqp/table.h"
-#include "broker/arguments/queue_type.h"
+#include "broker/model/arguments/queue_type.h"
 #include "tests/sim/dice.h"
 
 namespace coney::sim::cluster {

@@ -23,7 +23,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 COPY = ROOT / "build/known-faults"
 WANTED_SHARE = 0.9
-MAINS = ("tests/sim/main.cc", "tests/property/broker/storage/simulated_main.cc")
+MAINS = ("tests/sim/main.cc", "tests/property/broker/queue/storage/simulated_main.cc")
 
 DECLARATION = "bool has_known_fault(const char* name);\n"
 DEFINITION = """

@@ -12,7 +12,7 @@
 
 #include "tests/bench/failure.h"
 #include "tests/bench/socket.h"
-#include "tests/unit/broker/transport/test_certificates.h"
+#include "tests/unit/broker/base/transport/test_certificates.h"
 
 namespace bench {
 namespace {

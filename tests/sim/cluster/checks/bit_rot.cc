@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "broker/message/stored_message.h"
-#include "broker/message/stream_run.h"
+#include "broker/model/message/stored_message.h"
+#include "broker/model/message/stream_run.h"
 #include "persistence/segments/segment_format.h"
 #include "tests/sim/cluster/checks/listing.h"
 #include "tests/sim/cluster/streams/stream_checks.h"

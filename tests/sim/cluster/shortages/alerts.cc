@@ -7,7 +7,7 @@
 
 #include <boost/json.hpp>
 
-#include "broker/transport/file_descriptor.h"
+#include "broker/base/transport/file_descriptor.h"
 #include "tests/sim/cluster/shortages/stage.h"
 
 namespace coney::sim::cluster {

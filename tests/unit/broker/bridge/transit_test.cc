@@ -5,7 +5,7 @@
 #include <map>
 #include <random>
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 
 namespace coney {
 namespace {

@@ -1,4 +1,4 @@
-#include "broker/message/stored_message.h"
+#include "broker/model/message/stored_message.h"
 #include "broker/queue/local/added_annotations.h"
 #include "tests/unit/broker/queue/link_ports.h"
 #include "tests/unit/broker/queue/queue_nodes.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 
 namespace coney {
 namespace {

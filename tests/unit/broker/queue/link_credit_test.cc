@@ -1,4 +1,4 @@
-#include "broker/link_credit.h"
+#include "broker/base/link_credit.h"
 
 #include "tests/unit/broker/queue/link_ports.h"
 #include "tests/unit/broker/queue/queue_nodes.h"

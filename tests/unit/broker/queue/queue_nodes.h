@@ -17,7 +17,7 @@
 #include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/queue/replicated/message_replica.h"
 #include "broker/queue/replicated/queue_proxy.h"
-#include "broker/stream/stream_queue.h"
+#include "broker/queue/stream/stream_queue.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
 namespace coney::test {

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "broker/message/message_draft.h"
+#include "broker/model/message/message_draft.h"
 
 namespace coney {
 namespace {

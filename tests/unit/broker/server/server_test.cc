@@ -6,10 +6,10 @@
 
 #include <fstream>
 
+#include "broker/base/transport/endpoint.h"
+#include "broker/base/transport/file_descriptor.h"
 #include "broker/config/config.h"
-#include "broker/definitions/offline_export.h"
-#include "broker/transport/endpoint.h"
-#include "broker/transport/file_descriptor.h"
+#include "broker/topology/definitions/offline_export.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {

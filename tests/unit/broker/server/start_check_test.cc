@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "persistence/groups/member_store.h"
-#include "tests/unit/broker/transport/test_certificates.h"
+#include "tests/unit/broker/base/transport/test_certificates.h"
 #include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {

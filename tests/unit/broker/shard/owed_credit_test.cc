@@ -1,4 +1,4 @@
-#include "broker/owed_credit.h"
+#include "broker/base/owed_credit.h"
 
 #include <gtest/gtest.h>
 

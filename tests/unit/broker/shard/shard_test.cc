@@ -6,12 +6,12 @@
 #include <atomic>
 #include <future>
 
+#include "broker/base/transport/file_descriptor.h"
 #include "broker/queue/interfaces/queue.h"
 #include "broker/shard/peer.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_queues.h"
-#include "broker/transport/file_descriptor.h"
 #include "tests/unit/broker/queue/queue_ports.h"
 
 namespace coney {

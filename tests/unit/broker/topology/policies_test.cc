@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "broker/policy/explanation.h"
+#include "broker/model/policy/explanation.h"
 #include "broker/topology/topology_state.h"
 #include "tests/unit/broker/topology/running_topology.h"
 #include "tests/unit/persistence/failing_vfs.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/policy/effective_settings.h"
+#include "broker/model/policy/effective_settings.h"
 #include "broker/topology/commands.h"
 
 namespace coney {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/auth/password_hash.h"
+#include "broker/model/auth/password_hash.h"
 #include "tests/unit/broker/topology/running_topology.h"
 
 namespace coney {

@@ -2,7 +2,7 @@
 
 #include <openssl/evp.h>
 
-#include "broker/auth/password_hash.h"
+#include "broker/model/auth/password_hash.h"
 #include "broker/topology/initial_state.h"
 #include "mgmt-ui/api/resources/resources.h"
 #include "tests/support/admission.h"

@@ -2,9 +2,9 @@
 
 #include <gmock/gmock.h>
 
-#include "broker/arguments/mqtt_queues.h"
-#include "broker/message/mqtt_trailer.h"
-#include "broker/mqtt_state/queue_names.h"
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/message/mqtt_trailer.h"
+#include "broker/protocols/mqtt/state/queue_names.h"
 #include "mgmt-ui/api/browse/message_json.h"
 #include "mgmt-ui/api/findings/watches.h"
 #include "mgmt-ui/api/history/sampling.h"

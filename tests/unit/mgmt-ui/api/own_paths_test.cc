@@ -1,5 +1,5 @@
+#include "broker/base/log/log.h"
 #include "broker/config/config_key.h"
-#include "broker/log/log.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 // What RabbitMQ's API does not have.

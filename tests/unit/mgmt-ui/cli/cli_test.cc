@@ -1,6 +1,6 @@
 #include <fstream>
 
-#include "broker/auth/password_hash.h"
+#include "broker/model/auth/password_hash.h"
 #include "mgmt-ui/cli/commands/command_table.h"
 #include "mgmt-ui/cli/node/node_place.h"
 #include "tests/unit/mgmt-ui/cli/cli_fixture.h"

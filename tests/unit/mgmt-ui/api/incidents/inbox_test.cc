@@ -3,8 +3,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "broker/message/message_draft.h"
-#include "broker/message/mqtt_trailer.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/model/message/mqtt_trailer.h"
 #include "mgmt-ui/api/inbox/failure.h"
 #include "protocols/mqtt/properties.h"
 #include "tests/fuzz/inbox_entry.h"

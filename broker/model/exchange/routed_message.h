@@ -1,0 +1,21 @@
+#pragma once
+// What exchange types may look at when a message is routed. Views live as long as the call.
+
+#include <span>
+#include <string_view>
+
+#include "amqp/properties.h"
+#include "broker/model/arguments/queue_purpose.h"
+
+namespace coney {
+
+struct RoutedMessage {
+  std::span<const std::string_view> keys;          // the routing key, then those of CC and BCC
+  std::string_view headers;                        // encoded table without its length
+  const amqp::PropertyList* properties = nullptr;  // null: none of them is set
+  // It comes out of this queue of the exchange, and has passed those in front of it.
+  QueuePurpose passed = QueuePurpose::kClients;
+  std::string_view mqtt_topic{};  // As MqttTrailer::topic.
+};
+
+}  // namespace coney

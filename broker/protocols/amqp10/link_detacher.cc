@@ -1,0 +1,73 @@
+#include "broker/protocols/amqp10/link_detacher.h"
+
+#include "broker/base/deletion_reasons.h"
+#include "broker/base/log/log.h"
+#include "broker/protocols/amqp10/amqp10_session.h"
+
+namespace coney {
+
+// Links cannot be resumed, so one that is only detached ends too.
+void LinkDetacher::take(const amqp10::Detach& detach) {
+  AttachedLink* link = session_.links().find(detach.handle);
+  if (!link) return session_.links().forget_detached(detach.handle);
+  std::erase_if(due_, [&detach](const auto& due) { return due.first == detach.handle; });
+  link->close([this, link, answer = amqp10::Detach{detach.handle, detach.closed}] {
+    if (session_.closing()) return;
+    session_.router().send_confirms();
+    remove(*link);
+    session_.wire().send(answer);
+  });
+}
+
+void LinkDetacher::detach(AttachedLink& link, const Amqp10Error& error) {
+  session_.end_batch();
+  session_.router().send_confirms();
+  remove(link);
+  send_detach(link.terms(), error);
+}
+
+void LinkDetacher::detach_later(const AttachedLink& link, Amqp10Error error) {
+  due_.emplace_back(link.handle(), std::move(error));
+  session_.flush_later();
+}
+
+void LinkDetacher::detach_due() {
+  for (const auto& [handle, error] : std::exchange(due_, {})) {
+    if (AttachedLink* link = session_.links().find(handle)) detach(*link, error);
+  }
+}
+
+void LinkDetacher::send_detach(const LinkTerms& link, const Amqp10Error& error) {
+  log::warning(log::Category::kChannel, "link {} of connection {}: {}: {}",
+               quoted_in_error(link.name), session_.scope().connection().identity().title(),
+               error.condition, error.description);
+  session_.links().mark_detached(link.handle);
+  session_.wire().send(amqp10::Detach{link.handle, true, session_.wire().on_wire(error)});
+}
+
+void LinkDetacher::remove(AttachedLink& link) {
+  link.abandon();
+  session_.wire().drop_rest_of(link.handle());
+  session_.links().remove(link);
+  session_.links().window_has_opened();  // The rest of its delivery may have been in the way.
+  delete_own_queue(link.terms().own_queue);
+}
+
+void LinkDetacher::abandon_all() {
+  session_.links().visit([this](AttachedLink& link) {
+    link.abandon();
+    delete_own_queue(link.terms().own_queue);
+  });
+}
+
+// If this fails, the queue goes with the connection, because it is exclusive.
+void LinkDetacher::delete_own_queue(const std::string& name) {
+  ClientScope& client = session_.scope();
+  const Vhost* vhost = name.empty() ? nullptr : client.catalog().find_vhost(client.vhost_name());
+  const CatalogQueue* queue = vhost ? vhost->find_queue(name) : nullptr;
+  if (!queue) return;
+  client.shard().topology().submit(
+      {}, DeleteQueue{client.vhost_name(), name, queue->stored_id, deletion_reason::kLinkEnded});
+}
+
+}  // namespace coney

@@ -1,0 +1,22 @@
+#pragma once
+// The MakeClient of MQTT.
+
+#include <memory>
+#include <string>
+
+#include "broker/base/ids.h"
+
+namespace coney {
+
+class Shard;
+class ShardClient;
+class SocketAddress;
+class Transport;
+
+std::unique_ptr<ShardClient> make_mqtt_connection(Shard& shard, ConnectionId id,
+                                                  std::unique_ptr<Transport> transport,
+                                                  const SocketAddress& client,
+                                                  const SocketAddress& server,
+                                                  const std::string& listener);
+
+}  // namespace coney

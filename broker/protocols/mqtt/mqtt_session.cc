@@ -1,0 +1,246 @@
+#include "broker/protocols/mqtt/mqtt_session.h"
+
+#include <algorithm>
+
+#include "broker/access/rules/access_rules.h"
+#include "broker/base/log/log.h"
+#include "broker/client/client_audit.h"
+#include "broker/model/arguments/resource_text.h"
+#include "broker/model/message/stored_message.h"
+#include "broker/protocols/mqtt/state/session_queues.h"
+#include "broker/shard/server_context.h"
+#include "protocols/mqtt/broker_packets.h"
+
+namespace coney {
+
+MqttSession::MqttSession(MqttConnection& connection, const mqtt::Connect& connect)
+    : ClientChannel(connection, kChannel),
+      connection_(connection),
+      filters_(*this, connect.is_bridge),
+      deliveries_(*this, connect.properties) {
+  router().select_confirms();
+}
+
+MqttSession::~MqttSession() {
+  release(nullptr);
+  end();
+}
+
+MqttService& MqttSession::service() {
+  return *connection_.shard().server().mqtt;
+}
+
+std::weak_ptr<MqttSession*> MqttSession::watch() {
+  if (!self_) self_ = std::make_shared<MqttSession*>(this);
+  return self_;
+}
+
+// ---- the beginning ----
+
+void MqttSession::begin(std::shared_ptr<const mqtt::Connect> connect) {
+  scope().authorise([this, connect = std::move(connect)] {
+    if (!scope().passes(check_queues(connect->clean_start))) return;
+    for (const CatalogQueue* queue :
+         lasting_queues(scope().shard(), scope().vhost_name(), client_id())) {
+      if (queue->id.valid() || connect->clean_start) continue;
+      return connection_.disconnect(
+          mqtt::Reason::kServerUnavailable,
+          "the node of " + queue_text(queue->record->name, queue->record->vhost) + " is down");
+    }
+    claim(*connect);
+  });
+}
+
+// A client id must not be enough to delete or to read somebody's messages.
+MaybeError MqttSession::check_queues(bool clean_start) {
+  const std::string& vhost = scope().vhost_name();
+  for (const CatalogQueue* queue : lasting_queues(scope().shard(), vhost, client_id())) {
+    const Access access = clean_start ? Access::kConfigure : Access::kRead;
+    if (auto error = check_access(scope(), queue_question(vhost, access, queue->record->name)))
+      return error;
+  }
+  return std::nullopt;
+}
+
+std::uint32_t MqttSession::allowed_expiry(std::uint32_t wanted) const {
+  return std::min(wanted, config().max_session_expiry.value_or(SessionRecord::kNever));
+}
+
+void MqttSession::claim(const mqtt::Connect& connect) {
+  const bool lasts_in_version_3 = version() != mqtt::Version::k5 && !connect.clean_start;
+  SessionRecord wanted{
+      .node = scope().shard().server().cluster.self,
+      .connection = connection_.id(),
+      .is_connected = true,
+      .expiry = allowed_expiry(lasts_in_version_3 ? SessionRecord::kNever
+                                                  : connect.properties.session_expiry.value_or(0))};
+  const Catalog::GlobalParameters& parameters = scope().catalog().global_parameters();
+  const auto compatibility = parameters.find("mqtt_compatibility");
+  wanted.follows_mosquitto =
+      compatibility != parameters.end() && compatibility->second->value == R"("mosquitto")";
+  if (connect.will) add_will(*connect.will, wanted);
+  if (scope().rights().has_questions()) return;
+  const std::string properties = connack_properties(connect, wanted.expiry);
+  if (mqtt::connack(version(), {}, false, properties).size() >
+      connect.properties.maximum_packet_size.value_or(UINT32_MAX)) {
+    return connection_.disconnect(mqtt::Reason::kPacketTooLarge,
+                                  "the client's Maximum Packet Size has no room for CONNACK");
+  }
+  hold_.claim(std::move(wanted), connect.clean_start, [this, properties](bool is_present) {
+    connection_.accept(is_present, properties);
+    deliveries_.begin(is_present);
+    if (is_present) filters_.restore();
+  });
+}
+
+// As in RabbitMQ, a will that the client may not publish does not keep the client out.
+void MqttSession::add_will(const mqtt::Publish& will, SessionRecord& record) {
+  const ConvertedPublish converted(
+      config(), will, {.client_id = client_id(), .token = will.qos == 2 ? random_number() : 0});
+  if (const MaybeError error = publisher_.check(converted.envelope())) {
+    if (scope().rights().has_questions()) return;
+    return log::warning(log::Category::kConnection, "connection {}: its will is dropped: {}",
+                        connection_.identity().title(), error->text);
+  }
+  const MessageRef message = converted.message();
+  const StoredMessage stored(*message);
+  record.will = std::string(stored.prefix()).append(stored.data());
+  record.will_topic = converted.topic();
+  record.will_delay = will.properties.will_delay.value_or(0);
+}
+
+std::string MqttSession::connack_properties(const mqtt::Connect& connect,
+                                            std::uint32_t expiry) const {
+  std::string properties;
+  mqtt::PropertyWriter to(properties);
+  if (config().topic_alias_maximum != 0)
+    to.u16(mqtt::Property::kTopicAliasMaximum, config().topic_alias_maximum);
+  to.u32(mqtt::Property::kMaximumPacketSize, config().max_packet_size);
+  if (expiry != connect.properties.session_expiry.value_or(0))
+    to.u32(mqtt::Property::kSessionExpiry, expiry);
+  if (connect.client_id.empty()) to.binary(mqtt::Property::kAssignedClientId, client_id());
+  return properties;
+}
+
+// ---- packets ----
+
+template <typename Decoded, typename Handle>
+void MqttSession::decode(const mqtt::Packet& packet, Handle handle) {
+  Decoded decoded;
+  const mqtt::MaybeFault fault = mqtt::decode(packet, version(), decoded);
+  fault ? connection_.disconnect(*fault) : handle(decoded);
+}
+
+bool MqttSession::take(const mqtt::Packet& packet, std::string_view bytes) {
+  using enum mqtt::Kind;
+  const mqtt::Kind kind = packet.kind();
+  if (kind == kPublish) {
+    if (!bytes.empty() && !hold_.is_verified()) return false;
+    if (!bytes.empty() && !publisher_.has_room_for(packet)) return false;
+    if (!publisher_.has_reserved(packet, bytes)) return false;
+    decode<mqtt::Publish>(packet, [this](mqtt::Publish& publish) { publisher_.publish(publish); });
+    return true;
+  }
+  publisher_.end_batch();
+  if (kind == kPuback || kind == kPubrec || kind == kPubcomp || kind == kPubrel) {
+    decode<mqtt::Acknowledgement>(packet, [this, kind](const mqtt::Acknowledgement& answer) {
+      kind == kPubrel ? publisher_.release(answer.id) : deliveries_.take(kind, answer);
+    });
+  } else if (kind == kSubscribe || kind == kUnsubscribe) {
+    decode<mqtt::Subscribe>(packet, [this, kind](const mqtt::Subscribe& request) {
+      kind == kSubscribe ? filters_.subscribe(request) : filters_.unsubscribe(request);
+    });
+  } else if (kind == kPingreq) {
+    const mqtt::MaybeFault fault = mqtt::check_ping(packet);
+    fault ? connection_.disconnect(*fault) : connection_.send(mqtt::kPingResponse);
+  } else if (kind == kDisconnect) {
+    decode<mqtt::Disconnect>(packet, std::bind_front(&MqttSession::take_disconnect, this));
+  } else if (kind == kConnect || kind == kConnack) {
+    connection_.drop("the connection is already open");
+  } else {
+    connection_.disconnect(mqtt::Reason::kProtocolError, "the client may not send this packet now");
+  }
+  return true;
+}
+
+// The will leaves the stored record before the socket closes, so that no crash can publish it.
+void MqttSession::take_disconnect(const mqtt::Disconnect& disconnect) {
+  SessionRecord& record = hold_.record();
+  if (disconnect.session_expiry.value_or(0) != 0 && record.expiry == 0) {
+    return connection_.disconnect(mqtt::Reason::kProtocolError,
+                                  "DISCONNECT prolongs a session that ends with its connection");
+  }
+  record.expiry = allowed_expiry(disconnect.session_expiry.value_or(record.expiry));
+  const auto leave = [this] { publisher_.after_own_messages([this] { connection_.leave(); }); };
+  if (record.will.empty() || disconnect.reason != mqtt::Reason::kSuccess) return leave();
+  record.drop_will();
+  hold_.save(await<>(leave));
+}
+
+// ---- the end ----
+
+// The user may have lost the permission for the will since the login.
+void MqttSession::end(bool is_taken_over) {
+  SessionRecord& record = hold_.record();
+  record.has_held_will = is_taken_over && (record.follows_mosquitto || record.will_delay != 0);
+  if (const MessageRef will = StoredMessage::decode(record.will, true)) {
+    const std::string& vhost = scope().vhost_name();
+    for (const Question& question :
+         {exchange_question(vhost, Access::kWrite, will->exchange()),
+          topic_question(scope(), vhost, Access::kWrite, will->exchange(), will->routing_key())}) {
+      if (scope().rights().find(question) == false) record.drop_will();
+    }
+  }
+  retained_.leave_rest_to_successor();
+  hold_.release(publisher_.take_unrouted());
+}
+
+void MqttSession::record_refusal(const ProtocolError& error) {
+  audit_refusal(connection_, error);
+  log::warning(log::Category::kConnection, "connection {}: {}", connection_.identity().title(),
+               error.text);
+}
+
+void MqttSession::disconnect_later(mqtt::Reason reason, std::string_view text) {
+  if (!due_disconnect_) due_disconnect_ = {reason, text};
+  flush_later();
+}
+
+// ---- ChannelOutput ----
+
+void MqttSession::send_deliveries(const Consumer& consumer, DeliveryTag first, bool redelivered,
+                                  std::span<const MessageRef> messages) {
+  deliveries_.deliver(consumer, first, redelivered, messages);
+}
+
+void MqttSession::send_stream_message(const Consumer& consumer, DeliveryTag tag,
+                                      const MessageRef& message, QueuePosition /*offset*/) {
+  deliveries_.deliver(consumer, tag, false, {&message, 1});
+}
+
+void MqttSession::send_cancel(const Consumer& /*consumer*/) {
+  disconnect_later(mqtt::Reason::kImplementationSpecificError,
+                   "a queue of the session was deleted, is unreachable or has timed out");
+}
+
+void MqttSession::send_confirm(PublishSequence sequence, bool multiple, bool accepted) {
+  publisher_.confirm(sequence, multiple, accepted);
+}
+
+void MqttSession::send_return(const MessageRef& /*message*/) {
+  publisher_.note_unroutable();
+}
+
+void MqttSession::on_tick() {
+  if (filters_.is_overdue())
+    disconnect_later(mqtt::Reason::kServerUnavailable, "the cluster has not answered in time");
+}
+
+void MqttSession::on_flush() {
+  if (!connection_.is_running()) return;
+  if (due_disconnect_) return connection_.disconnect(*due_disconnect_);
+  deliveries_.flush();
+  hold_.flush();
+}
+
+}  // namespace coney

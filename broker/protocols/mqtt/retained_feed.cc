@@ -1,0 +1,189 @@
+#include "broker/protocols/mqtt/retained_feed.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/mqtt_session.h"
+#include "broker/protocols/mqtt/state/retained_store.h"
+
+namespace coney {
+namespace {
+
+// What a filter or a topic takes in a list.
+std::size_t bytes_of_name(std::string_view name) {
+  constexpr std::size_t kOverhead = 64;
+  return name.size() + kOverhead;
+}
+
+}  // namespace
+
+void RetainedFeed::add(const std::string& filter) {
+  constexpr std::size_t kMostLookupBytes = std::size_t{4} << 20;
+  if (!state_) state_ = std::make_unique<State>();
+  if (state_->lookups.empty()) {
+    state_->newest.clear();
+    state_->topic_bytes = 0;
+  }
+  if (state_->lookup_bytes >= kMostLookupBytes) {
+    return session_.disconnect_later(mqtt::Reason::kQuotaExceeded,
+                                     "too many retained messages are due");
+  }
+  state_->lookup_bytes += bytes_of_name(filter);
+  state_->lookups.push_back({filter});
+  ++state_->unanswered;
+}
+
+// One search makes up for all bindings that precede it.
+void RetainedFeed::ask(const Lookup& lookup, bool waits,
+                       std::function<void(std::optional<RetainedPage>)> then) {
+  using Answer = std::optional<RetainedPage>;
+  const auto found = [this, requests = state_->requests, then = std::move(then)](Answer page) {
+    if (page) state_->followed_requests = requests;
+    then(std::move(page));
+  };
+  const std::string& vhost = session_.scope().vhost_name();
+  session_.hold().with_retained(
+      [query = RetainedQuery{vhost, shown_topic(session_.config(), lookup.filter), lookup.from},
+       answer = waits ? session_.await<Answer>(found) : session_.later<Answer>(found),
+       follows_binding = state_->followed_requests != state_->requests](RetainedStore& store) {
+        store.find(query, answer, follows_binding);
+      });
+}
+
+// ---- before SUBACK ----
+
+void RetainedFeed::look_up(const std::function<void()>& then) {
+  if (state_) ++state_->requests;
+  look_up_next(then);
+}
+
+void RetainedFeed::look_up_next(const std::function<void()>& then) {
+  constexpr std::size_t kMostHeld = std::size_t{1} << 20;
+  if (!state_ || state_->is_feeding || state_->held_bytes >= kMostHeld) return then();
+  const auto is_tried = [](const Lookup& each) { return each.is_tried; };
+  const auto next = std::partition_point(state_->lookups.begin(), state_->lookups.end(), is_tried);
+  if (next == state_->lookups.end()) return then();
+  next->is_tried = true;
+  const auto found = [this, &lookup = *next, then](std::optional<RetainedPage> page) {
+    if (!page) return then();
+    for (const RetainedMessage& each : page->messages) state_->held_bytes += each.message->size();
+    lookup.page = std::move(page);
+    look_up_next(then);
+  };
+  ask(*next, true, found);
+}
+
+// ---- after SUBACK ----
+
+void RetainedFeed::begin() {
+  if (!state_) return;
+  state_->unanswered = 0;
+  if (!std::exchange(state_->is_feeding, true)) feed();
+}
+
+void RetainedFeed::leave_rest_to_successor() {
+  if (!state_ || !session_.hold().lasts()) return;
+  for (const Lookup& lookup : state_->lookups)
+    session_.hold().record().due_retained.push_back({lookup.filter, lookup.from});
+}
+
+void RetainedFeed::take_rest_of_predecessor() {
+  for (const auto& [filter, from] : std::exchange(session_.hold().record().due_retained, {})) {
+    add(filter);
+    state_->lookups.back().from = from;
+  }
+}
+
+void RetainedFeed::feed() {
+  constexpr std::uint64_t kTryAgain = 1000;
+  for (Fifo<Lookup>& lookups = state_->lookups; lookups.size() > state_->unanswered;) {
+    Lookup& lookup = lookups.front();
+    const CatalogQueue* queue = session_.filters().queue_of(lookup.filter);
+    if (queue && !lookup.page) {
+      return ask(lookup, false, [this, &lookup](const std::optional<RetainedPage>& page) {
+        lookup.page = page;
+        page ? feed() : pause(kTryAgain, [this] { feed(); });
+      });
+    }
+    const RetainedPage page = std::exchange(lookup.page, std::nullopt).value_or(RetainedPage{});
+    lookup.from = page.next.value_or("");
+    if (!queue || !page.next) {
+      state_->lookup_bytes -= bytes_of_name(lookup.filter);
+      lookups.pop_front();
+    }
+    if (queue && !page.messages.empty())
+      return enqueue(queue->id, !is_mqtt_qos0_queue(*queue->record), page);
+  }
+  state_->is_feeding = false;
+  state_->held_bytes = 0;
+  forget_if_done();
+}
+
+// A queue that refuses the copies is full, and its subscriber misses other messages too.
+void RetainedFeed::enqueue(QueueId queue, bool keeps_backlog, const RetainedPage& page) {
+  std::vector<MessageRef> copies;
+  for (const RetainedMessage& each : page.messages) {
+    MqttTrailer trailer = MqttTrailer::of(*each.message);
+    trailer.is_retained_copy = true;
+    trailer.is_last_copy = &each == &page.messages.back();
+    if (trailer.token != 0) trailer.token = random_number();
+    copies.push_back(with_trailer(*each.message, trailer));
+  }
+  ++state_->queued_pages;
+  const auto taken = [this, queue, keeps_backlog](PublishAnswer /*answer*/) {
+    keeps_backlog || state_->lookups.empty() ? feed() : await_empty(queue);
+  };
+  session_.scope().shard().publish_to(queue, std::move(copies),
+                                      session_.later<PublishAnswer>(taken));
+}
+
+void RetainedFeed::await_empty(QueueId queue) {
+  constexpr std::uint64_t kLookAgain = 20;
+  const auto counted = session_.later<std::uint64_t>([this, queue](std::uint64_t ready) {
+    ready == 0 ? feed() : pause(kLookAgain, [this, queue] { await_empty(queue); });
+  });
+  session_.scope().shard().routes().tell(
+      queue, CountCall{},
+      {.then = [counted](const QueueAnswer& answer) { counted(answer.messages); }});
+}
+
+void RetainedFeed::pause(std::uint64_t milliseconds, std::function<void()> then) {
+  session_.scope().shard().run_after(std::chrono::milliseconds(milliseconds),
+                                     session_.later<>(std::move(then)));
+}
+
+// ---- deliveries ----
+
+void RetainedFeed::note_live(std::string_view topic, std::size_t hash) {
+  constexpr std::size_t kMostTopicBytes = std::size_t{256} << 10;
+  if (const auto known = state_->newest.find(topic); known != state_->newest.end()) {
+    known->second = hash;
+  } else if (state_->topic_bytes < kMostTopicBytes) {
+    state_->topic_bytes += bytes_of_name(topic);
+    state_->newest.emplace(topic, hash);
+  }
+}
+
+bool RetainedFeed::admits(const MqttView& view) {
+  const MqttTrailer& trailer = view.trailer();
+  if (!state_ && !trailer.is_retained_copy) return true;
+  const std::size_t hash = std::hash<std::string_view>{}(view.message().body());
+  if (!trailer.is_retained_copy) {
+    note_live(view.routed_topic(), hash);
+    return true;
+  }
+  bool is_current = view.expiry(session_.scope().shard()) != 0;
+  if (!state_) return is_current;
+  if (const auto newest = state_->newest.find(view.routed_topic()); newest != state_->newest.end())
+    is_current = is_current && newest->second == hash;
+  if (trailer.is_last_copy && state_->queued_pages != 0) --state_->queued_pages;
+  forget_if_done();
+  return is_current;
+}
+
+void RetainedFeed::forget_if_done() {
+  if (!state_->is_feeding && state_->lookups.empty() && state_->queued_pages == 0) state_.reset();
+}
+
+}  // namespace coney

@@ -1,0 +1,111 @@
+#include "broker/protocols/mqtt/session_hold.h"
+
+#include <openssl/rand.h>
+
+#include <stdexcept>
+#include <utility>
+
+#include "broker/protocols/mqtt/mqtt_session.h"
+#include "broker/protocols/mqtt/state/mqtt_service.h"
+#include "broker/protocols/mqtt/state/session_store.h"
+
+namespace coney {
+namespace {
+
+std::atomic<std::uint32_t> claims_of_process{0};
+
+}  // namespace
+
+std::uint64_t random_number() {
+  std::uint64_t number = 0;
+  if (RAND_bytes(reinterpret_cast<unsigned char*>(&number), sizeof number) != 1)
+    throw std::runtime_error("OpenSSL has no random numbers");
+  return number | 1;
+}
+
+void SessionHold::claim(SessionRecord wanted, bool clean_start, std::function<void(bool)> then) {
+  stalls_ = session_.service().stalls(session_.scope().shard().now());
+  nonce_ = nonce_of_claim(session_.scope().shard().wall_time(), wanted.node, ++claims_of_process);
+  const auto answered = [this, then = std::move(then)](std::optional<SessionGrant> grant) {
+    if (!grant) {
+      return session_.connection().disconnect(
+          mqtt::Reason::kServerUnavailable,
+          "the session could not be stored; the cluster may lack a "
+          "majority, or the disk may be full");
+    }
+    is_granted_ = true;
+    record_ = std::move(grant->record);
+    is_retained_store_full_ = grant->is_retained_store_full;
+    then(grant->is_present);
+  };
+  session_.service().with_sessions(
+      session_.scope().vhost_name(),
+      [claim = SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)},
+       answer = session_.await<std::optional<SessionGrant>>(answered)](SessionStore& store) {
+        store.claim(claim, answer);
+      });
+}
+
+bool SessionHold::is_verified() {
+  const std::uint32_t stalls = session_.service().stalls(session_.scope().shard().now());
+  if (stalls <= stalls_) return true;
+  stalls_ = stalls;
+  const auto answered = [this](bool holds) {
+    if (holds) return;
+    session_.connection().disconnect(mqtt::Reason::kSessionTakenOver,
+                                     "the node has stood still, and has lost the MQTT session");
+  };
+  session_.service().with_sessions(session_.scope().vhost_name(),
+                                   [nonce = nonce_, answer = session_.await<bool>(answered)](
+                                       SessionStore& store) { store.verify(nonce, answer); });
+  return false;
+}
+
+// The successor may be on another node, whose commands could overtake those of this connection.
+void SessionHold::release(std::vector<MessageRef> unrouted) {
+  if (nonce_ == 0) return;
+  auto task = [nonce = std::exchange(nonce_, 0),
+               last = is_granted_ ? std::optional(record_) : std::nullopt,
+               unrouted = std::move(unrouted)](SessionStore& store) {
+    store.release(nonce, last, unrouted);
+  };
+  ClientScope& scope = session_.scope();
+  MqttService& service = session_.service();
+  if (!scope.has_commands()) return service.with_sessions(scope.vhost_name(), std::move(task));
+  scope.shard().topology().submit(
+      CatchUp{}, [&service, vhost = scope.vhost_name(), task = std::move(task)](
+                     const TopologyAnswer&) { service.with_sessions(vhost, task); });
+}
+
+void SessionHold::with_retained(std::function<void(RetainedStore&)> task) {
+  session_.service().with_sessions(session_.scope().vhost_name(),
+                                   [nonce = nonce_, task = std::move(task)](SessionStore& store) {
+                                     if (RetainedStore* retained = store.retained_for(nonce))
+                                       task(*retained);
+                                   });
+}
+
+void SessionHold::save(std::function<void()> then) {
+  constexpr std::size_t kMostUnsaved = 3 * std::size_t{UINT16_MAX};
+  if (unsaved_.size() == kMostUnsaved)
+    session_.disconnect_later(mqtt::Reason::kQuotaExceeded, "too many packets await an answer");
+  unsaved_.push_back(std::move(then));
+  session_.flush_later();
+}
+
+void SessionHold::flush() {
+  if (unsaved_.empty() || std::exchange(is_saving_, true)) return;
+  const auto saved = [this,
+                      waiting = std::make_shared<decltype(unsaved_)>(std::exchange(unsaved_, {}))] {
+    is_saving_ = false;
+    for (const auto& then : *waiting) then();
+    if (!unsaved_.empty()) session_.flush_later();
+  };
+  session_.service().with_sessions(
+      session_.scope().vhost_name(),
+      [nonce = nonce_, record = record_, then = session_.later<>(saved)](SessionStore& store) {
+        store.save(nonce, record, then);
+      });
+}
+
+}  // namespace coney

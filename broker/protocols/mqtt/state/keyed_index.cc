@@ -1,0 +1,126 @@
+#include "broker/protocols/mqtt/state/keyed_index.h"
+
+#include <algorithm>
+#include <cassert>
+#include <tuple>
+
+#include "amqp/properties.h"
+
+namespace coney {
+namespace {
+
+constexpr std::uint8_t kKeyedFormat = 1;
+constexpr std::uint64_t kBytesPerGarbage = 128;  // Besides those of its message.
+
+}  // namespace
+
+// The priority keeps all messages in one lane, even under a leader that does not know the queue.
+MessageRef KeyedRecord::encode() const {
+  std::string head, header;
+  amqp::Encoder to(head);
+  to.u8(kKeyedFormat);
+  to.u8(value ? 0 : 1);
+  to.u64(version.epoch);
+  to.u64(version.nonce);
+  to.long_string(key);
+  const std::size_t size = head.size() + value.value_or("").size();
+  amqp::encode_content_header(header, size, {.delivery_mode = 2, .priority = 0});
+  MessageBuilder builder("", "", header, size, true);
+  builder.append(head);
+  builder.append(value.value_or(""));
+  return builder.finish();
+}
+
+std::optional<KeyedRecord> KeyedRecord::decode(const Message& message) {
+  amqp::Decoder from(message.body());
+  if (from.u8() != kKeyedFormat) return std::nullopt;
+  const bool is_tombstone = from.u8() != 0;
+  KeyedRecord record;
+  record.version = {from.u64(), from.u64()};
+  record.key = from.long_string();
+  if (!is_tombstone) record.value = from.rest();
+  return from.ok() ? std::optional(record) : std::nullopt;
+}
+
+const KeyedIndex::Entry* KeyedIndex::find(std::string_view key) const {
+  const auto found = entries_.find(key);
+  return found == entries_.end() || found->second.is_tombstone ? nullptr : &found->second;
+}
+
+std::optional<KeyedIndex::Replaced> KeyedIndex::apply(QueuePosition position,
+                                                      const MessageRef& message,
+                                                      std::uint64_t now) {
+  if (position != kNotLogged) end_ = std::max(end_, position + 1);
+  const auto record = KeyedRecord::decode(*message);
+  if (!record) return std::nullopt;
+  highest_epoch_ = std::max(highest_epoch_, record->version.epoch);
+  Entry entry{record->version, position, static_cast<std::uint32_t>(message->body().size()),
+              !record->value};
+  const auto [at, is_new] = entries_.try_emplace(std::string(record->key));
+  Entry& known = at->second;
+  // Adding 1 puts kNotLogged first: what is logged with the same version was written later.
+  const bool loses =
+      !is_new && position != kNotLogged &&
+      std::tuple(entry.version, position + 1) <= std::tuple(known.version, known.position + 1);
+  Replaced replaced{record->key};
+  if (!loses && !is_new && !known.is_tombstone) {
+    uncount(known);
+    discard(known, record->key, now);
+    replaced.before = std::move(known);
+  }
+  if (loses || entry.is_tombstone) discard(entry, record->key, now);
+  if (loses) return std::nullopt;
+  if (!entry.is_tombstone) {
+    ++count_;
+    bytes_ += entry.size;
+    // Fetching a small message reads its whole chunk, so large ones must leave room for it.
+    constexpr std::uint32_t kLarge = 16 << 10;
+    if (cached_ + entry.size <= (entry.size < kLarge ? cache_bytes_ : cache_bytes_ / 4))
+      entry.message = message;
+    cached_ += entry.message ? entry.size : 0;
+  }
+  known = std::move(entry);
+  if (known.is_tombstone && position == kNotLogged) entries_.erase(at);
+  return replaced;
+}
+
+void KeyedIndex::uncount(const Entry& entry) {
+  --count_;
+  bytes_ -= entry.size;
+  cached_ -= entry.message ? entry.size : 0;
+}
+
+void KeyedIndex::discard(const Entry& entry, std::string_view key, std::uint64_t now) {
+  if (entry.position == kNotLogged) return;
+  garbage_.push_back({{entry.position, entry.size, true}, now});
+  garbage_bytes_ += entry.size + kBytesPerGarbage;
+  if (entry.is_tombstone) garbage_.back().tombstone_of = key;
+}
+
+void KeyedIndex::sort_garbage() {
+  std::sort(garbage_.begin(), garbage_.end(), [](const Garbage& a, const Garbage& b) {
+    return a.message.position < b.message.position;
+  });
+}
+
+std::vector<ReadyMessage> KeyedIndex::due_garbage(std::uint64_t since, std::size_t most) const {
+  std::vector<ReadyMessage> due;
+  for (const Garbage& each : garbage_) {
+    if (due.size() == most || each.since > since || each.message.position + 1 == end_) break;
+    due.push_back(each.message);
+  }
+  std::ranges::sort(due, {}, &ReadyMessage::position);
+  return due;
+}
+
+void KeyedIndex::forget_garbage(std::size_t count) {
+  assert(count <= garbage_.size());
+  for (; count != 0; --count, garbage_.pop_front()) {
+    const Garbage& gone = garbage_.front();
+    garbage_bytes_ -= gone.message.body_bytes + kBytesPerGarbage;
+    const auto at = gone.tombstone_of ? entries_.find(*gone.tombstone_of) : entries_.end();
+    if (at != entries_.end() && at->second.position == gone.message.position) entries_.erase(at);
+  }
+}
+
+}  // namespace coney

@@ -1,0 +1,338 @@
+#include "broker/protocols/mqtt/state/keyed_log.h"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+#include "broker/base/log/log.h"
+#include "broker/shard/shard_routes.h"
+
+namespace coney {
+namespace {
+
+// A mark is a tombstone with this key, which is no topic.
+constexpr std::string_view kMarkKey = "#";
+// The limit for the waiting writes, and that for the waiting readers.
+constexpr std::uint64_t kMostWaitingBytes = std::uint64_t{32} << 20;
+constexpr std::uint64_t kBytesPerRequest = 256;  // Besides those that its caller names.
+
+std::vector<BrowsedMessage> messages_in(const BrowseSlice& slice) {
+  std::uint64_t unreadable = 0;
+  return slice.chunk ? messages_of(*slice.chunk, unreadable) : slice.messages;
+}
+
+// The record of its default exchange lives exactly as long as a vhost.
+std::shared_ptr<const ExchangeRecord> identity_of_vhost(Shard& shard, const std::string& name) {
+  const Vhost* vhost = shard.catalog().find_vhost(name);
+  return vhost ? vhost->find_exchange("")->record : nullptr;
+}
+
+}  // namespace
+
+KeyedLog::KeyedLog(Shard& shard, std::string vhost, std::string_view queue,
+                   std::uint64_t cache_bytes, Observer observer)
+    : shard_(shard),
+      vhost_(std::move(vhost)),
+      queue_name_(queue),
+      cache_bytes_(cache_bytes),
+      observer_(std::move(observer)),
+      vhost_identity_(identity_of_vhost(shard, vhost_)),
+      index_(cache_bytes) {}
+
+bool KeyedLog::has_lost_vhost() const {
+  return !vhost_identity_ || vhost_identity_ != identity_of_vhost(shard_, vhost_);
+}
+
+const CatalogQueue* KeyedLog::find_queue() const {
+  const Vhost* vhost = shard_.catalog().find_vhost(vhost_);
+  return vhost ? vhost->find_queue(queue_name_) : nullptr;
+}
+
+// Outside a cluster nobody else writes.
+bool KeyedLog::is_current() const {
+  const CatalogQueue* queue = find_queue();
+  return !shard_.is_in_cluster() && is_loaded_ &&
+         indexed_queue_ == (queue ? queue->stored_id : StoredQueueId{});
+}
+
+// ---- requests ----
+
+void KeyedLog::catch_up(std::function<void(bool)> then, LogReading reading) {
+  shard_.check_thread();
+  if (writes_.empty() && is_current()) return then(true);
+  if (reader_bytes_ >= kMostWaitingBytes) return then(false);
+  reading.leaves_mark = reading.leaves_mark && shard_.is_in_cluster();
+  reader_bytes_ += reading.bytes + kBytesPerRequest;
+  readers_.push_back({std::move(then), reading});
+  readers_create_ = readers_create_ || reading.creates;
+  writes_before_readers_ = writes_.size() - (round_ ? round_->writes : 0);
+  begin_round();
+}
+
+void KeyedLog::write(const KeyedRecord& record, std::function<void()> then) {
+  shard_.check_thread();
+  writes_.push_back({record.encode(), std::move(then)});
+  set_write_bytes(write_bytes_ + writes_.back().message->size() + kBytesPerRequest);
+  begin_round();
+}
+
+void KeyedLog::set_write_bytes(std::uint64_t bytes) {
+  write_bytes_ = bytes;
+  if ((bytes >= kMostWaitingBytes) != is_full()) *is_full_ = !is_full();
+}
+
+void KeyedLog::answer(const std::vector<Reader>& readers, bool has_read, bool has_marked) {
+  for (const auto& [then, reading] : readers) {
+    reader_bytes_ -= reading.bytes + kBytesPerRequest;
+    then(has_read && (has_marked || !reading.leaves_mark));
+  }
+}
+
+void KeyedLog::write_transient(const KeyedRecord& record, std::function<void()> then) {
+  const KeyedIndex::Entry* known = index_.find(record.key);
+  if (!is_current() || (known && known->position != KeyedIndex::kNotLogged))
+    return write(record, std::move(then));
+  apply({.place = {0, KeyedIndex::kNotLogged}, .message = record.encode()});
+  then();
+}
+
+void KeyedLog::fetch(QueuePosition position, std::function<void(MessageRef)> then) {
+  const CatalogQueue* queue = find_queue();
+  if (!queue || !queue->id.valid()) return then({});
+  const auto take = [self = shared_from_this(), position,
+                     then = std::move(then)](const BrowseSlice& slice) {
+    self->fetched_ = messages_in(slice);
+    then(self->find_fetched(position));
+  };
+  shard_.post(queue->id.shard, BrowseMail{queue->id,
+                                          {.from = MessagePlace{0, position}, .most = 1},
+                                          shard_.back_here<BrowseSlice>(take)});
+}
+
+MessageRef KeyedLog::find_fetched(QueuePosition position) const {
+  const auto found = std::ranges::lower_bound(
+      fetched_, position, {}, [](const BrowsedMessage& each) { return each.place.position; });
+  return found != fetched_.end() && found->place.position == position ? found->message
+                                                                      : MessageRef();
+}
+
+void KeyedLog::tick() {
+  constexpr std::uint64_t kPatience = 8000;  // Milliseconds; a login waits a little longer.
+  has_failed_write_ = false;
+  fetched_ = {};
+  const CatalogQueue* queue = find_queue();
+  if (round_ && round_->queue.valid() && (!queue || queue->id != round_->queue)) end_round(false);
+  if (round_ && shard_.uptime() > round_->began_at + kPatience) {
+    std::ranges::move(std::exchange(round_->readers, {}), std::back_inserter(readers_));
+    answer(std::exchange(readers_, {}), false, false);
+  }
+  if (!round_ && (!writes_.empty() || !is_current())) catch_up([](bool) {});
+  collect_garbage();
+}
+
+// ---- a round ----
+
+template <typename Answer>
+std::function<void(Answer)> KeyedLog::in_this_round(void (KeyedLog::*step)(const Answer&)) {
+  return shard_.back_here<Answer>(
+      [self = weak_from_this(), round = std::weak_ptr(round_), step](const Answer& answer) {
+        const auto log = self.lock();
+        if (log && log->round_ && log->round_ == round.lock()) ((*log).*step)(answer);
+      });
+}
+
+// A reader also waits for this node's earlier writes, unless these cannot be stored.
+void KeyedLog::begin_round() {
+  constexpr std::size_t kMostWrites = 4096, kMostBytes = std::size_t{4} << 20;
+  const std::size_t writable = has_failed_write_ ? 0 : writes_.size();
+  if (round_ || (readers_.empty() && writable == 0)) return;
+  round_ = std::make_shared<Round>(Round{.began_at = shard_.uptime()});
+  for (std::size_t bytes = 0;
+       round_->writes != std::min(writable, kMostWrites) && bytes < kMostBytes;)
+    bytes += writes_[round_->writes++].message->size();
+  const bool has_earlier_writes = round_->writes < std::min(writable, writes_before_readers_);
+  if (!has_earlier_writes) round_->readers = std::exchange(readers_, {});
+  const auto leaves_mark = [](const Reader& each) { return each.reading.leaves_mark; };
+  round_->marks = std::ranges::any_of(round_->readers, leaves_mark) ? 1 : 0;
+  writes_before_readers_ -= std::min(writes_before_readers_, round_->writes);
+  round_->creates = std::exchange(readers_create_, false) || round_->writes != 0;
+  use_queue();
+}
+
+void KeyedLog::use_queue() {
+  if (has_lost_vhost()) return end_round(false);
+  const CatalogQueue* queue = find_queue();
+  if (const StoredQueueId id = queue ? queue->stored_id : StoredQueueId{}; id != indexed_queue_) {
+    indexed_queue_ = id;
+    is_loaded_ = false;
+  }
+  if (!queue && round_->creates) {
+    QueueRecord record{vhost_, std::string(queue_name_), "quorum", true};
+    record.arguments.set("x-queue-type", amqp::Value::text(record.type));
+    return shard_.topology().submit(DeclareQueue{std::move(record), shard_.id(), {}},
+                                    in_this_round(&KeyedLog::on_declared));
+  }
+  if (!queue) {
+    if (!is_loaded_) replace_index(KeyedIndex(cache_bytes_));
+    return end_round(true);
+  }
+  if (!queue->id.valid()) return end_round(false);
+  round_->queue = queue->id;
+  round_->end_before = is_loaded_ ? index_.end() : 0;
+  if (round_->writes + round_->marks == 0) return count();
+  std::vector<MessageRef> messages;
+  for (std::size_t n = 0; n != round_->writes; ++n) messages.push_back(writes_[n].message);
+  if (round_->marks != 0) messages.push_back(KeyedRecord{kMarkKey}.encode());
+  shard_.publish_to(queue->id, std::move(messages), in_this_round(&KeyedLog::on_published));
+}
+
+void KeyedLog::on_declared(const TopologyAnswer& /*answer*/) {
+  if (find_queue()) return use_queue();
+  has_failed_write_ = round_->writes != 0;
+  end_round(false);
+}
+
+// A confirm shows that the leader has committed all earlier messages. So does a count.
+void KeyedLog::on_published(const PublishAnswer& answer) {
+  if (answer.taken == round_->writes + round_->marks) return read();
+  has_failed_write_ = round_->has_failed_mark = true;
+  round_->writes = round_->marks = 0;
+  count();
+}
+
+void KeyedLog::count() {
+  shard_.routes().tell(round_->queue, CountCall{}, {.then = in_this_round(&KeyedLog::on_counted)});
+}
+
+void KeyedLog::on_counted(const QueueAnswer& answer) {
+  if (answer.status != QueueStatus::kOk) return end_round(false);
+  // A queue that has lost its majority may go on without messages.
+  const bool may_have_lost = answer.messages == 0 && index_.end() != 0;
+  is_loaded_ = is_loaded_ && !may_have_lost;
+  read();
+}
+
+// The whole queue is read backwards. Forwards, a value could be read whose tombstone is removed
+// before the reader gets there.
+void KeyedLog::read() {
+  if (is_loaded_) return browse(MessagePlace{0, index_.end()});
+  round_->rebuilt = std::make_unique<KeyedIndex>(cache_bytes_);
+  browse(std::nullopt);
+}
+
+void KeyedLog::browse(std::optional<MessagePlace> from) {
+  shard_.post(round_->queue.shard,
+              BrowseMail{round_->queue,
+                         {.backward = round_->rebuilt != nullptr, .from = from},
+                         in_this_round(&KeyedLog::on_slice)});
+}
+
+void KeyedLog::on_slice(const BrowseSlice& slice) {
+  if (slice.gone || (slice.failed && !slice.is_damaged)) return end_round(false);
+  if (slice.is_damaged) {
+    log::error(log::Category::kStorage, "{} messages of queue '{}' in vhost '{}' are damaged",
+               slice.in_chunk, queue_name_, vhost_);
+  }
+  for (const BrowsedMessage& browsed : messages_in(slice)) {
+    if (round_->rebuilt) {
+      round_->rebuilt->apply(browsed.place.position, browsed.message, shard_.uptime());
+    } else if (!apply(browsed)) {
+      is_loaded_ = false;
+      return read();
+    }
+  }
+  if (slice.next) return browse(slice.next);
+  if (round_->rebuilt) {
+    replace_index(std::move(*round_->rebuilt));
+  } else if (index_.end() < round_->end_before + round_->writes + round_->marks) {
+    is_loaded_ =
+        false;  // The queue has lost its last messages, and has used their positions again.
+    return read();
+  }
+  end_round(true);
+}
+
+// Returns false if messages in front of this one have been missed.
+bool KeyedLog::apply(const BrowsedMessage& browsed) {
+  const QueuePosition position = browsed.place.position;
+  if (position != KeyedIndex::kNotLogged && index_.end() != 0 && position != index_.end())
+    return false;
+  const bool is_first = index_.end() == 0;
+  const auto replaced = index_.apply(position, browsed.message, shard_.uptime());
+  if (is_first || (replaced && replaced->key == kMarkKey)) ++marks_;
+  if (replaced && observer_) {
+    observer_(replaced->key, replaced->before ? &*replaced->before : nullptr,
+              index_.find(replaced->key));
+  }
+  return true;
+}
+
+void KeyedLog::replace_index(KeyedIndex rebuilt) {
+  rebuilt.sort_garbage();
+  for (const auto& [key, entry] : index_.entries()) {
+    const auto logged = rebuilt.entries().find(key);
+    if (entry.position == KeyedIndex::kNotLogged &&
+        (logged == rebuilt.entries().end() || logged->second.version < entry.version))
+      rebuilt.apply(entry.position, entry.message, shard_.uptime());
+  }
+  const KeyedIndex old = std::exchange(index_, std::move(rebuilt));
+  is_loaded_ = true;
+  ++rebuilds_;
+  ++marks_;
+  fetched_ = {};
+  if (!observer_) return;
+  for (const auto& [key, entry] : old.entries()) {
+    if (!entry.is_tombstone && !index_.find(key)) observer_(key, &entry, nullptr);
+  }
+  for (const auto& [key, entry] : index_.entries()) {
+    if (!entry.is_tombstone) observer_(key, old.find(key), &entry);
+  }
+}
+
+// A write that was not read back is repeated, which changes nothing.
+void KeyedLog::end_round(bool has_read) {
+  const auto keep = shared_from_this();
+  const std::shared_ptr<Round> round = round_;
+  has_failed_write_ = has_failed_write_ || (!has_read && round->writes != 0);
+  // What the callers ask for now goes into one round.
+  for (round->writes = has_read ? round->writes : 0; round->writes != 0;) {
+    --round->writes;
+    const std::function<void()> then = std::move(writes_.front().then);
+    set_write_bytes(write_bytes_ - writes_.front().message->size() - kBytesPerRequest);
+    writes_.pop_front();
+    then();
+  }
+  answer(std::exchange(round->readers, {}), has_read, !round->has_failed_mark);
+  round_.reset();
+  begin_round();
+}
+
+// ---- garbage ----
+
+// Each node removes all garbage in the order in which it arose, so no node depends on another one.
+void KeyedLog::collect_garbage() {
+  constexpr std::uint64_t kKeptFor = 10'000;  // Milliseconds, in which the other nodes read it.
+  constexpr std::size_t kMostAtOnce = 4096;
+  constexpr std::uint64_t kMostKeptBytes = std::uint64_t{16} << 20;
+  if (keeps_garbage_ && index_.garbage_bytes() < kMostKeptBytes) return;
+  const CatalogQueue* queue = find_queue();
+  if (is_collecting_ || !is_loaded_ || !queue || queue->stored_id != indexed_queue_ ||
+      !queue->id.valid() || shard_.uptime() < kKeptFor)
+    return;
+  std::vector<ReadyMessage> due = index_.due_garbage(shard_.uptime() - kKeptFor, kMostAtOnce);
+  if (due.empty()) return;
+  is_collecting_ = true;
+  const auto removed = [self = weak_from_this(), rebuilds = rebuilds_,
+                        count = due.size()](const QueueAnswer& answer) {
+    const auto log = self.lock();
+    if (!log) return;
+    log->is_collecting_ = false;
+    if (answer.status != QueueStatus::kOk || log->rebuilds_ != rebuilds) return;
+    log->index_.forget_garbage(count);
+    if (count == kMostAtOnce) log->collect_garbage();
+  };
+  shard_.routes().tell(queue->id, RemoveCall{0, std::move(due)},
+                       {.then = shard_.back_here<QueueAnswer>(removed)});
+}
+
+}  // namespace coney

@@ -1,0 +1,97 @@
+#pragma once
+// The retained messages of one vhost. The key in its log is the topic, and the value is the message
+// as StoredMessage encodes it. Used on the shard of the MqttService, in a shared_ptr.
+//
+// A subscription gets a concurrent message either live or from here. The subscriber binds and then
+// searches, and the publisher stores and then routes. So if the search misses the message, the
+// binding is older than the routing. In a cluster, the publisher's node also has to know that
+// binding, although its catalog may lag. Therefore the search leaves a mark in the log, and a node
+// that reads a mark brings its catalog up to date before it routes the messages behind it. A search
+// that finds no log needs no mark, because the log's queue is then declared after the binding.
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/protocols/mqtt/state/keyed_log.h"
+#include "broker/protocols/mqtt/state/mqtt_listings.h"
+
+namespace coney {
+
+// Returns the first entry from `at` on whose key `filter` matches, or the end. It skips whole
+// subtrees, and gives up when it has used `steps` up, in which case the result need not match.
+KeyedIndex::Entries::const_iterator find_match(const KeyedIndex::Entries& entries,
+                                               KeyedIndex::Entries::const_iterator at,
+                                               std::string_view filter, std::size_t& steps);
+
+class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
+ public:
+  RetainedStore(Shard& shard, const std::string& vhost);
+
+  // A null message or one with an empty body deletes the topic's message. So does a message beyond
+  // the vhost's limits, with a warning. `then` is called when the change is stored and the message
+  // may be routed, which may take for ever. These calls are in order.
+  void put(const std::string& topic, const MessageRef& message, std::function<void()> then);
+  // The same for a caller that routes on this shard. Its mail leaves before a later put() is
+  // answered, so the client's next message cannot overtake the will.
+  void put_will(const std::string& topic, const MessageRef& message, std::function<void()> then);
+  // Calls `then` behind those of all put() so far, or once the store has been stuck for five
+  // seconds.
+  void after_puts(std::function<void()> then);
+  // While the store is full, callers hold their messages back. See KeyedLog.
+  bool is_full() const { return log_->is_full(); }
+  std::shared_ptr<const std::atomic<bool>> fullness() const { return log_->fullness(); }
+
+  // See MqttService. With `follows_binding`, that binding gets each message that is stored later.
+  void find(RetainedQuery query, std::function<void(std::optional<RetainedPage>)> then,
+            bool follows_binding = false);
+  void list(std::string parent,
+            std::function<void(std::optional<std::vector<RetainedBranch>>)> then);
+  void tick();
+
+ private:
+  struct Search;
+  struct Put {
+    std::function<void()> then;
+    std::uint64_t since = 0;               // An uptime.
+    std::optional<std::uint64_t> marks{};  // KeyedLog::marks() when the change was stored.
+  };
+  struct Follower {
+    std::function<void()> then;
+    std::uint64_t puts = 0;  // It waits until so many have been answered.
+  };
+
+  std::function<void()> in_next_turn(std::function<void()> then);
+  void write(const std::string& topic, const MessageRef& message, std::function<void()> then);
+  void answer_puts();
+  void answer_followers();
+  void update_catalog();
+  bool has_room(const std::string& topic, std::uint64_t size) const;
+  void make_room();
+  void go_on(const std::shared_ptr<Search>& search);
+  // Returns null if the message has expired.
+  MessageRef unexpired(const MessageRef& logged) const;
+  std::vector<RetainedBranch> branches_of(const std::string& parent) const;
+
+  Shard& shard_;
+  const std::string vhost_;
+  const std::shared_ptr<KeyedLog> log_;
+  Fifo<Put> puts_;
+  Fifo<Follower> followers_;
+  std::uint64_t answered_puts_ = 0;
+  std::uint64_t heeded_marks_ = 0;  // The catalog has the bindings that precede so many marks.
+  bool updates_catalog_ = false;
+  // New topics whose writes are under way count against the limits, too.
+  std::map<std::string, std::uint64_t> coming_;
+  std::uint64_t coming_bytes_ = 0;
+  std::uint64_t refused_ = 0;  // Since the last warning.
+  std::string last_refused_;
+  std::uint64_t next_warning_ = 0;
+};
+
+}  // namespace coney

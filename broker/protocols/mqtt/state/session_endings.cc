@@ -1,0 +1,183 @@
+#include "broker/protocols/mqtt/state/session_endings.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/protocols/mqtt/state/queue_names.h"
+#include "broker/protocols/mqtt/state/session_queues.h"
+#include "broker/shard/shard_routes.h"
+
+namespace coney {
+namespace {
+
+constexpr std::uint64_t kSecond = 1000;
+
+// The shortest x-expires of the client's queues that would end them before their session. A later
+// connection may have asked for a longer expiry than the one that has declared them.
+std::optional<std::uint64_t> early_expiry(const std::vector<const CatalogQueue*>& queues,
+                                          const SessionRecord& record) {
+  std::optional<std::uint64_t> shortest;
+  for (const CatalogQueue* queue : queues) {
+    const amqp::Value* argument = queue->record->arguments.find("x-expires");
+    const auto time = static_cast<std::uint64_t>(argument ? argument->as_integer().value_or(0) : 0);
+    if (time != 0 && time < record.expiry * kSecond)
+      shortest = std::min(time, shortest.value_or(time));
+  }
+  return shortest;
+}
+
+}  // namespace
+
+struct SessionEndings::Ending {
+  std::string client_id;
+  KeyVersion version;  // Of the record that this ending has begun with.
+  SessionRecord record;
+  bool is_over = false;  // The session has expired.
+};
+
+void SessionEndings::begin(const std::string& client_id, KeyVersion version, SessionRecord record) {
+  begin_ending(std::make_shared<Ending>(Ending{client_id, version, std::move(record)}));
+}
+
+// ---- timers ----
+
+// The record says that there is a connection, but its process has ended or its node is given up.
+bool SessionEndings::is_orphan(const SessionRecord& record, KeyVersion version) const {
+  return table_.nodes.is_own(record.node) ? !table_.holders.contains(version.nonce)
+                                          : table_.nodes.is_gone(record.node);
+}
+
+std::uint64_t SessionEndings::seconds_since_end(const std::string& client_id) const {
+  const auto ended = ended_.find(client_id);
+  return ended == ended_.end() ? 0 : (shard_.uptime() - ended->second.since) / kSecond;
+}
+
+void SessionEndings::watch(const std::string& client_id, const KeyedIndex::Entry* entry,
+                           const SessionRecord& record) {
+  if (!entry || (record.is_connected && !is_orphan(record, entry->version))) {
+    if (const auto known = ended_.find(client_id); known != ended_.end()) {
+      duties_.erase({known->second.due, client_id});
+      ended_.erase(known);
+    }
+    return;
+  }
+  Ended& ended = ended_[client_id];
+  if (ended.epoch != entry->version.epoch) ended.since = shard_.uptime();
+  ended.epoch = entry->version.epoch;
+  schedule(client_id, ended, next_duty(client_id, record, ended.since));
+}
+
+void SessionEndings::schedule(const std::string& client_id, Ended& ended, std::uint64_t due) {
+  duties_.erase({ended.due, client_id});
+  duties_.emplace(ended.due = due, client_id);
+}
+
+std::uint64_t SessionEndings::next_ending(const SessionRecord& record, std::uint64_t since) const {
+  std::uint64_t seconds = record.is_connected ? 0 : record.lifetime();
+  if (!record.will.empty()) seconds = std::min<std::uint64_t>(seconds, record.time_of_will());
+  return since + seconds * kSecond + table_.nodes.turn_for(record.node);
+}
+
+std::uint64_t SessionEndings::next_duty(const std::string& client_id, const SessionRecord& record,
+                                        std::uint64_t since) const {
+  const std::uint64_t due = next_ending(record, since);
+  const auto early = early_expiry(lasting_queues(shard_, table_.vhost, client_id), record);
+  return early ? std::min(due, shard_.uptime() + *early / 4) : due;
+}
+
+void SessionEndings::watch_all() {
+  for (const auto& [key, entry] : table_.log->index().entries()) {
+    if (!entry.is_tombstone && is_client_id(key)) watch(key, &entry, record_of(&entry));
+  }
+}
+
+void SessionEndings::do_due_duties() {
+  constexpr unsigned kMostDuties = 2000;
+  for (unsigned done = 0;
+       done != kMostDuties && !duties_.empty() && duties_.begin()->first <= shard_.uptime(); ++done)
+    do_duty(std::string(duties_.begin()->second));
+}
+
+void SessionEndings::do_duty(const std::string& client_id) {
+  Ended& ended = ended_.at(client_id);
+  SessionRecord record = *table_.find(client_id);
+  const std::uint64_t now = shard_.uptime();
+  const bool is_due = now >= next_ending(record, ended.since);
+  schedule(client_id, ended,
+           is_due ? now + kSecond : std::max(now + 1, next_duty(client_id, record, ended.since)));
+  const auto queues = lasting_queues(shard_, table_.vhost, client_id);
+  for (const CatalogQueue* queue : early_expiry(queues, record) ? queues : decltype(queues)()) {
+    if (queue->id.valid()) shard_.routes().tell(queue->id, CountCall{});  // That counts as a use.
+  }
+  if (!is_due || ending_.contains(client_id) || table_.claiming.contains(client_id)) return;
+  begin(client_id, table_.entry_of(client_id)->version, std::move(record));
+}
+
+// ---- the steps of an ending ----
+
+// A successor must not lose its queues, or be reported dead by its predecessor's will.
+bool SessionEndings::still_wins(const Ending& ending) const {
+  return table_.wins(ending.client_id, ending.version) &&
+         !table_.claiming.contains(ending.client_id);
+}
+
+void SessionEndings::begin_ending(const EndingPtr& ending) {
+  ending_[ending->client_id] = ending;
+  table_.log->catch_up([this, ending](bool is_current) {
+    const auto again = [this, ending] { begin_ending(ending); };
+    if (!is_current) return table_.after(kSecond, again);
+    const bool is_back = ending->record.is_connected && !is_orphan(ending->record, ending->version);
+    if (is_back || !still_wins(*ending)) return end_ending(ending);
+    if (wills_.has_to_wait(ending->record)) return table_.after(kSecond, again);
+    ending->is_over = seconds_since_end(ending->client_id) >= ending->record.lifetime();
+    publish_due_will(ending);
+  });
+}
+
+void SessionEndings::publish_due_will(const EndingPtr& ending) {
+  SessionRecord& record = ending->record;
+  const std::string& client_id = ending->client_id;
+  Countdown countdown(table_.if_alive([this, ending] { store_ending(ending); }));
+  if (record.will.empty()) return;
+  if (!ending->is_over && seconds_since_end(client_id) < record.time_of_will()) {
+    if (record.is_connected && !record.has_held_will) wills_.show_delayed(client_id, record);
+    return;
+  }
+  wills_.publish(record, ending->version, Wills::Cause::kEnding, countdown.add());
+  delete_session_queue(shard_, table_.vhost, will_queue_name(client_id), [] {});
+  record.drop_will();
+}
+
+// The odd nonce wins against the connection's own records, and loses against any later claim.
+void SessionEndings::store_ending(const EndingPtr& ending) {
+  if (!still_wins(*ending)) return end_ending(ending);
+  const KeyVersion version{ending->version.epoch, ending->version.nonce | 1};
+  const auto stored = [this, ending] {
+    table_.shares.clean_up(ending->record.shares,
+                           table_.if_alive([this, ending] { end_ending(ending); }));
+  };
+  const auto queues = lasting_queues(shard_, table_.vhost, ending->client_id);
+  if (!ending->is_over) {
+    ending->record.is_connected = false;
+    ending->record.has_queues = ending->record.has_queues || !queues.empty();
+    return table_.write(ending->client_id, version, ending->record, stored);
+  }
+  if (queues.empty()) return table_.log->write_transient({ending->client_id, version}, stored);
+  const std::string name = queues.front()->record->name;
+  delete_session_queue(shard_, table_.vhost, name, table_.if_alive([this, ending, name] {
+    const bool has_failed = find_queue_in(shard_, table_.vhost, name) != nullptr;
+    table_.after(has_failed ? kSecond : 0, [this, ending] { store_ending(ending); });
+  }));
+}
+
+// If the ending has given way to a claim that then fails, the timer takes the record up again.
+void SessionEndings::end_ending(const EndingPtr& ending) {
+  const std::string& client_id = ending->client_id;
+  if (const auto known = ending_.find(client_id);
+      known != ending_.end() && known->second.lock() == ending)
+    ending_.erase(known);
+  if (const KeyedIndex::Entry* entry = table_.entry_of(client_id))
+    watch(client_id, entry, record_of(entry));
+}
+
+}  // namespace coney

@@ -1,0 +1,72 @@
+#include "broker/protocols/mqtt/state/session_queues.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/protocols/mqtt/state/queue_names.h"
+#include "broker/shard/shard_routes.h"
+#include "broker/topology/exchange_queues.h"
+
+namespace coney {
+namespace {
+
+DeleteQueue deletion_of(const CatalogQueue& queue) {
+  return {queue.record->vhost, queue.record->name, queue.stored_id, deletion_reason::kSessionEnded};
+}
+
+void submit_deletion(Shard& shard, DeleteQueue deletion, std::function<void()> then) {
+  shard.topology().submit(
+      std::move(deletion),
+      shard.back_here<TopologyAnswer>([then = std::move(then)](const TopologyAnswer&) { then(); }));
+}
+
+}  // namespace
+
+const CatalogQueue* find_queue_in(Shard& shard, std::string_view vhost, std::string_view name) {
+  const Vhost* known = shard.catalog().find_vhost(vhost);
+  return known ? known->find_queue(name) : nullptr;
+}
+
+std::vector<const CatalogQueue*> lasting_queues(Shard& shard, std::string_view vhost,
+                                                std::string_view client_id) {
+  std::vector<const CatalogQueue*> queues;
+  for (std::uint8_t qos = 0; qos != 2; ++qos) {
+    const CatalogQueue* queue =
+        find_queue_in(shard, vhost, subscription_queue_name(client_id, qos));
+    if (queue && !queue->record->exclusive) queues.push_back(queue);
+  }
+  return queues;
+}
+
+std::vector<const CatalogQueue*> queues_of_message(Shard& shard, std::string_view vhost,
+                                                   const Message& message) {
+  const Vhost* known = shard.catalog().find_vhost(vhost);
+  const Exchange* exchange = known ? known->find_exchange(message.exchange()) : nullptr;
+  if (!exchange) return {};
+  return queues_for(shard.catalog(), *exchange, message);
+}
+
+amqp::Value expires_after(std::uint64_t seconds) {
+  constexpr std::uint64_t kTenYears = 315'360'000;  // The most that x-expires may be.
+  return amqp::Value::int64(static_cast<std::int64_t>(std::min(seconds, kTenYears) * 1000));
+}
+
+void delete_session_queue(Shard& shard, const std::string& vhost, const std::string& name,
+                          std::function<void()> then) {
+  const CatalogQueue* queue = find_queue_in(shard, vhost, name);
+  queue ? submit_deletion(shard, deletion_of(*queue), std::move(then)) : then();
+}
+
+void delete_unused_session_queue(Shard& shard, const std::string& vhost, const std::string& name,
+                                 std::function<void()> then) {
+  const CatalogQueue* queue = find_queue_in(shard, vhost, name);
+  if (!queue || !queue->id.valid()) return then();
+  const auto asked = [&shard, deletion = deletion_of(*queue),
+                      then = std::move(then)](const QueueAnswer& answer) {
+    answer.delete_now ? submit_deletion(shard, deletion, then) : then();
+  };
+  shard.routes().tell(queue->id, DeleteCall{.if_unused = true},
+                      {.then = shard.back_here<QueueAnswer>(asked)});
+}
+
+}  // namespace coney

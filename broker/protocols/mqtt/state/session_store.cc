@@ -1,0 +1,329 @@
+#include "broker/protocols/mqtt/state/session_store.h"
+
+#include <cassert>
+#include <utility>
+
+#include "broker/protocols/mqtt/state/queue_names.h"
+#include "broker/protocols/mqtt/state/session_queues.h"
+#include "broker/shard/peer_links.h"
+#include "broker/shard/server_context.h"
+
+namespace coney {
+namespace {
+
+// Both are milliseconds.
+constexpr std::uint64_t kTryAgain = 100, kForClaim = 9000;
+
+}  // namespace
+
+SessionStore::SessionStore(Shard& shard, const std::string& vhost,
+                           std::shared_ptr<RetainedStore> retained)
+    : shard_(shard),
+      retained_(std::move(retained)),
+      table_(shard, vhost, std::bind_front(&SessionStore::on_change, this)) {}
+
+void SessionStore::tick() {
+  constexpr unsigned kTicksPerSecond = 4;
+  if (ticks_++ % kTicksPerSecond == 0) {
+    if (table_.nodes.look()) endings_.watch_all();
+    table_.log->keep_garbage(table_.nodes.expects_late_writes());
+    table_.log->tick();
+    wills_.tick();
+    if (table_.shares.has_unused()) {
+      table_.log->catch_up([this](bool is_current) {
+        if (is_current) table_.shares.clean_up_overdue();
+      });
+    }
+  }
+  endings_.do_due_duties();
+}
+
+// ---- records ----
+
+void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* before,
+                             const KeyedIndex::Entry* now) {
+  if (!is_client_id(key)) return wills_.on_change(key, before, now);
+  const SessionRecord old = record_of(before), record = record_of(now);
+  table_.shares.change(old.shares, record.shares);
+  if (before && (!now || now->version.nonce != before->version.nonce)) {
+    if (table_.holders.contains(before->version.nonce)) table_.close_connection(old);
+    if (old.is_connected && table_.nodes.is_own(old.node) && now &&
+        !is_same_claim(before->version, now->version))
+      races_.on_displaced(key, before->version.nonce);
+  }
+  races_.on_change(key, now, record);
+  endings_.watch(std::string(key), now, record);
+}
+
+void SessionStore::save(std::uint64_t nonce, const SessionRecord& record,
+                        std::function<void()> then) {
+  const auto holder = table_.holders.find(nonce);
+  if (holder == table_.holders.end()) return;
+  const std::string& client_id = holder->second.client_id;
+  const KeyVersion version{holder->second.epoch, nonce};
+  const auto wins = [this, client_id, version] { return table_.wins(client_id, version); };
+  if (!wins()) return;
+  table_.write(client_id, version, record,
+               [this, wins, left = table_.find(client_id)->shares, then = std::move(then)] {
+                 if (wins()) table_.shares.clean_up(left, then);
+               });
+}
+
+void SessionStore::release(std::uint64_t nonce, std::optional<SessionRecord> last,
+                           std::vector<MessageRef> unrouted) {
+  if (unrouted.empty() || !retained_for(nonce)) return end_hold(nonce, std::move(last));
+  retained_->after_puts(
+      table_.if_alive([this, nonce, last = std::move(last), unrouted = std::move(unrouted)] {
+        for (const MessageRef& message : unrouted) {
+          for (const CatalogQueue* queue : queues_of_message(shard_, table_.vhost, *message))
+            shard_.publish_to(queue->id, {message}, [](PublishAnswer /*answer*/) {});
+        }
+        end_hold(nonce, last);
+      }));
+}
+
+void SessionStore::end_hold(std::uint64_t nonce, std::optional<SessionRecord> last) {
+  const auto holder = table_.holders.extract(nonce);
+  races_.on_released(nonce, last);
+  if (!holder || holder.mapped().epoch == 0 || shard_.is_ending()) return;
+  const std::string& client_id = holder.mapped().client_id;
+  if (!last) {
+    last = table_.find(client_id).value_or(SessionRecord{});
+    last->drop_will();
+    // The client would take an empty session that it was never told of for its earlier one.
+    if (holder.mapped().has_new_session) last->expiry = 0;
+  }
+  endings_.begin(client_id, {holder.mapped().epoch, nonce}, std::move(*last));
+}
+
+void SessionStore::verify(std::uint64_t nonce, const std::function<void(bool)>& then) {
+  verify_until(nonce, shard_.uptime() + kForClaim, then);
+}
+
+void SessionStore::verify_until(std::uint64_t nonce, std::uint64_t uptime,
+                                const std::function<void(bool)>& then) {
+  table_.log->catch_up([this, nonce, uptime, then](bool is_current) {
+    if (!is_current && shard_.uptime() < uptime)
+      return table_.after(kTryAgain,
+                          [this, nonce, uptime, then] { verify_until(nonce, uptime, then); });
+    const auto holder = table_.holders.find(nonce);
+    const KeyedIndex::Entry* entry =
+        holder == table_.holders.end() ? nullptr : table_.entry_of(holder->second.client_id);
+    then(is_current && entry && entry->version.nonce == nonce);
+  });
+}
+
+void SessionStore::list(std::function<void(std::optional<std::vector<SessionSummary>>)> then) {
+  table_.log->catch_up([this, then = std::move(then)](bool is_current) {
+    if (!is_current) return then(std::nullopt);
+    std::vector<SessionSummary> sessions;
+    for (const auto& [client_id, entry] : table_.log->index().entries()) {
+      if (entry.is_tombstone || !is_client_id(client_id)) continue;
+      SessionRecord record = record_of(&entry);
+      SessionSummary& summary = sessions.emplace_back(
+          SessionSummary{client_id, !endings_.has_ended(client_id), record.node, record.expiry});
+      if (!record.will.empty()) summary.will_topic = std::move(record.will_topic);
+      for (const SharedSubscription& share : record.shares)
+        summary.shared_filters.push_back(share.filter);
+    }
+    then(std::move(sessions));
+  });
+}
+
+// ---- claims ----
+
+struct SessionStore::Claiming {
+  SessionClaim claim;
+  std::function<void(std::optional<SessionGrant>)> then;
+  // The version of the client id's record when the claim has last looked, and the uptime of that.
+  KeyVersion seen{};
+  std::uint64_t seen_at = 0;
+  KeyVersion predecessor{};
+  std::uint64_t waits_until = 0;                       // For that predecessor.
+  bool takes_over = false;                             // It has found a connection.
+  bool has_asked_for_clean_start = claim.clean_start;  // decide_again() may change the claim.
+  // Is chosen when the claim decides. So a claim that decides later has no lower epoch, however
+  // long this one is held up.
+  KeyVersion version{};
+  // What the claim has decided, and the shared subscriptions of the record that it replaces.
+  SessionGrant grant{};
+  ShareCounts::Shares old_shares{};
+
+  void answer(std::optional<SessionGrant> outcome) {
+    if (then) std::exchange(then, nullptr)(std::move(outcome));
+  }
+};
+
+void SessionStore::claim(SessionClaim claim,
+                         std::function<void(std::optional<SessionGrant>)> then) {
+  assert(claim.nonce % 2 == 0);
+  table_.holders[claim.nonce] = {claim.client_id};
+  const auto claiming = std::make_shared<Claiming>(Claiming{std::move(claim), std::move(then)});
+  note_holder(*claiming);
+  try_claim(claiming);
+  if (!claiming->then) return;
+  shard_.run_after(std::chrono::milliseconds(kForClaim), [weak = std::weak_ptr(claiming)] {
+    if (const auto unanswered = weak.lock()) unanswered->answer(std::nullopt);
+  });
+}
+
+void SessionStore::try_claim(const ClaimPtr& claiming) {
+  const auto decide = [this, claiming](bool is_current) {
+    if (!is_wanted(*claiming)) return;
+    const PeerLinks* links = shard_.server().cluster.links;
+    const auto again = [this, claiming] { try_claim(claiming); };
+    if (!is_current || table_.log->is_full() || (links && !links->has_current_definitions()))
+      return table_.after(kTryAgain, again);
+    if (is_overtaken(*claiming)) return claiming->answer(std::nullopt);
+    note_holder(*claiming);
+    const std::optional<SessionRecord> old = table_.find(claiming->claim.client_id);
+    if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
+    if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
+    claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
+    races_.begin(claiming->claim.client_id, claiming->claim.nonce, claiming->seen);
+    clear_the_way(claiming, old, claiming->seen);
+  };
+  table_.log->catch_up(
+      decide, {.creates = shard_.is_in_cluster(),
+               .bytes = claiming->claim.client_id.size() + claiming->claim.wanted.will.size()});
+}
+
+void SessionStore::note_holder(Claiming& claiming) const {
+  const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
+  claiming.seen = entry ? entry->version : KeyVersion{};
+  claiming.seen_at = shard_.uptime();
+}
+
+// While a claim is held up, as by a partition, its client may give up and connect to another node.
+// The claim cannot tell whether that connection is newer, and a refused client tries again.
+bool SessionStore::is_overtaken(const Claiming& claiming) const {
+  constexpr std::uint64_t kHeldUp = 1000;  // Milliseconds.
+  const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
+  return shard_.uptime() > claiming.seen_at + kHeldUp && entry &&
+         entry->version.epoch != claiming.seen.epoch &&
+         !endings_.has_ended(claiming.claim.client_id);
+}
+
+// A predecessor that ends in order gives its messages back, and stores what it knows last.
+bool SessionStore::awaits_predecessor(Claiming& claiming, const std::optional<SessionRecord>& old) {
+  const std::string& client_id = claiming.claim.client_id;
+  if (table_.claiming.contains(client_id)) return true;
+  if (!old) return false;
+  const KeyVersion version = table_.entry_of(client_id)->version;
+  const bool is_alive = table_.may_be_open(*old, version.nonce);
+  claiming.takes_over =
+      claiming.takes_over || (old->is_connected && !endings_.is_ending(client_id));
+  if (!is_alive && !endings_.is_ending(client_id)) return false;
+  if (!is_same_claim(claiming.predecessor, version)) {
+    claiming.predecessor = version;
+    claiming.waits_until = shard_.uptime() + SessionTable::kForPredecessor;
+    if (is_alive) table_.close_connection(*old);
+  }
+  return shard_.uptime() < claiming.waits_until;
+}
+
+// Queues without a record come from an import of definitions.
+bool SessionStore::goes_on(const SessionClaim& claim,
+                           const std::optional<SessionRecord>& old) const {
+  if (claim.clean_start) return false;
+  const bool has_queues = !lasting_queues(shard_, table_.vhost, claim.client_id).empty();
+  if (!old) return has_queues;
+  return endings_.seconds_since_end(claim.client_id) < old->expiry &&
+         (has_queues || !old->has_queues);
+}
+
+void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old,
+                                 KeyVersion old_version) {
+  const SessionClaim& claim = claiming->claim;
+  SessionGrant& grant = claiming->grant;
+  grant = {goes_on(claim, old), claim.wanted, retained_->fullness()};
+  if (old && grant.is_present) {
+    grant.record.shares = old->shares;
+    grant.record.incoming = old->incoming;
+    grant.record.released = old->released;
+    grant.record.received = old->received;
+    grant.record.due_retained = old->due_retained;
+  }
+  grant.record.is_imported = grant.is_present && (!old || old->is_imported);
+  grant.record.has_queues =
+      grant.is_present && !lasting_queues(shard_, table_.vhost, claim.client_id).empty();
+  claiming->old_shares = old ? old->shares : ShareCounts::Shares();
+  Countdown countdown(table_.if_alive([this, claiming] { store_claim(claiming); }));
+  for (std::uint8_t qos = 0; qos != 2 && !grant.is_present; ++qos) {
+    delete_session_queue(shard_, table_.vhost, subscription_queue_name(claim.client_id, qos),
+                         countdown.add());
+  }
+  if (!old || old->will.empty()) return;
+  delete_session_queue(shard_, table_.vhost, will_queue_name(claim.client_id), countdown.add());
+  // A will that is waiting is cancelled by any new connection, as in RabbitMQ and Mosquitto.
+  const bool has_waited = !claiming->takes_over && !old->has_held_will;
+  const bool resumes = grant.is_present && !claiming->has_asked_for_clean_start;
+  if ((resumes || has_waited) &&
+      endings_.seconds_since_end(claim.client_id) < std::min(old->time_of_will(), old->lifetime()))
+    return;
+  wills_.publish(*old, old_version, Wills::Cause::kTakeover, countdown.add());
+}
+
+bool SessionStore::is_wanted(const Claiming& claiming) const {
+  return claiming.then && table_.holders.contains(claiming.claim.nonce);
+}
+
+void SessionStore::store_claim(const ClaimPtr& claiming) {
+  const std::string& client_id = claiming->claim.client_id;
+  const bool has_old_queues =
+      !claiming->grant.is_present && !lasting_queues(shard_, table_.vhost, client_id).empty();
+  if (has_old_queues || is_overtaken(*claiming)) {
+    claiming->answer(std::nullopt);
+    return races_.has_won(client_id) ? finish_claim(claiming) : races_.end(client_id);
+  }
+  if (!is_wanted(*claiming)) claiming->grant.record.drop_will();
+  table_.write(client_id, claiming->version, claiming->grant.record,
+               [this, claiming] { finish_claim(claiming); });
+}
+
+void SessionStore::finish_claim(const ClaimPtr& claiming) {
+  const std::string& client_id = claiming->claim.client_id;
+  const KeyVersion version = claiming->version;
+  const bool wins = table_.wins(client_id, version), has_won = races_.has_won(client_id);
+  if (wins && races_.has_rivals(client_id)) return take_over_from_rivals(claiming);
+  races_.end(client_id);
+  // A displaced claim must not try again and close the winner, because any node that has read its
+  // record may be closing its connection. So on_change() has closed it.
+  if (!wins) return has_won ? void() : try_claim(claiming);
+  const bool was_wanted = is_wanted(*claiming);
+  table_.holders[version.nonce] = {client_id, version.epoch, !claiming->grant.is_present};
+  if (!was_wanted) return end_hold(version.nonce, std::nullopt);
+  table_.shares.clean_up(claiming->old_shares, [claiming] { claiming->answer(claiming->grant); });
+}
+
+// The record has no will during the wait, because the client may still be refused.
+void SessionStore::take_over_from_rivals(const ClaimPtr& claiming) {
+  const std::string& client_id = claiming->claim.client_id;
+  if (SessionRecord waiting = claiming->grant.record; !waiting.will.empty()) {
+    waiting.drop_will();
+    table_.write(client_id, claiming->version, waiting, [] {});
+  }
+  races_.end_rivals(client_id, std::bind_front(&SessionStore::decide_again, this, claiming));
+}
+
+void SessionStore::decide_again(const ClaimPtr& claiming,
+                                const std::optional<ClaimRaces::Rival>& rival) {
+  SessionClaim& claim = claiming->claim;
+  if (!table_.wins(claim.client_id, claiming->version)) return finish_claim(claiming);
+  if (rival && wills_.has_to_wait(rival->record))
+    return table_.after(kTryAgain, [this, claiming, rival] { decide_again(claiming, rival); });
+  note_holder(*claiming);
+  if (!rival) {  // All were refused, but one with Clean Start has deleted the queues before that.
+    const bool has_lost_session = claiming->grant.record.has_queues &&
+                                  lasting_queues(shard_, table_.vhost, claim.client_id).empty();
+    return has_lost_session ? clear_the_way(claiming, std::nullopt, {}) : store_claim(claiming);
+  }
+  if (!is_wanted(*claiming)) {  // A client that is not accepted must not end the rival's session.
+    claim.clean_start = false;
+    claim.wanted.expiry = rival->record.expiry;
+  }
+  claiming->takes_over = rival->record.is_connected;
+  clear_the_way(claiming, rival->record, rival->version);
+}
+
+}  // namespace coney

@@ -1,0 +1,104 @@
+#pragma once
+// The sessions of one vhost. The key in its log is the client id, and the value a SessionRecord.
+// Used on the shard of the MqttService, in a shared_ptr.
+//
+// A connection holds a client id from its claim until its release. Each claim has a higher epoch
+// than all that it has seen, and the connection's later records have the same version. So the
+// newest connection wins on every node, and the late writes of an older one change nothing. A node
+// closes its connection when it reads that another version has won.
+//
+// This class handles the claims, and ClaimRaces those that two nodes write at once. SessionEndings
+// does what follows the end of a connection.
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/protocols/mqtt/state/claim_races.h"
+#include "broker/protocols/mqtt/state/retained_store.h"
+#include "broker/protocols/mqtt/state/session_endings.h"
+#include "broker/protocols/mqtt/state/session_table.h"
+#include "broker/protocols/mqtt/state/wills.h"
+
+namespace coney {
+
+struct SessionClaim {
+  std::string client_id;
+  std::uint64_t nonce = 0;  // See nonce_of_claim().
+  bool clean_start = false;
+  SessionRecord wanted;  // The connection, the expiry and the will.
+};
+struct SessionGrant {
+  bool is_present = false;
+  SessionRecord record;
+  std::shared_ptr<const std::atomic<bool>> is_retained_store_full{};
+};
+
+class SessionStore {
+ public:
+  SessionStore(Shard& shard, const std::string& vhost, std::shared_ptr<RetainedStore> retained);
+
+  // Ends the previous connection, publishes its will, and deletes the queues of a session that does
+  // not go on. `then` gets nullopt if that has not succeeded within nine seconds, or if another
+  // claim has been stored while this one was held up. A claim that is displaced before its grant
+  // gets no answer, and its connection is closed. release() has to follow in each case, and may
+  // come before the answer.
+  void claim(SessionClaim claim, std::function<void(std::optional<SessionGrant>)> then);
+  // `then` is called when the record is stored, and never if the claim has been lost.
+  void save(std::uint64_t nonce, const SessionRecord& record, std::function<void()> then);
+  // Tells whether the claim still holds. It does not if that cannot be learnt within nine seconds.
+  void verify(std::uint64_t nonce, const std::function<void(bool)>& then);
+  // Without a record, the connection has never been accepted, and has no will. `unrouted` are
+  // its last messages, which still wait for the RetainedStore. They are routed before the will.
+  void release(std::uint64_t nonce, std::optional<SessionRecord> last,
+               std::vector<MessageRef> unrouted);
+  // Returns null if this store has not got that claim. A connection's requests name their vhost, so
+  // its last ones may reach the store of a new vhost with the same name.
+  RetainedStore* retained_for(std::uint64_t nonce) const {
+    return table_.holders.contains(nonce) ? retained_.get() : nullptr;
+  }
+
+  // See MqttService.
+  void list(std::function<void(std::optional<std::vector<SessionSummary>>)> then);
+  // Is called every QueueHost::kTickInterval.
+  void tick();
+  bool has_lost_vhost() const { return table_.log->has_lost_vhost(); }
+
+ private:
+  struct Claiming;
+  using ClaimPtr = std::shared_ptr<Claiming>;
+
+  void on_change(std::string_view key, const KeyedIndex::Entry* before,
+                 const KeyedIndex::Entry* now);
+  void end_hold(std::uint64_t nonce, std::optional<SessionRecord> last);
+
+  // ---- claims ----
+  void verify_until(std::uint64_t nonce, std::uint64_t uptime,
+                    const std::function<void(bool)>& then);
+  void try_claim(const ClaimPtr& claiming);
+  void note_holder(Claiming& claiming) const;
+  bool is_overtaken(const Claiming& claiming) const;
+  bool awaits_predecessor(Claiming& claiming, const std::optional<SessionRecord>& old);
+  bool goes_on(const SessionClaim& claim, const std::optional<SessionRecord>& old) const;
+  void clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old,
+                     KeyVersion old_version);
+  bool is_wanted(const Claiming& claiming) const;
+  void store_claim(const ClaimPtr& claiming);
+  void finish_claim(const ClaimPtr& claiming);
+  void take_over_from_rivals(const ClaimPtr& claiming);
+  void decide_again(const ClaimPtr& claiming, const std::optional<ClaimRaces::Rival>& rival);
+
+  Shard& shard_;
+  const std::shared_ptr<RetainedStore> retained_;
+  SessionTable table_;
+  ClaimRaces races_{table_};
+  Wills wills_{table_, *retained_};
+  SessionEndings endings_{table_, wills_};
+  unsigned ticks_ = 0;
+};
+
+}  // namespace coney

@@ -1,0 +1,63 @@
+#include "broker/protocols/stream/stored_offsets.h"
+
+#include "broker/access/rules/super_streams.h"
+#include "broker/protocols/stream/stream_lookup.h"
+
+namespace coney::stream_protocol {
+
+// As in RabbitMQ, a subscription to the stream stands for the permission to read it.
+void StoredOffsets::store(const StoreOffset& request) {
+  const StreamUse* use = uses_.find(request.stream);
+  const bool reads = use && use->subscriptions != 0;
+  if (!reads && !may_access_stream(client_, request.stream, Access::kRead)) return;
+  const CatalogQueue* stream = find_stream(client_.vhost(), request.stream);
+  if (!stream) return client_.fail_without_queue(request.stream.substr(0, UINT8_MAX));
+  if (request.name.size() > kLongestReference)
+    return client_.fail(channel_error(ReplyCode::kPreconditionFailed, "its name is too long"));
+  const auto at =
+      offsets_.try_emplace({std::string(request.stream), std::string(request.name)}).first;
+  at->second = {stream->stored_id, request.offset, true, at->second.calls};
+  if (at->second.calls == 0) send(at);
+}
+
+StoredOffsets::ByNames::iterator StoredOffsets::send(ByNames::iterator offset) {
+  const auto& [stream_name, name] = offset->first;
+  Offset& state = offset->second;
+  const Vhost* vhost = client_.catalog().find_vhost(client_.vhost_name());
+  const CatalogQueue* stream = vhost ? vhost->find_queue(stream_name) : nullptr;
+  if (!stream || stream->stored_id != state.stream) state.is_unsent = false;
+  if (state.is_unsent && stream->id.valid()) {
+    state.is_unsent = false;
+    ++state.calls;
+    calls_.ask(stream->id, {coney::StoreOffset{name, state.value}},
+               [this, offset](const QueueAnswer& answer) {
+                 take_answer(offset, answer.status == QueueStatus::kOk);
+               });
+  }
+  return state.is_unsent || state.calls != 0 ? std::next(offset) : offsets_.erase(offset);
+}
+
+void StoredOffsets::take_answer(ByNames::iterator offset, bool is_stored) {
+  if (--offset->second.calls != 0) return;  // A later value is on its way.
+  if (is_stored) {
+    send(offset);
+  } else {
+    offset->second.is_unsent = true;
+  }
+}
+
+void StoredOffsets::send_all_of(std::string_view stream) {
+  auto offset = offsets_.lower_bound({std::string(stream), {}});
+  while (offset != offsets_.end() && offset->first.first == stream) offset = send(offset);
+}
+
+void StoredOffsets::send_all() {
+  for (auto offset = offsets_.begin(); offset != offsets_.end();) offset = send(offset);
+}
+
+void StoredOffsets::tick() {
+  for (auto offset = offsets_.begin(); offset != offsets_.end();)
+    offset = offset->second.calls == 0 ? send(offset) : std::next(offset);
+}
+
+}  // namespace coney::stream_protocol

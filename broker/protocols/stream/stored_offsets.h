@@ -1,0 +1,55 @@
+#pragma once
+// The offsets that one connection stores. One StoreOffset for each stream and name is on its way,
+// and of those that come meanwhile only the last is kept. Used on the connection's shard.
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "broker/client/client_scope.h"
+#include "broker/protocols/stream/background_calls.h"
+#include "broker/protocols/stream/stream_uses.h"
+
+namespace coney::stream_protocol {
+
+struct StoreOffset;
+
+class StoredOffsets {
+ public:
+  // The arguments outlive it.
+  StoredOffsets(ClientScope& client, BackgroundCalls& calls, StreamUses& uses)
+      : client_(client), calls_(calls), uses_(uses) {}
+
+  // The next StoreOffset has to wait for answers.
+  bool is_full() const { return offsets_.size() >= kMostNames; }
+  void store(const StoreOffset& request);
+  // Sends what waits, so that the stream has it before the connection's next call.
+  void send_all_of(std::string_view stream);
+  void send_all();
+  // Repeats the calls that have failed.
+  void tick();
+
+ private:
+  static constexpr std::size_t kMostNames = 1024;
+
+  struct Offset {
+    StoredQueueId stream{};
+    std::uint64_t value = 0;
+    bool is_unsent = false;
+    std::uint32_t calls = 0;  // That have no answer yet.
+  };
+  using ByNames = std::map<std::pair<std::string, std::string>, Offset>;  // Stream, then name.
+
+  // Returns the next offset, because it forgets this one if it has nothing more to do.
+  ByNames::iterator send(ByNames::iterator offset);
+  void take_answer(ByNames::iterator offset, bool is_stored);
+
+  ClientScope& client_;
+  BackgroundCalls& calls_;
+  StreamUses& uses_;
+  ByNames offsets_;
+};
+
+}  // namespace coney::stream_protocol

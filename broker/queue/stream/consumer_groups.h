@@ -1,0 +1,57 @@
+#pragma once
+// The groups of one stream's readers, each of which has a single active member. A member is told to
+// begin only when all others have said that they have stopped. The members report their whole
+// state, so a new leader continues from their subscriptions. Pure; used by the leader.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "broker/base/link_credit.h"
+#include "broker/model/arguments/stream_reading.h"
+#include "broker/queue/interfaces/queue_client.h"
+
+namespace coney {
+
+class ConsumerGroups {
+ public:
+  // REQUIRES: the reader has a group, and the key is no member.
+  void join(const ConsumerKey& key, const StreamReader& reader, const LinkGrant& state);
+  // These two ignore a key that is no member.
+  void leave(const ConsumerKey& key);
+  void report(const ConsumerKey& key, const LinkGrant& state);
+  // The group stops waiting for members that hand over. Returns the number of its members.
+  std::size_t activate(const std::string& name);
+
+  bool has_changes() const { return !changed_.empty(); }
+  // Returns what the members are to be told after the changes.
+  std::vector<LinkNoticeMail> decide();
+  std::vector<GroupMember> members() const;
+
+ private:
+  struct Member {
+    ConsumerKey key;
+    StreamReader reader;
+    std::uint32_t turn = 0;  // The last notice that any leader is known to have sent it.
+    bool is_told = false;    // This leader has sent that notice.
+    bool holds = false;
+    bool is_stopping = false;
+    bool is_silent = false;
+  };
+  using Group = std::vector<Member>;  // In the order of joining.
+
+  Member* find(const ConsumerKey& key);
+  static Member& choose(Group& group);
+  void decide(Group& group, std::vector<LinkNoticeMail>& notices);
+  LinkNoticeMail tell(Member& member, LinkNotice::Kind kind);
+
+  std::map<std::string, Group> groups_;
+  std::map<ConsumerKey, std::string> names_;
+  std::set<std::string> changed_;
+  std::uint32_t last_turn_ = 0;
+};
+
+}  // namespace coney
