@@ -13,25 +13,28 @@ add_custom_command(
 add_library(coney_web STATIC ${CMAKE_CURRENT_BINARY_DIR}/embedded_assets.cc)
 target_link_libraries(coney_web PRIVATE coney_options)
 
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS api/*.cc)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS base/*.cc views/*.cc http/*.cc rabbitmq/*.cc features/*.cc node/*.cc)
 add_library(coney_management STATIC ${sources})
 target_link_libraries(coney_management PUBLIC coney_broker PRIVATE coney_web)
 coney_compiled_plainly(coney_management)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC sees a coroutine's memory freed by another's rules. In a batch, it also takes the file
   # for a header, in which a coroutine's frame must not have local types.
-  set_source_files_properties(api/server/session.cc PROPERTIES COMPILE_OPTIONS
+  set_source_files_properties(http/server/session.cc PROPERTIES COMPILE_OPTIONS
     "-Wno-mismatched-new-delete;-Wno-subobject-linkage")
   # GCC 14 takes an empty std::optional for an uninitialized one.
-  set_source_files_properties(api/alerts/current_findings.cc PROPERTIES COMPILE_OPTIONS -Wno-maybe-uninitialized)
+  set_source_files_properties(features/alerts/current_findings.cc PROPERTIES COMPILE_OPTIONS -Wno-maybe-uninitialized)
 endif()
-coney_batch(coney_management resources api/resources)  # It makes the rows of long lists.
-coney_batch(coney_management tables api/stats api/directory api/listing api/prometheus)
-coney_batch(coney_management services OPTIMISE 1 api api/local api/work api/services api/cluster api/routing
-  api/access api/http api/body api/assets api/history api/audit api/events)
-coney_batch(coney_management operations OPTIMISE 1 api/findings api/alerts api/backup)
-coney_batch(coney_management messages OPTIMISE 1 api/browse api/replay api/inbox api/search api/watch)
-coney_batch(coney_management server OPTIMISE 1 api/server)
+# It makes the rows of long lists.
+coney_batch(coney_management resources rabbitmq/resources features/dashboard features/mqtt features/operations
+  features/streams)
+coney_batch(coney_management tables views/stats views/directory http/listing rabbitmq/prometheus)
+coney_batch(coney_management services OPTIMISE 1 node node/local base/work views/services views/cluster http/routing
+  http/access base/http base/body base/assets features/history features/audit base/events)
+coney_batch(coney_management operations OPTIMISE 1 features/findings features/alerts features/backup)
+coney_batch(coney_management messages OPTIMISE 1 features/messages features/messages/browse features/messages/replay
+  features/messages/inbox features/messages/search features/messages/watch)
+coney_batch(coney_management server OPTIMISE 1 http/server)
 coney_in_batches(coney_management)
 
 # The command line tool, apart from its main().

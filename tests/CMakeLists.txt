@@ -103,9 +103,9 @@ add_test(NAME layers COMMAND ${check_layers} ${PROJECT_SOURCE_DIR})
 set_tests_properties(layers PROPERTIES LABELS sources)
 foreach(fault "upward.h:3: amqp may not include persistence" "absent.h is not a file"
               "may not use <boost/asio" "include cycle: persistence/"
-              "body/up.h:3: mgmt-ui/api/body may not include mgmt-ui/api/routing/down.h"
-              "body/up.h:4: mgmt-ui/api/body may not include mgmt-ui/api/stats/beside.h"
-              "mgmt-ui/api/attic has no floor")
+              "body/up.h:3: mgmt-ui/base may not include mgmt-ui/http/routing/down.h"
+              "body/up.h:4: mgmt-ui/base/body may not include mgmt-ui/base/events/beside.h"
+              "mgmt-ui/attic has no floor")
   string(MAKE_C_IDENTIFIER "layers finds ${fault}" name)
   add_test(NAME ${name} COMMAND ${check_layers} ${CMAKE_CURRENT_SOURCE_DIR}/layers/wrong)
   set_tests_properties(${name} PROPERTIES LABELS sources PASS_REGULAR_EXPRESSION ${fault})

@@ -40,15 +40,18 @@ watched_by() { # watched_by PHASE
         conformance/{streams,stream-go,stream-java,rstream,stream-js,stream-nodes}
       ;;
     peers)
-      echo broker/{access/login,bridge,model/auth,topology/definitions} mgmt-ui/api/prometheus \
+      echo broker/{access/login,bridge,model/auth,topology/definitions} mgmt-ui/rabbitmq/prometheus \
         conformance/{plugins,artemis,logins,rabbitmq,rabbitmqadmin,ansible,prometheus,programs}
       ;;
-    healthy) echo broker/model/stats mgmt-ui/api/{findings,stats} conformance/healthy ;;
+    healthy) echo broker/model/stats mgmt-ui/{features/findings,views/stats} conformance/healthy ;;
     sameness) echo broker/queue conformance/sameness ;;
-    dashboard) echo mgmt-ui/web/{src,test,tools,index.html,package-lock.json,vite.config.ts} mgmt-ui/api/{assets,resources} ;;
+    dashboard)
+      echo mgmt-ui/web/{src,test,tools,index.html,package-lock.json,vite.config.ts} \
+        mgmt-ui/{base/assets,features,rabbitmq/resources}
+      ;;
     nodes)
       echo broker/{cluster,model/trace,protocols/mqtt/state,replication,queue,server,shard,topology} mgmt-ui/cli \
-        mgmt-ui/api/{alerts,backup,cluster,inbox,replay,search,watch} conformance/{nodes,broker.py,cluster.py}
+        mgmt-ui/{features/{alerts,backup,messages},views/cluster} conformance/{nodes,broker.py,cluster.py}
       ;;
     upgrade)
       echo persistence broker/{base/node_versions.h,cluster,model/message,protocols/mqtt/state,replication} \

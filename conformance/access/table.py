@@ -14,7 +14,7 @@ NOT_ASKED = "-"
 
 def operations():
     """Every method and route that Coney serves, the reading ones first. A unit test keeps openapi.json complete."""
-    paths = json.loads((ROOT / "mgmt-ui/api/openapi.json").read_text())["paths"]
+    paths = json.loads((ROOT / "mgmt-ui/openapi.json").read_text())["paths"]
     return [(method, route) for method in ("GET", "POST", "PUT", "DELETE") for route in sorted(paths)
             if method.lower() in paths[route]]
 

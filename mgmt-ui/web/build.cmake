@@ -49,7 +49,7 @@ endmacro()
 function(write_source)
   file(GLOB_RECURSE files RELATIVE ${OUT} ${OUT}/*)
   list(FILTER files EXCLUDE REGEX "\\.(gz|br)$")
-  set(code "// Made by mgmt-ui/web/build.cmake.\n#include \"mgmt-ui/api/assets/embedded_assets.h\"\n\n")
+  set(code "// Made by mgmt-ui/web/build.cmake.\n#include \"mgmt-ui/base/assets/embedded_assets.h\"\n\n")
   string(APPEND code "#define CONEY_FILE(symbol, path) extern \"C\" const char symbol[]; "
                      "asm(\".section .rodata\\n\" #symbol \": .incbin \\\"\" path \"\\\"\\n.previous\\n\");\n")
   set(rows "")

@@ -5,10 +5,10 @@
 #include <cstdlib>
 
 #include "broker/model/dead_letter/death.h"
-#include "mgmt-ui/api/alerts/payload.h"
-#include "mgmt-ui/api/audit/audit_json.h"
-#include "mgmt-ui/api/history/history_json.h"
 #include "mgmt-ui/cli/arguments/times.h"
+#include "mgmt-ui/features/alerts/payload.h"
+#include "mgmt-ui/features/audit/audit_json.h"
+#include "mgmt-ui/features/history/history_json.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace coney;

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "mgmt-ui/api/server/http_server.h"
+#include "mgmt-ui/http/server/http_server.h"
 #include "tests/fuzz/management_entry.h"
 
 namespace coney::fuzz {

@@ -6,9 +6,9 @@
 #include "broker/config/config.h"
 #include "broker/model/amqp10_message/delivered_sections.h"
 #include "broker/model/amqp10_message/published_sections.h"
-#include "mgmt-ui/api/inbox/error_report.h"
-#include "mgmt-ui/api/inbox/message_edit.h"
-#include "mgmt-ui/api/inbox/seen_messages.h"
+#include "mgmt-ui/features/messages/inbox/error_report.h"
+#include "mgmt-ui/features/messages/inbox/message_edit.h"
+#include "mgmt-ui/features/messages/inbox/seen_messages.h"
 #include "tests/fuzz/check.h"
 
 namespace coney::fuzz {

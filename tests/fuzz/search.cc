@@ -2,9 +2,9 @@
 #include <cstdlib>
 
 #include "amqp/properties.h"
-#include "mgmt-ui/api/browse/exact_headers.h"
-#include "mgmt-ui/api/browse/unpacked_body.h"
-#include "mgmt-ui/api/search/search_cursor.h"
+#include "mgmt-ui/features/messages/browse/exact_headers.h"
+#include "mgmt-ui/features/messages/browse/unpacked_body.h"
+#include "mgmt-ui/features/messages/search/search_cursor.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace coney::management;

@@ -64,19 +64,28 @@ FLOORS = {
         ["paging"],
         ["core"],
     ],
-    "mgmt-ui/api": [
+    "mgmt-ui": [
         ["."],
-        ["local"],
-        ["prometheus", "resources", "server"],
-        ["alerts", "backup", "inbox"],
-        ["findings", "listing", "replay", "search", "watch"],
-        ["routing"],
-        ["access"],
-        ["audit", "browse", "cluster", "directory", "history"],
-        ["services"],
-        ["assets", "body", "events", "stats"],
-        ["http", "work"],
+        ["cli"],
+        ["node"],
+        ["features"],
+        ["rabbitmq"],
+        ["http"],
+        ["views"],
+        ["base"],
     ],
+    "mgmt-ui/features": [
+        ["mqtt"],
+        ["alerts", "messages", "streams"],
+        ["findings"],
+        ["backup", "history"],
+        ["audit", "dashboard", "operations"],
+    ],
+    "mgmt-ui/features/messages": [["."], ["inbox"], ["replay", "search", "watch"], ["browse"]],
+    "mgmt-ui/rabbitmq": [["prometheus", "resources"]],
+    "mgmt-ui/http": [["listing", "server"], ["routing"], ["access"]],
+    "mgmt-ui/views": [["cluster", "directory"], ["services"], ["stats"]],
+    "mgmt-ui/base": [["assets", "body", "events"], ["http", "work"]],
     "mgmt-ui/cli": [
         ["."],
         ["commands"],
@@ -163,7 +172,7 @@ def main():
     graph, found, files = {}, [], 0
     for layer in LAYERS:
         for path in sorted((root / layer).rglob("*")):
-            if path.suffix in (".h", ".cc"):
+            if path.suffix in (".h", ".cc") and "node_modules" not in path.parts:
                 files += 1
                 found += violations(root, layer, path, graph)
     for tree, floors in FLOORS.items():

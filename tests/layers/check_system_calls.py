@@ -38,7 +38,8 @@ HARMLESS = {
 }
 # The processor itself has a clock and a source of randomness.
 PAST_THE_LIBRARY = re.compile(r"\b(asm|__asm__|__rdtscp?|_rdrand\w+|_rdseed\w+|__builtin_readcyclecounter)\b")
-SOURCES = ("amqp", "persistence", "broker", "mgmt-ui/api", "mgmt-ui/cli")
+SOURCES = ("amqp", "persistence", "broker",
+           *(f"mgmt-ui/{name}" for name in ("base", "cli", "features", "http", "node", "rabbitmq", "views")))
 
 
 def symbols(program: pathlib.Path, which: str) -> list[str]:

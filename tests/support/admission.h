@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "mgmt-ui/api/routing/api.h"
+#include "mgmt-ui/http/routing/api.h"
 
 namespace coney::management {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/json_argument.h"
 
 namespace coney::cli {

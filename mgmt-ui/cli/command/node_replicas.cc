@@ -5,7 +5,7 @@
 #include <ostream>
 #include <thread>
 
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/node_report.h"
 
 namespace coney::cli {

@@ -1,6 +1,6 @@
 #include "mgmt-ui/cli/command/stream_actions.h"
 
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 
 namespace coney::cli {
 

@@ -9,11 +9,11 @@
 
 #include "broker/model/arguments/resource_text.h"
 #include "broker/model/stats/replica_state.h"
-#include "mgmt-ui/api/backup/collector.h"
-#include "mgmt-ui/api/services/node_request.h"
 #include "mgmt-ui/cli/command/node_replicas.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
+#include "mgmt-ui/features/backup/collector.h"
+#include "mgmt-ui/views/services/node_request.h"
 
 // This process copies the files, so the backup belongs to its user and can go where the broker may
 // not write.

@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
-#include "mgmt-ui/api/backup/run.h"
-#include "mgmt-ui/api/findings/words.h"
 #include "mgmt-ui/cli/arguments/times.h"
 #include "mgmt-ui/cli/commands/commands.h"
+#include "mgmt-ui/features/backup/run.h"
+#include "mgmt-ui/features/findings/words.h"
 
 namespace coney::cli::backup_schedule {
 namespace {

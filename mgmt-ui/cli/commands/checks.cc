@@ -5,12 +5,12 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
-#include "mgmt-ui/api/http/request.h"
-#include "mgmt-ui/api/services/listener_names.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/node_replicas.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/wait_report.h"
 #include "mgmt-ui/cli/commands/commands.h"
+#include "mgmt-ui/views/services/listener_names.h"
 
 namespace coney::cli::checks {
 

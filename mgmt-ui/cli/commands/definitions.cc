@@ -9,7 +9,7 @@
 
 #include "broker/base/transport/file_descriptor.h"
 #include "broker/topology/definitions/definition_sources.h"
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/json_argument.h"
 #include "mgmt-ui/cli/command/waiting.h"
 #include "mgmt-ui/cli/commands/commands.h"

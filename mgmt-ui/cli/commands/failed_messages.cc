@@ -3,8 +3,8 @@
 
 #include <fstream>
 
-#include "mgmt-ui/api/http/base64.h"
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/base64.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/arguments/times.h"
 #include "mgmt-ui/cli/command/json_argument.h"
 #include "mgmt-ui/cli/command/replay_run.h"

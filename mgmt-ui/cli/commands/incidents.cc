@@ -1,7 +1,7 @@
 // The stored history, the audit log and the findings.
 #include <fmt/format.h>
 
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/arguments/times.h"
 #include "mgmt-ui/cli/commands/commands.h"
 

@@ -4,7 +4,7 @@
 #include <ostream>
 
 #include "broker/base/log/log_line.h"
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/node/event_reader.h"
 

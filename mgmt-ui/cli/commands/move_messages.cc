@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/waiting.h"
 #include "mgmt-ui/cli/commands/commands.h"
 

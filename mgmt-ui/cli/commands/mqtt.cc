@@ -1,7 +1,7 @@
 // Coney's own commands for MQTT's sessions and retained messages.
 #include <fmt/format.h>
 
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/listing.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/user_lookup.h"

@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/commands/commands.h"
 
 // A look at one message of a queue, which stays where it is.

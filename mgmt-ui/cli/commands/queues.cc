@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
 #include "broker/model/arguments/mqtt_queues.h"
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/listing.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/pid.h"

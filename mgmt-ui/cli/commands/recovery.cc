@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <ostream>
 
-#include "mgmt-ui/api/body/majority_loss.h"
+#include "mgmt-ui/base/body/majority_loss.h"
 #include "mgmt-ui/cli/command/columns.h"
 #include "mgmt-ui/cli/command/giving_up.h"
 #include "mgmt-ui/cli/command/node_report.h"

@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
 #include "broker/base/pattern/pattern.h"
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/member_change.h"
 #include "mgmt-ui/cli/command/node_report.h"
 #include "mgmt-ui/cli/command/stream_actions.h"

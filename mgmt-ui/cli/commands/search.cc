@@ -4,7 +4,7 @@
 #include <set>
 #include <thread>
 
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/http_action.h"
 #include "mgmt-ui/cli/command/message_text.h"
 #include "mgmt-ui/cli/commands/commands.h"

@@ -5,10 +5,10 @@
 #include <set>
 #include <thread>
 
-#include "mgmt-ui/api/watch/fields.h"
 #include "mgmt-ui/cli/arguments/times.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/output/cell_text.h"
+#include "mgmt-ui/features/messages/watch/fields.h"
 
 namespace coney::cli::watch {
 namespace {

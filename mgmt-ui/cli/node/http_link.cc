@@ -10,7 +10,7 @@
 #include <boost/beast/http/write.hpp>
 #include <sstream>
 
-#include "mgmt-ui/api/http/base64.h"
+#include "mgmt-ui/base/http/base64.h"
 #include "mgmt-ui/cli/node/node_socket.h"
 #include "mgmt-ui/cli/node/unreachable.h"
 

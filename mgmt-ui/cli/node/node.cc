@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "mgmt-ui/api/http/request.h"
-#include "mgmt-ui/api/services/node_request.h"
+#include "mgmt-ui/base/http/request.h"
+#include "mgmt-ui/views/services/node_request.h"
 
 namespace coney::cli {
 

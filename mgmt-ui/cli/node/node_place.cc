@@ -5,8 +5,8 @@
 #include <iostream>
 
 #include "broker/config/loader/config_loader.h"
-#include "mgmt-ui/api/http/request.h"
-#include "mgmt-ui/api/local/local_address.h"
+#include "mgmt-ui/base/http/request.h"
+#include "mgmt-ui/node/local/local_address.h"
 
 namespace coney::cli {
 namespace {

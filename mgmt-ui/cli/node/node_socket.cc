@@ -10,8 +10,8 @@
 #include <boost/beast/core/basic_stream.hpp>
 #include <cerrno>
 
-#include "mgmt-ui/api/local/local_address.h"
 #include "mgmt-ui/cli/node/unreachable.h"
+#include "mgmt-ui/node/local/local_address.h"
 
 namespace coney::cli {
 

@@ -2,7 +2,7 @@
 
 #include <ostream>
 
-#include "mgmt-ui/api/http/csv.h"
+#include "mgmt-ui/base/http/csv.h"
 #include "mgmt-ui/cli/output/cell_text.h"
 #include "mgmt-ui/cli/output/pretty_table.h"
 

@@ -6,7 +6,7 @@
 #include <random>
 
 #include "broker/config/config.h"
-#include "mgmt-ui/api/history/series.h"
+#include "mgmt-ui/features/history/series.h"
 #include "persistence/history/history_store.h"
 
 int main(int count, char** words) {

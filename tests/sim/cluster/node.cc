@@ -13,8 +13,8 @@
 #include "broker/base/log/log_redirect.h"
 #include "broker/config/loader/config_loader.h"
 #include "broker/server/restore.h"
-#include "mgmt-ui/api/node_process.h"
 #include "mgmt-ui/cli/cli.h"
+#include "mgmt-ui/node/node_process.h"
 
 namespace coney::sim::cluster {
 namespace {

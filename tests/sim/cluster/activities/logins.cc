@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "mgmt-ui/api/http/base64.h"
+#include "mgmt-ui/base/http/base64.h"
 #include "tests/sim/cluster/world.h"
 
 namespace coney::sim::cluster {

@@ -2,11 +2,11 @@
 
 #include <gmock/gmock.h>
 
-#include "mgmt-ui/api/cluster/shared_statistics.h"
-#include "mgmt-ui/api/findings/watches.h"
-#include "mgmt-ui/api/prometheus/metrics.h"
-#include "mgmt-ui/api/services/listener_names.h"
-#include "mgmt-ui/api/stats/statistics.h"
+#include "mgmt-ui/features/findings/watches.h"
+#include "mgmt-ui/rabbitmq/prometheus/metrics.h"
+#include "mgmt-ui/views/cluster/shared_statistics.h"
+#include "mgmt-ui/views/services/listener_names.h"
+#include "mgmt-ui/views/stats/statistics.h"
 #include "protocols/amqp10/writer.h"
 #include "tests/support/admission.h"
 #include "tests/unit/mgmt-ui/cli/cli_fixture.h"

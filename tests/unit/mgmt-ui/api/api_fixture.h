@@ -9,7 +9,7 @@
 #include <string>
 
 #include "broker/topology/commands.h"
-#include "mgmt-ui/api/routing/api.h"
+#include "mgmt-ui/http/routing/api.h"
 
 namespace coney::management {
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/assets/asset_answer.h"
+#include "mgmt-ui/base/assets/asset_answer.h"
 
 #include <gmock/gmock.h>
 

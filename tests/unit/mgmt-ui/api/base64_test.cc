@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/http/base64.h"
+#include "mgmt-ui/base/http/base64.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-#include "mgmt-ui/api/browse/browser.h"
-#include "mgmt-ui/api/browse/message_cursor.h"
+#include "mgmt-ui/features/messages/browse/browser.h"
+#include "mgmt-ui/features/messages/browse/message_cursor.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 // Browsing a queue, and deleting what matches. The queue is a list in memory here.

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/routing/change_log.h"
+#include "mgmt-ui/http/routing/change_log.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/access/forwarded_client.h"
+#include "mgmt-ui/http/access/forwarded_client.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/server/http_server.h"
+#include "mgmt-ui/http/server/http_server.h"
 
 #include <sys/socket.h>
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/events/json_delta.h"
+#include "mgmt-ui/base/events/json_delta.h"
 
 #include <gtest/gtest.h>
 

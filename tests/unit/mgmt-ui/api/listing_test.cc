@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/listing/listing.h"
+#include "mgmt-ui/http/listing/listing.h"
 
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 

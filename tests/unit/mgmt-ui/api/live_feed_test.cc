@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/events/live_feed.h"
+#include "mgmt-ui/base/events/live_feed.h"
 
 #include "tests/support/admission.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/access/login_sessions.h"
+#include "mgmt-ui/http/access/login_sessions.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 #include "tests/support/source_path.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 
-// mgmt-ui/api/openapi.json against the server: all endpoints are in it and no others, and they
+// mgmt-ui/openapi.json against the server: all endpoints are in it and no others, and they
 // answer as it says.
 
 namespace coney::management {
@@ -24,7 +24,7 @@ constexpr NamedMethod kMethods[] = {{Method::kGet, "get"},
 class OpenApiTest : public ApiTest {
  protected:
   OpenApiTest() {
-    std::ifstream file(test::source_path("mgmt-ui/api/openapi.json"));
+    std::ifstream file(test::source_path("mgmt-ui/openapi.json"));
     document_ = json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
   }
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/cluster/remote_log.h"
+#include "mgmt-ui/views/cluster/remote_log.h"
 
 #include <gtest/gtest.h>
 

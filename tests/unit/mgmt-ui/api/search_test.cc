@@ -2,10 +2,10 @@
 #define ZLIB_CONST
 #include <zlib.h>
 
-#include "mgmt-ui/api/browse/exact_headers.h"
-#include "mgmt-ui/api/browse/message_json.h"
-#include "mgmt-ui/api/browse/unpacked_body.h"
-#include "mgmt-ui/api/search/search_pace.h"
+#include "mgmt-ui/features/messages/browse/exact_headers.h"
+#include "mgmt-ui/features/messages/browse/message_json.h"
+#include "mgmt-ui/features/messages/browse/unpacked_body.h"
+#include "mgmt-ui/features/messages/search/search_pace.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 namespace coney::management::search_test {

@@ -6,7 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <charconv>
 
-#include "mgmt-ui/api/server/http_server.h"
+#include "mgmt-ui/http/server/http_server.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 namespace coney::management {

@@ -3,8 +3,8 @@
 
 #include <gmock/gmock.h>
 
-#include "mgmt-ui/api/prometheus/metrics.h"
-#include "mgmt-ui/api/stats/statistics.h"
+#include "mgmt-ui/rabbitmq/prometheus/metrics.h"
+#include "mgmt-ui/views/stats/statistics.h"
 #include "tests/support/admission.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 

@@ -2,10 +2,10 @@
 
 #include <gmock/gmock.h>
 
-#include "mgmt-ui/api/cluster/shared_statistics.h"
-#include "mgmt-ui/api/prometheus/metrics.h"
-#include "mgmt-ui/api/stats/statistics.h"
 #include "mgmt-ui/cli/arguments/times.h"
+#include "mgmt-ui/rabbitmq/prometheus/metrics.h"
+#include "mgmt-ui/views/cluster/shared_statistics.h"
+#include "mgmt-ui/views/stats/statistics.h"
 #include "tests/support/admission.h"
 #include "tests/unit/mgmt-ui/cli/cli_fixture.h"
 

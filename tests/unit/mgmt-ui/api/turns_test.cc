@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/server/turns.h"
+#include "mgmt-ui/http/server/turns.h"
 
 #include <gtest/gtest.h>
 

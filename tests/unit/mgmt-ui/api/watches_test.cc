@@ -1,7 +1,7 @@
-#include "mgmt-ui/api/watch/watches.h"
+#include "mgmt-ui/features/messages/watch/watches.h"
 
-#include "mgmt-ui/api/routing/passed_grants.h"
-#include "mgmt-ui/api/watch/tap.h"
+#include "mgmt-ui/features/messages/watch/tap.h"
+#include "mgmt-ui/http/routing/passed_grants.h"
 #include "persistence/fields.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 

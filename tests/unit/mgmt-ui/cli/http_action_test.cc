@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "mgmt-ui/api/http/request.h"
+#include "mgmt-ui/base/http/request.h"
 #include "tests/unit/mgmt-ui/cli/cli_fixture.h"
 
 // Commands that are one request: declaring over the API, and what others ask for.

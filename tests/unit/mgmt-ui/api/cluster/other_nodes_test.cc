@@ -1,6 +1,6 @@
 // The managements of two nodes, joined directly.
 
-#include "mgmt-ui/api/cluster/other_nodes.h"
+#include "mgmt-ui/views/cluster/other_nodes.h"
 
 #include <gtest/gtest.h>
 

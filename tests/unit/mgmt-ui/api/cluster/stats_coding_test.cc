@@ -1,6 +1,6 @@
 // The protocols of connections between nodes, also with release 0.3.0, which knows none.
 
-#include "mgmt-ui/api/cluster/stats_coding.h"
+#include "mgmt-ui/views/cluster/stats_coding.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/directory/directory.h"
+#include "mgmt-ui/views/directory/directory.h"
 
 #include <gtest/gtest.h>
 

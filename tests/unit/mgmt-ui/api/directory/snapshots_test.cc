@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/directory/snapshots.h"
+#include "mgmt-ui/views/directory/snapshots.h"
 
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 

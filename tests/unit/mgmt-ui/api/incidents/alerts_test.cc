@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
-#include "mgmt-ui/api/alerts/outbox_core.h"
-#include "mgmt-ui/api/alerts/payload.h"
+#include "mgmt-ui/features/alerts/outbox_core.h"
+#include "mgmt-ui/features/alerts/payload.h"
 #include "tests/unit/mgmt-ui/cli/cli_fixture.h"
 
 namespace coney::management::alerts {

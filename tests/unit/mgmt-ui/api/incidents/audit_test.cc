@@ -2,12 +2,12 @@
 
 #include <boost/json.hpp>
 
-#include "mgmt-ui/api/audit/audit_inbox.h"
-#include "mgmt-ui/api/audit/audit_json.h"
-#include "mgmt-ui/api/http/csv.h"
-#include "mgmt-ui/api/resources/resources.h"
-#include "mgmt-ui/api/routing/request_audit.h"
+#include "mgmt-ui/base/http/csv.h"
 #include "mgmt-ui/cli/arguments/times.h"
+#include "mgmt-ui/features/audit/audit_inbox.h"
+#include "mgmt-ui/features/audit/audit_json.h"
+#include "mgmt-ui/http/routing/request_audit.h"
+#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 namespace {

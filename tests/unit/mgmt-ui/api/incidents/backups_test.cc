@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
-#include "mgmt-ui/api/backup/schedule.h"
-#include "mgmt-ui/api/findings/of_backups.h"
+#include "mgmt-ui/features/backup/schedule.h"
+#include "mgmt-ui/features/findings/of_backups.h"
 
 namespace coney::management::backup {
 namespace {

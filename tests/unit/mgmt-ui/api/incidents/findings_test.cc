@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include "mgmt-ui/api/findings/of_queues.h"
+#include "mgmt-ui/features/findings/of_queues.h"
 #include "tests/support/source_path.h"
 
 namespace coney::management::findings {

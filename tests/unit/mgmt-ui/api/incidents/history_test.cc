@@ -2,8 +2,8 @@
 
 #include <boost/json.hpp>
 
-#include "mgmt-ui/api/history/history_json.h"
-#include "mgmt-ui/api/history/trend.h"
+#include "mgmt-ui/features/history/history_json.h"
+#include "mgmt-ui/features/history/trend.h"
 
 namespace coney::management {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "broker/model/message/message_draft.h"
 #include "broker/model/message/mqtt_trailer.h"
-#include "mgmt-ui/api/inbox/failure.h"
+#include "mgmt-ui/features/messages/inbox/failure.h"
 #include "protocols/mqtt/properties.h"
 #include "tests/fuzz/inbox_entry.h"
 #include "tests/support/source_path.h"

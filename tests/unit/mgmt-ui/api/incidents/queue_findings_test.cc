@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "mgmt-ui/api/findings/watches.h"
-#include "mgmt-ui/api/stats/statistics.h"
+#include "mgmt-ui/features/findings/watches.h"
+#include "mgmt-ui/views/stats/statistics.h"
 #include "tests/unit/mgmt-ui/cli/cli_fixture.h"
 
 namespace coney::management::queue_findings {

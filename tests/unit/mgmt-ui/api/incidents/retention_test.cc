@@ -5,8 +5,8 @@
 
 #include <deque>
 
-#include "mgmt-ui/api/findings/of_streams.h"
-#include "mgmt-ui/api/findings/stream_memory.h"
+#include "mgmt-ui/features/findings/of_streams.h"
+#include "mgmt-ui/features/findings/stream_memory.h"
 
 namespace coney::management::findings {
 namespace {

@@ -1,11 +1,11 @@
 // When streams are asked for their stored offsets, and who is shown the results.
 
-#include "mgmt-ui/api/findings/stream_watch.h"
+#include "mgmt-ui/features/findings/stream_watch.h"
 
 #include <gmock/gmock.h>
 
-#include "mgmt-ui/api/findings/row.h"
-#include "mgmt-ui/api/stats/statistics.h"
+#include "mgmt-ui/base/body/row.h"
+#include "mgmt-ui/views/stats/statistics.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 namespace coney::management::findings {

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/stats/details.h"
+#include "mgmt-ui/views/stats/details.h"
 
 #include <gtest/gtest.h>
 

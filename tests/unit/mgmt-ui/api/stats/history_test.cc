@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/stats/history.h"
+#include "mgmt-ui/views/stats/history.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/stats/stats_tables.h"
+#include "mgmt-ui/views/stats/stats_tables.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/stats/traffic_tables.h"
+#include "mgmt-ui/views/stats/traffic_tables.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/stats/unroutable_table.h"
+#include "mgmt-ui/views/stats/unroutable_table.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "mgmt-ui/api/work/mailbox.h"
+#include "mgmt-ui/base/work/mailbox.h"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include <string>
 #include <thread>
 
-#include "mgmt-ui/api/work/worker.h"
+#include "mgmt-ui/base/work/worker.h"
 
 namespace coney::management {
 namespace {

@@ -1,0 +1,64 @@
+#include "mgmt-ui/features/alerts/reporter_choice.h"
+
+#include "mgmt-ui/base/body/row.h"
+
+namespace coney::management::alerts {
+namespace {
+
+constexpr std::uint64_t kTicksPerQuestion = 3, kTicksOfSilence = 20;
+
+}  // namespace
+
+NodeRequest own_request(const std::vector<std::string>& path, Query query) {
+  Request request{
+      .path = {"api", "coney"}, .query = std::move(query), .peer = {.local_user = "reporter"}};
+  request.path.insert(request.path.end(), path.begin(), path.end());
+  return {std::move(request), "reporter", {}};
+}
+
+void ReporterChoice::tick() {
+  ++ticks_;
+  std::erase_if(peers_, [this](const auto& peer) {
+    return !catalog_.nodes().contains(peer.first) || !services_.is_connected(peer.first);
+  });
+  for (const auto& [number, node] : catalog_.nodes()) {
+    if (node->name == services_.config().node_name || !services_.is_connected(number)) continue;
+    Peer& peer = peers_[number];
+    if (ticks_ - peer.heard_at > kTicksOfSilence) peer.started_at.reset();
+    if (ticks_ < peer.ask_at) continue;
+    peer.ask_at = ticks_ + (peer.started_at ? kTicksPerQuestion : 1);
+    ask(number);
+  }
+}
+
+void ReporterChoice::ask(NodeNumber node) {
+  const auto take = [this, node](const std::optional<Answer>& answer) {
+    const auto found = peers_.find(node);
+    if (!answer || answer->status != 200 || found == peers_.end()) return;
+    boost::system::error_code ignored;
+    const boost::json::value body = boost::json::parse(answer->body, ignored);
+    const auto started_at = static_cast<std::int64_t>(findings::Row(body)["started_at"].number());
+    if (std::exchange(found->second.started_at, started_at) != started_at) ++arrivals_;
+    found->second.heard_at = ticks_;
+  };
+  services_.ask_node(node, own_request({"findings", "reporter"}), take);
+}
+
+std::optional<NodeNumber> ReporterChoice::other_reporter() const {
+  std::optional<NodeNumber> chosen;
+  std::pair<std::int64_t, std::string_view> first{started_at_, services_.config().node_name};
+  for (const auto& [number, peer] : peers_) {
+    if (!peer.started_at || !services_.is_connected(number)) continue;
+    const std::pair rank{*peer.started_at, catalog_.node_name(number)};
+    if (rank >= first) continue;
+    first = rank;
+    chosen = number;
+  }
+  return chosen;
+}
+
+bool ReporterChoice::has_majority() const {
+  return 2 * (peers_.size() + 1) > catalog_.nodes().size();
+}
+
+}  // namespace coney::management::alerts

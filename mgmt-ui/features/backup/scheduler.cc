@@ -1,0 +1,176 @@
+#include "mgmt-ui/features/backup/scheduler.h"
+
+#include <algorithm>
+
+#include "broker/topology/secret_parameters.h"
+#include "mgmt-ui/features/audit/audit_log.h"
+
+namespace coney::management::backup {
+namespace {
+
+namespace json = boost::json;
+using findings::Row;
+
+constexpr std::int64_t kShownRuns = 20;
+
+// A run from the future was dated by a wrong clock, and must not hold up the backups until then.
+std::optional<Run> latest_run(const std::vector<Run>& runs, std::int64_t now,
+                              bool (*suits)(const Run&)) {
+  constexpr std::int64_t kUsualSkew = 60'000;
+  std::optional<Run> latest;
+  for (const Run& run : runs) {
+    if (suits(run) && run.started <= now + kUsualSkew && (!latest || run.started > latest->started))
+      latest = run;
+  }
+  return latest;
+}
+
+bool is_of_schedule(const Run& run) {
+  return run.is_scheduled;
+}
+bool has_whole_cluster(const Run& run) {
+  return run.is_of_cluster && run.is_complete();
+}
+
+json::value row_or_null(const std::optional<Run>& run) {
+  return run ? json::value(run_row(*run)) : json::value();
+}
+
+// Frequent backups of single nodes must not hide those of the cluster.
+std::vector<AuditQuery> queries_of_runs() {
+  std::vector<AuditQuery> queries;
+  for (const char* result : {"completed", "incomplete", "failed", "deleted"})
+    queries.push_back({.limit = kShownRuns, .kinds = R"(["backup"])", .action = result});
+  queries.push_back(
+      {.limit = kShownRuns, .kinds = R"(["backup"])", .name = "cluster", .action = "completed"});
+  return queries;
+}
+
+std::vector<Run> runs_in(const AuditEntries& entries) {
+  std::vector<Run> runs;
+  for (const AuditEntry& entry : entries) {
+    if (entry.action == "deleted") continue;
+    boost::system::error_code ignored;
+    runs.push_back(run_of(Row(json::parse(entry.details, ignored))));
+    runs.back().is_deleted = std::ranges::any_of(entries, [&entry](const AuditEntry& other) {
+      return other.action == "deleted" && other.name == entry.name;
+    });
+  }
+  return runs;
+}
+
+}  // namespace
+
+std::string Scheduler::stored_schedule() const {
+  const auto found = catalog_.global_parameters().find(kBackupScheduleParameter);
+  return found == catalog_.global_parameters().end() ? "" : found->second->value;
+}
+
+// Imported definitions may have any value.
+std::optional<Schedule> Scheduler::schedule(Faults& faults) const {
+  const std::string text = stored_schedule();
+  if (text.empty()) return std::nullopt;
+  boost::system::error_code ignored;
+  Schedule found = read_schedule(json::parse(text, ignored), faults);
+  return faults.any() ? std::nullopt : std::optional(std::move(found));
+}
+
+// A node that has just started may not reach the node that is taking a backup yet.
+bool Scheduler::may_run() const {
+  constexpr std::int64_t kUntilLinked = 3;
+  return services_.has_current_definitions() &&
+         (catalog_.nodes().size() < 2 || ticks_ > kUntilLinked);
+}
+
+void Scheduler::report(const std::function<void(json::object)>& then) {
+  if (!services_.audit_log()) return then(status({}));
+  services_.audit_log()->find(queries_of_runs(),
+                              [this, then](const StorageResult<AuditEntries>& found) {
+                                then(status(runs_in(found ? *found : AuditEntries())));
+                              });
+}
+
+json::object Scheduler::status(std::vector<Run> runs) const {
+  if (runner_.last()) runs.push_back(*runner_.last());  // The audit log may not have it yet.
+  const auto key = [](const Run& run) { return std::tie(run.finished, run.started, run.node); };
+  std::ranges::stable_sort(runs, std::greater(), key);
+  runs.erase(std::unique(runs.begin(), runs.end(),
+                         [key](const Run& a, const Run& b) { return key(a) == key(b); }),
+             runs.end());
+  json::array rows;
+  for (const Run& run : runs) {
+    if (std::ssize(rows) != kShownRuns) rows.emplace_back(run_row(run));
+  }
+  Faults faults;
+  const auto plan = schedule(faults);
+  const std::int64_t now = services_.wall_milliseconds();
+  const auto last = latest_run(runs, now, is_of_schedule);
+  return {{"schedule", plan ? json::value(schedule_row(*plan)) : json::value()},
+          {"schedule_error", faults.any() ? faults.reason() : json::value()},
+          {"next", plan ? json::value(plan->next_start(last, now)) : json::value()},
+          {"may_run", may_run()},
+          {"running", row_or_null(runner_.running())},
+          {"last_scheduled", row_or_null(last)},
+          {"last_complete", row_or_null(latest_run(runs, now, has_whole_cluster))},
+          {"runs", std::move(rows)}};
+}
+
+Answer Scheduler::start_now(const ActorPtr& actor) {
+  Faults faults;
+  const auto plan = schedule(faults);
+  if (!plan)
+    return error_answer(409, "conflict", "There is no backup schedule to name a directory.");
+  if (runner_.running()) return backup_is_running();
+  runner_.start(*plan, actor);
+  return json_answer(json::object{{"node", services_.config().node_name}}, 202);
+}
+
+Answer backup_is_running() {
+  return error_answer(409, "conflict", "A backup is running.");
+}
+
+void Scheduler::tick() {
+  ++ticks_;
+  if (poll_ || runner_.running() || !may_run()) return;
+  const std::string stored = stored_schedule();
+  const bool has_changed = std::exchange(known_schedule_, stored) != stored;
+  if (!stored.empty() && (has_changed || ticks_ >= next_poll_)) poll_nodes();
+}
+
+void Scheduler::poll_nodes() {
+  const std::string& self = services_.config().node_name;
+  std::vector<std::string> nodes;
+  for (const auto& [number, node] : catalog_.nodes()) nodes.push_back(node->name);
+  if (nodes.empty()) nodes.push_back(self);
+  poll_ = Poll{nodes.size()};
+  for (bool goes_first = true; const std::string& node : nodes) {
+    goes_first = goes_first && node != self;
+    ask_about_backups(
+        services_, catalog_, node, {},
+        [this, goes_first](const std::optional<Answer>& answer) { hear(answer, goes_first); });
+  }
+}
+
+// A node that is down, or that runs an older version, has no say.
+void Scheduler::hear(const std::optional<Answer>& answer, bool goes_first) {
+  boost::system::error_code ignored;
+  const json::value body = answer ? json::parse(answer->body, ignored) : json::value();
+  const Row told(body);
+  poll_->yields |= told["running"].exists() || (goes_first && told["may_run"].is(true));
+  poll_->runs.push_back(run_of(told["last_scheduled"]));
+  if (--poll_->awaited == 0) decide(*std::exchange(poll_, std::nullopt));
+}
+
+void Scheduler::decide(const Poll& poll) {
+  constexpr std::int64_t kLongestRest = 60;  // Ticks. The clock may be corrected meanwhile.
+  Faults faults;
+  const auto plan = schedule(faults);
+  const std::int64_t now = services_.wall_milliseconds();
+  const std::int64_t wait =
+      plan ? plan->next_start(latest_run(poll.runs, now, is_of_schedule), now) - now : INT64_MAX;
+  next_poll_ = ticks_ + std::min(wait / 1000, kLongestRest);
+  if (wait == 0 && !poll.yields && !runner_.running() && may_run())
+    runner_.start(*plan, broker_actor());
+}
+
+}  // namespace coney::management::backup

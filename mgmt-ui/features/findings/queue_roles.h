@@ -1,0 +1,37 @@
+#pragma once
+// What the definitions of a vhost say about the part of each queue in the handling of failures. No
+// message is read, so all nodes agree, also after a restart. Used by the management's thread.
+
+#include <map>
+#include <set>
+
+#include "mgmt-ui/features/findings/queue_memory.h"
+#include "mgmt-ui/views/services/services.h"
+
+namespace coney::management::findings {
+
+// An object is valid until the catalog changes.
+class QueueRoles {
+ public:
+  QueueRoles(Services& services, const Catalog& catalog, const Vhost& vhost);
+
+  QueueRole role_of(const CatalogQueue& queue);
+  // All dead letters of the queue go to retry queues.
+  bool retries(const CatalogQueue& queue);
+
+ private:
+  using Queues = std::set<const CatalogQueue*>;
+  using Route = std::pair<std::string, std::optional<std::string>>;  // Exchange and routing key.
+
+  const Queues& targets_of(const CatalogQueue& source);
+  void add_bound_queues(const Exchange& first, Queues& queues) const;
+  bool passes_on(const CatalogQueue& queue);
+
+  Services& services_;
+  const Catalog& catalog_;
+  const Vhost& vhost_;
+  std::map<Route, Queues> targets_;
+  Queues after_failure_, after_delay_;
+};
+
+}  // namespace coney::management::findings

@@ -1,0 +1,105 @@
+#include "mgmt-ui/features/findings/unroutable_watch.h"
+
+#include "mgmt-ui/features/findings/frameworks.h"
+#include "mgmt-ui/features/findings/routes.h"
+#include "mgmt-ui/views/stats/statistics.h"
+
+namespace coney::management::findings {
+namespace {
+
+constexpr Millisecond kTimeToBind = 15'000, kUnroutableMatters = 600'000;
+
+void add_whole_row(UnroutableTable& table, const UnroutableTable::Row& row) {
+  table.add(row.sender, {row.messages.exchange, row.messages.routing_key}, row.first_at);
+  table.add(row.sender, row.messages, row.last_at);
+}
+
+// A connection is named "HOST:PORT -> HOST:PORT".
+std::shared_ptr<const ConnectionFacts> sender_of(Row row) {
+  auto sender = std::make_shared<ConnectionFacts>();
+  sender->name = row["connection"].text();
+  sender->user = row["user"].text();
+  sender->vhost = row["vhost"].text();
+  sender->peer_host = sender->name.substr(0, sender->name.rfind(':', sender->name.find(' ')));
+  auto properties = std::make_shared<amqp::Table>();
+  properties->set("connection_name", amqp::Value::text(row["user_provided_name"].text()));
+  sender->client_properties = std::move(properties);
+  return sender;
+}
+
+}  // namespace
+
+void UnroutableWatch::tick() {
+  constexpr Millisecond kTimeToInherit = 30'000;
+  const Statistics& statistics = services_.statistics();
+  if (!has_inherited_ && statistics.uptime() < kTimeToInherit) ask_for_earlier_rows();
+  inherited_.forget_old(statistics.now());
+  UnroutableTable all = inherited_;
+  for (const auto& [key, row] : statistics.tables().unroutable().rows()) add_whole_row(all, row);
+  auto before = std::exchange(bound_at_, {});
+  suspected_ = {};
+  for (const auto& [key, row] : all.rows()) {
+    if (row.last_at + kUnroutableMatters <= statistics.now()) continue;
+    Millisecond& bound_at = bound_at_[key] = before[key];
+    if (is_unbound(row, bound_at)) add_whole_row(suspected_, row);
+  }
+  time_exchanges();
+}
+
+// The grace is the exchange's, because keys that never repeat soon leave the table.
+void UnroutableWatch::time_exchanges() {
+  const Millisecond now = services_.statistics().now();
+  const Millisecond grace = kTimeToBind + outages_.extra_grace();
+  auto before = std::exchange(exchanges_, {});
+  reported_ = {};
+  for (const auto& [key, row] : suspected_.rows()) {
+    const std::pair name(row.sender->vhost, row.messages.exchange);
+    Lasting& unbound = exchanges_.try_emplace(name, before[name]).first->second;
+    if (!unbound.has_begun()) unbound.update(true, row.last_at, grace);
+    unbound.update(true, now, grace);
+    if (unbound.is_due()) add_whole_row(reported_, row);
+  }
+}
+
+bool UnroutableWatch::is_unbound(const UnroutableTable::Row& row, Millisecond& bound_at) {
+  const Vhost* vhost = catalog_.find_vhost(row.sender->vhost);
+  const Exchange* exchange = vhost ? vhost->find_exchange(row.messages.exchange) : nullptr;
+  if (!exchange || may_go_unrouted(*vhost, row.messages, *row.sender) ||
+      !queues_for_key(services_, catalog_, *vhost, *exchange, row.messages.routing_key).empty())
+    bound_at = services_.statistics().now();
+  return row.last_at > bound_at;
+}
+
+void UnroutableWatch::ask_for_earlier_rows() {
+  const NodeRequest request{{.path = {"api", "coney", "unroutable"},
+                             .query = {{"stage", "suspected"}},
+                             .peer = {.local_user = "findings"}},
+                            "findings",
+                            {"administrator"}};
+  for (const auto& [number, node] : catalog_.nodes()) {
+    if (node->name == services_.config().node_name) continue;
+    services_.ask_node(number, request, [this](const std::optional<Answer>& answer) {
+      if (!answer || answer->status != 200 || std::exchange(has_inherited_, true)) return;
+      boost::system::error_code ignored;
+      const boost::json::value rows = boost::json::parse(answer->body, ignored);
+      for (const Row& row : Row(rows).items()) inherit(row);
+    });
+  }
+}
+
+void UnroutableWatch::inherit(Row row) {
+  const Statistics& statistics = services_.statistics();
+  const auto number = [row](const char* key) {
+    return static_cast<std::uint64_t>(std::clamp(row[key].number(), 0.0, 1e18));
+  };
+  const auto time = [&](const char* key) {
+    return std::min(statistics.now(), number(key) - statistics.clock_was_set());
+  };
+  add_whole_row(inherited_, {{row["exchange"].text(), row["routing_key"].text(), number("returned"),
+                              number("dropped")},
+                             sender_of(row),
+                             time("first_at"),
+                             time("last_at")});
+}
+
+}  // namespace coney::management::findings

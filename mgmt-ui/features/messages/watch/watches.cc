@@ -1,0 +1,122 @@
+#include "mgmt-ui/features/messages/watch/watches.h"
+
+#include "broker/shard/shard.h"
+#include "mgmt-ui/features/messages/watch/fields.h"
+#include "mgmt-ui/features/messages/watch/report.h"
+#include "mgmt-ui/features/messages/watch/tap.h"
+#include "mgmt-ui/http/routing/forwarding.h"
+
+namespace coney::management::watch {
+namespace {
+
+bool is_running(const WatchPtr& watch) {
+  return watch->recording.runs(Recording::Clock::now());
+}
+
+// It has the remaining time instead of the end, because the clocks of nodes may differ.
+NodeRequest offer_of(const Watch& watch, bool is_late) {
+  NodeRequest offer = watch.request;
+  offer.request.query = {{"id", watch.id},
+                         {"started_at", std::to_string(watch.started_at)},
+                         {"remaining_ms", std::to_string(remaining_milliseconds(watch))},
+                         {"late", is_late ? "true" : "false"}};
+  return offer;
+}
+
+}  // namespace
+
+std::vector<WatchPtr> Watches::running() const {
+  std::vector<WatchPtr> found;
+  std::ranges::copy_if(all_, std::back_inserter(found), is_running);
+  return found;
+}
+
+bool Watches::has_room_for(const std::string& user) const {
+  std::vector<WatchPtr> found = running();
+  if (found.size() >= kMostKept) return false;
+  std::erase_if(found, [&user](const WatchPtr& watch) { return watch->owner.user() != user; });
+  return found.size() < kMostRunningOfUser;
+}
+
+void Watches::add(WatchPtr watch) {
+  assert(has_room_for(watch->owner.user()));
+  if (all_.size() == kMostKept) all_.erase(std::ranges::find_if_not(all_, is_running));
+  all_.push_back(std::move(watch));
+  set_taps();
+}
+
+void Watches::set_taps() {
+  std::vector<WatchPtr> wanted = running();
+  if (wanted == tapped_) return;
+  tapped_ = std::move(wanted);
+  for (Shard* shard : shards_) {
+    shard->deliver_task([shard, watches = tapped_] {
+      shard->set_tap(watches.empty()
+                         ? nullptr
+                         : std::make_shared<Tap>(shard->catalog(), shard->config(), watches));
+    });
+  }
+}
+
+void Watches::tick() {
+  std::erase_if(all_, [](const WatchPtr& watch) {
+    return Recording::Clock::now() > watch->recording.ends_at() + kKeptFor;
+  });
+  set_taps();
+  for (const WatchPtr& watch : tapped_) {
+    for (const NodeNumber node : other_nodes()) compare_with(node, watch);
+  }
+}
+
+void Watches::see(const Call& call, MessageStep step, const MessageRef& message) {
+  const auto* watches = call.services.component<Watches>();
+  if (!watches) return;
+  step.vhost = call.name("vhost");
+  step.client = MessageStep::Client{call.caller.name, "HTTP", call.request.peer.address};
+  Tap(call.catalog(), call.config(), watches->tapped_).see(step, {&message, 1});
+}
+
+// ---- other nodes ----
+
+std::vector<NodeNumber> Watches::other_nodes() const {
+  std::vector<NodeNumber> numbers;
+  for (const auto& [number, node] : catalog_.nodes()) {
+    if (node->name != services_.config().node_name) numbers.push_back(number);
+  }
+  return numbers;
+}
+
+void Watches::spread(const Watch& watch, const std::function<void()>& then) {
+  constexpr std::chrono::seconds kPatience{3};
+  const std::vector<NodeNumber> nodes = other_nodes();
+  if (nodes.empty()) return then();
+  const auto awaited = std::make_shared<std::size_t>(nodes.size());
+  for (const NodeNumber node : nodes) {
+    services_.ask_node(node, offer_of(watch, false), [awaited, then](const std::optional<Answer>&) {
+      if (*awaited != 0 && --*awaited == 0) then();
+    });
+  }
+  services_.run_after(kPatience, [awaited, then] {
+    if (std::exchange(*awaited, 0) != 0) then();
+  });
+}
+
+// A node of a release without watches answers with 404, and is left alone.
+void Watches::compare_with(NodeNumber node, const WatchPtr& watch) {
+  const NodeRequest& start = watch->request;
+  const NodeRequest list{
+      {.path = start.request.path, .peer = start.request.peer}, start.user, start.tags};
+  services_.ask_node(node, list, [this, node, watch](const std::optional<Answer>& answer) {
+    if (!answer || answer->status != 200 || !is_running(watch)) return;
+    boost::system::error_code ignored;
+    for (const auto& part : rows_in({{node, boost::json::parse(answer->body, ignored)}})) {
+      if (text_at(part, "id") != watch->id) continue;
+      const Recording::State state = state_of(part);
+      if (state != Recording::State::kRunning) watch->recording.end(state, Recording::Clock::now());
+      return;
+    }
+    services_.ask_node(node, offer_of(*watch, true), [](const std::optional<Answer>&) {});
+  });
+}
+
+}  // namespace coney::management::watch
