@@ -28,14 +28,20 @@ def lines(*command: str) -> list[str]:
     return subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True).stdout.splitlines()
 
 
+def exempt_files() -> set[str]:
+    """The files of FIRST under all their names. Each move is followed, because a file may have changed much since."""
+    names = set(lines("git", "ls-tree", "-r", "--name-only", FIRST))
+    for move in lines("git", "log", "--reverse", "--format=", "--name-status", "--diff-filter=R", "--find-renames",
+                      "-l0", f"{FIRST}.."):
+        _, old, new = move.split("\t")
+        if old in names:
+            names.add(new)
+    return names
+
+
 def new_files() -> list[str]:
-    added = lines("git", "diff", "--name-only", "--diff-filter=A", "--find-renames", FIRST)
-    added += lines("git", "ls-files", "--others", "--exclude-standard")
-    # Git does not recognise a file that has changed much and has then moved into a subfolder.
-    old = set(lines("git", "ls-tree", "-r", "--name-only", FIRST))
-    moved = {name for name in added if name.endswith((".h", ".cc"))
-             and re.sub(r"/[^/]+(/[^/]+)$", r"\1", name) in old - {name}}
-    return sorted({name for name in added if (ROOT / name).is_file()} - moved)
+    names = lines("git", "ls-files", "--cached", "--others", "--exclude-standard")
+    return sorted({name for name in names if (ROOT / name).is_file()} - exempt_files())
 
 
 def changed_since(commit: str) -> set[str]:
