@@ -285,7 +285,7 @@ void ClientConnection::watch_rights() {
   constexpr auto kGrantsLast = std::chrono::seconds(60);
   const auto& expires_at = identity_.principal.expires_at;
   if (expires_at && shard_->server().wall_clock() >= *expires_at)
-    return force_close("credential expired");
+    return force_close("credential expired", ErrorKind::kCredentialExpired);
   // Connections take turns, so that they do not all ask their backend at once.
   constexpr auto kTicks = static_cast<TickCount>(kGrantsLast / Shard::kTickInterval);
   if ((shard_->ticks() + id_.slot) % kTicks != 0) return;

@@ -44,7 +44,7 @@ class ClientConnection : public ShardClient {
   void flush() final;
   void tick(Shard::Clock::time_point now) final;
   void shut_down() final;
-  void force_close(std::string reason) override;
+  void force_close(std::string reason, ErrorKind kind = ErrorKind::kOther) override;
   void report(std::vector<StatsEvent>& events) final;
   bool may_move() const override {
     return takes_messages() && requests_.empty() && !holds_frames() && !is_input_held_;

@@ -65,15 +65,15 @@ void ClientConnection::close(ProtocolError error) {
 
 void ClientConnection::shut_down() {
   if (state_ == State::kRunning) {
-    force_close("broker forced connection closure with reason 'shutdown'");
+    force_close("broker forced connection closure with reason 'shutdown'", ErrorKind::kShutdown);
   } else if (state_ != State::kClosing) {
     drop("");
   }
 }
 
-void ClientConnection::force_close(std::string reason) {
+void ClientConnection::force_close(std::string reason, ErrorKind kind) {
   if (state_ != State::kRunning) return;
-  close(connection_error(ReplyCode::kConnectionForced, std::move(reason)));
+  close(connection_error(ReplyCode::kConnectionForced, std::move(reason), kind));
   go_on();  // To the client's answer, also if reading had stopped.
 }
 

@@ -179,11 +179,12 @@ struct AcceptedMail {
   int socket = -1;             // owned by the mail
   std::uint32_t listener = 0;  // index into the server's listeners
 };
-// Close it with 320 CONNECTION_FORCED and this reason. Another node may be sent this mail if it
-// has link_version::kMqtt.
+// Closes the connection with 320 CONNECTION_FORCED and this reason. Another node is sent this mail
+// only for kTakenOver, and only if it has the version of the client's protocol.
 struct CloseConnectionMail {
   ConnectionId connection;
   std::string reason;
+  ErrorKind kind = ErrorKind::kOther;
 };
 // What the server has to do on the shard's thread, such as closing what listens there.
 struct TaskMail {

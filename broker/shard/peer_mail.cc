@@ -191,6 +191,9 @@ template <typename Kind>
 void visit_parts(auto& fields, Part<CloseConnectionMail> auto& one) {
   fields(one.connection);
   fields(one.reason);
+  // No other kind crosses a link, so the kind is not encoded.
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(one)>>)
+    one.kind = ErrorKind::kTakenOver;
 }
 
 void visit_parts(auto& fields, Part<AnnotatedSettleMail> auto& one) {

@@ -26,7 +26,7 @@ class ShardClient : public QueueClient, public SocketHandler {
   virtual void tick(std::chrono::steady_clock::time_point now) = 0;
   virtual void shut_down() = 0;  // 320 CONNECTION_FORCED
   // Closes an open connection with the same code.
-  virtual void force_close(std::string reason) = 0;
+  virtual void force_close(std::string reason, ErrorKind kind = ErrorKind::kOther) = 0;
   virtual void on_vhost_deleted(const std::string& vhost) = 0;
   virtual void on_user_deleted(const std::string& user) = 0;
   virtual void on_stream_deleted() {}  // The catalog has lost some stream.

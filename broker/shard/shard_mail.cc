@@ -182,7 +182,7 @@ struct Shard::MailHandler {
   void operator()(AcceptedMail& mail) { shard.connections().accept(mail); }
   void operator()(CloseConnectionMail& mail) {
     if (ShardClient* client = shard.connections().find(mail.connection)) {
-      client->force_close(std::move(mail.reason));
+      client->force_close(std::move(mail.reason), mail.kind);
     }
   }
   void operator()(TaskMail& mail) { mail.task(); }

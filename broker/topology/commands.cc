@@ -142,7 +142,8 @@ TopologyAnswer Execution::operator()(const DeclareQueue& command) {
     return failed(channel_error(ReplyCode::kPreconditionFailed,
                                 "cannot declare queue '" + record.name +
                                     "': queue limit in vhost '" + record.vhost + "' (" +
-                                    std::to_string(*limit) + ") is reached"));
+                                    std::to_string(*limit) + ") is reached",
+                                ErrorKind::kQueueLimit));
   }
   state_.apply(QueuePut{share(record), state_.slots().allocate(command.near), command.owner});
   return {};

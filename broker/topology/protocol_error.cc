@@ -75,8 +75,8 @@ ProtocolError channel_error(ReplyCode code, std::string text, ErrorKind kind) {
   return {code, std::move(text), false, {}, kind};
 }
 
-ProtocolError connection_error(ReplyCode code, std::string text) {
-  return {code, std::move(text), true, {}};
+ProtocolError connection_error(ReplyCode code, std::string text, ErrorKind kind) {
+  return {code, std::move(text), true, {}, kind};
 }
 
 ProtocolError permission_error(std::string text) {
@@ -91,7 +91,11 @@ ProtocolError undecodable(amqp::DecodeError error, const amqp::MethodInfo& metho
 }
 
 ProtocolError from_fault(const ArgumentFault& fault) {
-  return {static_cast<ReplyCode>(fault.reply_code), fault.text, fault.closes_connection, {}};
+  return {static_cast<ReplyCode>(fault.reply_code),
+          fault.text,
+          fault.closes_connection,
+          {},
+          fault.kind};
 }
 
 }  // namespace coney

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "amqp/field.h"
+#include "broker/base/error_kind.h"
 #include "broker/model/arguments/argument_fault.h"
 
 namespace coney {
@@ -32,20 +33,14 @@ enum class ReplyCode : std::uint16_t {
   kInternalError = 541,
 };
 
-// Tells apart errors that share a reply code, for protocols that answer them differently.
-enum class ErrorKind : std::uint8_t {
-  kOther,         // The reply code says all that is known.
-  kNoPermission,  // With kAccessRefused: the user lacks a permission. Another user may succeed.
-  kNoQueue,       // With kNotFound: the queue does not exist.
-  kNoLeader,      // With kNotFound: the queue exists, but its leader or home node does not answer.
-};
-
 struct ProtocolError {
   ReplyCode code{};
   std::string text;                // Follows "NAME - ". If it is empty, only the name is sent.
   bool closes_connection = false;  // Otherwise the error closes the channel.
   amqp::MethodId method;           // The method that failed; 0,0 if there is none.
   ErrorKind kind = ErrorKind::kOther;
+  // If the client's protocol has a name of its own for the error, the text begins with it and ": ".
+  std::string own_name{};
 };
 
 // "NOT_FOUND - no queue 'q' in vhost '/'"
@@ -57,7 +52,8 @@ std::string reply_text(const ProtocolError& error);
 std::string frame_text(std::uint8_t type, std::string_view payload);
 
 ProtocolError channel_error(ReplyCode code, std::string text, ErrorKind kind = ErrorKind::kOther);
-ProtocolError connection_error(ReplyCode code, std::string text);
+ProtocolError connection_error(ReplyCode code, std::string text,
+                               ErrorKind kind = ErrorKind::kOther);
 ProtocolError permission_error(std::string text);
 // The error for malformed arguments of a method of class connection. It does not quote the
 // arguments, because some contain a password.

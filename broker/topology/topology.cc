@@ -409,7 +409,8 @@ void Topology::Thread::advance(ChangeLog::Outcome outcome) {
                          "the change could not be stored: earlier changes are not stored yet");
   } else if (outcome == kNoMajority) {
     state_.rollback();
-    failure = connection_error(ReplyCode::kInternalError, "the metadata store operation timed out");
+    failure = connection_error(ReplyCode::kInternalError, "the metadata store operation timed out",
+                               ErrorKind::kNoMajority);
   } else if (const auto failed = state_.commit(log_->entry())) {
     log_->refused();
     failure = not_stored(*failed);

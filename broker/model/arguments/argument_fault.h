@@ -9,17 +9,28 @@
 #include <string>
 #include <utility>
 
+#include "broker/base/error_kind.h"
+
 namespace coney {
 
 struct ArgumentFault {
   std::uint16_t reply_code = 0;
   std::string text;
   bool closes_connection = false;
-  bool operator==(const ArgumentFault&) const = default;
+  ErrorKind kind = ErrorKind::kOther;
+  // Compares what the client is told.
+  bool operator==(const ArgumentFault& other) const {
+    return reply_code == other.reply_code && text == other.text &&
+           closes_connection == other.closes_connection;
+  }
 };
 
 inline ArgumentFault precondition_failed(std::string text) {
   return {406, std::move(text), false};
+}
+
+inline ArgumentFault bad_argument(std::string text) {
+  return {406, std::move(text), false, ErrorKind::kBadArgument};
 }
 
 inline ArgumentFault not_implemented(std::string text) {

@@ -28,8 +28,7 @@ std::optional<ArgumentFault> check_deduplication(const amqp::Table& arguments,
                                                  const std::string& resource) {
   if (!deduplication_of(arguments)) return std::nullopt;
   const auto invalid = [&resource](const std::string& key, const std::string& expected) {
-    return precondition_failed("invalid arg '" + key + "' for " + resource + ": expected " +
-                               expected);
+    return bad_argument("invalid arg '" + key + "' for " + resource + ": expected " + expected);
   };
   const amqp::Value* header = arguments.find("x-deduplication-header");
   if (header && !header->as_string()) return invalid("x-deduplication-header", "a string");

@@ -19,7 +19,7 @@ ArgumentFault inequivalent(const std::string& subject, std::string_view key,
                            std::string_view received, std::string_view current) {
   std::string text = "inequivalent arg '";
   text.append(key).append("' for ").append(subject).append(": received ").append(received);
-  return precondition_failed(text.append(" but current is ").append(current));
+  return bad_argument(text.append(" but current is ").append(current));
 }
 
 std::optional<ArgumentFault> compare_flag(const std::string& subject, std::string_view key,

@@ -44,16 +44,16 @@ std::optional<ArgumentFault> check_value(const QueueDeclaration& declaration,
   if (!value) return std::nullopt;
   auto reason = row.check(*value, declaration.arguments);
   if (!reason) return std::nullopt;
-  return precondition_failed("invalid arg '" + std::string(row.key) + "' for " +
-                             text_of(declaration) + ": " + *reason);
+  return bad_argument("invalid arg '" + std::string(row.key) + "' for " + text_of(declaration) +
+                      ": " + *reason);
 }
 
 std::optional<ArgumentFault> check_keys(const QueueDeclaration& declaration, QueueType type) {
   for (const auto& [key, value] : declaration.arguments) {
     const QueueArgumentRow* row = find_queue_argument(key);
     if (!row || row->known_to(type)) continue;
-    return precondition_failed("invalid arg '" + key + "' for " + text_of(declaration) +
-                               " of queue type " + std::string(queue_type_module(type)));
+    return bad_argument("invalid arg '" + key + "' for " + text_of(declaration) +
+                        " of queue type " + std::string(queue_type_module(type)));
   }
   return std::nullopt;
 }

@@ -40,8 +40,8 @@ std::optional<ArgumentFault> check_deduplication_declare(const amqp::Table& exch
   if (exchange_arguments.find("x-cache-persistence") != nullptr &&
       !has_persistence(exchange_arguments, "memory") &&
       !asks_for_cache_on_disk(exchange_arguments)) {
-    return precondition_failed("invalid arg 'x-cache-persistence' for " + resource +
-                               ": expected 'memory' or 'disk'");
+    return bad_argument("invalid arg 'x-cache-persistence' for " + resource +
+                        ": expected 'memory' or 'disk'");
   }
   return check_deduplication(normalized(exchange_arguments), resource);
 }

@@ -51,7 +51,8 @@ amqp10::Error Amqp10Error::on_wire(std::uint32_t max_frame_size) const {
 // RabbitMQ's clients expect its conditions for a connection that the broker closes.
 Amqp10Error to_amqp10_error(const ProtocolError& error) {
   if (error.code == ReplyCode::kConnectionForced) {
-    if (error.text == "credential expired") return {condition::kUnauthorizedAccess, error.text};
+    if (error.kind == ErrorKind::kCredentialExpired)
+      return {condition::kUnauthorizedAccess, error.text};
     return {condition::kInternalError, "Connection forced: \"" + error.text + "\""};
   }
   const auto* row = std::ranges::find(kConditions, error.code, &ConditionRow::code);

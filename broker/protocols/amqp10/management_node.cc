@@ -64,9 +64,8 @@ void put_token(const CallPtr& call, const ManagementNode::RenewToken& renew) {
 
 // ---- errors ----
 
-// The errors of 0-9-1 have fewer codes than RabbitMQ has statuses, so their texts count too.
+// The errors of 0-9-1 have fewer codes than RabbitMQ has statuses, so their kinds count too.
 std::optional<Status> status_of(const ProtocolError& error, const Route& route) {
-  const std::string& text = error.text;
   switch (error.code) {
     case ReplyCode::kAccessRefused:
       if (is_missing_permission(error)) return std::nullopt;
@@ -75,13 +74,11 @@ std::optional<Status> status_of(const ProtocolError& error, const Route& route) 
       if (route.handle == get_queue && error.kind == ErrorKind::kNoQueue) return Status::kNotFound;
       return route.handle == remove_messages ? Status::kNotFound : Status::kBadRequest;
     case ReplyCode::kPreconditionFailed:
-      if (text.starts_with("cannot declare queue ")) return Status::kForbidden;
+      if (error.kind == ErrorKind::kQueueLimit) return Status::kForbidden;
       if (route.handle == post_binding) return Status::kBadRequest;
-      return text.starts_with("inequivalent arg ") || text.starts_with("invalid arg ")
-                 ? Status::kConflict
-                 : Status::kBadRequest;
+      return error.kind == ErrorKind::kBadArgument ? Status::kConflict : Status::kBadRequest;
     case ReplyCode::kInternalError:
-      return text.empty() ? Status::kBadRequest : Status::kUnavailable;
+      return error.text.empty() ? Status::kBadRequest : Status::kUnavailable;
     case ReplyCode::kResourceLocked:
     case ReplyCode::kCommandInvalid:
     case ReplyCode::kNotImplemented:

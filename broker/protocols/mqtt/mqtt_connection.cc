@@ -21,8 +21,8 @@ using mqtt::Reason;
 Reason reason_for(const ProtocolError& error) {
   switch (error.code) {
     case ReplyCode::kConnectionForced:
-      return error.text == kTakenOver             ? Reason::kSessionTakenOver
-             : error.text.ends_with("'shutdown'") ? Reason::kServerShuttingDown
+      return error.kind == ErrorKind::kTakenOver  ? Reason::kSessionTakenOver
+             : error.kind == ErrorKind::kShutdown ? Reason::kServerShuttingDown
                                                   : Reason::kAdministrativeAction;
     case ReplyCode::kAccessRefused:
       return Reason::kNotAuthorized;
@@ -193,10 +193,10 @@ void MqttConnection::disconnect(Reason reason, std::string_view text) {
   close(connection_error(code_for(reason), std::string(text)));
 }
 
-void MqttConnection::force_close(std::string reason) {
+void MqttConnection::force_close(std::string reason, ErrorKind kind) {
   constexpr unsigned kTries = 20;
-  if (reason == kTakenOver && has_will()) return give_way(kTries);
-  ClientConnection::force_close(std::move(reason));
+  if (kind == ErrorKind::kTakenOver && has_will()) return give_way(kTries);
+  ClientConnection::force_close(std::move(reason), kind);
 }
 
 bool MqttConnection::has_will() {
@@ -210,7 +210,7 @@ void MqttConnection::give_way(unsigned tries) {
     if (its_shard.connections().find(id) != this) return;
     if (may_parse()) on_readable();
     if (has_will() && !may_parse() && tries != 0) return give_way(tries - 1);
-    ClientConnection::force_close(std::string(kTakenOver));
+    ClientConnection::force_close(std::string(kTakenOver), ErrorKind::kTakenOver);
   };
   shard().run_after(std::chrono::milliseconds(may_parse() ? 0 : 5), read_and_close);
 }

@@ -24,7 +24,7 @@ class MqttConnection final : public ClientConnection {
 
   // The answers of the MqttService come to this shard.
   bool may_move() const override { return false; }
-  void force_close(std::string reason) override;
+  void force_close(std::string reason, ErrorKind kind = ErrorKind::kOther) override;
 
   // ---- for the session ----
   // REQUIRES: CONNECT has named one.

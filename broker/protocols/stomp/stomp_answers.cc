@@ -79,16 +79,16 @@ bool StompAnswers::is_full() const {
 
 // ---- errors ----
 
-// The shared layer never reports kCommandInvalid, so that code marks the errors of STOMP.
 ProtocolError to_protocol_error(const stomp::Error& error) {
-  assert(error.message.find(':') == std::string::npos);
-  return connection_error(ReplyCode::kCommandInvalid, error.message + ": " + error.detail);
+  ProtocolError converted =
+      connection_error(ReplyCode::kCommandInvalid, error.message + ": " + error.detail);
+  converted.own_name = error.message;
+  return converted;
 }
 
 stomp::Error to_stomp_error(const ProtocolError& error) {
-  const std::size_t colon = error.text.find(": ");
-  if (error.code == ReplyCode::kCommandInvalid && colon != std::string::npos)
-    return {error.text.substr(0, colon), error.text.substr(colon + 2)};
+  if (!error.own_name.empty())
+    return {error.own_name, error.text.substr(error.own_name.size() + 2)};
   std::string detail = whole_reply_text(error);
   std::string name = detail.substr(0, detail.find(' '));
   for (char& letter : name) letter = letter == '_' ? letter : static_cast<char>(letter - 'A' + 'a');

@@ -44,7 +44,7 @@ Answer outcome_of_all(const TopologyAnswers& answers) {
   if (failed == answers.end()) return no_content();
   // The topology has RabbitMQ's words for the loss of the majority.
   TopologyAnswer shown = *failed;
-  if (shown.error && shown.error->text.ends_with("the metadata store operation timed out"))
+  if (shown.error && shown.error->kind == ErrorKind::kNoMajority)
     shown.error->text += "; a majority of the cluster's nodes cannot be reached";
   return refusal_answer(shown);
 }

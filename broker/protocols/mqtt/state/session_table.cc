@@ -54,7 +54,8 @@ void SessionTable::close_connection(const SessionRecord& record) const {
     if (!versions_of(shard.server().cluster.links).has(record.node, link_version::kMqtt)) return;
   }
   if (shard.exists(connection.shard))
-    shard.post(connection.shard, CloseConnectionMail{connection, std::string(kTakenOver)});
+    shard.post(connection.shard,
+               CloseConnectionMail{connection, std::string(kTakenOver), ErrorKind::kTakenOver});
 }
 
 std::function<void()> SessionTable::if_alive(std::function<void()> step) const {
