@@ -63,6 +63,20 @@ class ClientRequests {
     is_joining_ = false;
     return !is_put_off_;
   }
+  // For a request that can never join. If commands are in flight, this stops the parsing until
+  // they are answered, and returns true.
+  bool waits_for_commands() {
+    if (!has_commands()) return false;
+    is_put_off_ = true;
+    return true;
+  }
+  // The same for a protocol that handles one request at a time, and so also waits for slow queues.
+  bool waits_for_earlier_requests() {
+    if (waits_for_commands()) return true;
+    if (!awaited_.has_suspended()) return false;
+    awaited_.block_until_tick();
+    return true;
+  }
   bool is_joining() const { return is_joining_; }
   // Within join_commands(), puts the client's request off and returns true.
   bool put_off() {

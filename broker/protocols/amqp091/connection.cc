@@ -67,10 +67,7 @@ std::size_t Connection::take_one(std::string_view bytes) {
       return 0;
     case amqp::FrameStatus::kTooLarge:
     case amqp::FrameStatus::kBadEnd:
-      if (requests().has_commands()) {
-        requests().join_commands(false, [] {});  // Their answers come before the error.
-        return 0;
-      }
+      if (requests().waits_for_commands()) return 0;  // Their answers come before the error.
       handle_fault(read);
       return bytes.size();
   }

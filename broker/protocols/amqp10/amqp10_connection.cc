@@ -131,8 +131,8 @@ bool Amqp10Connection::take_frame(const amqp10::Frame& frame) {
     close_with({condition::kDecodeError, "a frame has no valid performative"});
     return true;
   }
-  if (requests().has_commands()) [[unlikely]]
-    return requests().join_commands(false, [] {});
+  if (requests().waits_for_commands()) [[unlikely]]
+    return false;
   if (requests().awaited().has_suspended()) [[unlikely]] {
     const bool is_close = body->performative == amqp10::Close::kDescriptor.number;
     const ChannelNumber number = is_close ? 0 : Amqp10Session::number_of(frame.channel);

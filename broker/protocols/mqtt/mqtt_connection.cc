@@ -87,9 +87,7 @@ std::size_t MqttConnection::take(std::string_view bytes) {
 
 // Packets are handled one after the other, so the whole connection waits for each answer.
 bool MqttConnection::may_take_packet() {
-  if (requests().has_commands()) requests().join_commands(false, [] {});
-  if (requests().awaited().has_suspended()) requests().awaited().block_until_answered();
-  return may_parse() && state() != State::kClosing;
+  return !requests().waits_for_earlier_requests() && may_parse() && state() != State::kClosing;
 }
 
 std::size_t MqttConnection::take_one(std::string_view bytes) {

@@ -65,15 +65,9 @@ bool StompConnection::take_next(std::string_view& bytes) {
 // If it returns false, parsing has stopped and goes on later.
 bool StompConnection::is_ready_for_frame(StompChannel& channel) {
   constexpr std::chrono::milliseconds kNextLook{10};
-  if (requests().awaited().has_suspended()) {
-    requests().awaited().block_until_tick();
-  } else if (requests().has_commands()) {
-    requests().join_commands(false, [] {});
-  } else if (channel.has_too_many_answers()) {
-    requests().pause(kNextLook, [] {});
-  } else {
-    return true;
-  }
+  if (requests().waits_for_earlier_requests()) return false;
+  if (!channel.has_too_many_answers()) return true;
+  requests().pause(kNextLook, [] {});
   return false;
 }
 

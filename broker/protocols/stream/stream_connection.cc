@@ -108,7 +108,9 @@ bool StreamConnection::take_next(std::string_view& bytes) {
 bool StreamConnection::may_handle(StreamChannel& channel, const Frame& frame) {
   // Deliveries alone never fill the output so far.
   constexpr std::size_t kUnreadAnswers = std::size_t{32} << 20;
-  if (!requests().empty() && !channel.may_overtake(frame) && awaits_request()) return false;
+  if (!requests().empty() && !channel.may_overtake(frame) &&
+      requests().waits_for_earlier_requests())
+    return false;
   if (frame.key == Key::kPublish && flow().has_alarm() && shard().has_disk_alarm()) [[unlikely]] {
     block();
     return false;
@@ -120,14 +122,6 @@ bool StreamConnection::may_handle(StreamChannel& channel, const Frame& frame) {
   }
   hold_input();
   return false;
-}
-
-// Stops parsing if a request is under way, and returns whether one is.
-bool StreamConnection::awaits_request() {
-  if (requests().has_commands()) return !requests().join_commands(false, [] {});
-  if (!requests().awaited().has_suspended()) return false;
-  requests().awaited().block_until_tick();
-  return true;
 }
 
 // Returns false if the frame is unknown or malformed.

@@ -47,7 +47,6 @@ class StreamConnection final : public ClientConnection {
   std::uint32_t frame_limit() const;
   bool take_next(std::string_view& bytes);
   bool may_handle(StreamChannel& channel, const Frame& frame);
-  bool awaits_request();
   bool handle(StreamChannel& channel, const Frame& frame);
   template <typename Command>
   bool renew(StreamChannel& channel, const Frame& frame);
