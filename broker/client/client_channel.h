@@ -37,6 +37,16 @@ class ClientChannel : protected ChannelOutput {
   // and the connection then stay open.
   virtual bool answers_with(const ProtocolError& /*error*/) { return false; }
 
+  // Sends the messages and the acknowledgements that consecutive requests have collected.
+  virtual void end_batch() {
+    end_publishing();
+    subscriptions_.settlements().end_batch();
+  }
+  void end_publishing() {
+    router_.end_batch();
+    confirm_later();
+  }
+
   // ---- confirms ----
   // Queues have answered.
   void confirm(const ConfirmMail& mail);

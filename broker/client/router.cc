@@ -29,13 +29,13 @@ inline bool Router::is_permitted(const Envelope& envelope) {
          !parse_direct_reply_token(envelope.routing_key, client_.shard().server().cluster.self);
 }
 
-bool Router::route_permitted(const Envelope& envelope, MessageBatch& batch) {
+bool Router::route_permitted(const Envelope& envelope) {
   if (!is_permitted(envelope)) return false;
   const bool by_keys =
       find_queues(*permitted_.vhost, *permitted_.exchange, {&envelope.routing_key, 1}, envelope);
   const std::shared_ptr<ExchangeCounters>& counters = permitted_.exchange->counters;
   if (counters != route_.exchange || routed_ != route_.queues) {
-    end_batch(batch);
+    end_batch();
     take_route(counters);
   }
   route_.version = by_keys ? permitted_.version : 0;
@@ -92,6 +92,7 @@ std::vector<DirectReplyAddress> requesters_among(std::span<const std::string_vie
 }  // namespace
 
 void Router::publish(const Envelope& envelope, const std::function<MessageRef()>& take_message) {
+  end_batch();
   std::vector<std::string_view> keys{envelope.routing_key};
   Exchange* const found = check(envelope, keys);
   if (!found) return;
@@ -130,6 +131,7 @@ MessageRef Router::with_expiry_time(MessageRef message, std::string_view expirat
 // The next messages go to this exchange, and from there to the queues in routed_.
 void Router::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
   if (exchange == route_.exchange && routed_ == route_.queues) return;
+  assert(batch_.empty());
   stats_.published_by(route_.exchange, route_.queues);
   route_.exchange = exchange;
   route_.queues.swap(routed_);
@@ -185,16 +187,14 @@ void Router::send(MessageBatch&& messages, const std::vector<QueueId>& queues) {
   for (const ConfirmMail& confirm : progress.at_once) settle(confirm);
 }
 
-void Router::end_batch(MessageBatch& batch) {
-  if (batch.empty()) return;
-  stats_.published(route_.exchange, route_.queues.size(), batch.size());
-  send(std::exchange(batch, {}), route_.queues);
+void Router::send_batch() {
+  stats_.published(route_.exchange, route_.queues.size(), batch_.size());
+  send(std::exchange(batch_, {}), route_.queues);
 }
 
 void Router::dispatch(MessageRef&& message, bool mandatory, Requesters requesters) {
   stats_.published(route_.exchange, route_.queues.size(), 1);
-  client_.shard().counters().count_messages(client_.connection().identity().protocol,
-                                            message->body().size(), 1);
+  client_.shard().counters().count_messages(protocol_, message->body().size(), 1);
   if (uncommitted_.transactional) {
     uncommitted_.publishes.push_back(
         {std::move(message), route_.queues, {requesters.begin(), requesters.end()}, mandatory});
@@ -206,6 +206,7 @@ void Router::dispatch(MessageRef&& message, bool mandatory, Requesters requester
 }
 
 void Router::publish(Uncommitted::Publish& work) {
+  end_batch();
   send_direct_replies(work.message, work.requesters);
   if (!work.queues.empty()) return send(std::move(work.message), work.queues);
   send_to_no_queue(work.message, work.requesters, work.mandatory);
@@ -259,6 +260,7 @@ void Router::send_direct_replies(const MessageRef& message, Requesters requester
 // ---- confirms ----
 
 bool Router::select_confirms() {
+  end_batch();
   if (!uncommitted_.transactional) return confirm_mode_ = true;
   client_.fail(
       channel_error(ReplyCode::kPreconditionFailed, "cannot switch from tx to confirm mode"));

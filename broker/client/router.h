@@ -4,8 +4,8 @@
 // used only on the connection's shard.
 //
 // A protocol may pass every message to publish(). It is quicker to try finds_known_route() first,
-// and to collect the messages that go the same way in a batch. ClientChannel::confirm_later() has
-// to follow either.
+// and to add() the messages, so that those that go the same way travel as one batch.
+// ClientChannel::end_batch() has to follow either, before the connection does anything else.
 
 #include <cstdint>
 #include <functional>
@@ -49,23 +49,39 @@ class Router {
   // ---- messages like one that has passed ----
   // Has to precede a message whose exchange or routing key may differ from the last one's.
   void destination_changes() { route_.version = 0; }
-  // Routes a message that needs no checks, and returns false for any other. `batch` holds the
-  // messages before it, and is sent first if they go elsewhere.
-  bool finds_known_route(const Envelope& envelope, MessageBatch& batch) {
+  // Routes a message that needs no checks, and returns false for any other.
+  bool finds_known_route(const Envelope& envelope) {
     return envelope.is_plain &&
-           (route_.version == client_.catalog().version() || route_permitted(envelope, batch));
+           (route_.version == client_.catalog().version() || route_permitted(envelope));
   }
+  // Sends the message by that route, at the latest in end_batch().
+  void add(MessageRef&& message, bool mandatory) {
+    if (!takes_batches()) [[unlikely]] {
+      end_batch();
+      return dispatch(std::move(message), mandatory, {});
+    }
+    const std::size_t body_size = message->body().size();
+    batch_for(message->persistent()).add(std::move(message));
+    count_added(body_size, 1);
+  }
+  void end_batch() {
+    if (!batch_.empty()) send_batch();
+  }
+
   // The following calls are about the route that finds_known_route() has found last.
   BatchLimit batch_limit() const { return route_.batch_limit; }
   // The route also holds for other messages with this exchange and routing key.
   bool has_lasting_route() const { return route_.version != 0; }
   bool takes_batches() const { return !route_.queues.empty() && !uncommitted_.transactional; }
-  // Sends and empties the batch. REQUIRES: takes_batches() held for its messages, which are all
-  // persistent or all transient, and the shard has counted their sizes.
-  void end_batch(MessageBatch& batch);
-  // Sends one message outside a batch.
-  void dispatch(MessageRef&& message, bool mandatory) {
-    dispatch(std::move(message), mandatory, {});
+  // The two halves of add(), for a protocol that adds many messages of one size at once.
+  // REQUIRES: takes_batches()
+  MessageBatch& batch_for(bool persistent) {
+    if (!batch_.empty() && batch_.front()->persistent() != persistent) send_batch();
+    return batch_;
+  }
+  void count_added(std::size_t body_size, std::size_t count) {
+    client_.shard().counters().count_messages(protocol_, body_size, count);
+    if (route_.batch_limit.is_full(batch_)) send_batch();
   }
   // The counters of an exchange are those of one shard, and grants may end.
   void forget_route() {
@@ -95,8 +111,11 @@ class Router {
   // Every message is confirmed from now on. Returns false if that has failed.
   bool select_confirms();
   bool confirms() const { return confirm_mode_; }
-  // While this is set, messages get no sequence and no confirm. It must not change within a batch.
-  void skip_confirms(bool skips) { skips_confirms_ = skips; }
+  // While this is set, messages get no sequence and no confirm.
+  void skip_confirms(bool skips) {
+    if (skips != skips_confirms_) end_batch();
+    skips_confirms_ = skips;
+  }
   // The last sequence that queues answer to. No earlier channel of the connection had it, so a late
   // answer to such a channel is none to this one.
   PublishSequence last_sequence() const { return before_ + confirms_.last() + committed_; }
@@ -133,7 +152,8 @@ class Router {
   };
 
   bool is_permitted(const Envelope& envelope);
-  bool route_permitted(const Envelope& envelope, MessageBatch& batch);
+  bool route_permitted(const Envelope& envelope);
+  void send_batch();
   Exchange* check(const Envelope& envelope, std::vector<std::string_view>& keys);
   bool find_queues(const Vhost& vhost, const Exchange& exchange,
                    std::span<const std::string_view> keys, const Envelope& envelope);
@@ -157,6 +177,7 @@ class Router {
   Uncommitted& uncommitted_;
 
   Route route_;
+  MessageBatch batch_;  // Its messages take route_.
   Permitted permitted_;
   std::vector<QueueId> routed_;  // scratch
 
@@ -165,6 +186,7 @@ class Router {
   PublishSequence committed_ = 0;
   std::uint64_t awaited_ = 0;
   bool has_refusal_ = false;
+  const ClientProtocol protocol_ = client_.connection().identity().protocol;
 
   bool confirm_mode_ = false;
   bool skips_confirms_ = false;

@@ -57,6 +57,14 @@ void Settlements::requeue_all(Settlement how) {
 
 // ---- queues ----
 
+void Settlements::tell_collected(UnackedRuns& runs, Settlement settlement) {
+  if (runs.runs.empty()) return;
+  UnackedRuns told = std::exchange(runs, {});
+  tell_queues(told, settlement);
+  told.runs.clear();
+  if (runs.runs.empty()) runs = std::move(told);  // Its memory is used again.
+}
+
 // A queue is told when more follow: what comes back together is in its order again before any of it
 // is delivered. Whatever became of the messages of a stream, they stay there.
 void Settlements::tell_queues(UnackedRuns& settled, Settlement settlement) {

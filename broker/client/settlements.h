@@ -30,21 +30,19 @@ class Settlements {
   // and delays a redelivery until their x-opt-delivery-time; other queues ignore them.
   // REQUIRES: check_annotations() has passed them, and `settlement` is no acknowledgement.
   void settle_annotated(DeliveryTag tag, Settlement settlement, std::string_view annotations);
-  // Acknowledges the deliveries with the tag `first` and those that `next` returns, as long as they
-  // are outstanding, and tells their queues once. Returns their number, which is 0 in a
-  // transaction.
-  template <typename NextTag>
-  std::size_t acknowledge_together(DeliveryTag first, NextTag&& next) {
-    if (uncommitted_.transactional) return 0;
-    UnackedRuns settled = std::move(settled_);
-    settled.runs.clear();
-    std::size_t count = 0;
-    for (DeliveryTag tag = first; tag != 0 && unacked_.find(tag); tag = next(), ++count)
-      settled.add(unacked_.take(tag));
-    tell_queues(settled, Settlement::kAcknowledge);
-    settled_ = std::move(settled);
-    return count;
+  // Acknowledges one delivery, and tells its queue in end_batch(). So the queue may be on the
+  // stack. Returns false, and does nothing, in a transaction or if the delivery is not outstanding.
+  bool acknowledge_later(DeliveryTag tag) {
+    if (uncommitted_.transactional || !unacked_.find(tag)) return false;
+    acknowledged_.add(unacked_.take(tag));
+    return true;
   }
+  // Queues may deliver at once.
+  void end_batch() {
+    if (!acknowledged_.runs.empty()) tell_collected(acknowledged_, Settlement::kAcknowledge);
+  }
+  // Like tell_queues(), and empties `runs`, to which the queues' deliveries may add meanwhile.
+  void tell_collected(UnackedRuns& runs, Settlement settlement);
 
   // Tells the queues of what has been taken out of the window; queues may deliver at once. Sorts
   // `settled`.
@@ -60,7 +58,8 @@ class Settlements {
   UnackedWindow& unacked_;
   Uncommitted& uncommitted_;
   Consumers& consumers_;
-  UnackedRuns settled_;  // scratch
+  UnackedRuns acknowledged_;  // Since the last end_batch().
+  UnackedRuns settled_;       // scratch
 };
 
 }  // namespace coney

@@ -67,7 +67,7 @@ bool Amqp10Session::decode_and_take(const amqp10::FrameBody& body) {
 }
 
 void Amqp10Session::end_batch() {
-  publisher_.end_batch();
+  end_publishing();
   deliveries_.tell_queues();
 }
 

@@ -49,7 +49,7 @@ class Amqp10Session final : public ClientChannel {
   // Returns false if the frame is malformed, or is none of a session.
   bool take(const amqp10::FrameBody& body);
   // Has to follow take() before the connection does anything else.
-  void end_batch();
+  void end_batch() override;
   // The user has a new token. The session ends if one of its links has lost its permission.
   void check_rights();
   // REQUIRES: closing()

@@ -68,6 +68,7 @@ void SessionDeliveries::settle(const amqp10::Disposition& disposition, const Ver
   const auto stop =
       std::min(static_cast<DeliveryNumber>(std::max<std::int64_t>(end, 0)), unsettled_.end());
   const bool is_accepted = verdict.settlement == Settlement::kAcknowledge;
+  Settlements& settlements = subscriptions_.settlements();
   UnackedRuns others;
   std::vector<DeliveryTag> singles;
   for (DeliveryNumber at =
@@ -75,15 +76,15 @@ void SessionDeliveries::settle(const amqp10::Disposition& disposition, const Ver
        at < stop; at = at + 1 == stop ? stop : unsettled_.next(at + 1)) {
     const DeliveryTag tag = unsettled_.find(at)->tag;
     unsettled_.erase(at);
+    if (is_accepted && settlements.acknowledge_later(tag)) continue;
     if (verdict.annotations.empty() && subscriptions_.unacked().find(tag)) {
-      (is_accepted ? accepted_ : others).add(subscriptions_.unacked().take(tag));
+      others.add(subscriptions_.unacked().take(tag));
     } else {
       singles.push_back(tag);
     }
   }
   if (!is_accepted) tell_queues();
-  tell(others, verdict.settlement);
-  Settlements& settlements = subscriptions_.settlements();
+  settlements.tell_collected(others, verdict.settlement);
   for (const DeliveryTag tag : singles) {
     if (subscriptions_.unacked().find(tag)) {
       settlements.settle_annotated(tag, verdict.settlement, verdict.annotations);
@@ -102,7 +103,7 @@ void SessionDeliveries::settle_all_of(std::uint32_t handle, Settlement settlemen
     unsettled_.erase(at);
     collect(delivery.tag, runs);
   }
-  tell(runs, settlement);
+  subscriptions_.settlements().tell_collected(runs, settlement);
 }
 
 // ---- the queues ----
@@ -113,17 +114,8 @@ void SessionDeliveries::collect(DeliveryTag tag, UnackedRuns& runs) {
 }
 
 void SessionDeliveries::tell_queues() {
-  tell(accepted_, Settlement::kAcknowledge);
-  tell(unseen_, Settlement::kReturnUnseen);
-}
-
-// The queues' deliveries may add to `runs` meanwhile.
-void SessionDeliveries::tell(UnackedRuns& runs, Settlement settlement) {
-  if (runs.runs.empty()) return;
-  UnackedRuns told = std::exchange(runs, {});
-  subscriptions_.settlements().tell_queues(told, settlement);
-  told.runs.clear();
-  if (runs.runs.empty()) runs = std::move(told);  // Its memory is used again.
+  subscriptions_.settlements().end_batch();
+  subscriptions_.settlements().tell_collected(unseen_, Settlement::kReturnUnseen);
 }
 
 // ---- the consumer timeout ----

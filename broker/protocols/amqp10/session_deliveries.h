@@ -30,7 +30,7 @@ class SessionDeliveries {
 
   // These two, and the outcome `accepted`, take effect with tell_queues(). A queue may be on the
   // stack.
-  void acknowledge(DeliveryTag tag) { collect(tag, accepted_); }
+  void acknowledge(DeliveryTag tag) { subscriptions_.settlements().acknowledge_later(tag); }
   void return_unseen(DeliveryTag tag) { collect(tag, unseen_); }
   // Queues may deliver at once.
   void tell_queues();
@@ -53,12 +53,11 @@ class SessionDeliveries {
   static std::optional<Amqp10Error> read_outcome(const amqp10::Value& state, Verdict& verdict);
   void settle(const amqp10::Disposition& disposition, const Verdict& verdict);
   void collect(DeliveryTag tag, UnackedRuns& runs);
-  void tell(UnackedRuns& runs, Settlement settlement);
 
   SessionWire& wire_;
   Subscriptions& subscriptions_;
   SparseWindow<Unsettled, 128> unsettled_;  // The position is the DeliveryNumber.
-  UnackedRuns accepted_, unseen_;
+  UnackedRuns unseen_;
   std::set<DeliveryTag> timed_out_;
 };
 

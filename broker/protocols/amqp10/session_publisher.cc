@@ -27,24 +27,16 @@ void SessionPublisher::publish(IncomingLink& link, const IncomingDelivery& deliv
   }
   const LinkTarget* target = find_target(link, delivery);
   if (!target) return;
-  if (delivery.settled != is_settled_) [[unlikely]] {
-    end_batch();
-    is_settled_ = delivery.settled;
-    router_.skip_confirms(is_settled_);
-  }
+  router_.skip_confirms(delivery.settled);
   // The link has limited the size, and max_message_size is no lower.
   const Envelope envelope{.exchange = target->exchange,
                           .routing_key = target->key,
                           .properties = &sections_.properties(),
                           .mandatory = !delivery.settled,
                           .is_plain = sections_.is_plain()};
-  const bool is_routed = router_.finds_known_route(envelope, batch_);
-  if (is_routed && router_.takes_batches()) [[likely]]
-    return add_to_batch(link, delivery, envelope);
-  end_batch();
-  is_routed ? router_.dispatch(take_message(link, delivery, envelope), envelope.mandatory)
-            : check_and_publish(link, delivery, envelope);
-  session_.confirm_later();
+  if (router_.finds_known_route(envelope)) [[likely]]
+    return router_.add(take_message(link, delivery, envelope), envelope.mandatory);
+  check_and_publish(link, delivery, envelope);
 }
 
 // Returns null if the client has been told that the message names no target.
@@ -93,21 +85,6 @@ bool SessionPublisher::read_address(std::string_view to) {
   return true;
 }
 
-void SessionPublisher::add_to_batch(IncomingLink& link, const IncomingDelivery& delivery,
-                                    const Envelope& envelope) {
-  if (!batch_.empty() && batch_.front()->persistent() != sections_.is_durable()) end_batch();
-  MessageRef message = take_message(link, delivery, envelope);
-  session_.scope().shard().counters().count_messages(ClientProtocol::kAmqp10,
-                                                     message->body().size(), 1);
-  batch_.add(std::move(message));
-  if (router_.batch_limit().is_full(batch_)) end_batch();
-}
-
-void SessionPublisher::end_batch() {
-  router_.end_batch(batch_);
-  session_.confirm_later();
-}
-
 // The router gives the message its sequence next.
 MessageRef SessionPublisher::take_message(IncomingLink& link, const IncomingDelivery& delivery,
                                           const Envelope& envelope) {
@@ -142,7 +119,7 @@ void SessionPublisher::publish_when_answered(const IncomingLink& link,
     AttachedLink* same = session_.closing() ? nullptr : session_.links().find(handle);
     if (!same) return;
     publish(static_cast<IncomingLink&>(*same), {id, settled, tag, payload});
-    end_batch();
+    session_.end_publishing();
   });
 }
 

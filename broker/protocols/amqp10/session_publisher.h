@@ -21,8 +21,6 @@ class SessionPublisher {
   explicit SessionPublisher(Amqp10Session& session);
 
   void publish(IncomingLink& link, const IncomingDelivery& delivery);
-  // Has to follow publish() before the session does anything else.
-  void end_batch();
   // For a message that is handled without the router.
   void accept(const IncomingLink& link, const IncomingDelivery& delivery);
   // Ends the links whose queues have been deleted.
@@ -53,7 +51,6 @@ class SessionPublisher {
 
   const LinkTarget* find_target(IncomingLink& link, const IncomingDelivery& delivery);
   bool read_address(std::string_view to);
-  void add_to_batch(IncomingLink& link, const IncomingDelivery& delivery, const Envelope& envelope);
   void check_and_publish(IncomingLink& link, const IncomingDelivery& delivery,
                          const Envelope& envelope);
   void publish_when_answered(const IncomingLink& link, const IncomingDelivery& delivery);
@@ -72,8 +69,6 @@ class SessionPublisher {
   Amqp10Session& session_;
   Router& router_;
   PublishedSections sections_;
-  MessageBatch batch_;
-  bool is_settled_ = false;  // The messages of the batch want no outcome.
 
   std::uint32_t routed_link_ = 0;  // The serial of the link that has published last.
   std::string address_;            // The last message's `to` or subject, if the link needs it.

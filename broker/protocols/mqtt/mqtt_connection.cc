@@ -81,7 +81,7 @@ std::size_t MqttConnection::take(std::string_view bytes) {
     if (size == 0) break;
     left.remove_prefix(size);
   }
-  if (is_running() && session()) session()->publisher().end_batch();
+  if (is_running() && session()) session()->end_publishing();
   return bytes.size() - left.size();
 }
 
@@ -118,11 +118,11 @@ std::size_t MqttConnection::take_one(std::string_view bytes) {
 
 // The packet has had no effect yet, and is handled again with the backend's answers.
 void MqttConnection::ask_backend(const mqtt::Packet& packet) {
-  session()->publisher().end_batch();
+  session()->end_publishing();
   session()->scope().rights().ask([this, first = packet.first, body = std::string(packet.body)] {
     session()->scope().authorise([this, first, body] {
       session()->take({first, body}, {});
-      if (is_running()) session()->publisher().end_batch();
+      if (is_running()) session()->end_publishing();
     });
   });
 }
@@ -186,7 +186,7 @@ void MqttConnection::send(std::string_view packet) {
 // ---- the end ----
 
 void MqttConnection::disconnect(Reason reason, std::string_view text) {
-  if (is_running() && session()) session()->publisher().end_batch();
+  if (is_running() && session()) session()->end_publishing();
   if (!closes_for_) closes_for_ = reason;
   close(connection_error(code_for(reason), std::string(text)));
 }
@@ -214,7 +214,7 @@ void MqttConnection::give_way(unsigned tries) {
 }
 
 void MqttConnection::drop(std::string_view text) {
-  session()->publisher().end_batch();
+  session()->end_publishing();
   largest_packet_ = 0;
   disconnect(Reason::kProtocolError, text);
 }

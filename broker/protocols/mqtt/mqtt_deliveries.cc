@@ -175,10 +175,15 @@ void MqttDeliveries::settle_later(DeliveryTag tag, Settlement how) {
 }
 
 void MqttDeliveries::flush() {
+  Settlements& settlements = session_.subscriptions().settlements();
   for (const auto& [tag, how] : std::exchange(unsettled_, {})) {
-    if (session_.subscriptions().unacked().find(tag))
-      session_.subscriptions().settlements().settle(tag, false, how);
+    if (how == Settlement::kAcknowledge) {
+      settlements.acknowledge_later(tag);
+    } else if (session_.subscriptions().unacked().find(tag)) {
+      settlements.settle(tag, false, how);
+    }
   }
+  settlements.end_batch();
 }
 
 void MqttDeliveries::send_waiting() {

@@ -146,7 +146,7 @@ void MqttPublisher::note_unanswered(const mqtt::Publish& publish, std::uint64_t 
 }
 
 void MqttPublisher::refuse(const mqtt::Publish& publish, ProtocolError error) {
-  end_batch();
+  session_.end_publishing();
   if (session_.scope().rights().has_questions()) return;
   if (publish.payload.size() > session_.scope().config().max_message_size)
     return session_.connection().disconnect(mqtt::Reason::kPacketTooLarge, error.text);
@@ -166,31 +166,17 @@ void MqttPublisher::discard(const mqtt::Publish& publish, const ProtocolError& e
 // ---- routing: the messages with QoS 1 and 2 are mandatory and persistent ----
 
 bool MqttPublisher::finds_known_route(const Envelope& envelope) {
-  if (!batch_.empty() && batch_.front()->persistent() != envelope.mandatory) end_batch();
   Router& router = session_.router();
   router.skip_confirms(!envelope.mandatory);
   router.destination_changes();
-  return router.finds_known_route(envelope, batch_);
+  return router.finds_known_route(envelope);
 }
 
 void MqttPublisher::route(const Envelope& envelope, MessageRef message, bool is_known) {
   Router& router = session_.router();
   if (envelope.mandatory) ++routed_;
-  if (is_known && router.takes_batches()) {
-    session_.scope().shard().counters().count_messages(session_.connection().identity().protocol,
-                                                       envelope.body_size, 1);
-    batch_.add(std::move(message));
-    if (router.batch_limit().is_full(batch_)) end_batch();
-    return;
-  }
-  end_batch();
-  is_known ? router.dispatch(std::move(message), envelope.mandatory)
+  is_known ? router.add(std::move(message), envelope.mandatory)
            : router.publish(envelope, [&message] { return std::move(message); });
-}
-
-void MqttPublisher::end_batch() {
-  session_.router().end_batch(batch_);
-  session_.confirm_later();
 }
 
 // ---- held messages ----
@@ -223,7 +209,7 @@ void MqttPublisher::route_stored() {
     credit += credit_for_holding(*message);
     route_held(message);
   }
-  end_batch();
+  session_.end_publishing();
   session_.connection().on_publish_credit({session_.connection().id(), credit});
 }
 
@@ -240,7 +226,6 @@ void MqttPublisher::route_held(const MessageRef& message) {
                           .mqtt_topic = trailer.topic};
   const bool is_known = finds_known_route(envelope);
   if (is_known || is_still_permitted(envelope)) return route(envelope, message, is_known);
-  end_batch();
   if (envelope.mandatory) ++routed_;
   Uncommitted::Publish unchecked{.message = message, .mandatory = envelope.mandatory};
   ClientScope& scope = session_.scope();

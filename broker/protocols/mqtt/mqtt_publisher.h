@@ -37,8 +37,6 @@ class MqttPublisher {
   // while.
   bool has_room_for(const mqtt::Packet& packet);
   void publish(mqtt::Publish& publish);
-  // Has to follow publish(), before anything else happens to the connection.
-  void end_batch();
   // PUBREL
   void release(mqtt::PacketId id);
 
@@ -103,7 +101,6 @@ class MqttPublisher {
   void answer(const Unanswered& message);
 
   MqttSession& session_;
-  MessageBatch batch_;
   Fifo<Unanswered> unanswered_;
   Fifo<Held> held_;
   PublishSequence last_sequence_ = 0;

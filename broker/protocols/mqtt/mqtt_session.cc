@@ -141,7 +141,7 @@ bool MqttSession::take(const mqtt::Packet& packet, std::string_view bytes) {
     decode<mqtt::Publish>(packet, [this](mqtt::Publish& publish) { publisher_.publish(publish); });
     return true;
   }
-  publisher_.end_batch();
+  end_publishing();
   if (kind == kPuback || kind == kPubrec || kind == kPubcomp || kind == kPubrel) {
     decode<mqtt::Acknowledgement>(packet, [this, kind](const mqtt::Acknowledgement& answer) {
       kind == kPubrel ? publisher_.release(answer.id) : deliveries_.take(kind, answer);

@@ -25,7 +25,7 @@ void StompAcknowledger::settle(const stomp::Frame& frame) {
   const auto tag = read_tag(frame);
   if (!tag) return;
   if (transactions_.has_to_hold(frame)) {
-    end_batch();
+    channel_.end_batch();
     if (transactions_.hold(frame)) answers_.accept();
     return;
   }
@@ -34,17 +34,11 @@ void StompAcknowledger::settle(const stomp::Frame& frame) {
   if (delivery || subscriptions.unacked().may_be_late(*tag)) answers_.accept();
   if (delivery && unsettled_.contains(delivery->consumer))
     return settle_up_to(*tag, delivery->consumer, settlement_of(frame));
-  if (delivery && frame.command == stomp::Command::kAck)
-    return acknowledged_.add(subscriptions.unacked().take(*tag));
-  end_batch();
+  if (frame.command == stomp::Command::kAck && subscriptions.settlements().acknowledge_later(*tag))
+    return;
+  channel_.end_batch();
   channel_.scope().handles(amqp::BasicAck::kMethod.id);
   subscriptions.settlements().settle(*tag, false, settlement_of(frame));
-}
-
-void StompAcknowledger::end_batch() {
-  if (acknowledged_.runs.empty()) return;
-  UnackedRuns told = std::exchange(acknowledged_, {});
-  channel_.subscriptions().settlements().tell_queues(told, Settlement::kAcknowledge);
 }
 
 // Tells the client and returns nullopt if the frame names no message of this connection.

@@ -28,9 +28,6 @@ class StompAcknowledger {
   void note_deliveries(ConsumerNumber consumer, DeliveryTag first, std::size_t count);
 
   void settle(const stomp::Frame& frame);
-  // Tells the queues of consecutive ACK frames at once. Has to follow settle() before anything but
-  // a further ACK happens on the connection.
-  void end_batch();
 
  private:
   struct Tags {
@@ -47,7 +44,6 @@ class StompAcknowledger {
   std::unordered_set<ConsumerNumber> cumulative_;
   // The unsettled deliveries of such consumers, oldest first. No list is empty.
   std::unordered_map<ConsumerNumber, std::deque<Tags>> unsettled_;
-  UnackedRuns acknowledged_;  // Since the last end_batch().
 };
 
 }  // namespace coney

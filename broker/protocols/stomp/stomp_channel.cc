@@ -32,8 +32,8 @@ void StompChannel::continue_commit() {
 void StompChannel::dispatch(const stomp::Frame& frame) {
   using stomp::Command;
   scope().begin_request();
-  if (frame.command != Command::kSend) sender_.end_batch();
-  if (frame.command != Command::kAck) acknowledger_.end_batch();
+  if (frame.command != Command::kSend) end_publishing();
+  if (frame.command != Command::kAck) subscriptions().settlements().end_batch();
   switch (frame.command) {
     case Command::kSend:
       return sender_.send(frame);

@@ -29,11 +29,6 @@ class StompChannel final : public ClientChannel {
   // Frames of a COMMIT are left, which come before the client's next frame.
   bool is_committing() const { return transactions_.is_committing(); }
   void continue_commit();
-  // Has to follow these calls before the connection does anything else.
-  void end_batch() {
-    sender_.end_batch();
-    acknowledger_.end_batch();
-  }
 
   // The receipt of the frame that an error would be about.
   std::optional<std::string_view> pending_receipt() const;

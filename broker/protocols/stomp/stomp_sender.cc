@@ -31,7 +31,7 @@ void StompSender::send(const stomp::Frame& frame) {
   const bool declares = needs_queue();
   if (!declares && !temporary_reply_to()) [[likely]]
     return publish(frame);
-  end_batch();
+  channel_.end_publishing();
   const Kept kept = std::make_shared<const stomp::KeptFrame>(frame);
   if (!declares) return prepare_reply_queue(kept);
   queues_.declare(frame, destination_.key, [this, kept] { prepare_reply_queue(kept); });
@@ -86,21 +86,23 @@ void StompSender::resume(const Kept& kept) {
       message_.set_reply_to(*queue);
   }
   publish(kept->frame());
-  end_batch();
+  channel_.end_publishing();
 }
 
 // ---- publishing ----
 
 void StompSender::publish(const stomp::Frame& frame) {
   if (transactions_.has_to_hold(frame)) {
-    end_batch();
+    channel_.end_publishing();
     if (transactions_.hold(frame)) answers_.leave_unanswered();  // The receipt follows the COMMIT.
     return;
   }
   choose_confirm();
   const Envelope envelope = envelope_of(frame);
-  if (add_to_batch(envelope)) return;
-  end_batch();
+  if (Router& router = channel_.router(); router.finds_known_route(envelope)) {
+    router.add(message_.build(envelope.exchange, envelope.routing_key), false);
+    return answer();
+  }
   check_and_publish(frame, envelope);
   channel_.confirm_later();
 }
@@ -108,7 +110,6 @@ void StompSender::publish(const stomp::Frame& frame) {
 void StompSender::choose_confirm() {
   const bool is_confirmed = answers_.receipt() || transactions_.commit_receipt();
   if (is_confirmed == is_confirmed_) return;
-  end_batch();
   is_confirmed_ = is_confirmed;
   channel_.router().select_confirms();
   channel_.router().skip_confirms(!is_confirmed);
@@ -121,24 +122,6 @@ Envelope StompSender::envelope_of(const stomp::Frame& frame) {
           .properties = &message_.properties(),
           .body_size = frame.body.size(),
           .is_plain = fits && message_.is_plain()};
-}
-
-// Returns false if the message needs the Router's checks.
-bool StompSender::add_to_batch(const Envelope& envelope) {
-  Router& router = channel_.router();
-  if (!router.finds_known_route(envelope, batch_)) return false;
-  MessageRef message = message_.build(envelope.exchange, envelope.routing_key);
-  if (router.takes_batches()) {
-    if (!batch_.empty() && batch_.front()->persistent() != message->persistent()) end_batch();
-    channel_.scope().shard().counters().count_messages(envelope.body_size, 1);
-    batch_.add(std::move(message));
-  } else {
-    end_batch();
-    router.dispatch(std::move(message), false);
-  }
-  answer();
-  if (router.batch_limit().is_full(batch_)) end_batch();
-  return true;
 }
 
 void StompSender::check_and_publish(const stomp::Frame& frame, const Envelope& envelope) {
@@ -161,11 +144,6 @@ void StompSender::answer() {
   if (!is_confirmed_) return;
   answers_.count_published();
   answers_.accept_when_confirmed(answers_.published() - 1);
-}
-
-void StompSender::end_batch() {
-  channel_.router().end_batch(batch_);
-  channel_.confirm_later();
 }
 
 }  // namespace coney

@@ -25,8 +25,6 @@ class StompSender {
       : channel_(channel), answers_(answers), queues_(queues), transactions_(transactions) {}
 
   void send(const stomp::Frame& frame);
-  // Has to follow send() before anything but a further send() happens on the connection.
-  void end_batch();
 
  private:
   using Kept = std::shared_ptr<const stomp::KeptFrame>;
@@ -40,7 +38,6 @@ class StompSender {
   void publish(const stomp::Frame& frame);
   void choose_confirm();
   Envelope envelope_of(const stomp::Frame& frame);
-  bool add_to_batch(const Envelope& envelope);
   void check_and_publish(const stomp::Frame& frame, const Envelope& envelope);
   void answer();
 
@@ -52,7 +49,6 @@ class StompSender {
   std::string destination_text_;  // Of the last SEND; it is empty if that had no valid one.
   stomp::Destination destination_;
   SentMessage message_;
-  MessageBatch batch_;
   bool is_confirmed_ = false;  // The messages of the batch, or the next one, get confirms.
 };
 

@@ -30,7 +30,7 @@ class StreamChannel final : public ClientChannel {
   // REQUIRES: no request is under way, unless may_overtake().
   bool handle(const Frame& frame);
   // Has to follow these calls before the connection does anything else.
-  void end_batch();
+  void end_batch() override;
 
   void take_answer(const QueueAnswerMail& mail);
   void deliver() { readers_.deliver(); }

@@ -125,10 +125,13 @@ DeliveryTag tag_of_single_ack(std::string_view bytes, ChannelNumber channel) {
   const ChannelNumber channel = number();
   const DeliveryTag first = tag_of_single_ack(bytes, channel);
   if (first == 0 || closing() || !scope().connection().takes_messages()) return 0;
-  return kAckSize * subscriptions().settlements().acknowledge_together(first, [&] {
-    bytes.remove_prefix(kAckSize);
-    return tag_of_single_ack(bytes, channel);
-  });
+  Settlements& settlements = subscriptions().settlements();
+  std::string_view left = bytes;
+  for (DeliveryTag tag = first; tag != 0 && settlements.acknowledge_later(tag);
+       tag = tag_of_single_ack(left, channel))
+    left.remove_prefix(kAckSize);
+  settlements.end_batch();
+  return bytes.size() - left.size();
 }
 
 // ---- content ----

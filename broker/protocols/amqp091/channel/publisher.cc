@@ -26,8 +26,8 @@ std::size_t Publisher::take_batch(std::string_view bytes, std::uint32_t max_payl
   const IncomingMessage::Rules rules = this->rules();
   std::string_view left = bytes;
   // Empty: another frame is next.
-  const auto next = [&left, max_payload, channel = client_.channel() ](amqp::FrameType type)
-      __attribute__((always_inline)) {
+  const auto next = [&left, max_payload, channel = client_.channel()](
+                        amqp::FrameType type) __attribute__((always_inline)) {
     const amqp::FrameRead read = amqp::read_frame(left, max_payload);
     if (read.status != amqp::FrameStatus::kFrame || read.frame.channel != channel ||
         read.frame.type != static_cast<std::uint8_t>(type))
@@ -36,7 +36,6 @@ std::size_t Publisher::take_batch(std::string_view bytes, std::uint32_t max_payl
     return read.frame.payload;
   };
   std::size_t taken = 0;
-  MessageBatch batch;
   while (!client_.closing() && client_.connection().takes_messages()) {
     const std::string_view method = next(amqp::FrameType::kMethod);
     if (method.empty()) break;
@@ -47,27 +46,26 @@ std::size_t Publisher::take_batch(std::string_view bytes, std::uint32_t max_payl
     if (!is_repeated && !begin_another(method)) break;
     incoming_.take_whole(header, body, rules);
     const std::string_view frames = bytes.substr(taken, bytes.size() - left.size() - taken);
-    const bool is_routed = router_.finds_known_route(incoming_.envelope(), batch);
+    const bool is_routed = router_.finds_known_route(incoming_.envelope());
     if (is_routed && router_.takes_batches()) {
-      if (!batch.empty() && batch.front()->persistent() != incoming_.persistent())
-        router_.end_batch(batch);
+      MessageBatch& batch = router_.batch_for(incoming_.persistent());
       const std::size_t before = batch.size(), most = router_.batch_limit().longest(frames.size());
       // A batch that stays at one message needs no memory.
       if (before == (is_repeated ? 0 : 1))
         batch.reserve(std::min(most, before + 1 + left.size() / frames.size()));
       batch.add(incoming_.take());
       if (is_repeated && router_.has_lasting_route()) take_twins(frames, left, batch, most);
-      client_.shard().counters().count_messages(body.size(), batch.size() - before);
-      if (batch.size() >= most || router_.batch_limit().is_full(batch)) router_.end_batch(batch);
+      router_.count_added(body.size(), batch.size() - before);
+      if (batch.size() >= most) router_.end_batch();
     } else {
-      router_.end_batch(batch);
-      is_routed ? router_.dispatch(incoming_.take(), incoming_.envelope().mandatory)
+      router_.end_batch();
+      is_routed ? router_.add(incoming_.take(), incoming_.envelope().mandatory)
                 : check_and_publish();
       if (client_.rights().has_questions()) return bytes.size() - left.size();
     }
     taken = bytes.size() - left.size();
   }
-  router_.end_batch(batch);
+  router_.end_batch();
   return taken;
 }
 
@@ -81,9 +79,9 @@ bool Publisher::begin_another(std::string_view method) {
 }
 
 void Publisher::take_message() {
-  MessageBatch none;
-  if (!router_.finds_known_route(incoming_.envelope(), none)) return check_and_publish();
-  router_.dispatch(incoming_.take(), incoming_.envelope().mandatory);
+  if (!router_.finds_known_route(incoming_.envelope())) return check_and_publish();
+  router_.add(incoming_.take(), incoming_.envelope().mandatory);
+  router_.end_batch();
 }
 
 void Publisher::check_and_publish() {
