@@ -15,7 +15,6 @@ inline constexpr std::string_view kNodeAway =
     "it was declared again while its node was unreachable";
 inline constexpr std::string_view kNodeRemoved = "its last node was removed from the cluster";
 inline constexpr std::string_view kUnneeded = "its exchange no longer needs it";
-inline constexpr std::string_view kSessionEnded = "its MQTT session has ended";
 inline constexpr std::string_view kUnfinished = "an earlier deletion had not been completed";
 
 }  // namespace coney::deletion_reason

@@ -37,6 +37,12 @@ std::string no_access_text(std::string_view vhost, std::string_view user) {
 Admission::Admission(Environment environment, ConnectionIdentity& identity)
     : environment_(std::move(environment)), identity_(identity) {}
 
+std::optional<std::string> Admission::check_cluster() const {
+  const ProtocolTraits& traits = traits_of(identity_.protocol);
+  if (environment_.versions.all_have(traits.since_version)) return std::nullopt;
+  return std::string(traits.title) + " can be used when all nodes of the cluster are upgraded";
+}
+
 // ---- the login ----
 
 bool Admission::offers(SaslMechanism mechanism) const {
@@ -153,7 +159,9 @@ Admission::Result Admission::count_in(std::string_view name, const Verdict& verd
   const bool node_counted = limits.add_node_connection(node_limit);
   const bool vhost_counted = node_counted && limits.add_vhost_connection(name, vhost_limit);
   const bool user_counted = vhost_counted && limits.add_user_connection(identity_.user, user_limit);
-  if (user_counted && verdict.is_allowed()) return {};
+  if (user_counted && verdict.is_allowed() &&
+      limits.add_protocol_connection(identity_.protocol, environment_.most_connections))
+    return {};
 
   if (user_counted) limits.remove_user_connection(identity_.user);
   if (vhost_counted) limits.remove_vhost_connection(name);
@@ -162,12 +170,18 @@ Admission::Result Admission::count_in(std::string_view name, const Verdict& verd
   if (!vhost_counted)
     return {vhost_limit_text(name, identity_.user, *vhost_limit), Kind::kConnectionLimit};
   if (!user_counted) return {user_limit_text(identity_.user, *user_limit), Kind::kConnectionLimit};
+  if (verdict.is_allowed()) {
+    return {fmt::format("connection refused: {}.max_connections is reached",
+                        traits_of(identity_.protocol).key),
+            Kind::kConnectionLimit};
+  }
   return {no_access_text(name, identity_.user) + refusal_detail(identity_.principal, verdict),
           Kind::kNoPermission};
 }
 
 void Admission::leave(ConnectionLimits& limits, const ConnectionIdentity& identity) {
   limits.remove_node_connection();
+  limits.remove_protocol_connection(identity.protocol);
   limits.remove_vhost_connection(identity.vhost);
   limits.remove_user_connection(identity.user);
 }

@@ -33,13 +33,15 @@ class Admission {
     // Is called for each attempt, with the reason if it has failed.
     std::function<void(const std::optional<std::string>&)> on_login = [](const auto&) {};
     Suspend suspend{};
+    const NodeVersions& versions = NodeVersions::without_cluster();
+    std::optional<std::uint64_t> most_connections{};  // Of this protocol on this node.
   };
   enum class Kind : std::uint8_t {
     kAdmitted,
     kBadLogin,         // From the login: the credentials are wrong or missing, or a backend failed.
     kLoopbackUser,     // From the login: the credentials are right, but only from localhost.
     kUnknownVhost,     // This and the following kinds come from enter_vhost().
-    kConnectionLimit,  // The limit of the node, the vhost or the user.
+    kConnectionLimit,  // The limit of the node, the protocol, the vhost or the user.
     kNoPermission,
   };
   struct Result {
@@ -54,6 +56,9 @@ class Admission {
   Admission(Environment environment, ConnectionIdentity& identity);
 
   const Environment& environment() const { return environment_; }
+
+  // Returns the refusal for the client if some node of the cluster is too old for its protocol.
+  std::optional<std::string> check_cluster() const;
 
   // Whether auth_mechanisms has it, and it can be used on this connection.
   bool offers(SaslMechanism mechanism) const;

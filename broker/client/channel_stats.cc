@@ -44,8 +44,7 @@ void ChannelStats::published_to(QueueId queue, std::uint64_t count) {
 
 void ChannelStats::unroutable(const Message& message, bool returned) {
   ++(returned ? counters_.return_unroutable : counters_.drop_unroutable);
-  // In MQTT, a topic without subscribers is no mistake that an operator should hear of.
-  if (is_mqtt(client_.connection().identity().protocol)) return;
+  if (!traits_of(client_.connection().identity().protocol).reports_unroutable) return;
   unroutable_.add(message.exchange(), message.routing_key(), returned);
 }
 

@@ -5,7 +5,7 @@
 namespace coney {
 namespace {
 
-// "billing (Pika Python Client Library 1.3.2)", or the client id of MQTT. The container id of AMQP
+// "billing (Pika Python Client Library 1.3.2)", or the client id. The container id of AMQP
 // 1.0 stands in for a missing name.
 std::string client_description(const ConnectionIdentity& identity) {
   constexpr std::size_t kLongest = 100;
@@ -13,7 +13,8 @@ std::string client_description(const ConnectionIdentity& identity) {
     const amqp::Value* value = properties ? properties->find(key) : nullptr;
     return value && value->as_string() ? value->as_string()->substr(0, kLongest) : std::string();
   };
-  std::string name = text(is_mqtt(identity.protocol) ? "client_id" : "connection_name");
+  std::string name =
+      text(traits_of(identity.protocol).is_named_by_client_id ? "client_id" : "connection_name");
   if (name.empty()) name = identity.container_id.substr(0, kLongest);
   const std::string version = text("version");
   const std::string product = text("product") + (version.empty() ? "" : " " + version);
@@ -36,7 +37,7 @@ void audit_access(ClientConnection& connection, std::string_view action,
 
 ActorPtr actor_of(const ConnectionIdentity& identity) {
   return share(Actor{identity.user, identity.is_direct ? "this node" : identity.client.to_string(),
-                     client_description(identity), std::string(names_of(identity.protocol).key)});
+                     client_description(identity), std::string(traits_of(identity.protocol).key)});
 }
 
 void audit_failed_login(ClientConnection& connection, const std::string& reason) {

@@ -6,6 +6,7 @@
 #include "broker/client/client_audit.h"
 #include "broker/client/client_channel.h"
 #include "broker/client/client_events.h"
+#include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
 
@@ -78,8 +79,10 @@ Admission::Environment ClientConnection::admission_environment() {
     announce_login(*this, tls_peer != nullptr, refusal);
     if (refusal) audit_failed_login(*this, *refusal);
   };
-  return {shard_->config(), shard_->catalog(), *server.limits, *server.live,
-          *server.logins,   tls_peer,          on_login,       requests_.suspension()};
+  return {shard_->config(),  shard_->catalog(),      *server.limits,
+          *server.live,      *server.logins,         tls_peer,
+          on_login,          requests_.suspension(), versions_of(server.cluster.links),
+          most_connections()};
 }
 
 namespace {

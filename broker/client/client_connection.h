@@ -156,6 +156,8 @@ class ClientConnection : public ShardClient {
   void finish();
 
   // ---- what the protocol provides ----
+  // The protocol's own limit on a node's connections.
+  virtual std::optional<std::uint64_t> most_connections() const { return std::nullopt; }
   // The socket is ready for the client's first bytes.
   virtual void begin() = 0;
   // Handles the whole frames at the beginning of `bytes` while may_parse(), and returns their size.

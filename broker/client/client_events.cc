@@ -19,7 +19,7 @@ std::string address_term(const SocketAddress& address) {
   return fmt::format("{{{}}}", fmt::join(parts, ","));
 }
 
-// {'Web MQTT',{5,0}} for a WebSocket.
+// A WebSocket puts "Web " in front of the name within the term.
 std::string protocol_term(const ConnectionIdentity& identity) {
   std::string term(names_of(identity.protocol).term);
   return identity.is_websocket ? term.insert(term.find('\'') + 1, "Web ") : term;
@@ -50,7 +50,8 @@ void announce_connection(const char* key, ClientConnection& connection, amqp::Ta
   if (const amqp::Value* name = identity.client_properties->find("connection_name"))
     headers.set("user_provided_name", *name);
   const amqp::Value* client_id = identity.client_properties->find("client_id");
-  if (client_id && is_mqtt(identity.protocol)) headers.set("client_id", *client_id);
+  if (client_id && traits_of(identity.protocol).is_named_by_client_id)
+    headers.set("client_id", *client_id);
   if (identity.protocol == ClientProtocol::kAmqp10)
     headers.set("container_id", amqp::Value::text(identity.container_id));
   announce_of_client(
@@ -114,7 +115,7 @@ void announce_connection_closed(ClientConnection& connection) {
 void announce_channel(const char* key, ClientConnection& connection, ChannelNumber number) {
   if (!connection.shard().routes().has_event_listeners()) return;
   const ConnectionIdentity& identity = connection.identity();
-  if (is_mqtt(identity.protocol)) return;  // Operators see no channels of MQTT.
+  if (!traits_of(identity.protocol).shows_channels) return;
   announce_of_client(key, connection,
                      with_fields({{"name", fmt::format("{} ({})", identity.name, number)},
                                   {"number", number},

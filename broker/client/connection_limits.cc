@@ -4,7 +4,7 @@
 
 namespace coney {
 
-bool ConnectionLimits::add(Counts ConnectionCounts::*counts, std::string_view name,
+bool ConnectionLimits::add(Counts ConnectionCounts::* counts, std::string_view name,
                            std::optional<std::int64_t> limit) {
   std::lock_guard lock(mutex_);
   Counts& own = own_.*counts;
@@ -20,7 +20,7 @@ bool ConnectionLimits::add(Counts ConnectionCounts::*counts, std::string_view na
   return changed_ = true;
 }
 
-void ConnectionLimits::remove(Counts ConnectionCounts::*counts, std::string_view name,
+void ConnectionLimits::remove(Counts ConnectionCounts::* counts, std::string_view name,
                               std::int64_t count) {
   std::lock_guard lock(mutex_);
   Counts& own = own_.*counts;
@@ -64,16 +64,17 @@ void ConnectionLimits::remove_node_connection() {
   --node_;
 }
 
-bool ConnectionLimits::add_stream_connection(std::optional<std::uint64_t> limit) {
+bool ConnectionLimits::add_protocol_connection(ClientProtocol protocol,
+                                               std::optional<std::uint64_t> limit) {
   const std::lock_guard lock(mutex_);
-  if (limit && of_streams_ >= *limit) return false;
-  ++of_streams_;
+  if (limit && of_protocols_.at(family_of(protocol)) >= *limit) return false;
+  ++of_protocols_.at(family_of(protocol));
   return true;
 }
 
-void ConnectionLimits::remove_stream_connection() {
+void ConnectionLimits::remove_protocol_connection(ClientProtocol protocol) {
   const std::lock_guard lock(mutex_);
-  --of_streams_;
+  --of_protocols_.at(family_of(protocol));
 }
 
 bool ConnectionLimits::add_user_connection(std::string_view user,

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/model/stats/client_protocol.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {
@@ -27,8 +28,8 @@ class ConnectionLimits {
   bool add_user_connection(std::string_view user, std::optional<std::int64_t> limit);
   bool add_vhost_connection(std::string_view vhost, std::optional<std::int64_t> limit);
   bool add_user_channel(std::string_view user, std::optional<std::int64_t> limit);
-  bool add_stream_connection(std::optional<std::uint64_t> limit);  // Of the stream protocol.
-  void remove_stream_connection();
+  bool add_protocol_connection(ClientProtocol protocol, std::optional<std::uint64_t> limit);
+  void remove_protocol_connection(ClientProtocol protocol);
   void remove_node_connection();
   void remove_user_connection(std::string_view user);
   void remove_vhost_connection(std::string_view vhost);
@@ -50,13 +51,13 @@ class ConnectionLimits {
   static bool reached(std::int64_t count, std::optional<std::int64_t> limit) {
     return limit && *limit >= 0 && count >= *limit;
   }
-  bool add(Counts ConnectionCounts::*counts, std::string_view name,
+  bool add(Counts ConnectionCounts::* counts, std::string_view name,
            std::optional<std::int64_t> limit);
-  void remove(Counts ConnectionCounts::*counts, std::string_view name, std::int64_t count);
+  void remove(Counts ConnectionCounts::* counts, std::string_view name, std::int64_t count);
 
   std::mutex mutex_;
   std::int64_t node_ = 0;
-  std::uint64_t of_streams_ = 0;
+  std::array<std::uint64_t, kProtocolTraits.size()> of_protocols_{};
   std::uint64_t bytes_in_alarm_ = 0;
   ConnectionCounts own_;
   std::map<NodeNumber, ConnectionCounts> elsewhere_;

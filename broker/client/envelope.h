@@ -19,7 +19,7 @@ struct Envelope {
   // The size is allowed, and the properties have no CC, BCC, user_id, expiration or direct
   // reply-to. So nothing but the exchange and the routing key needs a check.
   bool is_plain = false;
-  std::string_view mqtt_topic{};  // As MqttTrailer::topic.
+  std::string_view path{};  // As RoutedMessage::path.
 };
 
 }  // namespace coney

@@ -204,8 +204,8 @@ void delete_queue(ClientScope& client, const std::string& name, DeleteCall call,
                   const ThenRemoved& then) {
   const Question configures = queue_question(client.vhost_name(), Access::kConfigure, name);
   if (!client.passes(check_access(client, configures))) return;
-  // These queues have the state of all MQTT clients. An administrator can delete them over HTTP.
-  if (purpose_of(name, true) == QueuePurpose::kMqttState)
+  // These queues have the state of many clients. An administrator can delete them over HTTP.
+  if (purpose_of(name, true) == QueuePurpose::kState)
     return client.fail(access_refusal(client, configures));
   const bool is_alone = client.shard().server().cluster.self == NodeNumber{};
   if (is_alone || client.vhost().find_queue(name))

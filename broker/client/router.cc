@@ -4,9 +4,9 @@
 #include "broker/access/rules/publish_rules.h"
 #include "broker/client/channel_trace.h"
 #include "broker/client/client_tap.h"
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/arguments/queue_traits.h"
 #include "broker/model/message/expiration.h"
-#include "broker/model/message/mqtt_trailer.h"
+#include "broker/model/message/trailer_fields.h"
 #include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
@@ -51,7 +51,7 @@ bool Router::find_queues(const Vhost& vhost, const Exchange& exchange,
                                      {.keys = keys,
                                       .headers = properties.headers.value_or(std::string_view{}),
                                       .properties = &properties,
-                                      .mqtt_topic = envelope.mqtt_topic},
+                                      .path = envelope.path},
                                      routed_);
   // A queue whose node is away refuses the message, which is neither confirmed nor unroutable.
   if (!catalog.last_missed().empty()) routed_.emplace_back();
@@ -118,14 +118,16 @@ void Router::publish(const Envelope& envelope, const std::function<MessageRef()>
   dispatch(std::move(message), envelope.mandatory, requesters);
 }
 
-// MQTT subscribers are told how long a message has left, which only its queue would know otherwise.
+// Some consumers are told how long a message has left, which only its queue would know otherwise.
 MessageRef Router::with_expiry_time(MessageRef message, std::string_view expiration) {
-  const auto is_of_mqtt = [](const CatalogQueue* to) { return is_mqtt_subscription(*to->record); };
-  if (!client_.config().mqtt.is_on || !message->trailer().empty() ||
-      std::ranges::none_of(client_.catalog().last_routed(), is_of_mqtt))
+  const auto tells_expiry = [](const CatalogQueue* to) {
+    return traits_of(*to->record).tells_expiry;
+  };
+  if (!message->trailer().empty() ||
+      std::ranges::none_of(client_.catalog().last_routed(), tells_expiry))
     return message;
   const auto milliseconds = static_cast<std::uint64_t>(parse_expiration(expiration)->count());
-  return with_trailer(*message, {.expires_at = client_.shard().wall_time() + milliseconds});
+  return expiring_at(*message, client_.shard().wall_time() + milliseconds);
 }
 
 // The next messages go to this exchange, and from there to the queues in routed_.

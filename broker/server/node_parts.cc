@@ -86,7 +86,7 @@ std::vector<NodeParts::Step> NodeParts::own_steps() {
        [this] {
          context_.shards.clear();
          shards_.clear();
-         context_.mqtt = nullptr;
+         context_.protocol_services.clear();
          mqtt_.reset();
        }},
       {"login backends", [this] { return open_logins(); },
@@ -227,7 +227,7 @@ NodeParts::Failure NodeParts::make_shards() {
     context_.shards.push_back(shards_.back().get());
   }
   mqtt_ = std::make_unique<MqttService>(*shards_.front());
-  context_.mqtt = mqtt_.get();
+  context_.protocol_services.emplace_back(mqtt_.get());
   log::info(log::Category::kDefault, "{} shards", count);
   return std::nullopt;
 }
@@ -250,7 +250,7 @@ NodeParts::Failure NodeParts::load_topology() {
                             cluster_->first_generation() + 1, cluster_->is_alone());
   }
   topology_->set_vhost_defaults(context_.config.vhost_defaults);
-  topology_->set_mqtt_qos0_backlog(context_.config.mqtt.qos0_backlog);
+  topology_->set_short_backlog(context_.config.mqtt.qos0_backlog);
   topology_->set_event_vhost(context_.config.event_vhost());
   if (context_.config.spreads_leaders) topology_->spread_leaders();
   context_.topology = topology_.get();

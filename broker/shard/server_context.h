@@ -3,6 +3,7 @@
 // thread.
 
 #include <algorithm>
+#include <any>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -28,7 +29,6 @@ class ConnectionLimits;
 class StatsReceiver;
 class LiveSettings;
 class Logins;
-class MqttService;
 
 // Makes the connection of a client; the name of its listener outlives it.
 using MakeClient = std::function<std::unique_ptr<ShardClient>(
@@ -42,7 +42,7 @@ using WrapTransport = std::function<std::unique_ptr<Transport>(std::unique_ptr<T
 struct ListenerContext {
   std::string name;
   MakeClient make_client;
-  std::string protocol = "amqp";  // RabbitMQ's name, such as "mqtt/ssl" or "http/web-stomp".
+  std::string protocol = "amqp";  // RabbitMQ's name, such as "amqp/ssl" or "http/web-stomp".
   Endpoint endpoint{};            // With the real port.
   std::shared_ptr<TlsCredentials> tls{};  // Is null without TLS.
   bool proxy_protocol = false;
@@ -76,7 +76,15 @@ struct ServerContext {
   ConnectionLimits* limits = nullptr;
   LiveSettings* live = nullptr;
   Logins* logins = nullptr;
-  MqttService* mqtt = nullptr;
+  // Pointers to the objects that protocols keep for the whole node, one of each type.
+  std::vector<std::any> protocol_services;
+  template <typename Service>
+  Service* find_service() const {
+    for (const std::any& each : protocol_services) {
+      if (const auto* service = std::any_cast<Service*>(&each)) return *service;
+    }
+    return nullptr;
+  }
   std::shared_ptr<StreamAddresses> stream_addresses = std::make_shared<StreamAddresses>();
   StatsReceiver* stats = nullptr;  // null: nobody wants to know
   AuditReceiver* audit_log = nullptr;

@@ -295,6 +295,7 @@ void Catalog::put(const QueuePut& change) {
   if (!queue) {
     queue = std::make_unique<CatalogQueue>();
     queue->destination = add_destination(nullptr, queue.get());
+    if (purpose_of(change.record->name, true) == QueuePurpose::kState) ++vhost->hidden_queues;
   }
   queue->record = change.record;
   queue->id = change.id;
@@ -328,6 +329,7 @@ void Catalog::put(const QueueRemoved& change) {
   if (!queue) return;
   unbind_all(*vhost, BindingSet(queue->incoming));
   free_destination(queue->destination);
+  if (purpose_of(change.name, true) == QueuePurpose::kState) --vhost->hidden_queues;
   vhost->queues.erase(vhost->queues.find(change.name));
 }
 

@@ -102,6 +102,13 @@ struct Vhost {
   ByName<std::unique_ptr<CatalogQueue>> queues;
   VhostPolicies policies;
   std::map<ParameterKey, std::shared_ptr<const ParameterRecord>> parameters;
+  // Queues with QueuePurpose::kState count for no limit, because no user has asked for them.
+  std::size_t hidden_queues = 0;
+
+  bool has_room_for_queues(std::size_t count) const {
+    const std::int64_t limit = record->max_queues.value_or(-1);
+    return limit < 0 || queues.size() - hidden_queues + count <= static_cast<std::uint64_t>(limit);
+  }
   Exchange* find_exchange(std::string_view name) const;
   CatalogQueue* find_queue(std::string_view name) const;
   CatalogQueue* find_queue(QueuePurpose purpose, std::string_view exchange) const;
@@ -238,7 +245,7 @@ class Catalog {
                      std::vector<QueueId>& out);
   bool route_one(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
                  std::vector<QueueId>& out);
-  void add_mqtt_matches(const BindingIndex& index, std::string_view topic);
+  void add_path_matches(const BindingIndex& index, std::string_view path);
   bool route_to_own_queues(const Vhost& vhost, const Exchange& exchange,
                            const RoutedMessage& message, std::vector<QueueId>& out);
 

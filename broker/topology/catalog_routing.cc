@@ -1,6 +1,6 @@
 // Catalog::route(): runs for every message, so it allocates only until its vectors have grown.
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/arguments/queue_traits.h"
 #include "broker/model/message/message_draft.h"
 #include "broker/model/message/waiting_message.h"
 #include "broker/topology/catalog.h"
@@ -59,8 +59,8 @@ bool Catalog::route_one(const Vhost& vhost, const Exchange& exchange, const Rout
                         std::vector<QueueId>& out) {
   matches_.clear();
   if (exchange.index) exchange.index->route(message, matches_);
-  if (!message.mqtt_topic.empty() && exchange.index) [[unlikely]]
-    add_mqtt_matches(*exchange.index, message.mqtt_topic);
+  if (!message.path.empty() && exchange.index) [[unlikely]]
+    add_path_matches(*exchange.index, message.path);
   const bool by_keys =
       exchange.purposes.empty() && (!exchange.index || exchange.index->decided_by_keys());
   if (!exchange.purposes.empty() && route_to_own_queues(vhost, exchange, message, out))
@@ -86,12 +86,12 @@ bool Catalog::route_one(const Vhost& vhost, const Exchange& exchange, const Rout
 }
 
 // Other destinations get what the routing key matches, as in RabbitMQ.
-void Catalog::add_mqtt_matches(const BindingIndex& index, std::string_view topic) {
+void Catalog::add_path_matches(const BindingIndex& index, std::string_view path) {
   const auto before = std::ssize(matches_);
-  index.match_mqtt_topic(topic, matches_);
+  index.match_path(path, matches_);
   const auto is_other = [this](DestinationIndex match) {
     const CatalogQueue* queue = destinations_[match].queue;
-    return !queue || !is_mqtt_subscription(*queue->record);
+    return !queue || !traits_of(*queue->record).takes_paths;
   };
   matches_.erase(std::remove_if(matches_.begin() + before, matches_.end(), is_other),
                  matches_.end());

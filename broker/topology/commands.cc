@@ -1,7 +1,7 @@
 #include "broker/topology/commands.h"
 
 #include "broker/model/arguments/equivalence.h"
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/arguments/queue_traits.h"
 #include "broker/model/arguments/resource_text.h"
 #include "broker/model/exchange/exchange_type.h"
 #include "broker/topology/execute_administration.h"
@@ -31,14 +31,6 @@ TopologyAnswer default_exchange() {
 TopologyAnswer existed(const std::optional<ArgumentFault>& inequivalence) {
   if (inequivalence) return failed(from_fault(*inequivalence));
   return {.existed = true};
-}
-
-// The queues with MQTT's state do not count, because a vhost's owner did not ask for them.
-bool is_beyond_limit(const Vhost& vhost, const QueueRecord& added, std::uint64_t limit) {
-  if (purpose_of(added.name, true) == QueuePurpose::kMqttState) return false;
-  for (const std::string_view name : {kMqttSessionsQueue, kMqttRetainedQueue})
-    limit += vhost.find_queue(name) ? 1 : 0;
-  return vhost.queues.size() >= limit;
 }
 
 class Execution {
@@ -138,7 +130,7 @@ TopologyAnswer Execution::operator()(const DeclareQueue& command) {
   if (auto fault = check_deduplication(record.arguments, queue_text(record.name, record.vhost)))
     return failed(from_fault(*fault));
   auto limit = vhost->record->max_queues;
-  if (limit && *limit >= 0 && is_beyond_limit(*vhost, record, static_cast<std::uint64_t>(*limit))) {
+  if (purpose_of(record.name, true) != QueuePurpose::kState && !vhost->has_room_for_queues(1)) {
     return failed(channel_error(ReplyCode::kPreconditionFailed,
                                 "cannot declare queue '" + record.name +
                                     "': queue limit in vhost '" + record.vhost + "' (" +
@@ -371,9 +363,10 @@ std::optional<ProtocolError> Execution::check_destination(const Vhost& vhost,
   if (queue && !queue->is_of_exchange()) return std::nullopt;
   const std::string text = queue_text(binding.destination, binding.vhost);
   if (!queue) return not_found(text, ErrorKind::kNoQueue).error;
-  const bool is_of_mqtt = queue->settings->purpose == QueuePurpose::kMqttState;
-  return channel_error(ReplyCode::kAccessRefused,
-                       text + (is_of_mqtt ? " belongs to MQTT" : " belongs to an exchange"));
+  const bool has_state = queue->settings->purpose == QueuePurpose::kState;
+  return channel_error(
+      ReplyCode::kAccessRefused,
+      text + " belongs to " + std::string(has_state ? kOwnerOfStateQueues : "an exchange"));
 }
 
 std::optional<ProtocolError> Execution::check_owner(const Vhost& vhost,

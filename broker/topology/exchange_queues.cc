@@ -5,7 +5,7 @@
 #include "broker/model/exchange/delayed_exchange.h"
 #include "broker/model/exchange/recent_history_exchange.h"
 #include "broker/model/message/message_draft.h"
-#include "broker/model/message/mqtt_trailer.h"
+#include "broker/model/message/trailer_fields.h"
 #include "broker/model/message/waiting_message.h"
 #include "broker/topology/topology_state.h"
 
@@ -98,10 +98,9 @@ std::vector<const CatalogQueue*> queues_for(Catalog& catalog, const Exchange& ex
   const amqp::PropertyList properties = property_list_of(message);
   const std::vector<std::string_view> keys = routing_keys_of(message);
   std::vector<QueueId> ids;
-  catalog.route(
-      *catalog.find_vhost(exchange.record->vhost), exchange,
-      {keys, properties.headers.value_or(""), &properties, passed, MqttTrailer::of(message).topic},
-      ids);
+  catalog.route(*catalog.find_vhost(exchange.record->vhost), exchange,
+                {keys, properties.headers.value_or(""), &properties, passed, path_of(message)},
+                ids);
   std::vector<const CatalogQueue*> queues(catalog.last_routed().begin(),
                                           catalog.last_routed().end());
   queues.insert(queues.end(), catalog.last_missed().begin(), catalog.last_missed().end());

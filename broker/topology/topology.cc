@@ -614,8 +614,8 @@ void Topology::set_event_vhost(std::string name) {
   thread_->state().set_event_vhost(std::move(name));
 }
 
-void Topology::set_mqtt_qos0_backlog(std::uint32_t messages) {
-  thread_->state().set_mqtt_qos0_backlog(messages);
+void Topology::set_short_backlog(std::uint32_t messages) {
+  thread_->state().set_short_backlog(messages);
 }
 
 BootstrappedQueues& Topology::bootstrapped_queues() {

@@ -173,8 +173,8 @@ class Topology {
   void set_vhost_defaults(const VhostDefaults& defaults);
   // Of new queues that name no leader locator. Before start().
   void spread_leaders();
-  // See MqttConfig::qos0_backlog. Before start().
-  void set_mqtt_qos0_backlog(std::uint32_t messages);
+  // See QueueTraits::has_short_backlog; 0 is no limit. Before start().
+  void set_short_backlog(std::uint32_t messages);
   // Where the event exchange is. Before start().
   void set_event_vhost(std::string name);
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/model/arguments/queue_traits.h"
 #include "broker/model/policy/effective_settings.h"
 #include "broker/topology/exchange_queues.h"
 #include "broker/topology/queue_members.h"
@@ -16,7 +16,7 @@ QueueType type_of(const QueueRecord& queue) {
 
 // What the settings of queues with the same policies depend on.
 std::string settings_key(const QueueRecord& queue, const PolicyMatch& policies) {
-  std::string key(is_mqtt_qos0_queue(queue) ? kMqttQos0Type : std::string_view(queue.type));
+  std::string key = queue.type + (traits_of(queue).has_short_backlog ? "-" : "+");
   key.append(reinterpret_cast<const char*>(&policies), sizeof policies);
   amqp::encode_table(key, queue.arguments);
   return key;
@@ -86,8 +86,8 @@ QueueSettingsPtr TopologyState::settings_of(const QueueRecord& queue) {
       vhost ? vhost->policies.match_queue(queue.name, type) : PolicyMatch{};
   QueueSettings settings = effective_settings(type, queue.arguments, policies);
   settings.purpose = purpose_of(queue.name, type == QueueType::kQuorum);
-  if (!settings.max_length && mqtt_qos0_backlog_ != 0 && is_mqtt_qos0_queue(queue))
-    settings.max_length = mqtt_qos0_backlog_;
+  if (!settings.max_length && short_backlog_ != 0 && traits_of(queue).has_short_backlog)
+    settings.max_length = short_backlog_;
   return settings_.share(std::move(settings));
 }
 

@@ -36,7 +36,7 @@ class TopologyState {
   DefinitionStore* store() { return store_.store(); }
   NewVhostRules& new_vhosts() { return new_vhosts_; }
   void spread_leaders() { spreads_leaders_ = true; }
-  void set_mqtt_qos0_backlog(std::uint32_t messages) { mqtt_qos0_backlog_ = messages; }
+  void set_short_backlog(std::uint32_t messages) { short_backlog_ = messages; }
   bool spreads_leaders() const { return spreads_leaders_; }
 
   // This node is one of several. Before anything is applied.
@@ -127,7 +127,7 @@ class TopologyState {
   SettingsPool settings_;
   NewVhostRules new_vhosts_;
   bool spreads_leaders_ = false;
-  std::uint32_t mqtt_qos0_backlog_ = 0;
+  std::uint32_t short_backlog_ = 0;
   bool is_first_commit_ = true;
   std::optional<std::string> event_vhost_;
   std::map<ConnectionId, std::set<std::pair<std::string, std::string>>> exclusive_;

@@ -289,7 +289,7 @@ std::optional<std::string> Management::start(Server& server) {
   if (const NodeNumber self = server.context().cluster.self; self != NodeNumber{})
     meet_other_nodes(self);
   statistics_.look_up_queues_in(directory_.catalog());
-  if (MqttService* mqtt = server.context().mqtt)
+  if (MqttService* mqtt = server.context().find_service<MqttService>())
     mqtt_state_.emplace(*mqtt, *mailbox_, static_cast<Services&>(*this));
   if (auto failure = listen_api()) return failure;
   if (auto failure = listen_metrics()) return failure;

@@ -104,6 +104,16 @@ FLOORS = {
         ["."],
     ],
 }
+# Each rule has a pattern, the files in which it must not occur, the exceptions, and the advice.
+FORBIDDEN = [
+    (r"(?i)mqtt(?!_trailer\.h[^\"])", ("broker/",),
+     ("broker/protocols/mqtt/", "broker/config/", "broker/server/",
+      # The tables of traits and versions.
+      "broker/model/stats/client_protocol.h", "broker/model/arguments/queue_traits.h", "broker/base/node_versions.h",
+      # A stored format, and its conversion.
+      "broker/model/message/mqtt_trailer.", "broker/model/amqp10_message/converted_sections."),
+     "the core may not name MQTT; ask for a trait"),
+]
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 
 
@@ -126,6 +136,14 @@ def violations(root, layer, path, graph):
                 yield f"{name}:{number}: {target} is not a file of the repository"
         elif forbidden and re.match(forbidden, target):
             yield f"{name}:{number}: {layer} may not use <{target}>"
+
+
+def forbidden_words(name, text):
+    for pattern, within, exceptions, advice in FORBIDDEN:
+        if name.startswith(within) and not name.startswith(exceptions):
+            for number, line in enumerate(text.splitlines(), 1):
+                if re.search(pattern, line):
+                    yield f"{name}:{number}: {advice}"
 
 
 def folder(tree, name):
@@ -175,6 +193,7 @@ def main():
             if path.suffix in (".h", ".cc") and "node_modules" not in path.parts:
                 files += 1
                 found += violations(root, layer, path, graph)
+                found += forbidden_words(str(path.relative_to(root)), path.read_text(errors="replace"))
     for tree, floors in FLOORS.items():
         found += upward(tree, floors, graph)
     found += cycles(graph)

@@ -23,7 +23,7 @@ ProtocolError access_refusal(const Requester& requester, const Question& questio
 MaybeError check_access(Requester& requester, const Question& question) {
   // A reader would bypass topic permissions, and could take messages that the nodes rely on.
   if (question.kind == Question::Kind::kQueue && question.access != Access::kConfigure &&
-      purpose_of(question.name, true) == QueuePurpose::kMqttState)
+      purpose_of(question.name, true) == QueuePurpose::kState)
     return access_refusal(requester, question);
   if (requester.decide(question) == true) return std::nullopt;
   return access_refusal(requester, question);

@@ -28,7 +28,7 @@ bool append_header(std::string& table, std::string_view key, const amqp10::Value
 // Returns a message id or a correlation id as text: a string as it is, a number as its digits and a
 // UUID as a URN. The view is into the value or into `buffer`. Binary ids give nullopt.
 std::optional<std::string_view> text_of_id(const amqp10::Value& id, std::string& buffer);
-// The same for the simple values that MQTT's user properties can hold.
+// The same for the simple values that a property of text can hold.
 std::optional<std::string_view> text_of_value(const amqp10::Value& value, std::string& buffer);
 
 // ---- to 1.0 ----

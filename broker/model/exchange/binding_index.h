@@ -48,10 +48,10 @@ class BindingIndex {
   virtual void route(const RoutedMessage& message, std::vector<DestinationIndex>& out) const {
     for (std::string_view key : message.keys) match(key, message.headers, out);
   }
-  // Appends the destinations of the keys that MQTT filters for this topic would have. Only a topic
+  // Appends the destinations whose keys match a RoutedMessage::path. Only a topic
   // exchange finds any. Unlike in match(), a `*` stands for a level, which may contain dots.
-  virtual void match_mqtt_topic(std::string_view /*topic*/,
-                                std::vector<DestinationIndex>& /*out*/) const {}
+  virtual void match_path(std::string_view /*path*/, std::vector<DestinationIndex>& /*out*/) const {
+  }
   // Do all messages with equal keys go the same way?
   virtual bool decided_by_keys() const { return true; }
   virtual bool empty() const = 0;

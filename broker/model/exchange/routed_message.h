@@ -15,7 +15,9 @@ struct RoutedMessage {
   const amqp::PropertyList* properties = nullptr;  // null: none of them is set
   // It comes out of this queue of the exchange, and has passed those in front of it.
   QueuePurpose passed = QueuePurpose::kClients;
-  std::string_view mqtt_topic{};  // As MqttTrailer::topic.
+  // A name whose levels are separated by slashes, if the routing key cannot express it: it has dots
+  // within a level, or the key is only its beginning.
+  std::string_view path{};
 };
 
 }  // namespace coney

@@ -103,14 +103,13 @@ void TopicExchange::remove(std::string_view routing_key, const amqp::Table&,
 }
 
 // A filter has a '#' only at its end.
-void TopicExchange::match_mqtt_topic(std::string_view topic,
-                                     std::vector<DestinationIndex>& out) const {
+void TopicExchange::match_path(std::string_view path, std::vector<DestinationIndex>& out) const {
   const auto add_hash_child = [&](NodeId node) {
     if (nodes_[node].hash != kNone) nodes_[nodes_[node].hash].destinations.append_to(out);
   };
   std::vector<NodeId> current{kRoot}, reached;
-  for (std::size_t begin = 0; begin <= topic.size() && !current.empty();) {
-    const std::string_view level = topic.substr(begin, topic.find('/', begin) - begin);
+  for (std::size_t begin = 0; begin <= path.size() && !current.empty();) {
+    const std::string_view level = path.substr(begin, path.find('/', begin) - begin);
     begin += level.size() + 1;
     for (const NodeId node : current) {
       add_hash_child(node);

@@ -31,7 +31,7 @@ class TopicExchange final : public BindingIndex {
               DestinationIndex destination) override;
   void match(std::string_view routing_key, std::string_view headers,
              std::vector<DestinationIndex>& out) const override;
-  void match_mqtt_topic(std::string_view topic, std::vector<DestinationIndex>& out) const override;
+  void match_path(std::string_view path, std::vector<DestinationIndex>& out) const override;
   bool empty() const override { return node_count() == 1 && nodes_[kRoot].destinations.empty(); }
 
   // Nodes in use, the root included: what removal gives back.

@@ -3,7 +3,8 @@
 // intrusive count. It holds the bytes in the form in which they leave again: exchange and routing
 // key as two short strings, the payload of the content header frame, the body. Behind them stands
 // a trailer, which nobody receives: the keys of BCC, by which a message that dies is routed again,
-// or an MqttTrailer. A message may also borrow these bytes from the chunk that it was read in.
+// or the fields of another protocol. A message may also borrow these bytes from the chunk that it
+// was read in.
 
 #include <atomic>
 #include <cstdint>
@@ -29,7 +30,7 @@ class Message {
   // Payload of the content header frame: class, weight, body size, property flags, properties.
   std::string_view header() const { return {data() + routing_size_, header_size_}; }
   std::string_view body() const { return {data() + routing_size_ + header_size_, body_size_}; }
-  // The values of the header BCC, an encoded array without its length, or an MqttTrailer. Most
+  // The values of the header BCC, an encoded array without its length, or a protocol's fields. Most
   // messages have none.
   std::string_view trailer() const {
     return {data() + routing_size_ + header_size_ + body_size_, blind_size_};

@@ -1,7 +1,8 @@
 #pragma once
 // Makes a message from another one. All code that does so comes here, because
 // this is the one rule for the trailer:
-// - BCC keys and an MqttTrailer belong to the routing key, and go when the copy gets a new one.
+// - BCC keys and a trailer with a path belong to the routing key, and go when the copy gets a new
+// one.
 // - An Amqp10Trailer always stays, and records which headers differ in the copy.
 // The members begin with the values of the original, which outlives this object. Pure.
 

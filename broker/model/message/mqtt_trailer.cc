@@ -1,6 +1,9 @@
 #include "broker/model/message/mqtt_trailer.h"
 
+#include <cassert>
+
 #include "amqp/wire.h"
+#include "broker/model/message/trailer_fields.h"
 
 namespace coney {
 namespace {
@@ -52,6 +55,15 @@ void MqttTrailer::append_to(std::string& out) const {
   if (!topic.empty()) to.long_string(topic);
   if (!publisher.empty()) to.long_string(publisher);
   to.bytes(properties);
+}
+
+std::string_view path_of(const Message& message) {
+  return MqttTrailer::of(message).topic;
+}
+
+MessageRef expiring_at(const Message& message, std::uint64_t time) {
+  assert(message.trailer().empty());
+  return with_trailer(message, {.expires_at = time});
 }
 
 MessageRef with_trailer(const Message& message, const MqttTrailer& trailer) {

@@ -41,8 +41,8 @@ struct ShardCounters {
   LatencyHistogram time_in_queue, confirm_latency;
   // Sent to a dead letter exchange; of classic queues, of quorum queues.
   std::array<std::array<std::uint64_t, kDeathReasons>, 2> dead_lettered{};
-  // MQTT's part of message_sizes, by mqtt_version_index(). It is empty before MQTT is used.
-  std::vector<Sizes> mqtt_sizes;
+  // Parts of message_sizes, by index_of_own_sizes(). It is empty before such a version is used.
+  std::vector<Sizes> version_sizes;
   Sizes amqp10_sizes;  // AMQP 1.0's part of message_sizes.
   // By the stream protocol's response code, from kFirstStreamError on.
   std::array<std::uint64_t, kStreamErrors> stream_errors{};
@@ -68,9 +68,10 @@ struct ShardCounters {
     if (protocol == ClientProtocol::kStream) return;
     count_messages(size, count);
     if (protocol == ClientProtocol::kAmqp10) return amqp10_sizes.add(size, count);
-    if (!is_mqtt(protocol)) return;
-    if (mqtt_sizes.empty()) mqtt_sizes.resize(kMqttVersions);
-    mqtt_sizes[mqtt_version_index(protocol)].add(size, count);
+    const std::optional<std::size_t> index = index_of_own_sizes(protocol);
+    if (!index) return;
+    if (version_sizes.empty()) version_sizes.resize(kVersionsWithOwnSizes);
+    version_sizes[*index].add(size, count);
   }
 };
 

@@ -1,5 +1,8 @@
 #include "broker/model/trace/audit_event.h"
 
+#include <algorithm>
+
+#include "broker/model/stats/client_protocol.h"
 #include "broker/model/trace/broker_event.h"
 
 namespace coney {
@@ -16,8 +19,8 @@ bool is_temporary(const QueueRecord& queue) {
 }
 
 AuditCategory category_of(const Actor& actor, bool is_about_temporary_object) {
-  const bool is_client = actor.route == "amqp" || actor.route == "amqp10" ||
-                         actor.route == "mqtt" || actor.route == "stomp" || actor.route == "stream";
+  const bool is_client =
+      std::ranges::count(kProtocolTraits, actor.route, &ProtocolTraits::key) != 0;
   if (!is_client && actor.route != "broker") return AuditCategory::kOperators;
   return is_about_temporary_object ? AuditCategory::kTemporary : AuditCategory::kApplications;
 }

@@ -33,11 +33,9 @@ bool Amqp10Connection::may_move() const {
 
 void Amqp10Connection::begin() {
   log_acceptance();
-  const NodeVersions& versions = versions_of(shard().server().cluster.links);
   opening_ = std::make_unique<Amqp10Opening>(
       Amqp10Opening::Environment{admission_environment(),
                                  cluster_name(shard().catalog(), shard().config()),
-                                 versions.all_have(link_version::kAmqp10),
                                  std::bind_front(&Amqp10Connection::take_step, this)},
       changeable_identity());
 }

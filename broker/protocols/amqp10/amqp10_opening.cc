@@ -62,7 +62,6 @@ bool is_rabbitmq_java_client(const amqp::Table& properties) {
 Amqp10Opening::Amqp10Opening(Environment environment, ConnectionIdentity& identity)
     : admission_(std::move(environment.admission), identity),
       cluster_name_(std::move(environment.cluster_name)),
-      is_cluster_ready_(environment.is_cluster_ready),
       then_(std::move(environment.then)),
       identity_(identity) {}
 
@@ -183,10 +182,8 @@ void Amqp10Opening::take_open(const amqp10::Open& open) {
         {condition::kNotAllowed, fmt::format("idle-time-out {} ms is below the minimum of {} ms",
                                              client_idle_time_, kShortestIdleTime)});
   }
-  if (!is_cluster_ready_) {
-    return refuse({condition::kNotAllowed,
-                   "AMQP 1.0 can be used when all nodes of the cluster are upgraded"});
-  }
+  if (auto refusal = admission_.check_cluster())
+    return refuse({condition::kNotAllowed, std::move(*refusal)});
   const std::string_view host = open.hostname.value_or("");
   if (!amqp::is_utf8(host) || !amqp::is_utf8(open.container_id))
     return refuse({condition::kDecodeError, "hostname and container-id have to be UTF-8"});

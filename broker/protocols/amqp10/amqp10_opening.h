@@ -30,7 +30,6 @@ class Amqp10Opening {
   struct Environment {
     Admission::Environment admission;
     std::string cluster_name;
-    bool is_cluster_ready = true;  // All nodes know AMQP 1.0.
     // Gets each step, at once or when a login backend has answered. It may destroy the opening.
     std::function<void(const Step&)> then;
   };
@@ -64,7 +63,6 @@ class Amqp10Opening {
 
   Admission admission_;
   const std::string cluster_name_;
-  const bool is_cluster_ready_;
   const std::function<void(const Step&)> then_;
   ConnectionIdentity& identity_;
   State state_ = State::kSaslHeader;

@@ -160,7 +160,7 @@ void ConvertedPublish::convert_topic(std::string_view topic) {
   const bool keeps_dots = !config_.matches_routing_keys;
   if (fitting.size() == topic.size() && (!keeps_dots || topic.find('.') == topic.npos)) return;
   routed_topic_ = keeps_dots ? std::string(topic) : mqtt::topic_of(topic);
-  envelope_.mqtt_topic = trailer_.topic = routed_topic_;
+  envelope_.path = trailer_.topic = routed_topic_;
 }
 
 void ConvertedPublish::convert_properties(const Origin& origin) {

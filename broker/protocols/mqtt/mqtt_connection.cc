@@ -61,7 +61,6 @@ MqttConnection::MqttConnection(Shard& shard, ConnectionId id, std::unique_ptr<Tr
 // The session refers to this class, so it ends first.
 MqttConnection::~MqttConnection() {
   channels().clear();
-  if (is_counted_) shard().server().mqtt->count_out();
 }
 
 MqttSession* MqttConnection::session() {
@@ -136,12 +135,6 @@ void MqttConnection::take_connect(const mqtt::Packet& packet) {
   version_ = login_->connect().version;
   if (login_->fault()) return disconnect(*login_->fault());
   largest_packet_ = login_->connect().properties.maximum_packet_size.value_or(UINT32_MAX);
-  if (!versions_of(shard().server().cluster.links).all_have(link_version::kMqtt)) {
-    return disconnect(Reason::kServerUnavailable,
-                      "MQTT can be used when all nodes of the cluster are upgraded");
-  }
-  is_counted_ = shard().server().mqtt->count_in();
-  if (!is_counted_) return disconnect(Reason::kQuotaExceeded, "mqtt.max_connections is reached");
   login_->run([this](const std::optional<MqttLogin::Refusal>& refusal) {
     refusal ? disconnect(refusal->reason, refusal->text) : open_session();
   });

@@ -44,6 +44,9 @@ class MqttConnection final : public ClientConnection {
 
  private:
   // ---- ClientConnection ----
+  std::optional<std::uint64_t> most_connections() const override {
+    return shard().config().mqtt.max_connections;
+  }
   void begin() override;
   std::size_t take(std::string_view bytes) override;
   bool holds_frames() const override { return false; }
@@ -72,7 +75,6 @@ class MqttConnection final : public ClientConnection {
   std::optional<mqtt::Reason> closes_for_;
   std::uint32_t largest_packet_ = UINT32_MAX;  // That the client takes.
   bool is_accepted_ = false;
-  bool is_counted_ = false;
 };
 
 }  // namespace coney

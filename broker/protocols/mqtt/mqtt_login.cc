@@ -21,6 +21,8 @@ MqttLogin::MqttLogin(const mqtt::Packet& packet, Admission::Environment environm
 void MqttLogin::run(Then then) {
   then_ = std::move(then);
   describe_client();
+  if (auto refusal = admission_.check_cluster())
+    return then_(Refusal{mqtt::Reason::kServerUnavailable, std::move(*refusal)});
   if (connect_.properties.authentication_method) {
     return then_(Refusal{mqtt::Reason::kBadAuthenticationMethod,
                          "enhanced authentication is not supported"});

@@ -223,7 +223,7 @@ void MqttPublisher::route_held(const MessageRef& message) {
                           .body_size = message->body().size(),
                           .mandatory = trailer.qos != 0,
                           .is_plain = !properties.expiration,
-                          .mqtt_topic = trailer.topic};
+                          .path = trailer.topic};
   const bool is_known = finds_known_route(envelope);
   if (is_known || is_still_permitted(envelope)) return route(envelope, message, is_known);
   if (envelope.mandatory) ++routed_;

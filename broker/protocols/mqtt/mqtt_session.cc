@@ -16,6 +16,7 @@ namespace coney {
 MqttSession::MqttSession(MqttConnection& connection, const mqtt::Connect& connect)
     : ClientChannel(connection, kChannel),
       connection_(connection),
+      service_(*connection.shard().server().find_service<MqttService>()),
       filters_(*this, connect.is_bridge),
       deliveries_(*this, connect.properties) {
   router().select_confirms();
@@ -24,10 +25,6 @@ MqttSession::MqttSession(MqttConnection& connection, const mqtt::Connect& connec
 MqttSession::~MqttSession() {
   release(nullptr);
   end();
-}
-
-MqttService& MqttSession::service() {
-  return *connection_.shard().server().mqtt;
 }
 
 std::weak_ptr<MqttSession*> MqttSession::watch() {

@@ -41,7 +41,7 @@ class MqttSession final : public ClientChannel {
   mqtt::Version version() const { return connection_.version(); }
   const std::string& client_id() const { return *connection_.identity().client_id; }
   const MqttConfig& config() const { return connection_.shard().config().mqtt; }
-  MqttService& service();
+  MqttService& service() { return service_; }
   SessionHold& hold() { return hold_; }
   MqttPublisher& publisher() { return publisher_; }
   MqttFilters& filters() { return filters_; }
@@ -102,6 +102,7 @@ class MqttSession final : public ClientChannel {
   void take_disconnect(const mqtt::Disconnect& disconnect);
 
   MqttConnection& connection_;
+  MqttService& service_;
   std::shared_ptr<MqttSession*> self_;  // Null until somebody watches it.
   mqtt::MaybeFault due_disconnect_;
   SessionHold hold_{*this};

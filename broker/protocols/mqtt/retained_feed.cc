@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/model/arguments/mqtt_queues.h"
 #include "broker/protocols/mqtt/mqtt_session.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/protocols/mqtt/state/retained_store.h"
 
 namespace coney {

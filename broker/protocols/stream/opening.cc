@@ -104,12 +104,10 @@ void Opening::take_tune(std::uint32_t frame_max, std::uint32_t heartbeat) {
 // Only a Close can carry a reason. Clients that read on need the empty list in front of it.
 void Opening::take_open(const Open& request) {
   wire_.await_reply<OpenAnswer>(request.correlation);
-  if (!versions_of(connection_.shard().server().cluster.links).all_have(link_version::kStreams)) {
-    constexpr std::string_view kReason =
-        "the stream protocol can be used when all nodes of the cluster are upgraded";
+  if (const auto refusal = login_.admission().check_cluster()) {
     wire_.reply(OpenAnswer{0, Code::kPreconditionFailed, Properties{}});
-    wire_.send(Close{1, Code::kPreconditionFailed, kReason});
-    return refuse(kReason);
+    wire_.send(Close{1, Code::kPreconditionFailed, *refusal});
+    return refuse(*refusal);
   }
   if (request.vhost.size() > UINT8_MAX)
     return end_open({"the name of the vhost is too long", Admission::Kind::kUnknownVhost});
@@ -119,15 +117,9 @@ void Opening::take_open(const Open& request) {
 }
 
 void Opening::end_open(const Admission::Result& result) {
-  const ServerContext& server = connection_.shard().server();
-  std::optional<std::string> refusal = result.refusal;
-  if (!refusal && !server.limits->add_stream_connection(server.config.stream.max_connections)) {
-    Admission::leave(*server.limits, identity_);
-    refusal = "connection refused: stream.max_connections is reached";
-  }
-  if (refusal) {
+  if (result.refusal) {
     wire_.reply(Code::kVhostAccessFailure);
-    return refuse(*refusal);
+    return refuse(*result.refusal);
   }
   const StreamAddress address = advertised_address(connection_, is_tls_);
   const std::string port = std::to_string(address.port);

@@ -13,7 +13,7 @@ namespace coney::stream_protocol {
 
 class Opening {
  public:
-  // With kOpen, the client is in its vhost and counts against stream.max_connections.
+  // With kOpen, the client is in its vhost.
   enum class Progress : std::uint8_t { kStep, kOpen, kRefused };
   // Unless the progress is kStep, the function may destroy the opening.
   using Then = std::function<void(Progress)>;

@@ -18,9 +18,7 @@ StreamConnection::StreamConnection(Shard& shard, ConnectionId id,
     : ClientConnection(ClientProtocol::kStream, shard, id, std::move(transport), client, server,
                        listener) {}
 
-StreamConnection::~StreamConnection() {
-  if (is_counted_) shard().server().limits->remove_stream_connection();
-}
+StreamConnection::~StreamConnection() = default;
 
 StreamChannel* StreamConnection::channel() {
   if (state() != State::kRunning) return nullptr;
@@ -46,7 +44,6 @@ void StreamConnection::begin() {
 // The broker sends heartbeats twice as often as agreed, and lets the client miss two. The channel
 // is not the client's, so it does not count against the user's limit.
 void StreamConnection::begin_running() {
-  is_counted_ = true;
   const std::chrono::milliseconds interval = std::chrono::seconds(identity().heartbeat);
   open(interval.count() == 0 ? Heartbeats{} : Heartbeats{interval * 5 / 2, interval / 2});
   channels().add(std::make_unique<StreamChannel>(*this, transport().peer_identity() != nullptr));

@@ -28,6 +28,9 @@ class StreamConnection final : public ClientConnection {
 
  private:
   // ---- ClientConnection ----
+  std::optional<std::uint64_t> most_connections() const override {
+    return shard().config().stream.max_connections;
+  }
   void begin() override;
   std::size_t take(std::string_view bytes) override;
   bool holds_frames() const override { return false; }
@@ -58,7 +61,6 @@ class StreamConnection final : public ClientConnection {
   std::unique_ptr<Renewal> renewal_;  // Null until the client renews its secret.
   std::optional<Code> close_code_;
   bool has_spoken_ = false;
-  bool is_counted_ = false;  // Against stream.max_connections.
   bool is_leaving_ = false;  // The client's Close has come, and further bytes are ignored.
 };
 

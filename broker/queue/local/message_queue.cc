@@ -349,7 +349,7 @@ void MessageQueue::delete_if_forgotten() {
       replication_ ? replication_->group().leads() && replication_progress().uncommitted == 0
                    : serves();
   const QueuePurpose purpose = core_.settings().purpose;
-  if (!decides || has_messages || purpose == QueuePurpose::kMqttState ||
+  if (!decides || has_messages || purpose == QueuePurpose::kState ||
       (exchange && exchange->has_queue_for(purpose)))
     last_used_ = host_.uptime();
   if (host_.uptime() > last_used_ + kUntilForgotten && !std::exchange(is_being_deleted_, true))

@@ -7,8 +7,8 @@
 #include <optional>
 #include <utility>
 
-#include "broker/model/arguments/mqtt_queues.h"
 #include "broker/model/arguments/queue_purpose.h"
+#include "broker/model/arguments/queue_traits.h"
 #include "broker/model/auth/password_hash.h"
 #include "broker/topology/definitions/argument_json.h"
 #include "broker/topology/definitions/policy_json.h"
@@ -153,7 +153,7 @@ bool is_users(const PolicyRecord& policy) {
   return !policy.is_operator;
 }
 bool is_shared(const QueueRecord& queue) {
-  return !queue.exclusive && !is_mqtt_will_queue(queue) &&
+  return !queue.exclusive && traits_of(queue).is_exported &&
          purpose_of(queue.name, queue.type == "quorum") == QueuePurpose::kClients;
 }
 

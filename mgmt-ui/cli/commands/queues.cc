@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "mgmt-ui/base/http/request.h"
 #include "mgmt-ui/cli/command/listing.h"
 #include "mgmt-ui/cli/command/node_report.h"

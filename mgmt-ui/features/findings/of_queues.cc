@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 
 namespace coney::management::findings {
 namespace {

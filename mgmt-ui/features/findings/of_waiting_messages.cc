@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "mgmt-ui/features/findings/of_queues.h"
 
 namespace coney::management::findings {
@@ -21,7 +21,7 @@ Finding of_dead_letters(const QueueMemory& memory) {
       .shared_title = "Failed messages are waiting in {} queues"};
 }
 
-double limit_of(const QueueMemory& memory, std::optional<std::uint64_t> Threshold::*field) {
+double limit_of(const QueueMemory& memory, std::optional<std::uint64_t> Threshold::* field) {
   assert(memory.limit(field));
   return static_cast<double>(memory.limit(field).value_or(0));
 }

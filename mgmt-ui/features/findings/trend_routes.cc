@@ -1,5 +1,5 @@
 // GET /api/coney/trends: what the stored histories of all nodes say about queues and disks.
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/base/body/row.h"
 #include "mgmt-ui/features/history/stored_history.h"

@@ -1,6 +1,6 @@
 #include "mgmt-ui/features/history/sampling.h"
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "persistence/history/history_store.h"
 
 namespace coney::management {

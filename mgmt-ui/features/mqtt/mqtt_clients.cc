@@ -1,7 +1,7 @@
 // /api/coney/mqtt/clients: the MQTT sessions, online or not, with their subscriptions and backlog.
 #include <set>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/http/listing/listing.h"

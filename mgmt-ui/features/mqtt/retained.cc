@@ -1,7 +1,7 @@
 // /api/coney/mqtt/retained: the tree of the retained messages' topics, and the messages themselves.
 // Reading needs the rights of a subscription to the same topics, and deleting those of a publish.
-#include "broker/model/arguments/mqtt_queues.h"
 #include "broker/model/message/mqtt_trailer.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/features/messages/browse/message_json.h"

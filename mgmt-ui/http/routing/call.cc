@@ -27,7 +27,7 @@ bool Call::may(const Question& question) const {
   // MQTT's state has routes of its own, which check topic permissions. An administrator may still
   // delete such a queue.
   if (question.kind == Question::Kind::kQueue &&
-      purpose_of(question.name, true) == QueuePurpose::kMqttState &&
+      purpose_of(question.name, true) == QueuePurpose::kState &&
       (question.access != Access::kConfigure || !caller.is_administrator()))
     return false;
   if (caller.is_local) return true;

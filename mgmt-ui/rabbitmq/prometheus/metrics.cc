@@ -3,8 +3,8 @@
 #include <charconv>
 #include <set>
 
-#include "broker/model/arguments/mqtt_queues.h"
 #include "broker/model/auth/permission_pattern.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "mgmt-ui/base/body/row.h"
 #include "mgmt-ui/rabbitmq/prometheus/login_exposition.h"
 #include "mgmt-ui/rabbitmq/prometheus/metric_table.h"

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/topology/cluster_name.h"
 #include "mgmt-ui/rabbitmq/prometheus/protocol_exposition.h"
 #include "mgmt-ui/rabbitmq/prometheus/scope.h"

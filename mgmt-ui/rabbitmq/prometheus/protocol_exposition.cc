@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "mgmt-ui/rabbitmq/prometheus/node_exposition.h"
 #include "mgmt-ui/rabbitmq/prometheus/scope.h"
 #include "mgmt-ui/rabbitmq/prometheus/stream_exposition.h"
@@ -69,7 +69,7 @@ ProtocolNumbers amqp091_numbers(const StatsTables& all) {
     take_away(totals[n], all.stream_clients().counts[n]);
   }
   amqp.take(totals);
-  for (const ShardCounters::Sizes& sizes : shards.mqtt_sizes) take_away(amqp.sizes, sizes);
+  for (const ShardCounters::Sizes& sizes : shards.version_sizes) take_away(amqp.sizes, sizes);
   take_away(amqp.sizes, shards.amqp10_sizes);
   add_deliveries(amqp, all.amqp091_deliveries(), {kClassic, kQuorum, kStream});
   return amqp;
@@ -96,7 +96,7 @@ ProtocolNumbers mqtt_numbers(const StatsTables& all, std::size_t version) {
   ProtocolNumbers mqtt = numbers_of(kLabels.at(version), sums);
   add_deliveries(mqtt, sums.deliveries, {QueueType::kClassic, QueueType::kQuorum});
   add_deliveries(mqtt, sums.deliveries, kMqttQos0Type, kMqttQos0Type);
-  const auto& sizes = all.shard_totals().mqtt_sizes;
+  const auto& sizes = all.shard_totals().version_sizes;
   if (version < sizes.size()) mqtt.sizes = sizes[version];
   return mqtt;
 }
@@ -164,7 +164,7 @@ Protocols protocols_of(const Call& call) {
 struct ProtocolMetric {
   std::string_view name;
   std::string_view help;
-  std::uint64_t ProtocolNumbers::*value;
+  std::uint64_t ProtocolNumbers::* value;
   Exposition::Type type = Exposition::Type::kCounter;
 };
 
@@ -248,7 +248,7 @@ void write_message_sizes(Exposition& out, const ProtocolNumbers& protocol) {
 }  // namespace
 
 bool exposes_mqtt(const Call& call) {
-  return call.config().mqtt.is_on || !scraped(call).shard_totals().mqtt_sizes.empty();
+  return call.config().mqtt.is_on || !scraped(call).shard_totals().version_sizes.empty();
 }
 
 void write_by_protocol(Exposition& out, const Call& call) {

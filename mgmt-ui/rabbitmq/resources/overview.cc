@@ -1,6 +1,5 @@
 #include <boost/json.hpp>
 
-#include "broker/model/arguments/mqtt_queues.h"
 #include "broker/topology/cluster_name.h"
 #include "broker/topology/own_parameters.h"
 #include "mgmt-ui/http/listing/listing.h"
@@ -112,8 +111,7 @@ void put_statistics(const Call& call, json::object& to) {
 }
 
 std::size_t shown_queue_count(const Vhost& vhost) {
-  return vhost.queues.size() - vhost.queues.count(kMqttSessionsQueue) -
-         vhost.queues.count(kMqttRetainedQueue);
+  return vhost.queues.size() - vhost.hidden_queues;
 }
 
 json::object object_totals(const Call& call) {

@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 
 #include "broker/model/arguments/equivalence.h"
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/forwarding.h"

@@ -130,7 +130,8 @@ auto parts_of(Part<ConsumerClosed> auto& one) {
 }
 auto parts_of(Part<ShardUpdate> auto& one) {
   return std::tie(one.id, one.churn, one.counters, one.disk_writes, one.disk_reads,
-                  one.counters.mqtt_sizes, one.counters.amqp10_sizes, one.counters.stream_errors);
+                  one.counters.version_sizes, one.counters.amqp10_sizes,
+                  one.counters.stream_errors);
 }
 // A node before link_version::kAmqp10 skips this event by its length. It can meet one only after
 // a downgrade, because clients of AMQP 1.0 are refused while there is such a node.
@@ -143,9 +144,7 @@ auto parts_of(Part<StreamClientUpdate> auto& one) {
 }
 
 template <typename T>
-concept Listed = requires(T& one) {
-  parts_of(one);
-};
+concept Listed = requires(T& one) { parts_of(one); };
 
 struct EventWriter {
   PeerWriter fields;

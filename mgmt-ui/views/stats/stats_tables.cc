@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 
 namespace coney::management {
 namespace {
@@ -702,11 +702,11 @@ void StatsTables::add(const ShardCounters& now, const ShardCounters& before) {
   for (std::size_t n = 0; n != now.message_sizes.size(); ++n) {
     totals.message_sizes[n] += now.message_sizes[n] - before.message_sizes[n];
   }
-  totals.mqtt_sizes.resize(std::max(totals.mqtt_sizes.size(), now.mqtt_sizes.size()));
-  for (std::size_t version = 0; version != now.mqtt_sizes.size(); ++version) {
-    const auto earlier =
-        version < before.mqtt_sizes.size() ? before.mqtt_sizes[version] : ShardCounters::Sizes();
-    add_growth(totals.mqtt_sizes[version], now.mqtt_sizes[version], earlier);
+  totals.version_sizes.resize(std::max(totals.version_sizes.size(), now.version_sizes.size()));
+  for (std::size_t version = 0; version != now.version_sizes.size(); ++version) {
+    const auto earlier = version < before.version_sizes.size() ? before.version_sizes[version]
+                                                               : ShardCounters::Sizes();
+    add_growth(totals.version_sizes[version], now.version_sizes[version], earlier);
   }
   add_growth(totals.amqp10_sizes, now.amqp10_sizes, before.amqp10_sizes);
   for (std::size_t n = 0; n != ShardCounters::kStreamErrors; ++n)

@@ -64,7 +64,7 @@ class SmallBroker::Node final : private TopologySink {
       context_.shards.push_back(shards_.back().get());
     }
     mqtt_ = std::make_unique<MqttService>(*shards_.front());
-    context_.mqtt = mqtt_.get();
+    context_.protocol_services.emplace_back(mqtt_.get());
     open_storage();
     check(!topology_.create_defaults(context_.config.defaults), "the defaults are created");
     topology_.start();

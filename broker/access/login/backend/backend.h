@@ -18,10 +18,10 @@ struct Credentials {
   std::optional<std::string> password;
   // The identity is established already, for example by a certificate or by another backend.
   bool is_vouched_for = false;
-  std::optional<std::string> vhost{};  // Of an MQTT client, or of a request of the HTTP API.
+  std::optional<std::string> vhost{};  // If it is known before the login.
   // If the backend only provides permissions: the tags that other backends have given the user.
   std::optional<std::vector<std::string>> tags{};
-  std::optional<std::string> client_id{};  // Of an MQTT client.
+  std::optional<std::string> client_id{};  // If the protocol has one.
 };
 
 // What a backend lets one user do.

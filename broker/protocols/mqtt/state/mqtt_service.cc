@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/protocols/mqtt/state/retained_store.h"
 #include "broker/protocols/mqtt/state/session_store.h"
 #include "broker/shard/server_context.h"
@@ -50,12 +50,6 @@ void MqttService::list_sessions(std::string vhost, Then<std::vector<SessionSumma
 }
 
 // ---- for connections ----
-
-bool MqttService::count_in() {
-  if (++connections_ <= shard_.config().mqtt.max_connections.value_or(UINT64_MAX)) return true;
-  count_out();
-  return false;
-}
 
 // The limit is shorter than the time for which a successor waits for its predecessor.
 std::uint32_t MqttService::stalls(std::chrono::steady_clock::time_point now) const {

@@ -45,9 +45,6 @@ class MqttService {
   void list_sessions(std::string vhost, Then<std::vector<SessionSummary>> then);
 
   // ---- for connections ----
-  // Counts a connection against mqtt.max_connections, or returns false. It answers at once.
-  bool count_in();
-  void count_out() { --connections_; }
   // Counts the times that this node of a cluster has stood still, including one that the service
   // has not noticed yet. It answers at once.
   std::uint32_t stalls(std::chrono::steady_clock::time_point now) const;
@@ -71,7 +68,6 @@ class MqttService {
   std::uint64_t catalog_version_ = 0;
   unsigned ticks_ = 0;
   bool is_ticking_ = false;
-  std::atomic<std::uint64_t> connections_{0};
   std::atomic<std::uint32_t> stalls_{0};
   std::atomic<std::chrono::steady_clock::time_point> last_tick_{};
 };

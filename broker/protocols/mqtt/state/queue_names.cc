@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <array>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "protocols/mqtt/topic.h"
 
 namespace coney {

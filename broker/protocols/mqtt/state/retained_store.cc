@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "broker/base/log/log.h"
-#include "broker/model/arguments/mqtt_queues.h"
 #include "broker/model/message/mqtt_trailer.h"
 #include "broker/model/message/stored_message.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "protocols/mqtt/topic.h"
 
 namespace coney {

@@ -12,6 +12,10 @@
 
 namespace coney {
 
+namespace deletion_reason {
+inline constexpr std::string_view kSessionEnded = "its MQTT session has ended";
+}  // namespace deletion_reason
+
 // Calls a function when the countdown is destroyed and each function from add() has been called.
 class Countdown {
  public:

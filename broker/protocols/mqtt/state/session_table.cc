@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/model/arguments/mqtt_queues.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
 

@@ -5,7 +5,7 @@
 
 #include "broker/model/exchange/exchange_type.h"
 #include "broker/model/message/message_draft.h"
-#include "broker/model/message/mqtt_trailer.h"
+#include "broker/model/message/trailer_fields.h"
 #include "broker/topology/definitions/argument_json.h"
 
 namespace coney::management::watch {
@@ -38,7 +38,7 @@ class RouteWalk {
       : vhost_(vhost),
         properties_(property_list_of(message)),
         keys_(routing_keys_of(message)),
-        mqtt_topic_(MqttTrailer::of(message).topic),
+        path_(path_of(message)),
         targets_(targets.begin(), targets.end()) {}
 
   void visit(const Exchange& exchange) {
@@ -76,7 +76,7 @@ class RouteWalk {
     index->add_numbered(binding.routing_key, binding.arguments, 0, 1);
     std::vector<DestinationIndex> found;
     index->route({keys_, properties_.headers.value_or(""), &properties_}, found);
-    if (!mqtt_topic_.empty()) index->match_mqtt_topic(mqtt_topic_, found);
+    if (!path_.empty()) index->match_path(path_, found);
     return !found.empty();
   }
 
@@ -104,7 +104,7 @@ class RouteWalk {
   const Vhost& vhost_;
   const amqp::PropertyList properties_;
   const std::vector<std::string_view> keys_;
-  const std::string_view mqtt_topic_;
+  const std::string_view path_;
   const std::set<QueueId> targets_;
   std::set<const Exchange*> visited_;
   json::array hops_;

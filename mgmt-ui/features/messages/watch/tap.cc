@@ -7,7 +7,7 @@
 namespace coney::management::watch {
 
 void Tap::see(const MessageStep& step, std::span<const MessageRef> messages) {
-  if (purpose_of(step.queue, true) == QueuePurpose::kMqttState) return;
+  if (purpose_of(step.queue, true) == QueuePurpose::kState) return;
   for (const WatchPtr& watch : watches_) {
     if (watch->vhost != step.vhost) continue;
     for (const MessageRef& message : messages) look_at(*watch, step, message);

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "broker/model/arguments/mqtt_queues.h"
 #include "broker/model/message/mqtt_trailer.h"
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "mgmt-ui/features/findings/watches.h"
 #include "mgmt-ui/features/history/sampling.h"

@@ -24,7 +24,7 @@ TEST(MqttTopicProperty, TheTopicExchangeFindsTheKeyOfEveryFilterThatMatches) {
   for (int round = 0; round != 200; ++round) {
     const std::string topic = names.topic();
     std::vector<DestinationIndex> found;
-    exchange.match_mqtt_topic(topic, found);
+    exchange.match_path(topic, found);
     for (DestinationIndex n = 0; n != filters.size(); ++n) {
       const bool is_wanted = naively_matches(filters[n], topic);
       if (!is_wanted && (topic + filters[n]).find_first_of(".*$") != std::string::npos) continue;

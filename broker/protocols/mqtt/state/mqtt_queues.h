@@ -3,14 +3,12 @@
 
 #include <string_view>
 
+#include "broker/model/arguments/queue_traits.h"
 #include "persistence/definitions/records.h"
 
 namespace coney {
 
-// The client id and "qos0" or "qos1" follow. A shared subscription has "$share/GROUP/FILTER".
-inline constexpr std::string_view kMqttSubscriptionPrefix = "mqtt-subscription-";
-inline constexpr std::string_view kMqttWillPrefix = "mqtt-will-";
-// These two have QueuePurpose::kMqttState.
+// These two have QueuePurpose::kState.
 inline constexpr std::string_view kMqttSessionsQueue = "amq.mqtt.sessions";
 inline constexpr std::string_view kMqttRetainedQueue = "amq.mqtt.retained";
 // The type that operators see for a queue that is_mqtt_qos0_queue(). It is a classic queue.
@@ -20,14 +18,9 @@ inline bool is_mqtt_subscription(const QueueRecord& queue) {
   return queue.name.starts_with(kMqttSubscriptionPrefix);
 }
 
-// The queue that shows a delayed will until it is due.
-inline bool is_mqtt_will_queue(const QueueRecord& queue) {
-  return queue.name.starts_with(kMqttWillPrefix) && queue.arguments.find("x-expires") != nullptr;
-}
-
 // The QoS 0 queue of a session that ends with its connection. It keeps only a short backlog.
 inline bool is_mqtt_qos0_queue(const QueueRecord& queue) {
-  return queue.exclusive && is_mqtt_subscription(queue) && queue.name.ends_with("qos0");
+  return traits_of(queue).has_short_backlog;
 }
 
 }  // namespace coney

@@ -1,0 +1,2 @@
+#pragma once
+bool is_mqtt();
