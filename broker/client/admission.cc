@@ -45,13 +45,6 @@ std::optional<std::string> Admission::check_cluster() const {
 
 // ---- the login ----
 
-bool Admission::offers(SaslMechanism mechanism) const {
-  if (identity_.is_direct) return mechanism == SaslMechanism::kPlain;
-  const auto& names = environment_.config.auth_mechanisms;
-  if (std::ranges::find(names, to_string(mechanism)) == names.end()) return false;
-  return mechanism != SaslMechanism::kExternal || has_verified_certificate();
-}
-
 bool Admission::has_verified_certificate() const {
   return environment_.tls_peer && environment_.tls_peer->has_certificate &&
          environment_.config.tls.verify == TlsConfig::Verify::kPeer;
@@ -98,24 +91,6 @@ Admission::Result Admission::end_login(LoginOutcome outcome) {
   }
   environment_.on_login(std::nullopt);
   return {};
-}
-
-std::optional<Admission::Result> Admission::log_in(const SaslStep& step,
-                                                   const std::string& anonymous_user,
-                                                   const Later& later) {
-  if (const auto* login = std::get_if<PasswordLogin>(&step)) {
-    if (identity_.is_direct && login->password.empty())
-      return log_in(Credentials{login->username, {}, true}, later);
-    return log_in(Credentials{login->username, login->password}, later);
-  }
-  if (std::holds_alternative<CertificateLogin>(step)) {
-    std::string user = certificate_user();  // offers() has looked at the certificate.
-    if (!user.empty()) return log_in(Credentials{std::move(user), {}, true}, later);
-    return refuse_login(
-        "the client certificate does not contain the name that ssl_cert_login_from selects");
-  }
-  if (anonymous_user.empty()) return refuse_login("no anonymous user is configured");
-  return log_in(Credentials{anonymous_user, environment_.config.anonymous_password}, later);
 }
 
 Admission::Result Admission::refuse_login(std::string reason, Kind kind) {

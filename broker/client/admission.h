@@ -39,6 +39,7 @@ class Admission {
   enum class Kind : std::uint8_t {
     kAdmitted,
     kBadLogin,         // From the login: the credentials are wrong or missing, or a backend failed.
+    kMalformed,        // From the login: a response of SASL breaks its syntax.
     kLoopbackUser,     // From the login: the credentials are right, but only from localhost.
     kUnknownVhost,     // This and the following kinds come from enter_vhost().
     kConnectionLimit,  // The limit of the node, the protocol, the vhost or the user.
@@ -60,9 +61,6 @@ class Admission {
   // Returns the refusal for the client if some node of the cluster is too old for its protocol.
   std::optional<std::string> check_cluster() const;
 
-  // Whether auth_mechanisms has it, and it can be used on this connection.
-  bool offers(SaslMechanism mechanism) const;
-
   // Without ssl_options.verify = verify_peer, a certificate is nothing but a claim.
   bool has_verified_certificate() const;
   // Returns the user whom ssl_cert_login_from selects; it is empty if the certificate has none.
@@ -76,9 +74,6 @@ class Admission {
   // The refusal is for the log and the audit log, which have it already, and not for the client.
   // REQUIRES: the identity has its auth_mechanism.
   std::optional<Result> log_in(Credentials credentials, const Later& later);
-  // The same with the last step of a SASL exchange. `anonymous_user` may be empty.
-  std::optional<Result> log_in(const SaslStep& step, const std::string& anonymous_user,
-                               const Later& later);
   // Records a login that has failed before there were credentials to check.
   Result refuse_login(std::string reason, Kind kind = Kind::kBadLogin);
 

@@ -1,5 +1,7 @@
 #include "broker/protocols/amqp091/handshake.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -134,21 +136,10 @@ HandshakeOutcome Handshake::on_method(ChannelNumber channel, std::string_view pa
 
 // ---- start ----
 
-std::string Handshake::offered_mechanisms() const {
-  std::string names;
-  for (const std::string& name : config().auth_mechanisms) {
-    const auto mechanism = sasl_mechanism_from(name);
-    if (!mechanism || !admission_.offers(*mechanism)) continue;
-    if (!names.empty()) names += ' ';
-    names += name;
-  }
-  return names;
-}
-
 void Handshake::send_start(std::string& out) const {
   std::string properties;
   amqp::encode_table(properties, server_properties(config(), cluster_name_));
-  const std::string mechanisms = offered_mechanisms();
+  const std::string mechanisms = fmt::format("{}", fmt::join(sasl_.mechanisms(), " "));
   amqp::ConnectionStart start;
   start.version_major = 0;
   start.version_minor = 9;
@@ -169,13 +160,10 @@ HandshakeOutcome Handshake::on_start_ok(std::string_view arguments, std::string&
                       kMethod.id);
   }
   take_client_properties(std::move(*properties));
-  const auto mechanism = sasl_mechanism_from(start_ok->mechanism);
-  if (!mechanism || !admission_.offers(*mechanism)) {
+  if (!sasl_.choose(start_ok->mechanism)) {
     return close_with(ReplyCode::kCommandInvalid, unknown_mechanism_text(start_ok->mechanism),
                       kMethod.id);
   }
-  sasl_.emplace(*mechanism);
-  identity_.auth_mechanism = to_string(*mechanism);
   return authenticate(start_ok->response, kMethod.id, out);
 }
 
@@ -206,17 +194,13 @@ HandshakeOutcome Handshake::on_secure_ok(std::string_view arguments, std::string
 
 HandshakeOutcome Handshake::authenticate(std::string_view response, amqp::MethodId method,
                                          std::string& out) {
-  const SaslStep step = sasl_->respond(response);
-  if (const auto* malformed = std::get_if<SaslMalformed>(&step)) {
-    return close_with(ReplyCode::kSyntaxError, std::string(malformed->text), method);
-  }
-  if (const auto* challenge = std::get_if<SaslChallenge>(&step)) {
-    send(out, amqp::ConnectionSecure{challenge->text});
+  const auto [challenge, result] = sasl_.respond(response, later(&Handshake::end_login));
+  if (result && result->kind == Admission::Kind::kMalformed)
+    return close_with(ReplyCode::kSyntaxError, *result->refusal, method);
+  if (challenge) {
+    send(out, amqp::ConnectionSecure{*challenge});
     state_ = State::kSecuring;
-    return {};
   }
-  const auto result =
-      admission_.log_in(step, config().anonymous_user, later(&Handshake::end_login));
   return result ? end_login(*result, out) : HandshakeOutcome{};
 }
 
@@ -231,7 +215,7 @@ Admission::Later Handshake::later(Step step) {
 
 HandshakeOutcome Handshake::end_login(const Admission::Result& result, std::string& out) {
   if (result.refusal && identity_.authentication_failure_close)
-    return close_with(ReplyCode::kAccessRefused, login_refused_text(sasl_->mechanism()));
+    return close_with(ReplyCode::kAccessRefused, login_refused_text(sasl_.mechanism()));
   if (result.refusal) return {Next::kDrop, {}, {}, "login refused"};
   send_tune(out);
   state_ = State::kTuning;

@@ -14,6 +14,7 @@
 #include "amqp/field.h"
 #include "broker/base/ids.h"
 #include "broker/client/admission.h"
+#include "broker/client/sasl_login.h"
 #include "broker/model/auth/sasl.h"
 #include "broker/topology/protocol_error.h"
 
@@ -63,7 +64,6 @@ class Handshake {
   enum class State : std::uint8_t { kStarting, kSecuring, kTuning, kOpening };
 
   std::string_view state_name() const;
-  std::string offered_mechanisms() const;
   void send_start(std::string& out) const;
   void send_tune(std::string& out);
 
@@ -86,7 +86,7 @@ class Handshake {
   const std::function<void(HandshakeOutcome, const std::string& out)> go_on_;
   ConnectionIdentity& identity_;
   State state_ = State::kStarting;
-  std::optional<SaslExchange> sasl_;
+  SaslLogin sasl_{admission_, identity_, {}};
   std::uint32_t frame_max_;        // 0: no limit
   std::uint16_t channel_max_ = 0;  // that was offered; 0: no limit
 };

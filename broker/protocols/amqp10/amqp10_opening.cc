@@ -105,49 +105,30 @@ void Amqp10Opening::refuse(Amqp10Error error) {
 
 // ---- SASL ----
 
-bool Amqp10Opening::offers(SaslMechanism mechanism) const {
-  if (mechanism != SaslMechanism::kAnonymous || identity_.is_direct)
-    return admission_.offers(mechanism);
-  return config().amqp10.offers_anonymous && !config().user_without_login.empty();
-}
-
 void Amqp10Opening::send_mechanisms() {
-  amqp10::Symbols names;
-  const auto add = [this, &names](std::optional<SaslMechanism> mechanism) {
-    if (mechanism && offers(*mechanism) && std::ranges::count(names, to_string(*mechanism)) == 0)
-      names.push_back(to_string(*mechanism));
-  };
-  for (const std::string& name : config().auth_mechanisms) add(sasl_mechanism_from(name));
-  add(SaslMechanism::kPlain);  // A direct client has it in any case.
-  add(SaslMechanism::kAnonymous);
+  const auto offered = sasl_.mechanisms();
+  const amqp10::Symbols names(offered.begin(), offered.end());
   state_ = State::kSaslInit;
   go_on({std::string(amqp10::kSaslHeader) + frame_of(amqp10::SaslMechanisms{names})});
 }
 
 void Amqp10Opening::take_init(const amqp10::SaslInit& init) {
-  const auto mechanism = sasl_mechanism_from(init.mechanism);
-  if (!mechanism || !offers(*mechanism))
+  if (!sasl_.choose(init.mechanism))
     return refuse(
         {{}, "the SASL mechanism " + quoted_in_error(init.mechanism) + " is not offered"});
-  sasl_.emplace(*mechanism);
-  identity_.auth_mechanism = to_string(*mechanism);
-  if (init.initial_response || *mechanism != SaslMechanism::kPlain)
+  if (init.initial_response || sasl_.mechanism() != SaslMechanism::kPlain)
     return authenticate(init.initial_response.value_or(""));
   state_ = State::kSaslResponse;  // RFC 4422 has the server ask for the response then.
   go_on({frame_of(amqp10::SaslChallenge{})});
 }
 
 void Amqp10Opening::authenticate(std::string_view response) {
-  const SaslStep step = sasl_->respond(response);
-  if (const auto* malformed = std::get_if<SaslMalformed>(&step))
-    return refuse({{}, std::string(malformed->text)});
-  if (const auto* challenge = std::get_if<SaslChallenge>(&step)) {
-    state_ = State::kSaslResponse;
-    return go_on({frame_of(amqp10::SaslChallenge{challenge->text})});
-  }
-  const auto later = [this](const Admission::Result& result) { end_login(result); };
-  if (const auto result = admission_.log_in(step, config().user_without_login, later))
-    end_login(*result);
+  const auto [challenge, result] =
+      sasl_.respond(response, std::bind_front(&Amqp10Opening::end_login, this));
+  if (result) return end_login(*result);
+  if (!challenge) return;
+  state_ = State::kSaslResponse;
+  go_on({frame_of(amqp10::SaslChallenge{*challenge})});
 }
 
 void Amqp10Opening::end_login(const Admission::Result& result) {

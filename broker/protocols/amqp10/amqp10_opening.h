@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "broker/client/admission.h"
+#include "broker/client/sasl_login.h"
 #include "broker/protocols/amqp10/amqp10_error.h"
 #include "protocols/amqp10/frame.h"
 #include "protocols/amqp10/performatives.h"
@@ -51,7 +52,6 @@ class Amqp10Opening {
   using Next = Step::Next;
 
   const Config& config() const { return admission_.environment().config; }
-  bool offers(SaslMechanism mechanism) const;
   void send_mechanisms();
   void take_init(const amqp10::SaslInit& init);
   void authenticate(std::string_view response);
@@ -66,7 +66,7 @@ class Amqp10Opening {
   const std::function<void(const Step&)> then_;
   ConnectionIdentity& identity_;
   State state_ = State::kSaslHeader;
-  std::optional<SaslExchange> sasl_;
+  SaslLogin sasl_{admission_, identity_, {.has_default_anonymous = true}};
   std::uint32_t client_frame_size_ = amqp10::kMinMaxFrameSize;
   std::uint32_t client_idle_time_ = 0;
 };

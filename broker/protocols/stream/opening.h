@@ -7,7 +7,7 @@
 #include <functional>
 #include <string>
 
-#include "broker/protocols/stream/sasl_login.h"
+#include "broker/protocols/stream/stream_login.h"
 
 namespace coney::stream_protocol {
 
@@ -44,7 +44,7 @@ class Opening {
   ConnectionIdentity& identity_;
   const bool is_tls_;
   Wire wire_{connection_};
-  SaslLogin login_;
+  StreamLogin login_;
   Then then_;
   Step step_ = Step::kProperties;
 };

@@ -11,21 +11,18 @@ void Renewal::take(const SaslAuthenticate& request) {
   if (request.mechanism != identity_.auth_mechanism) return refuse(Code::kCannotChangeMechanism);
   login_.take(request, [this](Code code) {
     if (code != Code::kOk) return refuse(code);
-    candidate_.user == identity_.user ? take_rights() : refuse(Code::kCannotChangeUser);
+    renew_principal(channel_.scope().connection(), identity_, candidate_.principal,
+                    std::bind_front(&Renewal::end, this));
   });
 }
 
-void Renewal::take_rights() {
-  identity_.principal = candidate_.principal;
+void Renewal::end(RenewalResult result) {
+  if (result == RenewalResult::kOtherUser) return refuse(Code::kCannotChangeUser);
+  if (result == RenewalResult::kNoVhostAccess) return refuse(Code::kVhostAccessFailure);
   channel_.forget_grants();
   channel_.scope().authorise([this] {
-    ClientScope& client = channel_.scope();
-    const std::string address = identity_.client.host();
-    if (client.decide({.vhost = identity_.vhost, .client = address}) == false)
-      return refuse(Code::kVhostAccessFailure);
-    if (client.rights().has_questions()) return;
     channel_.watch().check_rights();
-    if (!client.rights().has_questions()) channel_.wire().reply(Code::kOk);
+    if (!channel_.scope().rights().has_questions()) channel_.wire().reply(Code::kOk);
   });
 }
 

@@ -5,8 +5,9 @@
 
 #include <functional>
 
-#include "broker/protocols/stream/sasl_login.h"
+#include "broker/client/secret_update.h"
 #include "broker/protocols/stream/stream_channel.h"
+#include "broker/protocols/stream/stream_login.h"
 
 namespace coney::stream_protocol {
 
@@ -26,13 +27,13 @@ class Renewal {
   void take(const SaslAuthenticate& request);
 
  private:
-  void take_rights();
+  void end(RenewalResult result);
   void refuse(Code code);
 
   ConnectionIdentity& identity_;
   ConnectionIdentity candidate_;
   StreamChannel& channel_;
-  SaslLogin login_;
+  StreamLogin login_;
   std::function<void()> on_refusal_;
 };
 
