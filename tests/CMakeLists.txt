@@ -105,7 +105,8 @@ foreach(fault "upward.h:3: amqp may not include persistence" "absent.h is not a 
               "may not use <boost/asio" "include cycle: persistence/"
               "body/up.h:3: mgmt-ui/base may not include mgmt-ui/http/routing/down.h"
               "body/up.h:4: mgmt-ui/base/body may not include mgmt-ui/base/events/beside.h"
-              "mgmt-ui/attic has no floor" "knowing.h:2: the core may not name MQTT")
+              "mgmt-ui/attic has no floor" "knowing.h:2: the core may not name MQTT"
+              "knowing.h:3: a client.s change has to be a PermittedCommand")
   string(MAKE_C_IDENTIFIER "layers finds ${fault}" name)
   add_test(NAME ${name} COMMAND ${check_layers} ${CMAKE_CURRENT_SOURCE_DIR}/layers/wrong)
   set_tests_properties(${name} PROPERTIES LABELS sources PASS_REGULAR_EXPRESSION ${fault})

@@ -21,7 +21,7 @@ std::optional<bool> ChannelRights::find(const Question& question) const {
 
 std::optional<bool> ChannelRights::decide(const Question& question) {
   const std::optional<bool> known = find(question);
-  if (!known) asked().questions.push_back(question.key());
+  if (!known) asked().questions.insert(question.key());
   return known;
 }
 
@@ -31,7 +31,8 @@ std::string ChannelRights::refusal_detail(const Question& question) const {
 }
 
 void ChannelRights::ask(std::function<void()> again) {
-  Permits::Questions questions = std::exchange(asked_->questions, {});
+  Permits::Questions questions(asked_->questions.begin(), asked_->questions.end());
+  asked_->questions.clear();
   if (connection_.requests().put_off()) return;
   asked_->is_waiting = true;
   const auto then = [this, again = std::move(again)] {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "broker/access/login/permits.h"
@@ -28,13 +29,17 @@ class ChannelRights {
   // While topology commands are in flight, the connection handles the frame again instead.
   void ask(std::function<void()> again);
   void forget_grants();
+  // For a caller that cannot wait for a backend.
+  void drop_questions() {
+    if (asked_) asked_->questions.clear();
+  }
   // A queue that the server names keeps its name when its declaration is handled again.
   std::string keep_name(std::string generated);
 
  private:
   struct Asked {
     Permits permits;
-    Permits::Questions questions;
+    std::set<std::string> questions;  // Their keys.
     std::string generated_name;
     bool is_waiting = false;
   };

@@ -4,6 +4,7 @@
 #include "broker/client/client_channel.h"
 #include "broker/client/client_connection.h"
 #include "broker/client/client_events.h"
+#include "broker/client/submit.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
 
@@ -27,7 +28,7 @@ ClientConnection::~ClientConnection() {
 
 void ClientConnection::delete_exclusive_queues() {
   if (std::exchange(has_exclusive_queues_, false))
-    shard_->topology().submit({}, DeleteExclusiveQueues{id_});
+    submit_for({}, *shard_, PermittedCommand::end_of_connection(id_));
 }
 
 // ---- by the broker ----
@@ -95,10 +96,11 @@ void ClientConnection::close_by_client(std::function<void()> answer, FirstToEnd 
   const auto done = [this, end, left = std::make_shared<std::size_t>(channels_.size() + 1)] {
     if (--*left != 0) return;
     if (!has_exclusive_queues_) return end();
-    requests_.ask_topology(DeleteExclusiveQueues{id_}, nullptr, [this, end](TopologyAnswer& gone) {
-      has_exclusive_queues_ = gone.error.has_value();  // Then the destructor asks again.
-      end();
-    });
+    requests_.ask_topology(
+        PermittedCommand::end_of_connection(id_), nullptr, [this, end](TopologyAnswer& gone) {
+          has_exclusive_queues_ = gone.error.has_value();  // Then the destructor asks again.
+          end();
+        });
   };
   channels_.visit([&done](ClientChannel& channel) { channel.release(done); });
   requests_.awaited().block_until_answered();  // No further frame may reach a released channel.

@@ -2,6 +2,7 @@
 
 #include "broker/client/client_audit.h"
 #include "broker/client/client_connection.h"
+#include "broker/client/submit.h"
 #include "broker/queue/storage/shard_storage.h"
 
 namespace coney {
@@ -52,12 +53,12 @@ void ClientRequests::await_commit(TxId id, bool logged, std::vector<ShardId> oth
                          });
 }
 
-void ClientRequests::ask_topology(TopologyCommand command, std::shared_ptr<CommandChain> chain,
+void ClientRequests::ask_topology(PermittedCommand command, std::shared_ptr<CommandChain> chain,
                                   TopologyThen then) {
   is_put_off_ = !chain || (is_put_off_ && has_commands());
   commands_.push_back(std::move(then));
-  connection_.shard().topology().submit(connection_.id(), std::move(command), std::move(chain),
-                                        actor_of(connection_.identity()));
+  submit_for(connection_.id(), connection_.shard(), std::move(command), std::move(chain),
+             actor_of(connection_.identity()));
 }
 
 // ---- answers ----

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "broker/access/login/logins.h"
+#include "broker/access/rules/permitted_command.h"
 #include "broker/client/awaited_answers.h"
 #include "broker/model/message/direct_reply.h"
 #include "broker/queue/interfaces/queue_client.h"
@@ -49,7 +50,7 @@ class ClientRequests {
   void await_commit(TxId id, bool logged, std::vector<ShardId> others,
                     std::function<void(bool)> then);
   // With a chain, further commands may be sent before the answer.
-  void ask_topology(TopologyCommand command, std::shared_ptr<CommandChain> chain,
+  void ask_topology(PermittedCommand command, std::shared_ptr<CommandChain> chain,
                     TopologyThen then);
 
   // ---- client's requests beside commands in flight ----

@@ -84,7 +84,28 @@ void ClientScope::fail_without_home(const CatalogQueue& queue) {
 
 // ---- the topology ----
 
-void ClientScope::command(TopologyCommand command, std::function<void(bool existed)> then) {
+std::optional<PermittedCommand> ClientScope::permit(TopologyCommand command) {
+  std::optional<PermittedCommand> permitted;
+  passes(PermittedCommand::check(*this, std::move(command), permitted));
+  return permitted;
+}
+
+// The loop goes on behind an open question, so that a backend gets many questions at once.
+void ClientScope::permit_all(std::vector<TopologyCommand> commands,
+                             std::function<void(std::vector<PermittedCommand>)> then) {
+  authorise([this, commands = std::move(commands), then = std::move(then)] {
+    std::vector<PermittedCommand> all;
+    all.reserve(commands.size());
+    for (const TopologyCommand& each : commands) {
+      std::optional<PermittedCommand> permitted = permit(each);
+      if (!permitted && !rights_.has_questions()) return;
+      if (permitted) all.push_back(std::move(*permitted));
+    }
+    if (all.size() == commands.size()) then(std::move(all));
+  });
+}
+
+void ClientScope::command(PermittedCommand command, std::function<void(bool existed)> then) {
   if (!commands_) commands_ = std::make_shared<CommandChain>();
   ++unanswered_commands_;
   requests().ask_topology(std::move(command), commands_,
@@ -101,11 +122,12 @@ void ClientScope::command(TopologyCommand command, std::function<void(bool exist
 void ClientScope::delete_unused_queue(QueueId queue, const std::string& name,
                                       std::function<void()> then) {
   const StoredQueueId id = catalog().stored_id(vhost_name(), name, queue);
-  requests().ask_topology(DeleteQueue{vhost_name(), name, id, deletion_reason::kAutoDelete},
-                          nullptr, [this, queue, then = std::move(then)](TopologyAnswer& answer) {
-                            if (answer.error) shard().routes().tell(queue, DeleteCall{});
-                            then();
-                          });
+  requests().ask_topology(
+      PermittedCommand::end_of_life({vhost_name(), name, id, deletion_reason::kAutoDelete}),
+      nullptr, [this, queue, then = std::move(then)](TopologyAnswer& answer) {
+        if (answer.error) shard().routes().tell(queue, DeleteCall{});
+        then();
+      });
 }
 
 }  // namespace coney

@@ -93,9 +93,17 @@ class ClientScope final : public Requester {
     requests().ask({number_, request_began_at_, !has_commands()}, queue, std::move(call),
                    later(std::move(then)));
   }
+  // Returns nullopt unless the client may make this change; see passes().
+  std::optional<PermittedCommand> permit(TopologyCommand command);
+  // Calls `then` if the client may make all these changes, and asks a login backend if necessary.
+  void permit_all(std::vector<TopologyCommand> commands,
+                  std::function<void(std::vector<PermittedCommand>)> then);
   // Has the topology carry out the command. An error fails the channel. Otherwise `then` learns
   // whether the declared object existed. Until then, only further commands may be requested.
-  void command(TopologyCommand command, std::function<void(bool existed)> then);
+  void command(PermittedCommand command, std::function<void(bool existed)> then);
+  void command(TopologyCommand wanted, std::function<void(bool existed)> then) {
+    if (auto permitted = permit(std::move(wanted))) command(std::move(*permitted), std::move(then));
+  }
   // Some of these commands have no answer yet.
   bool has_commands() const { return unanswered_commands_ != 0; }
   // Takes an auto-delete queue out of the topology. If that fails, it is tried again later.

@@ -34,7 +34,6 @@ void declare_exchange_passively(ClientScope& client, const std::string& name,
 }
 
 void delete_exchange(ClientScope& client, std::string name, bool if_unused, const ThenDone& then) {
-  if (!client.passes(check_exchange_deletion(client, client.vhost_name(), name))) return;
   client.command(DeleteExchange{client.vhost_name(), std::move(name), if_unused},
                  [then](bool) { then(); });
 }
@@ -56,21 +55,16 @@ bool check_destination(ClientScope& client, const BindingRecord& binding) {
   return false;
 }
 
-// `Command` is Bind or Unbind, and `check` is its rule.
+// `Command` is Bind or Unbind.
 template <typename Command>
 void change_binding(ClientScope& client, const BindingRecord& binding,
-                    MaybeError (*check)(Requester&, const BindingRecord&),
                     const std::function<void(bool existed)>& then) {
-  if (!check_destination(client, binding) || !client.passes(check(client, binding))) return;
+  if (!check_destination(client, binding)) return;
   // The question for a backend depends on the type of the source, which a command may yet declare.
   if (client.principal().rights && !client.vhost().find_exchange(binding.source) &&
       client.requests().put_off())
     return;
-  std::optional<bool> topic_permit;
-  if (!client.passes(check_topic_permit(client, binding, topic_permit))) return;
-  client.command(Command{binding, client.user(), client.id().connection,
-                         client.connection().identity().client_id, topic_permit},
-                 then);
+  client.command(Command{.record = binding, .by = client.id().connection}, then);
 }
 
 void after_history(ClientScope& client, const BindingRecord& binding, const ThenDone& then) {
@@ -87,13 +81,13 @@ void after_history(ClientScope& client, const BindingRecord& binding, const Then
 }  // namespace
 
 void add_binding(ClientScope& client, const BindingRecord& binding, const ThenDone& then) {
-  change_binding<Bind>(client, binding, check_bind, [&client, binding, then](bool existed) {
+  change_binding<Bind>(client, binding, [&client, binding, then](bool existed) {
     existed ? then() : after_history(client, binding, then);
   });
 }
 
 void remove_binding(ClientScope& client, const BindingRecord& binding, const ThenDone& then) {
-  change_binding<Unbind>(client, binding, check_unbind, [then](bool) { then(); });
+  change_binding<Unbind>(client, binding, [then](bool) { then(); });
 }
 
 }  // namespace coney

@@ -156,26 +156,28 @@ ProtocolError condition_not_supported(const QueueRecord& queue, bool if_unused) 
           (if_unused ? "if-unused" : "if-empty") + " flag set are not supported by quorum queues");
 }
 
-void delete_known_queue(ClientScope& client, const std::string& name, DeleteCall call,
-                        const ThenRemoved& then) {
+void delete_known_queue(ClientScope& client, const PermittedCommand& deletion,
+                        const std::string& name, DeleteCall call, const ThenRemoved& then) {
   if (!client.vhost().find_queue(name)) return then(0);
   const CatalogQueue* queue = client.find_queue(name);
   if (!queue) return;
   if (queue->settings->type == QueueType::kQuorum && call.has_condition())
     return client.fail(condition_not_supported(*queue->record, call.if_unused));
-  const auto take_out = [&client, call, then, record = queue->record, id = queue->id,
+  const auto take_out = [&client, deletion, call, then, record = queue->record, id = queue->id,
                          stored_id = queue->stored_id](QueueAnswer& answer) {
     if (!client.passes(check_deletion_answer(answer, record->vhost, record->name))) return;
     if (call.has_condition() && is_unanswered(id, answer))
       return client.fail_without_leader(record->name);
-    DeleteQueue command{record->vhost, record->name, stored_id};
-    if (answer.status == QueueStatus::kOk) command.messages = answer.messages;
+    const auto agreed = answer.status == QueueStatus::kOk
+                            ? std::optional<std::uint64_t>(answer.messages)
+                            : std::nullopt;
     const auto deleted = [&client, then, record, messages = answer.messages](TopologyAnswer& done) {
       if (done.error) return client.fail(*done.error);
       log_removal(client, "deleted", *record, messages);
       then(messages);
     };
-    client.requests().ask_topology(command, nullptr, client.later(deleted));
+    client.requests().ask_topology(deletion.of_queue(stored_id, agreed), nullptr,
+                                   client.later(deleted));
   };
   client.ask(queue->id, call, take_out);
 }
@@ -202,21 +204,19 @@ void purge_queue(ClientScope& client, const std::string& name, ThenRemoved then)
 
 void delete_queue(ClientScope& client, const std::string& name, DeleteCall call,
                   const ThenRemoved& then) {
-  const Question configures = queue_question(client.vhost_name(), Access::kConfigure, name);
-  if (!client.passes(check_access(client, configures))) return;
-  // These queues have the state of many clients. An administrator can delete them over HTTP.
-  if (purpose_of(name, true) == QueuePurpose::kState)
-    return client.fail(access_refusal(client, configures));
+  const auto deletion = client.permit(DeleteQueue{client.vhost_name(), name});
+  if (!deletion) return;
   const bool is_alone = client.shard().server().cluster.self == NodeNumber{};
   if (is_alone || client.vhost().find_queue(name))
-    return delete_known_queue(client, name, call, then);
+    return delete_known_queue(client, *deletion, name, call, then);
   // This node may only be behind. A deletion that fits no queue brings it up to date.
   constexpr StoredQueueId kNoQueue{UINT64_MAX};
-  client.requests().ask_topology(DeleteQueue{client.vhost_name(), name, kNoQueue}, nullptr,
-                                 client.later([&client, name, call, then](TopologyAnswer& done) {
-                                   done.error ? client.fail(*done.error)
-                                              : delete_known_queue(client, name, call, then);
-                                 }));
+  client.requests().ask_topology(
+      deletion->of_queue(kNoQueue), nullptr,
+      client.later([&client, deletion, name, call, then](TopologyAnswer& done) {
+        done.error ? client.fail(*done.error)
+                   : delete_known_queue(client, *deletion, name, call, then);
+      }));
 }
 
 }  // namespace coney

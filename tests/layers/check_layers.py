@@ -113,6 +113,8 @@ FORBIDDEN = [
       # A stored format, and its conversion.
       "broker/model/message/mqtt_trailer.", "broker/model/amqp10_message/converted_sections."),
      "the core may not name MQTT; ask for a trait"),
+    (r"\btopology\(\)|(\.|->)topology\b", ("broker/client/", "broker/protocols/"), ("broker/client/submit.h",),
+     "a client's change has to be a PermittedCommand; see client/submit.h"),
 ]
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 

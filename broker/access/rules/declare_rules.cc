@@ -60,14 +60,17 @@ void complete_redeclared_queue(const Requester& requester, QueueRecord& record) 
   record.arguments = std::move(arguments);
 }
 
+MaybeError check_dead_letter_rights(Requester& requester, const QueueRecord& record) {
+  const Question reads = queue_question(record.vhost, Access::kRead, record.name);
+  return check_forwarding(requester, reads, dead_letter_exchange(record.arguments));
+}
+
 MaybeError check_new_queue(Requester& requester, QueueRecord& record, bool is_server_named) {
   if (auto error = is_server_named ? std::nullopt : check_not_reserved("queue", record.name))
     return error;
   const QueueDeclaration declaration = declaration_of(requester, record);
   if (auto error = error_of(check_dead_letter_exchange(declaration))) return error;
-  const Question reads = queue_question(record.vhost, Access::kRead, record.name);
-  if (auto error = check_forwarding(requester, reads, dead_letter_exchange(record.arguments)))
-    return error;
+  if (auto error = check_dead_letter_rights(requester, record)) return error;
   auto checked = check_queue_arguments(declaration);
   if (!checked) return from_fault(checked.error());
   record.type = queue_type_name(checked->settings.type);

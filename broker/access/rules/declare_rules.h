@@ -19,6 +19,7 @@ namespace coney {
 MaybeError check_server_named_queue(const Requester& requester, const QueueRecord& record);
 // Sets the type and the arguments by which the record is compared with an existing queue.
 void complete_redeclared_queue(const Requester& requester, QueueRecord& record);
+MaybeError check_dead_letter_rights(Requester& requester, const QueueRecord& record);
 // Checks a queue that does not exist yet, and sets the type and the arguments to declare it with.
 // REQUIRES: the requester may configure the queue.
 MaybeError check_new_queue(Requester& requester, QueueRecord& record, bool is_server_named);

@@ -2,6 +2,7 @@
 
 #include "broker/base/deletion_reasons.h"
 #include "broker/base/log/log.h"
+#include "broker/client/submit.h"
 #include "broker/protocols/amqp10/amqp10_session.h"
 
 namespace coney {
@@ -66,8 +67,9 @@ void LinkDetacher::delete_own_queue(const std::string& name) {
   const Vhost* vhost = name.empty() ? nullptr : client.catalog().find_vhost(client.vhost_name());
   const CatalogQueue* queue = vhost ? vhost->find_queue(name) : nullptr;
   if (!queue) return;
-  client.shard().topology().submit(
-      {}, DeleteQueue{client.vhost_name(), name, queue->stored_id, deletion_reason::kLinkEnded});
+  submit_for({}, client.shard(),
+             PermittedCommand::end_of_life(
+                 {client.vhost_name(), name, queue->stored_id, deletion_reason::kLinkEnded}));
 }
 
 }  // namespace coney

@@ -18,8 +18,7 @@ void Call::answer(Status status, std::string_view body) {
 // The text may quote any bytes of the request, but a string has to be UTF-8.
 void Call::refuse(Status status, std::string text) {
   if (!amqp::is_utf8(text))
-    std::ranges::replace_if(
-        text, [](char each) { return (each & 0x80) != 0; }, '?');
+    std::ranges::replace_if(text, [](char each) { return (each & 0x80) != 0; }, '?');
   std::string body;
   amqp10::Writer(body).string(text);
   answer(status, body);
@@ -56,7 +55,7 @@ void Call::catch_up(const std::function<void()>& then) {
   const auto go_on = [&scope = client, then](TopologyAnswer& done) {
     if (!scope.closing()) done.error ? scope.fail(*done.error) : scope.authorise(then);
   };
-  client.requests().ask_topology(CatchUp{}, nullptr, client.later(go_on));
+  client.requests().ask_topology(PermittedCommand::catching_up(), nullptr, client.later(go_on));
 }
 
 }  // namespace coney::management_link

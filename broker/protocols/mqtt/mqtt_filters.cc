@@ -188,7 +188,9 @@ void MqttFilters::plan_own(const std::string& filter, const mqtt::SubscriptionOp
 void MqttFilters::plan_share(const SharedSubscription& subscription) {
   BindingRecord binding = binding_for(subscription.filter, subscription.options);
   plan_queue(binding.destination, subscription.filter, shared_queue());
-  plan_binding<Bind>(binding);
+  // A session that goes on keeps its subscriptions without the right to make them anew.
+  if (request_->answer || !session_.scope().catalog().has_binding(binding))
+    plan_binding<Bind>(binding);
   const std::string routed = filter_of_binding(binding);
   shared_[subscription.filter].put(routed, {subscription.options, share(std::move(binding))});
 }
@@ -229,12 +231,9 @@ void MqttFilters::plan_queue(const std::string& name, const std::string& tag, Qu
   request_->commands.emplace_back(DeclareQueue{std::move(wanted), scope.shard().id(), owner});
 }
 
-// check() has covered the topic permission.
 template <typename Command>
 void MqttFilters::plan_binding(const BindingRecord& binding) {
-  ClientScope& scope = session_.scope();
-  request_->commands.emplace_back(
-      Command{binding, scope.user(), scope.id().connection, session_.client_id(), true});
+  request_->commands.emplace_back(Command{.record = binding, .by = session_.connection().id()});
 }
 
 void MqttFilters::restore() {
@@ -305,12 +304,14 @@ void MqttFilters::save_shares(Step next) {
 void MqttFilters::send_commands(Step next) {
   std::vector<TopologyCommand> commands = std::exchange(request_->commands, {});
   if (commands.empty()) return (this->*next)();
-  for (TopologyCommand& command : commands) {
-    const bool is_last = &command == &commands.back();
-    session_.scope().command(std::move(command), [this, next, is_last](bool /*existed*/) {
-      if (is_last) (this->*next)();
-    });
-  }
+  session_.scope().permit_all(std::move(commands), [this, next](std::vector<PermittedCommand> all) {
+    for (PermittedCommand& command : all) {
+      const bool is_last = &command == &all.back();
+      session_.scope().command(std::move(command), [this, next, is_last](bool /*existed*/) {
+        if (is_last) (this->*next)();
+      });
+    }
+  });
 }
 
 // A shared subscription with QoS 0 acknowledges too, so that a slow member gets fewer messages.

@@ -7,7 +7,9 @@
 #include "broker/client/client_audit.h"
 #include "broker/model/arguments/resource_text.h"
 #include "broker/model/message/stored_message.h"
+#include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
+#include "broker/protocols/mqtt/state/wills.h"
 #include "broker/shard/server_context.h"
 #include "protocols/mqtt/broker_packets.h"
 
@@ -52,11 +54,14 @@ void MqttSession::begin(std::shared_ptr<const mqtt::Connect> connect) {
 MaybeError MqttSession::check_queues(bool clean_start) {
   const std::string& vhost = scope().vhost_name();
   for (const CatalogQueue* queue : lasting_queues(scope().shard(), vhost, client_id())) {
-    const Access access = clean_start ? Access::kConfigure : Access::kRead;
-    if (auto error = check_access(scope(), queue_question(vhost, access, queue->record->name)))
-      return error;
+    if (auto error = check_takeover(queue->record->name, clean_start)) return error;
   }
   return std::nullopt;
+}
+
+MaybeError MqttSession::check_takeover(const std::string& queue, bool clean_start) {
+  const Access access = clean_start ? Access::kConfigure : Access::kRead;
+  return check_access(scope(), queue_question(scope().vhost_name(), access, queue));
 }
 
 std::uint32_t MqttSession::allowed_expiry(std::uint32_t wanted) const {
@@ -104,6 +109,22 @@ void MqttSession::add_will(const mqtt::Publish& will, SessionRecord& record) {
   record.will = std::string(stored.prefix()).append(stored.data());
   record.will_topic = converted.topic();
   record.will_delay = will.properties.will_delay.value_or(0);
+  add_will_queue(record);
+}
+
+// A client that may not configure the queue has its will delayed all the same.
+void MqttSession::add_will_queue(SessionRecord& record) {
+  constexpr std::uint64_t kSpareSeconds = 5;
+  const std::uint32_t delay = std::min(record.will_delay, record.lifetime());
+  if (delay == 0) return;
+  QueueRecord queue{
+      .vhost = scope().vhost_name(), .name = will_queue_name(client_id()), .durable = true};
+  queue.arguments.set("x-expires", expires_after(delay + kSpareSeconds));
+  std::optional<PermittedCommand> declaration;
+  if (PermittedCommand::check(scope(), DeclareQueue{std::move(queue), scope().shard().id(), {}},
+                              declaration))
+    return;
+  record.will_queue = share(WillQueue{std::move(*declaration), actor_of(connection_.identity())});
 }
 
 std::string MqttSession::connack_properties(const mqtt::Connect& connect,

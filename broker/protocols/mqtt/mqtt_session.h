@@ -47,6 +47,8 @@ class MqttSession final : public ClientChannel {
   MqttFilters& filters() { return filters_; }
   MqttDeliveries& deliveries() { return deliveries_; }
   RetainedFeed& retained() { return retained_; }
+  // Whether the client may resume, or end, a session that has this queue.
+  MaybeError check_takeover(const std::string& queue, bool clean_start);
   // Logs that a request was refused although the connection stays open.
   void record_refusal(const ProtocolError& error);
   // For callers that have a queue or the consumers on their stack. `text` is a literal.
@@ -95,6 +97,7 @@ class MqttSession final : public ClientChannel {
   void claim(const mqtt::Connect& connect);
   MaybeError check_queues(bool clean_start);
   void add_will(const mqtt::Publish& will, SessionRecord& record);
+  void add_will_queue(SessionRecord& record);
   std::uint32_t allowed_expiry(std::uint32_t wanted) const;
   std::string connack_properties(const mqtt::Connect& connect, std::uint32_t expiry) const;
   template <typename Decoded, typename Handle>

@@ -5,8 +5,10 @@
 #include <stdexcept>
 #include <utility>
 
+#include "broker/client/submit.h"
 #include "broker/protocols/mqtt/mqtt_session.h"
 #include "broker/protocols/mqtt/state/mqtt_service.h"
+#include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/protocols/mqtt/state/session_store.h"
 
 namespace coney {
@@ -23,16 +25,39 @@ std::uint64_t random_number() {
   return number | 1;
 }
 
-void SessionHold::claim(SessionRecord wanted, bool clean_start, std::function<void(bool)> then) {
+void SessionHold::claim(SessionRecord wanted, bool clean_start,
+                        const std::function<void(bool)>& then) {
   stalls_ = session_.service().stalls(session_.scope().shard().now());
   nonce_ = nonce_of_claim(session_.scope().shard().wall_time(), wanted.node, ++claims_of_process);
-  const auto answered = [this, then = std::move(then)](std::optional<SessionGrant> grant) {
+  send_claim(std::make_shared<SessionClaim>(
+                 SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)}),
+             then);
+}
+
+// The queue of a shared subscription goes with its last session. Only the store knows the filters.
+void SessionHold::claim_with_shares(const ClaimPtr& claim, const std::vector<std::string>& filters,
+                                    const std::function<void(bool)>& then) {
+  session_.scope().authorise([this, claim, filters, then] {
+    for (const std::string& filter : filters) {
+      if (!session_.scope().passes(
+              session_.check_takeover(shared_queue_name(filter), claim->clean_start)))
+        return;
+    }
+    claim->permitted_shares.insert(filters.begin(), filters.end());
+    send_claim(claim, then);
+  });
+}
+
+void SessionHold::send_claim(const ClaimPtr& claim, const std::function<void(bool)>& then) {
+  const auto answered = [this, claim, then](std::optional<SessionGrant> grant) {
     if (!grant) {
       return session_.connection().disconnect(
           mqtt::Reason::kServerUnavailable,
           "the session could not be stored; the cluster may lack a "
           "majority, or the disk may be full");
     }
+    if (!grant->unpermitted_shares.empty())
+      return claim_with_shares(claim, grant->unpermitted_shares, then);
     is_granted_ = true;
     record_ = std::move(grant->record);
     is_retained_store_full_ = grant->is_retained_store_full;
@@ -40,10 +65,8 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start, std::function<vo
   };
   session_.service().with_sessions(
       session_.scope().vhost_name(),
-      [claim = SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)},
-       answer = session_.await<std::optional<SessionGrant>>(answered)](SessionStore& store) {
-        store.claim(claim, answer);
-      });
+      [claim = *claim, answer = session_.await<std::optional<SessionGrant>>(answered)](
+          SessionStore& store) { store.claim(claim, answer); });
 }
 
 bool SessionHold::is_verified() {
@@ -72,9 +95,10 @@ void SessionHold::release(std::vector<MessageRef> unrouted) {
   ClientScope& scope = session_.scope();
   MqttService& service = session_.service();
   if (!scope.has_commands()) return service.with_sessions(scope.vhost_name(), std::move(task));
-  scope.shard().topology().submit(
-      CatchUp{}, [&service, vhost = scope.vhost_name(), task = std::move(task)](
-                     const TopologyAnswer&) { service.with_sessions(vhost, task); });
+  submit(scope.shard(), PermittedCommand::catching_up(),
+         [&service, vhost = scope.vhost_name(), task = std::move(task)](const TopologyAnswer&) {
+           service.with_sessions(vhost, task);
+         });
 }
 
 void SessionHold::with_retained(std::function<void(RetainedStore&)> task) {

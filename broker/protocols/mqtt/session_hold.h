@@ -15,6 +15,7 @@ namespace coney {
 
 class MqttSession;
 class RetainedStore;
+struct SessionClaim;
 
 // Is never 0, and cannot be guessed.
 std::uint64_t random_number();
@@ -24,7 +25,8 @@ class SessionHold {
   explicit SessionHold(MqttSession& session) : session_(session) {}
 
   // `then` learns whether a session goes on. If the claim fails, the client is refused instead.
-  void claim(SessionRecord wanted, bool clean_start, std::function<void(bool is_present)> then);
+  void claim(SessionRecord wanted, bool clean_start,
+             const std::function<void(bool is_present)>& then);
   // Passes the record on for the last time, with the messages that the connection has not routed
   // yet. That waits until the connection's commands have ended. Does nothing without a claim.
   void release(std::vector<MessageRef> unrouted);
@@ -52,6 +54,12 @@ class SessionHold {
   void flush();
 
  private:
+  using ClaimPtr = std::shared_ptr<SessionClaim>;
+
+  void send_claim(const ClaimPtr& claim, const std::function<void(bool)>& then);
+  void claim_with_shares(const ClaimPtr& claim, const std::vector<std::string>& filters,
+                         const std::function<void(bool)>& then);
+
   MqttSession& session_;
   SessionRecord record_;
   std::shared_ptr<const std::atomic<bool>> is_retained_store_full_;

@@ -84,8 +84,10 @@ void StreamChanges::execute(std::vector<TopologyCommand> commands,
         answers->push_back(answer);
         if (answers->size() == count) (*then)(*answers);
       };
-  for (TopologyCommand& command : commands)
-    client_.requests().ask_topology(std::move(command), chain, take);
+  client_.permit_all(std::move(commands), [this, chain, take](std::vector<PermittedCommand> all) {
+    for (PermittedCommand& command : all)
+      client_.requests().ask_topology(std::move(command), chain, take);
+  });
 }
 
 void StreamChanges::create_super_stream(const CreateSuperStream& request) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/base/log/log.h"
+#include "broker/client/submit.h"
 #include "broker/shard/shard_routes.h"
 
 namespace coney {
@@ -169,8 +170,8 @@ void KeyedLog::use_queue() {
   if (!queue && round_->creates) {
     QueueRecord record{vhost_, std::string(queue_name_), "quorum", true};
     record.arguments.set("x-queue-type", amqp::Value::text(record.type));
-    return shard_.topology().submit(DeclareQueue{std::move(record), shard_.id(), {}},
-                                    in_this_round(&KeyedLog::on_declared));
+    return submit(shard_, PermittedCommand::state_queue({std::move(record), shard_.id(), {}}),
+                  in_this_round(&KeyedLog::on_declared));
   }
   if (!queue) {
     if (!is_loaded_) replace_index(KeyedIndex(cache_bytes_));

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/base/log/log.h"
+#include "broker/client/submit.h"
 #include "broker/model/message/mqtt_trailer.h"
 #include "broker/model/message/stored_message.h"
 #include "broker/protocols/mqtt/state/mqtt_queues.h"
@@ -109,7 +110,7 @@ void RetainedStore::update_catalog() {
     store->heeded_marks_ = marks;
     store->answer_puts();
   };
-  shard_.topology().submit(CatchUp{}, shard_.back_here<TopologyAnswer>(updated));
+  submit(shard_, PermittedCommand::catching_up(), shard_.back_here<TopologyAnswer>(updated));
 }
 
 // ---- changes ----

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/client/submit.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/shard/shard_routes.h"
 #include "broker/topology/exchange_queues.h"
@@ -15,8 +16,8 @@ DeleteQueue deletion_of(const CatalogQueue& queue) {
 }
 
 void submit_deletion(Shard& shard, DeleteQueue deletion, std::function<void()> then) {
-  shard.topology().submit(
-      std::move(deletion),
+  submit(
+      shard, PermittedCommand::end_of_life(std::move(deletion)),
       shard.back_here<TopologyAnswer>([then = std::move(then)](const TopologyAnswer&) { then(); }));
 }
 

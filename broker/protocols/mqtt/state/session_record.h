@@ -4,6 +4,7 @@
 // It is encoded as in persistence/fields.h, so new fields come last.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,6 +34,8 @@ struct DueRetained {
   std::string from;  // As in RetainedQuery.
 };
 
+struct WillQueue;  // wills.h
+
 struct SessionRecord {
   static constexpr std::uint32_t kNever = UINT32_MAX;
   static constexpr std::uint32_t kHeldFor = 10;  // Seconds; a claim has ended by then.
@@ -60,6 +63,8 @@ struct SessionRecord {
   // The session began with RabbitMQ's bindings, which do not tell a dot from a slash.
   bool is_imported = false;
   std::vector<DueRetained> due_retained{};
+  // Is set if the client may declare the queue that shows its delayed will. It is not stored.
+  std::shared_ptr<const WillQueue> will_queue{};
 
   // The seconds from the end of the connection until the will is due, and until the record goes.
   // Mosquitto keeps to a will's delay even if the session ends with its connection.
@@ -75,6 +80,7 @@ struct SessionRecord {
   void drop_will() {
     will = will_topic = std::string();
     will_delay = 0;
+    will_queue.reset();
   }
 };
 

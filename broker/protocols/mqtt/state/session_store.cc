@@ -14,6 +14,16 @@ namespace {
 // Both are milliseconds.
 constexpr std::uint64_t kTryAgain = 100, kForClaim = 9000;
 
+std::vector<std::string> unpermitted_shares(const SessionClaim& claim,
+                                            const std::optional<SessionRecord>& old) {
+  std::vector<std::string> filters;
+  if (!old) return filters;
+  for (const SharedSubscription& share : old->shares) {
+    if (!claim.permitted_shares.contains(share.filter)) filters.push_back(share.filter);
+  }
+  return filters;
+}
+
 }  // namespace
 
 SessionStore::SessionStore(Shard& shard, const std::string& vhost,
@@ -177,6 +187,8 @@ void SessionStore::try_claim(const ClaimPtr& claiming) {
     if (is_overtaken(*claiming)) return claiming->answer(std::nullopt);
     note_holder(*claiming);
     const std::optional<SessionRecord> old = table_.find(claiming->claim.client_id);
+    if (auto filters = unpermitted_shares(claiming->claim, old); !filters.empty())
+      return claiming->answer(SessionGrant{.unpermitted_shares = std::move(filters)});
     if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
     if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
     claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};

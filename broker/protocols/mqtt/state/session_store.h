@@ -31,11 +31,15 @@ struct SessionClaim {
   std::uint64_t nonce = 0;  // See nonce_of_claim().
   bool clean_start = false;
   SessionRecord wanted;  // The connection, the expiry and the will.
+  // The client may take over the shared subscriptions with these filters.
+  std::set<std::string> permitted_shares{};
 };
 struct SessionGrant {
   bool is_present = false;
   SessionRecord record;
   std::shared_ptr<const std::atomic<bool>> is_retained_store_full{};
+  // If there are any, nothing has happened yet. The claim may be repeated with these permitted.
+  std::vector<std::string> unpermitted_shares{};
 };
 
 class SessionStore {

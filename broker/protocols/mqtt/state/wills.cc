@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/base/log/log.h"
+#include "broker/client/submit.h"
 #include "broker/model/message/expiration.h"
 #include "broker/model/message/message_draft.h"
 #include "broker/model/message/mqtt_trailer.h"
@@ -65,19 +66,15 @@ void Wills::publish(const SessionRecord& record, KeyVersion version, Cause cause
 }
 
 void Wills::show_delayed(const std::string& client_id, const SessionRecord& record) {
-  constexpr std::uint32_t kSpareSeconds = 5;
-  QueueRecord queue{.vhost = table_.vhost, .name = will_queue_name(client_id), .durable = true};
-  queue.arguments.set(
-      "x-expires",
-      expires_after(std::uint64_t{std::min(record.will_delay, record.lifetime())} + kSpareSeconds));
-  const auto fill = [&shard = shard_, vhost = queue.vhost, name = queue.name,
+  if (!record.will_queue) return;
+  const auto fill = [&shard = shard_, vhost = table_.vhost, name = will_queue_name(client_id),
                      message = message_of_will(record, 0)](const TopologyAnswer& answer) {
     const CatalogQueue* declared = find_queue_in(shard, vhost, name);
     if (declared && !answer.error && !answer.existed && message)
       shard.publish_to(declared->id, {message}, [](PublishAnswer /*answer*/) {});
   };
-  shard_.topology().submit(DeclareQueue{std::move(queue), shard_.id(), {}},
-                           shard_.back_here<TopologyAnswer>(fill));
+  submit(shard_, record.will_queue->declaration, shard_.back_here<TopologyAnswer>(fill),
+         record.will_queue->client);
 }
 
 // ---- sending ----

@@ -13,10 +13,16 @@
 #include <string>
 #include <string_view>
 
+#include "broker/access/rules/permitted_command.h"
 #include "broker/protocols/mqtt/state/retained_store.h"
 #include "broker/protocols/mqtt/state/session_table.h"
 
 namespace coney {
+
+struct WillQueue {
+  PermittedCommand declaration;
+  ActorPtr client;
+};
 
 class Wills {
  public:
@@ -35,6 +41,7 @@ class Wills {
   void publish(const SessionRecord& record, KeyVersion version, Cause cause,
                std::function<void()> then);
   // Puts a copy of a delayed will into the queue in which RabbitMQ's operators look for it.
+  // Does nothing without SessionRecord::will_queue.
   void show_delayed(const std::string& client_id, const SessionRecord& record);
 
   // See KeyedLog::Observer. REQUIRES: the key is no client id.

@@ -1,2 +1,3 @@
 #pragma once
 bool is_mqtt();
+auto& door = shard.topology();
