@@ -22,6 +22,7 @@ inline bool Router::is_permitted(const Envelope& envelope) {
       envelope.exchange != permitted_.exchange->record->name)
     return false;
   if (permitted_.checks_keys) {
+    if (envelope.path.size() > envelope.routing_key.size()) return false;
     return client_.rights().find(topic_question(client_, client_.vhost_name(), Access::kWrite,
                                                 envelope.exchange, envelope.routing_key)) == true;
   }
@@ -58,24 +59,25 @@ bool Router::find_queues(const Vhost& vhost, const Exchange& exchange,
   return by_keys;
 }
 
-// Returns the exchange, and adds the keys of CC and BCC. Returns null if the message cannot go on.
-Exchange* Router::check(const Envelope& envelope, std::vector<std::string_view>& keys) {
-  if (!client_.passes(check_message_size(client_.config(), envelope.body_size))) return nullptr;
-  Exchange* exchange = client_.vhost().find_exchange(envelope.exchange);
+MaybeError Router::check(const Envelope& envelope) {
+  std::vector<std::string_view> keys{envelope.routing_key};
+  return check(envelope, client_.vhost().find_exchange(envelope.exchange), keys);
+}
+
+// Adds the keys of CC and BCC.
+MaybeError Router::check(const Envelope& envelope, const Exchange* exchange,
+                         std::vector<std::string_view>& keys) {
+  if (auto error = check_message_size(client_.config(), envelope.body_size)) return error;
   const ExchangeRecord* record = exchange ? exchange->record.get() : nullptr;
-  if (!client_.passes(check_publish_to(client_, client_.vhost_name(), envelope.exchange, record)))
-    return nullptr;
-  if (!envelope.properties) {
-    client_.fail_connection(ReplyCode::kInternalError, "");
-    return nullptr;
-  }
-  if (envelope.properties->reply_to == kDirectReplyQueue && reply_address().empty()) {
-    client_.fail(
-        channel_error(ReplyCode::kPreconditionFailed, "fast reply consumer does not exist"));
-    return nullptr;
-  }
-  return client_.passes(check_message(client_, *record, *envelope.properties, keys)) ? exchange
-                                                                                     : nullptr;
+  if (auto error = check_publish_to(client_, client_.vhost_name(), envelope.exchange, record))
+    return error;
+  if (!envelope.properties) return connection_error(ReplyCode::kInternalError, "");
+  if (envelope.properties->reply_to == kDirectReplyQueue && reply_address().empty())
+    return channel_error(ReplyCode::kPreconditionFailed, "fast reply consumer does not exist");
+  if (auto error = check_message(client_, *record, *envelope.properties, keys)) return error;
+  const std::string uncut = uncut_key(envelope.routing_key, envelope.path);
+  if (uncut.empty()) return std::nullopt;
+  return check_routing_keys(client_, *record, std::array<std::string_view, 1>{uncut});
 }
 
 namespace {
@@ -94,8 +96,8 @@ std::vector<DirectReplyAddress> requesters_among(std::span<const std::string_vie
 void Router::publish(const Envelope& envelope, const std::function<MessageRef()>& take_message) {
   end_batch();
   std::vector<std::string_view> keys{envelope.routing_key};
-  Exchange* const found = check(envelope, keys);
-  if (!found) return;
+  Exchange* const found = client_.vhost().find_exchange(envelope.exchange);
+  if (!client_.passes(check(envelope, found, keys))) return;
   Exchange& exchange = *found;
   std::vector<DirectReplyAddress> requesters;
   if (exchange.is_default())

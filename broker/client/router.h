@@ -42,6 +42,8 @@ class Router {
   std::string_view reply_address() const { return direct_replies_.address(); }
 
   // ---- one message with all checks ----
+  // Returns the error that publish() would find. See rules/requester.h.
+  MaybeError check(const Envelope& envelope);
   // Calls `take_message` if the message passes. If the checks leave questions for a login backend,
   // this has to be called again when they are answered.
   void publish(const Envelope& envelope, const std::function<MessageRef()>& take_message);
@@ -154,7 +156,8 @@ class Router {
   bool is_permitted(const Envelope& envelope);
   bool route_permitted(const Envelope& envelope);
   void send_batch();
-  Exchange* check(const Envelope& envelope, std::vector<std::string_view>& keys);
+  MaybeError check(const Envelope& envelope, const Exchange* exchange,
+                   std::vector<std::string_view>& keys);
   bool find_queues(const Vhost& vhost, const Exchange& exchange,
                    std::span<const std::string_view> keys, const Envelope& envelope);
   MessageRef with_expiry_time(MessageRef message, std::string_view expiration);

@@ -1,5 +1,7 @@
 #include "broker/access/rules/publish_rules.h"
 
+#include <algorithm>
+
 #include "broker/access/login/claimed_user.h"
 #include "broker/access/rules/access_rules.h"
 #include "broker/config/config.h"
@@ -57,6 +59,12 @@ MaybeError check_routing_keys(Requester& requester, const ExchangeRecord& exchan
     if (is_allowed == false) break;
   }
   return first;
+}
+
+std::string uncut_key(std::string_view routing_key, std::string_view path) {
+  std::string key(path.size() > routing_key.size() ? path : "");
+  std::ranges::replace(key, '/', '.');
+  return key;
 }
 
 bool restricts_keys(const Requester& requester, const ExchangeRecord& exchange) {

@@ -28,6 +28,9 @@ MaybeError check_message(Requester& requester, const ExchangeRecord& exchange,
 MaybeError check_routing_keys(Requester& requester, const ExchangeRecord& exchange,
                               std::span<const std::string_view> keys);
 
+// A message is routed by its whole path, so topic permissions have to see all of it. Returns the
+// path as a key if the routing key is only its beginning, and otherwise nothing.
+std::string uncut_key(std::string_view routing_key, std::string_view path);
 // Returns false if check_routing_keys() passes every key.
 bool restricts_keys(const Requester& requester, const ExchangeRecord& exchange);
 

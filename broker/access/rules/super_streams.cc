@@ -117,12 +117,10 @@ MaybeError check_partition_names(const SuperStream& stream) {
 }
 
 MaybeError check_room_for_partitions(const Vhost& vhost, const SuperStream& stream) {
-  const std::int64_t limit = vhost.record->max_queues.value_or(-1);
-  const std::size_t queues = vhost.queues.size() + stream.partitions.size();
-  if (limit < 0 || queues <= static_cast<std::uint64_t>(limit)) return std::nullopt;
+  if (vhost.has_room_for_queues(stream.partitions.size())) return std::nullopt;
   return stream_fault("cannot declare super stream '" + stream.exchange.name +
                       "': queue limit in vhost '" + stream.exchange.vhost + "' (" +
-                      std::to_string(limit) + ") is reached");
+                      std::to_string(*vhost.record->max_queues) + ") is reached");
 }
 
 }  // namespace

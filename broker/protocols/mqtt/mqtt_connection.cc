@@ -149,7 +149,7 @@ void MqttConnection::open_session() {
   if (connect.keep_alive != 0)
     heartbeats.from_client = std::chrono::milliseconds(1500) * connect.keep_alive;
   open(heartbeats);
-  if (auto error = channels().count_one_more()) return close(std::move(*error));
+  // The channel is not the client's, so it does not count against the user's limit.
   channels().add(std::make_unique<MqttSession>(*this, connect));
   session()->begin({login, &connect});
 }

@@ -97,16 +97,6 @@ bool MqttPublisher::resolve_alias(mqtt::Publish& publish) {
   return !topic.empty();
 }
 
-MaybeError MqttPublisher::check(const Envelope& envelope) {
-  ClientScope& scope = session_.scope();
-  if (auto error = check_message_size(scope.config(), envelope.body_size)) return error;
-  const Exchange* exchange = scope.vhost().find_exchange(envelope.exchange);
-  const ExchangeRecord* record = exchange ? exchange->record.get() : nullptr;
-  if (auto error = check_publish_to(scope, scope.vhost_name(), envelope.exchange, record))
-    return error;
-  return check_routing_keys(scope, *record, {&envelope.routing_key, 1});
-}
-
 void MqttPublisher::publish(mqtt::Publish& publish) {
   if (publish.properties.topic_alias && !resolve_alias(publish)) return;
   if (unanswered_.size() == UINT16_MAX && publish.qos != 0) {
@@ -129,7 +119,7 @@ void MqttPublisher::publish(mqtt::Publish& publish) {
   const ConvertedPublish converted(session_.config(), publish, origin);
   const bool is_known = publish.payload.size() <= session_.scope().config().max_message_size &&
                         finds_known_route(converted.envelope());
-  if (MaybeError error = is_known ? std::nullopt : check(converted.envelope()))
+  if (MaybeError error = is_known ? std::nullopt : session_.router().check(converted.envelope()))
     return refuse(publish, std::move(*error));
   if (publish.qos != 0) note_unanswered(publish, origin.token);
   if (publish.retain || !held_.empty()) return hold(publish, converted);
@@ -235,16 +225,9 @@ void MqttPublisher::route_held(const MessageRef& message) {
 }
 
 bool MqttPublisher::is_still_permitted(const Envelope& envelope) {
-  ClientScope& scope = session_.scope();
-  const std::string& vhost = scope.vhost_name();
-  const Exchange* exchange = scope.vhost().find_exchange(envelope.exchange);
-  const auto is_granted = [&scope](const Question& question) {
-    return scope.rights().find(question) == true;
-  };
-  return exchange && is_granted(exchange_question(vhost, Access::kWrite, envelope.exchange)) &&
-         (exchange->record->type != "topic" ||
-          is_granted(topic_question(scope, vhost, Access::kWrite, envelope.exchange,
-                                    envelope.routing_key)));
+  const bool is_permitted = !session_.router().check(envelope);
+  session_.scope().rights().drop_questions();
+  return is_permitted;
 }
 
 void MqttPublisher::after_own_messages(std::function<void()> then) {

@@ -52,9 +52,6 @@ class MqttPublisher {
     return !unanswered_.empty() && unanswered_.front().token == token;
   }
 
-  // Whether the client may publish this. See rules/requester.h.
-  MaybeError check(const Envelope& envelope);
-
   // ---- from the Router ----
   void confirm(PublishSequence sequence, bool multiple, bool accepted);
   // Concerns the message that is being routed.

@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include "broker/access/rules/access_rules.h"
+#include "broker/access/rules/publish_rules.h"
 #include "broker/base/log/log.h"
 #include "broker/client/client_audit.h"
 #include "broker/model/arguments/resource_text.h"
 #include "broker/model/message/stored_message.h"
+#include "broker/model/message/trailer_fields.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/protocols/mqtt/state/wills.h"
@@ -99,7 +101,7 @@ void MqttSession::claim(const mqtt::Connect& connect) {
 void MqttSession::add_will(const mqtt::Publish& will, SessionRecord& record) {
   const ConvertedPublish converted(
       config(), will, {.client_id = client_id(), .token = will.qos == 2 ? random_number() : 0});
-  if (const MaybeError error = publisher_.check(converted.envelope())) {
+  if (const MaybeError error = router().check(converted.envelope())) {
     if (scope().rights().has_questions()) return;
     return log::warning(log::Category::kConnection, "connection {}: its will is dropped: {}",
                         connection_.identity().title(), error->text);
@@ -203,9 +205,11 @@ void MqttSession::end(bool is_taken_over) {
   record.has_held_will = is_taken_over && (record.follows_mosquitto || record.will_delay != 0);
   if (const MessageRef will = StoredMessage::decode(record.will, true)) {
     const std::string& vhost = scope().vhost_name();
+    const std::string uncut = uncut_key(will->routing_key(), path_of(*will));
     for (const Question& question :
          {exchange_question(vhost, Access::kWrite, will->exchange()),
-          topic_question(scope(), vhost, Access::kWrite, will->exchange(), will->routing_key())}) {
+          topic_question(scope(), vhost, Access::kWrite, will->exchange(),
+                         uncut.empty() ? will->routing_key() : uncut)}) {
       if (scope().rights().find(question) == false) record.drop_will();
     }
   }
