@@ -46,7 +46,8 @@ class BindingIndex {
   // The same for a message as a whole: what its keys match. Types that choose one destination per
   // message, or that look at other properties, do it here.
   virtual void route(const RoutedMessage& message, std::vector<DestinationIndex>& out) const {
-    for (std::string_view key : message.keys) match(key, message.headers, out);
+    if (message.keys.size() == 1) return match(message.keys.front(), message.headers, out);
+    match_keys(message, out);
   }
   // Appends the destinations whose keys match a RoutedMessage::path. Only a topic
   // exchange finds any. Unlike in match(), a `*` stands for a level, which may contain dots.
@@ -55,6 +56,10 @@ class BindingIndex {
   // Do all messages with equal keys go the same way?
   virtual bool decided_by_keys() const { return true; }
   virtual bool empty() const = 0;
+
+ private:
+  // For a message with CC or BCC. `out` must not grow with the keys times the destinations.
+  virtual void match_keys(const RoutedMessage& message, std::vector<DestinationIndex>& out) const;
 };
 
 }  // namespace coney

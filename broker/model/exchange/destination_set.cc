@@ -79,7 +79,6 @@ std::size_t DestinationSet::find(DestinationIndex destination) const {
 
 void DestinationSet::append_to(std::vector<DestinationIndex>& out) const {
   if (many_) {
-    out.reserve(out.size() + many_->members.size());
     for (const Member& member : many_->members) out.push_back(member.destination);
   } else if (single_uses_ > 0) {
     out.push_back(single_);

@@ -18,6 +18,9 @@ class FanoutExchange : public BindingIndex {
               DestinationIndex destination) override;
   void match(std::string_view routing_key, std::string_view headers,
              std::vector<DestinationIndex>& out) const override;
+  void route(const RoutedMessage& message, std::vector<DestinationIndex>& out) const override {
+    match({}, message.headers, out);
+  }
   bool empty() const override { return destinations_.empty(); }
 
  private:

@@ -34,6 +34,9 @@ class HeadersExchange final : public BindingIndex {
               DestinationIndex destination) override;
   void match(std::string_view routing_key, std::string_view headers,
              std::vector<DestinationIndex>& out) const override;
+  void route(const RoutedMessage& message, std::vector<DestinationIndex>& out) const override {
+    match({}, message.headers, out);
+  }
   bool decided_by_keys() const override { return false; }
   bool empty() const override { return by_arguments_.empty(); }
 

@@ -1,6 +1,7 @@
 #include "broker/model/exchange/topic_exchange.h"
 
 #include <algorithm>
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <optional>
 #include <utility>
 
@@ -71,8 +72,8 @@ void TopicExchange::remove(std::string_view routing_key, const amqp::Table&,
   }
 }
 
-[[gnu::flatten]] void TopicExchange::match(std::string_view routing_key, std::string_view,
-                                           std::vector<DestinationIndex>& out) const {
+template <typename Visit>
+void TopicExchange::visit_matches(std::string_view routing_key, Visit visit) const {
   if (++match_number_ == 0) {  // wrapped around: no old mark may look like a new one
     for (const Node& node : nodes_) node.entered_in = 0;
     match_number_ = 1;
@@ -98,8 +99,23 @@ void TopicExchange::remove(std::string_view routing_key, const amqp::Table&,
     for (NodeId node : entered_before) step(node, word, reached, anywhere);
     current = std::exchange(reached, NodeSet{current.first});
   }
-  for (NodeId node : current) nodes_[node].destinations.append_to(out);
-  for (NodeId node : anywhere) nodes_[node].destinations.append_to(out);
+  for (NodeId node : current) visit(node);
+  for (NodeId node : anywhere) visit(node);
+}
+
+[[gnu::flatten]] void TopicExchange::match(std::string_view routing_key, std::string_view,
+                                           std::vector<DestinationIndex>& out) const {
+  visit_matches(routing_key, [&](NodeId node) { nodes_[node].destinations.append_to(out); });
+}
+
+void TopicExchange::match_keys(const RoutedMessage& message,
+                               std::vector<DestinationIndex>& out) const {
+  boost::unordered_flat_set<NodeId> seen;
+  for (const std::string_view key : message.keys) {
+    visit_matches(key, [&](NodeId node) {
+      if (seen.insert(node).second) nodes_[node].destinations.append_to(out);
+    });
+  }
 }
 
 // A filter has a '#' only at its end.

@@ -70,6 +70,11 @@ class TopicExchange final : public BindingIndex {
   static std::uint64_t edge(NodeId parent, WordId word) {
     return std::uint64_t{parent} << 32 | word;
   }
+  void match_keys(const RoutedMessage& message, std::vector<DestinationIndex>& out) const override;
+  // Calls `visit` with each node whose pattern matches the key.
+  template <typename Visit>
+  void visit_matches(std::string_view routing_key, Visit visit) const;
+
   NodeId find_child(NodeId parent, std::string_view word) const;
   NodeId find_literal(NodeId parent, std::string_view word) const;
   NodeId make_child(NodeId parent, std::string_view word);

@@ -18,7 +18,16 @@ void FilterSet::put(const std::string& filter, Subscription subscription) {
   erase(filter);
   count(filter, subscription.options, 1);
   Filters& filters = filter.find_first_of("+#*.") == std::string::npos ? literals_ : patterns_;
-  filters.emplace(filter, std::move(subscription));
+  const auto added = filters.emplace(filter, std::move(subscription)).first;
+  if (&filters == &patterns_) add_to_index(*added);
+}
+
+void FilterSet::add_to_index(const Filters::value_type& added) {
+  constexpr std::size_t kIndexedFrom = 16;
+  if (index_) return index_->add(added.second.binding->routing_key, added);
+  if (patterns_.size() < kIndexedFrom) return;
+  index_ = std::make_unique<PatternIndex<Filters::value_type>>();
+  for (const auto& each : patterns_) index_->add(each.second.binding->routing_key, each);
 }
 
 void FilterSet::erase(std::string_view filter) {
@@ -26,6 +35,7 @@ void FilterSet::erase(std::string_view filter) {
     const auto found = filters->find(filter);
     if (found == filters->end()) continue;
     count(filter, found->second.options, -1);
+    if (index_ && filters == &patterns_) index_->remove(found->second.binding->routing_key, *found);
     filters->erase(found);
   }
 }
@@ -64,14 +74,16 @@ FilterSet::Match FilterSet::match(const MqttView& message, Source source,
   if (const auto found = literals_.find(topic);
       found != literals_.end() && is_of_source(found->second))
     add(found->second.options);
-  for (const auto& [filter, subscription] : patterns_) {
-    if (!is_of_source(subscription)) continue;
+  const auto compare = [&](const Filters::value_type& pattern) {
+    const auto& [filter, subscription] = pattern;
+    if (!is_of_source(subscription)) return;
     if (by_topic && mqtt::matches(filter, topic)) {
       add(subscription.options);
     } else if (mqtt::key_matches(subscription.binding->routing_key, key)) {
       by_topic ? void(is_explained = true) : add(subscription.options);
     }
-  }
+  };
+  index_ ? index_->visit(key, topic, compare) : void(std::ranges::for_each(patterns_, compare));
   return is_explained ? match : Match{.qos = usual_qos};
 }
 

@@ -6,10 +6,12 @@
 #include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "broker/protocols/mqtt/message_conversion.h"
+#include "broker/protocols/mqtt/pattern_index.h"
 #include "broker/topology/catalog.h"
 
 namespace coney {
@@ -44,10 +46,12 @@ class FilterSet {
  private:
   using Filters = std::map<std::string, Subscription, std::less<>>;
 
+  void add_to_index(const Filters::value_type& added);
   void count(std::string_view filter, const mqtt::SubscriptionOptions& options, int change);
 
   Filters literals_;  // These match one topic, which their key expresses.
   Filters patterns_;
+  std::unique_ptr<PatternIndex<Filters::value_type>> index_;  // Null while the patterns are few.
   int no_local_ = 0;
   int unusual_ = 0;  // Subscriptions about which the queue and the key do not say everything.
 };
