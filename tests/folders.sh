@@ -13,6 +13,7 @@ unread_by() { # unread_by PHASE
 also_read_by() { # also_read_by PHASE
   case $1 in
     unit | asan | tsan) echo docs/configuration.md conformance/replay/golden ;;
+    layers) echo docs/limits.md ;;
     pods) echo docs '*.md' ;;
   esac
 }

@@ -185,6 +185,7 @@ phase_layers() {
   use gate coney-sim
   ctest_label gate sources
   tests/sim/known_faults/find.py --check
+  tests/layers/limits_page.py
   tests/layers/check_system_calls.py . build/gate/bin/{coney-sim,coney,coneyctl}
 }
 

@@ -9,6 +9,7 @@
 #include "broker/config/config.h"
 #include "broker/config/live_settings.h"
 #include "broker/topology/catalog.h"
+#include "protocols/limits.h"
 
 namespace coney {
 namespace {
@@ -94,6 +95,13 @@ Admission::Result Admission::end_login(LoginOutcome outcome) {
 }
 
 Admission::Result Admission::refuse_login(std::string reason, Kind kind) {
+  if (identity_.user.size() > limit::kRefusedUserName) {
+    const std::string whole =
+        std::exchange(identity_.user, identity_.user.substr(0, limit::kRefusedUserName) + "...");
+    for (std::size_t at = 0; (at = reason.find(whole, at)) != std::string::npos;
+         at += identity_.user.size())
+      reason.replace(at, whole.size(), identity_.user);
+  }
   environment_.on_login(reason);
   log::warning(log::Category::kConnection, "{}: {} login of user '{}' refused: {}",
                identity_.title(), identity_.auth_mechanism, identity_.user, reason);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "protocols/limits.h"
 #include "protocols/mqtt/topic.h"
 
 namespace mqtt {
@@ -29,7 +30,7 @@ constexpr Fault kTooDeep = violation("a topic or a filter has more than 200 slas
 // Each level of a filter takes a node of the exchange's trie on every shard. Mosquitto has the same
 // limit.
 bool is_too_deep(std::string_view name) {
-  constexpr std::ptrdiff_t kMostSlashes = 200;
+  constexpr std::ptrdiff_t kMostSlashes = coney::limit::kSlashes;
   return std::ssize(name) > kMostSlashes && std::ranges::count(name, '/') > kMostSlashes;
 }
 
@@ -160,6 +161,8 @@ MaybeFault decode(const Packet& packet, Version version, Subscribe& into) {
   if (into.id == 0) return malformed(kNoPacketId.text);
   if (from.at_end()) return malformed("there is no topic filter");
   while (!from.at_end()) {
+    if (into.items.size() == coney::limit::kFiltersOfPacket)
+      return Fault{Reason::kQuotaExceeded, "a packet has too many topic filters"};
     Subscribe::Item item{from.text(), {.id = properties.subscription_id.value_or(0)}};
     if (auto fault = subscribes ? read_options(from, version, item.options) : std::nullopt)
       return fault;

@@ -1,5 +1,6 @@
 #include "protocols/mqtt/properties.h"
 
+#include "protocols/limits.h"
 #include "protocols/mqtt/topic.h"
 
 namespace mqtt {
@@ -83,6 +84,8 @@ MaybeFault Properties::read(Reader& from, PropertySet allowed) {
       return Fault{Reason::kMalformedPacket, "a property does not belong to this packet"};
     if ((one & seen) != 0 && property != Property::kUser)
       return Fault{Reason::kProtocolError, "a property is given twice"};
+    if (property == Property::kUser && user.size() == coney::limit::kProperties)
+      return Fault{Reason::kQuotaExceeded, "a packet has too many user properties"};
     seen |= one;
     const bool is_valid = read_value(list, property, *this);
     if (!list.ok()) return kMalformed;

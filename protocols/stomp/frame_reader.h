@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/limits.h"
 #include "protocols/stomp/frame.h"
 
 namespace stomp {
@@ -34,8 +35,10 @@ std::size_t padding_size(std::string_view bytes);
 
 class FrameReader {
  public:
-  static constexpr std::size_t kMostHeaders = 100;       // With different names, as in RabbitMQ.
-  static constexpr std::size_t kMostHeaderLines = 1000;  // With those that repeat a name.
+  static constexpr std::size_t kMostHeaders =
+      coney::limit::kHeaders;  // With different names, as in RabbitMQ.
+  static constexpr std::size_t kMostHeaderLines =
+      coney::limit::kHeaderLines;  // With those that repeat a name.
 
   struct Result {
     std::size_t size = 0;  // Of the frame with its NUL; 0 if it is incomplete or has a fault.

@@ -9,8 +9,23 @@
 #include "broker/model/message/cc_header.h"
 #include "broker/model/message/expiration.h"
 #include "broker/topology/catalog.h"
+#include "protocols/limits.h"
 
 namespace coney {
+
+namespace {
+
+MaybeError check_further_keys(std::span<const std::string_view> keys) {
+  std::size_t bytes = 0;
+  for (const std::string_view key : keys) bytes += key.size();
+  if (keys.size() < limit::kRoutingKeys && bytes <= limit::kRoutingKeyBytes) return std::nullopt;
+  return channel_error(ReplyCode::kPreconditionFailed,
+                       "a message may have " + std::to_string(limit::kRoutingKeys) +
+                           " routing keys, with " + std::to_string(limit::kRoutingKeyBytes) +
+                           " bytes together");
+}
+
+}  // namespace
 
 MaybeError check_message_size(const Config& config, std::uint64_t body_size) {
   if (body_size <= config.max_message_size) return std::nullopt;
@@ -40,6 +55,7 @@ MaybeError check_message(Requester& requester, const ExchangeRecord& exchange,
   if (properties.headers) {
     const auto copies = read_carbon_copies(*properties.headers);
     if (!copies) return from_fault(copies.error());
+    if (auto error = check_further_keys(copies->routing_keys)) return error;
     keys.insert(keys.end(), copies->routing_keys.begin(), copies->routing_keys.end());
   }
   if (requester.is_trusted()) return std::nullopt;

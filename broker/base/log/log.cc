@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cstring>
 #include <iterator>
 
@@ -15,6 +16,7 @@
 #include "broker/base/log/log_output.h"
 #include "broker/base/log/log_redirect.h"
 #include "broker/base/log/log_tail.h"
+#include "protocols/limits.h"
 
 namespace coney::log {
 namespace {
@@ -112,6 +114,19 @@ class TailSink final : public LeveledSink {
   void take(const Entry& entry) override { tail().add(entry); }
 };
 
+// A line may quote what a client has sent, and the formats escape a control character with up to
+// six bytes.
+void cut_long_line(fmt::memory_buffer& text) {
+  std::size_t end = 0;
+  for (std::size_t written = 0; end != text.size() && written < limit::kLogLine; ++end)
+    written += std::iscntrl(static_cast<unsigned char>(text[end])) ? 6 : 1;
+  if (end == text.size()) return;
+  for (int steps = 0; steps != 3 && (text[end] & 0xC0) == 0x80; ++steps) --end;  // Within UTF-8.
+  const std::size_t left_out = text.size() - end;
+  text.resize(end);
+  fmt::format_to(std::back_inserter(text), "... ({} more bytes)", left_out);
+}
+
 constexpr int kNoLevel = -1;
 
 struct Log {
@@ -161,6 +176,7 @@ void write(Category category, Level level, fmt::string_view format, fmt::format_
   try {
     fmt::memory_buffer text;
     fmt::vformat_to(std::back_inserter(text), format, arguments);
+    cut_long_line(text);
     if (redirected) return redirected(level, {text.data(), text.size()});
     if (!running) return;
     running->logger->log(pack(category, level), spdlog::level::info,

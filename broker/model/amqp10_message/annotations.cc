@@ -91,8 +91,8 @@ std::string annotated_trailer(Amqp10Trailer trailer, const AnnotationMap& added)
 }  // namespace
 
 std::optional<std::string> check_annotations(std::string_view map) {
-  if (map.size() > kLargestAddedAnnotations)
-    return "the annotations take more than " + std::to_string(kLargestAddedAnnotations) + " bytes";
+  if (map.size() > limit::kAddedAnnotations)
+    return "the annotations take more than " + std::to_string(limit::kAddedAnnotations) + " bytes";
   amqp10::Reader reader(map);
   const amqp10::Value value = reader.next();
   if (map.empty() || (reader.ok() && value.is_null())) return std::nullopt;
@@ -111,7 +111,7 @@ std::string merged_annotations(std::string_view older, std::string_view newer) {
   std::size_t size = newer.size();
   for (const auto& [key, value] : annotations_in(older)) {
     const std::size_t more = kAnnotationOverhead + key.size() + value.data().size();
-    if (size + more <= kLargestAddedAnnotations && all.emplace(key, value).second) size += more;
+    if (size + more <= limit::kAddedAnnotations && all.emplace(key, value).second) size += more;
   }
   std::string merged;
   amqp10::Writer to(merged);

@@ -6,17 +6,16 @@
 #include <string_view>
 
 #include "broker/model/message/message.h"
+#include "protocols/limits.h"
 
 namespace coney {
-
-inline constexpr std::size_t kLargestAddedAnnotations = std::size_t{64} << 10;  // Bytes.
 
 // `map` is an encoded map of AMQP 1.0. Returns nullopt, or why a message cannot have these
 // annotations: they are too large, or a key is no text that begins with "x-".
 std::optional<std::string> check_annotations(std::string_view map);
 
 // Returns a map that has the entries of both. Those of `newer` win. Either may be empty. Older
-// entries are left out where the map would grow beyond kLargestAddedAnnotations.
+// entries are left out where the map would grow beyond limit::kAddedAnnotations.
 std::string merged_annotations(std::string_view older, std::string_view newer);
 
 // Returns a copy of a message of any protocol that has these annotations too. Consumers of other

@@ -4,6 +4,7 @@
 #include "broker/model/amqp10_message/annotation_names.h"
 #include "broker/model/amqp10_message/kept_buffer.h"
 #include "protocols/amqp10/error.h"
+#include "protocols/limits.h"
 
 namespace coney {
 namespace {
@@ -16,6 +17,14 @@ std::optional<std::string> check_annotation_key(const amqp10::Value& key) {
   if (key.type() == amqp10::Type::kSymbol && annotation::is_allowed(key.data()))
     return std::nullopt;
   return unparsable("the key of an annotation must be a symbol that begins with 'x-'");
+}
+
+bool has_too_many_entries(const amqp10::Sections& sections) {
+  const auto is_long = [](const amqp10::Value& map) {
+    return map.data().size() > limit::kProperties && map.items().left() / 2 > limit::kProperties;
+  };
+  return is_long(sections.delivery_annotations) || is_long(sections.message_annotations) ||
+         is_long(sections.application_properties);
 }
 
 // Fields of the wrong type are tolerated, but malformed ones are not.
@@ -48,6 +57,11 @@ std::optional<std::string> PublishedSections::take(std::string_view payload) {
   payload_ = payload;
   condition_ = amqp10::condition::kDecodeError;
   if (const auto fault = amqp10::split_message(payload, sections_)) return unparsable(*fault);
+  if (has_too_many_entries(sections_)) [[unlikely]] {
+    condition_ = amqp10::condition::kResourceLimitExceeded;
+    return "a message may have " + std::to_string(limit::kProperties) +
+           " annotations, and as many application properties";
+  }
   amqp10::Header header;
   if (!sections_.header.is_null() && !amqp10::decode_fields(sections_.header, header))
     return unparsable("a field of the header is malformed or has the wrong type");

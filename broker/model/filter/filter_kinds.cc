@@ -5,6 +5,7 @@
 
 #include "broker/model/filter/property_filter.h"
 #include "broker/model/filter/sql_filter.h"
+#include "protocols/limits.h"
 
 namespace coney::filtering {
 namespace {
@@ -21,7 +22,7 @@ constexpr std::array<amqp10::Descriptor, kFilterKinds> kFilterDescriptors{{
 }};
 
 // A filter is copied to the nodes that apply it. This is the default size of a frame.
-constexpr std::size_t kLargestFilter = 131'072;
+constexpr std::size_t kLargestFilter = limit::kSourceFilter;
 
 }  // namespace
 

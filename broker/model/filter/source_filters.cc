@@ -7,6 +7,7 @@
 
 #include "broker/model/filter/filter_kinds.h"
 #include "protocols/amqp10/writer.h"
+#include "protocols/limits.h"
 
 namespace coney {
 namespace {
@@ -31,14 +32,13 @@ WhyLeftOut add_stream_offset(amqp::Table& arguments, const amqp10::Value& value)
 }
 
 WhyLeftOut add_bloom_values(amqp::Table& arguments, const amqp10::Value& value) {
-  constexpr std::uint32_t kMostValues = 1024;  // Each is compared with every message.
   if (const auto text = value.as_text()) {
     arguments.set("x-stream-filter", amqp::Value::text(*text));
     return std::nullopt;
   }
   amqp10::Items items = value.items();
-  if (items.left() > kMostValues)
-    return "it has more than " + std::to_string(kMostValues) + " values";
+  if (items.left() > limit::kStreamFilterValues)
+    return "it has more than " + std::to_string(limit::kStreamFilterValues) + " values";
   amqp::Array texts;
   while (items.left() != 0) {
     if (const auto text = items.next().as_text()) texts.push_back(amqp::Value::text(*text));

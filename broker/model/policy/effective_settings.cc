@@ -15,7 +15,7 @@ using amqp::Table;
 using amqp::Value;
 
 // Policies take longer times than arguments do.
-void limit(std::optional<std::int64_t>& milliseconds) {
+void apply_limit(std::optional<std::int64_t>& milliseconds) {
   if (milliseconds) milliseconds = std::min(*milliseconds, kMaxMilliseconds);
 }
 
@@ -36,9 +36,9 @@ QueueSettings effective_settings(QueueType type, const Table& arguments,
     settings.mirrored = choose_value(*find_policy_key("ha-mode"), nullptr, policies).value;
   }
   if (type != QueueType::kStream) settings.deduplication = deduplication_of(arguments);
-  limit(settings.message_ttl);
-  limit(settings.expires);
-  limit(settings.consumer_timeout);
+  apply_limit(settings.message_ttl);
+  apply_limit(settings.expires);
+  apply_limit(settings.consumer_timeout);
   return settings;
 }
 

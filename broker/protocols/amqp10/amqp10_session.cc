@@ -6,6 +6,7 @@
 
 #include "broker/access/rules/access_rules.h"
 #include "broker/base/log/log.h"
+#include "protocols/limits.h"
 
 // The client's frames, and the end of the session.
 
@@ -111,7 +112,7 @@ void Amqp10Session::take(const amqp10::Flow& flow) {
 
 // A client may interleave the messages of many links, also where max_message_size is small.
 bool Amqp10Session::count_part(std::size_t size) {
-  constexpr std::size_t kLargestMessages = 4, kLeastBytes = std::size_t{128} << 20;
+  constexpr std::size_t kLargestMessages = 4, kLeastBytes = limit::kIncompleteMessages;
   const std::size_t limit =
       std::max(kLeastBytes, kLargestMessages * scope().config().amqp10.max_message_size);
   if (*part_bytes_ + size > limit) {

@@ -5,6 +5,7 @@
 #include "broker/access/rules/declared_name.h"
 #include "broker/client/queue_requests.h"
 #include "broker/protocols/amqp10/amqp10_session.h"
+#include "protocols/limits.h"
 
 // What links of both directions share.
 
@@ -15,7 +16,6 @@ namespace condition = amqp10::condition;
 LinkAttacher::LinkAttacher(Amqp10Session& session) : session_(session), client_(session.scope()) {}
 
 bool LinkAttacher::take(const amqp10::Value& fields) {
-  constexpr std::size_t kLongestName = 4096;
   frame_.clear();
   amqp10::Writer(frame_).value(fields);
   attach_ = {};
@@ -33,9 +33,9 @@ bool LinkAttacher::take(const amqp10::Value& fields) {
     session_.detacher().delete_own_queue(terms_.own_queue);
     return false;
   });
-  if (attach_.name.size() > kLongestName) {
-    refuse(
-        {condition::kInvalidField, fmt::format("a link name has at most {} bytes", kLongestName)});
+  if (attach_.name.size() > limit::kLinkName) {
+    refuse({condition::kInvalidField,
+            fmt::format("a link name has at most {} bytes", limit::kLinkName)});
   } else if (attach_.unsettled.items().left() != 0) {
     refuse({condition::kNotImplemented, "Link recovery not supported"});
   } else {

@@ -9,6 +9,7 @@
 #include "broker/model/arguments/resource_text.h"
 #include "broker/protocols/amqp10/amqp10_error.h"
 #include "broker/protocols/amqp10/management_call.h"
+#include "protocols/limits.h"
 
 namespace coney::management_link {
 
@@ -53,8 +54,7 @@ bool find_route(Call& call) {
 // As in RabbitMQ, the answer does not depend on the token, and a refusal closes the connection.
 void put_token(const CallPtr& call, const ManagementNode::RenewToken& renew) {
   const std::optional<std::string_view> token = call->request.body.as(amqp10::Type::kBinary);
-  constexpr std::size_t kLongestToken = 131'072;
-  if (!token || token->size() > kLongestToken)
+  if (!token || token->size() > limit::kManagementBody)
     return call->refuse(Status::kBadRequest, "a token has to be a binary of at most 128 KiB");
   renew(std::string(*token), [call](std::optional<ProtocolError> error) {
     call->answer(Status::kNoContent);

@@ -10,6 +10,7 @@
 #include "broker/model/exchange/erlang_hash.h"
 #include "protocols/amqp10/address.h"
 #include "protocols/amqp10/sections.h"
+#include "protocols/limits.h"
 
 namespace coney::management_link {
 
@@ -98,8 +99,7 @@ Malformed read_binding_names(std::string_view source, std::string_view destinati
 }  // namespace
 
 Malformed read_target(std::string_view text, Target& target) {
-  constexpr std::size_t kLongestTarget = 4096;
-  if (text.size() > kLongestTarget) return "the URI has more than 4096 bytes";
+  if (text.size() > limit::kManagementUri) return "the URI has more than 4096 bytes";
   if (!text.starts_with('/') || !has_only(text, "-._~%!$&'()*+,;=:@/?") ||
       !amqp10::percent_decode(text))
     return std::string("failed to normalize URI '").append(text).append("': invalid_uri");
@@ -174,7 +174,6 @@ std::string binding_location(const BindingRecord& binding) {
 namespace {
 
 // The arguments have to fit into a frame of 0-9-1 of the default size.
-constexpr std::size_t kLargestBody = 131'072;
 
 // A value as RabbitMQ prints it, such as {uint,5}. Long and compound values are left out.
 std::string term_of(const amqp10::Value& value) {
@@ -219,7 +218,7 @@ Malformed read_arguments(const amqp10::Value& map, amqp::Table& arguments) {
   // The definitions are stored as tables of 0-9-1, so only what that decoder accepts may pass.
   std::string encoded;
   amqp::encode_table(encoded, table);
-  if (encoded.size() > kLargestBody) return "the arguments are too large";
+  if (encoded.size() > limit::kManagementBody) return "the arguments are too large";
   auto decoded = amqp::decode_table(std::string_view(encoded).substr(sizeof(std::uint32_t)));
   if (!decoded) return "unsupported arguments: " + std::string(to_string(decoded.error()));
   arguments = std::move(*decoded);
@@ -237,8 +236,9 @@ struct BodyField {
 // `bad_entry` begins the text for an unknown key or a wrong type.
 Malformed read_fields(const amqp10::Value& body, std::string_view bad_entry,
                       std::initializer_list<BodyField> fields, amqp::Table& arguments) {
-  std::size_t allowed = kLargestBody / 4;
-  if (body.data().size() > kLargestBody || !has_few_values(body, amqp::kMaxNesting, allowed))
+  std::size_t allowed = limit::kManagementBody / 4;
+  if (body.data().size() > limit::kManagementBody ||
+      !has_few_values(body, amqp::kMaxNesting, allowed))
     return "the body of the request is too large or nested too deeply";
   if ((body.type() != amqp10::Type::kMap && !body.is_null()) || !body.is_well_formed())
     return "the body of the request is no map";

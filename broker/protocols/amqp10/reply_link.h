@@ -6,6 +6,7 @@
 #include "broker/base/fifo.h"
 #include "broker/client/consumers.h"
 #include "broker/protocols/amqp10/outgoing_link.h"
+#include "protocols/limits.h"
 
 namespace coney {
 
@@ -22,7 +23,7 @@ class ReplyLink final : public OutgoingLink {
 
  private:
   // A reply is dropped too if the client has left this much unread.
-  static constexpr std::size_t kMostBytes = std::size_t{16} << 20;
+  static constexpr std::size_t kMostBytes = limit::kWaitingReplies;
 
   const std::string tag_, queue_;
   Fifo<MessageRef> waiting_;  // They have credit, and wait for the session's window.

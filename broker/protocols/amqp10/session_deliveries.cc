@@ -1,7 +1,10 @@
 #include "broker/protocols/amqp10/session_deliveries.h"
 
+#include <fmt/format.h>
+
 #include "broker/model/amqp10_message/annotations.h"
 #include "protocols/amqp10/outcome.h"
+#include "protocols/limits.h"
 
 namespace coney {
 
@@ -20,7 +23,9 @@ std::optional<Amqp10Error> SessionDeliveries::take(const amqp10::Disposition& di
     return std::nullopt;
   Verdict verdict;
   if (auto error = read_outcome(state, verdict)) return error;
-  settle(disposition, verdict);
+  const Range range = range_of(disposition);
+  if (auto error = check_repetition(range, verdict.annotations.size())) return error;
+  settle(range, verdict);
   if (!disposition.settled) {
     wire_.send(amqp10::Disposition{.role = amqp10::kSender,
                                    .first = disposition.first,
@@ -57,23 +62,40 @@ std::optional<Amqp10Error> SessionDeliveries::read_outcome(const amqp10::Value& 
   return std::nullopt;
 }
 
-// Ids that are unknown or settled already are passed over. Queues are told after the loop, because
-// they may deliver at once.
-void SessionDeliveries::settle(const amqp10::Disposition& disposition, const Verdict& verdict) {
+SessionDeliveries::Range SessionDeliveries::range_of(const amqp10::Disposition& disposition) const {
   const auto next = static_cast<std::int64_t>(wire_.next_delivery());
   const std::int64_t first =
       next - amqp10::distance(disposition.first, static_cast<std::uint32_t>(next));
   const std::int64_t end =
       first + 1 + amqp10::distance(disposition.first, disposition.last.value_or(disposition.first));
-  const auto stop =
-      std::min(static_cast<DeliveryNumber>(std::max<std::int64_t>(end, 0)), unsettled_.end());
+  return {static_cast<DeliveryNumber>(std::max<std::int64_t>(first, 0)),
+          std::min(static_cast<DeliveryNumber>(std::max<std::int64_t>(end, 0)), unsettled_.end())};
+}
+
+// Each delivery gets its own copy of the annotations, which have `size` bytes.
+std::optional<Amqp10Error> SessionDeliveries::check_repetition(Range range, std::size_t size) {
+  if (size <= limit::kAnnotationsOfAnyRange) return std::nullopt;
+  const std::size_t most = limit::kRepeatedAnnotations / size;
+  std::size_t count = 0;
+  for (DeliveryNumber at = unsettled_.next(range.first); at < range.end && count <= most;
+       at = unsettled_.next(at + 1))
+    ++count;
+  if (count <= most) return std::nullopt;
+  return Amqp10Error{
+      amqp10::condition::kResourceLimitExceeded,
+      fmt::format("one disposition can add annotations of {} bytes to {} deliveries", size, most)};
+}
+
+// Ids that are unknown or settled already are passed over. Queues are told after the loop, because
+// they may deliver at once.
+void SessionDeliveries::settle(Range range, const Verdict& verdict) {
+  const DeliveryNumber stop = range.end;
   const bool is_accepted = verdict.settlement == Settlement::kAcknowledge;
   Settlements& settlements = subscriptions_.settlements();
   UnackedRuns others;
   std::vector<DeliveryTag> singles;
-  for (DeliveryNumber at =
-           unsettled_.next(static_cast<DeliveryNumber>(std::max<std::int64_t>(first, 0)));
-       at < stop; at = at + 1 == stop ? stop : unsettled_.next(at + 1)) {
+  for (DeliveryNumber at = unsettled_.next(range.first); at < stop;
+       at = at + 1 == stop ? stop : unsettled_.next(at + 1)) {
     const DeliveryTag tag = unsettled_.find(at)->tag;
     unsettled_.erase(at);
     if (is_accepted && settlements.acknowledge_later(tag)) continue;

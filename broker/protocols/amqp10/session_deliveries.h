@@ -45,13 +45,18 @@ class SessionDeliveries {
     std::uint32_t handle = 0;
     bool present() const { return tag != 0; }
   };
+  struct Range {
+    DeliveryNumber first = 0, end = 0;
+  };
   struct Verdict {
     Settlement settlement{};
     std::string annotations{};  // An encoded map, or empty.
   };
 
   static std::optional<Amqp10Error> read_outcome(const amqp10::Value& state, Verdict& verdict);
-  void settle(const amqp10::Disposition& disposition, const Verdict& verdict);
+  Range range_of(const amqp10::Disposition& disposition) const;
+  std::optional<Amqp10Error> check_repetition(Range range, std::size_t size);
+  void settle(Range range, const Verdict& verdict);
   void collect(DeliveryTag tag, UnackedRuns& runs);
 
   SessionWire& wire_;

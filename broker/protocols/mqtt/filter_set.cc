@@ -42,6 +42,7 @@ void FilterSet::erase(std::string_view filter) {
 
 void FilterSet::count(std::string_view filter, const mqtt::SubscriptionOptions& options,
                       int change) {
+  change > 0 ? load_.add(filter) : load_.remove(filter);
   if (options.no_local) no_local_ += change;
   if (options.no_local || options.retain_as_published || options.id != 0 || options.qos == 2 ||
       filter.find_first_of("*.") != std::string_view::npos)

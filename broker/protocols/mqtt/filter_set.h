@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/protocols/mqtt/filter_load.h"
 #include "broker/protocols/mqtt/message_conversion.h"
 #include "broker/protocols/mqtt/pattern_index.h"
 #include "broker/topology/catalog.h"
@@ -35,6 +36,7 @@ class FilterSet {
   const Subscription* find(std::string_view filter) const;
   void put(const std::string& filter, Subscription subscription);
   void erase(std::string_view filter);
+  const FilterLoad& load() const { return load_; }
   bool has_no_local() const { return no_local_ != 0; }
 
   // A message that matches no filter in any way is wanted: it comes from a binding that an operator
@@ -52,6 +54,7 @@ class FilterSet {
   Filters literals_;  // These match one topic, which their key expresses.
   Filters patterns_;
   std::unique_ptr<PatternIndex<Filters::value_type>> index_;  // Null while the patterns are few.
+  FilterLoad load_;
   int no_local_ = 0;
   int unusual_ = 0;  // Subscriptions about which the queue and the key do not say everything.
 };

@@ -6,9 +6,11 @@
 
 #include "broker/access/rules/access_rules.h"
 #include "broker/access/rules/declare_rules.h"
+#include "broker/base/log/log.h"
 #include "broker/protocols/mqtt/mqtt_session.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
+#include "protocols/limits.h"
 #include "protocols/mqtt/broker_packets.h"
 #include "protocols/mqtt/topic.h"
 
@@ -108,12 +110,19 @@ MaybeError MqttFilters::check(const BindingRecord& binding, bool subscribes) {
 bool MqttFilters::begin_request(const mqtt::Subscribe& packet, mqtt::Kind answer) {
   const bool subscribes = answer == mqtt::Kind::kSuback;
   auto request = std::make_unique<Request>(Request{answer, packet.id});
+  FilterLoad load = own_.load();
+  for (const auto& [filter, set] : shared_) load.add(filter);
   for (auto [filter, options] : packet.items) {
     const bool is_shared = mqtt::is_shared(filter);
     if (is_bridge_ && !is_shared) options.no_local = options.retain_as_published = true;
     // A message that the client has not released could go to another member meanwhile.
     if (is_shared && session_.hold().lasts()) options.qos = std::min<std::uint8_t>(options.qos, 1);
     std::string kept = is_shared ? std::string(filter) : routed_filter(session_.config(), filter);
+    if (subscribes && !own_.find(kept) && !shared_.contains(kept) && !load.try_to_add(kept)) {
+      request->reasons.push_back(mqtt::Reason::kQuotaExceeded);
+      request->items.emplace_back();
+      continue;
+    }
     const FilterSet::Subscription* known = subscribes ? nullptr : own_.find(kept);
     const bool needs_rights = subscribes || known;
     MaybeError error =
@@ -152,10 +161,12 @@ void MqttFilters::subscribe(const mqtt::Subscribe& packet) {
 }
 
 mqtt::Reason MqttFilters::add_share(const mqtt::Subscribe::Item& item) {
-  constexpr std::size_t kMostShares = 256;  // Each record of the session has them all.
   std::vector<SharedSubscription>& shares = session_.hold().record().shares;
   const auto known = std::ranges::find(shares, item.filter, &SharedSubscription::filter);
-  if (known == shares.end() && shares.size() == kMostShares) return mqtt::Reason::kQuotaExceeded;
+  std::size_t bytes = item.filter.size();  // Each record of the session has all its shares.
+  for (const SharedSubscription& each : shares) bytes += each.filter.size();
+  if (known == shares.end() && (shares.size() == limit::kShares || bytes > limit::kShareBytes))
+    return mqtt::Reason::kQuotaExceeded;
   (known == shares.end() ? shares.emplace_back() : *known) =
       SharedSubscription{std::string(item.filter), item.options};
   request_->changes_shares = true;
@@ -342,6 +353,12 @@ void MqttFilters::answer() {
   if (!request->answer) return session_.retained().begin();
   session_.connection().send(mqtt::subscription_answer(*request->answer, session_.version(),
                                                        request->id, request->reasons));
+  if (const auto refused = std::ranges::count(request->reasons, mqtt::Reason::kQuotaExceeded)) {
+    log::warning(log::Category::kConnection,
+                 "connection {}: {} topic filters are refused, because they are too deep or the "
+                 "session has too many",
+                 session_.connection().identity().title(), refused);
+  }
   if (request->refusal && session_.config().disconnect_on_unauthorized)
     return session_.scope().fail(*request->refusal);
   if (request->refusal) session_.record_refusal(*request->refusal);

@@ -13,6 +13,7 @@
 #include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/protocols/mqtt/state/wills.h"
 #include "broker/shard/server_context.h"
+#include "protocols/limits.h"
 #include "protocols/mqtt/broker_packets.h"
 
 namespace coney {
@@ -39,6 +40,10 @@ std::weak_ptr<MqttSession*> MqttSession::watch() {
 // ---- the beginning ----
 
 void MqttSession::begin(std::shared_ptr<const mqtt::Connect> connect) {
+  if (client_id().size() > limit::kClientId && !has_lasting_queues()) {
+    return connection_.disconnect(mqtt::Reason::kClientIdNotValid,
+                                  fmt::format("a client id may have {} bytes", limit::kClientId));
+  }
   scope().authorise([this, connect = std::move(connect)] {
     if (!scope().passes(check_queues(connect->clean_start))) return;
     for (const CatalogQueue* queue :
@@ -50,6 +55,10 @@ void MqttSession::begin(std::shared_ptr<const mqtt::Connect> connect) {
     }
     claim(*connect);
   });
+}
+
+bool MqttSession::has_lasting_queues() {
+  return !lasting_queues(scope().shard(), scope().vhost_name(), client_id()).empty();
 }
 
 // A client id must not be enough to delete or to read somebody's messages.
@@ -199,6 +208,17 @@ void MqttSession::take_disconnect(const mqtt::Disconnect& disconnect) {
 
 // ---- the end ----
 
+// A user who can neither publish nor subscribe must not fill the nodes with empty sessions.
+bool MqttSession::is_useless() {
+  const auto is_refused = [this](Access access) {
+    return scope().rights().find(
+               exchange_question(scope().vhost_name(), access, config().exchange)) == false;
+  };
+  const SessionRecord& record = hold_.record();
+  return !record.has_queues && record.shares.empty() && record.incoming.empty() &&
+         is_refused(Access::kWrite) && is_refused(Access::kRead) && !has_lasting_queues();
+}
+
 // The user may have lost the permission for the will since the login.
 void MqttSession::end(bool is_taken_over) {
   SessionRecord& record = hold_.record();
@@ -213,6 +233,7 @@ void MqttSession::end(bool is_taken_over) {
       if (scope().rights().find(question) == false) record.drop_will();
     }
   }
+  if (hold_.lasts() && is_useless()) record.expiry = 0;
   retained_.leave_rest_to_successor();
   hold_.release(publisher_.take_unrouted());
 }

@@ -95,6 +95,8 @@ class MqttSession final : public ClientChannel {
 
   std::weak_ptr<MqttSession*> watch();
   void claim(const mqtt::Connect& connect);
+  bool has_lasting_queues();
+  bool is_useless();
   MaybeError check_queues(bool clean_start);
   void add_will(const mqtt::Publish& will, SessionRecord& record);
   void add_will_queue(SessionRecord& record);

@@ -6,6 +6,7 @@
 #include "broker/protocols/mqtt/mqtt_session.h"
 #include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/protocols/mqtt/state/retained_store.h"
+#include "protocols/limits.h"
 
 namespace coney {
 namespace {
@@ -19,13 +20,12 @@ std::size_t bytes_of_name(std::string_view name) {
 }  // namespace
 
 void RetainedFeed::add(const std::string& filter) {
-  constexpr std::size_t kMostLookupBytes = std::size_t{4} << 20;
   if (!state_) state_ = std::make_unique<State>();
   if (state_->lookups.empty()) {
     state_->newest.clear();
     state_->topic_bytes = 0;
   }
-  if (state_->lookup_bytes >= kMostLookupBytes) {
+  if (state_->lookup_bytes >= limit::kDueRetainedFilters) {
     return session_.disconnect_later(mqtt::Reason::kQuotaExceeded,
                                      "too many retained messages are due");
   }

@@ -7,6 +7,7 @@
 
 #include "broker/access/rules/declared_name.h"
 #include "broker/protocols/stomp/stomp_answers.h"
+#include "protocols/limits.h"
 
 namespace coney {
 namespace {
@@ -75,11 +76,11 @@ constexpr ArgumentHeader kConsumerHeaders[] = {
 std::optional<stomp::Error> read_arguments(const stomp::Frame& frame,
                                            std::span<const ArgumentHeader> known,
                                            amqp::Table& arguments) {
-  constexpr std::size_t kLongestValue = std::size_t{64} << 10;
   for (const ArgumentHeader& header : known) {
     const auto text = frame.find(header.name);
     if (!text) continue;
-    if (text->size() > kLongestValue) return malformed_stomp_header(header.name, "shorter");
+    if (text->size() > limit::kArgumentHeader)
+      return malformed_stomp_header(header.name, "shorter");
     ArgumentValue value = header.read(*text);
     if (!value) return malformed_stomp_header(header.name, header.wanted);
     arguments.append(std::string(header.name), std::move(*value));

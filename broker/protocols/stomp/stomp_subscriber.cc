@@ -11,6 +11,7 @@
 #include "broker/protocols/stomp/message_frame.h"
 #include "broker/protocols/stomp/stomp_declarations.h"
 #include "broker/protocols/stomp/stomp_sender.h"
+#include "protocols/limits.h"
 
 namespace coney {
 namespace {
@@ -18,16 +19,15 @@ namespace {
 using DestinationForm = stomp::Destination::Kind;
 
 std::optional<stomp::Error> check_subscription_id(const stomp::Frame& frame) {
-  constexpr std::size_t kLongest = 4096;
   const auto id = frame.find("id");
   if (!id) return std::nullopt;
   if (id->starts_with(stomp::kTempQueuePrefix)) {
     return stomp::Error{"Invalid id", fmt::format("{} 'id' may not start with {}\n", frame.name,
                                                   stomp::kTempQueuePrefix)};
   }
-  if (id->size() <= kLongest && amqp::is_utf8(*id)) return std::nullopt;
+  if (id->size() <= limit::kSubscriptionId && amqp::is_utf8(*id)) return std::nullopt;
   return stomp::Error{"Invalid id", fmt::format("{} 'id' must be UTF-8 of at most {} bytes\n",
-                                                frame.name, kLongest)};
+                                                frame.name, limit::kSubscriptionId)};
 }
 
 std::string consumer_tag_of(const stomp::Frame& frame) {

@@ -10,13 +10,14 @@
 
 #include "broker/client/client_scope.h"
 #include "broker/protocols/stomp/stomp_answers.h"
+#include "protocols/limits.h"
 
 namespace coney {
 
 class StompTransactions {
  public:
   // Of all open transactions of a connection together. One more frame is allowed.
-  static constexpr std::size_t kMostBytes = std::size_t{64} << 20;
+  static constexpr std::size_t kMostBytes = limit::kOpenTransactions;
   using Kept = std::shared_ptr<const stomp::KeptFrame>;
 
   // The arguments outlive it.

@@ -7,6 +7,7 @@
 
 #include "amqp/table.h"
 #include "broker/model/arguments/stream_reading.h"
+#include "protocols/limits.h"
 #include "protocols/stream/commands.h"
 
 namespace coney::stream_protocol {
@@ -14,7 +15,7 @@ namespace coney::stream_protocol {
 // The views are into the properties.
 struct SubscriptionOptions {
   // Of all properties. Each read takes the filter values to the stream.
-  static constexpr std::size_t kMostBytes = std::size_t{64} << 10;
+  static constexpr std::size_t kMostBytes = limit::kSubscriptionProperties;
 
   StreamFilter filter;
   std::string_view group;  // Is empty unless the consumer is a single active one.

@@ -217,7 +217,7 @@ class DefinitionsReader {
     BindingRecord binding{.vhost = vhost_of(entry),
                           .source = entry.name("source"),
                           .destination = entry.name("destination"),
-                          .routing_key = entry.name_or("routing_key", ""),
+                          .routing_key = entry.binding_key("routing_key"),
                           .arguments = entry.arguments("arguments")};
     std::string kind = entry.text_or("destination_type", "queue");
     if (kind == "exchange") binding.destination_kind = DestinationKind::kExchange;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/topology/definitions/argument_json.h"
+#include "protocols/limits.h"
 
 namespace coney {
 namespace {
@@ -80,6 +81,13 @@ std::string JsonObjectReader::name(std::string_view key) const {
 
 std::string JsonObjectReader::name_or(std::string_view key, std::string_view otherwise) const {
   return checked_name(key, text_or(key, otherwise));
+}
+
+std::string JsonObjectReader::binding_key(std::string_view key) const {
+  std::string text = text_or(key, "");
+  if (text.size() > limit::kImportedBindingKey)
+    report(key, "is longer than " + std::to_string(limit::kImportedBindingKey) + " bytes");
+  return text;
 }
 
 std::string JsonObjectReader::checked_name(std::string_view key, std::string text) const {

@@ -27,6 +27,8 @@ class JsonObjectReader {
   // A string of at most 255 bytes that must be there: the name of something in AMQP.
   std::string name(std::string_view key) const;
   std::string name_or(std::string_view key, std::string_view otherwise) const;
+  // Is empty if it is missing. It may be longer than a name, because not only AMQP makes bindings.
+  std::string binding_key(std::string_view key) const;
   bool flag(std::string_view key, bool otherwise) const;
   std::optional<std::int64_t> integer(std::string_view key) const;
   double number(std::string_view key, double otherwise) const;

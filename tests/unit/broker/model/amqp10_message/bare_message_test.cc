@@ -43,12 +43,8 @@ TEST(Amqp10BareMessage, OutlastsEveryChangeOfTheMessage) {
       with_new_key,
       from_disk,
       [](const MessageRef& m) { return revived(*m, last_death(*m).value()); },
-      [](const MessageRef& m) {
-        return counted_message(*m, {1, 2});
-      },
-      [](const MessageRef& m) {
-        return with_annotations(*m, map({sym("x-a"), yes}));
-      },
+      [](const MessageRef& m) { return counted_message(*m, {1, 2}); },
+      [](const MessageRef& m) { return with_annotations(*m, map({sym("x-a"), yes})); },
       [](const MessageRef& m) { return MessageDraft(*m).finish(); }};
   const std::string front =
       properties({{kId, uuid}}) + application({str("z"), yes, str("a"), uuid});
@@ -207,7 +203,7 @@ TEST(AddedAnnotations, AreChecked) {
     EXPECT_EQ(check_annotations(good), std::nullopt) << hex(good);
   for (const std::string& bad :
        {list({}), map({sym("x-a")}), map({sym("a"), yes}), map({number(1), yes}), std::string("\1"),
-        map({sym("x-a"), bin(std::string(kLargestAddedAnnotations, 'a'))})})
+        map({sym("x-a"), bin(std::string(limit::kAddedAnnotations, 'a'))})})
     EXPECT_TRUE(check_annotations(bad)) << hex(bad.substr(0, 20));
 }
 
@@ -218,7 +214,7 @@ TEST(AddedAnnotations, MergeWithinTheirLimit) {
   std::string all;
   for (int n = 0; n != 100; ++n)
     all = merged_annotations(all, map({sym("x-" + std::to_string(n)), bin(std::string(999, 'a'))}));
-  EXPECT_LE(all.size(), kLargestAddedAnnotations);
+  EXPECT_LE(all.size(), limit::kAddedAnnotations);
   EXPECT_TRUE(amqp10::Value::of(all).find("x-99"));
 }
 
