@@ -3,12 +3,15 @@
 #include <cassert>
 
 #include "broker/base/log/log.h"
+#include "broker/base/transport/socket_peer.h"
 #include "broker/client/client_audit.h"
 #include "broker/client/client_channel.h"
 #include "broker/client/client_events.h"
+#include "broker/client/connection_limits.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_stats.h"
+#include "protocols/limits.h"
 
 // Opening, reading, writing and time limits.
 
@@ -170,15 +173,40 @@ void ClientConnection::parse(std::string_view bytes) {
   parsing_ = true;
   input_.offer(bytes, [this](std::string_view all) {
     const std::size_t taken = take(all);
+    if (taken != 0) large_frame_.reset();
     return state_ == State::kClosed || removed_ ? all.size() : taken;
   });
   parsing_ = false;
+  if (large_frame_ || input_.size() > limit::kOwnUnfinishedFrame) count_unfinished_frame();
+}
+
+void ClientConnection::count_unfinished_frame() {
+  if (input_.empty()) return large_frame_.reset();
+  if (!large_frame_)
+    large_frame_ = std::make_unique<UnfinishedFrame>(shard_->server().limits->unfinished_frames());
+  large_frame_->resize(input_.size());
+}
+
+void ClientConnection::await_turn() {
+  constexpr std::chrono::milliseconds kNextLook{20};
+  hold_input();
+  shard_->run_after(kNextLook, [this, id = id_, &shard = *shard_] {
+    if (shard.connections().find(id) == this) release_input();
+  });
+}
+
+// A connection that the broker does not read, as in an alarm, cannot use its turn.
+void ClientConnection::watch_turn(Shard::Clock::time_point now) {
+  if (!may_parse() || flow_.waits_for_consumers()) return large_frame_->give_up_turn();
+  if (large_frame_->wastes_turn(now, socket_.last_read()) && !has_unread_bytes(transport().fd()))
+    drop("the client does not finish a large frame, and the node needs its memory for others");
 }
 
 void ClientConnection::read_again() {
   if (removed_ || state_ == State::kTlsHandshake) return;
   if (!may_parse() && state_ != State::kClosed) return;
   if (flow_.waits_for_consumers() && state_ == State::kRunning) return;
+  if (large_frame_ && !is_ending() && !large_frame_->may_grow(shard_->now())) return await_turn();
   if (!socket_.transport().pending()) return socket_.wait_readable();
   shard_->run_later([this, id = id_, &shard = *shard_] {
     if (shard.connections().find(id) == this) on_readable();
@@ -203,7 +231,20 @@ void ClientConnection::release_input() {
 
 // ---- writing ----
 
+// Deliveries have their own window. They must not stop the parsing, because a client may write
+// before it reads on.
+void ClientConnection::limit_unread_answers() {
+  const std::size_t most =
+      limit::kUnreadAnswers +
+      std::max<std::size_t>(unread_deliveries_, shard_->config().max_message_size);
+  const bool are_too_many = output().size() > most;
+  if (!std::exchange(has_unread_answers_, are_too_many) || are_too_many) return;
+  hold_input();  // Parsing goes on in the next turn.
+  release_input();
+}
+
 void ClientConnection::tell_window() {
+  if (has_unread_answers_ || output().size() > limit::kUnreadAnswers) limit_unread_answers();
   told_buffered_ = output().size();
   window_->set_buffered(static_cast<std::int64_t>(told_buffered_));
   if (untold_received_ != 0)
@@ -230,6 +271,7 @@ void ClientConnection::write_output() {
   if (result.bytes != 0) changed();
   if (result.status == IoStatus::kError || result.status == IoStatus::kEof)
     return drop(state_ == State::kClosed ? "" : result.error);
+  unread_deliveries_ = std::min(unread_deliveries_, output().size());
   tell_window();
   if (window_->take_starved()) channels_.resume_consumers();
   if (awaits_output_room_ && output().size() < DeliveryWindow::kLimit / 2) {
@@ -273,7 +315,8 @@ void ClientConnection::tick(Shard::Clock::time_point now) {
     socket_.count_as_read(shard_->now());  // The client's heartbeats are yet to be read.
     go_on();
   }
-  if (state_ != State::kRunning) return;
+  if (large_frame_) watch_turn(now);
+  if (state_ != State::kRunning || removed_) return;
   if (flow_.tick()) {
     changed();
     read_again();
@@ -307,6 +350,8 @@ void ClientConnection::keep_heartbeats(Shard::Clock::time_point now) {
     return time_out(
         "missed heartbeats from client, timeout: " + std::to_string(identity_.heartbeat) + "s");
   }
+  if (has_unread_answers_ && now - socket_.last_write() > heartbeats_.from_client)
+    return drop("the client does not read its answers");
   // Half a tick early is in time, half a tick late would be a whole one.
   const auto silence = now - socket_.last_write() + Shard::kTickInterval / 2;
   if (silence < heartbeats_.to_client || !output().empty()) return;

@@ -5,8 +5,9 @@
 // called for each read or event, never for each message. A connection lives on the shard that has
 // accepted it, or that it has moved to, and is used only there.
 //
-// Parsing stops while an answer is awaited (client_requests.h) and under flow control
-// (flow_control.h). The bytes that were read already wait in the InputBuffer.
+// Parsing stops while an answer is awaited (client_requests.h), under flow control
+// (flow_control.h), and while the client leaves too many answers unread. The bytes that were read
+// already wait in the InputBuffer.
 
 #include <chrono>
 #include <cstdint>
@@ -23,6 +24,7 @@
 #include "broker/client/connection_identity.h"
 #include "broker/client/flow_control.h"
 #include "broker/client/input_buffer.h"
+#include "broker/client/unfinished_frames.h"
 #include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_client.h"
@@ -122,7 +124,7 @@ class ClientConnection : public ShardClient {
   State state() const { return state_; }
   bool may_parse() const {
     return state_ != State::kClosed && !requests_.stops_parsing() && !flow_.stops_parsing() &&
-           !is_input_held_ && !removed_;
+           !is_input_held_ && !has_unread_answers_ && !removed_;
   }
   const Transport& transport() const { return socket_.transport(); }
   // Replaces the time that is left for the handshake or for closing. Zero is no limit.
@@ -190,9 +192,13 @@ class ClientConnection : public ShardClient {
 
   void continue_tls_handshake();
   void parse(std::string_view bytes);
+  void count_unfinished_frame();
+  void await_turn();
+  void watch_turn(Shard::Clock::time_point now);
   void read_again();
   void go_on();  // Parses what waits, and then reads again.
   void tell_window();
+  void limit_unread_answers();
   void write_output();
   void watch_rights();
   void time_out(const std::string& reason);
@@ -226,8 +232,10 @@ class ClientConnection : public ShardClient {
   ConnectionIdentity identity_;
   ClientSocket socket_;
   InputBuffer input_;
+  std::unique_ptr<UnfinishedFrame> large_frame_;  // Null unless input_ is large.
   std::shared_ptr<DeliveryWindow> window_ = std::make_shared<DeliveryWindow>();
   std::size_t told_buffered_ = 0, untold_received_ = 0;
+  std::size_t unread_deliveries_ = 0;  // So much of the output may be messages.
   FlowControl flow_;
   ClientRequests requests_{*this};
   ChannelTable channels_{*this};
@@ -237,6 +245,7 @@ class ClientConnection : public ShardClient {
   bool parsing_ = false;
   bool is_input_held_ = false, is_release_due_ = false;
   bool awaits_output_room_ = false;
+  bool has_unread_answers_ = false;
   bool removed_ = false;    // The shard destroys the connection at the end of this turn.
   bool shut_down_ = false;  // The broker's side of the stream has ended.
   bool is_admitted_ = false;

@@ -84,6 +84,7 @@ void ClientConnection::on_deliver(DeliverMail& mail) {
 
 void ClientConnection::deliver(DeliverMail& mail) {
   flow_.note_delivery();
+  unread_deliveries_ += mail.messages.bytes();
   affinity().note(mail.queue.shard, mail.messages.size());
   if (ClientChannel* channel = running_channel(mail.consumer.channel))
     return channel->subscriptions().deliveries().deliver(mail);

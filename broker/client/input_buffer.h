@@ -14,6 +14,7 @@ class InputBuffer {
   static constexpr std::size_t kHeadroom = std::size_t{16} << 10;
 
   bool empty() const { return bytes_.empty(); }
+  std::size_t size() const { return bytes_.size(); }
   void append(std::string_view bytes) { bytes_.append(bytes); }
   void clear() { bytes_.clear(); }
 
@@ -35,7 +36,8 @@ class InputBuffer {
     if (!bytes_.empty()) held.swap(bytes_.append(more));
     std::string_view left = held.empty() ? more : std::string_view(held);
     left.remove_prefix(take(left));
-    if (!held.empty() && !left.empty())
+    // A small rest does not keep the memory of a large frame.
+    if (!held.empty() && !left.empty() && left.size() + kKeptRoom > held.size())
       return bytes_.swap(held.erase(0, held.size() - left.size()));
     bytes_.assign(left);
     if (bytes_.empty() && bytes_.capacity() > kKeptCapacity) std::string().swap(bytes_);
@@ -43,6 +45,8 @@ class InputBuffer {
 
  private:
   static constexpr std::size_t kKeptCapacity = 4096;  // While the connection is idle.
+
+  static constexpr std::size_t kKeptRoom = std::size_t{512} << 10;
 
   std::string bytes_;
 };

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/base/log/log.h"
+#include "broker/client/connection_limits.h"
 #include "broker/cluster/cluster.h"
 #include "broker/config/live_settings.h"
 #include "broker/queue/storage/node_storage.h"
@@ -101,6 +102,7 @@ void ResourceMonitor::announce_alarm(const char* source, AlarmTransition transit
 bool ResourceMonitor::check_memory() {
   const std::uint64_t used = probe_.used_memory();
   node_.storage->memory_used(used, alarms_.memory.limit());
+  context_.limits->unfinished_frames().set_memory_limit(alarms_.memory.limit());
   const AlarmTransition transition = alarms_.memory.update(used);
   // This thread has read the log at the start, and the shards may have freed those messages.
   if (alarms_.memory.raised()) release_free_memory();

@@ -62,10 +62,6 @@ void Amqp10Connection::take_step(const Amqp10Opening::Step& step) {
 // ---- reading ----
 
 std::size_t Amqp10Connection::take(std::string_view bytes) {
-  if (has_unread_answers()) [[unlikely]] {
-    if (may_parse()) requests().pause(std::chrono::milliseconds(10), [] {});
-    return 0;
-  }
   if (!held_frames_.empty()) [[unlikely]]
     take_held_frames();
   std::string_view left = bytes;
@@ -76,12 +72,6 @@ std::size_t Amqp10Connection::take(std::string_view bytes) {
   }
   end_batch();
   return bytes.size() - left.size();
-}
-
-// Deliveries alone never fill the output so far, because the DeliveryWindow stops them.
-bool Amqp10Connection::has_unread_answers() {
-  constexpr std::size_t kAnswers = std::size_t{32} << 20;
-  return output().size() > kAnswers + shard().config().max_message_size;
 }
 
 // Handles what stands first, and returns its size. Returns 0 if it is incomplete or has to wait.

@@ -37,7 +37,6 @@ class Amqp10Connection final : public ClientConnection {
   void on_blocked(const std::string& /*reason*/) override {}
   void on_unblocked() override {}
 
-  bool has_unread_answers();
   std::size_t take_one(std::string_view bytes);
   void refuse_bytes(const amqp10::FrameRead& read, std::uint32_t limit);
   void take_step(const Amqp10Opening::Step& step);

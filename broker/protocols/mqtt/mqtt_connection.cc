@@ -167,13 +167,8 @@ void MqttConnection::write(std::string_view packet) {
   output_changed();
 }
 
-// Deliveries have their own window, so only a client that asks and never reads comes to this limit.
 void MqttConnection::send(std::string_view packet) {
-  constexpr std::size_t kMostAnswers = std::size_t{16} << 20;
-  if (!is_running()) return;
-  write(packet);
-  if (output().size() > kMostAnswers + shard().config().max_message_size)
-    session()->disconnect_later(Reason::kQuotaExceeded, "the client does not read");
+  if (is_running()) write(packet);
 }
 
 // ---- the end ----

@@ -6,6 +6,7 @@
 #include <cassert>
 
 #include "broker/topology/definitions/argument_json.h"
+#include "protocols/limits.h"
 
 namespace coney {
 
@@ -67,14 +68,12 @@ void StompAnswers::send(const Answer& answer) {
 }
 
 void StompAnswers::write(std::string_view frame) {
-  unread_bytes_ = std::min(unread_bytes_, connection_.output().size()) + frame.size();
   connection_.output().append(frame);
   connection_.output_changed();
 }
 
 bool StompAnswers::is_full() const {
-  constexpr std::size_t kMostBytes = std::size_t{8} << 20;
-  return waiting_bytes_ + std::min(unread_bytes_, connection_.output().size()) > kMostBytes;
+  return waiting_bytes_ > limit::kUnreadAnswers;
 }
 
 // ---- errors ----

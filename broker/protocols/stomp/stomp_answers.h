@@ -40,7 +40,7 @@ class StompAnswers {
   void confirm(PublishSequence sequence, bool multiple, bool accepted);
 
   bool is_waiting() const { return !waiting_.empty(); }
-  // Too many bytes wait for confirms, or for the client to read them. No frame should be handled.
+  // Too many bytes wait for confirms. No frame should be handled.
   bool is_full() const;
 
  private:
@@ -59,7 +59,6 @@ class StompAnswers {
   std::optional<std::string> receipt_;
   std::deque<Answer> waiting_;
   std::size_t waiting_bytes_ = 0;
-  std::size_t unread_bytes_ = 0;  // No more of the output than this are answers.
 
   PublishSequence published_ = 0;
   PublishSequence settled_ = 0;  // All messages up to this one have their confirm.

@@ -103,8 +103,6 @@ bool StreamConnection::take_next(std::string_view& bytes) {
 
 // If it returns false, parsing has stopped and goes on later.
 bool StreamConnection::may_handle(StreamChannel& channel, const Frame& frame) {
-  // Deliveries alone never fill the output so far.
-  constexpr std::size_t kUnreadAnswers = std::size_t{32} << 20;
   if (!requests().empty() && !channel.may_overtake(frame) &&
       requests().waits_for_earlier_requests())
     return false;
@@ -112,11 +110,8 @@ bool StreamConnection::may_handle(StreamChannel& channel, const Frame& frame) {
     block();
     return false;
   }
-  if (output().size() > kUnreadAnswers + shard().config().max_message_size) [[unlikely]] {
-    await_output_room();
-  } else if (channel.has_room_for(frame)) [[likely]] {
+  if (channel.has_room_for(frame)) [[likely]]
     return true;
-  }
   hold_input();
   return false;
 }
