@@ -70,12 +70,22 @@ std::string Admission::alternative_name(std::string_view type, unsigned index) c
 std::optional<Admission::Result> Admission::log_in(Credentials credentials, const Later& later) {
   identity_.user = credentials.user;
   if (identity_.is_broker()) return end_login({Principal{identity_.user}});
-  auto outcome = environment_.logins.log_in(
-      {environment_.config.logins.chain, std::move(credentials), environment_.catalog,
-       environment_.suspend},
-      [this, later](const LoginOutcome& answer) { later(end_login(answer)); });
+  auto outcome =
+      environment_.logins.log_in({environment_.config.logins.chain, std::move(credentials),
+                                  environment_.catalog, environment_.suspend},
+                                 [this, later](const LoginOutcome& answer) {
+                                   if (const auto result = answer_login(answer, later))
+                                     later(*result);
+                                 });
   if (!outcome) return std::nullopt;
-  return end_login(std::move(*outcome));
+  return answer_login(std::move(*outcome), later);
+}
+
+std::optional<Admission::Result> Admission::answer_login(LoginOutcome outcome, const Later& later) {
+  Result result = end_login(std::move(outcome));
+  if (!result.refusal || !environment_.delay_refusal) return result;
+  environment_.delay_refusal([later, result = std::move(result)] { later(result); });
+  return std::nullopt;
 }
 
 Admission::Result Admission::end_login(LoginOutcome outcome) {

@@ -35,6 +35,8 @@ class Admission {
     Suspend suspend{};
     const NodeVersions& versions = NodeVersions::without_cluster();
     std::optional<std::uint64_t> most_connections{};  // Of this protocol on this node.
+    // Calls its argument when a refused login may be answered. If it is null, that is at once.
+    std::function<void(std::function<void()>)> delay_refusal{};
   };
   enum class Kind : std::uint8_t {
     kAdmitted,
@@ -49,7 +51,7 @@ class Admission {
     std::optional<std::string> refusal;  // It is set unless the kind is kAdmitted.
     Kind kind = Kind::kAdmitted;
   };
-  // If a backend has to be asked, a step returns nullopt and calls this later. The function may
+  // A step that has to wait returns nullopt and calls this later. The function may
   // destroy the admission.
   using Later = std::function<void(const Result&)>;
 
@@ -83,6 +85,7 @@ class Admission {
   static void leave(ConnectionLimits& limits, const ConnectionIdentity& identity);
 
  private:
+  std::optional<Result> answer_login(LoginOutcome outcome, const Later& later);
   Result end_login(LoginOutcome outcome);
   Result count_in(std::string_view vhost, const Verdict& verdict);
 

@@ -82,10 +82,19 @@ Admission::Environment ClientConnection::admission_environment() {
     announce_login(*this, tls_peer != nullptr, refusal);
     if (refusal) audit_failed_login(*this, *refusal);
   };
-  return {shard_->config(),  shard_->catalog(),      *server.limits,
-          *server.live,      *server.logins,         tls_peer,
-          on_login,          requests_.suspension(), versions_of(server.cluster.links),
-          most_connections()};
+  Admission::Environment environment{
+      shard_->config(),  shard_->catalog(),      *server.limits,
+      *server.live,      *server.logins,         tls_peer,
+      on_login,          requests_.suspension(), versions_of(server.cluster.links),
+      most_connections()};
+  if (traits_of(identity_.protocol).delays_refused_login && !identity_.is_direct) {
+    environment.delay_refusal = [this,
+                                 delay = server.refused_login_delay](std::function<void()> answer) {
+      if (deadline_ != Shard::Clock::time_point{}) deadline_ += delay;
+      requests_.pause(delay, std::move(answer));
+    };
+  }
+  return environment;
 }
 
 namespace {

@@ -17,7 +17,7 @@ class SaslLogin {
     bool has_default_anonymous = false;  // ANONYMOUS needs no entry there, as in RabbitMQ 4.
     bool has_certificate_login = false;  // EXTERNAL needs none.
   };
-  // If neither is set, a login backend is being asked.
+  // If neither is set, the result comes later.
   struct Step {
     std::optional<std::string_view> challenge{};  // The client has to respond again.
     std::optional<Admission::Result> result{};

@@ -94,7 +94,8 @@ struct ServerContext {
   // May be set at any time; for what is a date, and never for a duration.
   std::function<std::chrono::system_clock::time_point()> wall_clock =
       std::chrono::system_clock::now;
-  std::chrono::milliseconds shut_down_grace{800};  // for clients to answer connection.close
+  std::chrono::milliseconds refused_login_delay{3000};  // See ProtocolTraits.
+  std::chrono::milliseconds shut_down_grace{800};       // for clients to answer connection.close
 };
 
 }  // namespace coney

@@ -46,20 +46,26 @@ struct ProtocolTraits {
   bool shows_channels = true;      // Otherwise its one channel raises no events.
   bool reports_unroutable = true;  // A message without a queue is a mistake for an operator.
   bool is_named_by_client_id = false;
+  bool delays_refused_login = false;  // As RabbitMQ does, to slow down the guessing of passwords.
 };
 
-inline constexpr std::array kProtocolTraits{
-    ProtocolTraits{.key = "amqp", .title = "AMQP 0-9-1"},
-    ProtocolTraits{.key = "mqtt",
-                   .title = "MQTT",
-                   .since_version = link_version::kMqtt,
-                   .shows_channels = false,
-                   .reports_unroutable = false,
-                   .is_named_by_client_id = true},
-    ProtocolTraits{.key = "stomp", .title = "STOMP"},
-    ProtocolTraits{.key = "amqp10", .title = "AMQP 1.0", .since_version = link_version::kAmqp10},
-    ProtocolTraits{
-        .key = "stream", .title = "the stream protocol", .since_version = link_version::kStreams}};
+inline constexpr std::array kProtocolTraits{ProtocolTraits{.key = "amqp", .title = "AMQP 0-9-1"},
+                                            ProtocolTraits{.key = "mqtt",
+                                                           .title = "MQTT",
+                                                           .since_version = link_version::kMqtt,
+                                                           .shows_channels = false,
+                                                           .reports_unroutable = false,
+                                                           .is_named_by_client_id = true,
+                                                           .delays_refused_login = true},
+                                            ProtocolTraits{.key = "stomp", .title = "STOMP"},
+                                            ProtocolTraits{.key = "amqp10",
+                                                           .title = "AMQP 1.0",
+                                                           .since_version = link_version::kAmqp10,
+                                                           .delays_refused_login = true},
+                                            ProtocolTraits{.key = "stream",
+                                                           .title = "the stream protocol",
+                                                           .since_version = link_version::kStreams,
+                                                           .delays_refused_login = true}};
 
 // The index in kProtocolTraits.
 constexpr std::size_t family_of(ClientProtocol protocol) {

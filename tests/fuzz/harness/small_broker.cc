@@ -112,6 +112,7 @@ class SmallBroker::Node final : private TopologySink {
     context_.live = &live_;
     context_.logins = &logins_;
     context_.stats = &meter_;
+    context_.refused_login_delay = {};
     // They are in the order of Port.
     context_.listeners.push_back({"neighbour", make_connection});
     for (const auto make :
