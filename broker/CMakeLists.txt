@@ -17,7 +17,7 @@ coney_batch(coney_broker replicas PRECOMPILED queue/replicated queue/wire replic
 coney_batch(coney_broker topology PRECOMPILED topology model/exchange model/trace model/stats)
 coney_batch(coney_broker cluster PRECOMPILED cluster)
 coney_batch(coney_broker sockets base/transport bridge model/auth access/login access/login/backend base/pattern
-  base)
+  base services)
 coney_batch(coney_broker websocket OPTIMISE 1 PARSERS base/websocket)
 coney_batch(coney_broker server OPTIMISE 1 server topology/definitions model/policy model/arguments)
 coney_batch(coney_broker backends OPTIMISE 1 PARSERS access/login/http access/login/ldap access/login/oauth

@@ -51,7 +51,7 @@ watched_by() { # watched_by PHASE
         mgmt-ui/{base/assets,features,rabbitmq/resources}
       ;;
     nodes)
-      echo broker/{cluster,model/trace,protocols/mqtt/state,replication,queue,server,shard,topology} mgmt-ui/cli \
+      echo broker/{cluster,model/trace,protocols/mqtt/state,replication,queue,server,services,shard,topology} mgmt-ui/cli \
         mgmt-ui/{features/{alerts,backup,messages},views/cluster} conformance/{nodes,broker.py,cluster.py}
       ;;
     upgrade)

@@ -5,6 +5,7 @@
 #include "broker/base/log/log.h"
 #include "broker/bridge/federation_link.h"
 #include "broker/bridge/shovel.h"
+#include "broker/services/duty.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_routes.h"
@@ -141,17 +142,14 @@ Bridges::AbleNodes Bridges::able_nodes() const {
   return nodes;
 }
 
-// Each bridge has an order of nodes of its own, so that only those of a lost node move. An older
-// node never runs a shovel of AMQP 1.0, so it is passed over.
+// An older node never runs a shovel of AMQP 1.0, so it is passed over.
 bool Bridges::is_for_here(const std::string& id, const BridgePlan& plan) const {
   if (server_.cluster.self == NodeNumber{} || plan.vhost.empty()) return true;
-  const auto liking = [seed = std::stoull(id, nullptr, 16)](NodeNumber node) {
-    const std::uint64_t mixed = (seed + static_cast<std::uint64_t>(node)) * 0x9E3779B97F4A7C15u;
-    return (mixed ^ mixed >> 32) * 0xBF58476D1CE4E5B9u;
-  };
+  Duty duty = Duty::spread(std::stoull(id, nullptr, 16));
   const std::vector<NodeNumber>& nodes =
       plan.is_amqp10("src-") || plan.is_amqp10("dest-") ? nodes_.with_amqp10 : nodes_.all;
-  return !nodes.empty() && std::ranges::max(nodes, {}, liking) == server_.cluster.self;
+  for (const NodeNumber node : nodes) duty.add({node});
+  return duty.holder() == server_.cluster.self;
 }
 
 void Bridges::follow_plans() {

@@ -26,7 +26,7 @@ FLOORS = {
         ["client"],
         ["access", "shard"],
         ["queue"],
-        ["replication", "topology"],
+        ["replication", "services", "topology"],
         ["model"],
         ["config"],
         [".", "base"],

@@ -1,6 +1,8 @@
 #include "mgmt-ui/features/alerts/reporter_choice.h"
 
+#include "broker/services/duty.h"
 #include "mgmt-ui/base/body/row.h"
+#include "mgmt-ui/views/cluster/node_call.h"
 
 namespace coney::management::alerts {
 namespace {
@@ -21,8 +23,8 @@ void ReporterChoice::tick() {
   std::erase_if(peers_, [this](const auto& peer) {
     return !catalog_.nodes().contains(peer.first) || !services_.is_connected(peer.first);
   });
-  for (const auto& [number, node] : catalog_.nodes()) {
-    if (node->name == services_.config().node_name || !services_.is_connected(number)) continue;
+  for (const NodeNumber number : NodeCall(services_, catalog_).others()) {
+    if (!services_.is_connected(number)) continue;
     Peer& peer = peers_[number];
     if (ticks_ - peer.heard_at > kTicksOfSilence) peer.started_at.reset();
     if (ticks_ < peer.ask_at) continue;
@@ -35,8 +37,7 @@ void ReporterChoice::ask(NodeNumber node) {
   const auto take = [this, node](const std::optional<Answer>& answer) {
     const auto found = peers_.find(node);
     if (!answer || answer->status != 200 || found == peers_.end()) return;
-    boost::system::error_code ignored;
-    const boost::json::value body = boost::json::parse(answer->body, ignored);
+    const boost::json::value body = body_of(answer);
     const auto started_at = static_cast<std::int64_t>(findings::Row(body)["started_at"].number());
     if (std::exchange(found->second.started_at, started_at) != started_at) ++arrivals_;
     found->second.heard_at = ticks_;
@@ -45,16 +46,15 @@ void ReporterChoice::ask(NodeNumber node) {
 }
 
 std::optional<NodeNumber> ReporterChoice::other_reporter() const {
-  std::optional<NodeNumber> chosen;
-  std::pair<std::int64_t, std::string_view> first{started_at_, services_.config().node_name};
+  constexpr NodeNumber kThisNode{};
+  Duty duty = Duty::by_seniority();
+  duty.add({kThisNode, started_at_, services_.config().node_name});
   for (const auto& [number, peer] : peers_) {
-    if (!peer.started_at || !services_.is_connected(number)) continue;
-    const std::pair rank{*peer.started_at, catalog_.node_name(number)};
-    if (rank >= first) continue;
-    first = rank;
-    chosen = number;
+    if (peer.started_at && services_.is_connected(number))
+      duty.add({number, *peer.started_at, catalog_.node_name(number)});
   }
-  return chosen;
+  const std::optional<NodeNumber> holder = duty.holder();
+  return holder == kThisNode ? std::nullopt : holder;
 }
 
 bool ReporterChoice::has_majority() const {

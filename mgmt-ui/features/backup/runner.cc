@@ -4,6 +4,7 @@
 
 #include "broker/base/log/log.h"
 #include "broker/topology/own_parameters.h"
+#include "mgmt-ui/views/cluster/node_call.h"
 #include "persistence/backup/file_copy.h"
 #include "persistence/file/crc32c.h"
 #include "persistence/groups/stored_identity.h"
@@ -30,8 +31,7 @@ StorageResult<std::uint32_t> series_mark(const DataDirectoryPaths& data,
 }
 
 bool share_file_system(const std::string& one, const std::string& other) {
-  struct stat first {
-  }, second{};
+  struct stat first{}, second{};
   return ::stat(one.c_str(), &first) == 0 && ::stat(other.c_str(), &second) == 0 &&
          first.st_dev == second.st_dev;
 }
@@ -42,12 +42,7 @@ void ask_about_backups(Services& services, const Catalog& catalog, const std::st
                        Request request, const ThenNode& then) {
   request.target.insert(0, "/api/coney/backups/");
   if (!parse_target(request)) return then(std::nullopt);
-  const NodeRequest asked{std::move(request), "", {"administrator"}};
-  if (node == services.config().node_name) return services.answer_here(asked, then);
-  for (const auto& [number, known] : catalog.nodes()) {
-    if (known->name == node) return services.ask_node(number, asked, then);
-  }
-  then(std::nullopt);
+  NodeCall(services, catalog).ask(node, {std::move(request), "", {"administrator"}}, then);
 }
 
 Runner::~Runner() {

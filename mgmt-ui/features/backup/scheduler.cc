@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/services/duty.h"
 #include "broker/topology/secret_parameters.h"
 #include "mgmt-ui/features/audit/audit_log.h"
 
@@ -131,34 +132,33 @@ Answer backup_is_running() {
 
 void Scheduler::tick() {
   ++ticks_;
-  if (poll_ || runner_.running() || !may_run()) return;
+  if (is_polling_ || runner_.running() || !may_run()) return;
   const std::string stored = stored_schedule();
   const bool has_changed = std::exchange(known_schedule_, stored) != stored;
   if (!stored.empty() && (has_changed || ticks_ >= next_poll_)) poll_nodes();
 }
 
 void Scheduler::poll_nodes() {
-  const std::string& self = services_.config().node_name;
-  std::vector<std::string> nodes;
-  for (const auto& [number, node] : catalog_.nodes()) nodes.push_back(node->name);
-  if (nodes.empty()) nodes.push_back(self);
-  poll_ = Poll{nodes.size()};
-  for (bool goes_first = true; const std::string& node : nodes) {
-    goes_first = goes_first && node != self;
-    ask_about_backups(
-        services_, catalog_, node, {},
-        [this, goes_first](const std::optional<Answer>& answer) { hear(answer, goes_first); });
-  }
+  const NodeCall nodes(services_, catalog_);
+  const NodeRequest request{{.path = {"api", "coney", "backups"}}, "", {"administrator"}};
+  is_polling_ = true;
+  nodes.gather(nodes.all(), request, std::bind_front(&Scheduler::hear, this, nodes.self()));
 }
 
 // A node that is down, or that runs an older version, has no say.
-void Scheduler::hear(const std::optional<Answer>& answer, bool goes_first) {
-  boost::system::error_code ignored;
-  const json::value body = answer ? json::parse(answer->body, ignored) : json::value();
-  const Row told(body);
-  poll_->yields |= told["running"].exists() || (goes_first && told["may_run"].is(true));
-  poll_->runs.push_back(run_of(told["last_scheduled"]));
-  if (--poll_->awaited == 0) decide(*std::exchange(poll_, std::nullopt));
+void Scheduler::hear(NodeNumber self, const AnswersByNode& answers) {
+  is_polling_ = false;
+  Poll poll;
+  Duty duty = Duty::by_number();
+  for (const auto& [node, answer] : answers) {
+    const json::value body = body_of(answer);
+    const Row told(body);
+    if (told["may_run"].is(true)) duty.add({node});
+    poll.yields |= told["running"].exists();
+    poll.runs.push_back(run_of(told["last_scheduled"]));
+  }
+  poll.yields |= duty.place_of({self}) != 0;
+  decide(poll);
 }
 
 void Scheduler::decide(const Poll& poll) {

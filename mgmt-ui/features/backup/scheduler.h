@@ -4,6 +4,7 @@
 // leaves no record, so it is still due. Used by the management's thread.
 
 #include "mgmt-ui/features/backup/runner.h"
+#include "mgmt-ui/views/cluster/node_call.h"
 
 namespace coney::management::backup {
 
@@ -26,7 +27,6 @@ class Scheduler final : public Component {
 
  private:
   struct Poll {
-    std::size_t awaited = 0;
     bool yields = false;
     std::vector<Run> runs{};
   };
@@ -36,14 +36,14 @@ class Scheduler final : public Component {
   bool may_run() const;
   boost::json::object status(std::vector<Run> runs) const;
   void poll_nodes();
-  void hear(const std::optional<Answer>& answer, bool goes_first);
+  void hear(NodeNumber self, const AnswersByNode& answers);
   void decide(const Poll& poll);
 
   Services& services_;
   const Catalog& catalog_;
   std::string known_schedule_;
   std::int64_t ticks_ = 0, next_poll_ = 0;
-  std::optional<Poll> poll_;
+  bool is_polling_ = false;
   Runner runner_;
 };
 

@@ -2,6 +2,7 @@
 
 #include "mgmt-ui/features/findings/frameworks.h"
 #include "mgmt-ui/features/findings/routes.h"
+#include "mgmt-ui/views/cluster/node_call.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
 namespace coney::management::findings {
@@ -76,12 +77,10 @@ void UnroutableWatch::ask_for_earlier_rows() {
                              .peer = {.local_user = "findings"}},
                             "findings",
                             {"administrator"}};
-  for (const auto& [number, node] : catalog_.nodes()) {
-    if (node->name == services_.config().node_name) continue;
+  for (const NodeNumber number : NodeCall(services_, catalog_).others()) {
     services_.ask_node(number, request, [this](const std::optional<Answer>& answer) {
       if (!answer || answer->status != 200 || std::exchange(has_inherited_, true)) return;
-      boost::system::error_code ignored;
-      const boost::json::value rows = boost::json::parse(answer->body, ignored);
+      const boost::json::value rows = body_of(answer);
       for (const Row& row : Row(rows).items()) inherit(row);
     });
   }

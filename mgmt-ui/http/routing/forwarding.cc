@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "mgmt-ui/http/routing/passed_grants.h"
+#include "mgmt-ui/views/cluster/node_call.h"
 
 namespace coney::management {
 
@@ -30,17 +31,14 @@ void ask_one_node(const Operation& operation, Call& call, NodeNumber node, const
 
 void ask_all_nodes(const Operation& operation, Call& call, const std::vector<NodeNumber>& nodes,
                    const Respond& respond) {
-  const NodeRequest request = operation.for_all_nodes(call);
-  const auto left = std::make_shared<std::size_t>(nodes.size());
-  call.others.clear();
-  for (const NodeNumber node : nodes) {
-    call.services.ask_node(node, request, [&, node, left, respond](std::optional<Answer> answer) {
-      boost::system::error_code ignored;
-      if (answer && answer->status / 100 == 2)
-        call.others[node] = json::parse(answer->body, ignored);
-      if (--*left == 0) respond_by(operation.handler, call, respond);
-    });
-  }
+  const auto take = [&operation, &call, respond](const AnswersByNode& answers) {
+    call.others.clear();
+    for (const auto& [node, answer] : answers) {
+      if (answer && answer->status / 100 == 2) call.others[node] = body_of(answer);
+    }
+    respond_by(operation.handler, call, respond);
+  };
+  NodeCall(call.services, call.catalog()).gather(nodes, operation.for_all_nodes(call), take);
 }
 
 }  // namespace
@@ -100,11 +98,8 @@ Reply dispatch(const Operation& operation, Call& call) {
     return Later([&, to = *node](const Respond& then) { ask_one_node(operation, call, to, then); });
   }
   std::vector<NodeNumber> nodes;
-  if (operation.for_all_nodes && !call.is_passed_on) {
-    for (const auto& [number, node] : call.catalog().nodes()) {
-      if (node->name != call.config().node_name) nodes.push_back(number);
-    }
-  }
+  if (operation.for_all_nodes && !call.is_passed_on)
+    nodes = NodeCall(call.services, call.catalog()).others();
   if (nodes.empty()) return operation.handler(call);
   return Later([&, nodes](const Respond& then) { ask_all_nodes(operation, call, nodes, then); });
 }

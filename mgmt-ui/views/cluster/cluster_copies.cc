@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "mgmt-ui/views/cluster/node_call.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
 namespace coney::management {
@@ -40,20 +41,12 @@ void ClusterCopies::ask_nodes(Services& services, const Then& then) const {
       "",
       {"monitoring"}};
   const auto copies = std::make_shared<ClusterCopies>(*this);
-  const auto left = std::make_shared<std::size_t>(catalog_.nodes().size());
-  for (const auto& [number, node] : catalog_.nodes()) {
-    const auto take = [copies, left, then, from = number](std::optional<Answer> answer) {
-      if (answer) {
-        complete(*answer);
-        copies->take_report(from, *answer);
-      } else {
-        copies->silent_.insert(from);
-      }
-      if (--*left == 0) then(*copies);
-    };
-    node->name == services.config().node_name ? services.answer_here(request, take)
-                                              : services.ask_node(number, request, take);
-  }
+  const NodeCall nodes(services, catalog_);
+  nodes.gather(nodes.all(), request, [copies, then](const AnswersByNode& answers) {
+    for (const auto& [from, answer] : answers)
+      answer ? copies->take_report(from, *answer) : void(copies->silent_.insert(from));
+    then(*copies);
+  });
 }
 
 json::object ClusterCopies::own_report() const {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/services/duty.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
 
@@ -34,18 +35,22 @@ bool NodeWatch::is_gone(NodeNumber node) const {
 }
 
 bool NodeWatch::is_first() const {
-  return running_.empty() || is_own(*running_.begin());
+  Duty duty = Duty::by_number();
+  for (const NodeNumber node : running_) duty.add({node});
+  return running_.empty() || is_own(*duty.holder());
 }
 
 std::uint64_t NodeWatch::turn_for(NodeNumber owner) const {
   constexpr std::uint64_t kTurn = 2000;
   const ClusterContext& cluster = shard_.server().cluster;
   if (is_own(owner) || !cluster.links) return 0;
-  std::uint64_t turn = 0;
+  Duty stand_ins = Duty::by_number();
+  bool is_owner_there = false;
   for (const auto& [node, known] : shard_.catalog().nodes()) {
-    if ((node < cluster.self || node == owner) && cluster.links->is_connected(node)) turn += kTurn;
+    if (is_own(node) || !cluster.links->is_connected(node)) continue;
+    node == owner ? void(is_owner_there = true) : stand_ins.add({node});
   }
-  return turn;
+  return kTurn * (stand_ins.place_of({cluster.self}) + (is_owner_there ? 1 : 0));
 }
 
 }  // namespace coney

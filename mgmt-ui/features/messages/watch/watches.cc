@@ -5,6 +5,7 @@
 #include "mgmt-ui/features/messages/watch/report.h"
 #include "mgmt-ui/features/messages/watch/tap.h"
 #include "mgmt-ui/http/routing/forwarding.h"
+#include "mgmt-ui/views/cluster/node_call.h"
 
 namespace coney::management::watch {
 namespace {
@@ -64,7 +65,7 @@ void Watches::tick() {
   });
   set_taps();
   for (const WatchPtr& watch : tapped_) {
-    for (const NodeNumber node : other_nodes()) compare_with(node, watch);
+    for (const NodeNumber node : NodeCall(services_, catalog_).others()) compare_with(node, watch);
   }
 }
 
@@ -78,27 +79,11 @@ void Watches::see(const Call& call, MessageStep step, const MessageRef& message)
 
 // ---- other nodes ----
 
-std::vector<NodeNumber> Watches::other_nodes() const {
-  std::vector<NodeNumber> numbers;
-  for (const auto& [number, node] : catalog_.nodes()) {
-    if (node->name != services_.config().node_name) numbers.push_back(number);
-  }
-  return numbers;
-}
-
 void Watches::spread(const Watch& watch, const std::function<void()>& then) {
   constexpr std::chrono::seconds kPatience{3};
-  const std::vector<NodeNumber> nodes = other_nodes();
-  if (nodes.empty()) return then();
-  const auto awaited = std::make_shared<std::size_t>(nodes.size());
-  for (const NodeNumber node : nodes) {
-    services_.ask_node(node, offer_of(watch, false), [awaited, then](const std::optional<Answer>&) {
-      if (*awaited != 0 && --*awaited == 0) then();
-    });
-  }
-  services_.run_after(kPatience, [awaited, then] {
-    if (std::exchange(*awaited, 0) != 0) then();
-  });
+  const NodeCall nodes(services_, catalog_);
+  nodes.gather(
+      nodes.others(), offer_of(watch, false), [then](const AnswersByNode&) { then(); }, kPatience);
 }
 
 // A node of a release without watches answers with 404, and is left alone.
@@ -108,8 +93,7 @@ void Watches::compare_with(NodeNumber node, const WatchPtr& watch) {
       {.path = start.request.path, .peer = start.request.peer}, start.user, start.tags};
   services_.ask_node(node, list, [this, node, watch](const std::optional<Answer>& answer) {
     if (!answer || answer->status != 200 || !is_running(watch)) return;
-    boost::system::error_code ignored;
-    for (const auto& part : rows_in({{node, boost::json::parse(answer->body, ignored)}})) {
+    for (const auto& part : rows_in({{node, body_of(answer)}})) {
       if (text_at(part, "id") != watch->id) continue;
       const Recording::State state = state_of(part);
       if (state != Recording::State::kRunning) watch->recording.end(state, Recording::Clock::now());

@@ -37,7 +37,6 @@ class Watches final : public Component {
 
  private:
   std::vector<WatchPtr> running() const;
-  std::vector<NodeNumber> other_nodes() const;
   void set_taps();
   void compare_with(NodeNumber node, const WatchPtr& watch);
 
