@@ -60,7 +60,7 @@ bool Browser::visit_all(std::vector<BrowsedMessage> messages, bool more_follows)
     if (effort.is_partly_unpacked) ++outcome_.partly_unpacked;
     const std::size_t cost = filter_.cost(*message.message) + effort.unpacked_bytes;
     bytes += cost;
-    bytes_ += cost;
+    outcome_.filtered_bytes += cost;
     if (matches && !visit_(message)) {
       finish(last && !more_follows ? std::nullopt : std::optional(behind(message)), false);
       return false;

@@ -1,7 +1,7 @@
 #pragma once
-// Walks over the messages of a queue slice by slice, for one request: nobody's thread is kept for
-// long, and the request's work is bounded by messages and by bytes. Used by the management's
-// thread.
+// The one way to scan a queue, for browsing, searching, counting, moving and removing. It goes
+// slice by slice, so that no thread is kept for long, and within a budget of messages and of bytes.
+// Used by the management's thread.
 
 #include <functional>
 #include <memory>
@@ -32,6 +32,7 @@ struct BrowseOutcome {
   std::uint64_t unreadable = 0;       // passed over
   std::uint64_t partly_unpacked = 0;  // See MessageFilter::Effort.
   std::uint64_t fetched_bytes = 0;
+  std::uint64_t filtered_bytes = 0;            // They count against Browser::kMostBytes.
   std::chrono::steady_clock::duration busy{};  // The last slice has kept this thread so long.
 };
 
@@ -56,6 +57,8 @@ class Browser : public std::enable_shared_from_this<Browser> {
         done_(std::move(done)) {}
 
   void start() { step(); }
+  // Within Visit, this includes the visited message.
+  std::uint64_t scanned() const { return outcome_.scanned; }
 
  private:
   void step();
@@ -64,7 +67,9 @@ class Browser : public std::enable_shared_from_this<Browser> {
   void go_on_at(std::optional<MessagePlace> next);
   void finish(std::optional<MessagePlace> next, bool limited);
   MessagePlace behind(const BrowsedMessage& message) const;
-  bool is_spent() const { return outcome_.scanned >= order_.scan || bytes_ >= kMostBytes; }
+  bool is_spent() const {
+    return outcome_.scanned >= order_.scan || outcome_.filtered_bytes >= kMostBytes;
+  }
 
   Services& services_;
   const QueueId queue_;
@@ -73,7 +78,6 @@ class Browser : public std::enable_shared_from_this<Browser> {
   const Visit visit_;
   const Done done_;
   BrowseOutcome outcome_;
-  std::uint64_t bytes_ = 0;
   std::chrono::steady_clock::time_point slice_came_at_;
   bool tried_twice_ = false;
 };

@@ -24,6 +24,7 @@ void Mover::next_batch() {
   moving_.clear();
   waiting_.clear();
   batch_bytes_ = 0;
+  obstacle_.reset();
   const AlarmState alarms = services_.alarms();
   if ((alarms.memory || alarms.disk) && order_.publishes) stop("alarm");
   const bool is_late = std::chrono::steady_clock::now() >= ends_at_;
@@ -60,71 +61,43 @@ void Mover::look() {
   BrowseCall call;
   call.from = at_;
   call.unacked = false;
-  call.most = static_cast<std::uint32_t>(
-      std::min<std::uint64_t>(BrowseCall::kMost, order_.scan - outcome_.scanned));
-  services_.browse(source_, call, [self = shared_from_this()](BrowseSlice slice) {
-    self->take(std::move(slice));
-  });
+  const auto browser = std::make_shared<Browser>(
+      services_, source_, BrowseOrder{call, order_.scan - outcome_.scanned, true}, filter_,
+      std::bind_front(&Mover::visit, this), std::bind_front(&Mover::take, shared_from_this()));
+  browser_ = browser;
+  browser->start();
 }
 
-void Mover::take(BrowseSlice slice) {
+void Mover::take(const BrowseOutcome& slice) {
   if (slice.gone) {
     stop("source_gone");
     return next_batch();
   }
-  if (is_unanswered(slice)) {
+  if (slice.is_unanswered) {
     stop("source_unavailable");
     return end_batch();
   }
-  if (slice.failed && !std::exchange(tried_twice_, true)) return look();  // it may have moved
-  tried_twice_ = false;
-  outcome_.scanned += slice.passed + (slice.failed ? slice.in_chunk : 0);
-  std::uint64_t unreadable = 0;
-  if (slice.chunk) slice.messages = messages_of(*slice.chunk, unreadable);
-  outcome_.scanned += unreadable;
-  at_ = slice.next;
-  for (std::size_t i = 0; i != slice.messages.size(); ++i) {
-    const BrowsedMessage& each = slice.messages[i];
-    const bool last = i + 1 == slice.messages.size();
-    if (!visit(each)) {
-      if (outcome_.stopped.empty()) raise_questions(std::span(slice.messages).subspan(i + 1));
-      at_ = each.place;
-      break;
-    }
-    if (!last && (is_spent() || batch_bytes_ >= kBatchBytes)) {
-      at_ = MessagePlace{each.place.level, each.place.position + 1};
-      break;
-    }
-  }
+  outcome_.scanned += slice.unreadable + (obstacle_ ? obstacle_->scanned_before : slice.scanned);
+  read_bytes_ += slice.filtered_bytes;
+  at_ = obstacle_ ? obstacle_->place : slice.next;
   publish();
 }
 
-// Routing notes the questions about a message, so that each does not take a batch of its own.
-void Mover::raise_questions(std::span<const BrowsedMessage> messages) {
-  for (const BrowsedMessage& each :
-       messages.first(std::min<std::size_t>(messages.size(), order_.count))) {
-    if (filter_.matches(each)) route_(each.message);
-  }
-}
-
-// False: this one is not to be moved, nor what is behind it.
+// Returns whether the batch goes on. Behind an obstacle, routing only notes the questions for a
+// login backend, so that each message does not take a batch of its own.
 bool Mover::visit(const BrowsedMessage& browsed) {
-  read_bytes_ += filter_.cost(*browsed.message);
-  if (!filter_.matches(browsed)) {
-    ++outcome_.scanned;
-    return true;
-  }
   MoveRoute route = route_(browsed.message);
-  if (route.fault == MoveRoute::Fault::kUndecided) return false;
+  if (obstacle_) return ++obstacle_->routed_behind < order_.count;
   if (route.fault != MoveRoute::Fault::kNone) {
+    obstacle_ = Obstacle{browsed.place, browser_.lock()->scanned() - 1};
+    if (route.fault == MoveRoute::Fault::kUndecided) return true;
     stop(route.fault == MoveRoute::Fault::kGone ? "destination_gone" : kAccessRefused);
     return false;
   }
-  ++outcome_.scanned;
   ++outcome_.matched;
   outcome_.bytes += browsed.message->body().size();
   choose(browsed, std::move(route));
-  return true;
+  return outcome_.matched < order_.count && batch_bytes_ < kBatchBytes;
 }
 
 // A message that would come back stays.

@@ -72,7 +72,7 @@ class Mover : public std::enable_shared_from_this<Mover> {
   void start() { next_batch(); }
 
  private:
-  // What one batch may publish, and all filters of one request may read.
+  // What one batch may publish.
   static constexpr std::uint64_t kBatchBytes = std::uint64_t{8} << 20;
 
   struct Waiting {  // to be published to one queue
@@ -83,6 +83,11 @@ class Mover : public std::enable_shared_from_this<Mover> {
     QueueId queue;
     std::size_t index = 0;  // in its Waiting
   };
+  // The first message of a batch that cannot be moved now.
+  struct Obstacle {
+    MessagePlace place;
+    std::uint64_t scanned_before = 0, routed_behind = 0;
+  };
   struct Moving {
     MessagePlace place;
     ReadyMessage message;
@@ -91,11 +96,10 @@ class Mover : public std::enable_shared_from_this<Mover> {
 
   void next_batch();
   void begin_batch(std::string_view stopped);
-  void raise_questions(std::span<const BrowsedMessage> messages);
   void stop_for(const QueueAnswer& answer);
   void held(const QueueAnswer& answer);
   void look();
-  void take(BrowseSlice slice);
+  void take(const BrowseOutcome& slice);
   bool visit(const BrowsedMessage& browsed);
   void choose(const BrowsedMessage& browsed, MoveRoute route);
   void publish();
@@ -121,9 +125,10 @@ class Mover : public std::enable_shared_from_this<Mover> {
   std::optional<std::uint64_t> scanned_before_batch_;
   std::uint64_t hold_ = 0;
   std::uint64_t read_bytes_ = 0;
-  bool tried_twice_ = false;
 
   // The batch.
+  std::weak_ptr<Browser> browser_;
+  std::optional<Obstacle> obstacle_;
   std::vector<Moving> moving_;
   std::map<QueueId, Waiting> waiting_;
   std::size_t answers_ = 0;  // to come
