@@ -22,6 +22,7 @@ class DataDirectoryPaths {
   std::filesystem::path cluster_path() const { return path_ / "cluster.sqlite"; }
   std::filesystem::path history_path() const { return path_ / "history.sqlite"; }
   std::filesystem::path audit_path() const { return path_ / "audit.sqlite"; }
+  std::filesystem::path records_path() const { return path_ / "records.sqlite"; }
   std::filesystem::path restored_path() const { return path_ / "restored"; }
   std::filesystem::path deliveries_path() const { return path_ / "deliveries.map"; }
 

@@ -32,7 +32,7 @@ from conformance.waiting import until
 # Each of these texts follows the name of a part in some body.
 MARKS = ("run 0", "bare", "properties", "queued 1", "not released", "will", "retained 2")
 # The history, the audit log and the lock describe the machine. The other files only hold disk space.
-LEFT_OUT = ("history.sqlite*", "audit.sqlite*", "lock", "reserve", "*.spare")
+LEFT_OUT = ("history.sqlite*", "audit.sqlite*", "records.sqlite*", "lock", "reserve", "*.spare")
 
 
 def retire_first_log_file(nodes: list[GoldenBroker]) -> None:

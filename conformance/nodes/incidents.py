@@ -12,7 +12,7 @@ import pika
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import cluster_of, drain, publish
+from conformance.nodes.joining import SECRET, cluster_of, drain, publish
 from conformance.nodes.on_call import QUORUM, REPLAYS, ask, declare, entries, entry, kill_messages, single_node
 from conformance.waiting import PATIENCE, until
 
@@ -155,6 +155,19 @@ def switched_off():
         expect([ask(node, path) for path in ("coney/audit", "coney/history/cluster")], [409, 409])
         expect(ask(node, "coney/findings")["complete"], True)
         expect([*node.directory.rglob("audit.sqlite"), *node.directory.rglob("history.sqlite")], [])
+
+
+@check("without an audit log, a mute and the result of a backup reach all nodes and outlast a restart")
+def records_without_audit_log():
+    def records_of(node):
+        return [one["kind"] for one in ask(node, "coney/mutes")], len(ask(node, "coney/backups")["runs"])
+
+    with cluster_of(2, (SECRET, "management.audit.max_size = 0")) as (first, second):
+        first.ctl("mute_finding", "too_few_replicas", "--for", "1h")
+        first.ctl("backup", first.directory / "copy")
+        until("the records", lambda: records_of(second) == (["too_few_replicas"], 1))
+        second.restart()
+        expect(records_of(second), (["too_few_replicas"], 1))
 
 
 @check("a quorum queue that is left with two replicas is found, and a mute reaches all nodes and ends")

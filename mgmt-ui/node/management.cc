@@ -143,6 +143,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   void run_after(std::chrono::milliseconds time, const std::function<void()>& then) override;
   StoredHistory* stored_history() const override { return recorder_->stored_history(); }
   AuditLog* audit_log() const override { return recorder_->audit_log(); }
+  SharedRecords* shared_records() const override { return &recorder_->shared_records(); }
   const Components* components() const override { return &components_; }
   findings::StreamWatch* stream_watch() override { return &stream_watch_; }
   MqttState* mqtt_state() override { return mqtt_state_ ? &*mqtt_state_ : nullptr; }

@@ -21,12 +21,23 @@ Recorder::Recorder(Parts parts) : parts_(std::move(parts)) {
     history_ = std::make_unique<StoredHistory>(DataDirectoryPaths(config.data_dir).history_path(),
                                                config.management.history_size, parts_.mailbox);
   }
-  if (config.management.audit_size == 0) return;
-  audit_log_ = std::make_unique<AuditLog>(config, parts_.inbox, parts_.mailbox,
-                                          [this] { copies_->announce(); });
-  copies_.emplace(*audit_log_, [this](NodeNumber to, const std::string& bytes) {
-    parts_.send(to, kAuditCopies + bytes);
-  });
+  if (config.management.audit_size != 0) open_audit_log();
+  records_ = std::make_unique<SharedRecords>(config, parts_.mailbox, sender_of(kRecordCopies),
+                                             audit_log_.get(), [this] { copies_->announce(); });
+}
+
+AuditCopies::Send Recorder::sender_of(char kind) const {
+  return [this, kind](NodeNumber to, const std::string& bytes) { parts_.send(to, kind + bytes); };
+}
+
+void Recorder::open_audit_log() {
+  const Config& config = parts_.config;
+  const AuditLog::File file{DataDirectoryPaths(config.data_dir).audit_path(),
+                            config.management.audit_size, config.management.audit_retention,
+                            "audit log"};
+  audit_log_ = std::make_unique<AuditLog>(config, file, parts_.inbox, parts_.mailbox,
+                                          [this](const AuditEntries&) { copies_->announce(); });
+  copies_.emplace(*audit_log_, sender_of(kAuditCopies));
   record_node("started", config.node_name);
 }
 
@@ -60,6 +71,7 @@ void Recorder::tick(const NodeSample& node) {
   }
   sample_if_due(own);
   record_new_leaders();
+  records_->tick(is_disk_tight(own));
   if (!audit_log_) return;
   audit_log_->tick(is_disk_tight(own));
   copies_->tick();
@@ -88,11 +100,13 @@ void Recorder::link_changed(NodeNumber node, bool is_linked) {
   } else if (neighbours_.erase(node) != 0) {
     record_node("unreachable", std::string(parts_.catalog.node_name(node)));
   }
+  records_->copies().link_changed(node, is_linked);
   if (copies_) copies_->link_changed(node, is_linked);
 }
 
 void Recorder::receive(NodeNumber from, std::string_view message) {
   if (message.starts_with(kAuditCopies) && copies_) copies_->receive(from, message.substr(1));
+  if (message.starts_with(kRecordCopies)) records_->copies().receive(from, message.substr(1));
   if (message.starts_with(kNodeValues) && neighbours_.contains(from))
     neighbours_[from] = history::decode(message.substr(1), 0);
 }

@@ -4,6 +4,7 @@
 // made before that thread starts and destroyed after it has ended.
 
 #include "mgmt-ui/features/audit/audit_copies.h"
+#include "mgmt-ui/features/audit/shared_records.h"
 #include "mgmt-ui/features/history/stored_history.h"
 
 namespace coney::management {
@@ -27,6 +28,7 @@ class Recorder {
   // Both are null if they are switched off.
   StoredHistory* stored_history() const { return history_.get(); }
   AuditLog* audit_log() const { return audit_log_.get(); }
+  SharedRecords& shared_records() const { return *records_; }
 
   // Is called once a second, with this node's present state.
   void tick(const NodeSample& node);
@@ -35,8 +37,11 @@ class Recorder {
   void receive(NodeNumber from, std::string_view message);
 
  private:
-  static constexpr char kNodeValues = 1, kAuditCopies = 2;  // The first byte of a message.
+  // The first byte of a message. A node ignores the kinds that it does not know.
+  static constexpr char kNodeValues = 1, kAuditCopies = 2, kRecordCopies = 3;
 
+  AuditCopies::Send sender_of(char kind) const;
+  void open_audit_log();
   void record_node(std::string_view action, const std::string& name);
   void record_new_leaders();
   void sample_if_due(const history::Values& own);
@@ -45,6 +50,7 @@ class Recorder {
   std::unique_ptr<StoredHistory> history_;
   std::unique_ptr<AuditLog> audit_log_;
   std::optional<AuditCopies> copies_;
+  std::unique_ptr<SharedRecords> records_;
   std::map<NodeNumber, std::optional<history::Values>> neighbours_;
   history::Time sampled_at_ = 0;
 };

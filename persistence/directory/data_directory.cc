@@ -254,8 +254,8 @@ StorageResult<void> DataDirectory::clear() {
   auto cleared =
       remove_all({inventory_path(), wal_path(), segments_path(), spill_path(), deliveries_path()});
   if (cleared) cleared = real_file_system().sync_directory(path());
-  for (const std::string& database :
-       {history_path().string(), audit_path().string(), definitions, cluster}) {
+  for (const std::string& database : {history_path().string(), audit_path().string(),
+                                      records_path().string(), definitions, cluster}) {
     if (!cleared) break;
     cleared = remove_all({database + "-wal", database + "-shm", database + "-journal", database});
   }

@@ -13,6 +13,7 @@
 //   cluster.sqlite       in a cluster: see persistence/groups/member_store.h
 //   history.sqlite       expendable: see persistence/history/history_store.h
 //   audit.sqlite         expendable: see persistence/history/audit_store.h
+//   records.sqlite       the same, for mutes, incidents and the results of backups
 //   restored             after `coney --restore`: the manifest of that backup
 // Version 1 had no more than the first three, and becomes version 2 when it is opened. Version 3
 // has the same layout, and its files may hold the runs and the tracking of streams. A folder `log`

@@ -86,7 +86,7 @@ Reply list_past_findings(Call& call) {
   Faults faults;
   const auto past = std::make_shared<PastFindings>(read_past_period(call, faults));
   if (faults.any()) return bad_request(faults);
-  if (!call.services.audit_log()) return audit_is_off();
+  if (!call.services.shared_records()) return store_unavailable();
   return Later([&call, past, vhosts = visible_vhosts(call)](const Respond& respond) {
     const auto finish = [&call, past, respond](const std::optional<alerts::Records>& ended) {
       if (!ended) return respond(store_unavailable());

@@ -1,9 +1,9 @@
-// What needs attention, and the findings that operators have muted. A mute is an entry of the audit
-// log, so it reaches all nodes and needs no majority.
+// What needs attention, and the findings that operators have muted. A mute is one of the
+// SharedRecords, so it reaches all nodes and needs no majority.
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/features/alerts/current_findings.h"
 #include "mgmt-ui/features/audit/audit_json.h"
-#include "mgmt-ui/features/audit/audit_log.h"
+#include "mgmt-ui/features/audit/shared_records.h"
 #include "mgmt-ui/features/audit/stored_answers.h"
 #include "mgmt-ui/features/findings/finding.h"
 #include "mgmt-ui/rabbitmq/resources/resources.h"
@@ -15,14 +15,10 @@ namespace json = boost::json;
 namespace {
 
 constexpr std::int64_t kMostMuteEntries = 2000;
+constexpr std::int64_t kLongestMute = std::chrono::seconds(std::chrono::days(30)).count();
 
 Reply list_findings(Call& call) {
   return Later([&call](const Respond& respond) { alerts::current_findings(call, respond); });
-}
-
-std::int64_t longest_mute(const Config& config) {
-  return std::chrono::seconds(std::min(std::chrono::days(30), config.management.audit_retention))
-      .count();
 }
 
 // The newest entry about a finding decides.
@@ -49,14 +45,13 @@ Answer mutes_in(const Call& call, const AuditEntries& entries) {
 }
 
 Reply list_mutes(Call& call) {
-  if (!call.services.audit_log()) return audit_is_off();
-  const AuditQuery query{
-      .from = call.services.wall_milliseconds() - 1000 * longest_mute(call.config()),
-      .limit = kMostMuteEntries,
-      .kinds = R"(["finding"])",
-      .limits_each_share = true};
+  if (!call.services.shared_records()) return store_unavailable();
+  const AuditQuery query{.from = call.services.wall_milliseconds() - 1000 * kLongestMute,
+                         .limit = kMostMuteEntries,
+                         .kinds = R"(["finding"])",
+                         .limits_each_share = true};
   return Later([&call, query](const Respond& respond) {
-    call.services.audit_log()->find({query}, [&call, respond](const auto& found) {
+    call.services.shared_records()->find({query}, [&call, respond](const auto& found) {
       respond(found ? mutes_in(call, *found) : store_unavailable());
     });
   });
@@ -78,7 +73,7 @@ void read_muted_finding(JsonBody& body, AuditEvent& event) {
 Reply mute_finding(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
-  const std::int64_t seconds = body->integer("seconds"), longest = longest_mute(call.config());
+  const std::int64_t seconds = body->integer("seconds");
   AuditEvent event{
       .actor = call.actor(),
       .kind = "finding",
@@ -86,20 +81,21 @@ Reply mute_finding(Call& call) {
 
       .reason = body->optional_text("reason").value_or(""),
       .add_details = [seconds](json::object& details) { details["seconds"] = seconds; }};
-  if (seconds < 0 || seconds > longest)
-    body->faults().report("/seconds", json::string(fmt::format(
-                                          "a finding can be muted for up to {} seconds", longest)));
+  if (seconds < 0 || seconds > kLongestMute)
+    body->faults().report(
+        "/seconds",
+        json::string(fmt::format("a finding can be muted for up to {} seconds", kLongestMute)));
   read_muted_finding(*body, event);
   if (body->faults().any()) return bad_request(body->faults());
   if (event.vhost.empty() && !call.caller.is_administrator())
     return not_authorised(refusal_text(Need::kAdministrator));
   if (!event.vhost.empty() && !(call.directory.find_vhost(event.vhost) && call.sees(event.vhost)))
     return not_found("vhost_not_found");
-  if (!call.services.audit_log()) return audit_is_off();
+  if (!call.services.shared_records()) return store_unavailable();
   return Later([&call, event](const Respond& respond) {
-    call.services.audit(event);
-    call.services.audit_log()->write(
-        [respond](const auto& written) { respond(written ? no_content() : store_unavailable()); });
+    call.services.shared_records()->add({event}, [respond](const auto& written) {
+      respond(written ? no_content() : store_unavailable());
+    });
   });
 }
 

@@ -1,6 +1,6 @@
 #include "mgmt-ui/features/alerts/journal.h"
 
-#include "mgmt-ui/features/audit/audit_log.h"
+#include "mgmt-ui/features/audit/shared_records.h"
 
 namespace coney::management::alerts {
 
@@ -26,7 +26,7 @@ std::vector<Incident> incidents_in(const AuditEntries& entries) {
 }
 
 void load(Services& services, const std::vector<AuditQuery>& queries, const ThenRecords& then) {
-  AuditLog* const log = services.audit_log();
+  SharedRecords* const log = services.shared_records();
   if (!log) return then(std::nullopt);
   log->find(queries, [&services, then, limit = queries.front().limit](const auto& found) {
     if (!found) return then(std::nullopt);
@@ -43,19 +43,21 @@ void load(Services& services, const std::vector<AuditQuery>& queries, const Then
 void store_records(Services& services, const std::vector<Incident>& incidents) {
   // The journal has its own share of the file.
   static const ActorPtr kActor = std::make_shared<Actor>(Actor{"(findings)", "", "", "broker"});
-  if (incidents.empty() || !services.audit_log()) return;
+  if (incidents.empty() || !services.shared_records()) return;
+  std::vector<AuditEvent> events;
+  events.reserve(incidents.size());
   for (const Incident& incident : incidents) {
-    services.audit({.actor = kActor,
-                    .category = AuditCategory::kApplications,
-                    .kind = "incident",
-                    .action = incident.ended_at ? "ended" : "open",
-                    .vhost = incident.vhost,
-                    .name = incident.name,
-                    .add_details = [incident](json::object& details) {
-                      details = stored_incident(incident);
-                    }});
+    events.push_back({.actor = kActor,
+                      .category = AuditCategory::kApplications,
+                      .kind = "incident",
+                      .action = incident.ended_at ? "ended" : "open",
+                      .vhost = incident.vhost,
+                      .name = incident.name,
+                      .add_details = [incident](json::object& details) {
+                        details = stored_incident(incident);
+                      }});
   }
-  services.audit_log()->write([](const auto& /*result*/) {});  // The log retries by itself.
+  services.shared_records()->add(std::move(events));
 }
 
 void load_newest_records(Services& services, std::uint64_t most, const ThenRecords& then) {

@@ -1,5 +1,5 @@
 #pragma once
-// Stores incidents in the audit log's file, so that every node gets them, even without a majority.
+// Stores incidents as SharedRecords, so that every node gets them, even without a majority.
 // Each entry is a whole record of one incident; the audit log's route does not list them. Used by
 // the management's thread.
 
@@ -12,7 +12,7 @@ struct Records {
   std::vector<Incident> incidents;  // An incident may occur several times.
   bool is_complete = true;          // Otherwise a limit was reached.
 };
-// Gets nullopt if the file is switched off or cannot be read.
+// Gets nullopt if the file cannot be read.
 using ThenRecords = std::function<void(std::optional<Records>)>;
 
 void store_records(Services& services, const std::vector<Incident>& incidents);

@@ -17,14 +17,15 @@ std::int64_t draw_origin() {
 
 }  // namespace
 
-AuditLog::AuditLog(const Config& config, AuditInbox& inbox, Mailbox& mailbox,
-                   std::function<void()> on_written)
+AuditLog::AuditLog(const Config& config, const File& file, AuditInbox& inbox, Mailbox& mailbox,
+                   OnWritten on_written)
     : config_(config),
       inbox_(inbox),
+      retention_(file.retention),
       on_written_(std::move(on_written)),
       origin_(draw_origin()),
-      store_(DataDirectoryPaths(config.data_dir).audit_path(), config.management.audit_size),
-      thread_("audit log", mailbox) {}
+      store_(file.path, file.max_size),
+      thread_(file.name, mailbox) {}
 
 AuditLog::~AuditLog() {
   thread_.stop();
@@ -34,7 +35,7 @@ AuditLog::~AuditLog() {
 }
 
 // A batch that has failed is written again. The store skips those of its entries that it has.
-StorageResult<std::size_t> AuditLog::write_batch() {
+StorageResult<AuditEntries> AuditLog::write_batch() {
   for (const auto& [time, event] : inbox_.take(kAuditBatch - batch_.size())) {
     AuditEntry& entry = batch_.emplace_back(entry_of(event));
     entry.origin = origin_;
@@ -43,20 +44,20 @@ StorageResult<std::size_t> AuditLog::write_batch() {
     entry.node = config_.node_name;
   }
   if (const auto added = store_.add(batch_); !added) return added.error();
-  return std::exchange(batch_, {}).size();
+  return std::exchange(batch_, {});
 }
 
 void AuditLog::write(const ThenStored<void>& then) {
   ++writes_;
-  thread_.run<std::size_t>([this] { return write_batch(); },
-                           [this, then](const auto& written) {
-                             --writes_;
-                             has_failed_ = !written;
-                             if (!written) return then(written.error());
-                             if (*written != 0) on_written_();
-                             then({});
-                             if (*written == kAuditBatch) write_if_needed();
-                           });
+  thread_.run<AuditEntries>([this] { return write_batch(); },
+                            [this, then](const auto& written) {
+                              --writes_;
+                              has_failed_ = !written;
+                              if (!written) return then(written.error());
+                              if (!written->empty()) on_written_(*written);
+                              then({});
+                              if (written->size() == kAuditBatch) write_if_needed();
+                            });
 }
 
 void AuditLog::write_if_needed() {
@@ -68,8 +69,7 @@ void AuditLog::tick(bool is_disk_tight) {
   inbox_.tick();
   write_if_needed();
   if (ticks_++ % kTicksPerExpiry != 0) return;
-  const auto oldest =
-      std::chrono::system_clock::now().time_since_epoch() - config_.management.audit_retention;
+  const auto oldest = std::chrono::system_clock::now().time_since_epoch() - retention_;
   thread_.run<void>(
       [this, oldest, is_disk_tight] {
         store_.hold_size(is_disk_tight);

@@ -1,6 +1,6 @@
 #pragma once
-// This node's audit file, behind a thread of its own. Events are written once a second, and wait in
-// memory while the disk fails. Used by the management's thread.
+// A file of audit entries, behind a thread of its own. Events are written once a second, and wait
+// in memory while the disk fails. Used by the management's thread.
 
 #include "broker/config/config.h"
 #include "mgmt-ui/base/work/store_thread.h"
@@ -13,9 +13,17 @@ using AuditEntries = std::vector<AuditEntry>;
 
 class AuditLog {
  public:
-  // `on_written` is called when this node has stored entries of its own.
-  AuditLog(const Config& config, AuditInbox& inbox, Mailbox& mailbox,
-           std::function<void()> on_written);
+  struct File {
+    std::filesystem::path path;
+    std::int64_t max_size = 0;
+    std::chrono::days retention{};
+    const char* name = "";  // For the log.
+  };
+  // Is called when this node has stored these entries of its own.
+  using OnWritten = std::function<void(const AuditEntries&)>;
+
+  AuditLog(const Config& config, const File& file, AuditInbox& inbox, Mailbox& mailbox,
+           OnWritten on_written);
   // Writes the waiting events. REQUIRES: the management's thread has ended.
   ~AuditLog();
   AuditLog(const AuditLog&) = delete;
@@ -34,12 +42,13 @@ class AuditLog {
   void add_copies(AuditEntries entries, const ThenStored<void>& then);
 
  private:
-  StorageResult<std::size_t> write_batch();
+  StorageResult<AuditEntries> write_batch();
   void write_if_needed();
 
   const Config& config_;
   AuditInbox& inbox_;
-  const std::function<void()> on_written_;
+  const std::chrono::days retention_;
+  const OnWritten on_written_;
   const std::int64_t origin_;
 
   // These three belong to the store's thread.

@@ -2,7 +2,7 @@
 // collected.
 #include "broker/topology/secret_parameters.h"
 #include "mgmt-ui/base/body/json_body.h"
-#include "mgmt-ui/features/audit/audit_log.h"
+#include "mgmt-ui/features/audit/shared_records.h"
 #include "mgmt-ui/features/audit/stored_answers.h"
 #include "mgmt-ui/features/backup/exports.h"
 #include "mgmt-ui/features/backup/scheduler.h"
@@ -52,7 +52,6 @@ Reply put_schedule(Call& call) {
   if (!body) return body.error();
   Schedule schedule = read_schedule(body->object(), body->faults());
   if (body->faults().any()) return bad_request(body->faults());
-  if (!call.services.audit_log()) return audit_is_off();
   schedule.since = call.services.wall_milliseconds();
   return carry_out(call, PutGlobalParameter{{std::string(kBackupScheduleParameter),
                                              json::serialize(schedule_row(schedule))}});
@@ -75,10 +74,10 @@ Reply record_run(Call& call) {
   const std::int64_t now = call.services.wall_milliseconds();
   run.started += now - std::exchange(run.finished, now);
   run.is_scheduled = false;
-  if (!call.services.audit_log()) return no_content();
+  if (!call.services.shared_records()) return no_content();
   return Later([&call, run](const Respond& respond) {
-    call.services.audit(run_event(run, call.actor()));
-    call.services.audit_log()->write(
+    call.services.shared_records()->add(
+        {run_event(run, call.actor())},
         [respond](const auto& written) { respond(written ? no_content() : store_unavailable()); });
   });
 }

@@ -4,6 +4,7 @@
 
 #include "broker/base/log/log.h"
 #include "broker/topology/own_parameters.h"
+#include "mgmt-ui/features/audit/shared_records.h"
 #include "mgmt-ui/views/cluster/node_call.h"
 #include "persistence/backup/file_copy.h"
 #include "persistence/file/crc32c.h"
@@ -75,10 +76,11 @@ void Runner::start(const Schedule& schedule, const ActorPtr& actor) {
 void Runner::finish(Job job) {
   job.run.finished = services_.wall_milliseconds();
   const AuditEvent event = run_event(job.run, job.actor);
-  services_.audit(event);
+  std::vector<AuditEvent> events{event};
   for (const auto& path : job.deleted)
-    services_.audit(
+    events.push_back(
         {.kind = "backup", .action = "deleted", .name = path.string(), .reason = "retention"});
+  if (SharedRecords* records = services_.shared_records()) records->add(std::move(events));
   if (job.run.is_complete()) {
     log::info(log::Category::kStorage, "backed up the cluster to {}", event.name);
   } else {

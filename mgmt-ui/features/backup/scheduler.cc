@@ -4,7 +4,7 @@
 
 #include "broker/services/duty.h"
 #include "broker/topology/secret_parameters.h"
-#include "mgmt-ui/features/audit/audit_log.h"
+#include "mgmt-ui/features/audit/shared_records.h"
 
 namespace coney::management::backup {
 namespace {
@@ -84,15 +84,15 @@ bool Scheduler::may_run() const {
 }
 
 void Scheduler::report(const std::function<void(json::object)>& then) {
-  if (!services_.audit_log()) return then(status({}));
-  services_.audit_log()->find(queries_of_runs(),
-                              [this, then](const StorageResult<AuditEntries>& found) {
-                                then(status(runs_in(found ? *found : AuditEntries())));
-                              });
+  if (!services_.shared_records()) return then(status({}));
+  services_.shared_records()->find(queries_of_runs(),
+                                   [this, then](const StorageResult<AuditEntries>& found) {
+                                     then(status(runs_in(found ? *found : AuditEntries())));
+                                   });
 }
 
 json::object Scheduler::status(std::vector<Run> runs) const {
-  if (runner_.last()) runs.push_back(*runner_.last());  // The audit log may not have it yet.
+  if (runner_.last()) runs.push_back(*runner_.last());  // The file may not have it yet.
   const auto key = [](const Run& run) { return std::tie(run.finished, run.started, run.node); };
   std::ranges::stable_sort(runs, std::greater(), key);
   runs.erase(std::unique(runs.begin(), runs.end(),

@@ -45,6 +45,7 @@ struct AlarmState {
 
 class AuditLog;
 class MqttState;
+class SharedRecords;
 class Statistics;
 class StoredHistory;
 namespace findings {
@@ -78,6 +79,7 @@ class Services {
   // Each is null if the node has none.
   virtual StoredHistory* stored_history() const { return nullptr; }
   virtual AuditLog* audit_log() const { return nullptr; }
+  virtual SharedRecords* shared_records() const { return nullptr; }
   virtual const Components* components() const { return nullptr; }
   template <class T>
   T* component() const {
