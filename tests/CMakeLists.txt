@@ -103,8 +103,8 @@ add_test(NAME layers COMMAND ${check_layers} ${PROJECT_SOURCE_DIR})
 set_tests_properties(layers PROPERTIES LABELS sources)
 foreach(fault "upward.h:3: amqp may not include persistence" "absent.h is not a file"
               "may not use <boost/asio" "include cycle: persistence/"
-              "body/up.h:3: mgmt-ui/base may not include mgmt-ui/http/routing/down.h"
-              "body/up.h:4: mgmt-ui/base/body may not include mgmt-ui/base/events/beside.h"
+              "body/up.h:4: mgmt-ui/base may not include mgmt-ui/http/routing/down.h"
+              "body/up.h:2: mgmt-ui/base/body may not include mgmt-ui/base/events/beside.h"
               "mgmt-ui/attic has no floor" "knowing.h:2: the core may not name MQTT"
               "knowing.h:3: a client.s change has to be a PermittedCommand")
   string(MAKE_C_IDENTIFIER "layers finds ${fault}" name)

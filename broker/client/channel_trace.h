@@ -1,6 +1,6 @@
 #pragma once
-// The firehose (broker/model/trace/firehose.h) of one channel: copies of what its client publishes and is
-// sent go to the vhost's trace exchange. Used on the connection's shard only.
+// The firehose (broker/model/trace/firehose.h) of one channel: copies of what its client publishes
+// and is sent go to the vhost's trace exchange. Used on the connection's shard only.
 
 #include <span>
 #include <string_view>

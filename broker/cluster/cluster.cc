@@ -64,10 +64,12 @@ Cluster::~Cluster() {
 
 // A restored node that was interrupted in its first start still lists the lost nodes.
 bool Cluster::is_alone() const {
-  return store_->nodes().size() < 2 ||
-         std::ranges::all_of(store_->nodes(), [this](const NodeRecord& node) {
-           return node.member == member() || std::ranges::count(lost(), node.member) != 0;
-         });
+  return store_->nodes().size() < 2 || std::ranges::all_of(
+                                           store_->nodes(),
+                                           [this](const NodeRecord& node) {
+                                             return node.member == member() ||
+                                                    std::ranges::count(lost(), node.member) != 0;
+                                           });
 }
 
 void Cluster::tell_listener(NodeNumber to, const std::string& message) {

@@ -1,6 +1,6 @@
 #pragma once
-// Creates and deletes the internal queues of exchanges (broker/model/arguments/queue_purpose.h) in the
-// same commit as the change that requires it.
+// Creates and deletes the internal queues of exchanges (broker/model/arguments/queue_purpose.h) in
+// the same commit as the change that requires it.
 
 #include <vector>
 

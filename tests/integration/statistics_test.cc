@@ -90,7 +90,7 @@ class Collector final : public StatsReceiver {
   }
 
   // Samples of all shards.
-  std::uint64_t sampled(LatencyHistogram ShardCounters::*histogram) const {
+  std::uint64_t sampled(LatencyHistogram ShardCounters::* histogram) const {
     const std::lock_guard lock(mutex_);
     std::uint64_t sum = 0;
     for (const auto& [id, shard] : shards_) {

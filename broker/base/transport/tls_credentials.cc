@@ -29,7 +29,7 @@ TlsReloadResult TlsCredentials::reload_if_changed() {
 }
 
 TlsCredentials::FileState TlsCredentials::state_of(const std::string& file) {
-  struct stat status {};
+  struct stat status{};
   if (file.empty() || ::stat(file.c_str(), &status) != 0) return {};
   return {static_cast<std::int64_t>(status.st_dev),
           static_cast<std::int64_t>(status.st_ino),

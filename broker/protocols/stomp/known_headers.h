@@ -25,7 +25,7 @@ struct KnownHeader {
 
   std::string_view name;
   Role role;
-  std::optional<std::string_view> amqp::PropertyList::*text = nullptr;
+  std::optional<std::string_view> amqp::PropertyList::* text = nullptr;
 };
 
 // The texts come first, in the order in which a MESSAGE has them.

@@ -46,8 +46,7 @@ void Exports::cut(const std::string& id, const Respond& respond) {
     return respond(std::move(*refusal));
   const ExportPtr one = exports_.at(id);
   one->stage = one->stage == Stage::kBegun ? Stage::kCutOnce : Stage::kCutTwice;
-  run(
-      one, [end = renew_lease()](LiveExport& files) { return files.cut(end); }, respond);
+  run(one, [end = renew_lease()](LiveExport& files) { return files.cut(end); }, respond);
 }
 
 Answer Exports::select(const std::string& id, ExportOrder order) {

@@ -41,7 +41,7 @@ struct QueueMemory {
   void pause();
 
   // The limit that a threshold sets for the queue, if any.
-  std::optional<std::uint64_t> limit(std::optional<std::uint64_t> Threshold::*field) const {
+  std::optional<std::uint64_t> limit(std::optional<std::uint64_t> Threshold::* field) const {
     return threshold ? (*threshold).*field : std::nullopt;
   }
   Millisecond oldest_age() const;

@@ -69,9 +69,7 @@ void ApiLogins::log_in(Credentials credentials, const Request& request, Then the
   if (request.login) {
     attempt.key = key_for(to_string(request.login->backend));
     if (const auto known = recall(attempt.key)) return then(*known);
-    if (spare_backend(
-            attempt, [=, this] { log_in(credentials, request, then); }, then))
-      return;
+    if (spare_backend(attempt, [=, this] { log_in(credentials, request, then); }, then)) return;
   }
   std::vector<Then>& waiting = waiting_[attempt.key];
   waiting.push_back(std::move(then));
@@ -102,10 +100,9 @@ void ApiLogins::take(const Attempt& attempt, LoginOutcome outcome, bool has_wait
     }
   }
   if (questions.empty()) return finish(attempt, {user}, has_waited);
-  user->permits.ask(services_.logins(), user->principal, std::move(questions),
-                    services_.suspension(), [this, attempt, user] {
-                      finish(attempt, {user, user->permits.has_failure()}, true);
-                    });
+  user->permits.ask(
+      services_.logins(), user->principal, std::move(questions), services_.suspension(),
+      [this, attempt, user] { finish(attempt, {user, user->permits.has_failure()}, true); });
 }
 
 void ApiLogins::finish(const Attempt& attempt, const Outcome& outcome, bool has_waited) {

@@ -21,7 +21,7 @@ class RecordRows final : public LastingRows {
   using Records = std::vector<std::shared_ptr<const Record>>;
   using Make = boost::json::object (*)(const Record&);
 
-  RecordRows(Records records, Make row_of, std::string Record::*name)
+  RecordRows(Records records, Make row_of, std::string Record::* name)
       : records_(std::move(records)), row_of_(row_of), name_(name) {}
 
   std::size_t size() const override { return records_.size(); }
@@ -48,13 +48,13 @@ class RecordRows final : public LastingRows {
  private:
   const Records records_;
   const Make row_of_;
-  std::string Record::*const name_;
+  std::string Record::* const name_;
 };
 
 // `row_of` makes the row of a record; `name` is what the query's `name` looks for.
 template <typename Record>
 Answer list_records(const Request& request, std::vector<std::shared_ptr<const Record>> records,
-                    boost::json::object (*row_of)(const Record&), std::string Record::*name) {
+                    boost::json::object (*row_of)(const Record&), std::string Record::* name) {
   return list(request, std::make_shared<RecordRows<Record>>(std::move(records), row_of, name));
 }
 

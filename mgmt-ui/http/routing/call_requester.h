@@ -1,6 +1,6 @@
 #pragma once
-// The caller of a request as the broker's rules see it (broker/access/rules). The call outlives it. Used
-// by the management's thread.
+// The caller of a request as the broker's rules see it (broker/access/rules). The call outlives it.
+// Used by the management's thread.
 
 #include "broker/access/rules/requester.h"
 #include "mgmt-ui/http/routing/call.h"

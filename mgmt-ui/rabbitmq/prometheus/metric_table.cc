@@ -9,15 +9,15 @@ template <Column kColumn, typename Object>
 double count(const Object& object) {
   return number(object.counts[kColumn]);
 }
-template <std::uint64_t QueueGauges::*kGauge>
+template <std::uint64_t QueueGauges::* kGauge>
 double gauge(const QueueStats& queue) {
   return number(queue.gauges.*kGauge);
 }
-template <std::uint64_t ChannelGauges::*kGauge>
+template <std::uint64_t ChannelGauges::* kGauge>
 double channel_gauge(const ChannelStats& channel) {
   return number(channel.gauges.*kGauge);
 }
-template <std::uint64_t ConnectionCounters::*kCounter>
+template <std::uint64_t ConnectionCounters::* kCounter>
 double counter(const ConnectionStats& connection) {
   return number(connection.last.counters.*kCounter);
 }

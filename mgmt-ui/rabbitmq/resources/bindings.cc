@@ -72,12 +72,10 @@ class AllBindingRows final : public LastingRows {
 
   // Each behind those that are there.
   void add_default(const std::string& vhost) {
-    add(
-        all_->queues, vhost, [](const auto& one) { return std::string_view(one->vhost); }, true);
+    add(all_->queues, vhost, [](const auto& one) { return std::string_view(one->vhost); }, true);
   }
   void add_others(const std::string& vhost) {
-    add(
-        all_->bindings, vhost, [](const auto& one) { return std::string_view(one->vhost); }, false);
+    add(all_->bindings, vhost, [](const auto& one) { return std::string_view(one->vhost); }, false);
   }
   void add_from(std::string_view vhost, std::string_view source) {
     add(

@@ -16,7 +16,7 @@ namespace {
 
 template <typename State>
 std::vector<StreamUser<State>> select_stream_users(const Call& call, const StreamSelection& wanted,
-                                                   std::vector<State> StreamClientStats::*part) {
+                                                   std::vector<State> StreamClientStats::* part) {
   std::vector<StreamUser<State>> found;
   const auto add = [&](const ConnectionStats& connection) {
     if (!connection.stream || !sees(call, connection)) return;

@@ -22,8 +22,7 @@ Reply after_survey(Call& call, std::chrono::milliseconds patience,
 }
 
 Reply after_survey(Call& call, const SurveyedReply& reply) {
-  return after_survey(
-      call, {}, [](const ClusterCopies&) { return true; }, reply);
+  return after_survey(call, {}, [](const ClusterCopies&) { return true; }, reply);
 }
 
 Answer losses_answer(QueueLosses losses) {

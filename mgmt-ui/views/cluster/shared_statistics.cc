@@ -35,7 +35,7 @@ struct SharedStatistics::Keeping {
   void open(const ConsumerKey& key) {
     if (in.clients_.contains({key.connection})) in.clients_[key] = {.opened = bytes};
   }
-  void update(const ConsumerKey& key, std::string Told::*part = &Told::update) {
+  void update(const ConsumerKey& key, std::string Told::* part = &Told::update) {
     if (const auto found = in.clients_.find(key); found != in.clients_.end())
       found->second.*part = bytes;
   }

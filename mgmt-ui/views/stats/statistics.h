@@ -2,8 +2,8 @@
 // All statistics that the API shows, and the time they are of. Used by the management's thread; the
 // clocks and the probe come from whoever makes it.
 //
-// Its times are those of a clock that nobody sets (broker/base/steady_time.h). What a client is to read
-// as a date goes through date_of().
+// Its times are those of a clock that nobody sets (broker/base/steady_time.h). What a client is to
+// read as a date goes through date_of().
 
 #include <functional>
 #include <span>

@@ -19,7 +19,7 @@ using List = amqp::PropertyList;
 template <typename T>
 struct Named {
   const char* name;
-  std::optional<T> List::*field;
+  std::optional<T> List::* field;
 };
 
 constexpr Named<std::string_view> kTexts[] = {

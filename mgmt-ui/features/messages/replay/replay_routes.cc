@@ -1,6 +1,4 @@
 // A replay runs on the node that was asked to start it. Any node lists and cancels it.
-#include "mgmt-ui/features/messages/replay/replays.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -9,6 +7,7 @@
 #include "mgmt-ui/base/body/row.h"
 #include "mgmt-ui/features/messages/browse/move_messages.h"
 #include "mgmt-ui/features/messages/replay/replay_start.h"
+#include "mgmt-ui/features/messages/replay/replays.h"
 #include "mgmt-ui/features/messages/replay/selection.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"

@@ -1,7 +1,5 @@
 // Any node starts, lists, reads and stops a watch. A node answers another node with a list of its
 // own parts; see api/watch/report.h.
-#include "mgmt-ui/features/messages/watch/watches.h"
-
 #include <fmt/format.h>
 
 #include <random>
@@ -9,6 +7,7 @@
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/features/messages/watch/fields.h"
 #include "mgmt-ui/features/messages/watch/report.h"
+#include "mgmt-ui/features/messages/watch/watches.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/rabbitmq/resources/resources.h"
 

@@ -87,8 +87,7 @@ Node& reporter_of(World& world) {
     const HttpAnswer answer = node.get("/api/coney/findings/reporter");
     return answer && answer.body.at("reports") == true;
   };
-  if (!becomes_true(
-          30s, [&] { return std::ranges::count_if(world.nodes, reports) == 1; }, 1s))
+  if (!becomes_true(30s, [&] { return std::ranges::count_if(world.nodes, reports) == 1; }, 1s))
     violate(9, "the nodes do not agree on one reporter");
   return *std::ranges::find_if(world.nodes, reports);
 }

@@ -139,7 +139,9 @@ TEST(TcpTransport, ShutDownEndsOurSideOnly) {
 TEST(TcpTransport, ClosesItsSocket) {
   SocketPair pair = connected_pair();
   TcpTransport peer(std::move(pair.client));
-  { TcpTransport transport(std::move(pair.server)); }
+  {
+    TcpTransport transport(std::move(pair.server));
+  }
   std::array<char, 16> buffer;
   ASSERT_TRUE(wait_for(peer.fd(), POLLIN));
   EXPECT_EQ(peer.read(buffer).status, IoStatus::kEof);

@@ -21,7 +21,8 @@ using amqp::Table;
 using amqp::Value;
 
 std::string recorded() {
-  std::ifstream in(test::source_path("tests/unit/broker/topology/definitions/data/rabbitmq_4_cluster.json"));
+  std::ifstream in(
+      test::source_path("tests/unit/broker/topology/definitions/data/rabbitmq_4_cluster.json"));
   EXPECT_TRUE(in);
   return {std::istreambuf_iterator<char>(in), {}};
 }

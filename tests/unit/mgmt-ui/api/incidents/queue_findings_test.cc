@@ -64,8 +64,7 @@ class QueueFindings : public cli::CliTest {
   void tell(const StatsEvent& event) { statistics_.take({&event, 1}); }
 
   // Returns the kinds and names of the findings after so many seconds.
-  std::string after(
-      int seconds, const std::function<void()>& each_second = [] {}) {
+  std::string after(int seconds, const std::function<void()>& each_second = [] {}) {
     for (int second = 0; second != seconds; ++second) {
       time_ += 1000;
       each_second();

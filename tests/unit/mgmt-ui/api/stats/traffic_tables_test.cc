@@ -52,13 +52,11 @@ TEST_F(TrafficTablesTest, WhatAnExchangeBroughtOutlastsTheChannelAndNotTheQueue)
 
 TEST_F(TrafficTablesTest, ASweepForgetsWhatIsGone) {
   publish(kFirstChannel, kFirstQueue, 2);
-  tables_.sweep(
-      Catalog(), [](QueueId) { return true; }, 1000);
+  tables_.sweep(Catalog(), [](QueueId) { return true; }, 1000);
   EXPECT_TRUE(tables_.routed().of_right(kFirstQueue).empty()) << "the exchange is gone";
   EXPECT_TRUE(tables_.published().of_left(kFirstChannel).empty());
   EXPECT_EQ(tables_.used().of_left(kFirstChannel).size(), 1u);
-  tables_.sweep(
-      Catalog(), [](QueueId) { return false; }, 1000);
+  tables_.sweep(Catalog(), [](QueueId) { return false; }, 1000);
   EXPECT_TRUE(tables_.used().of_left(kFirstChannel).empty());
 }
 

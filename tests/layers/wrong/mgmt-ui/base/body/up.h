@@ -1,4 +1,4 @@
 #pragma once
+#include "mgmt-ui/base/events/beside.h"
 #include "mgmt-ui/base/http/below.h"
 #include "mgmt-ui/http/routing/down.h"
-#include "mgmt-ui/base/events/beside.h"
