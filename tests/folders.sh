@@ -25,6 +25,7 @@ watched_by() { # watched_by PHASE
     release) echo cmake CMakeLists.txt CMakePresets.json ;;
     simulator-long) echo broker/{protocols/mqtt/state,replication,queue,topology} tests/sim ;;
     crash-long) echo persistence broker/queue/storage tests/crash ;;
+    guards) echo amqp protocols broker/{client,model,protocols} conformance/guards ;;
     clients)
       echo amqp broker/{access/rules,base/transport,client,protocols/amqp091} {protocols,broker/base}/websocket \
         broker/model/{arguments,dead_letter,exchange,message,policy} \

@@ -20,6 +20,7 @@ gate_phases=(
   "http            the HTTP API and who may use it, against RabbitMQ's recorded answers; coneyctl"
   "stomp           STOMP over raw sockets, without its timers and settings"
   "stream-wire     the stream protocol over raw sockets, without its timers and settings"
+  "limits          the fixed limits of a client, in all protocols"
   "golden          the data and the backups that release 0.4.0 has written"
   "browser         one test of the dashboard in Chromium"
   "cluster         three nodes under load that are killed in turn"
@@ -36,6 +37,7 @@ further_phases=(
   "release         the release build, which must print no warning"
   "simulator-long  more simulated clusters, and the check that each Raft rule is missed when left out"
   "crash-long      more kills of one node, under more load"
+  "guards          clients that do not read or finish, and the cost of ten times larger fields"
   "peers           shovels, federation, definitions and random programs with RabbitMQ; Prometheus"
   "streams         the stream protocol: the Go client's tests, three more clients, settings and a cluster"
   "mqtt-all        all of MQTT's suites: other people's tests, real clients, settings and restarts"
@@ -245,6 +247,11 @@ phase_stream-wire() {
   python3 -B conformance/streams/check.py --quick
 }
 
+phase_limits() {
+  use gate
+  suites guards --script=--quick
+}
+
 phase_golden() {
   use gate
   suites golden
@@ -325,6 +332,11 @@ phase_simulator-long() {
 phase_crash-long() {
   use release coney-crash
   python3 -B conformance/nodes/kills.py --alone --faults 25 --rate 200000
+}
+
+phase_guards() {
+  use release
+  suites guards --script=--slow
 }
 
 phase_clients() {

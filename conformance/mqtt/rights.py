@@ -1,6 +1,7 @@
 """Permissions, and topic permissions."""
 
 from conformance.checks import expect
+from conformance.waiting import until
 
 from . import packets
 from .client import Closed
@@ -103,3 +104,35 @@ def changes(place):
     assert not may_publish(one, "t")
     place.http("DELETE", "users", "passing")
     other.end()
+
+
+@in_fresh_vhost("a topic permission sees all of a topic, also beyond the 255 bytes of a routing key")
+def long_topics(place):
+    place.add_user("sensor")
+    place.http("PUT", "topic-permissions", place.vhost, "sensor",
+               body={"exchange": "amq.topic", "write": r"^plant\.[^.]+$", "read": ""})
+    watcher, allowed = place.connect("watcher").subscribe("plant/#"), "plant/" + "x" * 300
+    client = place.connect("client", name="sensor", will=Will(f"{allowed}/will"))
+    expect([may_publish(client, topic) for topic in (allowed, f"{allowed}/command")], [True, False])
+    place.connect("client")  # This would publish the will.
+    expect([each.topic for each in watcher.rest()], [allowed])
+
+
+@in_fresh_vhost("a client id is not enough to end a shared subscription")
+def shared_takeover(place):
+    place.add_user("nobody", configure="^$", write="^$", read="^$")
+    place.connect("worker", **LASTING).subscribe("$share/g/jobs").disconnect()
+    place.connect("sender").publish("jobs", "job")
+    for clean in (True, False):
+        expect(place.attempt("worker", name="nobody", clean=clean).connack.code, Reason.NOT_AUTHORIZED)
+    expect(place.connect("worker", **LASTING).texts(1), ["job"])
+
+
+@in_fresh_vhost("a delayed will gets a queue only if its user may configure that")
+def will_queues(place):
+    place.add_user("sender", configure="^mqtt-will-shown$")
+    for client_id in ("hidden", "shown"):
+        will = Will("will", properties={"will_delay": 600})
+        place.connect(client_id, name="sender", will=will, **LASTING).disconnect(0x04)
+    until("the permitted queue", lambda: place.queue("mqtt-will-shown"))
+    expect(place.queue("mqtt-will-hidden"), None)

@@ -155,6 +155,26 @@ TEST_F(Amqp10Consumer, MayDrainTheLargestCreditUntilItsCountWrapsAround) {
   client.await_condition([&] { return link.deliveries.size() == 300; });
 }
 
+TEST_F(Amqp10Consumer, MayAddLargeAnnotationsOnlyToAShortRange) {
+  std::string map;
+  amqp10::Writer to(map);
+  const amqp10::Writer::Mark mark = to.begin();
+  to.symbol("x-opt-trace");
+  to.string(std::string(60'000, 'x'));
+  to.end_map(mark);
+  const amqp10::Modified outcome{.undeliverable_here = true,
+                                 .message_annotations = amqp10::Value::of(map)};
+  fill(35);
+  Amqp10Client client(port());
+  v10::Link& link = client.receiver({kQueue}, 35);
+  client.await_condition([&] { return link.count == 35; });
+  const std::uint32_t first = client.take(link).id;
+  client->settle(first, outcome, first + 16);
+  client->settle(first + 17, outcome, first + 34);
+  EXPECT_EQ(client.await_ending(), "end amqp:resource-limit-exceeded");
+  EXPECT_TRUE(comes_to_hold(18));
+}
+
 TEST_F(Amqp10Consumer, DecidesByItsOutcomeWhereAMessageGoes) {
   old().declare("work", kDurable,
                 {{"x-dead-letter-exchange", amqp::Value::text("")},

@@ -6,6 +6,7 @@
 
 #include "broker/access/login/principal.h"
 #include "broker/access/rules/access_rules.h"
+#include "broker/access/rules/permitted_command.h"
 #include "broker/config/config.h"
 #include "broker/topology/catalog.h"
 
@@ -37,6 +38,45 @@ struct ScriptedRequester final : Requester {
 };
 
 const ExchangeRecord kTopics{.vhost = "/", .name = "topics", .type = "topic"};
+
+TEST(PermittedCommand, NeedsEachRightOfItsChange) {
+  const BindingRecord binding{"/", "topics", DestinationKind::kQueue, "q", "key"};
+  const QueueRecord dying{.vhost = "/",
+                          .name = "q",
+                          .arguments = {{"x-dead-letter-exchange", amqp::Value::text("topics")}}};
+  const std::vector<std::pair<TopologyCommand, std::string>> needs{
+      {DeclareExchange{kTopics}, "configure"},
+      {DeleteExchange{"/", "topics"}, "configure"},
+      {DeclareQueue{dying}, "configure write read"},
+      {DeleteQueue{"/", "q"}, "configure"},
+      {Bind{binding}, "write read"},
+      {Unbind{binding}, "write read"}};
+  for (const auto& [command, rights] : needs) {
+    for (const char* missing : {"configure", "write", "read", "nothing"}) {
+      ScriptedRequester requester;
+      requester.answers = {{"configure", true}, {"write", true}, {"read", true}};
+      requester.answers[missing] = false;
+      std::optional<PermittedCommand> permitted;
+      const bool is_refused = PermittedCommand::check(requester, command, permitted).has_value();
+      EXPECT_EQ(is_refused, rights.find(missing) != std::string::npos)
+          << command.index() << missing;
+      EXPECT_NE(is_refused, permitted.has_value());
+    }
+  }
+}
+
+TEST(PermittedCommand, GivesNoClientThePowersOfAnother) {
+  ScriptedRequester requester;
+  requester.answers = {{"configure", true}, {"write", true}, {"read", true}};
+  std::optional<PermittedCommand> permitted;
+  EXPECT_TRUE(PermittedCommand::check(requester, RemoveNode{"rabbit@b"}, permitted));
+  EXPECT_TRUE(PermittedCommand::check(requester, DeleteQueue{"/", "amq.mqtt.sessions"}, permitted));
+  const Bind claimed{.record = {"/", "topics"}, .user = "admin", .topic_permit = true};
+  ASSERT_FALSE(PermittedCommand::check(requester, claimed, permitted));
+  const auto submitted = std::get<Bind>(std::move(*permitted).take());
+  EXPECT_EQ(submitted.user, "ann");
+  EXPECT_EQ(submitted.topic_permit, std::nullopt);
+}
 
 TEST(PublishRules, NoteAllRoutingKeysForABackendInOnePass) {
   ScriptedRequester requester;
