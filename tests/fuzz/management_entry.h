@@ -11,7 +11,7 @@
 #include "broker/topology/commands.h"
 #include "broker/topology/initial_state.h"
 #include "mgmt-ui/http/routing/api.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/node/resources.h"
 #include "tests/fuzz/check.h"
 #include "tests/support/admission.h"
 

@@ -1,8 +1,8 @@
 // The webhooks that get alerts.
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/features/alerts/reporter.h"
+#include "mgmt-ui/features/alerts/route_list.h"
 #include "mgmt-ui/http/routing/forwarding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

@@ -1,8 +1,8 @@
 // The findings of a period with their starts and ends, and the node that records them.
 #include "mgmt-ui/features/alerts/journal.h"
 #include "mgmt-ui/features/alerts/reporter.h"
+#include "mgmt-ui/features/alerts/route_list.h"
 #include "mgmt-ui/features/audit/stored_answers.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

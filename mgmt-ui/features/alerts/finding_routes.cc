@@ -2,11 +2,11 @@
 // SharedRecords, so it reaches all nodes and needs no majority.
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/features/alerts/current_findings.h"
+#include "mgmt-ui/features/alerts/route_list.h"
 #include "mgmt-ui/features/audit/audit_json.h"
 #include "mgmt-ui/features/audit/shared_records.h"
 #include "mgmt-ui/features/audit/stored_answers.h"
 #include "mgmt-ui/features/findings/finding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

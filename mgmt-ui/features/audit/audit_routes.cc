@@ -6,8 +6,8 @@
 #include "mgmt-ui/base/http/csv.h"
 #include "mgmt-ui/features/audit/audit_json.h"
 #include "mgmt-ui/features/audit/audit_log.h"
+#include "mgmt-ui/features/audit/route_list.h"
 #include "mgmt-ui/features/audit/stored_answers.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

@@ -5,10 +5,10 @@
 #include "mgmt-ui/features/audit/shared_records.h"
 #include "mgmt-ui/features/audit/stored_answers.h"
 #include "mgmt-ui/features/backup/exports.h"
+#include "mgmt-ui/features/backup/route_list.h"
 #include "mgmt-ui/features/backup/scheduler.h"
 #include "mgmt-ui/features/backup/sources.h"
 #include "mgmt-ui/http/routing/forwarding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 namespace backup {

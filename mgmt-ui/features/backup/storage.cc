@@ -4,9 +4,9 @@
 #include "broker/queue/storage/storage_space.h"
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/features/backup/exports.h"
+#include "mgmt-ui/features/backup/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/forwarding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/views/cluster/cluster_copies.h"
 
 // GET /api/coney/storage: what the disk is used for, what keeps it from being given back, and what

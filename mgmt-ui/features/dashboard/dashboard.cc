@@ -1,5 +1,5 @@
 #include "mgmt-ui/base/assets/asset_answer.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/features/dashboard/route_list.h"
 
 // The dashboard's files. Where in it a user is stands behind the # of the address, so that there is
 // one page alone.

@@ -1,6 +1,7 @@
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // GET /api/events: what happens from now on, as server-sent events.
+
+#include "mgmt-ui/features/dashboard/route_list.h"
 
 namespace coney::management {
 namespace {

@@ -1,6 +1,6 @@
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/base/events/live_feed.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/features/dashboard/route_list.h"
 
 // GET /api/coney/live: what changes in the answers to other requests, as server-sent events.
 

@@ -4,7 +4,7 @@
 
 #include "broker/access/login/backend_runner.h"
 #include "broker/access/login/oauth/oauth_backend.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/features/dashboard/route_list.h"
 
 // What the dashboard needs to log in at an identity provider. The browser runs the code flow, and
 // then opens a session with the access token as its password.

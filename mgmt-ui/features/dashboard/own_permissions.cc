@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 
+#include "mgmt-ui/features/dashboard/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/rows.h"
 
 // What the caller may do in which vhost, for programs that show nobody what would be refused.

@@ -2,9 +2,9 @@
 #include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/base/body/row.h"
+#include "mgmt-ui/features/findings/route_list.h"
 #include "mgmt-ui/features/history/stored_history.h"
 #include "mgmt-ui/http/routing/forwarding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

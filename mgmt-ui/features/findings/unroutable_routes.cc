@@ -1,10 +1,10 @@
 #include <boost/json.hpp>
 
 #include "broker/topology/definitions/argument_json.h"
+#include "mgmt-ui/features/findings/route_list.h"
 #include "mgmt-ui/features/findings/unroutable_watch.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/rabbitmq/resources/client_rows.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/views/stats/client_name.h"
 #include "mgmt-ui/views/stats/statistics.h"
 

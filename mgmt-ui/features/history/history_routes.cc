@@ -3,9 +3,9 @@
 #include "mgmt-ui/features/audit/audit_log.h"
 #include "mgmt-ui/features/audit/stored_answers.h"
 #include "mgmt-ui/features/history/history_json.h"
+#include "mgmt-ui/features/history/route_list.h"
 #include "mgmt-ui/features/history/stored_history.h"
 #include "mgmt-ui/http/routing/forwarding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

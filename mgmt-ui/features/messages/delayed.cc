@@ -2,10 +2,10 @@
 
 #include "mgmt-ui/features/messages/browse/message_rights.h"
 #include "mgmt-ui/features/messages/browse/move_messages.h"
+#include "mgmt-ui/features/messages/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/object_statistics.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // Delayed messages: how many wait for each exchange, and sending or cancelling those that match.
 // They are listed by browsing their queue.

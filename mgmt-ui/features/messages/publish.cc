@@ -7,10 +7,10 @@
 #include "mgmt-ui/base/http/base64.h"
 #include "mgmt-ui/features/messages/browse/message_json.h"
 #include "mgmt-ui/features/messages/browse/publishing.h"
+#include "mgmt-ui/features/messages/route_list.h"
 #include "mgmt-ui/features/messages/watch/watches.h"
 #include "mgmt-ui/http/routing/call_requester.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // Publishing one message: routed here, on the management's own copy of the bindings, and handed to
 // the queues' shards. Answered when it is as safe as a confirm would say. For trying things out,

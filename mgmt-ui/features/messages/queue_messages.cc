@@ -7,11 +7,11 @@
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/features/messages/browse/message_json.h"
+#include "mgmt-ui/features/messages/route_list.h"
 #include "mgmt-ui/features/messages/watch/watches.h"
 #include "mgmt-ui/http/routing/change_log.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // Messages of a queue: get, purge.
 

@@ -4,10 +4,10 @@
 #include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/topology/definitions/argument_json.h"
+#include "mgmt-ui/features/mqtt/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/tables_of.h"
 #include "mgmt-ui/rabbitmq/resources/client_rows.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/views/services/mqtt_state.h"
 #include "mgmt-ui/views/stats/client_name.h"
 

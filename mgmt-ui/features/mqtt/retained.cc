@@ -5,9 +5,9 @@
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/features/messages/browse/message_json.h"
+#include "mgmt-ui/features/mqtt/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/views/services/mqtt_state.h"
 #include "protocols/mqtt/topic.h"
 

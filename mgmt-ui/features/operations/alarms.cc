@@ -1,8 +1,8 @@
 #include <boost/json.hpp>
 
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/forwarding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
 // GET /api/coney/alarms: what blocks publishers now, for every user. Monitoring systems ask

@@ -6,8 +6,8 @@
 #include "broker/base/log/log_level.h"
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/features/operations/limit_json.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/rabbitmq/resources/node_facts.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
 // What command line tools ask of the node and RabbitMQ's API has no path for.

@@ -6,9 +6,9 @@
 #include "broker/base/log/log_level.h"
 #include "broker/config/config_key.h"
 #include "broker/config/live_settings.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/forwarding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // GET /api/config: every setting with what it means, its default, the value that it has and who has
 // given it that: also what was changed while the node runs.

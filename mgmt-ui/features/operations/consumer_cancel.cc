@@ -1,7 +1,7 @@
 #include "broker/shard/mail.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/rows.h"
 #include "mgmt-ui/views/stats/statistics.h"
 

@@ -2,9 +2,9 @@
 
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/features/operations/affected.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/http/routing/tables_of.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/rows.h"
 #include "mgmt-ui/rabbitmq/resources/surveyed.h"
 

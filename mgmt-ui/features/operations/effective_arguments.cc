@@ -2,10 +2,10 @@
 
 #include "broker/model/policy/explanation.h"
 #include "broker/topology/definitions/argument_json.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // Why a queue or an exchange does what it does: each value that is in effect, and whether it is
 // there by a policy, an argument or by default.

@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
 // GET /api/coney/histograms: how large messages are, how long they wait in queues and publishers

@@ -5,8 +5,8 @@
 #include "broker/base/log/log.h"
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/features/operations/limit_json.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/routing/change_log.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // Settings of a running node, and alarms that are raised by hand. What is changed holds until the
 // node is started again.

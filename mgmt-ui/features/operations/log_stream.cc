@@ -1,6 +1,6 @@
 #include "mgmt-ui/base/body/query_values.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/routing/forwarding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/views/cluster/remote_log.h"
 
 // GET /api/coney/log: the log as it is written, as server-sent events; with follow=false what has

@@ -2,10 +2,10 @@
 
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/base/body/json_body.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/rabbitmq/resources/json_parts.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // The login backends for operators: how they are, and why they accept or refuse a user.
 

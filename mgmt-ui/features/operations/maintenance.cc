@@ -2,8 +2,8 @@
 
 #include "broker/base/log/log.h"
 #include "mgmt-ui/features/operations/meant_node.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/routing/change_log.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // Maintenance of a node: it serves no clients, and others lead its queues. Everything else goes on,
 // this API and the metrics, too. All nodes know of it, and it ends with the node's next start.

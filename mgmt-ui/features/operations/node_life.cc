@@ -4,8 +4,8 @@
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/base/body/majority_loss.h"
 #include "mgmt-ui/features/operations/meant_node.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/routing/change_log.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/surveyed.h"
 
 // Stopping and starting a node: its process, or what RabbitMQ calls its app, which is all that

@@ -1,7 +1,7 @@
 #include "broker/shard/mail.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // POST /api/coney/queues/{vhost}/{name}/pause and resume: while a queue is paused its messages stay
 // with it, whoever waits for them; publishing goes on. A restart ends it.

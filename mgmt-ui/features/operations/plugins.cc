@@ -2,7 +2,7 @@
 
 #include "broker/config/known_plugins.h"
 #include "broker/config/loader/enabled_plugins.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/features/operations/route_list.h"
 
 // RabbitMQ's plugins by name, for tools that look for them: what they do is built in, or it is not
 // there at all.

@@ -5,7 +5,7 @@
 #include "broker/topology/definitions/argument_json.h"
 #include "broker/topology/definitions/policy_json.h"
 #include "mgmt-ui/base/body/json_body.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/features/operations/route_list.h"
 
 // What a policy would change if it were set or deleted: on which queues and exchanges it would
 // apply, which other policy stands in its way, and which values would change. Changes nothing.

@@ -3,7 +3,7 @@
 
 #include "broker/topology/queue_members.h"
 #include "mgmt-ui/features/operations/affected.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/rabbitmq/resources/rows.h"
 #include "mgmt-ui/views/cluster/cluster_copies.h"
 #include "mgmt-ui/views/stats/statistics.h"

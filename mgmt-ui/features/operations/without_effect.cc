@@ -2,8 +2,8 @@
 
 #include <boost/json.hpp>
 
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // Parameters of RabbitMQ that are kept here and do nothing.
 

@@ -1,7 +1,7 @@
 // The publishers and consumers of the stream protocol. Their connections are in connections.cc.
 
+#include "mgmt-ui/features/streams/route_list.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/stream_rows.h"
 
 namespace coney::management {

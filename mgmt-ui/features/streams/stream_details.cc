@@ -7,10 +7,10 @@
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/features/streams/arrival_times.h"
+#include "mgmt-ui/features/streams/route_list.h"
 #include "mgmt-ui/features/streams/stream_groups.h"
 #include "mgmt-ui/features/streams/stream_use.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/stream_rows.h"
 
 namespace coney::management {

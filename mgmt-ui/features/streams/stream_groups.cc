@@ -3,11 +3,11 @@
 #include "mgmt-ui/features/streams/stream_groups.h"
 
 #include "broker/topology/definitions/argument_json.h"
+#include "mgmt-ui/features/streams/route_list.h"
 #include "mgmt-ui/features/streams/stream_use.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/http/routing/tables_of.h"
 #include "mgmt-ui/rabbitmq/resources/client_rows.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/stream_rows.h"
 
 namespace coney::management {

@@ -4,10 +4,10 @@
 
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/features/findings/stream_watch.h"
+#include "mgmt-ui/features/streams/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/rabbitmq/resources/object_statistics.h"
 #include "mgmt-ui/rabbitmq/resources/queue_order.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/rows.h"
 
 namespace coney::management {

@@ -4,8 +4,8 @@
 
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/base/body/json_body.h"
+#include "mgmt-ui/features/streams/route_list.h"
 #include "mgmt-ui/features/streams/stream_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

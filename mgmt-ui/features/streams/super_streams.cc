@@ -5,10 +5,10 @@
 #include <fmt/format.h>
 
 #include "mgmt-ui/base/body/json_body.h"
+#include "mgmt-ui/features/streams/route_list.h"
 #include "mgmt-ui/http/routing/call_requester.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

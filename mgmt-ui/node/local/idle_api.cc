@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 
 #include "broker/base/log/log.h"
+#include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/node/local/local_door.h"
 #include "mgmt-ui/rabbitmq/resources/resources.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 // A part of the management that keeps state between requests, or works without any. Components
-// belong to the management's thread, and `api/components.cc` lists them. They are destroyed when
+// belong to the management's thread, and `node/components.cc` lists them. They are destroyed when
 // that thread has ended, so no callback of Services is called after its component is gone.
 
 #include <memory>

@@ -3,9 +3,9 @@
 #include "mgmt-ui/features/messages/browse/browse_query.h"
 #include "mgmt-ui/features/messages/browse/browsed_rows.h"
 #include "mgmt-ui/features/messages/browse/message_cursor.h"
+#include "mgmt-ui/features/messages/browse/route_list.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // GET /api/coney/queues/{vhost}/{name}/browse: the messages of a queue, a page at a time, without
 // taking them.

@@ -12,9 +12,9 @@
 #include "mgmt-ui/features/messages/browse/message_rights.h"
 #include "mgmt-ui/features/messages/browse/mover.h"
 #include "mgmt-ui/features/messages/browse/publishing.h"
+#include "mgmt-ui/features/messages/browse/route_list.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // POST /api/coney/queues/{vhost}/{name}/move: ready messages that match go to another queue, or
 // are published to an exchange. A request moves a bounded number; `next` is where the following one

@@ -6,10 +6,10 @@
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/features/messages/browse/browse_query.h"
 #include "mgmt-ui/features/messages/browse/message_cursor.h"
+#include "mgmt-ui/features/messages/browse/route_list.h"
 #include "mgmt-ui/http/routing/change_log.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 // DELETE /api/coney/queues/{vhost}/{name}/messages: those that match, or with ?preview=true none of
 // them but how many they are.

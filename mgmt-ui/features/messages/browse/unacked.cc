@@ -6,11 +6,11 @@
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/features/messages/browse/message_cursor.h"
+#include "mgmt-ui/features/messages/browse/route_list.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/rabbitmq/resources/client_rows.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/views/stats/client_name.h"
 #include "mgmt-ui/views/stats/statistics.h"
 

@@ -5,11 +5,11 @@
 #include "mgmt-ui/features/messages/browse/message_json.h"
 #include "mgmt-ui/features/messages/browse/move_messages.h"
 #include "mgmt-ui/features/messages/inbox/inbox_task.h"
+#include "mgmt-ui/features/messages/inbox/route_list.h"
 #include "mgmt-ui/features/messages/inbox/survey.h"
 #include "mgmt-ui/features/messages/replay/replay_start.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/rows.h"
 #include "mgmt-ui/views/stats/statistics.h"
 

@@ -9,10 +9,10 @@
 #include "mgmt-ui/features/messages/browse/message_cursor.h"
 #include "mgmt-ui/features/messages/browse/message_json.h"
 #include "mgmt-ui/features/messages/replay/replay.h"
+#include "mgmt-ui/features/messages/replay/route_list.h"
 #include "mgmt-ui/features/messages/replay/selection.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

@@ -8,11 +8,11 @@
 #include "mgmt-ui/features/messages/browse/move_messages.h"
 #include "mgmt-ui/features/messages/replay/replay_start.h"
 #include "mgmt-ui/features/messages/replay/replays.h"
+#include "mgmt-ui/features/messages/replay/route_list.h"
 #include "mgmt-ui/features/messages/replay/selection.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

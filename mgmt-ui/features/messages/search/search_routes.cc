@@ -2,9 +2,9 @@
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/features/messages/browse/browse_query.h"
 #include "mgmt-ui/features/messages/browse/browsed_rows.h"
+#include "mgmt-ui/features/messages/search/route_list.h"
 #include "mgmt-ui/features/messages/search/search_page.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management {
 

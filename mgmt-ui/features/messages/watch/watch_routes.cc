@@ -7,9 +7,9 @@
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/features/messages/watch/fields.h"
 #include "mgmt-ui/features/messages/watch/report.h"
+#include "mgmt-ui/features/messages/watch/route_list.h"
 #include "mgmt-ui/features/messages/watch/watches.h"
 #include "mgmt-ui/http/routing/forwarding.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
 
 namespace coney::management::watch {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "broker/model/auth/password_hash.h"
 #include "broker/topology/initial_state.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/node/resources.h"
 #include "tests/support/admission.h"
 
 namespace coney::management {

@@ -7,7 +7,7 @@
 #include "mgmt-ui/features/audit/audit_inbox.h"
 #include "mgmt-ui/features/audit/audit_json.h"
 #include "mgmt-ui/http/routing/request_audit.h"
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/node/resources.h"
 
 namespace coney::management {
 namespace {

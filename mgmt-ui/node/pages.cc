@@ -1,4 +1,4 @@
-#include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/node/resources.h"
 
 // A page for people: the list of endpoints.
 
