@@ -90,7 +90,7 @@ inline constexpr std::size_t kHeaderLines = 1'000;
 inline constexpr std::size_t kSubscriptionId = 4 * kKiB;
 // A header that becomes an argument. The frame gets an ERROR.
 inline constexpr std::size_t kArgumentHeader = 64 * kKiB;
-// The open transactions of a connection. The frame gets an ERROR.
+// The open transactions of a connection. The connection is closed.
 inline constexpr std::size_t kOpenTransactions = 64 * kMiB;
 
 // ---- The stream protocol ----

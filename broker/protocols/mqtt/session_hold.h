@@ -1,6 +1,6 @@
 #pragma once
 // A connection's hold on its client id, with its copy of the session's record. See
-// mqtt_state/session_store.h. Lives in its MqttSession, and is used only on that shard.
+// state/session_store.h. Lives in its MqttSession, and is used only on that shard.
 
 #include <atomic>
 #include <cstdint>
