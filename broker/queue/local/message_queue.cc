@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include "amqp/properties.h"
-#include "broker/base/steady_time.h"
 #include "broker/queue/local/queue_browser.h"
+#include "broker/queue/local/queue_measurement.h"
 #include "broker/queue/local/queue_tap.h"
 #include "broker/topology/exchange_queues.h"
 
@@ -29,27 +28,6 @@ void MessageQueue::change_settings(QueueSettingsPtr settings) {
   core_.change_settings(std::move(settings));
   used();
   changed();
-}
-
-// Unless an earlier one still waits. What is gone already went to a consumer that waited for it.
-void MessageQueue::watch(QueuePosition position) {
-  if (watched_ != kNone) {
-    const MessageLane& lane = core_.lanes().at(level_of(watched_));
-    if (place_of(watched_) >= lane.next_fresh()) return;
-    watched_ = kNone;  // it has left in another way
-  }
-  const MessageLane::Entry* entry = core_.lanes().at(level_of(position)).find(place_of(position));
-  if (entry && entry->state() == MessageLane::State::kFresh) {
-    watched_ = position;
-    watched_since_ = host_.now();
-  } else if (core_.consumers().count() != 0) {
-    host_.counters().time_in_queue.add({});
-  }
-}
-
-void MessageQueue::watched_left() {
-  host_.counters().time_in_queue.add(host_.now() - watched_since_);
-  watched_ = kNone;
 }
 
 PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, BodyId body,
@@ -183,14 +161,14 @@ void MessageQueue::on_time() {
   if (is_being_deleted_ || !serves()) return;
   set_time();
   core_.set_steady_time(uptime);
-  if (is_held_ && uptime >= held_until_) let_go();
+  if (holds_.has_call() && uptime >= holds_.call_ends_at()) let_go();
   const bool had_deferred = core_.defers_deaths();
   core_.resume_deaths();
   core_.expire();
   if (!core_.leads()) return changed();
   // Deleting the queue would lose the dead letters that wait for their target.
   if (had_deferred || core_.defers_deaths() || has_unsent_letters()) used();
-  if (had_deferred) serve_calls();
+  if (had_deferred) calls_.serve();
   if (relay_) relay_->pass_on_due();
   if (is_unused() && uptime >= last_used_ + expiry()) {
     is_being_deleted_ = true;
@@ -229,7 +207,7 @@ void MessageQueue::arm_timer() {
 // woken for these, because it would let the time pass and ask again at once.
 std::uint64_t MessageQueue::next_uptime_event() {
   std::uint64_t next = core_.next_retry().value_or(UINT64_MAX);
-  if (is_held_) next = std::min(next, held_until_);
+  if (holds_.has_call()) next = std::min(next, holds_.call_ends_at());
   if (!core_.leads()) return next;
   if (core_.defers_deaths()) next = std::min(next, next_try_of_deaths());
   if (is_unused()) next = std::min(next, last_used_ + expiry());
@@ -266,7 +244,7 @@ void MessageQueue::dead_letter(DeadLetter letter) {
 // clients that want the messages behind them, or of a length limit.
 bool MessageQueue::sets_letters_aside() const {
   const QueueSettings& settings = core_.settings();
-  const bool are_in_way = core_.consumers().count() != 0 || !waiting_calls_.empty() ||
+  const bool are_in_way = core_.consumers().count() != 0 || calls_.has_waiting() ||
                           settings.max_length || settings.max_length_bytes;
   return settings.dead_letters_must_arrive() || (are_in_way && lanes_.may_keep_letters());
 }
@@ -288,8 +266,7 @@ bool MessageQueue::has_unsent_letters() {
 std::uint64_t MessageQueue::next_try_of_deaths() {
   constexpr std::uint64_t kBetweenTries = 20;  // Milliseconds.
   if (core_.has_room_for_deaths()) return host_.uptime();
-  return sets_letters_aside() || !waiting_calls_.empty() ? host_.uptime() + kBetweenTries
-                                                         : UINT64_MAX;
+  return sets_letters_aside() || calls_.has_waiting() ? host_.uptime() + kBetweenTries : UINT64_MAX;
 }
 
 void MessageQueue::dead_letter_arrived(QueuePosition position, QueueId by, bool accepted) {
@@ -323,12 +300,12 @@ void MessageQueue::compact() {
 bool MessageQueue::needs_head() const {
   const QueueSettings& settings = core_.settings();
   return core_.leads() &&
-         (core_.consumers().count() != 0 || !waiting_calls_.empty() || core_.is_timed() || relay_ ||
+         (core_.consumers().count() != 0 || calls_.has_waiting() || core_.is_timed() || relay_ ||
           settings.max_length || settings.max_length_bytes);
 }
 
 void MessageQueue::stop_resting() {
-  rests_ = false;
+  if (!std::exchange(rests_, false)) return;
   for (auto& lane : lanes_.storages()) lane.storage->wake();
 }
 
@@ -365,7 +342,7 @@ bool MessageQueue::may_be_replicated() {
   const auto is_open = [](const QueueLanes::LaneStorage& lane) {
     return lane.storage->has_open_transactions();
   };
-  return serves() && !core_.is_held() && !core_.keeps_dead() && waiting_calls_.empty() &&
+  return serves() && !core_.is_held() && !core_.keeps_dead() && !calls_.has_waiting() &&
          std::ranges::none_of(lanes_.storages(), is_open);
 }
 
@@ -390,7 +367,7 @@ bool MessageQueue::is_idle() {
       wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX || is_unused();
   const PendingLetters* letters = lanes_.pending_letters();
   if (links_ && links_->has_questions()) return false;
-  return !waits_for_time && waiting_calls_.empty() && (rests_ || !core_.lanes().is_stalled()) &&
+  return !waits_for_time && !calls_.has_waiting() && (rests_ || !core_.lanes().is_stalled()) &&
          !core_.defers_deaths() && !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
          (!letters || letters->count() == 0);
 }
@@ -398,13 +375,12 @@ bool MessageQueue::is_idle() {
 void MessageQueue::stop_leading() {
   core_.lead(false);
   core_.start_over();
-  unstored_holds_ = 0;
-  hold_core();
+  holds_.forget_unstored(core_);
   for (auto& lane : lanes_.storages()) lane.storage->stop_reading_up();
   core_.pause(false);  // This replica would not hear that the next leader was told to resume.
   if (lanes_.find_dead_letters()) lanes_.dead_letters().start_over();
   is_being_deleted_ = false;  // The next leader decides that for itself.
-  waiting_calls_.clear();
+  calls_.drop_all();
   links_.reset();
   if (relay_) relay_->start_over();
 }
@@ -463,7 +439,7 @@ void MessageQueue::chunk_read(QueueLevel level, ChunkNumber number,
     set_time();  // The chunk may bring the first messages that expire.
     lanes_.find_storage(level)->read(number, std::move(read));
     changed();
-    serve_calls();
+    calls_.serve();
   };
   if (chunk) return take(std::move(chunk));
   lanes_.find_storage(level)->repair(number, chunk.error(), take);
@@ -481,8 +457,7 @@ bool MessageQueue::admit(const ConsumerOptions& consumer) {
 
 void MessageQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
                            QueuePosition position, const MessageFacts& facts, MessageRef message) {
-  if (position == watched_) [[unlikely]]
-    watched_left();
+  sampler_.delivered(position, 1, host_);
   if (annotations_) [[unlikely]]
     message = annotations_->applied_to(position, std::move(message));
   if (replication_) return replication_->deliver(key, consumer, position, facts, message);
@@ -495,74 +470,8 @@ void MessageQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consum
   send(std::move(mail), consumer);
 }
 
-std::optional<MessageQueue::MessageCall> MessageQueue::message_call(const QueueCall& call) {
-  return std::visit(
-      [](const auto& each) -> std::optional<MessageCall> {
-        if constexpr (std::is_constructible_v<MessageCall, decltype(each)>) return each;
-        return std::nullopt;
-      },
-      call);
-}
-
 std::optional<QueueAnswer> MessageQueue::call(const QueueCall& call, QueueCaller&& caller) {
-  return call_from(NodeNumber{}, call, std::move(caller));
-}
-
-std::optional<QueueAnswer> MessageQueue::call_from(NodeNumber proxy, const QueueCall& call,
-                                                   QueueCaller&& caller) {
-  host_.check_thread();
-  if (is_being_deleted_ && !std::holds_alternative<CancelCall>(call)) {
-    return QueueAnswer{.status = QueueStatus::kGone};
-  }
-  if (core_.is_timed()) set_time();
-  const std::optional<MessageCall> about_messages = message_call(call);
-  if (about_messages) {
-    const QueueReplication::Progress progress = replication_progress();
-    WaitingCall waiting{*about_messages, {}, progress.committed + progress.uncommitted, proxy};
-    if (must_wait(waiting)) {
-      constexpr std::uint64_t kPatience = 10'000;  // Milliseconds.
-      waiting.patient_until = host_.uptime() + kPatience;
-      waiting.caller = std::move(caller);
-      waiting_calls_.push_back(std::move(waiting));
-      changed();
-      return std::nullopt;
-    }
-  }
-  QueueAnswer answered = std::visit([this](const auto& each) { return answer(each); }, call);
-  changed();
-  if (std::holds_alternative<LetGoCall>(call)) serve_calls();
-  const bool removes = about_messages ? is_removal(*about_messages, answered)
-                                      : std::holds_alternative<RemoveCall>(call);
-  if (removes && defers_removal(caller, answered)) return std::nullopt;
-  return answered;
-}
-
-void MessageQueue::drop_calls_from(NodeNumber proxy) {
-  std::erase_if(waiting_calls_, [proxy](const WaitingCall& each) { return each.proxy == proxy; });
-}
-
-// A message that a client takes without acks counts only where another leader could deliver it.
-bool MessageQueue::is_removal(const MessageCall& call, const QueueAnswer& answer) const {
-  const auto* get = std::get_if<GetCall>(&call);
-  return get ? replication_ && get->no_ack && answer.delivery
-             : std::holds_alternative<PurgeCall>(call);
-}
-
-// A removal is answered once it is committed, or on disk. Otherwise a restart or the next leader
-// could bring its messages back.
-bool MessageQueue::defers_removal(QueueCaller& caller, QueueAnswer& answer) {
-  if (replication_) {
-    if (!replication_->group().leads()) return false;
-    replication_->answer_when_committed(std::move(caller), std::move(answer));
-    return true;
-  }
-  const Durability durability = host_.config().durability_of(record_->vhost);
-  if (!logs() || durability == Durability::kNone) return false;
-  // The answer is the same if the write fails: a purge is what makes room on a full disk.
-  journal_.call_when(durability, [&host = host_, id = id_, caller, answer](bool /*durable*/) {
-    host.answer(caller, id, answer);
-  });
-  return true;
+  return calls_.take(NodeNumber{}, call, std::move(caller));
 }
 
 void MessageQueue::browse(const BrowseCall& call, BrowseThen then) {
@@ -571,123 +480,11 @@ void MessageQueue::browse(const BrowseCall& call, BrowseThen then) {
   QueueBrowser(*this, call, QueueBrowser::Purpose::kOperator).browse(then);
 }
 
-// A basic.get also waits for messages that are held, or paged out.
-bool MessageQueue::must_wait(const WaitingCall& call) {
-  if (replication_ && !core_.leads()) return true;
-  if (call.behind > replication_progress().committed) return true;
-  if (!std::holds_alternative<GetCall>(call.call)) return false;
-  if (core_.is_held()) return true;
-  if (rests_) stop_resting();
-  // The first message that has not expired may be paged out. If its chunk has been read already,
-  // no answer of the disk would end the wait, so the chunk is put back now.
-  for (core_.expire(); core_.lanes().is_stalled(); core_.expire()) {
-    lanes_.store_changes();
-    if (core_.lanes().is_stalled()) return true;
-  }
-  if (core_.has_expired_head()) return host_.uptime() < call.patient_until;
-  // Only now is the next message known, which may lie beyond the horizon.
-  return replication_ && replication_->get_awaits_horizon();
-}
-
-void MessageQueue::serve_calls() {
-  while (!waiting_calls_.empty() && !is_being_deleted_) {
-    if (must_wait(waiting_calls_.front())) return changed();  // Messages may have expired.
-    WaitingCall waiting = std::move(waiting_calls_.front());
-    waiting_calls_.erase(waiting_calls_.begin());
-    QueueAnswer answered =
-        std::visit([this](const auto& each) { return answer(each); }, waiting.call);
-    if (!is_removal(waiting.call, answered) || !defers_removal(waiting.caller, answered)) {
-      host_.answer(std::move(waiting.caller), id_, std::move(answered));
-    }
-    changed();
-  }
-}
-
-namespace {
-
-// Seconds since 1970; 0: it has none.
-std::uint64_t timestamp_of(const Message& message) {
-  const auto header = amqp::decode_content_header(message.header());
-  if (!header) return 0;
-  const auto list = amqp::PropertyList::decode(header->properties);
-  return list && list->timestamp ? *list->timestamp : 0;
-}
-
-}  // namespace
-
 void MessageQueue::measure(QueueGauges& gauges) {
-  gauges.messages_ready = core_.ready_count();
-  gauges.messages_unacknowledged = core_.unacked_count();
-  gauges.message_bytes_ready = core_.ready_bytes();
-  gauges.consumers = core_.consumers().count();
-  gauges.serves = gauges.messages_ready == 0;
-  gauges.paused = core_.is_paused();
-  if (const ConsumerKey* active = core_.consumers().active())
-    gauges.active_consumer = client_of(*active);
-  if (const Message* head = core_.lanes().head())
-    gauges.head_message_timestamp = timestamp_of(*head);
-  measure_lanes(gauges);
-  if (const PendingLetters* letters = lanes_.pending_letters()) {
-    gauges.messages_dlx = letters->count();
-    gauges.message_bytes_dlx = letters->bytes();
-  }
-  if (core_.settings().type == QueueType::kQuorum) measure_quorum(gauges);
+  measure_queue(*this, gauges);
 }
 
-void MessageQueue::measure_quorum(QueueGauges& gauges) {
-  core_.lanes().for_each([&gauges](QueueLevel level, const MessageLane& lane) {
-    gauges.messages_ready_returned += lane.ready_count() - lane.fresh_count();
-    if (lane.fresh_count() != 0) gauges.messages_by_priority.push_back({level, lane.fresh_count()});
-  });
-  gauges.messages_delayed = core_.delayed_count();
-  gauges.messages_persistent += gauges.messages_held();
-  gauges.message_bytes_persistent += gauges.message_bytes_dlx;
-}
-
-void MessageQueue::measure_lanes(QueueGauges& gauges) {
-  std::uint64_t paged = 0, paged_bytes = 0, resident = 0;
-  core_.lanes().for_each([&](QueueLevel, MessageLane& lane) {
-    gauges.message_bytes_unacknowledged += lane.unacked_bytes();
-    gauges.messages_persistent += lane.tracked_count();
-    paged += lane.paged_count();
-    paged_bytes += lane.paged_bytes();
-    resident += lane.resident_bytes();
-    measure_age(lane, gauges);
-  });
-  const std::uint64_t messages = gauges.messages_ready + gauges.messages_unacknowledged;
-  const std::uint64_t bytes = gauges.message_bytes_ready + gauges.message_bytes_unacknowledged;
-  gauges.messages_persistent = std::min(gauges.messages_persistent, messages);
-  gauges.messages_ram = messages - paged;
-  gauges.message_bytes_ram = bytes - paged_bytes;
-  // Persistent messages are not told apart by their size.
-  gauges.message_bytes_persistent =
-      messages == 0 ? 0
-                    : static_cast<std::uint64_t>(static_cast<double>(bytes) *
-                                                 static_cast<double>(gauges.messages_persistent) /
-                                                 static_cast<double>(messages));
-  gauges.memory = sizeof *this + gauges.message_bytes_unacknowledged + resident +
-                  gauges.messages_ram * sizeof(MessageLane::Entry);
-  if (annotations_) gauges.memory += annotations_->table().bytes();
-}
-
-void MessageQueue::measure_age(MessageLane& lane, QueueGauges& gauges) const {
-  if (lane.ready_count() == 0) return;
-  const auto arrived = lane.arrivals().of(lane.has_next() ? lane.peek() : lane.next_fresh());
-  if (!arrived) return;
-  const std::uint64_t at = steady_time() - age_of(arrived, host_.uptime()).least;
-  if (gauges.oldest_ready_at == 0 || at < gauges.oldest_ready_at) gauges.oldest_ready_at = at;
-}
-
-QueueAnswer MessageQueue::counts() const {
-  return {.messages = core_.ready_count(), .consumers = core_.consumers().count()};
-}
-
-QueueAnswer MessageQueue::answer(const CountCall&) {
-  used();
-  return counts();
-}
-
-QueueAnswer MessageQueue::answer(const GetCall& call) {
+QueueAnswer MessageQueue::get(const GetCall& call) {
   used();
   QueueAnswer answer;
   answer.delivery = core_.get(call.no_ack, call.even_paused);
@@ -695,7 +492,7 @@ QueueAnswer MessageQueue::answer(const GetCall& call) {
     ++counters_.deliveries.get_empty;
     return answer;
   }
-  if (answer.delivery->position == watched_) watched_left();
+  sampler_.delivered(answer.delivery->position, 1, host_);
   if (annotations_) {
     MessageRef& message = answer.delivery->message;
     message = annotations_->applied_to(answer.delivery->position, std::move(message));
@@ -708,120 +505,15 @@ QueueAnswer MessageQueue::answer(const GetCall& call) {
   return answer;
 }
 
-QueueAnswer MessageQueue::answer(const SubscribeCall& call) {
-  if (host_.uptime() < refuses_consumers_until_) return {.status = QueueStatus::kGone};
-  ConsumerOptions options = call.options;
-  // Quorum queues know no exclusive consumers, a single active one rules them out.
-  if (core_.settings().type == QueueType::kQuorum) options.exclusive = false;
-  if (core_.consumers().has_exclusive() || core_.settings().is_of_exchange() ||
-      (options.exclusive &&
-       (core_.consumers().count() != 0 || core_.settings().single_active_consumer))) {
-    return {.status = QueueStatus::kExclusiveUse};
-  }
-  core_.subscribe(call.key, options, call.link);
-  if (options.has_link_credit) {
-    if (!links_) links_ = std::make_unique<LinkConsumers>(*this);
-    links_->subscribed(call.key);
-  }
-  return counts();
-}
-
-QueueAnswer MessageQueue::answer(const CancelCall& call) {
-  QueueAnswer answer = counts();
-  if (!core_.cancel(call.key)) return answer;
-  used();
-  answer.consumers = core_.consumers().count();
-  if (record_->auto_delete && answer.consumers == 0 && !is_being_deleted_) {
-    is_being_deleted_ = true;
-    answer.delete_now = true;
-  }
-  return answer;
-}
-
-QueueAnswer MessageQueue::answer(const PurgeCall&) {
-  if (host_.tap()) tap_purged(*this);
-  return {.messages = core_.purge()};
-}
-
-QueueAnswer MessageQueue::answer(const DeleteCall& call) {
-  QueueAnswer answer = counts();
-  if (call.if_empty && (answer.messages != 0 || has_unsent_letters())) {
-    answer.status = QueueStatus::kNotEmpty;
-  } else if (call.if_unused && answer.consumers != 0) {
-    answer.status = QueueStatus::kInUse;
-  } else {
-    answer.delete_now = true;
-    if (call.if_unused) refuses_consumers_until_ = host_.uptime() + DeleteCall::kClosedFor;
-  }
-  return answer;
-}
-
-QueueAnswer MessageQueue::answer(const PauseCall& call) {
-  core_.pause(call.paused);
-  return counts();
-}
-
-// A removed message leaves this replica at once. If the replica loses the lead before it has logged
-// that, it gets the call again and must still tell the other replicas.
-void MessageQueue::log_earlier_removals(const RemoveCall& call) {
-  QueueStorage* const storage = lanes_.find_storage(call.level);
-  if (!storage) return;
-  MessageLane& lane = core_.lanes().at(call.level);
-  for (const ReadyMessage& message : call.messages) {
-    const QueuePosition place = message.position;
-    if (place < lane.end() && !lane.find(place) && !storage->is_paged_out(place))
-      replication_->group().log(SettleOperation{at_level(call.level, place), 1});
-  }
-}
-
-QueueAnswer MessageQueue::answer(const RemoveCall& call) {
-  if (replication_ && replication_->group().leads()) log_earlier_removals(call);
-  if (host_.tap()) tap_removed(*this, call);
-  std::uint64_t removed = core_.remove(call.level, call.messages);
-  if (QueueStorage* storage = lanes_.find_storage(call.level))
-    removed += storage->remove(call.messages);
-  return {.messages = removed};
-}
-
-QueueAnswer MessageQueue::answer(const HoldCall&) {
-  if (std::exchange(is_held_, true)) return {.status = QueueStatus::kInUse};
-  hold_core();
-  held_until_ = host_.uptime() + HoldCall::kLongest;
-  return {.messages = ++last_hold_};
-}
-
-// Not of who has let it expire.
-QueueAnswer MessageQueue::answer(const LetGoCall& call) {
-  if (!is_held_ || call.hold != last_hold_) return counts();
-  is_held_ = false;
-  hold_core();
-  return counts();
-}
-
-QueueAnswer MessageQueue::answer(const StatusCall&) {
-  QueueAnswer answer = counts();
-  answer.wants_more = core_.wants_more();
-  if (replication_) answer.group = replication_->status();
-  return answer;
-}
-
-QueueAnswer MessageQueue::answer(const TransferCall& call) {
-  const bool begins = replication_ && replication_->hand_over(call.to);
-  return {.status = begins ? QueueStatus::kOk : QueueStatus::kInUse};
-}
-
 void MessageQueue::let_go() {
-  is_held_ = false;
-  hold_core();
+  holds_.end_call(core_);
   changed();
-  serve_calls();
+  calls_.serve();
 }
 
 void MessageQueue::retire() {
   if (!replication_) cancel(core_.consumers().keys());
-  for (WaitingCall& waiting : std::exchange(waiting_calls_, {})) {
-    host_.answer(std::move(waiting.caller), id_, {.status = QueueStatus::kGone});
-  }
+  calls_.retire();
   if (replication_) replication_->retire();
   for (auto& lane : lanes_.storages()) lane.storage->deleted();
 }

@@ -2,22 +2,24 @@
 // A classic or quorum queue on its shard: the core, and the way from its effects to the consumers'
 // connections, to the disk and to the dead letter exchange. Used on the queue's shard only.
 
-#include <chrono>
+#include <cassert>
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "broker/queue/core/duplicate_filter.h"
 #include "broker/queue/core/queue_core.h"
 #include "broker/queue/interfaces/lifetime.h"
 #include "broker/queue/interfaces/queue.h"
+#include "broker/queue/local/delivery_holds.h"
 #include "broker/queue/local/link_consumers.h"
 #include "broker/queue/local/message_relay.h"
 #include "broker/queue/local/queue_annotations.h"
+#include "broker/queue/local/queue_calls.h"
 #include "broker/queue/local/queue_lanes.h"
 #include "broker/queue/local/queue_replication.h"
+#include "broker/queue/local/wait_sampler.h"
 
 namespace coney {
 
@@ -69,6 +71,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
 
   // ---- for its relay, its browser and its replica ----
   QueueCore& core() { return core_; }
+  QueueCalls& calls() { return calls_; }
   QueueLanes& lanes() { return lanes_; }
   // Has to follow every call that may have changed the core.
   void changed();
@@ -106,26 +109,22 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   bool is_idle();
   // Forgets what only the leader knows: consumers, deliveries, waiting calls and timers' decisions.
   void stop_leading();
-  // As call(), of a call that a node's proxy has forwarded.
-  std::optional<QueueAnswer> call_from(NodeNumber proxy, const QueueCall& call,
-                                       QueueCaller&& caller);
-  void drop_calls_from(NodeNumber proxy);
-  // Answers the calls that need not wait any longer.
-  void serve_calls();
-  QueueAnswer answer(const SubscribeCall& call);
+
+  // ---- for its calls ----
+  DeliveryHolds& holds() { return holds_; }
+  QueueAnswer get(const GetCall& call);
+  // The core has got this consumer, which has link credit.
+  void add_link_consumer(const ConsumerKey& key);
+  // Has the lanes read their next messages again, if they were paged out for lack of demand.
+  void stop_resting();
+  bool has_unsent_letters();
+  // REQUIRES: !is_being_deleted()
+  void begin_deletion() {
+    assert(!is_being_deleted_);
+    is_being_deleted_ = true;
+  }
 
  private:
-  // What is asked about messages waits until those are there that were published before.
-  using MessageCall = std::variant<CountCall, GetCall, PurgeCall, DeleteCall>;
-  struct WaitingCall {
-    MessageCall call;
-    QueueCaller caller;
-    std::uint64_t behind = 0;  // so many publishes to the group
-    NodeNumber proxy{};        // The node that has forwarded the call, in a replicated queue.
-    // The uptime at which a basic.get stops waiting for expired messages to leave.
-    std::uint64_t patient_until = UINT64_MAX;
-  };
-
   bool admit(const ConsumerOptions& consumer) override;
   void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition position,
                const MessageFacts& facts, MessageRef message) override;
@@ -137,14 +136,9 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   bool has_room_for_dead_letter() override;
   std::uint64_t least_age(std::optional<ArrivalTimes::Span> arrival) override;
   bool needs_head() const;
-  void stop_resting();
   bool sets_letters_aside() const;
-  bool has_unsent_letters();
   std::uint64_t next_try_of_deaths();
   void measure(QueueGauges& gauges) override;
-  void measure_lanes(QueueGauges& gauges);
-  void measure_quorum(QueueGauges& gauges);
-  void measure_age(MessageLane& lane, QueueGauges& gauges) const;
 
   void tell_of_changes();
   void restore_annotations(std::vector<RecoveredLane>& lanes);
@@ -158,37 +152,11 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   bool is_unused() const;
   std::uint64_t expiry() const;
   void delete_if_forgotten();
-  QueueAnswer counts() const;
-  QueueAnswer answer(const CountCall&);
-  QueueAnswer answer(const GetCall& call);
-  QueueAnswer answer(const CancelCall& call);
-  QueueAnswer answer(const PurgeCall&);
-  QueueAnswer answer(const DeleteCall& call);
-  QueueAnswer answer(const PauseCall& call);
-  QueueAnswer answer(const RemoveCall& call);
-  QueueAnswer answer(const HoldCall&);
-  QueueAnswer answer(const LetGoCall& call);
-  QueueAnswer answer(const StatusCall&);
-  QueueAnswer answer(const TransferCall& call);
-  QueueAnswer answer(const FlushCall&) { return counts(); }
-  QueueAnswer answer(const StreamCall&) { return {.status = QueueStatus::kGone}; }
   void let_go();
-  void hold_core() { core_.hold(is_held_ || unstored_holds_ != 0); }
-  void log_earlier_removals(const RemoveCall& call);
-  static std::optional<MessageCall> message_call(const QueueCall& call);
-  bool must_wait(const WaitingCall& call);
-  bool is_removal(const MessageCall& call, const QueueAnswer& answer) const;
-  bool defers_removal(QueueCaller& caller, QueueAnswer& answer);
-
-  // One message in so many is watched until it is delivered.
-  static constexpr QueuePosition kWatchedOf = 64;
-  static constexpr QueuePosition kNone = UINT64_MAX;
-  void watch(QueuePosition position);
-  void watched_left();
 
   QueueCore core_;
   QueueLanes lanes_{*this, core_};
-  std::vector<WaitingCall> waiting_calls_;  // in their order
+  QueueCalls calls_{*this};
   bool rests_ = false;  // A lane has paged out its next message, because nobody needed it.
   std::unique_ptr<MessageRelay> relay_;            // null: its messages are for consumers
   std::unique_ptr<DuplicateFilter> duplicates_;    // null: it takes them
@@ -199,20 +167,14 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // Milliseconds of QueueHost::uptime().
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
   std::uint64_t last_used_ = 0;  // for its expiry
-  std::uint64_t held_until_ = 0;
-  std::uint64_t refuses_consumers_until_ = 0;
-  std::uint64_t last_hold_ = 0;       // number
-  bool is_held_ = false;              // By a HoldCall.
-  std::uint32_t unstored_holds_ = 0;  // See hold_until_stored().
+  DeliveryHolds holds_;
   Lifetime lifetime_;
-  QueuePosition watched_ = kNone;
-  std::chrono::steady_clock::time_point watched_since_{};
+  WaitSampler sampler_;
 };
 
 inline void MessageQueue::note_arrival(QueuePosition position) {
   core_.lanes().of(position).note_arrival(place_of(position), host_.ticks());
-  if (position % kWatchedOf == 0) [[unlikely]]
-    watch(position);
+  sampler_.arrived(position, core_, host_);
 }
 
 }  // namespace coney

@@ -30,6 +30,7 @@ Published MessageQueue::publish_some(std::span<MessageRef> messages, const Publi
                               : nullptr;
   if (storage) storage->will_append(messages.first(count), body);
   const QueuePosition first = core_.publish_batch(messages.first(count), storage != nullptr);
+  constexpr QueuePosition kWatchedOf = WaitSampler::kWatchedOf;
   for (auto at = first; at < first + count; at += kWatchedOf - at % kWatchedOf) note_arrival(at);
   changed();
   if (!storage || id.sequence == 0 || storage->durability() == Durability::kNone)
@@ -44,7 +45,7 @@ std::uint64_t MessageQueue::room_for_batch(const ConsumerOptions& consumer) {
 
 void MessageQueue::deliver_batch(const ConsumerKey& key, const ConsumerOptions& consumer,
                                  QueuePosition first, MessageBatch&& messages) {
-  if (watched_ - first < messages.size()) watched_left();
+  sampler_.delivered(first, messages.size(), host_);
   send({.consumer = key, .position = first, .messages = std::move(messages)}, consumer);
 }
 

@@ -5,6 +5,11 @@
 
 namespace coney {
 
+void MessageQueue::add_link_consumer(const ConsumerKey& key) {
+  if (!links_) links_ = std::make_unique<LinkConsumers>(*this);
+  links_->subscribed(key);
+}
+
 void MessageQueue::grant(const ConsumerKey& consumer, const LinkGrant& grant) {
   host_.check_thread();
   if (links_) links_->grant(consumer, grant);
@@ -41,16 +46,14 @@ void MessageQueue::settle_annotated(QueuePosition position, Settlement settlemen
 // Only the message itself would have to wait, but later messages must not overtake it.
 void MessageQueue::hold_until_stored() {
   QueueCaller stored{.then = lifetime_.guard([this](const QueueAnswer& /*answer*/) {
-    --unstored_holds_;
     set_time();
-    hold_core();
+    holds_.end_unstored(core_);
     changed();
-    serve_calls();
+    calls_.serve();
   })};
   QueueAnswer unused;
-  if (!defers_removal(stored, unused)) return;
-  ++unstored_holds_;
-  hold_core();
+  if (!calls_.defers_removal(stored, unused)) return;
+  holds_.begin_unstored(core_);
 }
 
 void MessageQueue::schedule(QueuePosition position, Return how, std::uint64_t delay) {

@@ -127,7 +127,7 @@ void MessageLeader::detach(const ProxyId& proxy) {
 // Requeues the node's messages and cancels its consumers. Its calls are dropped too, because the
 // proxy repeats them when it attaches again.
 void MessageLeader::give_back(NodeNumber node, Settlement how) {
-  queue_.drop_calls_from(node);
+  queue_.calls().drop_from(node);
   std::erase_if(browses_, [node](const Browse& each) { return each.proxy.node == node; });
   for (const ConsumerKey& key : queue_.core().consumers().keys()) {
     if (LeaderConsumers::node_of(key) == node && queue_.core().cancel(key)) queue_.used();
@@ -197,7 +197,7 @@ void MessageLeader::credit(const ProxyId& proxy, const CreditRequest& request) {
 
 void MessageLeader::subscribe(const ProxyId& proxy, SubscribeCall& call, QueueAnswer& answer) {
   consumers_.add(proxy.node, call);
-  answer = queue_.answer(call);
+  answer = queue_.calls().answer(call);
   if (answer.status != QueueStatus::kOk) consumers_.remove(call.key);
   horizon_.plan();
 }
@@ -236,7 +236,8 @@ void MessageLeader::call(const ProxyId& proxy, const CallRequest& request) {
   const auto then = [this, proxy, keeps, number = request.number](const QueueAnswer& answer) {
     answer_proxy(proxy, number, keeps, answer);
   };
-  if (const auto answer = queue_.call_from(proxy.node, call, QueueCaller{{}, then})) then(*answer);
+  if (const auto answer = queue_.calls().take(proxy.node, call, QueueCaller{{}, then}))
+    then(*answer);
 }
 
 void MessageLeader::answer_proxy(const ProxyId& proxy, Sequence number, bool keeps,

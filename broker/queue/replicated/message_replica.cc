@@ -160,7 +160,7 @@ void MessageReplica::tell_of_commits() {
   queue_.core().set_under_way(uncommitted_.count(), uncommitted_.bytes());
   queue_.changed();
   send_answers();
-  queue_.serve_calls();
+  queue_.calls().serve();
 }
 
 void MessageReplica::send_answers() {
