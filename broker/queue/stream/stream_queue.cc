@@ -2,16 +2,10 @@
 
 #include <algorithm>
 
+#include "broker/queue/stream/stream_browser.h"
 #include "persistence/segments/segment_directory.h"
 
 namespace coney {
-namespace {
-
-constexpr std::size_t kSmallestChunkBytes = 16 * 1024;  // each costs some memory
-// How often the age of a stream is looked at, in milliseconds.
-constexpr std::uint64_t kShortestWait = 1000, kLongestWait = 60'000;
-
-}  // namespace
 
 StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& pages, QueueId id,
                          std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
@@ -25,30 +19,15 @@ StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& page
                                                host.config().durability_of(this->record().vhost),
                                                replica_.get());
   }
-  set_limits(*settings);
-  arm_timer();
-}
-
-void StreamQueue::set_limits(const QueueSettings& settings) {
-  auto unsigned_of = [](const std::optional<std::int64_t>& value) {
-    return value ? std::optional(static_cast<std::uint64_t>(*value)) : std::nullopt;
-  };
-  limits_.most_bytes = unsigned_of(settings.max_length_bytes);
-  if (limits_.max_age != unsigned_of(settings.max_age)) aged_end_ = 0;
-  limits_.max_age = unsigned_of(settings.max_age);
-  limits_.chunk_bytes = kStreamChunkBytes;
-  if (settings.max_segment_bytes) {
-    limits_.chunk_bytes = std::clamp(static_cast<std::size_t>(*settings.max_segment_bytes),
-                                     kSmallestChunkBytes, kStreamChunkBytes);
-  }
-  if (storage_) storage_->set_chunk_bytes(limits_.chunk_bytes);
+  trimmer_.set_limits(*settings);
+  trimmer_.arm_timer();
 }
 
 void StreamQueue::change_settings(QueueSettingsPtr settings) {
-  set_limits(*settings);
+  trimmer_.set_limits(*settings);
   if (!serves()) return;
-  trim();
-  arm_timer();
+  trimmer_.trim();
+  trimmer_.arm_timer();
 }
 
 // ---- messages ----
@@ -58,7 +37,7 @@ PublishOutcome StreamQueue::publish(MessageRef message, const PublishId& id, Bod
   host_.check_thread();
   touched();
   if (const auto run = StreamRun::of(*message)) [[unlikely]]
-    return publish_run(message, *run, id);
+    return publisher_.publish(message, *run, id);
   core_.append(std::move(message), host_.wall_time());
   if (!storage_) {
     core_.commit(core_.end());
@@ -86,63 +65,16 @@ void StreamQueue::transaction_ended(TxId id) {
 void StreamQueue::commit() {
   touched();
   core_.commit(storage_ ? storage_->committed() : core_.end());
-  confirm_runs(core_.committed());
+  publisher_.confirm_until(core_.committed());
   if (!storage_) return;
-  if (core_.tail_is_full(limits_.chunk_bytes)) storage_->seal_full();
-  trim();
-}
-
-// ---- retention ----
-
-void StreamQueue::trim() {
-  touched();
-  if (!storage_ || !has_retention()) return;
-  // What goes has not gone with somebody's transaction.
-  if (journal_.open_transaction() != TxId{}) return;
-  const bool follows = replica_ && !replica_->leads();
-  const auto dropped =
-      core_.trim(limits_, host_.wall_time(),
-                 follows ? replica_->leaders_first_offset() : core_.end(), aged_end_);
-  if (replica_ && !dropped.empty()) log_retention();
-  for (const StreamCore::Dropped& each : dropped) storage_->dropped(each);
-  for (const StreamCore::Dropped& each : dropped) core_.page_lost(each.number);
-}
-
-// Ages are also measured by the monotonic clock. Otherwise messages would stay too long if this
-// node's clock is behind, or if the leader's clock was ahead when they arrived.
-void StreamQueue::note_age() {
-  if (!limits_.max_age) return;
-  const std::uint64_t now = host_.uptime();
-  while (!age_marks_.empty() && now - age_marks_.front().uptime > *limits_.max_age) {
-    aged_end_ = age_marks_.front().end;
-    age_marks_.erase(age_marks_.begin());
-  }
-  if (age_marks_.empty() || now - age_marks_.back().uptime >= *limits_.max_age / 16)
-    age_marks_.push_back({now, core_.committed()});
-}
-
-void StreamQueue::forget_ages() {
-  age_marks_.clear();
-  aged_end_ = 0;
-}
-
-void StreamQueue::arm_timer() {
-  if (!limits_.max_age || !storage_) return;
-  const std::uint64_t at =
-      host_.uptime() + std::clamp(*limits_.max_age / 10, kShortestWait, kLongestWait);
-  if (at >= wakes_at_) return;
-  wakes_at_ = at;
-  host_.wake_queue_at_uptime(id(), at);
+  if (core_.tail_is_full(trimmer_.chunk_bytes())) storage_->seal_full();
+  trimmer_.trim();
 }
 
 void StreamQueue::on_time() {
   if (replica_) replica_->on_time();
-  end_reads_until(host_.uptime());
-  if (host_.uptime() < wakes_at_) return;
-  wakes_at_ = UINT64_MAX;
-  note_age();
-  if (serves()) trim();
-  arm_timer();
+  reads_.end_until(host_.uptime());
+  trimmer_.on_time();
 }
 
 // ---- consumers ----
@@ -176,7 +108,7 @@ bool StreamQueue::admit(const ConsumerOptions& consumer) {
 
 void StreamQueue::deliver(const ConsumerKey& key, const ConsumerOptions& consumer,
                           QueuePosition offset, const MessageRef& message) {
-  if (replica_) return deliver_to_proxy(key, consumer, offset, message);
+  if (replica_) return leader_.deliver(key, consumer, offset, message);
   DeliverMail mail;
   mail.consumer = key;
   mail.position = offset;
@@ -207,6 +139,10 @@ std::optional<QueueAnswer> StreamQueue::call(const QueueCall& call, QueueCaller&
     }
   };
   return std::visit(take, call);
+}
+
+void StreamQueue::browse(const BrowseCall& call, BrowseThen then) {
+  browse_unpacked(*this, runs_, call, std::move(then));
 }
 
 QueueAnswer StreamQueue::counts() const {
@@ -267,8 +203,8 @@ void StreamQueue::measure(QueueGauges& gauges) {
 
 void StreamQueue::retire() {
   if (!replica_) cancel(core_.consumers());
-  end_reads_until(UINT64_MAX);
-  confirm_runs(UINT64_MAX);
+  reads_.end_until(UINT64_MAX);
+  publisher_.confirm_until(UINT64_MAX);
   if (storage_) storage_->deleted();
 }
 
@@ -283,7 +219,7 @@ void StreamQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<Group
   for (RecoveredLane& lane : lanes) {
     // Under 0.2.0, retention may have deleted any chunk that is missing. The other nodes may still
     // run that version, and would not answer a repair.
-    if (has_retention() && group && !group->has_retention_records) {
+    if (trimmer_.has_retention() && group && !group->has_retention_records) {
       std::erase_if(lane.queue.chunks,
                     [](const RecoveredChunk& chunk) { return is_placeholder(chunk.place); });
     }
@@ -294,7 +230,7 @@ void StreamQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<Group
   } else {
     begin_to_serve();
   }
-  trim();
+  trimmer_.trim();
 }
 
 void StreamQueue::chunk_written(QueueLevel, ChunkNumber number, StorageResult<ChunkRef> place) {
@@ -305,7 +241,7 @@ void StreamQueue::chunk_read(QueueLevel, ChunkNumber number,
                              StorageResult<std::shared_ptr<const Chunk>> chunk) {
   const auto take = [this, number](auto read) {
     storage_->read(number, std::move(read));
-    if (has_retention()) trim();
+    if (trimmer_.has_retention()) trimmer_.trim();
   };
   chunk ? take(std::move(chunk)) : storage_->repair(number, chunk.error(), take);
 }

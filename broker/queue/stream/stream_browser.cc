@@ -1,10 +1,12 @@
+#include "broker/queue/stream/stream_browser.h"
+
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+#include <vector>
 
 #include "broker/queue/stream/stream_queue.h"
-
-// Looking at the messages of a stream: its chunks, then what still grows. Nobody ever has one, so
-// all are ready. Other replicas are given runs as they are stored, and everybody else the messages
-// in them.
 
 namespace coney {
 namespace {
@@ -77,24 +79,16 @@ BrowseSlice without_runs(BrowseSlice slice, const BrowseCall& call, const RunPag
   return slice;
 }
 
-}  // namespace
-
-void StreamQueue::browse(const BrowseCall& call, BrowseThen then) {
-  browse_stored(call, [call, runs = runs_, then = std::move(then)](BrowseSlice slice) {
-    then(without_runs(std::move(slice), call, runs));
-  });
-}
-
-void StreamQueue::browse_tail(const BrowseCall& call, QueuePosition from,
-                              BrowseSlice& slice) const {
-  const std::vector<StreamMessage>& messages = core_.tail().messages;
-  const std::uint64_t now = host_.wall_time();
-  std::size_t at = core_.tail().find(from);
+void browse_tail(StreamQueue& stream, const BrowseCall& call, QueuePosition from,
+                 BrowseSlice& slice) {
+  const std::vector<StreamMessage>& messages = stream.core().tail().messages;
+  const std::uint64_t now = stream.host().wall_time();
+  std::size_t at = stream.core().tail().find(from);
   if (call.backward && at != messages.size() && messages[at].first() < from) ++at;
   std::uint64_t bytes = 0;
   while (call.backward ? at != 0 : at != messages.size()) {
     const StreamMessage& each = messages[call.backward ? --at : at++];
-    if (each.offset >= core_.committed()) {
+    if (each.offset >= stream.core().committed()) {
       if (call.backward) continue;
       return;
     }
@@ -111,21 +105,23 @@ void StreamQueue::browse_tail(const BrowseCall& call, QueuePosition from,
   }
 }
 
-// A run is given whole if the call wants any of its offsets.
-void StreamQueue::browse_stored(const BrowseCall& call, const BrowseThen& then) {
+}  // namespace
+
+void browse_stored(StreamQueue& stream, const BrowseCall& call, const BrowseThen& then) {
   BrowseSlice slice;
   if (!call.ready) return then(std::move(slice));
   QueuePosition from = call.from ? call.from->position : 0;
-  if (call.backward) from = std::min(call.from ? from : UINT64_MAX, core_.committed());
-  if (call.backward) browse_tail(call, from, slice);
+  if (call.backward) from = std::min(call.from ? from : UINT64_MAX, stream.core().committed());
+  if (call.backward) browse_tail(stream, call, from, slice);
   const bool tail_has_more = slice.next.has_value();
-  const auto chunk = call.backward ? core_.chunk_before(from) : core_.chunk_at_or_behind(from);
+  const auto chunk =
+      call.backward ? stream.core().chunk_before(from) : stream.core().chunk_at_or_behind(from);
   if (call.backward && (tail_has_more || !slice.messages.empty())) {
-    if (!tail_has_more && chunk) slice.next = MessagePlace{0, core_.tail().first()};
+    if (!tail_has_more && chunk) slice.next = MessagePlace{0, stream.core().tail().first()};
     return then(std::move(slice));
   }
-  if (!chunk || !storage_) {
-    if (!call.backward) browse_tail(call, from, slice);
+  if (!chunk || !stream.storage()) {
+    if (!call.backward) browse_tail(stream, call, from, slice);
     return then(std::move(slice));
   }
   const auto [first, last] = chunk->positions;
@@ -133,10 +129,17 @@ void StreamQueue::browse_stored(const BrowseCall& call, const BrowseThen& then) 
   slice.failed = slice.is_damaged = chunk->lost;
   slice.in_chunk = last - first + 1;
   if (chunk->lost) return then(std::move(slice));
-  BrowsedChunk browsed{.view = storage_->view(chunk->number), .stream = true};
+  BrowsedChunk browsed{.view = stream.storage()->view(chunk->number), .stream = true};
   browsed.view.positions = call.backward ? PositionRange{first, std::min(last, from - 1)}
                                          : PositionRange{std::max(first, from), last};
-  add_chunk(std::move(slice), std::move(browsed), then);
+  stream.add_chunk(std::move(slice), std::move(browsed), then);
+}
+
+void browse_unpacked(StreamQueue& stream, const RunPages& runs, const BrowseCall& call,
+                     BrowseThen then) {
+  browse_stored(stream, call, [call, runs, then = std::move(then)](BrowseSlice slice) {
+    then(without_runs(std::move(slice), call, runs));
+  });
 }
 
 }  // namespace coney
