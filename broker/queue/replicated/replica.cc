@@ -5,29 +5,13 @@
 #include <utility>
 
 #include "broker/base/log/log.h"
-#include "broker/model/message/stored_message.h"
 
 namespace coney {
 namespace {
 
-constexpr Milliseconds kLookAfterMembers = 1000;
-constexpr Milliseconds kNextStep = 50;
-constexpr Milliseconds kAskAgain = 3000, kAskAgainWithoutDisk = 10'000;
 constexpr Milliseconds kAwaitOthers = 4000;
-constexpr std::size_t kUnloggedParts = 4;
-// Bytes of entries that even a full disk takes, so that acks and purges can free it.
-constexpr std::size_t kAlwaysStored = 4096;
 // Thousands of groups have timers several times a second, so the times are rounded to coincide.
 constexpr Milliseconds kTimerStep = 100, kQuiescentTimerStep = 1000;
-
-bool adds_messages(const RaftEntry& entry) {
-  if (entry.kind != RaftEntry::Kind::kOperations) return false;
-  OperationReader reader(*entry.payload);
-  while (const QueueOperation* operation = reader.next()) {
-    if (std::holds_alternative<PublishOperation>(*operation)) return true;
-  }
-  return false;
-}
 
 }  // namespace
 
@@ -169,53 +153,26 @@ void Replica::log_change_of_lead() {
 
 void Replica::flush_raft_output() {
   RaftOutput output = raft_->take_output();
-  for (const GroupRecord& record : output.records) {
-    const auto* entry = std::get_if<EntryRecord>(&record);
-    if (entry) entry_epochs_.note(entry->index, journal_.epoch(), applied());
-    write(record);
-  }
-  records_ += output.records.size();
-  if (!output.records.empty()) turns_.back().records = records_;
+  log_.write_output(output, applied());
   for (RaftMessage& message : output.messages) {
     const NodeNumber to = node_of(message.to);
     place_.links->send(to, stored_id_, std::move(message));
   }
-  if (!output.install) return;
-  const Payload state = raft_->state_to_install();
-  encoding::Cursor bytes(state ? std::string_view(*state) : std::string_view("\0", 1));
-  PublishSessions::read(bytes);
-  copied_.begin_copy(bytes.bytes(bytes.left()));
-  copy_lacks_disk_ = false;
-  copy_ = CopyRequest{host_.uptime(), copied_.lacks_from({}), raft_->state_index(), true};
-  ask_for_copy();
-}
-
-void Replica::write(const GroupRecord& record) {
-  journal_.log().group(stored_id_, record);
-  if (!turns_.empty() && turns_.back().number == journal_.turn()) return;
-  turns_.push_back({journal_.turn(), records_});
-  journal_.tell_when(Durability::kFsync, id_);
+  if (output.install) copy_receiver_.begin(*raft_);
 }
 
 void Replica::logged(bool durable) {
-  assert(!turns_.empty());
-  const Turn turn = turns_.front();
-  turns_.pop_front();
-  if (turn.number < checkpoint_turn_ || has_stopped()) return;
-  failed_ = failed_ || !durable;
-  if (failed_) {
-    checkpoint_epoch_ = {};  // The checkpoint may be lost too, which leaves only the old log files.
-    return journal_.retry_soon();
-  }
-  raft_->logged(turn.records, host_.uptime());
-  if (copy_ && ask_again_at_ <= host_.uptime() + 1) ask_for_copy();
+  if (has_stopped()) return log_.skip_answer();
+  const std::optional<std::uint64_t> records = log_.take_answer(durable);
+  if (!records) return;
+  raft_->logged(*records, host_.uptime());
+  if (copy_receiver_.is_active() && copy_receiver_.next_time() <= host_.uptime() + 1)
+    copy_receiver_.ask(*raft_);
   host_.end_turn_later(id_);
 }
 
 void Replica::retry() {
-  if (!std::exchange(failed_, false)) return;
-  checkpoint_turn_ = journal_.turn();
-  checkpoint();
+  if (log_.begin_retry()) checkpoint();
 }
 
 void Replica::checkpoint() {
@@ -223,22 +180,22 @@ void Replica::checkpoint() {
   needs_checkpoint_ = false;
   raft_->checkpoint(host_.uptime());
   flush_raft_output();
-  checkpoint_epoch_ = journal_.epoch();
+  log_.note_checkpoint();
 }
 
 // The group's records about messages in chunks are deleted with the log's old files.
 void Replica::moved_out(LogEpoch up_to, bool whole) {
-  if (whole || checkpoint_epoch_ <= up_to) checkpoint();
+  if (whole || log_.checkpoint_epoch() <= up_to) checkpoint();
 }
 
 // ---- time ----
 
 void Replica::arm_timer() {
-  Milliseconds next = std::min(raft_->next_tick(), resume_copies_at_);
+  Milliseconds next = std::min(raft_->next_tick(), copy_sender_.next_time());
   if (repairs_.next_time() < next && may_end_repairs()) next = repairs_.next_time();
   if (leads() && !raft_->is_quiescent())
-    next = std::min({next, members_at_, next_turn() != 0 ? next_turn() : UINT64_MAX});
-  if (copy_) next = std::min(next, ask_again_at_);
+    next = std::min({next, members_.next_time(), next_turn() != 0 ? next_turn() : UINT64_MAX});
+  next = std::min(next, copy_receiver_.next_time());
   const Milliseconds step = raft_->is_quiescent() ? kQuiescentTimerStep : kTimerStep;
   if (!raft_->hurries()) next = (next + step - 1) / step * step;
   next = std::min(next, decided().due_at());
@@ -260,80 +217,19 @@ void Replica::on_time() {
     log::debug(log::Category::kQueue, "queue '{}' in vhost '{}' is quiescent", queue_.record().name,
                queue_.record().vhost);
   }
-  if (leads() && now >= members_at_) look_after_members();
-  if (copy_ && now >= ask_again_at_) ask_for_copy();
+  if (leads() && now >= members_.next_time()) members_.look_after(*raft_, copied_);
+  if (now >= copy_receiver_.next_time()) copy_receiver_.ask(*raft_);
   if (now >= repairs_.next_time() && may_end_repairs()) repairs_.on_time(other_nodes(), now);
-  if (now >= resume_copies_at_) resume_copies();
+  if (now >= copy_sender_.next_time()) resume_copies();
   host_.end_turn_later(id_);
 }
 
-// A node that has lost its disk has a new member id, and a node that was removed has none.
-void Replica::look_after_members() {
-  assert(leads());
-  const Milliseconds now = host_.uptime();
-  members_at_ = now + kLookAfterMembers;
-  if (relieve_stopping_node(now) || hand_over_if_drained()) return;
-  std::vector<MemberId> wanted;
-  for (const MemberId node : place_.nodes) {
-    const MemberId member = place_.links->member_of(node_of(node));
-    if (member != MemberId{}) wanted.push_back(member);
-  }
-  if (wanted.empty()) return;
-  const auto is_other_voter = [this](MemberId id) {
-    return id != self() && std::ranges::count(raft_->members(), Member{id, true}) != 0;
-  };
-  if (std::ranges::all_of(wanted, is_other_voter)) {  // Only the handover is left to do.
-    prepare_handover();
-    propose_pending(*raft_, now);
-  }
-  if (!copied_.prepare_for_replicas() ||
-      raft_->change_members(wanted, now, absent_members()) != RaftGroup::Step::kDone) {
-    members_at_ = now + kNextStep;
-    use();
-    return;
-  }
-  for (const NodeNumber node : std::exchange(dropped_, {})) {
-    place_.links->send(node, stored_id_, DroppedNotice{});
-  }
-}
-
-std::vector<MemberId> Replica::absent_members() const {
-  std::vector<MemberId> absent;
-  for (const Member& member : raft_->members()) {
-    if (!place_.links->nodes().contains(node_of(member.id))) absent.push_back(member.id);
-  }
-  return absent;
-}
-
-// The replica that stays becomes the leader, and then the only voter. Returns false if that replica
-// has no vote yet, or if a node that has left still has one. The usual changes of members see to
-// both.
-bool Replica::relieve_stopping_node(Milliseconds now) {
-  const NodeNumber stopping = place_.links->stopping_node();
-  if (stopping == NodeNumber{} || std::ranges::count_if(raft_->members(), &Member::votes) > 2)
-    return false;
-  const MemberId other = raft_->other_voter();
-  if (other == MemberId{}) return stopping != node_of(self());
-  if (stopping == node_of(self())) {
-    hand_over(node_of(other));
-  } else if (node_of(other) == stopping) {
-    raft_->demote(other, now);
-  }
-  members_at_ = now + kNextStep;
-  use();
-  return true;
-}
+// ---- members ----
 
 bool Replica::awaits_promotion_of(NodeNumber node) const {
   return std::ranges::any_of(raft_->members(), [node](const Member& member) {
     return !member.votes && node_of(member.id) == node;
   });
-}
-
-void Replica::review_members() {
-  members_at_ = 0;
-  use();
-  host_.end_turn_later(id_);
 }
 
 NodeNumber Replica::behind() const {
@@ -346,50 +242,13 @@ NodeNumber Replica::behind() const {
   return {};
 }
 
-// In maintenance, transfers the leadership to the most current replica. Returns false if this
-// replica keeps the lead for now; the next look_after_members() tries again.
-bool Replica::hand_over_if_drained() {
-  if (!place_.links->is_drained(node_of(self()))) return false;
-  NodeNumber best{};
-  RaftIndex has = 0;
-  for (const Member& member : raft_->members()) {
-    const NodeNumber node = node_of(member.id);
-    const bool can_lead = census_.is_current_voter(member.id) &&
-                          place_.links->nodes().contains(node) && !place_.links->is_drained(node) &&
-                          raft_->match(member.id) >= has;
-    if (!can_lead) continue;
-    best = node;
-    has = raft_->match(member.id);
-  }
-  return best != NodeNumber{} && hand_over(best);
-}
-
-void Replica::set_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count) {
-  place_.bootstrap_count = std::min(place_.bootstrap_count, bootstrap_count);
-  if (nodes == place_.nodes) return;
-  for (const MemberId before : place_.nodes) dropped_.insert(node_of(before));
-  place_.nodes = std::move(nodes);
-  std::erase_if(dropped_, [this](NodeNumber node) { return is_wanted(node); });
-  review_members();
-}
-
-bool Replica::is_wanted(NodeNumber node) const {
-  return std::ranges::any_of(place_.nodes, [node](MemberId id) { return node_of(id) == node; });
-}
-
-void Replica::drop_if_unwanted(NodeNumber node) {
-  if (!leads() || is_wanted(node)) return;
-  dropped_.insert(node);
-  use();
-}
-
 // Without this record, a restart would find a replica that appears to have all messages.
 std::size_t Replica::resign() {
   kept_.give_up();
   uncommitted_.give_up();
-  write(
+  log_.write(
       EntryRecord{kBlankPromise.index, 0, {kBlankPromise.term, RaftEntry::Kind::kCopied, nullptr}});
-  return turns_.size();
+  return log_.unanswered();
 }
 
 GroupStatus Replica::status() const {
@@ -401,6 +260,11 @@ GroupStatus Replica::status() const {
     status.replicas.push_back({node, member.id == self(), votes, raft_->match(member.id)});
   }
   return status;
+}
+
+void Replica::propose_before_handover(Milliseconds now) {
+  prepare_handover();
+  propose_pending(*raft_, now);
 }
 
 bool Replica::hand_over(NodeNumber to) {
@@ -423,13 +287,15 @@ bool Replica::hand_over(NodeNumber to) {
 void Replica::begin_anew_if_lost(Milliseconds now) {
   const bool was_only_here = place_.is_only_here(place_.nodes) && place_.nodes.front() != self();
   if (!was_only_here || !raft_->members().empty() || raft_->leader_heard_at(now) != 0) return;
-  if (now < begun_at_ + kAwaitOthers || knows_other_copy_ || copy_ || !turns_.empty()) return;
+  if (now < begun_at_ + kAwaitOthers || knows_other_copy_ || copy_receiver_.is_active() ||
+      log_.unanswered() != 0)
+    return;
   log::warning(log::Category::kQueue,
                "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and starts "
                "again without messages",
                queue_.record().name, queue_.record().vhost);
   majority_lost_at_ = host_.wall_time();
-  records_ = 0;
+  log_.restart_count();
   begin(start_after_lost_disk(place_));
 }
 
@@ -440,7 +306,8 @@ bool Replica::lacks_leader() const {
 }
 
 std::optional<ReplicaReport> Replica::report() const {
-  return turns_.empty() && !failed_ && !has_stopped() ? raft_->report() : std::nullopt;
+  return log_.unanswered() == 0 && !log_.has_failed() && !has_stopped() ? raft_->report()
+                                                                        : std::nullopt;
 }
 
 void Replica::take_over(const Takeover& takeover) {
@@ -460,86 +327,33 @@ void Replica::take_over(const Takeover& takeover) {
     raft_->continue_alone(takeover.term, host_.uptime());
     return host_.end_turn_later(id_);
   }
-  copy_.reset();
-  records_ = 0;
+  copy_receiver_.cancel();
+  log_.restart_count();
   begin(start_without_log(place_, takeover.term, std::max(own->last, applied()) + 1));
 }
 
 // ---- messages that cannot be decoded ----
 
-void Replica::log_undecodable(QueuePosition position, std::string_view stored,
-                              std::string_view outcome) {
-  const std::string cause =
-      StoredMessage::is_of_later_version(stored)
-          ? fmt::format("its format {} is that of a newer version, so upgrade this node",
-                        static_cast<unsigned>(static_cast<unsigned char>(stored.front())))
-          : "it is malformed";
-  log::error(log::Category::kQueue,
-             "queue '{}' in vhost '{}': this replica cannot decode the message at position {} of "
-             "level {}: {}; {}",
-             queue_.record().name, queue_.record().vhost, place_of(position),
-             static_cast<unsigned>(level_of(position)), cause, outcome);
-}
-
 void Replica::stop_at(QueuePosition position, std::string_view stored) {
   if (has_stopped()) return;
   stop_applying();
-  log_undecodable(position, stored,
+  log_undecodable(queue_.record(), position, stored,
                   "the replica has stopped and keeps its messages, and the node deletes no log "
                   "files until it is upgraded or the replica is removed");
   host_.queue_changed(id_);
   host_.end_turn_later(id_);
 }
 
-// Only a newer program sends messages of an unknown format, so those of other nodes need no check.
-bool Replica::is_newer(NodeNumber node) const {
-  return place_.links->versions().has(node, link_version::kCurrent + 1);
-}
-
-// A message that never enters the log need not stop the replica, which only stays behind.
-bool Replica::refuses_messages(std::string_view operations) {
-  OperationReader reader(operations);
-  while (const QueueOperation* operation = reader.next()) {
-    const auto* publish = std::get_if<PublishOperation>(operation);
-    if (!publish || !StoredMessage::is_of_later_version(publish->stored())) continue;
-    if (std::exchange(refused_, publish->position) != publish->position)
-      log_undecodable(publish->position, publish->stored(), "the replica stays behind");
-    return true;
-  }
-  return false;
-}
-
 // ---- other nodes ----
 
 void Replica::spare_disk(bool is_on) {
-  if (!std::exchange(spares_disk_, is_on) || is_on) return;
-  stays_behind_until_ = 0;
+  if (!intake_.spare_disk(is_on)) return;
   alarms_changed();
   host_.end_turn_later(id_);
 }
 
-// A follower ignores entries that its disk has no room for, or that it could not apply. For a while
-// it also ignores the entries after the gap, because a rejection would make the leader send all of
-// them again at once.
-bool Replica::stays_behind(const RaftMessage& message) {
-  if (message.kind != kEngineAppend || raft_->needs_snapshot()) return false;
-  if (message.index > raft_->last()) return host_.uptime() < stays_behind_until_;
-  std::size_t bytes = 0;
-  for (const RaftEntry& entry : message.list) bytes += entry.payload->size();
-  const auto is_refused = [this](const RaftEntry& entry) {
-    return entry.kind == RaftEntry::Kind::kOperations && refuses_messages(*entry.payload);
-  };
-  const bool is_too_new = bytes != 0 && is_newer(node_of(message.from)) &&
-                          std::ranges::any_of(message.list, is_refused);
-  const bool declines = spares_disk_ && std::ranges::any_of(message.list, adds_messages);
-  if (!is_too_new && !declines && (bytes <= kAlwaysStored || journal_.admits_to_entry(bytes)))
-    return false;
-  stays_behind_until_ = host_.uptime() + kAskAgain;
-  return true;
-}
-
 bool Replica::receive(RaftMessage message) {
-  if (has_stopped() || stays_behind(message)) return true;
+  if (has_stopped() || intake_.stays_behind(message, *raft_)) return true;
   // The sender may have been unreachable when it was removed from the group.
   const auto is_sender = [&message](const Member& member) { return member.id == message.from; };
   const bool is_member = std::ranges::any_of(raft_->members(), is_sender);
@@ -561,7 +375,7 @@ bool Replica::receive(RaftMessage message) {
 void Replica::node_linked(NodeNumber node) {
   connected(node);
   forget_promises_if_linked();
-  answered_copies_.erase(node);
+  copy_sender_.node_linked(node);
   for (const Member& member : raft_->members()) {
     if (node_of(member.id) != node) continue;
     raft_->send_again_to(member.id);
@@ -581,90 +395,32 @@ void Replica::forget_promises_if_linked() {
 
 void Replica::node_lost(NodeNumber node) {
   disconnected(node);
-  open_copies_.erase(node);
+  copy_sender_.node_lost(node);
   for (const Member& member : raft_->members()) {
     if (node_of(member.id) == node) raft_->lost(member.id, host_.uptime());
   }
   host_.end_turn_later(id_);
 }
 
-// A link loses nothing while it is up, so a part that was sent is only slow to arrive.
 void Replica::receive(NodeNumber from, const CopyRequest& request) {
   if (has_stopped() || !raft_->leads() || raft_->applied() < request.state) return;
-  const auto is_answered = [this, from, request] {
-    const auto answered = answered_copies_.find(from);
-    return answered != answered_copies_.end() && answered->second == request;
-  };
-  if (is_answered()) return;
-  open_copies_[from] = request;
-  const std::shared_ptr<void> room = place_.links->memory().reserve_copy_part(from);
-  if (!room) {
-    resume_copies_at_ = std::min(resume_copies_at_, host_.uptime() + kNextStep);
-    return;
-  }
-  copied_.read_copy(request, [=, this](CopyPart part) {
-    if (is_answered()) return;
-    answered_copies_[from] = request;
-    open_copies_.erase(from);
-    using Owners = std::pair<Payload, std::shared_ptr<void>>;
-    if (part.messages)
-      part.messages = {std::make_shared<Owners>(part.messages, room), *part.messages};
-    place_.links->send(from, stored_id_, part);
-  });
+  copy_sender_.answer(from, request);
 }
 
 void Replica::resume_copies() {
-  resume_copies_at_ = UINT64_MAX;
-  for (const auto& [from, request] : std::exchange(open_copies_, {})) receive(from, request);
-}
-
-// Requests parts no faster than the disk writes them, or the whole queue would pile up in memory.
-void Replica::ask_for_copy() {
-  assert(copy_ && !raft_->leads());
-  // A newer snapshot lets this replica delete the messages that have left the queue meanwhile.
-  if (std::exchange(copy_lacks_disk_, false)) {
-    copy_.reset();
-    return raft_->abandon_install();
-  }
-  const bool is_disk_slow = journal_.congested() && !place_.links->has_disk_alarm(node_of(self()));
-  if (is_disk_slow || turns_.size() > kUnloggedParts) {
-    ask_again_at_ = host_.uptime() + 1;
-    return;
-  }
-  ask_again_at_ = host_.uptime() + kAskAgain;
-  const NodeNumber leader = node_of(raft_->leader());
-  if (leader != NodeNumber{}) place_.links->send(leader, stored_id_, *copy_);
+  for (const auto& [from, request] : copy_sender_.take_open()) receive(from, request);
 }
 
 void Replica::alarms_changed() {
-  if (copy_ && copy_lacks_disk_ && !has_stopped()) ask_for_copy();
+  if (copy_receiver_.has_declined() && !has_stopped()) copy_receiver_.ask(*raft_);
 }
 
 void Replica::receive(NodeNumber from, const CopyPart& part) {
-  if (has_stopped() || !copy_ || part.copy != copy_->copy) return;
-  const bool is_small_rest = !spares_disk_ && part.is_last && part.messages->size() < kLargeMessage;
-  copy_lacks_disk_ = !is_small_rest && (place_.links->has_disk_alarm(node_of(self())) ||
-                                        !journal_.admits_to_entry(part.messages->size()));
-  // The remedy is the same as for a full disk: a later snapshot may do without the message.
-  if (is_newer(from) && refuses_messages(*part.messages)) copy_lacks_disk_ = true;
-  if (copy_lacks_disk_) {
-    ask_again_at_ = host_.uptime() + kAskAgainWithoutDisk;
-    return;
-  }
-  if (part.messages) {
-    write(copied(part.messages));
-    copied_.copy(part.messages);
-    if (has_stopped()) return;
-    queue_.compact();  // No memory alarm stops a copy.
-  }
-  if (part.is_last) {
-    copy_.reset();
-    copied_.end_copy();
-    raft_->installed();
-  } else {
-    copy_ = CopyRequest{part.copy + 1, copied_.lacks_from(part.next), copy_->state, true};
-    ask_for_copy();
-  }
+  if (has_stopped() || !copy_receiver_.expects(part)) return;
+  if (intake_.declines_part(from, part)) return copy_receiver_.decline();
+  copy_receiver_.store(part);
+  if (has_stopped()) return;
+  copy_receiver_.advance(part, *raft_);
   host_.end_turn_later(id_);
 }
 
@@ -685,7 +441,7 @@ std::set<NodeNumber> Replica::other_nodes() const {
 // were settled. If the repair timed out then, the replica would report them as lost. But a leader
 // may be unable to commit anything before a copy is complete, and the copy waits for the repair.
 bool Replica::may_end_repairs() const {
-  if (raft_->leads()) return raft_->is_established_leader() || !open_copies_.empty();
+  if (raft_->leads()) return raft_->is_established_leader() || copy_sender_.has_open();
   return raft_->leader() != MemberId{} && !raft_->needs_snapshot() &&
          raft_->has_applied_current_term();
 }
@@ -720,7 +476,7 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
                  "{}: no replica has the rest of a chunk, so messages may be lost: {}", name,
                  error.message);
     }
-    if (!open_copies_.empty()) resume_copies_at_ = host_.uptime() + kNextStep;
+    copy_sender_.resume_soon();
     host_.end_turn_later(id_);
     then(std::move(outcome.chunk));
   };

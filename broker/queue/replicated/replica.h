@@ -4,49 +4,32 @@
 // queue's shard.
 
 #include <cstdint>
-#include <deque>
-#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "broker/queue/interfaces/disk_tenant.h"
 #include "broker/queue/interfaces/lifetime.h"
 #include "broker/queue/interfaces/queue.h"
 #include "broker/queue/replicated/chunk_repairs.h"
-#include "broker/queue/replicated/entry_epochs.h"
+#include "broker/queue/replicated/copied_queue.h"
+#include "broker/queue/replicated/copy_receiver.h"
+#include "broker/queue/replicated/copy_sender.h"
+#include "broker/queue/replicated/follower_intake.h"
 #include "broker/queue/replicated/group_links.h"
+#include "broker/queue/replicated/member_keeper.h"
 #include "broker/queue/replicated/replica_census.h"
+#include "broker/queue/replicated/replica_log.h"
 #include "broker/queue/replicated/replica_start.h"
 #include "broker/queue/replicated/takeover.h"
 #include "broker/replication/proxied_group.h"
 #include "persistence/definitions/records.h"
 
 namespace coney {
-
-// A queue whose messages can be copied to another replica.
-class CopiedQueue {
- public:
-  virtual ~CopiedQueue() = default;
-
-  // Whether the queue is ready to be copied to other nodes. Is called until it returns true.
-  virtual bool prepare_for_replicas() { return true; }
-  virtual MessageRemoval removal() const { return MessageRemoval::kByEntries; }
-  // Keeps the local messages that are live in the snapshot; the missing messages arrive in parts.
-  // An empty snapshot discards all messages.
-  virtual void begin_copy(std::string_view snapshot) = 0;
-  // After begin_copy(): the first missing position from `next` on, or in the whole queue.
-  virtual QueuePosition lacks_from(std::optional<QueuePosition> next) = 0;
-  virtual void copy(const Payload& messages) = 0;
-  virtual void end_copy() = 0;
-  // On the leader: calls `then` when the messages have been read, and never if the read fails.
-  using CopyThen = std::function<void(CopyPart)>;
-  virtual void read_copy(const CopyRequest& request, CopyThen then) = 0;
-  // On any replica: reads a slice of all committed messages, without repairing any.
-  virtual void read_slice(const BrowseCall& call, BrowseThen then) = 0;
-};
 
 class Replica final : public ProxiedGroup, public DiskTenant {
  public:
@@ -61,7 +44,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void restart(std::optional<GroupStart> found) { begin(start_from_log(place_, std::move(found))); }
   // Logs operations on this node only, such as messages that the queue had before it had a group.
   // To be called after start().
-  void keep(const Payload& operations) { write(copied(operations)); }
+  void keep(const Payload& operations) { log_.write_copied(operations); }
   // Writes this turn's decisions to the log, and sends them to the other replicas.
   void end_turn();
   // Followers otherwise learn of a commit with the next entry or heartbeat, which their readers
@@ -74,21 +57,23 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // The log has failed, and may work again.
   void retry();
   // Some decisions may be lost, so the queue accepts nothing more.
-  bool has_failed() const { return failed_; }
+  bool has_failed() const { return log_.has_failed(); }
   // The queue cannot decode the `stored` bytes of a committed message. Until the node restarts, the
   // replica then behaves as if it had crashed: it does not apply, log, vote, lead or answer. The
   // log's files stay, because the message may be in no other file. May be called before start().
   void stop_at(QueuePosition position, std::string_view stored);
   // The entry that is being applied was logged in this epoch, or in a later one.
-  LogEpoch epoch() const { return entry_epochs_.of(applied()); }
+  LogEpoch epoch() const { return log_.epoch_of(applied()); }
   // If there are other replicas, they may have delivered the messages that a new leader finds.
   bool has_others() const { return raft_->members().size() > 1; }
   // In this incarnation, the replica has dropped members that may have delivered its messages.
   bool has_lost_others() const { return has_lost_others_; }
   // Sets the nodes that should have replicas from now on.
-  void set_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count);
+  void set_nodes(std::vector<MemberId> nodes, std::uint64_t bootstrap_count) {
+    members_.set_nodes(std::move(nodes), bootstrap_count);
+  }
   // On the leader: a node that should have no replica is notified once it has left the group.
-  void drop_if_unwanted(NodeNumber node);
+  void drop_if_unwanted(NodeNumber node) { members_.drop_if_unwanted(node); }
   // Logs that this replica has left the group and has no data. Returns the number of outstanding
   // log answers; the messages must stay until those have arrived. No other call may follow.
   std::size_t resign();
@@ -97,17 +82,21 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   const ReplicaCensus& census() const { return census_; }
   bool votes_here() const { return !has_stopped() && census_.votes_here(); }
   // The replica is a member that is given each entry, and has no gaps that a copy has yet to fill.
-  bool is_readable() const { return votes_here() && !raft_->needs_snapshot() && !spares_disk_; }
+  bool is_readable() const {
+    return votes_here() && !raft_->needs_snapshot() && !intake_.spares_disk();
+  }
   // A reachable node that lacks much or all of the queue, or 0 if there is none.
   NodeNumber behind() const;
   // Of a stream: the first offset that the leader has last reported, or 0 before its first report.
   QueuePosition leaders_first_offset() const { return leaders_first_offset_; }
   void note_leaders_first_offset(QueuePosition offset) { leaders_first_offset_ = offset; }
   bool hand_over(NodeNumber to);
+  // Submits the queue's last decisions, so that they reach the next leader.
+  void propose_before_handover(Milliseconds now);
   bool has_vote_to_hand_over() const { return !has_stopped() && raft_->has_vote_to_hand_over(); }
   bool awaits_promotion_of(NodeNumber node) const;
   // A node has come, gone or changed its state, so a leader compares its members with the nodes.
-  void review_members();
+  void review_members() { members_.review(); }
   // A chunk could not be read. Calls `then` with a chunk of the other replicas' messages at these
   // positions, or else with `error`. The chunk is null if their retention has deleted the messages.
   // Without other replicas the call is immediate.
@@ -153,7 +142,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // ---- DiskTenant ----
   bool logs() const override { return true; }
   void move_out(LogEpoch) override {}
-  bool has_moved_out(LogEpoch) override { return !failed_ && !has_stopped(); }
+  bool has_moved_out(LogEpoch) override { return !log_.has_failed() && !has_stopped(); }
   void moved_out(LogEpoch up_to, bool whole) override;
   void leave(const std::shared_ptr<SegmentFile>&) override {}
   bool is_leaving(const std::shared_ptr<SegmentFile>&) const override { return false; }
@@ -161,14 +150,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   QueueSpace space() const override { return {}; }
 
  private:
-  // The records that were handed to the log in one turn of the journal.
-  struct Turn {
-    std::uint64_t number = 0;
-    std::uint64_t records = 0;  // Includes the records of all earlier turns.
-  };
-
   MemberId self() const { return place_.self(); }
-  bool is_wanted(NodeNumber node) const;
   void begin(ReplicaStart start);
   void begin_anew_if_lost(Milliseconds now);
   RaftOptions options() const;
@@ -179,24 +161,11 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   }
   void account_for_memory();
   std::vector<MemberId> left_behind() const;
-  bool stays_behind(const RaftMessage& message);
-  bool is_newer(NodeNumber node) const;
-  bool refuses_messages(std::string_view operations);
-  void log_undecodable(QueuePosition position, std::string_view stored, std::string_view outcome);
   void checkpoint();
   void flush_raft_output();
-  static GroupRecord copied(const Payload& messages) {
-    return EntryRecord{0, 0, {0, RaftEntry::Kind::kCopied, messages}};
-  }
-  void write(const GroupRecord& record);
   void log_change_of_lead();
   void forget_promises_if_linked();
   void arm_timer();
-  void look_after_members();
-  bool hand_over_if_drained();
-  bool relieve_stopping_node(Milliseconds now);
-  std::vector<MemberId> absent_members() const;
-  void ask_for_copy();
   void resume_copies();
   bool may_end_repairs() const;
   std::set<NodeNumber> other_nodes() const;
@@ -209,13 +178,8 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   const StoredQueueId stored_id_;
   ReplicaPlacement place_;
   std::unique_ptr<RaftGroup> raft_;
-  std::deque<Turn> turns_;  // The turns that are not on disk yet.
-  std::uint64_t records_ = 0;
-  EntryEpochs entry_epochs_;
-  LogEpoch checkpoint_epoch_{};        // All necessary records are in this epoch or in later ones.
-  bool needs_checkpoint_ = false;      // as soon as the group has other members
-  bool failed_ = false;                // A write has failed, so a checkpoint is needed.
-  std::uint64_t checkpoint_turn_ = 0;  // The log's answers for earlier turns are ignored.
+  ReplicaLog log_{queue_};
+  bool needs_checkpoint_ = false;  // It is due as soon as the group has other members.
 
   std::tuple<RaftTerm, MemberId, std::size_t> logged_state_;  // see log_change_of_lead()
   bool tells_commits_ = false;
@@ -224,22 +188,12 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::uint64_t majority_lost_at_ = 0;
   Milliseconds begun_at_ = 0;
   Milliseconds wakes_at_ = UINT64_MAX;
-  Milliseconds members_at_ = 0;  // The time of the next look_after_members().
   ReplicaCensus census_;
   QueuePosition leaders_first_offset_ = 0;
-  std::set<NodeNumber> dropped_;  // The nodes that must be told that they have left the group.
-  // During a copy: the outstanding request, and the time at which it is repeated.
-  std::optional<CopyRequest> copy_;
-  Milliseconds ask_again_at_ = 0;
-  bool copy_lacks_disk_ = false, spares_disk_ = false;
-  Milliseconds stays_behind_until_ = 0;
-  std::optional<QueuePosition> refused_;  // The last message that refuses_messages() has logged.
-  // On the leader: the copy requests that have no answer yet. They are tried again soon after a
-  // repair, when the new chunk has probably been written. Otherwise their senders repeat them.
-  std::map<NodeNumber, CopyRequest> open_copies_;
-  Milliseconds resume_copies_at_ = UINT64_MAX;
-  // The last request of each node that was answered over the present link.
-  std::map<NodeNumber, CopyRequest> answered_copies_;
+  MemberKeeper members_{*this, queue_, place_};
+  FollowerIntake intake_{queue_, *place_.links};
+  CopyReceiver copy_receiver_{queue_, copied_, *place_.links, log_};
+  CopySender copy_sender_{queue_, copied_, *place_.links};
   SharedBudget::Share kept_{place_.links->memory().kept};
   SharedBudget::Share uncommitted_{place_.links->memory().uncommitted};
   ChunkRepairs repairs_{place_.links, stored_id_};
